@@ -1,4 +1,4 @@
-import { readFile, rename } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import type { ApiServer } from './api-server.ts';
 
 /** Prepares a cluster for an auth server with the commands of docs/sign-in.md, and writes the kubeconfig of the auth server. */
@@ -7,7 +7,7 @@ export async function prepareForAuthServer(server: ApiServer, kubeconfig: string
   const page = await readFile('docs/sign-in.md', 'utf8');
   const commands = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, command = '']) => command);
   for (const command of commands.filter((each) => /^(?:kubectl|umask)/.test(each))) {
-    await server.run('bash', '-c', command);
+    // Test files run in parallel and share the working directory, so the command must not write there.
+    await server.run('bash', '-c', command.replace('auth-server.kubeconfig', '"$1"'), 'bash', kubeconfig);
   }
-  await rename('auth-server.kubeconfig', kubeconfig);
 }
