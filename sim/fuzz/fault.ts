@@ -47,8 +47,15 @@ const jump = fc.record({
   relabels: yes,
 });
 
+/** Packet loss on the links of some hosts, or on all links. */
+const loss = fc.record({
+  kind: oneOf('loss'),
+  share: fc.constantFrom(0.01, 0.05, 0.1, 0.2, 0.4),
+  hosts: fc.oneof(fc.constant<number[]>([]), picks),
+});
+
 /** Rare kinds of faults, which can be generated alone. */
-export const RARITIES = { doze, rivals, jump };
+export const RARITIES = { doze, rivals, jump, loss };
 
 /** All faults: one action, or several related ones. The simplest come first, because fast-check shrinks towards them. */
 export const faults = fc.oneof(
@@ -65,14 +72,7 @@ export const faults = fc.oneof(
     weight: 2,
     arbitrary: fc.record({ kind: oneOf('partition'), parts: fc.integer({ min: 2, max: 3 }), split: fc.nat() }),
   },
-  {
-    weight: 1,
-    arbitrary: fc.record({
-      kind: oneOf('loss'),
-      share: fc.constantFrom(0.01, 0.05, 0.1, 0.2, 0.4),
-      hosts: fc.oneof(fc.constant<number[]>([]), picks),
-    }),
-  },
+  { weight: 1, arbitrary: loss },
   { weight: 1, arbitrary: fc.record({ kind: oneOf('duplicate'), share: fc.constantFrom(0.1, 0.5, 1) }) },
   { weight: 1, arbitrary: fc.record({ kind: oneOf('slow'), host: pick, extra: fc.constantFrom(40, 200, 700) }) },
   { weight: 4, arbitrary: fc.record({ kind: oneOf('heal') }) },

@@ -49,6 +49,8 @@ export const DETECTION: readonly Sabotage[] = [
     name: 'one-strike',
     what: 'a single failure counts like ten, and nobody else is asked',
     expected: 'accuracy',
+    // Only packet loss lets a single handshake fail without a reason for a suspicion.
+    among: { least: 8, most: 14, only: 'loss' },
     apply: () =>
       both(
         nobodyIsAsked(),
