@@ -1,4 +1,9 @@
-/** This process's environment without settings of Muster's: what is meant for other agents must not change those that are measured. */
+/**
+ * This process's environment without settings that are meant for other programs, and would change the agents that are measured. With
+ * `NODE_EXTRA_CA_CERTS`, Node.js 20 parses all root certificates before it runs any code, which takes longer than the rest of its start.
+ */
 export function withoutSettings(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('MUSTER_')));
+  return Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^(?:MUSTER_|NODE_EXTRA_CA_CERTS$)/.test(name)),
+  );
 }
