@@ -1,3 +1,4 @@
+import { MAX_DIRECT_PEERS } from '../../src/gossip/direct-broadcast.ts';
 import { type Delta, recordBytes } from '../../src/store/delta.ts';
 import type { Host, NodeProcess } from '../engine/host.ts';
 import type { Step } from '../engine/world.ts';
@@ -16,6 +17,7 @@ interface Work {
   /** Handshakes that the node started. */
   contacts: number;
   pushes: number;
+  directPushes: number;
   joins: number;
   wakes: number;
 }
@@ -36,7 +38,7 @@ export const bounds: CheckerFactory = (world) => {
     const interval = Math.floor(world.now / gossipInterval);
     const known = done.get(life);
     if (known?.interval === interval) return known;
-    const fresh: Work = { interval, contacts: 0, pushes: 0, joins: 0, wakes: 0 };
+    const fresh: Work = { interval, contacts: 0, pushes: 0, directPushes: 0, joins: 0, wakes: 0 };
     done.set(life, fresh);
     return fresh;
   }
@@ -64,7 +66,9 @@ export const bounds: CheckerFactory = (world) => {
       if (input.kind === 'wake') work.wakes += 1;
       for (const effect of effects) {
         if ('message' in effect && 'delta' in effect.message) demandOfDelta(host, effect.message.delta);
-        if (effect.kind === 'sendDiff' && effect.message.pushOnly) work.pushes += 1;
+        if (effect.kind === 'sendDiff' && effect.message.pushOnly) {
+          work[effect.message.directPeers === undefined ? 'pushes' : 'directPushes'] += 1;
+        }
         if (effect.kind !== 'sendHeartbeat' || effect.exchange <= (latest.get(life) ?? 0)) continue;
         latest.set(life, effect.exchange);
         if (effect.connection === 'pooled') work.contacts += 1;
@@ -74,6 +78,8 @@ export const bounds: CheckerFactory = (world) => {
       // A graceful leave is broadcast too.
       const pushes = pushesOfTelling * (tellingsOfInterval + 1) + world.hosts.size;
       demand(host, work.pushes, pushes, 'pushes in one interval');
+      const directPushes = Math.min(world.hosts.size, MAX_DIRECT_PEERS) * (tellingsOfInterval + 1);
+      demand(host, work.directPushes, directPushes, 'direct pushes in one interval');
       const targets = host.join.length + world.hosts.size;
       demand(host, work.joins, CYCLES_IN_INTERVAL + TRIES_OF_TARGET * targets, 'tries to join in one interval');
       // A node wakes for a cycle, a contact, an attempt to join, a broadcast, or the end of a suspicion timeout or of a dead member's

@@ -139,7 +139,7 @@ export const SETTINGS = {
     placeholder: 'count',
     kind: wholeNumber(1, 100),
     standard: String(GOSSIP.gossipFactor),
-    summary: 'Peers to which each change is sent, and random peers contacted per cycle while a member is failing.',
+    summary: 'Peers to which each change is relayed, and random peers contacted per cycle while a member is failing.',
     advice: 'Sensible: 2 to 6. With more, news spread faster and cost more traffic.',
   }),
   'gossip.interval': setting({

@@ -1,13 +1,21 @@
 import type { Millis, NodeId } from '../base/brands.ts';
 import type { Context } from './context.ts';
 
+/** A changed record that waits for the next broadcast. */
+export interface Change {
+  /** The peer that sent the record; undefined if this node made the change. */
+  readonly source: NodeId | undefined;
+  /** No other node broadcasts the record, so this one may send it to all. */
+  mayGoDirect: boolean;
+}
+
 /**
  * The changes that wait for the next broadcast, and when that may go out: changes within `eagerWindow` together, at most one broadcast every
  * `eagerMinGap`.
  */
 export class BroadcastQueue {
-  /** Members whose records have changed, each with the peer that sent the record; undefined if this node made the change. */
-  readonly changed = new Map<NodeId, NodeId | undefined>();
+  /** By member. */
+  readonly changed = new Map<NodeId, Change>();
   readonly #context: Context;
   #planned = false;
   #lastBroadcast: Millis | undefined;
@@ -25,7 +33,7 @@ export class BroadcastQueue {
   }
 
   add(id: NodeId, source: NodeId | undefined): void {
-    this.changed.set(id, source);
+    this.changed.set(id, { source, mayGoDirect: false });
     this.plan();
   }
 

@@ -2,8 +2,9 @@ import type { NodeId } from '../base/brands.ts';
 import { sample } from '../base/random.ts';
 import { DeltaBuilder } from '../store/delta.ts';
 import type { MemberRecord } from '../store/record.ts';
-import type { BroadcastQueue } from './broadcast-queue.ts';
+import type { BroadcastQueue, Change } from './broadcast-queue.ts';
 import type { Context } from './context.ts';
+import { directRecipients } from './direct-broadcast.ts';
 import type { Exchanges } from './exchanges.ts';
 import type { MemberTable } from './member-table.ts';
 import type { Broadcast } from './purpose.ts';
@@ -15,6 +16,8 @@ interface Choice {
   readonly next: NodeId | undefined;
   /** Peers that hold the records already. */
   readonly informed: readonly NodeId[];
+  /** Only for a direct broadcast: the number of living peers. */
+  readonly directPeers?: number;
 }
 
 /**
@@ -39,20 +42,27 @@ export class Broadcasts {
     this.#exchanges = exchanges;
   }
 
+  /** Lets the waiting change of a member go out as a direct broadcast, if the mesh allows one. */
+  preferDirect(id: NodeId): void {
+    const change = this.#queue.changed.get(id);
+    if (change !== undefined) change.mayGoDirect = true;
+  }
+
   /** Sends the collected changes, or waits longer if too many messages are unanswered. */
   send(): void {
     if (!this.#queue.begin()) return;
-    const { delta, sources } = this.#take();
+    const { delta, changes } = this.#take();
     if (delta.length === 0) return;
-    const { gossipFactor } = this.#context.config;
-    const { peers, next, informed } = this.#choose(delta, sources);
+    const subject = delta.length === 1 ? delta[0]?.id : undefined;
+    const { peers, next, informed, directPeers } =
+      this.#chooseAll(subject, changes) ?? this.#chooseSome(subject, changes);
     const broadcast = {
       about: delta.map(({ id }) => id),
       informed: new Set(informed),
       next,
-      retriesLeft: gossipFactor,
+      retriesLeft: this.#context.config.gossipFactor,
     };
-    for (const peer of peers) this.#sendTo(peer, delta, broadcast);
+    for (const peer of peers) this.#sendTo(peer, delta, broadcast, directPeers);
     if (peers.size > 0) this.#context.report({ kind: 'broadcastSent', peers: peers.size, records: delta.length });
     if (this.#queue.changed.size > 0) this.#queue.plan();
   }
@@ -79,18 +89,18 @@ export class Broadcasts {
       this.#sendTo(other, delta, broadcast);
   }
 
-  #sendTo(peer: NodeId, delta: readonly MemberRecord[], broadcast: Broadcast): void {
+  #sendTo(peer: NodeId, delta: readonly MemberRecord[], broadcast: Broadcast, directPeers?: number): void {
     broadcast.informed.add(peer);
     this.#queue.sent();
-    this.#exchanges.push(peer, delta, { kind: 'push', broadcast });
+    this.#exchanges.push(peer, delta, { kind: 'push', broadcast }, directPeers);
   }
 
-  /** Takes as many changed records as fit one delta, with the peers that sent them. The others stay for the next broadcast. */
-  #take(): { readonly delta: readonly MemberRecord[]; readonly sources: ReadonlySet<NodeId | undefined> } {
+  /** Takes as many changed records as fit one delta. The others stay for the next broadcast. */
+  #take(): { readonly delta: readonly MemberRecord[]; readonly changes: readonly Change[] } {
     const { delta, settled } = this.#collect(this.#queue.changed.keys());
-    const sources = new Set(delta.map(({ id }) => this.#queue.changed.get(id)));
+    const changes = delta.flatMap(({ id }) => this.#queue.changed.get(id) ?? []);
     for (const id of settled) this.#queue.changed.delete(id);
-    return { delta, sources };
+    return { delta, changes };
   }
 
   /** The current records of these members, as many as fit one delta. `settled` are the ids that need no further message. */
@@ -106,10 +116,27 @@ export class Broadcasts {
     return { delta: builder.build(), settled };
   }
 
+  /**
+   * The recipients of a direct broadcast; undefined if these changes or the mesh do not allow one.
+   *
+   * @param subject the member that all records are about, if there is one
+   */
+  #chooseAll(subject: NodeId | undefined, changes: readonly Change[]): Choice | undefined {
+    if (!changes.every(({ mayGoDirect }) => mayGoDirect)) return undefined;
+    const all = directRecipients(this.#context, this.#table);
+    if (all === undefined) return undefined;
+    return {
+      peers: new Set(all.filter((id) => id !== subject)),
+      next: undefined,
+      informed: all,
+      directPeers: all.length,
+    };
+  }
+
   /** A peer is left out only if it is the subject or the source of all records. Otherwise it may lack some of them. */
-  #choose(delta: readonly MemberRecord[], sources: ReadonlySet<NodeId | undefined>): Choice {
+  #chooseSome(subject: NodeId | undefined, changes: readonly Change[]): Choice {
     const { gossipFactor } = this.#context.config;
-    const subject = delta.length === 1 ? delta[0]?.id : undefined;
+    const sources = new Set(changes.map((change) => change.source));
     const [source] = sources.size === 1 ? sources : [];
     const chosen = new Set<NodeId>();
     const next = gossipFactor > 1 ? this.#next((id) => id !== subject) : undefined;

@@ -172,6 +172,7 @@ export class GossipCore {
         this.#handshakes.failed(input.exchange, input.reason);
         break;
       case 'disconnected':
+        this.#table.noteDisconnect(input.address);
         this.#lookAfter(input.address);
         break;
       case 'resolved':
@@ -179,6 +180,7 @@ export class GossipCore {
         break;
       case 'metadataChanged':
         this.#membership.setOwn(this.#own.publish({ metadata: input.metadata }));
+        this.#broadcasts.preferDirect(this.#context.self);
         break;
       case 'authoritiesChanged':
         this.#table.setUnproven(new Set(input.unproven));

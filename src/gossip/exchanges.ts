@@ -73,10 +73,15 @@ export class Exchanges {
     this.sendHeartbeat(this.#begin(purpose, undefined, address), 'fresh', 'digest');
   }
 
-  /** Sends a member these records, without a digest. */
-  push(id: NodeId, delta: Delta, purpose: Purpose): void {
+  /**
+   * Sends a member these records, without a digest.
+   *
+   * @param directPeers see {@link Diff.directPeers}
+   */
+  push(id: NodeId, delta: Delta, purpose: Purpose, directPeers?: number): void {
     const record = this.#table.store.get(id);
-    if (record !== undefined) this.sendDiff(this.#begin(purpose, id, record.address), this.#messages.push(delta));
+    if (record === undefined) return;
+    this.sendDiff(this.#begin(purpose, id, record.address), this.#messages.push(delta, directPeers));
   }
 
   /** Asks a peer whether it reaches a member, or asks the member itself. */

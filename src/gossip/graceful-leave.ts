@@ -1,5 +1,6 @@
 import { type MemberRecord, severity } from '../store/record.ts';
 import type { Context } from './context.ts';
+import { directRecipients } from './direct-broadcast.ts';
 import type { Exchanges } from './exchanges.ts';
 import type { MemberTable } from './member-table.ts';
 import type { Membership } from './membership.ts';
@@ -8,7 +9,7 @@ import type { OwnRecord } from './own-record.ts';
 /**
  * The graceful leave (docs/protocol/membership.md, "Graceful leave"): sends the node's own DEAD record to `gossipFactor` live peers, and to
  * another one for each that fails or is leaving too. It ends when that many have acknowledged it, no peer is left, or `leaveTimeout` has
- * passed.
+ * passed. If the mesh allows a direct broadcast, it sends the record to all peers and waits for all of them.
  */
 export class GracefulLeave {
   readonly #context: Context;
@@ -18,6 +19,8 @@ export class GracefulLeave {
   readonly #exchanges: Exchanges;
   /** Peers that may still be asked; undefined until the leave starts. */
   #candidates: MemberRecord[] | undefined;
+  /** The number of living peers, if the leave is a direct broadcast. */
+  #directPeers: number | undefined;
   #wanted = 0;
   #failed = false;
   #open = 0;
@@ -45,7 +48,8 @@ export class GracefulLeave {
     const living = walk.draw(walk.size).flatMap((id) => store.live.get(id) ?? []);
     // Healthy peers first: a suspect may not answer.
     this.#candidates = living.toSorted((a, b) => severity(a) - severity(b));
-    this.#wanted = Math.min(this.#context.config.gossipFactor, this.#candidates.length);
+    this.#directPeers = directRecipients(this.#context, this.#table)?.length;
+    this.#wanted = this.#directPeers ?? Math.min(this.#context.config.gossipFactor, this.#candidates.length);
     this.#context.plan(this.#context.config.leaveTimeout, { kind: 'leaveTimeout' });
     this.#continue();
   }
@@ -68,7 +72,7 @@ export class GracefulLeave {
       if (peer === undefined) break;
       if (!this.#table.isLiving(peer.id)) continue;
       this.#open += 1;
-      this.#exchanges.push(peer.id, [this.#own.record], { kind: 'leave' });
+      this.#exchanges.push(peer.id, [this.#own.record], { kind: 'leave' }, this.#directPeers);
     }
     if (this.#open === 0 || this.#acknowledged >= this.#wanted) this.#finish();
   }

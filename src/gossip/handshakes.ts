@@ -5,6 +5,7 @@ import type { Claim, MemberRecord } from '../store/record.ts';
 import type { Broadcasts } from './broadcasts.ts';
 import type { Contacts } from './contacts.ts';
 import type { Context } from './context.ts';
+import { isNewcomer, wasSentToAll } from './direct-broadcast.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import type { FailureDetector } from './failure-detector.ts';
 import type { GracefulLeave } from './graceful-leave.ts';
@@ -95,7 +96,11 @@ export class Handshakes {
   /** Third step at B: merges what B lacked, and answers with what A still lacks. A broadcast needs no records in its answer. */
   diffReceived(call: CallId, message: Diff): void {
     if (this.#refuses(call, message)) return;
+    const isJoin =
+      !message.pushOnly &&
+      message.delta.some((record) => record.id === message.source && isNewcomer(record, this.#table));
     this.#takeIn(message);
+    if (isJoin) this.#broadcasts.preferDirect(message.source);
     // A peer that is leaving too must find another recipient: this node may stop before it passes the record on.
     const ownLeave = this.#gracefulLeave.hasStarted ? [this.#own.record] : [];
     const delta = message.pushOnly ? ownLeave : this.#messages.delta(message.digest, message.scope ?? WHOLE);
@@ -316,7 +321,7 @@ export class Handshakes {
 
   /** The delta comes first, because it may add the sender as a member. */
   #takeIn(message: Diff): void {
-    this.#absorb(message.delta, message.source);
+    this.#absorb(message.delta, message.source, wasSentToAll(message, this.#table));
     this.#markAlive(message.source);
     this.#readClaims(message);
   }
@@ -353,13 +358,19 @@ export class Handshakes {
     if (answer !== undefined) this.#membership.setOwn(answer);
   }
 
-  /** A node without live peers does not broadcast what it learns: the sender's mesh knows it already. */
-  #absorb(delta: Delta, source: NodeId): void {
-    const isNews = !this.#table.alone;
+  /**
+   * A node without live peers does not broadcast what it learns: the sender's mesh knows it already.
+   *
+   * @param isSentToAll the sender's claim. It counts only for its own record and for newcomers: otherwise the sender could keep a suspicion
+   *   from the member that must refute it
+   */
+  #absorb(delta: Delta, source: NodeId, isSentToAll = false): void {
+    const { alone } = this.#table;
     for (const record of delta) {
+      const isKnownToAll = alone || (isSentToAll && (record.id === source || isNewcomer(record, this.#table)));
       if (record.id === this.#context.self) {
         this.#answerClaim(this.#own.answerClaim(record, source));
-      } else if (this.#membership.learn(record, source, isNews) === 'alive') {
+      } else if (this.#membership.learn(record, source, !isKnownToAll) === 'alive') {
         this.#detector.markAlive(this.#table.peers.get(record.id));
       }
     }

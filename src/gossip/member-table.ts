@@ -40,6 +40,7 @@ export class MemberTable {
   /** Members whose records no peer would accept, because the CA of their certificates was removed. */
   readonly #unproven = new Set<NodeId>();
   readonly #connected = new Set<NodeId>();
+  readonly #unreached = new Set<NodeId>();
   readonly #duplicates = new DuplicateMembers();
   readonly #wrongPeers = new Map<NodeId, WrongPeer>();
   #lastDeathAt = Number.NEGATIVE_INFINITY;
@@ -92,6 +93,11 @@ export class MemberTable {
   /** Peers with an open connection: the last handshake that this node started with them succeeded. */
   get connected(): ReadonlySet<NodeId> {
     return this.#connected;
+  }
+
+  /** Peers with which the last handshake or broadcast of this node has failed. */
+  get unreached(): ReadonlySet<NodeId> {
+    return this.#unreached;
   }
 
   /** True if no other member is shown HEALTHY or SUSPECTED_DEAD. */
@@ -168,10 +174,19 @@ export class MemberTable {
     const isMember = this.#peers.has(id);
     if (isMember && answeredBy === id) this.#connected.add(id);
     else this.#connected.delete(id);
+    if (isMember && answeredBy !== id) this.#unreached.add(id);
+    else this.#unreached.delete(id);
     if (!isMember || answeredBy === undefined || answeredBy === id) return;
     const wrongPeer = { id, address, answeredBy };
     this.#wrongPeers.set(id, wrongPeer);
     this.#context.report({ kind: 'wrongPeer', ...wrongPeer });
+  }
+
+  /** The connection to an address has ended. */
+  noteDisconnect(address: string): void {
+    for (const id of this.#connected) {
+      if (this.store.live.get(id)?.address === address) this.#connected.delete(id);
+    }
   }
 
   /** Some members at whose address another node has answered. Members that have left need no address. */
@@ -285,6 +300,7 @@ export class MemberTable {
   dropPeer(id: NodeId): void {
     this.#peers.delete(id);
     this.#connected.delete(id);
+    this.#unreached.delete(id);
     this.#wrongPeers.delete(id);
     this.#duplicates.removed(id);
   }

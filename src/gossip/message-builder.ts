@@ -107,8 +107,8 @@ export class MessageBuilder {
   }
 
   /** A broadcast: these records without a digest. */
-  push(delta: readonly MemberRecord[]): Diff {
-    return { ...this.#empty(), delta, pushOnly: true };
+  push(delta: readonly MemberRecord[], directPeers: number | undefined): Diff {
+    return { ...this.#empty(), delta, pushOnly: true, ...(directPeers === undefined ? {} : { directPeers }) };
   }
 
   delta(theirs: Digest, scope: Scope): Delta {

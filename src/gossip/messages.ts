@@ -40,6 +40,8 @@ export interface Diff extends Envelope {
   readonly scope?: Scope;
   /** Other buckets may differ as well, but did not fit into this message. */
   readonly more?: true;
+  /** Only in a direct broadcast: the number of living peers of the sender. It sends the records to all of them. */
+  readonly directPeers?: number;
 }
 
 /** Fourth step, B → A: the records that A still lacks (`GossipDeltaResponse`). */

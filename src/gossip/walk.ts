@@ -22,6 +22,11 @@ export class ShuffledWalk {
     return this.#order.length;
   }
 
+  /** In random order. */
+  get members(): readonly NodeId[] {
+    return this.#order;
+  }
+
   /**
    * Inserts a new member at a random place in the rest of the walk, so that it neither waits for the next walk nor comes first. The member
    * must not be in the list yet.

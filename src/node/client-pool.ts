@@ -32,7 +32,7 @@ export interface ClientPoolOptions {
   readonly tls?: MeshTls | undefined;
   /** See {@link GrpcConnectionOptions.distrusted}. */
   readonly distrusted?: (reason: PeerRefusal, address: string, detail: string) => void;
-  /** Called when the open stream to a peer has broken. */
+  /** Called when the open stream to a peer has broken, or was closed because the certificates have changed. */
   readonly disconnected?: (address: string) => void;
   /** Whether heartbeats and diffs go over one open stream per peer. Default: true. */
   readonly streams?: boolean;
@@ -244,8 +244,10 @@ export class ClientPool {
 
   /** Closes all connections after their running calls, so that the next ones use the new certificates. */
   #renew(): void {
-    for (const address of this.#peers.keys()) this.#drop(address);
+    const addresses = [...this.#peers.keys()];
+    for (const address of addresses) this.#drop(address);
     for (const connection of this.#connections) connection.close();
+    for (const address of addresses) this.#options.disconnected?.(address);
   }
 
   /** Removes a connection from the pool and closes it after its running calls. */

@@ -47,6 +47,7 @@ export function decodeDiffResponse(bytes: Uint8Array, limits = DEFAULT_WIRE_LIMI
     ...(arrival.inSync ? { inSync: true } : {}),
     ...(arrival.scope === 0 ? {} : { scope: arrival.scope }),
     ...(arrival.more ? { more: true } : {}),
+    ...(arrival.directPeers === 0 ? {} : { directPeers: arrival.directPeers }),
   }));
 }
 
@@ -228,6 +229,9 @@ const readDiff: FieldReader<IncomingMessage> = (reader, field, layout, arrival) 
       return true;
     case 20:
       arrival.more = readBool(reader, layout);
+      return true;
+    case 21:
+      arrival.directPeers = readUint32(reader, layout);
       return true;
     default:
       return false;

@@ -59,6 +59,10 @@ export function encodeDiffResponse(message: Diff): Buffer {
     writer.fixed32(scope);
   }
   if (message.more === true) writeTrue(writer, 20);
+  if (message.directPeers !== undefined) {
+    writer.uint32(varint(21));
+    writer.uint32(message.directPeers);
+  }
   writer.end(body, SHORT);
   return writer.finish();
 }

@@ -23,6 +23,7 @@ export class IncomingMessage {
   inSync = false;
   versionAhead = false;
   more = false;
+  directPeers = 0;
   reached = false;
   readonly target = new Span();
   readonly nonce = new Span();

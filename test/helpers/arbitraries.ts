@@ -155,6 +155,7 @@ export const diffs: fc.Arbitrary<Diff> = fc.record(
     inSync: fc.constant<true>(true),
     scope: halves.filter((scope) => scope > 0),
     more: fc.constant<true>(true),
+    directPeers: fc.integer({ min: 1, max: 2 ** 32 - 1 }),
   },
   { requiredKeys: ['source', 'mesh', 'delta', 'digest', 'pushOnly'] },
 );

@@ -373,6 +373,19 @@ describe('a mesh with certificates', () => {
     }
   });
 
+  test('reports the connections that a renewal closes, so that no direct broadcast counts on them', async () => {
+    const { address } = (await start('a')).node;
+    const tls = await tlsOf('b');
+    const closed: string[] = [];
+    const pool = new ClientPool(millis(2_000), { tls, disconnected: (from) => closed.push(from) });
+    onTestFinished(() => pool.close());
+    await greetFrom(pool, address, 'b');
+    const { cert, key } = await certificateOf('b');
+    tls.configure({ cert, key, ca: ca.cert });
+    await tls.reload();
+    expect(closed).toEqual([address]);
+  });
+
   test('keeps the former certificate if the new one is invalid or older', async () => {
     const a = await start('a');
     const { cert, key } = await certificateOf('b');

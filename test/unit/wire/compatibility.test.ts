@@ -57,6 +57,7 @@ const DIFF: Diff = {
   inSync: true,
   scope: 0x8000_0001,
   more: true,
+  directPeers: 29,
 };
 const HERE_SHOWN = {
   version: '1795253412345',
@@ -115,6 +116,7 @@ describe('encoded messages, read by protobufjs', () => {
         push_only: true,
         scope: 0x8000_0001,
         more: true,
+        direct_peers: 29,
       },
     };
     expect(read('GossipDiffRequest', encodeDiffRequest(DIFF))).toEqual(shown);
@@ -290,6 +292,7 @@ describe('messages that protobufjs has encoded, decoded', () => {
         fingerprint: FINGERPRINT_SHOWN,
         scope: 0x8000_0001,
         more: true,
+        direct_peers: 29,
       },
     });
     expect(decodeDiffRequest(bytes)).toEqual({ ok: true, value: { message: DIFF, refusals: [] } });
@@ -327,7 +330,16 @@ describe('gossip.proto', () => {
     ['GossipHeartbeatMessage', { ts_unix_nano: 1, version_map_digest: 2, fingerprint: 16, bucket_fingerprints: 17 }],
     [
       'GossipDiffMessage',
-      { state_delta: 1, version_map_digest: 2, fingerprint: 16, in_sync: 17, push_only: 18, scope: 19, more: 20 },
+      {
+        state_delta: 1,
+        version_map_digest: 2,
+        fingerprint: 16,
+        in_sync: 17,
+        push_only: 18,
+        scope: 19,
+        more: 20,
+        direct_peers: 21,
+      },
     ],
     ['GossipDeltaMessage', { state_delta: 1, version_ahead: 16 }],
     ['GossipHeartbeatRequest', { envelope: 1, heartbeat_message: 2 }],

@@ -1,0 +1,127 @@
+import { describe, expect, it } from 'vitest';
+import type { Diff } from '../../../src/gossip/messages.ts';
+import type { MemberRecord } from '../../../src/store/record.ts';
+import { diffFrom, type NodeEffect, ofKind } from '../../helpers/inputs.ts';
+import { recordOf } from '../../helpers/records.ts';
+import { EPOCH, formedMesh, type VirtualMesh, vanish } from '../../helpers/virtual-mesh.ts';
+
+/** A mesh in which each node has contacted all others. */
+function connectedMesh(nodes = 12): VirtualMesh {
+  const mesh = formedMesh(nodes);
+  mesh.run(nodes * 6_000);
+  return mesh;
+}
+
+/** The broadcast messages that an action causes within 100 ms. */
+function broadcastsOf(mesh: VirtualMesh, action: () => void): readonly Diff[] {
+  const effects: NodeEffect[] = [];
+  mesh.watch = (by, effect) => effects.push({ at: mesh.now, by, effect });
+  action();
+  mesh.run(100);
+  return ofKind('sendDiff', effects).flatMap(({ effect: { message } }) => (message.pushOnly ? [message] : []));
+}
+
+function updatesDirectly(mesh: VirtualMesh): boolean {
+  const [first] = broadcastsOf(mesh, () => mesh.relabel('n7', `at ${mesh.now}`));
+  expect(first?.source).toBe('n7');
+  return first?.directPeers !== undefined;
+}
+
+/** True if n0 relays a record that n7 claims to have sent to so many peers. */
+function relays(mesh: VirtualMesh, record: MemberRecord, directPeers: number): boolean {
+  const message = diffFrom('n7', { delta: [record], pushOnly: true, directPeers });
+  const sent = broadcastsOf(mesh, () => mesh.poke('n0', { kind: 'diffReceived', call: -1, message }));
+  return sent.some(({ source, delta }) => source === 'n0' && delta.includes(record));
+}
+
+function cutLink(mesh: VirtualMesh): void {
+  mesh.reaches = (from, to) => [from, to].toSorted().join() !== 'n3:1,n7:1';
+}
+
+describe('direct broadcast: one message for each peer', () => {
+  it.each([
+    ['an update', (mesh: VirtualMesh) => mesh.relabel('n7', 'changed'), 'n7'],
+    ['a graceful leave', (mesh: VirtualMesh) => mesh.leave('n7'), 'n7'],
+    ['a newcomer', (mesh: VirtualMesh) => mesh.start('late', { join: ['n7:1'] }), 'late'],
+  ])('brings %s to all nodes', (_, change, subject) => {
+    const mesh = connectedMesh();
+    const before = mesh.shown('n0', subject)?.version ?? 0;
+    const sent = broadcastsOf(mesh, () => change(mesh));
+    expect(sent.map(({ source }) => source)).toEqual(Array.from({ length: 11 }, () => 'n7'));
+    for (const name of mesh.ids()) expect(mesh.shown(name, subject)?.version).toBeGreaterThan(before);
+  });
+
+  it('a node that leaves waits until each peer has answered or failed', () => {
+    const mesh = connectedMesh();
+    vanish(mesh, 'n3');
+    mesh.leave('n7');
+    mesh.run(500);
+    expect(mesh.leftAt('n7')).toBeUndefined();
+    mesh.run(600);
+    expect(mesh.leftAt('n7')).toBeDefined();
+  });
+
+  it('a peer that misses it gets the record by anti-entropy within two cycles', () => {
+    const mesh = connectedMesh();
+    cutLink(mesh);
+    expect(updatesDirectly(mesh)).toBe(true);
+    mesh.run(2_000);
+    expect(mesh.text('n3', 'n7')).toBe(mesh.text('n7', 'n7'));
+  });
+});
+
+describe('direct broadcast: only in a small, healthy mesh', () => {
+  it.each([
+    [65, true],
+    [66, false],
+  ])('with %i nodes: %s', (nodes, isDirect) => {
+    expect(updatesDirectly(connectedMesh(nodes))).toBe(isDirect);
+  });
+
+  it('not after a call to a peer has failed, until one succeeds', () => {
+    const mesh = connectedMesh();
+    cutLink(mesh);
+    mesh.relabel('n7', 'first');
+    mesh.run(3_000);
+    expect(updatesDirectly(mesh)).toBe(false);
+    mesh.reaches = () => true;
+    mesh.run(70_000);
+    expect(updatesDirectly(mesh)).toBe(true);
+  });
+
+  it('not after most connections have ended', () => {
+    const mesh = connectedMesh();
+    for (const name of mesh.ids()) mesh.poke('n7', { kind: 'disconnected', address: `${name}:1` });
+    expect(updatesDirectly(mesh)).toBe(false);
+  });
+
+  it('not from an overloaded node', () => {
+    const mesh = connectedMesh();
+    mesh.timerDelay = 60;
+    mesh.run(20_000);
+    expect(updatesDirectly(mesh)).toBe(false);
+  });
+});
+
+describe('direct broadcast: a receiver still relays', () => {
+  it.each([
+    ['n7', 11, false],
+    ['n7', 10, true],
+    ['late', 12, false],
+    ['late', 11, true],
+  ])('if it knows more peers than the sender: record of %s, sent to %i: %s', (id, directPeers, isRelayed) => {
+    const mesh = connectedMesh();
+    expect(relays(mesh, recordOf({ id, address: `${id}:1`, version: EPOCH + mesh.now }), directPeers)).toBe(isRelayed);
+  });
+
+  it('a suspicion, so that the suspect can refute it', () => {
+    const mesh = connectedMesh();
+    const [suspicion] = mesh
+      .core('n0')
+      .otherRecords()
+      .flatMap((record) => (record.id === 'n3' ? [record.suspected()] : []));
+    expect(suspicion !== undefined && relays(mesh, suspicion, 11)).toBe(true);
+    mesh.run(2_000);
+    expect(mesh.state('n0', 'n3')).toBe('HEALTHY');
+  });
+});
