@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Bench } from './harness/bench.ts';
@@ -59,6 +60,9 @@ const problems = [
     : []),
   ...(values.crowd !== undefined && values.rival !== undefined ? ['--crowd: not with --rival'] : []),
   ...(values.rival === undefined || isRival(values.rival) ? [] : ['--rival: must be serf or plaintext']),
+  ...(values.rival === 'serf' && spawnSync('serf', ['version']).error !== undefined
+    ? ['--rival: serf is not on the PATH: go install github.com/hashicorp/serf/cmd/serf@v0.11.0']
+    : []),
 ];
 
 if (values.help || problems.length > 0) {

@@ -46,6 +46,7 @@ export const mesh: Bench = async (options) => {
     note(`run ${run + 1} of ${runs}, ${nodes} nodes`);
     ours.push(await liveApart({ ...request, program }));
     if (rival === undefined) continue;
+    note(`the same with ${rival}`);
     const other = { ...request, program: rival === 'plaintext' ? program : rival, certificates: false };
     theirs.push(
       await liveApart(other).catch((error: unknown) => {

@@ -14,6 +14,8 @@ const IN_A_PROCESS = 30;
 const STARTING = 4;
 /** How long anything may take until all have seen it: Serf's cold starts have taken over a minute. */
 const DEADLINE_MS = 180_000;
+/** Serf sometimes loses a leave. It has reported the member as failed by then. */
+const LEAVE_DEADLINE_MS = 30_000;
 
 /** What is measured, and in what unit. */
 export const UNITS = {
@@ -81,8 +83,8 @@ export async function life(program: Program, plan: LifePlan): Promise<LifeFigure
       agents.splice(agents.indexOf(agent), 1);
       const before = performance.now();
       void go();
-      // Serf sometimes loses a leave.
-      const seenAt = await sightings.all(sight, [agent.id], allOthers(agent.id), DEADLINE_MS).catch(() => Number.NaN);
+      const deadline = sight === 'left' ? LEAVE_DEADLINE_MS : DEADLINE_MS;
+      const seenAt = await sightings.all(sight, [agent.id], allOthers(agent.id), deadline).catch(() => Number.NaN);
       return seenAt - before;
     };
     const leaving = agents[1] ?? agents[0];

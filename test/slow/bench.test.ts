@@ -36,6 +36,11 @@ test('the mesh benchmark accepts 3 nodes, but --crowd must leave four', async ()
   await expect(crowded).rejects.toMatchObject({ stderr: expect.stringContaining('--crowd: must leave four') });
 });
 
+test('the mesh benchmark does not start without its rival', async () => {
+  const alone = run(process.execPath, [...BENCH, 'mesh', '--rival', 'serf'], { env: { PATH: '' } });
+  await expect(alone).rejects.toMatchObject({ code: 2, stderr: expect.stringContaining('serf is not on the PATH') });
+});
+
 test('the mesh benchmark refuses --interval together with --rival', async () => {
   const beside = run(process.execPath, [...BENCH, 'mesh', '--interval', '200', '--rival', 'serf', '--runs', '0']);
   await expect(beside).rejects.toMatchObject({ stderr: expect.stringContaining('--interval: neither with') });
