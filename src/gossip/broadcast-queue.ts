@@ -5,7 +5,7 @@ import type { Context } from './context.ts';
 export interface Change {
   /** The peer that sent the record; undefined if this node made the change. */
   readonly source: NodeId | undefined;
-  /** No other node broadcasts the record, so this one may send it to all. */
+  /** The record is an update of this node, or that of a newcomer that has joined through it. */
   mayGoDirect: boolean;
 }
 

@@ -1,10 +1,10 @@
 import type { NodeId } from '../base/brands.ts';
 import { sample } from '../base/random.ts';
-import { DeltaBuilder } from '../store/delta.ts';
+import { type Delta, DeltaBuilder } from '../store/delta.ts';
 import type { MemberRecord } from '../store/record.ts';
 import type { BroadcastQueue, Change } from './broadcast-queue.ts';
 import type { Context } from './context.ts';
-import { directRecipients } from './direct-broadcast.ts';
+import { directRecipients, fitsDirect } from './direct-broadcast.ts';
 import type { Exchanges } from './exchanges.ts';
 import type { MemberTable } from './member-table.ts';
 import type { Broadcast } from './purpose.ts';
@@ -42,10 +42,15 @@ export class Broadcasts {
     this.#exchanges = exchanges;
   }
 
-  /** Lets the waiting change of a member go out as a direct broadcast, if the mesh allows one. */
-  preferDirect(id: NodeId): void {
+  /**
+   * Runs a change of a member, and lets it go out as a direct broadcast if the mesh allows one. It does not if it replaces a waiting change that
+   * must be relayed, such as a refutation.
+   */
+  preferDirect(id: NodeId, makeChange: () => void): void {
+    const mayGoDirect = this.#queue.changed.get(id)?.mayGoDirect ?? true;
+    makeChange();
     const change = this.#queue.changed.get(id);
-    if (change !== undefined) change.mayGoDirect = true;
+    if (change !== undefined) change.mayGoDirect = mayGoDirect;
   }
 
   /** Sends the collected changes, or waits longer if too many messages are unanswered. */
@@ -53,9 +58,7 @@ export class Broadcasts {
     if (!this.#queue.begin()) return;
     const { delta, changes } = this.#take();
     if (delta.length === 0) return;
-    const subject = delta.length === 1 ? delta[0]?.id : undefined;
-    const { peers, next, informed, directPeers } =
-      this.#chooseAll(subject, changes) ?? this.#chooseSome(subject, changes);
+    const { peers, next, informed, directPeers } = this.#chooseAll(delta, changes) ?? this.#chooseSome(delta, changes);
     const broadcast = {
       about: delta.map(({ id }) => id),
       informed: new Set(informed),
@@ -116,17 +119,13 @@ export class Broadcasts {
     return { delta: builder.build(), settled };
   }
 
-  /**
-   * The recipients of a direct broadcast; undefined if these changes or the mesh do not allow one.
-   *
-   * @param subject the member that all records are about, if there is one
-   */
-  #chooseAll(subject: NodeId | undefined, changes: readonly Change[]): Choice | undefined {
-    if (!changes.every(({ mayGoDirect }) => mayGoDirect)) return undefined;
+  /** The recipients of a direct broadcast; undefined if these changes or the mesh do not allow one. */
+  #chooseAll(delta: Delta, changes: readonly Change[]): Choice | undefined {
+    if (!changes.every(({ mayGoDirect }) => mayGoDirect) || !fitsDirect(delta)) return undefined;
     const all = directRecipients(this.#context, this.#table);
     if (all === undefined) return undefined;
     return {
-      peers: new Set(all.filter((id) => id !== subject)),
+      peers: new Set(all.filter((id) => id !== subjectOf(delta))),
       next: undefined,
       informed: all,
       directPeers: all.length,
@@ -134,8 +133,9 @@ export class Broadcasts {
   }
 
   /** A peer is left out only if it is the subject or the source of all records. Otherwise it may lack some of them. */
-  #chooseSome(subject: NodeId | undefined, changes: readonly Change[]): Choice {
+  #chooseSome(delta: Delta, changes: readonly Change[]): Choice {
     const { gossipFactor } = this.#context.config;
+    const subject = subjectOf(delta);
     const sources = new Set(changes.map((change) => change.source));
     const [source] = sources.size === 1 ? sources : [];
     const chosen = new Set<NodeId>();
@@ -166,4 +166,9 @@ export class Broadcasts {
     }
     return drawn;
   }
+}
+
+/** The member that all records are about, if there is one. */
+function subjectOf(delta: Delta): NodeId | undefined {
+  return delta.length === 1 ? delta[0]?.id : undefined;
 }

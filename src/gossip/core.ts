@@ -179,8 +179,7 @@ export class GossipCore {
         if (!this.#gracefulLeave.hasStarted) this.#joiner.resolved(input.target, input.addresses);
         break;
       case 'metadataChanged':
-        this.#membership.setOwn(this.#own.publish({ metadata: input.metadata }));
-        this.#broadcasts.preferDirect(this.#context.self);
+        this.#update(input.metadata);
         break;
       case 'authoritiesChanged':
         this.#table.setUnproven(new Set(input.unproven));
@@ -330,6 +329,10 @@ export class GossipCore {
     if (this.#remembered.length === 0) return;
     const { stalenessThreshold, gossipInterval } = this.#context.config;
     this.#context.plan(stalenessThreshold * gossipInterval, { kind: 'recall' });
+  }
+
+  #update(metadata: Uint8Array): void {
+    this.#broadcasts.preferDirect(this.#context.self, () => this.#membership.setOwn(this.#own.publish({ metadata })));
   }
 
   #lookAfter(address: string): void {

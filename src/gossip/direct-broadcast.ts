@@ -1,4 +1,5 @@
 import type { NodeId } from '../base/brands.ts';
+import { type Delta, recordBytes } from '../store/delta.ts';
 import type { MemberRecord } from '../store/record.ts';
 import type { Context } from './context.ts';
 import type { MemberTable } from './member-table.ts';
@@ -11,6 +12,14 @@ import type { Diff } from './messages.ts';
 export const MAX_DIRECT_PEERS = 64;
 /** A new connection costs as much as many messages. */
 const MAX_NEW_CONNECTIONS = 8;
+/** Room for the largest record. All messages of a direct broadcast then have 1 MiB at most. */
+const MAX_DIRECT_BYTES = 16 << 10;
+
+/** False for large deltas, and for newcomers that have left again: no limit on living peers would apply to invented ones. */
+export function fitsDirect(delta: Delta): boolean {
+  const bytes = delta.reduce((sum, record) => sum + recordBytes(record), 0);
+  return bytes <= MAX_DIRECT_BYTES && delta.every(({ state }) => state === 'HEALTHY');
+}
 
 /** All living peers, if this node can expect to reach each of them itself. Undefined if its peers must relay the broadcast. */
 export function directRecipients({ config, isOverloaded }: Context, table: MemberTable): readonly NodeId[] | undefined {

@@ -9,7 +9,7 @@ import type { OwnRecord } from './own-record.ts';
 /**
  * The graceful leave (docs/protocol/membership.md, "Graceful leave"): sends the node's own DEAD record to `gossipFactor` live peers, and to
  * another one for each that fails or is leaving too. It ends when that many have acknowledged it, no peer is left, or `leaveTimeout` has
- * passed. If the mesh allows a direct broadcast, it sends the record to all peers and waits for all of them.
+ * passed. If the mesh allows a direct broadcast, it first sends the record to all peers and waits for all of them.
  */
 export class GracefulLeave {
   readonly #context: Context;
@@ -44,13 +44,17 @@ export class GracefulLeave {
     if (this.hasStarted) return;
     this.#context.report({ kind: 'leaving' });
     this.#membership.setOwn(this.#own.publish({ leave: isForGood ? 'for good' : 'for now' }));
+    this.#context.plan(this.#context.config.leaveTimeout, { kind: 'leaveTimeout' });
+    this.#beginRound(directRecipients(this.#context, this.#table)?.length);
+  }
+
+  #beginRound(directPeers: number | undefined): void {
     const { walk, store } = this.#table;
     const living = walk.draw(walk.size).flatMap((id) => store.live.get(id) ?? []);
     // Healthy peers first: a suspect may not answer.
     this.#candidates = living.toSorted((a, b) => severity(a) - severity(b));
-    this.#directPeers = directRecipients(this.#context, this.#table)?.length;
-    this.#wanted = this.#directPeers ?? Math.min(this.#context.config.gossipFactor, this.#candidates.length);
-    this.#context.plan(this.#context.config.leaveTimeout, { kind: 'leaveTimeout' });
+    this.#directPeers = directPeers;
+    this.#wanted = directPeers ?? Math.min(this.#context.config.gossipFactor, this.#candidates.length);
     this.#continue();
   }
 
@@ -59,7 +63,10 @@ export class GracefulLeave {
     this.#open -= 1;
     if (acknowledged) this.#acknowledged += 1;
     else this.#failed = true;
-    this.#continue();
+    // All calls of a direct broadcast fail together in a short outage of this node's network.
+    const isLost = this.#directPeers !== undefined && this.#open === 0 && this.#acknowledged === 0;
+    if (isLost) this.#beginRound(undefined);
+    else this.#continue();
   }
 
   timeout(): void {

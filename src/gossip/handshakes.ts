@@ -99,8 +99,8 @@ export class Handshakes {
     const isJoin =
       !message.pushOnly &&
       message.delta.some((record) => record.id === message.source && isNewcomer(record, this.#table));
-    this.#takeIn(message);
-    if (isJoin) this.#broadcasts.preferDirect(message.source);
+    if (isJoin) this.#broadcasts.preferDirect(message.source, () => this.#takeIn(message));
+    else this.#takeIn(message);
     // A peer that is leaving too must find another recipient: this node may stop before it passes the record on.
     const ownLeave = this.#gracefulLeave.hasStarted ? [this.#own.record] : [];
     const delta = message.pushOnly ? ownLeave : this.#messages.delta(message.digest, message.scope ?? WHOLE);

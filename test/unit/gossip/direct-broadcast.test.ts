@@ -1,8 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
+import { nodeId } from '../../../src/base/brands.ts';
 import type { Diff } from '../../../src/gossip/messages.ts';
 import type { MemberRecord } from '../../../src/store/record.ts';
 import { diffFrom, type NodeEffect, ofKind } from '../../helpers/inputs.ts';
-import { recordOf } from '../../helpers/records.ts';
+import { type RecordOptions, recordOf } from '../../helpers/records.ts';
 import { EPOCH, formedMesh, type VirtualMesh, vanish } from '../../helpers/virtual-mesh.ts';
 
 /** A mesh in which each node has contacted all others. */
@@ -21,17 +22,37 @@ function broadcastsOf(mesh: VirtualMesh, action: () => void): readonly Diff[] {
   return ofKind('sendDiff', effects).flatMap(({ effect: { message } }) => (message.pushOnly ? [message] : []));
 }
 
-function updatesDirectly(mesh: VirtualMesh): boolean {
-  const [first] = broadcastsOf(mesh, () => mesh.relabel('n7', `at ${mesh.now}`));
-  expect(first?.source).toBe('n7');
+function updatesDirectly(mesh: VirtualMesh, name = 'n7'): boolean {
+  const [first] = broadcastsOf(mesh, () => mesh.relabel(name, `at ${mesh.now}`));
+  expect(first?.source).toBe(name);
   return first?.directPeers !== undefined;
 }
 
 /** True if n0 relays a record that n7 claims to have sent to so many peers. */
 function relays(mesh: VirtualMesh, record: MemberRecord, directPeers: number): boolean {
-  const message = diffFrom('n7', { delta: [record], pushOnly: true, directPeers });
-  const sent = broadcastsOf(mesh, () => mesh.poke('n0', { kind: 'diffReceived', call: -1, message }));
+  const sent = broadcastsOf(mesh, () => receive(mesh, record, { directPeers }));
   return sent.some(({ source, delta }) => source === 'n0' && delta.includes(record));
+}
+
+function suspicionOf(mesh: VirtualMesh, id: string): MemberRecord {
+  const record = mesh.core('n0').record(nodeId(id));
+  assert.isDefined(record);
+  return record.suspected();
+}
+
+function freshRecord(mesh: VirtualMesh, id: string, options: Partial<RecordOptions> = {}): MemberRecord {
+  return recordOf({ id, address: `${id}:1`, version: EPOCH + mesh.now, ...options });
+}
+
+/** n0 receives a record, by default in an ordinary broadcast of n7. */
+function receive(mesh: VirtualMesh, record: MemberRecord, fields: Partial<Diff> = {}): void {
+  const message = diffFrom('n7', { delta: [record], pushOnly: true, ...fields });
+  mesh.poke('n0', { kind: 'diffReceived', call: -1, message });
+}
+
+/** n0 receives a record in a handshake that its member has started. */
+function introduce(mesh: VirtualMesh, record: MemberRecord): void {
+  receive(mesh, record, { source: record.id, pushOnly: false });
 }
 
 function cutLink(mesh: VirtualMesh): void {
@@ -61,6 +82,18 @@ describe('direct broadcast: one message for each peer', () => {
     expect(mesh.leftAt('n7')).toBeDefined();
   });
 
+  it('a leave that no peer has received is sent again', () => {
+    const mesh = connectedMesh();
+    vanish(mesh, 'n7');
+    mesh.leave('n7');
+    mesh.run(1_500);
+    mesh.reaches = () => true;
+    mesh.runUntil(() => mesh.leftAt('n7') !== undefined, 5_000);
+    mesh.kill('n7');
+    mesh.run(1_000);
+    expect(mesh.shown('n0', 'n7')?.left).toBe(true);
+  });
+
   it('a peer that misses it gets the record by anti-entropy within two cycles', () => {
     const mesh = connectedMesh();
     cutLink(mesh);
@@ -72,10 +105,12 @@ describe('direct broadcast: one message for each peer', () => {
 
 describe('direct broadcast: only in a small, healthy mesh', () => {
   it.each([
+    [4, false],
+    [5, true],
     [65, true],
     [66, false],
   ])('with %i nodes: %s', (nodes, isDirect) => {
-    expect(updatesDirectly(connectedMesh(nodes))).toBe(isDirect);
+    expect(updatesDirectly(connectedMesh(nodes), 'n0')).toBe(isDirect);
   });
 
   it('not after a call to a peer has failed, until one succeeds', () => {
@@ -95,11 +130,51 @@ describe('direct broadcast: only in a small, healthy mesh', () => {
     expect(updatesDirectly(mesh)).toBe(false);
   });
 
+  it('not while a peer is suspected', () => {
+    const mesh = connectedMesh();
+    mesh.pause('n3');
+    receive(mesh, suspicionOf(mesh, 'n3'));
+    mesh.run(300);
+    expect(updatesDirectly(mesh, 'n0')).toBe(false);
+  });
+
   it('not from an overloaded node', () => {
     const mesh = connectedMesh();
     mesh.timerDelay = 60;
     mesh.run(20_000);
     expect(updatesDirectly(mesh)).toBe(false);
+  });
+});
+
+describe('direct broadcast: only for updates, leaves and newcomers', () => {
+  const changes: Readonly<Record<string, (mesh: VirtualMesh) => void>> = {
+    'a newcomer that broadcasts its record itself': (mesh) =>
+      receive(mesh, freshRecord(mesh, 'late'), { source: nodeId('late') }),
+    'the update of a known member in a handshake': (mesh) => introduce(mesh, freshRecord(mesh, 'n7')),
+    'an update together with that of a peer': (mesh) => {
+      receive(mesh, freshRecord(mesh, 'n7'));
+      mesh.relabel('n0', 'changed');
+    },
+    'an update that replaces a waiting refutation': (mesh) => {
+      receive(mesh, suspicionOf(mesh, 'n0'));
+      mesh.relabel('n0', 'changed');
+    },
+    'a newcomer that has left again': (mesh) => {
+      introduce(mesh, freshRecord(mesh, 'late'));
+      mesh.run(1);
+      const leave = freshRecord(mesh, 'late', { state: 'DEAD', left: true });
+      receive(mesh, leave, { source: leave.id, directPeers: 99 });
+    },
+    'several newcomers with large records': (mesh) => {
+      for (const id of ['a', 'b', 'c']) introduce(mesh, freshRecord(mesh, id, { metadata: 'x'.repeat(8_000) }));
+    },
+  };
+
+  it.each(Object.entries(changes))('not for %s', (_, change) => {
+    const mesh = connectedMesh();
+    const [first] = broadcastsOf(mesh, () => change(mesh));
+    expect(first?.source).toBe('n0');
+    expect(first?.directPeers).toBeUndefined();
   });
 });
 
@@ -111,16 +186,12 @@ describe('direct broadcast: a receiver still relays', () => {
     ['late', 11, true],
   ])('if it knows more peers than the sender: record of %s, sent to %i: %s', (id, directPeers, isRelayed) => {
     const mesh = connectedMesh();
-    expect(relays(mesh, recordOf({ id, address: `${id}:1`, version: EPOCH + mesh.now }), directPeers)).toBe(isRelayed);
+    expect(relays(mesh, freshRecord(mesh, id), directPeers)).toBe(isRelayed);
   });
 
   it('a suspicion, so that the suspect can refute it', () => {
     const mesh = connectedMesh();
-    const [suspicion] = mesh
-      .core('n0')
-      .otherRecords()
-      .flatMap((record) => (record.id === 'n3' ? [record.suspected()] : []));
-    expect(suspicion !== undefined && relays(mesh, suspicion, 11)).toBe(true);
+    expect(relays(mesh, suspicionOf(mesh, 'n3'), 11)).toBe(true);
     mesh.run(2_000);
     expect(mesh.state('n0', 'n3')).toBe('HEALTHY');
   });
