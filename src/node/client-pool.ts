@@ -5,6 +5,7 @@ import type { Connection } from '../gossip/effect.ts';
 import type { ExchangeFailure } from '../gossip/input.ts';
 import type { Envelope } from '../gossip/messages.ts';
 import { everySecond } from '../net/every-second.ts';
+import type { Sender } from '../net/turns.ts';
 import { CallStream } from './call-stream.ts';
 import { ConnectLimits } from './connect-limits.ts';
 import { type CallHeaders, GrpcConnection, type PeerRefusal, type Reply } from './grpc-connection.ts';
@@ -19,6 +20,8 @@ import type { GossipMethod, Incoming } from './service.ts';
 const MAX_KEPT = 128;
 /** Consecutive missed deadlines, without even a late answer, after which the next call opens a new connection. */
 const MISSED_DEADLINES = 3;
+/** CPU time that Node.js takes for a connection after it was closed. */
+const CLOSING_MS = 0.5;
 
 /** The result of a call. With `ok` an answer has arrived, which may still be invalid. */
 export type CallOutcome<Message> =
@@ -82,7 +85,8 @@ export class ClientPool {
     this.#timeout = timeout;
     this.#options = options;
     this.#mayStream = options.streams ?? true;
-    options.tls?.onChange(() => this.#renew());
+    const { tls } = options;
+    tls?.onChange(() => this.#renew(tls));
     this.#stopChecks = everySecond(() => {
       for (const connection of this.#connections) connection.checkPeer();
     });
@@ -243,11 +247,20 @@ export class ClientPool {
   }
 
   /** Closes all connections after their running calls, so that the next ones use the new certificates. */
-  #renew(): void {
-    const addresses = [...this.#peers.keys()];
-    for (const address of addresses) this.#drop(address);
-    for (const connection of this.#connections) connection.close();
-    for (const address of addresses) this.#options.disconnected?.(address);
+  #renew({ id, turns }: MeshTls): void {
+    const peers = new Map(this.#peers);
+    this.#peers.clear();
+    const pooled = new Set([...peers.values()].map(({ connection }) => connection));
+    for (const connection of this.#connections) if (!pooled.has(connection)) connection.close();
+    const sender: Sender = { node: id, untakenBytes: 0, waiting: new Set() };
+    for (const [address, { stream, connection }] of peers) {
+      this.#options.disconnected?.(address);
+      turns.take(sender, () => {
+        stream?.close();
+        connection.close();
+        turns.addLater(CLOSING_MS);
+      });
+    }
   }
 
   /** Removes a connection from the pool and closes it after its running calls. */
