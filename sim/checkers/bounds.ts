@@ -1,3 +1,4 @@
+import type { NodeId } from '../../src/base/brands.ts';
 import { MAX_DIRECT_PEERS } from '../../src/gossip/direct-broadcast.ts';
 import { type Delta, recordBytes } from '../../src/store/delta.ts';
 import type { Host, NodeProcess } from '../engine/host.ts';
@@ -10,6 +11,8 @@ const CYCLES_IN_INTERVAL = 2;
 const SERVED_PROBES = 64;
 /** Maximum number of attempts per bootstrap address and interval. The backoff starts at 250 ms minus jitter. */
 const TRIES_OF_TARGET = 8;
+/** Intervals after the report of a death in which its confirmation may run: the time to refute it, a handshake and indirect probes. */
+const CONFIRMED_WITHIN = 4;
 
 /** What a life has done in the current interval. */
 interface Work {
@@ -30,6 +33,8 @@ export const bounds: CheckerFactory = (world) => {
   const done = new WeakMap<NodeProcess, Work>();
   /** The latest exchange of each life. A second heartbeat of the same exchange is not another contact. */
   const latest = new WeakMap<NodeProcess, number>();
+  /** When a peer last reported the death of a suspect to each life. */
+  const reports = new WeakMap<NodeProcess, Map<NodeId, number>>();
   const tellingsOfInterval = Math.ceil(gossipInterval / Math.max(1, eagerMinGap)) + 1;
   // Peers that do not answer are replaced by as many others.
   const pushesOfTelling = 2 * gossipFactor;
@@ -41,6 +46,23 @@ export const bounds: CheckerFactory = (world) => {
     const fresh: Work = { interval, contacts: 0, pushes: 0, directPushes: 0, joins: 0, wakes: 0 };
     done.set(life, fresh);
     return fresh;
+  }
+
+  function noteReports({ life, input }: Step): void {
+    if (!('message' in input && 'delta' in input.message)) return;
+    for (const { id, state } of input.message.delta) {
+      if (state !== 'DEAD' || life.core.record(id)?.state !== 'SUSPECTED_DEAD') continue;
+      reports.set(life, (reports.get(life) ?? new Map<NodeId, number>()).set(id, world.now));
+    }
+  }
+
+  /** Those of the cycles, and one for each reported death (docs/protocol/failure-detection.md, "Refused connections"). */
+  function allowedContacts(life: NodeProcess): number {
+    const reported = reports.get(life);
+    for (const [id, at] of reported ?? []) {
+      if (world.now - at > CONFIRMED_WITHIN * gossipInterval) reported?.delete(id);
+    }
+    return CYCLES_IN_INTERVAL * contactsOfCycle + (reported?.size ?? 0);
   }
 
   function demand(host: Host, count: number, most: number, what: string): void {
@@ -60,8 +82,10 @@ export const bounds: CheckerFactory = (world) => {
 
   return {
     invariant: 'bounds',
-    onStep({ host, life, input, effects }: Step) {
+    onStep(step: Step) {
+      const { host, life, input, effects } = step;
       if (host.liar !== undefined) return;
+      noteReports(step);
       const work = workOf(life);
       if (input.kind === 'wake') work.wakes += 1;
       for (const effect of effects) {
@@ -74,7 +98,7 @@ export const bounds: CheckerFactory = (world) => {
         if (effect.connection === 'pooled') work.contacts += 1;
         else work.joins += 1;
       }
-      demand(host, work.contacts, CYCLES_IN_INTERVAL * contactsOfCycle, 'contacts in one interval');
+      demand(host, work.contacts, allowedContacts(life), 'contacts in one interval');
       // A graceful leave is broadcast too.
       const pushes = pushesOfTelling * (tellingsOfInterval + 1) + world.hosts.size;
       demand(host, work.pushes, pushes, 'pushes in one interval');
@@ -94,7 +118,7 @@ export const bounds: CheckerFactory = (world) => {
         demand(host, life.core.recordCount, maxMembers, 'members');
         demand(host, life.core.tombstoneCount, maxTombstones, 'tombstones');
         // A failed contact causes indirect probes.
-        const contacts = CYCLES_IN_INTERVAL * contactsOfCycle * (1 + gossipFactor) + SERVED_PROBES;
+        const contacts = allowedContacts(life) * (1 + gossipFactor) + SERVED_PROBES;
         const calls = contacts + pushesOfTelling * tellingsOfInterval + 2 * TRIES_OF_TARGET * world.hosts.size;
         demand(host, life.calls.size, calls, 'open calls');
       }

@@ -296,6 +296,7 @@ export class GossipCore {
         this.#detector.suspicionTimedOut(task.id, task.since);
         break;
       case 'confirmDeath':
+        // Must not wait, however many are due: it may be the only way for a live member to hear of a false report in time.
         if (this.#detector.suspicion(task.id, task.since) !== undefined) this.#handshakes.contact(task.id);
         break;
       case 'recall':

@@ -64,6 +64,16 @@ describe('suspicion timeout: a member reported DEAD by a peer', () => {
     expect(mesh.changes.filter(({ to }) => to === 'DEAD')).toEqual([]);
   });
 
+  it('is never shown DEAD if it is alive, even if one message reports all members', () => {
+    const mesh = formedMesh(30, 1, { stalenessThreshold: 3, deadThreshold: 5 });
+    mesh.run(10_000);
+    const records = mesh.core('n0').otherRecords();
+    mesh.poke('n0', receivedBroadcast(records.map((record) => record.with({ state: 'DEAD' }))));
+    expect(mesh.state('n0', 'n2')).toBe('SUSPECTED_DEAD');
+    mesh.run(10_000);
+    expect(mesh.changes.filter(({ to }) => to === 'DEAD')).toEqual([]);
+  });
+
   it('is not broadcast if it is a suspect already', () => {
     const { mesh, held } = withPausedMember();
     const sent = (): number => mesh.events('n0').filter(({ kind }) => kind === 'broadcastSent').length;

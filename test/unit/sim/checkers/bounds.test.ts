@@ -4,6 +4,8 @@ import type { Checker } from '../../../../sim/checkers/checker.ts';
 import type { Step } from '../../../../sim/engine/world.ts';
 import { millis, nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { Connection, Effect } from '../../../../src/gossip/effect.ts';
+import { receivedBroadcast } from '../../../helpers/inputs.ts';
+import { recordOf } from '../../../helpers/records.ts';
 import { Stage } from '../../../helpers/sim-stage.ts';
 
 let stage: Stage;
@@ -47,6 +49,19 @@ describe('bounds', () => {
       ),
     ).not.toThrow();
     expect(() => check(stage.step('n0', [contact('pooled')]))).toThrow(/^bounds: .* node n0: 23 contacts/);
+  });
+
+  it.each([
+    [2, 23],
+    [5, 22],
+  ])('allows one more contact for a reported death: after %i s the limit is %i', (seconds, limit) => {
+    stage.setRecord('n0', 'n2', { state: 'SUSPECTED_DEAD' });
+    const report = stage.step('n0', [], receivedBroadcast([recordOf({ id: 'n2', state: 'DEAD' })]));
+    check(report);
+    check(report);
+    stage.wait(seconds);
+    const contacts = times(24, () => contact('pooled'));
+    expect(() => check(stage.step('n0', contacts))).toThrow(`24 contacts in one interval, more than ${limit}`);
   });
 
   it('limits the join attempts and the wakes in an interval', () => {
