@@ -124,12 +124,9 @@ export class Broadcasts {
     if (!changes.every(({ mayGoDirect }) => mayGoDirect) || !fitsDirect(delta)) return undefined;
     const all = directRecipients(this.#context, this.#table);
     if (all === undefined) return undefined;
-    return {
-      peers: new Set(all.filter((id) => id !== subjectOf(delta))),
-      next: undefined,
-      informed: all,
-      directPeers: all.length,
-    };
+    const subject = subjectOf(delta);
+    const peers = new Set(all.filter((id) => id !== subject));
+    return { peers, next: undefined, informed: all, directPeers: all.length };
   }
 
   /** A peer is left out only if it is the subject or the source of all records. Otherwise it may lack some of them. */

@@ -38,6 +38,11 @@ export function wasSentToAll({ delta, directPeers }: Diff, table: MemberTable): 
   return table.walk.size + newcomers.length <= directPeers;
 }
 
+/** True for the handshake in which a newcomer introduces itself. Must be called before its records are merged. */
+export function isJoin({ source, delta, pushOnly }: Diff, table: MemberTable): boolean {
+  return !pushOnly && delta.some((record) => record.id === source && isNewcomer(record, table));
+}
+
 /** True for a healthy member of which this node has neither a record nor a tombstone. */
 export function isNewcomer({ id, state }: MemberRecord, table: MemberTable): boolean {
   return state === 'HEALTHY' && table.store.get(id) === undefined;

@@ -5,7 +5,7 @@ import type { Claim, MemberRecord } from '../store/record.ts';
 import type { Broadcasts } from './broadcasts.ts';
 import type { Contacts } from './contacts.ts';
 import type { Context } from './context.ts';
-import { isNewcomer, wasSentToAll } from './direct-broadcast.ts';
+import { isJoin, isNewcomer, wasSentToAll } from './direct-broadcast.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import type { FailureDetector } from './failure-detector.ts';
 import type { GracefulLeave } from './graceful-leave.ts';
@@ -96,10 +96,7 @@ export class Handshakes {
   /** Third step at B: merges what B lacked, and answers with what A still lacks. A broadcast needs no records in its answer. */
   diffReceived(call: CallId, message: Diff): void {
     if (this.#refuses(call, message)) return;
-    const isJoin =
-      !message.pushOnly &&
-      message.delta.some((record) => record.id === message.source && isNewcomer(record, this.#table));
-    if (isJoin) this.#broadcasts.preferDirect(message.source, () => this.#takeIn(message));
+    if (isJoin(message, this.#table)) this.#broadcasts.preferDirect(message.source, () => this.#takeIn(message));
     else this.#takeIn(message);
     // A peer that is leaving too must find another recipient: this node may stop before it passes the record on.
     const ownLeave = this.#gracefulLeave.hasStarted ? [this.#own.record] : [];

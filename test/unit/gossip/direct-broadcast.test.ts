@@ -124,10 +124,14 @@ describe('direct broadcast: only in a small, healthy mesh', () => {
     expect(updatesDirectly(mesh)).toBe(true);
   });
 
-  it('not after most connections have ended', () => {
+  it.each([
+    [8, true],
+    [9, false],
+  ])('after %i connections have ended: %s', (count, isDirect) => {
     const mesh = connectedMesh();
-    for (const name of mesh.ids()) mesh.poke('n7', { kind: 'disconnected', address: `${name}:1` });
-    expect(updatesDirectly(mesh)).toBe(false);
+    // n0 would connect to its successor n1 again at once.
+    for (let peer = 2; peer < 2 + count; peer += 1) mesh.poke('n0', { kind: 'disconnected', address: `n${peer}:1` });
+    expect(updatesDirectly(mesh, 'n0')).toBe(isDirect);
   });
 
   it('not while a peer is suspected', () => {
@@ -187,6 +191,19 @@ describe('direct broadcast: a receiver still relays', () => {
   ])('if it knows more peers than the sender: record of %s, sent to %i: %s', (id, directPeers, isRelayed) => {
     const mesh = connectedMesh();
     expect(relays(mesh, freshRecord(mesh, id), directPeers)).toBe(isRelayed);
+  });
+
+  it('a suspicion of a member that it does not know', () => {
+    const mesh = connectedMesh();
+    expect(relays(mesh, freshRecord(mesh, 'late').suspected(), 12)).toBe(true);
+  });
+
+  it('the return of a member of which it has a tombstone', () => {
+    const mesh = connectedMesh();
+    mesh.kill('n3');
+    mesh.run(80_000);
+    expect(mesh.core('n0').tombstoneCount).toBe(1);
+    expect(relays(mesh, freshRecord(mesh, 'n3'), 11)).toBe(true);
   });
 
   it('a suspicion, so that the suspect can refute it', () => {
