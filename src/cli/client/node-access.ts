@@ -28,11 +28,15 @@ export interface NodeVariables {
  * @param env the environment; an empty variable counts as not set
  * @returns the node, or one line per problem, safe to print
  */
-export function nodeAccess(flags: NodeFlags, env: NodeVariables): Result<NodeAccess, readonly string[]> {
+export function nodeAccess(
+  flags: NodeFlags,
+  env: NodeVariables,
+  defaultUrl = DEFAULT_URL,
+): Result<NodeAccess, readonly string[]> {
   const problems: string[] = [];
   const { MUSTER_HTTP: fromEnvironment, MUSTER_TOKEN: token } = env;
   const source = flags.http === undefined && fromEnvironment ? 'MUSTER_HTTP' : '--http';
-  const url = parseUrl(flags.http ?? (fromEnvironment || DEFAULT_URL));
+  const url = parseUrl(flags.http ?? (fromEnvironment || defaultUrl));
   if (!url.ok) problems.push(`${source}: ${url.error}`);
   if (token !== undefined && !/^[\x21-\x7e]*$/.test(token))
     problems.push('MUSTER_TOKEN: must be visible ASCII characters');

@@ -11,7 +11,7 @@ export function registerDoctor(program: Command): void {
       `
 Asks each peer whether it reaches this agent, so it also finds ports that are
 closed on the way back. Exits with 3 if it finds a problem. If the agent
-requires a token, set MUSTER_TOKEN.
+requires a token, set MUSTER_TOKEN. MUSTER_HTTP overrides its HTTP address.
 
 Examples:
   muster doctor

@@ -12,11 +12,10 @@ import { type Finding, problem } from './finding.ts';
  * @param id of the agent; undefined if the configuration does not name it
  */
 export async function checkAgent(
-  http: HttpConfig,
+  node: NodeAccess,
   id: string | undefined,
-  token: string | undefined,
 ): Promise<{ readonly members: readonly ListedMember[]; readonly findings: readonly Finding[] }> {
-  const node = accessOf(http, token);
+  const { token } = node;
   const [info, list] = await Promise.all([fetchInfo(node), fetchMemberlist(node.url, { states: [], token })]);
   if (!info.ok) {
     const { kind, message } = info.error;
@@ -27,7 +26,7 @@ export async function checkAgent(
   }
   const found = info.value.value.id;
   if (id !== undefined && found !== id) {
-    const remedy = `set MUSTER_HTTP_BIND to the address of that of ${id}`;
+    const remedy = `set MUSTER_HTTP to the address of that of ${id}`;
     return { members: [], findings: [problem('agent', `${node.url.origin} is the agent of ${found}: ${remedy}`)] };
   }
   if (!list.ok) return { members: [], findings: [problem('agent', list.error.message)] };
@@ -35,10 +34,11 @@ export async function checkAgent(
   return { members, findings: [...aboutAgent(info.value.value), aboutVersions(members)] };
 }
 
-function accessOf({ bind, tls, basePath }: HttpConfig, token: string | undefined): NodeAccess {
+/** The URL at which this host reaches an agent with these settings. */
+export function localUrl({ bind, tls, basePath }: HttpConfig): string {
   const host = isUnspecified(bind.host) ? 'localhost' : bind.host;
   const scheme = tls.cert === undefined ? 'http' : 'https';
-  return { url: new URL(`${scheme}://${formatHostPort({ ...bind, host })}${basePath}`), token };
+  return `${scheme}://${formatHostPort({ ...bind, host })}${basePath}`;
 }
 
 function aboutAgent(info: NodeInfo): readonly Finding[] {

@@ -3,11 +3,12 @@ import { ExitCode } from '../../agent/exit-code.ts';
 import { loadConfig } from '../../config/load.ts';
 import { formatProblem } from '../../config/problem.ts';
 import { readSettings } from '../../config/read.ts';
+import { nodeAccess } from '../client/node-access.ts';
 import { misused } from '../terminal/complain.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
 import { styled } from '../terminal/table.ts';
 import { visible } from '../terminal/text.ts';
-import { checkAgent } from './agent.ts';
+import { checkAgent, localUrl } from './agent.ts';
 import { checkAuthServer } from './auth-server.ts';
 import { openCertificate } from './certificate.ts';
 import { checkClock } from './clock.ts';
@@ -28,6 +29,8 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   const loaded = loadConfig(input);
   if (!loaded.ok) return misused(loaded.error.map(formatProblem));
   const config = loaded.value;
+  const node = nodeAccess({}, process.env, localUrl(config.http));
+  if (!node.ok) return misused(node.error);
   const output = standardOutput();
   let isHealthy = true;
   const show = (findings: readonly Finding[]): void => {
@@ -47,7 +50,7 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   show(await checkClock(config.cluster.apiEndpoint));
   // By default it is the host name, and the agent may have got another one as a flag.
   const id = readSettings(input, []).draft.source('nodeId')?.kind === 'default' ? undefined : config.nodeId;
-  const { members, findings: ofAgent } = await checkAgent(config.http, id, process.env['MUSTER_TOKEN']);
+  const { members, findings: ofAgent } = await checkAgent(node.value, id);
   show(ofAgent);
   show(await checkAuthServer(input));
   // Without a valid certificate every peer refuses the connection.
