@@ -33,7 +33,7 @@ export const bounds: CheckerFactory = (world) => {
   const done = new WeakMap<NodeProcess, Work>();
   /** The latest exchange of each life. A second heartbeat of the same exchange is not another contact. */
   const latest = new WeakMap<NodeProcess, number>();
-  /** When a peer last reported the death of a suspect to each life. */
+  /** For each process, when a peer last reported each of its suspects as dead. */
   const reports = new WeakMap<NodeProcess, Map<NodeId, number>>();
   const tellingsOfInterval = Math.ceil(gossipInterval / Math.max(1, eagerMinGap)) + 1;
   // Peers that do not answer are replaced by as many others.
@@ -56,7 +56,7 @@ export const bounds: CheckerFactory = (world) => {
     }
   }
 
-  /** Those of the cycles, and one for each reported death (docs/protocol/failure-detection.md, "Refused connections"). */
+  /** The contacts of the cycles, and one for each reported death (docs/protocol/failure-detection.md, "Refused connections"). */
   function allowedContacts(life: NodeProcess): number {
     const reported = reports.get(life);
     for (const [id, at] of reported ?? []) {
