@@ -34,3 +34,9 @@ test('policy difference: it hides no change, and invents none', () => {
     }),
   );
 });
+
+test('policy difference: with more than 2,000 changes, all lines are shown as replaced', () => {
+  const many = Array.from({ length: 2_001 }, (_, at) => `line ${at}`);
+  const shown = difference(textOf(['kept']), textOf(['kept', ...many]));
+  expect(shown).toEqual(['@@ line 1', '-kept', '+kept', ...many.map((line) => `+${line}`)]);
+});
