@@ -67,6 +67,11 @@ export async function runWhoami(): Promise<ExitCode> {
     else if (answers.every(({ silent }) => silent.length === 0)) {
       throw new ExplainedError(`all your sessions have ended; run ${loginCommand(profiles[0] ?? {})}`);
     } else throw new ExplainedError('no auth server says whether your sessions go on');
+    // Scripts take the exit code 0 for "signed in somewhere", so the output must say that the table is incomplete.
+    const unknown = answers.flatMap(({ silent }) => silent.map(({ id }) => id)).toSorted();
+    if (unknown.length > 0) {
+      warn('muster whoami', `the list is incomplete: your sessions at ${unknown.join(', ')} are unknown`);
+    }
   });
 }
 
