@@ -34,7 +34,7 @@ export interface ClusterRequest extends AuthServerRequest {
   readonly token: string;
 }
 
-type Addressed = Pick<ExchangeRequest, 'path' | 'headers'>;
+type Addressed = Pick<ExchangeRequest, 'path' | 'headers' | 'wantsReceipt'>;
 
 interface ClusterClientOptions extends PathOptions {
   /** The API server of this cluster. Requests never get the credentials of this server. */
@@ -96,12 +96,12 @@ export class ClusterClient {
    * @throws {HttpError} as {@link send}
    */
   async askAuthServer(request: AuthServerRequest, person?: Introduced['person']): Promise<ClusterAnswer> {
-    const { path, headers } = this.#addressedToAuthServer(request, person && 'offered');
-    if (typeof person !== 'object') return exchange(this.#connections, { ...request, path, headers });
+    const addressed = { ...request, ...this.#addressedToAuthServer(request, person && 'offered') };
+    if (typeof person !== 'object') return exchange(this.#connections, addressed);
     const introduction = introduce(request.cluster, request.user, this.#certificate, person);
     const json = Buffer.from(JSON.stringify({ introduction }));
-    const withBody = { ...headers, 'content-type': 'application/json', 'content-length': json.length };
-    return exchange(this.#connections, { ...request, path, headers: withBody, body: Readable.from([json]) });
+    const withBody = { ...addressed.headers, 'content-type': 'application/json', 'content-length': json.length };
+    return exchange(this.#connections, { ...addressed, headers: withBody, body: Readable.from([json]) });
   }
 
   get #certificate(): Certificate {
@@ -141,7 +141,7 @@ export class ClusterClient {
     const { cluster, path, headers, user } = request;
     const introduction = introduce(cluster, user, this.#certificate, person);
     const ofGateway = { via: `1.1 ${this.#options.config.nodeId}`, [INTRODUCTION_HEADER]: introduction };
-    return { path: `/clusters/${cluster}${path}`, headers: { ...headers, ...ofGateway } };
+    return { path: `/clusters/${cluster}${path}`, headers: { ...headers, ...ofGateway }, wantsReceipt: true };
   }
 
   async #connect(cluster: string): Promise<Socket> {

@@ -7,6 +7,9 @@ import { type ConnectionPool, rawRequest } from '../../net/raw-http.ts';
 /** Until the answer begins. Kubernetes itself ends requests after 60 s. */
 export const ANSWER_MS = 65_000;
 
+/** Until an auth server has confirmed a request on a pooled connection. As long as a new connection may take. */
+const RECEIPT_MS = 5_000;
+
 /** Answers before the real one, such as 103. Each costs time, and no server has reason for more. */
 const MAX_INTERIM_ANSWERS = 10;
 
@@ -18,6 +21,11 @@ export interface ExchangeRequest {
   readonly path: string;
   readonly headers: OutgoingHttpHeaders;
   readonly body?: Readable | undefined;
+  /**
+   * Whether the next server is an auth server. That responds to `Expect: 100-continue` at once, also in earlier releases, which tells a slow
+   * API server from a pooled connection whose relay or cluster has vanished.
+   */
+  readonly wantsReceipt?: boolean;
   /** Cancels the request, and ends its answer. */
   readonly signal: AbortSignal;
 }
@@ -38,7 +46,13 @@ export async function exchange(pool: ConnectionPool, request: ExchangeRequest): 
   const { cluster, method, path, headers, body, signal } = request;
   // The server may have executed anything else.
   const isRepeatable = method === 'GET' && headers['upgrade'] === undefined;
-  const asked = rawRequest(pool, { host: cluster, method, path, headers, signal });
+  // Node.js confirms no upgrade.
+  const wantsReceipt = request.wantsReceipt === true && headers['upgrade'] === undefined;
+  // With `Expect`, Node.js writes the headers before it knows that no body follows, and would announce chunks.
+  const length = body === undefined && method !== 'GET' ? { 'content-length': 0 } : {};
+  const fields = wantsReceipt ? { ...headers, ...length, expect: '100-continue' } : headers;
+  const asked = rawRequest(pool, { host: cluster, method, path, headers: fields, signal });
+  let unconfirmed: NodeJS.Timeout | undefined;
   const overdue = setTimeout(() => {
     asked.destroy(new HttpError('CLUSTER_TIMEOUT', `${cluster} does not answer within ${ANSWER_MS / 1_000} s`));
   }, ANSWER_MS);
@@ -53,9 +67,17 @@ export async function exchange(pool: ConnectionPool, request: ExchangeRequest): 
       interimAnswers += 1;
       if (interimAnswers > MAX_INTERIM_ANSWERS) refuse('too many interim answers');
     };
+    const checkReceipt = (): void => {
+      if (asked.socket?.bytesRead !== bytesBefore) return;
+      // They have probably taken the same path.
+      for (const idle of pool.freeSockets[pool.getName({ host: cluster, port: 80 })]?.slice() ?? []) idle.destroy();
+      if (isRepeatable) resolve('repeat');
+      asked.destroy(new HttpError('CLUSTER_TIMEOUT', `${cluster} does not answer within ${RECEIPT_MS / 1_000} s`));
+    };
     asked
       .on('socket', ({ bytesRead }) => {
         bytesBefore = bytesRead;
+        if (wantsReceipt && asked.reusedSocket) unconfirmed = setTimeout(checkReceipt, RECEIPT_MS);
       })
       .on('continue', countInterim)
       .on('information', countInterim)
@@ -88,6 +110,9 @@ export async function exchange(pool: ConnectionPool, request: ExchangeRequest): 
     // The rest of a body that the server does not want: otherwise no other request could follow on the connection of the client.
     asked.once('close', () => body.resume());
   }
-  const outcome = await answered.finally(() => clearTimeout(overdue));
+  const outcome = await answered.finally(() => {
+    clearTimeout(overdue);
+    clearTimeout(unconfirmed);
+  });
   return outcome === 'repeat' ? exchange(pool, request) : outcome;
 }
