@@ -4,9 +4,11 @@ import { registerLogin } from '../auth/browser/login.ts';
 import { Logouts } from '../auth/browser/logouts.ts';
 import { type PageProviderSetting, presentProvider } from '../auth/browser/provider-login.ts';
 import { StoredPersons } from '../auth/browser/stored-persons.ts';
+import { registerWhoami } from '../auth/browser/whoami.ts';
 import { registerDiscovery, type ServerInfo } from '../auth/discovery.ts';
 import type { Identity, IdentitySources } from '../auth/identity/identity.ts';
 import type { ProviderSettings } from '../auth/identity/oidc.ts';
+import { HEADLAMP_PATH } from '../auth/paths.ts';
 import { type PolicyRoutesOptions, registerHeldDirectives, registerPolicyProofs } from '../auth/policy/routes.ts';
 import { logRefusals } from '../auth/refusal-log.ts';
 import { registerSignIn, type SignInOptions } from '../auth/routes.ts';
@@ -83,7 +85,7 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
   const { basePath = '' } = agent;
   const clientOf: ClientOf = ({ socket, ip }) => tunnelled?.get(connectionKey(socket)) ?? subscriberOf(ip);
   const app = createServer({ certificate, basePath, connections, clientOf, sendErrorPage, metrics, logger });
-  registerViews(app);
+  registerViews(app, basePath);
   app.decorateRequest('identity', null);
   app.decorateRequest('policyKey', null);
   logRefusals(app, logger);
@@ -112,13 +114,15 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
     const persons = new StoredPersons(options.api, secret, logger);
     const sweeping = setInterval(() => presentProvider(provider) && void persons.sweep(), SWEEP_MS).unref();
     app.addHook('onClose', async () => clearInterval(sweeping));
-    const login = registerLogin(app, { sources, provider, secure, secret, logouts, persons, signIns, logger });
+    const shared = { sources, signIns, secure, secret, basePath, logger };
+    const login = registerLogin(app, { ...shared, provider, logouts, persons });
+    const hasHeadlamp = frontend !== undefined;
+    registerWhoami(app, login, hasHeadlamp ? `${basePath}${HEADLAMP_PATH}/` : undefined);
     registerForwarding(app, agent, {
       ...login,
       admit: async (request, reply) => (request.policyKey === null ? login.admit.call(app, request, reply) : undefined),
     });
-    const shared = { agent, login, sources, signIns, secure, secret, basePath, logger };
-    registerClusters(app, { ...shared, config: server, client: clusters, hasHeadlamp: frontend !== undefined });
+    registerClusters(app, { ...shared, agent, login, sessions, config: server, client: clusters, hasHeadlamp });
     if (frontend !== undefined) registerHeadlamp(app, { frontend, clusters, admit: login.admit });
     registerDrain(app);
   });

@@ -12,9 +12,11 @@ import {
   type SessionCookie,
   type SessionEnd,
 } from '../../http/middleware/cookie-sessions.ts';
-import { HttpError } from '../../http/middleware/errors.ts';
+import { answerError } from '../../http/middleware/error-answers.ts';
+import { type ErrorBody, HttpError } from '../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../http/middleware/negotiation.ts';
-import { sendPage } from '../../http/ui/page.ts';
+import { sendErrorPage, sendPage } from '../../http/ui/page.ts';
+import { askedPage, withBasePath } from '../../http/ui/person-return.ts';
 import {
   hasLoginEnded,
   type Identity,
@@ -53,6 +55,8 @@ interface LoginOptions {
   /** Whether the server uses TLS. */
   readonly secure: boolean;
   readonly secret: CookieSecret;
+  /** The path below which a proxy serves this server; empty for none. */
+  readonly basePath: string;
   readonly logouts: Logouts;
   readonly persons: StoredPersons;
   /** Ends the sessions of a login in all other clusters. Never rejects. */
@@ -83,7 +87,7 @@ export interface Login {
 
 /** Lets people log in with their browser. */
 export function registerLogin(app: FastifyInstance, options: LoginOptions): Login {
-  const { sources, provider, secure, secret, logouts, persons, signIns, logger } = options;
+  const { sources, provider, secure, secret, basePath, logouts, persons, signIns, logger } = options;
   const sessions = new CookieSessions<LoginCookie>(LIFETIME_MS, Date.now, () => `page ${secret()}`);
   const quota = new LoginQuota();
   const scope = { secure, basePath: '' };
@@ -177,30 +181,39 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     logger.info({ code: 'LOGGED_IN', source, subject, username, requestId: request.id }, 'login in a browser');
     const { cookie: value, maxAge } = await newCookie(identity);
     await logOut(request);
-    return reply.setCookie(name, value, { ...cookieFields, maxAge }).redirect(page, 303);
+    return reply.setCookie(name, value, { ...cookieFields, maxAge }).redirect(withBasePath(page, basePath), 303);
   };
 
   app.register(cookie);
   app.addHook('onRequest', refreshLogouts);
   const toProvider = registerProviderLogin(app, provider, options, begin);
-  const toLogin = async (request: FastifyRequest, reply: FastifyReply, page: string): Promise<FastifyReply> =>
-    presentProvider(provider) === undefined ? reply.redirect(LOGIN) : toProvider(request, reply, page);
-  app.get<{ Querystring: { page?: unknown } }>(`${LOGIN}/new`, async (request, reply) =>
-    toLogin(request, reply, typeof request.query.page === 'string' ? request.query.page : '/'),
-  );
+  const toLogin = async (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => {
+    const page = askedPage(request);
+    if (presentProvider(provider) !== undefined) return toProvider(request, reply, page ?? '/');
+    return reply.redirect(`${basePath}${LOGIN}${page === undefined ? '' : `?page=${encodeURIComponent(page)}`}`);
+  };
+  const sendForm = async (reply: FastifyReply, problem?: string): Promise<FastifyReply> => {
+    const issuer = presentProvider(provider)?.source.info.issuer;
+    const page = askedPage(reply.request);
+    return sendPage(reply, 'login', { problem, page, provider: issuer && new URL(issuer).host });
+  };
+  /** After a wrong token, the form still offers the provider. */
+  const sendFormError = async (reply: FastifyReply, body: ErrorBody): Promise<FastifyReply> =>
+    body.code === 'UNAUTHENTICATED' ? sendForm(reply, body.message) : sendErrorPage(reply, body);
+  app.get(`${LOGIN}/new`, toLogin);
   app.register(async (forms) => {
     forms.register(formbody);
-    forms.get(LOGIN, async (_request, reply) => {
-      const issuer = presentProvider(provider)?.source.info.issuer;
-      return sendPage(reply, 'login', { problem: undefined, provider: issuer && new URL(issuer).host });
-    });
+    forms.setErrorHandler(async (thrown, request, reply) =>
+      answerError(thrown, request, reply, { logger, sendErrorPage: sendFormError }),
+    );
+    forms.get(LOGIN, async (_request, reply) => sendForm(reply));
     forms.post<{ Body: z.infer<typeof FORM> }>(LOGIN, { schema: { body: FORM } }, async (request, reply) => {
       request.headers.authorization = `Bearer ${request.body.token.trim()}`;
-      return begin(await sources.identify(request), request, reply);
+      return begin(await sources.identify(request), request, reply, askedPage(request));
     });
     forms.post('/logout', async (request, reply) => {
       await logOut(request);
-      return reply.clearCookie(name, cookieFields).redirect(LOGIN, 303);
+      return reply.clearCookie(name, cookieFields).redirect(basePath + LOGIN, 303);
     });
   });
 
@@ -209,10 +222,10 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     if (session !== undefined) {
       if (request.cookies[againName] !== session.id || !isNavigation(request)) return undefined;
       // Only once: the other clusters stay in reach while the provider is down.
-      return toLogin(request, reply.clearCookie(againName, cookieFields), request.url);
+      return toLogin(request, reply.clearCookie(againName, cookieFields));
     }
     const identity = isNavigation(request) ? await sources.find(request) : await sources.identify(request);
-    if (identity === undefined) return toLogin(request, reply, request.url);
+    if (identity === undefined) return toLogin(request, reply);
     checkGrants(identity);
     request.identity = identity;
     return undefined;

@@ -11,8 +11,6 @@ import type { CookieSecret } from './cookie-secret.ts';
 const CALLBACK = '/login/callback';
 /** How long a person may take at the provider. */
 const PATIENCE_MS = 10 * 60_000;
-/** A path that browsers resolve to this server. With a longer one, the cookie would have more than the 4 KB that browsers accept. */
-const OWN_PAGE = /^\/(?![/\\])[!-~]{0,2000}$/;
 
 /** The OpenID Connect provider at which people log in with their browser. */
 export interface PageProvider {
@@ -42,7 +40,7 @@ type Begin = (identity: Identity, request: FastifyRequest, reply: FastifyReply, 
  * Lets people log in at the OpenID Connect provider.
  *
  * @param begin begins the session of a user and opens a page
- * @returns sends a browser to the provider; it comes back to `page`
+ * @returns sends a browser to the provider; it comes back to `page`, which must be a path of this server
  */
 export function registerProviderLogin(
   app: FastifyInstance,
@@ -95,7 +93,7 @@ export function registerProviderLogin(
     const { cookie, maxAge } = logins.begin({
       ...pending,
       issuer: source.info.issuer,
-      page: OWN_PAGE.test(page) ? page : '/',
+      page,
     });
     return reply.setCookie(nameOf(pending.state), cookie, { ...cookieFields, maxAge }).redirect(address.href);
   }

@@ -83,7 +83,7 @@ export class Sessions {
       if (isLater(former, identity)) throw notSignedIn();
       if (this.#mayUse(former, identity, identity.grants))
         return place.isMarked ? ok(former) : this.#mark(identity, former);
-      throw new HttpError('NO_GRANT', 'You have a session with a role that is not granted any more: end it first.');
+      throw noLongerGranted();
     });
     return { session, isNew };
   }
@@ -100,6 +100,21 @@ export class Sessions {
     if (!this.#mayUse(found, identity, loginOf(found).claims === undefined ? formerGrants : grants))
       throw notSignedIn();
     return found;
+  }
+
+  /**
+   * The session that {@link findOrSignIn} would return, or the draft of the one that it would begin. It writes nothing.
+   *
+   * @throws {HttpError} as {@link findOrSignIn}
+   */
+  async preview(identity: Identity): Promise<SignIn | Draft> {
+    const place = await this.#locate(identity);
+    if (place.hasEnded) throw loginEnded();
+    const former = this.#presentAt(place);
+    if (former === undefined) return draftSession(identity, {}, this.#settings, this.#canImpersonate());
+    if (isLater(former, identity)) throw notSignedIn();
+    if (this.#mayUse(former, identity, identity.grants)) return former;
+    throw noLongerGranted();
   }
 
   /** The present sessions of all users. */
@@ -274,6 +289,10 @@ function isLater(session: SignIn, { provenAt = unixMillis(Number.MAX_SAFE_INTEGE
 
 function loginEnded(): HttpError {
   return new HttpError('LOGIN_ENDED', 'Your session in this cluster has been ended. Log in again.');
+}
+
+function noLongerGranted(): HttpError {
+  return new HttpError('NO_GRANT', 'You have a session with a role that is not granted any more: end it first.');
 }
 
 function notSignedIn(): HttpError {

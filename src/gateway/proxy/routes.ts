@@ -5,11 +5,13 @@ import type { Login } from '../../auth/browser/login.ts';
 import type { ServerInfo } from '../../auth/discovery.ts';
 import type { IdentitySources } from '../../auth/identity/identity.ts';
 import { HEADLAMP_PATH } from '../../auth/paths.ts';
+import type { Sessions } from '../../auth/sessions/sessions.ts';
 import { MAX_ID_BYTES, PLAIN_NAME } from '../../base/brands.ts';
 import type { AuthConfig } from '../../config/auth.ts';
 import { answerError } from '../../http/middleware/error-answers.ts';
 import { type ErrorBody, HttpError } from '../../http/middleware/errors.ts';
 import { registerLive } from '../streams/register.ts';
+import { registerAccess } from './access.ts';
 import { AutomaticSignIns } from './automatic-sign-ins.ts';
 import { type Call, logAtEnd } from './call.ts';
 import type { ClusterClient } from './client.ts';
@@ -32,6 +34,7 @@ export interface ClustersOptions {
   readonly agent: AuthConfig['agent'];
   readonly sources: IdentitySources;
   readonly signIns: SignIns;
+  readonly sessions: Sessions;
   /** Whether the server uses TLS. */
   readonly secure: boolean;
   readonly secret: CookieSecret;
@@ -85,6 +88,7 @@ export function registerClusters(app: FastifyInstance, options: ClustersOptions)
       await admit(request, call);
     });
     registerTokens(scope, { ...options, cookies, open });
+    registerAccess(scope, { ...options, open });
     const { blocks } = sources;
     scope.register(async (others) => registerForwarding(others, { client, cookies, open, login, blocks, automatic }));
   }

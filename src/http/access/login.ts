@@ -7,6 +7,7 @@ import type { Metrics } from '../../observability/metrics.ts';
 import { MEMBERLIST_PATH } from '../api/model/paths.ts';
 import { type CookieScope, cookieName, cookieOptions } from '../middleware/cookie-sessions.ts';
 import { sendPage } from '../ui/page.ts';
+import { askedPage, withBasePath } from '../ui/person-return.ts';
 import { type Authentication, checkToken, refused } from './authenticator.ts';
 
 const LOGIN_PATH = '/login';
@@ -34,9 +35,9 @@ export function registerCookies(app: FastifyInstance, { sessions }: Authenticati
 export function registerLogin(app: FastifyInstance, { authentication, metrics, ...scope }: LoginOptions): void {
   const name = cookieName('muster-session', scope);
   app.register(formbody);
-  app.get(LOGIN_PATH, { schema: { hide: true } }, async (_request, reply) => {
+  app.get(LOGIN_PATH, { schema: { hide: true } }, async (request, reply) => {
     reply.header('cache-control', 'no-store');
-    return sendPage(reply, 'login', { problem: undefined });
+    return sendPage(reply, 'login', { problem: undefined, page: askedPage(request) });
   });
   app.post<{ Body: z.infer<typeof LOGIN_FORM> }>(
     LOGIN_PATH,
@@ -49,7 +50,7 @@ export function registerLogin(app: FastifyInstance, { authentication, metrics, .
       const { cookie: value, maxAge } = authentication.sessions.begin(outcome.principal);
       return reply
         .setCookie(name, value, { ...cookieOptions(scope), maxAge })
-        .redirect(`${scope.basePath}${MEMBERLIST_PATH}`, 303);
+        .redirect(withBasePath(askedPage(request) ?? MEMBERLIST_PATH, scope.basePath), 303);
     },
   );
   app.post(LOGOUT_PATH, { config: { access: 'read' }, schema: { hide: true } }, async (request, reply) => {

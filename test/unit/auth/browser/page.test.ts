@@ -21,6 +21,7 @@ import { READ_TOKEN, setUpSecured } from '../../http/secured.ts';
 const TOKEN = 'alice-0123456789';
 const GRANTS = [{ role: 'view', period: '1h' }];
 const RULES = [{ when: { groups: 'platform' }, grants: GRANTS }];
+const LOGIN_FOR_LIST = `/login?page=${encodeURIComponent(MEMBERLIST)}`;
 const HOUR = 3_600_000;
 
 let folder: string;
@@ -31,7 +32,7 @@ beforeEach(async () => {
 afterEach(async () => rm(folder, { recursive: true }));
 
 /** An auth server with the user alice in front of an agent. */
-async function setUp({ agent, issuer }: { agent: string; issuer?: string }) {
+async function setUp({ agent, issuer, basePath = '' }: { agent: string; issuer?: string; basePath?: string }) {
   const users = { current: usersOf({ users: [{ name: 'alice', token: TOKEN, grants: GRANTS }], rules: RULES }) };
   const oidc =
     issuer === undefined
@@ -47,7 +48,7 @@ async function setUp({ agent, issuer }: { agent: string; issuer?: string }) {
     sources: new IdentitySources([...(oidc === undefined ? [] : [oidc]), new UsersFileSource(users)]),
     provider: oidc && { source: oidc, clientId: 'muster-page' },
     secret: () => 'of all replicas',
-    agent: { url: agent, tokenFile: join(folder, 'tokens') },
+    agent: { url: agent, tokenFile: join(folder, 'tokens'), basePath },
   });
   return { app, users, url: await app.listen({ host: '127.0.0.1', port: 0 }) };
 }
@@ -122,7 +123,7 @@ describe('the page of the auth server', () => {
   it('is for people who log in with a token, until they log out', async () => {
     const { url } = await setUp({ agent: await startAgent() });
     const alice = new Visitor();
-    expect(await alice.open(`${url}/members/prod-us`)).toMatchObject({ status: 200, url: `${url}/login` });
+    expect(await alice.open(`${url}/`)).toMatchObject({ status: 200, url: `${url}/login` });
     expect(await alice.post(`${url}/login`, { token: 'wrong-0123456789' })).toMatchObject({ status: 401 });
     const page = await alice.post(`${url}/login`, { token: TOKEN });
     expect(page).toMatchObject({ status: 200, url: url + MEMBERLIST });
@@ -131,7 +132,7 @@ describe('the page of the auth server', () => {
     for (const [name, value] of alice.cookies) stolen.cookies.set(name, value);
     expect(await alice.post(`${url}/logout`, { _csrf: '' })).toMatchObject({ status: 200, url: `${url}/login` });
     for (const visitor of [alice, stolen]) {
-      expect(await visitor.open(url + MEMBERLIST)).toMatchObject({ url: `${url}/login` });
+      expect(await visitor.open(url + MEMBERLIST)).toMatchObject({ url: url + LOGIN_FOR_LIST });
     }
   });
 
@@ -188,13 +189,13 @@ describe('the page of the auth server', () => {
     await alice.post(`${url}/login`, { token: TOKEN });
     const before = users.current;
     users.current = usersOf({ users: [{ name: 'alice', token: TOKEN }] });
-    expect(await alice.open(url + MEMBERLIST)).toMatchObject({ url: `${url}/login` });
+    expect(await alice.open(url + MEMBERLIST)).toMatchObject({ url: url + LOGIN_FOR_LIST });
     const headers = { authorization: `Bearer ${TOKEN}` };
     expect(await new Visitor().open(url + MEMBERLIST, { headers })).toMatchObject({ status: 403 });
     users.current = before;
     expect(await alice.open(url + MEMBERLIST)).toMatchObject({ url: url + MEMBERLIST });
     vi.setSystemTime(Date.now() + 8 * HOUR);
-    expect(await alice.open(url + MEMBERLIST)).toMatchObject({ url: `${url}/login` });
+    expect(await alice.open(url + MEMBERLIST)).toMatchObject({ url: url + LOGIN_FOR_LIST });
   });
 
   it('gives a browser session no credentials and lets it change nothing', async () => {
@@ -228,6 +229,44 @@ describe('the page of the auth server', () => {
       const json = await alice.open(url + MEMBERLIST, { headers: { accept: 'application/json' } });
       expect(json.text).toContain('"code":"AGENT_UNAVAILABLE"');
     }
+  });
+});
+
+describe('return after a login with a token', () => {
+  const formOf = ({ url, text: page }: Shown): string => new URL(/action="([^"]+)"/.exec(page)?.[1] ?? '', url).href;
+
+  it.each(['', '/muster'])(
+    'leads to the page with its query, also after a wrong token, below "%s"',
+    async (basePath) => {
+      const { url } = await setUp({ agent: await startServer((_, response) => response.end()), basePath });
+      const wanted = `${url}${basePath}${MEMBERLIST}?labelSelector=env%3Dprod&q=a+%22b%22`;
+      const alice = new Visitor();
+      const again = await alice.post(formOf(await alice.open(wanted)), { token: 'wrong-0123456789' });
+      expect(again.status).toBe(401);
+      expect(await alice.post(formOf(again), { token: TOKEN })).toMatchObject({ status: 200, url: wanted });
+      expect(alice.redirects.filter((address) => !address.startsWith(url + basePath))).toEqual([]);
+    },
+  );
+
+  it('leads only to pages of the same server, at an auth server and at an agent', async () => {
+    const { app } = await setUp({ agent: `http://${await closedAddress()}` });
+    const others = ['//a.test', '/\\a.test', '/\t/a.test', 'https://a.test', 'a.test', '/\r\nx: y', '/logout', ''];
+    const queries = [...others, `/${'a'.repeat(2_001)}`].map((page) => `page=${encodeURIComponent(page)}`);
+    for (const [server, token, start] of [
+      [app, TOKEN, '/'],
+      [setUpSecured().app, READ_TOKEN, MEMBERLIST],
+    ] as const) {
+      const returnOf = async (query: string) =>
+        (await server.inject({ method: 'POST', url: `/login?${query}`, payload: { token } })).headers.location;
+      for (const query of [...queries, 'page=/a&page=/b']) expect(await returnOf(query), query).toBe(start);
+      expect(await returnOf('page=/members/prod-us')).toBe('/members/prod-us');
+    }
+  });
+
+  it('is kept in the link to the provider, which is still offered after a wrong token', async () => {
+    const { url } = await setUp({ agent: await startAgent(), issuer: `http://${await closedAddress()}` });
+    const again = await new Visitor().post(`${url}/login?page=/members/%22us`, { token: 'wrong-0123456789' });
+    expect(again.text).toContain('href="/login/new?page=%2Fmembers%2F%22us"');
   });
 });
 
@@ -265,6 +304,7 @@ describe('login at an OpenID Connect provider', () => {
     const shown = await alice.open(`${first.url}/login/new?page=/members/prod-us`, { headers });
     expect(shown).toMatchObject({ status: 200, url: `${second.url}/members/prod-us` });
     expect(alice.cookies.get('muster-page')).not.toBe(former);
+    expect(await alice.open(`${second.url}/login/new?page=//a.test`)).toMatchObject({ url: second.url + MEMBERLIST });
   });
 
   it('lets nobody in whom the rules give no grant', async () => {

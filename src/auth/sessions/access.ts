@@ -1,0 +1,36 @@
+/** What a login gets in a cluster, as people and programs see it without signing in. */
+import * as z from 'zod';
+import { described } from './description.ts';
+import type { Draft } from './draft.ts';
+import type { SignIn } from './sign-in.ts';
+import { isProvided } from './status.ts';
+
+const GRANT = z.object({ role: z.string().optional(), namespaces: z.array(z.string()).readonly().optional() });
+
+/** Gateways parse it too, so that they pass on nothing else. */
+export const ACCESS = z.object({
+  status: z.enum(['GRANTED', 'NONE', 'UNKNOWN']),
+  grants: z.array(GRANT),
+  /** What the rules grant and the cluster can not give. */
+  refused: z.array(GRANT.extend({ message: z.string() })).optional(),
+  impersonates: z.boolean().optional(),
+  /** Whether the grants are in force. Otherwise they are those of the rules, which the cluster's RBAC may still refuse. */
+  hasSession: z.boolean().optional(),
+  /** The code of an error. */
+  reason: z.string().optional(),
+  message: z.string().optional(),
+});
+
+export type ClusterGrants = z.infer<typeof ACCESS>;
+
+/** @throws {HttpError} NO_GRANT if the cluster refuses the session */
+export function accessOf(found: SignIn | Draft): ClusterGrants {
+  const { grants, refused = [], impersonation } = 'spec' in found ? described(found) : found;
+  return ACCESS.parse({
+    status: 'GRANTED',
+    grants,
+    refused: refused.filter(({ role }) => role !== undefined),
+    impersonates: impersonation !== undefined,
+    hasSession: 'spec' in found && isProvided(found),
+  });
+}

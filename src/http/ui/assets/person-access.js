@@ -1,0 +1,53 @@
+// Asks the auth server what the person gets in a cluster. The responses stay in this page.
+
+/** Browsers have six connections to a server, and the live updates need two. */
+const AT_ONCE = 3;
+/** Longer than the auth server waits for a cluster. */
+const TIMEOUT_MS = 15_000;
+
+/**
+ * As in docs/reference/browser-api.md.
+ *
+ * @typedef {{ role?: string, namespaces?: string[] }} Grant
+ * @typedef {object} Access
+ * @property {'GRANTED' | 'NONE' | 'UNKNOWN'} status
+ * @property {Grant[]} grants
+ * @property {(Grant & { message: string })[]} [refused]
+ * @property {boolean} [impersonates]
+ * @property {boolean} [hasSession]
+ * @property {string} [message]
+ */
+
+/** @type {(() => void)[]} */
+const waiting = [];
+let running = 0;
+
+/**
+ * @param {string} server the base path
+ * @param {string} cluster
+ * @param {() => boolean} isWanted asked when the turn comes: the row may have scrolled away
+ * @returns {Promise<Access | undefined>} never rejects
+ */
+export async function accessTo(server, cluster, isWanted) {
+  if (running < AT_ONCE) running += 1;
+  else await new Promise((resolve) => waiting.push(() => resolve(undefined)));
+  const access = isWanted() ? await request(`${server}/clusters/${encodeURIComponent(cluster)}/access`) : undefined;
+  const next = waiting.shift();
+  if (next === undefined) running -= 1;
+  else next();
+  return access;
+}
+
+/**
+ * @param {string} url
+ * @returns {Promise<Access>}
+ */
+async function request(url) {
+  try {
+    const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    const body = await response.json();
+    return response.ok ? body : { status: 'UNKNOWN', grants: [], message: String(body.message) };
+  } catch {
+    return { status: 'UNKNOWN', grants: [], message: 'The auth server does not respond.' };
+  }
+}
