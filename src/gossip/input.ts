@@ -7,8 +7,13 @@ export type ExchangeId = number;
 /** Identifies a call from a peer. The runtime assigns it and uses it to match the answer. */
 export type CallId = number;
 
-/** Why a call of this node got no usable answer. `connection_refused`: no process listens at the address. */
-export type ExchangeFailure = 'connection_refused' | 'unreachable' | 'timeout' | 'refused' | 'bad_answer';
+/**
+ * Why a call of this node got no usable answer.
+ *
+ * - `connection_refused`: no process listens at the address.
+ * - `closed`: a new connection was accepted and closed without a byte, as by a load balancer whose agent is down.
+ */
+export type ExchangeFailure = 'connection_refused' | 'closed' | 'unreachable' | 'timeout' | 'refused' | 'bad_answer';
 
 /** Everything that can happen to a node. The same inputs in the same order and at the same times replay a run exactly. */
 export type Input =

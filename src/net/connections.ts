@@ -53,7 +53,7 @@ type Ranked = Map<string, Set<Connection>>;
  */
 export class Connections {
   readonly #limits: ConnectionLimits;
-  readonly #closed: (reason: ConnectionEnd, remote: string) => void;
+  readonly #closed: (reason: ConnectionEnd, remote: string, socket: Socket) => void;
   readonly #keyOf: (socket: Socket) => string;
   /** By their keys. */
   readonly #open = new Map<string, Connection>();
@@ -64,12 +64,12 @@ export class Connections {
   #checkedAt = 0;
 
   /**
-   * @param closed is called for each connection that was closed because of a limit
+   * @param closed is called just before a connection is closed because of a limit
    * @param keyOf identifies a connection, also in `used` and `closed`; the same for a TLS socket and the one beneath it
    */
   constructor(
     limits: ConnectionLimits,
-    closed: (reason: ConnectionEnd, remote: string) => void,
+    closed: (reason: ConnectionEnd, remote: string, socket: Socket) => void,
     keyOf: (socket: Socket) => string = remoteOf,
   ) {
     this.#keyOf = keyOf;
@@ -187,7 +187,7 @@ export class Connections {
   }
 
   #close(connection: Connection, reason: ConnectionEnd): void {
-    this.#closed(reason, connection.remote);
+    this.#closed(reason, connection.remote, connection.socket);
     this.#remove(connection);
     connection.socket.destroy();
   }

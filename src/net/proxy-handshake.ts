@@ -27,6 +27,9 @@ export class ProxyRefusal extends ProxyError {
   }
 }
 
+/** A SOCKS5 proxy reports that the server has refused its connection. HTTP has no status that means only this. */
+export class TargetRefused extends ProxyError {}
+
 /** Names the proxy in an error of the connection to it. The failures of a gateway stay as they are: to the user it is the server. */
 export function proxyFailure(error: unknown, proxy: HttpProxy, server: HostPort, hasConnected = false): unknown {
   if (error instanceof ProxyError || proxy.target !== undefined) return error;
@@ -87,12 +90,13 @@ export async function connectHandshake(
 }
 
 const SOCKS = { version: 5, noCredentials: 0, password: 2, connect: 1, ipv4: 1, name: 3, ipv6: 4 } as const;
+const CONNECTION_REFUSED = 5;
 /** By reply code (RFC 1928, section 6), with the HTTP status that has the same remedy. */
 const SOCKS_REFUSALS: ReadonlyMap<number, readonly [string, number]> = new Map([
   [2, ['not allowed', 403]],
   [3, ['network unreachable', 502]],
   [4, ['host unreachable', 502]],
-  [5, ['connection refused', 502]],
+  [CONNECTION_REFUSED, ['connection refused', 502]],
   [6, ['timed out', 504]],
 ]);
 
@@ -108,8 +112,8 @@ export async function socksHandshake(
   signal: AbortSignal,
 ): Promise<void> {
   const { user = Buffer.of(), password = Buffer.of() } = proxy.socks ?? {};
-  const refusal = (what: string, remedy: string): ProxyError =>
-    new ProxyError(`the proxy ${proxyName(proxy)} answers "${what}" for ${formatHostPort(server)}; ${remedy}`);
+  const refusal = (what: string, remedy: string, Kind = ProxyError): ProxyError =>
+    new Kind(`the proxy ${proxyName(proxy)} answers "${what}" for ${formatHostPort(server)}; ${remedy}`);
   const exchange = async (message: Iterable<number>, length: number): Promise<Buffer> => {
     socket.write(Buffer.from([...message]));
     return receive(socket, length, signal);
@@ -128,7 +132,7 @@ export async function socksHandshake(
   const [, reply = 0] = await exchange(request, 2);
   if (reply !== 0) {
     const [what, status] = SOCKS_REFUSALS.get(reply) ?? [`failure ${reply}`, 502];
-    throw refusal(what, remedyFor(status, proxy, server));
+    throw refusal(what, remedyFor(status, proxy, server), reply === CONNECTION_REFUSED ? TargetRefused : ProxyError);
   }
   // The address and port from which the proxy has connected.
   const [, type, first = 0] = await receive(socket, 3, signal);

@@ -6,7 +6,9 @@ import { millis, nodeId } from '../../src/base/brands.ts';
 import { listen } from '../../src/http/middleware/server.ts';
 import { dialUrl } from '../../src/net/dial.ts';
 import { parseProxyUrl } from '../../src/net/proxy.ts';
+import { CAUSES } from '../../src/node/grpc/causes.ts';
 import { ClientPool, type ClientPoolOptions } from '../../src/node/grpc/client-pool.ts';
+import { portLimits } from '../../src/node/grpc/port-limits.ts';
 import { gossipService } from '../../src/node/grpc/service.ts';
 import type { MeshTls } from '../../src/node/tls/mesh-tls.ts';
 import { createLogger } from '../../src/observability/logger.ts';
@@ -46,6 +48,8 @@ beforeAll(async () => {
   const ingress = (bind: string): Listener => ({ rules: `mode http\n${dead}`, tls: web, bind });
   haproxy = await startHaproxy<string>({
     dead,
+    down: `${dead} check disabled`,
+    sni: `tcp-request inspect-delay 5s\ntcp-request content accept if { req.ssl_hello_type 1 }\n${dead}`,
     reject: 'tcp-request connection reject',
     silent: `server agent 127.0.0.1:${(silent.address() as AddressInfo).port}`,
     http: `mode http\n${dead}`,
@@ -64,7 +68,7 @@ afterAll(async () => {
 });
 
 /** Why a call to an address fails. */
-async function causeAt(address = '', mode: Mode, options: ClientPoolOptions = {}, timeout = HANG_MS): Promise<string> {
+async function failureAt(address = '', mode: Mode, options: ClientPoolOptions = {}, timeout = HANG_MS) {
   const pool = new ClientPool(millis(timeout), { tls: mode === 'TLS' ? tls : undefined, ...options });
   onTestFinished(() => pool.close());
   const outcome = await pool.call(probe, address, 'fresh', {
@@ -72,7 +76,11 @@ async function causeAt(address = '', mode: Mode, options: ClientPoolOptions = {}
     mesh: agents.mesh,
     target: nodeId('c'),
   });
-  return outcome.ok ? 'no failure' : outcome.detail;
+  return outcome.ok ? { reason: 'none', detail: 'no failure' } : outcome;
+}
+
+async function causeAt(...call: Parameters<typeof failureAt>): Promise<string> {
+  return (await failureAt(...call)).detail;
 }
 
 async function causeThrough(proxyUrl: string, address?: string): Promise<string> {
@@ -146,6 +154,51 @@ describe('the cause of a failed call does not blame certificates', () => {
       expect.stringMatching(CLOSED),
     ]);
     expect(causes.join()).not.toMatch(/certificate|opensesame|NO_PROXY/);
+  });
+});
+
+describe('the core gets the failure `closed`', () => {
+  test.for(MODES)('from a balancer without an agent, and not from one that responds, with %s', async (mode) => {
+    const reasons = ['dead', 'down', 'reject', 'http'].map(
+      async (name) => (await failureAt(haproxy.addresses[name], mode)).reason,
+    );
+    const [dead, down, reject, http] = await Promise.all(reasons);
+    expect([dead, down, reject, http]).toEqual(['closed', 'closed', 'closed', 'unreachable']);
+  });
+
+  test('from an SNI router, which closes after the ClientHello', async () => {
+    expect(await failureAt(haproxy.addresses['sni'], 'TLS')).toMatchObject({ reason: 'closed' });
+  });
+
+  test('through a proxy, but not for its own errors', async () => {
+    const tinyproxy = await startForwardProxy();
+    onTestFinished(async () => tinyproxy.stop());
+    const parsed = parseProxyUrl(tinyproxy.url);
+    const options = { proxy: parsed.ok ? parsed.value : undefined };
+    expect(await failureAt(haproxy.addresses['dead'], 'TLS', options)).toMatchObject({ reason: 'closed' });
+    expect(await failureAt(await closedAddress(), 'TLS', options)).toMatchObject({ reason: 'unreachable' });
+  });
+
+  test('not from a live agent that refuses the caller, or has too many connections', async (context) => {
+    const own = agentsOf(context);
+    await own.certify('busy');
+    const agent = new URL(`http://${(await own.start('busy')).gossip}`);
+    for (const mode of MODES) expect(await failureAt(agent.host, mode)).toMatchObject({ reason: 'unreachable' });
+
+    const sockets = [await dialUrl(agent, DIRECT)];
+    // The agent never gets the ClientHello, so the handshake waits.
+    const front = createServer((near) => {
+      sockets[0]?.pipe(near.on('error', () => undefined).resume());
+    });
+    onTestFinished(() => {
+      front.close();
+      for (const socket of sockets) socket.destroy();
+    });
+    await once(front.listen(0, '127.0.0.1'), 'listening');
+    const failure = failureAt(`127.0.0.1:${(front.address() as AddressInfo).port}`, 'TLS');
+    await once(front, 'connection');
+    while (sockets.length <= portLimits(undefined).unproven) sockets.push(await dialUrl(agent, DIRECT));
+    expect(await failure).toMatchObject({ reason: 'unreachable', detail: CAUSES.busy });
   });
 });
 

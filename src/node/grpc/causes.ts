@@ -1,6 +1,6 @@
 /** The likely causes of a connection that does not reach an agent. They quote nothing that the other side has sent: it may be any host. */
 import { short } from '../../base/text.ts';
-import { isRefusal, PROXY_PROTOCOL } from './turn-away.ts';
+import { BUSY_ALERT, isRefusal, PROXY_PROTOCOL } from './turn-away.ts';
 
 const PASS_THROUGH = 'gossip needs a load balancer in TCP mode, or TLS passthrough';
 /** The types of TLS records with an alert and with a handshake message (RFC 8446, section 5.1). */
@@ -15,6 +15,7 @@ export const CAUSES = {
     'no answer in time, although the connection was accepted: probably a load balancer whose agent is down, or an agent that hangs',
   closed:
     'the connection was accepted and closed without a response: probably a load balancer whose agent is down, or that has no route for this name. If the agent runs, see its log',
+  busy: 'the TLS handshake was refused with "internal error": the agent has too many connections, see its log; or an ingress terminates TLS',
   proxyProtocol:
     'the load balancer in front of the agent sends a PROXY protocol header, which Muster does not accept: turn the PROXY protocol off for this port',
   plaintextAgent: 'the peer runs without certificates, and this node has one: give both nodes certificates',
@@ -23,8 +24,9 @@ export const CAUSES = {
   terminatesTls: `a server that is no agent has answered the TLS handshake: probably an ingress that terminates TLS, or has no route for this name; ${PASS_THROUGH}`,
 } as const;
 
-/** The cause if the first bytes in response to a TLS handshake are not TLS. */
-export function plaintextCause(head: Buffer): string | undefined {
+/** The cause if the first bytes in response to a TLS handshake are not TLS, or are the alert of a busy agent. */
+export function firstBytesCause(head: Buffer): string | undefined {
+  if (head.equals(BUSY_ALERT)) return CAUSES.busy;
   if (TLS_RECORDS.has(head[0])) return undefined;
   if (isRefusal(head, PROXY_PROTOCOL)) return CAUSES.proxyProtocol;
   return isRefusal(head, 'unexpected_tls') ? CAUSES.plaintextAgent : CAUSES.notTls;

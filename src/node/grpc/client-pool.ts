@@ -157,7 +157,8 @@ export class ClientPool {
         ? await this.#callFresh(method.path, address, peer, sent)
         : await this.#callPooled(method, address, peer, sent);
     if (reply.ok) return { ok: true, answer: decodedAnswer(method, reply) };
-    return peer.connection.wasRefused ? { ...failureOf(reply), reason: 'connection_refused' } : failureOf(reply);
+    const failure = failureOf(reply);
+    return { ...failure, reason: peer.connection.rejection ?? failure.reason };
   }
 
   /**

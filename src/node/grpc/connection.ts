@@ -8,7 +8,7 @@ import { refusedCertificate } from '../tls/refusals.ts';
 import { GrpcCall, type GrpcCallEvents } from './call.ts';
 import { CAUSES } from './causes.ts';
 import { WINDOW_BYTES } from './options.ts';
-import { type AcceptedSocket, PeerSocket, type PeerSocketOptions } from './peer-socket.ts';
+import { type AcceptedSocket, PeerSocket, type PeerSocketOptions, type Rejection } from './peer-socket.ts';
 import { PROXY_PROTOCOL } from './turn-away.ts';
 
 /** Unexpected frames (pings, settings, unmatched answers) that a peer may send between two expected answers. A correct peer sends a few. */
@@ -98,9 +98,8 @@ export class GrpcConnection {
     return this.#socket.timeoutCause;
   }
 
-  /** No process listens at the address. Through a proxy this is not known. */
-  get wasRefused(): boolean {
-    return this.#socket.wasRefused;
+  get rejection(): Rejection | undefined {
+    return this.#socket.rejection;
   }
 
   /** The node that the peer's certificate belongs to; undefined without TLS and before the handshake. */

@@ -10,7 +10,7 @@ import type { MeshTls } from '../tls/mesh-tls.ts';
 import { isHandshake, NOBODY, NOT_GOSSIP, TlsGate, type TlsRefusal } from '../tls/tls-gate.ts';
 import type { AcceptedSocket } from './peer-socket.ts';
 import { MAX_CONNECTIONS, portLimits, type RelayLoad } from './port-limits.ts';
-import { PROXY_PROTOCOL, turnAway } from './turn-away.ts';
+import { PROXY_PROTOCOL, signalBusy, turnAway } from './turn-away.ts';
 
 /** The connection preface of HTTP/2 (RFC 9113, section 3.4). */
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
@@ -54,9 +54,10 @@ export class GossipListener {
     this.#server = createServer((socket) => this.#take(socket));
     // Errors of `accept`, such as too many open files, are temporary.
     this.#server.on('error', () => undefined);
-    this.#connections = new Connections(portLimits(options.relay), (reason, remote) =>
-      options.refused(reason, remote, 'the connection was closed'),
-    );
+    this.#connections = new Connections(portLimits(options.relay), (reason, remote, socket) => {
+      options.refused(reason, remote, 'the connection was closed');
+      if (options.tls !== undefined) signalBusy(socket);
+    });
   }
 
   /**

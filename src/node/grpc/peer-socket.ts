@@ -1,14 +1,16 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
+import type { ExchangeFailure } from '../../gossip/input.ts';
 import type { HostPort } from '../../net/address.ts';
 import { dial, type HttpProxy, startTls } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
 import { ProxyError } from '../../net/proxy.ts';
+import { TargetRefused } from '../../net/proxy-handshake.ts';
 import type { CertificateRefusal, CertifiedNode } from '../../security/certificate.ts';
 import { lookUp } from '../resolver.ts';
 import { HandshakeStream } from '../tls/handshake-stream.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
-import { CAUSES, handshakeCause, plaintextCause } from './causes.ts';
+import { CAUSES, firstBytesCause, handshakeCause } from './causes.ts';
 
 /**
  * Why the connection to a peer was closed.
@@ -17,6 +19,9 @@ import { CAUSES, handshakeCause, plaintextCause } from './causes.ts';
  * - `tls_terminated`: the certificate is that of a web server, such as an ingress.
  */
 export type PeerRefusal = CertificateRefusal | 'refused_by_peer' | 'tls_terminated';
+
+/** The failures of a connection that suggest that no agent runs at the address. */
+export type Rejection = Extract<ExchangeFailure, 'connection_refused' | 'closed'>;
 
 /** A node that has proven its id in a TLS handshake. */
 export interface ProvenPeer extends CertifiedNode {
@@ -60,7 +65,7 @@ export class PeerSocket {
   #peer: ProvenPeer | undefined;
   #isUp = false;
   #isDestroyed = false;
-  #wasRefused = false;
+  #rejection: Rejection | undefined;
   /** Whether the other side has sent a byte; undefined until it has accepted the connection. */
   #hasResponded: (() => boolean) | undefined;
 
@@ -95,9 +100,9 @@ export class PeerSocket {
     return this.#socket?.bytesRead ?? 0;
   }
 
-  /** No process listens at the address. Through a proxy this is not known. */
-  get wasRefused(): boolean {
-    return this.#wasRefused;
+  /** Set if the connection has failed in one of these ways. */
+  get rejection(): Rejection | undefined {
+    return this.#rejection;
   }
 
   /** Why the peer has not responded so far. */
@@ -116,8 +121,11 @@ export class PeerSocket {
   fail(error?: NodeJS.ErrnoException): void {
     if (this.#isDestroyed) return;
     if (error instanceof ProxyError) this.#options.proxyFailed?.(error);
-    this.#wasRefused = error?.code === 'ECONNREFUSED' && this.#options.proxy === undefined;
-    this.#events.failed(this.#causeOf(error));
+    const cause = this.#causeOf(error);
+    if (error?.code === 'ECONNREFUSED' && this.#options.proxy === undefined) this.#rejection = 'connection_refused';
+    // The firewall of a proxy may refuse too, so its report counts only as much as a load balancer's close.
+    else if (cause === CAUSES.closed || error instanceof TargetRefused) this.#rejection = 'closed';
+    this.#events.failed(cause);
   }
 
   distrust(reason: PeerRefusal, detail: string): void {
@@ -171,7 +179,7 @@ export class PeerSocket {
       return;
     }
     connection.once('data', (head: Buffer) => {
-      const cause = plaintextCause(head);
+      const cause = firstBytesCause(head);
       if (cause !== undefined && !this.#isDestroyed) this.#events.failed(cause);
     });
     const stream = new HandshakeStream(connection, tls.turns);

@@ -10,6 +10,9 @@ const GOAWAY_FIELDS = 8;
 /** Time for the peer to read a refusal. Closing a connection with unread bytes resets it, and a load balancer then drops the refusal. */
 const LINGER_MS = 1_000;
 
+/** A TLS record with the fatal alert `internal_error`, which covers a lack of resources (RFC 8446, section 6.2). */
+export const BUSY_ALERT = Buffer.from([0x15, 3, 3, 0, 2, 2, 80]);
+
 /** The reason for a connection that begins with a PROXY protocol header. */
 export const PROXY_PROTOCOL = 'proxy_protocol';
 
@@ -40,4 +43,12 @@ export function refusalIn(bytes: Buffer): string | undefined {
 export function turnAway(socket: Socket, reason: string): void {
   socket.end(refusalFrames(reason));
   setTimeout(() => socket.destroy(), LINGER_MS).unref();
+}
+
+/**
+ * Must be called before a limit closes a connection whose TLS handshake may still wait. To the peer, a close without a byte means that a
+ * load balancer has no agent. In plaintext nothing waits: the server responds to the first bytes at once.
+ */
+export function signalBusy(socket: Socket): void {
+  if (socket.writable && socket.bytesWritten === 0 && !('encrypted' in socket)) socket.write(BUSY_ALERT);
 }
