@@ -34,6 +34,16 @@ export interface EndpointHealth extends ApiServerHealth {
   readonly certificateAuthority?: string | undefined;
 }
 
+/** Whether people can sign in to a cluster, as the agent beside its auth server has found it. */
+export interface AuthServerHealth {
+  /** `NOT_READY`: it runs, but sign-in fails. `UNREACHABLE`: it neither reports to the agent nor responds. */
+  readonly status: ApiServerStatus;
+  /** When it last began to work or to fail, by the clock of that agent. */
+  readonly since: UnixMillis;
+  /** Why it is not `READY`. With `READY` it is empty, or a warning, such as of a changed users file that is refused. */
+  readonly message: string;
+}
+
 /** Which directives a member holds and enforces (docs/protocol/wire.md). */
 export interface PolicyState {
   /** The {@link shortKey} of each of its `policy.keys`. */
@@ -63,6 +73,10 @@ export interface ClusterObservations {
    * agents drop a record, and set aside a snapshot, with a status that they do not know.
    */
   readonly apiServerUnknown?: string;
+  /** `gitVersion` of the API server's `/version`, such as `v1.31.1+k3s1`. The last known one while the API server is down. */
+  readonly kubernetesVersion?: string;
+  /** Absent if the member has no auth server, or does not know. An auth server without a certificate has this key, but no `authUrl`. */
+  readonly authServer?: AuthServerHealth;
   /** URL at which the cluster's auth server has the certificate of the mesh. */
   readonly authUrl?: string;
   /** URL at which it has a public certificate, for browsers. */
@@ -180,4 +194,8 @@ export function isCertificates(text: string): boolean {
 
 export function isMusterVersion(text: string): boolean {
   return /^[0-9A-Za-z.+-]{1,32}$/.test(text);
+}
+
+export function isKubernetesVersion(text: string): boolean {
+  return text.length <= 64 && /^v?\d+\.\d+[0-9A-Za-z._+-]*$/.test(text);
 }

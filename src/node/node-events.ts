@@ -11,6 +11,7 @@ import type { BootstrapAddresses } from './bootstrap-addresses.ts';
 import type { Clock } from './clock.ts';
 import type { CoreDriver } from './core-driver.ts';
 import type { Peers } from './peers.ts';
+import type { Signing } from './signing/signing.ts';
 
 export interface NodeEventsOptions {
   readonly id: NodeId;
@@ -22,6 +23,8 @@ export interface NodeEventsOptions {
   readonly driver: CoreDriver;
   readonly bootstrap: BootstrapAddresses;
   readonly peers: Peers;
+  /** Absent in plaintext. */
+  readonly signing?: Signing | undefined;
 }
 
 /** Passes the events of the core to the metrics, the log, the journal and the listeners. */

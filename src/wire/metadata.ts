@@ -9,6 +9,7 @@ import {
   endpointProblem,
   isApiMessage,
   isCertificates,
+  isKubernetesVersion,
   isMusterVersion,
   isPort,
   isServerName,
@@ -51,13 +52,14 @@ const decoder = new Decoder({ maxArrayLength: 64 });
  */
 export function encodeMetadata(metadata: NodeMetadata): Uint8Array {
   const { apiEndpoint, apiPort, labels, apiServerUnknown, authUrl, certificateAuthority, musterVersion } = metadata;
-  const apiServer = metadata.apiServer && { ...metadata.apiServer, message: metadata.apiServer.message || undefined };
   return encoder.encode({
     apiEndpoint,
     apiPort,
     labels,
-    apiServer,
+    apiServer: withoutEmptyMessage(metadata.apiServer),
     apiServerUnknown,
+    kubernetesVersion: metadata.kubernetesVersion,
+    authServer: withoutEmptyMessage(metadata.authServer),
     authUrl,
     authPublicUrl: metadata.authPublicUrl,
     hasAuthServer: metadata.hasAuthServer,
@@ -70,6 +72,10 @@ export function encodeMetadata(metadata: NodeMetadata): Uint8Array {
     tunnelRelays: unlessEmpty(metadata.tunnelRelays),
     policy: metadata.policy,
   });
+}
+
+function withoutEmptyMessage(health: ApiServerHealth | undefined): object | undefined {
+  return health && { ...health, message: health.message || undefined };
 }
 
 function unlessEmpty(ids: readonly NodeId[] | undefined): readonly NodeId[] | undefined {
@@ -150,11 +156,14 @@ function readObservations(content: Readonly<Record<string, unknown>>): Result<Cl
     return refuse('observations_invalid', 'musterVersion is not a version');
   }
   // Released agents accept a record with any value of these keys, and all agents must accept the same records.
-  const { authPublicUrl, hasAuthServer, tlsServerName, relaysGossip, relaysTunnels } = content;
+  const { authPublicUrl, hasAuthServer, kubernetesVersion, tlsServerName, relaysGossip, relaysTunnels } = content;
+  const authServer = readHealth(content['authServer']);
   const [relays, tunnelRelays] = [readRelays(content['relays']), readRelays(content['tunnelRelays'])];
   const policy = readPolicy(content['policy']);
   return ok({
     ...(policy === undefined ? {} : { policy }),
+    ...(authServer === undefined ? {} : { authServer }),
+    ...(isText(kubernetesVersion, isKubernetesVersion) ? { kubernetesVersion } : {}),
     ...(typeof relaysGossip === 'boolean' ? { relaysGossip } : {}),
     ...(typeof hasAuthServer === 'boolean' ? { hasAuthServer } : {}),
     ...(relaysTunnels === true ? { relaysTunnels } : {}),

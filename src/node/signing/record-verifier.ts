@@ -1,6 +1,6 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
-import { type NodeId, unixMillis } from '../../base/brands.ts';
+import { type NodeId, type UnixMillis, unixMillis } from '../../base/brands.ts';
 import { forLog } from '../../base/for-log.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Input } from '../../gossip/input.ts';
@@ -80,6 +80,8 @@ export class RecordVerifier {
   readonly #peers = new Map<NodeId, Peer>();
   /** By member. Several peers may send a new record while another thread verifies its signature. */
   readonly #running = new Map<NodeId, Verification>();
+  /** For the present CAs. Each memberlist asks for all members, and an invalid certificate is in no other cache. */
+  #expiries = new WeakMap<Proof, UnixMillis | undefined>();
   #secondBegan = 0;
 
   constructor(options: RecordVerifierOptions) {
@@ -87,6 +89,7 @@ export class RecordVerifier {
     this.#now = options.now ?? (() => performance.now());
     options.tls.onChange(() => {
       this.#certificates.clear();
+      this.#expiries = new WeakMap();
       void this.#verifyAgain();
     });
   }
@@ -135,6 +138,19 @@ export class RecordVerifier {
     if (record?.proof === undefined) return undefined;
     const known = this.#check(record, record.proof.certificate);
     return known.ok ? known.value.key : undefined;
+  }
+
+  /** When the certificate of a member expires, or its CA if that is earlier. Undefined if no CA of this node has issued it. */
+  expiryOf(id: NodeId): UnixMillis | undefined {
+    const { self, tls, held } = this.#options;
+    if (id === self) return unixMillis(Math.min(...Object.values(tls.expiresAt)));
+    const record = held(id);
+    if (record?.proof === undefined) return undefined;
+    if (!this.#expiries.has(record.proof)) {
+      const known = this.#check(record, record.proof.certificate);
+      this.#expiries.set(record.proof, known.ok ? known.value.validity.to : undefined);
+    }
+    return this.#expiries.get(record.proof);
   }
 
   #admit<Message extends Envelope & { readonly delta: Delta }>(
