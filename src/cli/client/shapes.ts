@@ -1,4 +1,3 @@
-import type * as z from 'zod';
 import { INFO, MEMBER } from '../../http/api/model/answer-shapes.ts';
 
 /*
@@ -8,9 +7,18 @@ import { INFO, MEMBER } from '../../http/api/model/answer-shapes.ts';
 
 const apiServer = MEMBER.shape.apiServer.default({ status: 'UNKNOWN' });
 
-export const RECEIVED_MEMBER = MEMBER.extend({ since: MEMBER.shape.since.optional(), apiServer });
+/** A later release may have more statuses. */
+const authServer = MEMBER.shape.authServer.optional().catch(undefined);
 
-export const RECEIVED_INFO = INFO.extend({ apiServer }).transform((info): z.infer<typeof INFO> => {
+/** The commands judge members themselves, so that they show the same for agents of all releases. */
+export const RECEIVED_MEMBER = MEMBER.omit({ policy: true, health: true, problems: true, brokenLinks: true }).extend({
+  since: MEMBER.shape.since.optional(),
+  apiServer,
+  authServer,
+  path: MEMBER.shape.path.optional().catch(undefined),
+});
+
+export const RECEIVED_INFO = INFO.extend({ apiServer, authServer }).transform((info): typeof info => {
   const { id, gossipAddress, readiness } = info;
   if (readiness.duplicateIds !== undefined || readiness.duplicateAddresses === undefined) return info;
   const addresses = [...new Set([gossipAddress, ...readiness.duplicateAddresses])];

@@ -22,6 +22,14 @@ export const MEMBER_WATCH = z
     id: oneOrMore,
     peerState: oneOrMore,
     apiServer: oneOrMore,
+    health: oneOrMore,
+    problem: oneOrMore,
+    authServer: oneOrMore,
+    policy: oneOrMore,
+    path: oneOrMore,
+    kubernetesVersion: oneOrMore,
+    musterVersion: oneOrMore,
+    certificateExpiresWithin: oneOrMore,
     resumeFrom: z.string().optional(),
   })
   .default({});

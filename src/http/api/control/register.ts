@@ -26,6 +26,7 @@ interface ControlOptions {
   readonly port: MembershipPort;
   readonly control: ControlPort;
   readonly logger: Logger;
+  readonly now?: () => number;
 }
 
 /** Routes that change the node: its metadata, joining and leaving the mesh, and forgetting dead members. */
@@ -36,7 +37,7 @@ export function registerControl(app: FastifyInstance, options: ControlOptions): 
   });
 }
 
-function addRoutes(scope: FastifyInstance, { port, control, logger }: ControlOptions): void {
+function addRoutes(scope: FastifyInstance, { port, control, logger, now = Date.now }: ControlOptions): void {
   const write = { config: { access: 'write' } } as const;
 
   function note(request: FastifyRequest, action: string, fields: object = {}): void {
@@ -50,7 +51,7 @@ function addRoutes(scope: FastifyInstance, { port, control, logger }: ControlOpt
     if (problem !== undefined) throw new HttpError('INVALID_INPUT', `labels: ${problem}`);
     control.setMetadata(metadata);
     note(request, 'metadata');
-    return localMemberJson(port);
+    return localMemberJson(port, now());
   }
 
   scope.get(LOCAL_METADATA_PATH, { config: { access: 'read' }, schema: SCHEMAS.read }, async (_request, reply) =>

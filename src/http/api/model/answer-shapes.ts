@@ -3,6 +3,8 @@ import { MAX_ID_BYTES } from '../../../base/brands.ts';
 import { isCertificates, MAX_ENDPOINT_BYTES, MAX_LABELS } from '../../../base/metadata.ts';
 import { API_STATUSES } from './api-server.ts';
 import { STATES } from './member-query.ts';
+import { TRAFFICS } from './relays.ts';
+import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS } from './verdict.ts';
 
 /*
  * Answers of the API. The OpenAPI document describes them by these shapes, and the commands check by them what they receive
@@ -58,6 +60,9 @@ export const CLUSTER = z.object({
     .describe('Certificates in PEM that clients need to verify the API server; absent if they need none.')
     .optional(),
   musterVersion: text.describe('The version of Muster that the member runs.').optional(),
+  kubernetesVersion: text
+    .describe('gitVersion of its API server, such as v1.31.1; the last known one while that is down.')
+    .optional(),
   tlsServerName: text
     .describe('The name in the certificate of the API server; absent if it is the host of apiEndpoint.')
     .optional(),
@@ -86,6 +91,60 @@ const API_SERVER = z
     message: text.describe('Why the API server is not READY. UNKNOWN has one only if the check is refused.').optional(),
   })
   .describe("The cluster's API server, as its own agent has found it in the last 20 s.");
+
+const AUTH_SERVER = z
+  .object({
+    status: z
+      .enum(AUTH_STATUSES)
+      .describe('NONE if the cluster has no auth server. UNKNOWN if the member is DEAD, or does not check it.'),
+    since: time.describe('When the status last changed, in UTC.').optional(),
+    message: text.describe('Why it is not READY. With READY it is a warning.').optional(),
+  })
+  .describe('Whether people can sign in to the cluster, as its own agent has found it.');
+
+const certificateExpiresAt = time
+  .describe('When its certificate for gossip expires, or its CA if that is earlier. Absent without certificates.')
+  .optional();
+
+/** What the responding node concludes about a member. */
+const VERDICT = z.object({
+  authServer: AUTH_SERVER,
+  policy: z
+    .object({
+      status: z.enum(POLICY_STATUSES).describe('NONE without policy.keys or directives. UNKNOWN if it is DEAD.'),
+      checksum: text.describe('Of the directives that it enforces.').optional(),
+      message: text.describe('Why the policy is not in force.').optional(),
+    })
+    .describe('Whether the member enforces the directives that the responding node holds.'),
+  path: z
+    .object({ kind: z.enum(PATH_KINDS), via: ids.describe('The members in between, as far as known.').optional() })
+    .describe('How gossip gets from the responding node to the member.'),
+  health: z.enum(HEALTHS).describe('The state of the whole cluster. HEALTHY if it has no problems.'),
+  problems: z
+    .array(
+      z.object({
+        kind: z.enum(PROBLEM_KINDS),
+        severity: z.enum(['error', 'warning']),
+        summary: text.describe('A few words, for people to read.'),
+        message: z.string().describe('A sentence, for people to read.'),
+        since: time.optional(),
+      }),
+    )
+    .describe('The worst first.'),
+  brokenLinks: z
+    .array(
+      z.object({
+        from: id,
+        to: id.describe('Absent if a link to any relay would do.').optional(),
+        traffic: z.enum(TRAFFICS),
+        via: ids.describe('The members through which the traffic goes instead.'),
+        reason: text.optional(),
+        severity: z.enum(['error', 'warning', 'info']).describe('info is no problem: others carry the traffic.'),
+      }),
+    )
+    .describe('From the responding node to the member, or from an outbound member to relays. Absent if there are none.')
+    .optional(),
+});
 
 /** A member in the memberlist. */
 export const MEMBER = z.object({
@@ -117,6 +176,9 @@ export const MEMBER = z.object({
     .boolean()
     .describe('True if the member is not HEALTHY only because no relay leads to it. It may still be running.')
     .optional(),
+  certificateIssuedAt: time.describe('When its certificate for gossip became valid.').optional(),
+  certificateExpiresAt,
+  ...VERDICT.shape,
 });
 
 /** The answer of `/readyz`. */
@@ -152,6 +214,8 @@ export const INFO = z.object({
   version: count.describe('Version of the record of this node.'),
   state: CLUSTER,
   apiServer: API_SERVER,
+  authServer: AUTH_SERVER,
+  certificateExpiresAt,
   readiness: READINESS,
   members: z.object({
     total: count.describe('All members in the memberlist, including this node.'),

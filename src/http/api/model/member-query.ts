@@ -3,6 +3,8 @@ import { parseLabelSelector } from '../../../base/label-selector-parser.ts';
 import type { MemberView } from '../../../gossip/view.ts';
 import { HttpError, type HttpErrorCode } from '../../middleware/errors.ts';
 import { API_STATUSES, apiStatusOf, type ShownApiStatus } from './api-server.ts';
+import type { JudgedMember } from './fleet.ts';
+import { type Filters, filterEntries, parseFilters, passes } from './member-filters.ts';
 import type { ShownMember } from './port.ts';
 
 export type PeerState = MemberView['state'];
@@ -23,13 +25,16 @@ export interface MemberQuery {
   readonly states: readonly PeerState[];
   /** Empty for all. */
   readonly apiStatuses: readonly ShownApiStatus[];
+  readonly filters?: Filters;
 }
 
+export const ALL_MEMBERS: MemberQuery = { selector: [], ids: new Set(), states: [], apiStatuses: [], filters: {} };
+
 /**
- * Reads `labelSelector`, `id`, `peerState` and `apiServer` from a decoded query string. The last three are repeatable. Other parameters are
- * ignored.
+ * Reads `labelSelector`, `id`, `peerState`, `apiServer` and the {@link Filters} from a decoded query string. All but the first are
+ * repeatable. Other parameters are ignored.
  *
- * @throws {HttpError} BAD_LABEL_SELECTOR, BAD_PEER_STATE or BAD_API_SERVER, with the place of the problem
+ * @throws {HttpError} BAD_LABEL_SELECTOR, BAD_PEER_STATE, BAD_API_SERVER or BAD_FILTER, with the place of the problem
  */
 export function parseMemberQuery(query: unknown): MemberQuery {
   return {
@@ -37,32 +42,62 @@ export function parseMemberQuery(query: unknown): MemberQuery {
     ids: new Set(parameter(query, 'id').filter((id) => id !== '')),
     states: choicesOf(query, 'peerState', STATES, 'BAD_PEER_STATE'),
     apiStatuses: choicesOf(query, 'apiServer', API_STATUSES, 'BAD_API_SERVER'),
+    filters: filtersOf(query),
   };
 }
 
-export function isUnfiltered({ selector, ids, states, apiStatuses }: MemberQuery): boolean {
-  return ids.size === 0 && [selector, states, apiStatuses].every(({ length }) => length === 0);
+/** The inverse of {@link parseMemberQuery}. */
+export function queryParameters({ selector, ids, states, apiStatuses, filters }: MemberQuery): [string, string][] {
+  const entries = [
+    ...(selector.length > 0 ? [['labelSelector', formatSelector(selector)] as const] : []),
+    ...[...ids].map((id) => ['id', id] as const),
+    ...states.map((state) => ['peerState', state] as const),
+    ...apiStatuses.map((status) => ['apiServer', status] as const),
+    ...filterEntries(filters),
+  ];
+  return entries.map(([name, value]) => [name, value]);
+}
+
+export function isUnfiltered(query: MemberQuery): boolean {
+  return queryParameters(query).length === 0;
 }
 
 /**
  * A cache key: the same for queries with the same meaning, unless the order of their conditions differs. Empty for a query without filters.
  */
 export function queryKey(query: MemberQuery): string {
-  const { selector, ids, states, apiStatuses } = query;
-  return isUnfiltered(query) ? '' : JSON.stringify([[...ids], states, apiStatuses, formatSelector(selector)]);
+  const parameters = queryParameters(query);
+  return parameters.length === 0 ? '' : JSON.stringify(parameters);
 }
 
 /** The members that match a query, in the same order. */
-export function matching(members: readonly ShownMember[], query: MemberQuery): readonly ShownMember[] {
+export function selected(members: readonly JudgedMember[], query: MemberQuery): readonly JudgedMember[] {
   return isUnfiltered(query) ? members : members.filter((member) => matches(member, query));
 }
 
-export function matches(member: ShownMember, { selector, ids, states, apiStatuses }: MemberQuery): boolean {
+export function matching(members: readonly ShownMember[], query: MemberQuery): readonly ShownMember[] {
+  return members.filter((member) => matchesRecord(member, query));
+}
+
+export function matches(member: JudgedMember, query: MemberQuery): boolean {
+  return matchesRecord(member, query) && passes(query.filters ?? {}, member.verdict, member.decoded);
+}
+
+function matchesRecord(member: ShownMember, { selector, ids, states, apiStatuses }: MemberQuery): boolean {
   return (
     (ids.size === 0 || ids.has(member.id)) &&
     (states.length === 0 || states.includes(member.state)) &&
     (apiStatuses.length === 0 || apiStatuses.includes(apiStatusOf(member))) &&
     selects(selector, member.decoded.labels)
+  );
+}
+
+function filtersOf(query: unknown): Filters {
+  const parsed = parseFilters((name) => parameter(query, name));
+  if (parsed.ok) return parsed.value;
+  throw new HttpError(
+    'BAD_FILTER',
+    [...new Set(parsed.error.map(({ name, message }) => `${name}: ${message}`))].join('; '),
   );
 }
 

@@ -3,7 +3,16 @@ import * as z from 'zod';
 import { MEMBER } from './answer-shapes.ts';
 import { API_STATUSES } from './api-server.ts';
 import { SELECTOR_PATTERN } from './label-patterns.ts';
+import { FILTERS, type FilterName, VERSION_PATTERN } from './member-filters.ts';
 import { STATES } from './member-query.ts';
+
+function filter(name: FilterName, description: string) {
+  const [{ choices }, pattern] = [FILTERS[name], VERSION_PATTERN.source];
+  return { type: 'array', items: { type: 'string', ...(choices ? { enum: choices } : { pattern }) }, description };
+}
+
+const byVersion = (name: FilterName, example: string) =>
+  filter(name, `Only members whose version begins with one of these, such as ${example}, or is unknown.`);
 
 /** Query parameters that filter members. */
 export const MEMBER_QUERY = {
@@ -26,6 +35,18 @@ export const MEMBER_QUERY = {
     type: 'array',
     items: { type: 'string', enum: API_STATUSES },
     description: 'Only members whose API server has one of these statuses.',
+  },
+  health: filter('health', 'Only members in these categories.'),
+  problem: filter('problem', 'Only members with a problem of these kinds.'),
+  authServer: filter('authServer', 'Only members whose auth server has one of these statuses.'),
+  policy: filter('policy', 'Only members whose policy has one of these statuses.'),
+  path: filter('path', 'Only members that the responding node reaches in these ways.'),
+  kubernetesVersion: byVersion('kubernetesVersion', '1.30'),
+  musterVersion: byVersion('musterVersion', '0.1'),
+  certificateExpiresWithin: {
+    type: 'string',
+    description: 'Only members whose certificate has expired, or expires within this time, such as 30d.',
+    pattern: '^(?:[0-9]{1,6}(?:d|h|m|s))+$',
   },
 } as const;
 

@@ -1,5 +1,5 @@
 /** What {@link policyStatusOf} reads of a member's metadata. */
-interface Published {
+export interface Published {
   readonly authUrl?: string | undefined;
   readonly hasAuthServer?: boolean | undefined;
   readonly policy?:
@@ -18,11 +18,16 @@ interface PolicyStatus {
   readonly isLagging: boolean;
 }
 
+/** Whether a checksum is that of no directives. */
+export function isEmptyChecksum(checksum: string): boolean {
+  return /^0+$/.test(checksum);
+}
+
 /** Whether a member enforces the directives that it holds, in words. Undefined if it has no policy keys. */
 export function policyStatusOf({ policy, authUrl, hasAuthServer }: Published): PolicyStatus | undefined {
   if (policy === undefined) return undefined;
   const { keys, held, enforced, problem } = policy;
-  const facts = `${/^0+$/.test(held) ? 'no directives' : `directives ${held}`}, ${keys.length === 1 ? 'key' : 'keys'} ${keys.join(' ')}`;
+  const facts = `${isEmptyChecksum(held) ? 'no directives' : `directives ${held}`}, ${keys.length === 1 ? 'key' : 'keys'} ${keys.join(' ')}`;
   const status = (words: string, isLagging: boolean): PolicyStatus => ({ text: `${words} (${facts})`, isLagging });
   if (problem !== undefined) return status(`its auth server reports: ${problem}`, true);
   if (enforced === held) return status('enforced', false);

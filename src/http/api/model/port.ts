@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../base/brands.ts';
+import type { NodeId, UnixMillis } from '../../../base/brands.ts';
 import type { NodeMetadata } from '../../../base/metadata.ts';
 import type { MemberView, NodeStatus } from '../../../gossip/view.ts';
 import type { JournalEntry } from '../../../observability/journal.ts';
@@ -8,6 +8,11 @@ export interface ShownMember extends MemberView {
   readonly decoded: NodeMetadata;
   /** Why the last call of this node has failed, if the member is indirect, suspected or dead. */
   readonly lastError?: string | undefined;
+  readonly via?: NodeId | undefined;
+  /** When its certificate for gossip became valid. */
+  readonly certificateIssuedAt?: UnixMillis | undefined;
+  /** When that expires, or its CA if that is earlier. Absent in a mesh without certificates. */
+  readonly certificateExpiresAt?: UnixMillis | undefined;
 }
 
 /** What the HTTP server reads from a node. */

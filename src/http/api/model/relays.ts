@@ -31,21 +31,18 @@ const KEYS = {
   tunnels: { offer: 'relaysTunnels', choice: 'tunnelRelays' },
 } as const;
 
-export type Traffic = keyof typeof KEYS;
+export const TRAFFICS = ['gossip', 'tunnels'] as const;
+export type Traffic = (typeof TRAFFICS)[number];
 
 /** Who relays for whom in a memberlist. Pages and commands take their words from here. Members are given by id. */
 export class Relays {
-  readonly #members: ReadonlyMap<string, RelayFacts>;
-  readonly #local: RelayFacts | undefined;
-  readonly #offering: Readonly<Record<Traffic, readonly string[]>>;
+  readonly #members = new Map<string, RelayFacts>();
+  #local: RelayFacts | undefined;
+  readonly #offering = { gossip: new Set<string>(), tunnels: new Set<string>() };
 
   /** @param members the whole memberlist */
   constructor(members: readonly RelayFacts[]) {
-    this.#members = new Map(members.map((member) => [member.id, member]));
-    this.#local = members.find(({ isLocal }) => isLocal);
-    const offering = (traffic: Traffic): readonly string[] =>
-      members.flatMap(({ id, left, state }) => (left !== true && state[KEYS[traffic].offer] === true ? [id] : []));
-    this.#offering = { gossip: offering('gossip'), tunnels: offering('tunnels') };
+    for (const member of members) this.update(member.id, member);
   }
 
   static of(members: readonly ShownMember[]): Relays {
@@ -56,9 +53,20 @@ export class Relays {
     );
   }
 
+  /** Adds or replaces a member, or removes it. */
+  update(id: string, member: RelayFacts | undefined): void {
+    if (member === undefined) this.#members.delete(id);
+    else this.#members.set(id, member);
+    if (member?.isLocal === true) this.#local = member;
+    for (const traffic of TRAFFICS) {
+      if (member?.left !== true && member?.state[KEYS[traffic].offer] === true) this.#offering[traffic].add(id);
+      else this.#offering[traffic].delete(id);
+    }
+  }
+
   /** The members that relay, also those that are down. One that has left was taken down on purpose. */
   offering(traffic: Traffic = 'gossip'): readonly string[] {
-    return this.#offering[traffic];
+    return [...this.#offering[traffic]];
   }
 
   namedBy(id: string, traffic: Traffic = 'gossip'): readonly NamedRelay[] {
@@ -78,7 +86,7 @@ export class Relays {
   lacksRelay(id: string, traffic: Traffic = 'gossip'): boolean {
     const member = this.#members.get(id);
     if (member?.outbound !== true || member.peerState !== 'HEALTHY') return false;
-    return this.working(id, traffic).length < Math.min(MAX_RELAYS, this.offering(traffic).length);
+    return this.working(id, traffic).length < Math.min(MAX_RELAYS, this.#offering[traffic].size);
   }
 
   /** For example `via prod-eu, prod-us (down)`, or `via prod-eu only` if the mesh has more relays. */

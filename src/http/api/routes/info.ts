@@ -1,9 +1,9 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import { formatHostPort } from '../../../net/address.ts';
-import { countStates, isIndirect } from '../../ui/pages/member-state.ts';
 import { INFO } from '../model/answer-shapes.ts';
 import { localMemberJson } from '../model/memberlist-json.ts';
 import { LOCAL_INFO_PATH } from '../model/paths.ts';
+import type { ShownMember } from '../model/port.ts';
 import { readinessOf } from '../model/readiness.ts';
 import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
 
@@ -16,8 +16,7 @@ export function registerInfo(app: FastifyInstance, { port, now, version, answers
   });
 
   function infoOf() {
-    const members = port.members();
-    const local = localMemberJson(port);
+    const local = localMemberJson(port, now());
     return {
       id: port.nodeId,
       mesh: port.mesh,
@@ -26,12 +25,24 @@ export function registerInfo(app: FastifyInstance, { port, now, version, answers
       version: local.version,
       state: local.state,
       apiServer: local.apiServer,
+      authServer: local.authServer,
+      certificateExpiresAt: local.certificateExpiresAt,
       readiness: readinessOf(port),
-      members: { total: members.length, ...countStates(members), indirect: members.filter(isIndirect).length },
+      members: countAgents(port.members()),
       startedAt,
       software: { muster: version, node: process.version },
     };
   }
+}
+
+function countAgents(members: readonly ShownMember[]) {
+  const counts = { total: members.length, healthy: 0, suspected: 0, dead: 0, left: 0, indirect: 0 };
+  const kinds = { HEALTHY: 'healthy', SUSPECTED_DEAD: 'suspected', DEAD: 'dead' } as const;
+  for (const { state, left, isLocal, outbound, reachability } of members) {
+    counts[left ? 'left' : kinds[state]] += 1;
+    if (!isLocal && outbound !== true && state !== 'DEAD' && reachability === 'indirect') counts.indirect += 1;
+  }
+  return counts;
 }
 
 /** The bound address of the HTTP server; empty if it does not listen. */

@@ -5,8 +5,9 @@ import { makePage, sendMadePage } from '../../ui/page.ts';
 import { memberlistPage } from '../../ui/pages/memberlist-page.ts';
 import { pageHref, parsePageQuery } from '../../ui/pages/page-query.ts';
 import { entityTag, namesTag } from '../model/etag.ts';
-import { matching, parseMemberQuery, queryKey } from '../model/member-query.ts';
-import { memberJson } from '../model/memberlist-json.ts';
+import { judged } from '../model/fleet.ts';
+import { parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
+import { judgedJson } from '../model/memberlist-json.ts';
 import { MEMBERLIST_SCHEMA } from '../model/memberlist-schema.ts';
 import { MEMBERLIST_PATH } from '../model/paths.ts';
 import { listWarning } from '../model/readiness.ts';
@@ -55,7 +56,7 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
     const name = queryKey(query);
     if (isCurrent(name)) return reply.code(304).send();
     const list = answers.get(request, `list ${name}`, () =>
-      jsonAnswer(matching(port.members(), query).map(memberJson)),
+      jsonAnswer(selected(judged(port.members(), now()), query).map(judgedJson)),
     );
     return sendShared(request, reply, list);
   });

@@ -4,8 +4,9 @@ import { endpointProblem } from '../../../base/metadata.ts';
 import { objectName } from '../../../kubernetes/object-name.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { PLAIN_LABELS } from '../model/answer-shapes.ts';
+import { judged } from '../model/fleet.ts';
 import { SELECTOR_PATTERN } from '../model/label-patterns.ts';
-import { matching, parseMemberQuery, queryKey } from '../model/member-query.ts';
+import { parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
 import type { ShownMember } from '../model/port.ts';
 import { listProblem } from '../model/readiness.ts';
 import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
@@ -32,7 +33,7 @@ export function registerArgoGenerator(app: FastifyInstance, { port, now, answers
       if (problem !== undefined) throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${problem}.`);
       const query = parseMemberQuery(request.body.input.parameters);
       const clusters = answers.get(request, `argo ${queryKey(query)}`, () =>
-        jsonAnswer({ output: { parameters: matching(port.members(), query).map(parametersOf) } }),
+        jsonAnswer({ output: { parameters: selected(judged(port.members(), now()), query).map(parametersOf) } }),
       );
       return sendShared(request, reply, clusters);
     },

@@ -3,7 +3,8 @@ import * as z from 'zod';
 import { endpointProblem } from '../../../base/metadata.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { PLAIN_LABELS } from '../model/answer-shapes.ts';
-import { matching, parseMemberQuery, queryKey } from '../model/member-query.ts';
+import { judged } from '../model/fleet.ts';
+import { parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
 import { MEMBER_QUERY } from '../model/memberlist-schema.ts';
 import type { ShownMember } from '../model/port.ts';
 import { listProblem } from '../model/readiness.ts';
@@ -13,7 +14,7 @@ import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answe
  * Serves the members as scrape targets in Prometheus' http_sd format. Dead ones too, so that their metric `up` is 0 and not absent.
  * Prometheus drops the targets that a response lacks, and keeps all after an error (https://prometheus.io/docs/prometheus/latest/http_sd/).
  */
-export function registerServiceDiscovery(app: FastifyInstance, { port, answers }: RouteContext): void {
+export function registerServiceDiscovery(app: FastifyInstance, { port, now, answers }: RouteContext): void {
   app.get(
     '/api/v1alpha1/sd/prometheus',
     { config: { access: 'read' }, schema: TARGETS_SCHEMA },
@@ -22,7 +23,7 @@ export function registerServiceDiscovery(app: FastifyInstance, { port, answers }
       const problem = listProblem(port);
       if (problem !== undefined) throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${problem}.`);
       const targets = answers.get(request, `targets ${queryKey(query)}`, () =>
-        jsonAnswer(matching(port.members(), query).flatMap((member) => targetOf(member) ?? [])),
+        jsonAnswer(selected(judged(port.members(), now()), query).flatMap((member) => targetOf(member) ?? [])),
       );
       return sendShared(request, reply.header('cache-control', 'no-store'), targets);
     },

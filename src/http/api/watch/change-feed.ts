@@ -1,17 +1,23 @@
-import type { NodeId, UnixMillis } from '../../../base/brands.ts';
+import { type NodeId, nodeId, type UnixMillis } from '../../../base/brands.ts';
 import { RESOLUTION_MS } from '../model/etag.ts';
+import { Fleet, type JudgedMember } from '../model/fleet.ts';
+import { factsOf } from '../model/member-facts.ts';
 import type { MembershipPort, ShownMember } from '../model/port.ts';
+import { HOUR_MS } from '../model/problems.ts';
+import type { Verdict } from '../model/verdict.ts';
 
 /** A change of one member in the memberlist. */
 export interface MemberChange {
   /** Increases by one with every change. */
   readonly sequence: number;
   /** Undefined for a new member. */
-  readonly before: ShownMember | undefined;
+  readonly before: JudgedMember | undefined;
   /** Undefined for a member that has left the memberlist. */
-  readonly after: ShownMember | undefined;
+  readonly after: JudgedMember | undefined;
   /** The current state of the member, or the last one if it has left the memberlist. */
-  readonly member: ShownMember;
+  readonly member: JudgedMember;
+  /** Its certificate has an hour less, and nothing else has changed. That matters only to watches that filter by expiry. */
+  readonly isQuiet: boolean;
 }
 
 /**
@@ -33,8 +39,8 @@ export interface ChangeFeedOptions {
 }
 
 /**
- * Numbers the changes of the memberlist and keeps the latest in a journal of limited size. A new `lastSeen` or `reachability` alone is not
- * a change. Readers store only the number of the last change that they have seen, so slow readers take no memory here.
+ * Numbers the changes of the memberlist and keeps the latest in a journal of limited size. A new verdict is a change, and a new `lastSeen`
+ * or `lastError` alone is none. Readers store only the number of the last change that they have seen, so slow readers take no memory here.
  *
  * The feed must be created before the node starts, otherwise it misses members.
  */
@@ -45,14 +51,16 @@ export class ChangeFeed {
   readonly #port: MembershipPort;
   readonly #now: () => UnixMillis;
   readonly #capacity: number;
-  readonly #known = new Map<NodeId, ShownMember>();
+  readonly #known = new Map<NodeId, JudgedMember>();
+  readonly #fleet = new Fleet([]);
   /** The members after the latest change, sorted by id, and the second in which they were last read from the node. */
-  #list: { readonly members: ShownMember[]; readonly second: number } = { members: [], second: Number.NaN };
+  #list: { readonly members: JudgedMember[]; readonly second: number } = { members: [], second: Number.NaN };
   /** By sequence number, without gaps, the oldest first. */
   readonly #journal = new Map<number, MemberChange>();
   readonly #unsubscribe: () => void;
   #weight = 0;
   #sequence = 0;
+  #refreshedIn = Number.NaN;
 
   constructor({ port, now, epoch, journalBytes = JOURNAL_BYTES }: ChangeFeedOptions) {
     this.#epoch = epoch;
@@ -68,11 +76,31 @@ export class ChangeFeed {
   }
 
   /** The member with the next higher id, after the latest change. Its `lastSeen` may be up to 1 s old. */
-  memberAfter(id: string): ShownMember | undefined {
+  memberAfter(id: string): JudgedMember | undefined {
     const second = Math.floor(this.#now() / RESOLUTION_MS);
-    if (this.#list.second !== second) this.#list = { members: [...this.#port.members()], second };
+    if (this.#list.second !== second) {
+      // A newer verdict than that of the journal would add a member to a watch twice.
+      const listed = this.#port.members().map((member) => {
+        const known = this.#known.get(member.id);
+        return known !== undefined && isSame(known, member)
+          ? { ...member, verdict: known.verdict }
+          : this.#judge(member);
+      });
+      this.#list = { members: listed, second };
+    }
     const { members } = this.#list;
     return members[indexAfter(members, id)];
+  }
+
+  /** Records the changes that the node does not report: those that time brings, and new paths. It runs at most once per second. */
+  refresh(): void {
+    const second = Math.floor(this.#now() / RESOLUTION_MS);
+    if (this.#refreshedIn === second) return;
+    this.#refreshedIn = second;
+    for (const member of this.#port.members()) {
+      const known = this.#known.get(member.id);
+      if (known !== undefined && isSame(known, member)) this.#put(member.id, this.#judge(member));
+    }
   }
 
   /** Whether the journal still has every change after this one. */
@@ -100,19 +128,38 @@ export class ChangeFeed {
     this.#unsubscribe();
   }
 
-  #take(id: NodeId, after: ShownMember | undefined): void {
+  #take(id: NodeId, member: ShownMember | undefined): void {
+    const before = this.#known.get(id);
+    if (isSame(before, member)) return;
+    this.#fleet.update(id, member && factsOf(member));
+    this.#put(id, member && this.#judge(member));
+    if (!affectsOthers(before) && !affectsOthers(member)) return;
+    const local = this.#known.get(nodeId(this.#port.nodeId));
+    const affectsAll = id === local?.id || local?.decoded.relays?.includes(id) === true;
+    for (const other of this.#known.values()) {
+      if (affectsAll || other.outbound === true) this.#put(other.id, this.#judge(other));
+    }
+  }
+
+  #judge(member: ShownMember): JudgedMember {
+    return { ...member, verdict: this.#fleet.judge(factsOf(member), this.#now()) };
+  }
+
+  #put(id: NodeId, after: JudgedMember | undefined): void {
     const before = this.#known.get(id);
     const member = after ?? before;
-    if (member === undefined || isSame(before, after)) return;
+    if (member === undefined) return;
+    const isQuiet = isSame(before, after) && shownOf(before?.verdict) === shownOf(after?.verdict);
+    if (isQuiet && hoursLeft(before) === hoursLeft(after)) return;
     if (after === undefined) this.#known.delete(id);
     else this.#known.set(id, after);
     this.#replaceInList(id, after);
     this.#sequence += 1;
-    this.#record({ sequence: this.#sequence, before, after, member });
+    this.#record({ sequence: this.#sequence, before, after, member, isQuiet });
     this.onChange?.();
   }
 
-  #replaceInList(id: NodeId, after: ShownMember | undefined): void {
+  #replaceInList(id: NodeId, after: JudgedMember | undefined): void {
     const { members } = this.#list;
     const end = indexAfter(members, id);
     const isListed = members[end - 1]?.id === id;
@@ -156,6 +203,26 @@ function isSame(a: ShownMember | undefined, b: ShownMember | undefined): boolean
     a.left === b.left &&
     a.orphaned === b.orphaned &&
     a.address === b.address &&
-    a.reachability === b.reachability
+    a.reachability === b.reachability &&
+    a.certificateExpiresAt === b.certificateExpiresAt
   );
+}
+
+/** Whether the verdicts on others depend on a member. */
+function affectsOthers(member: ShownMember | undefined): boolean {
+  return (
+    member !== undefined &&
+    (member.isLocal || member.decoded.relaysGossip === true || member.decoded.relaysTunnels === true)
+  );
+}
+
+/** A verdict for comparison, without the errors of calls, which may differ each time. */
+function shownOf(verdict: Verdict | undefined): string {
+  if (verdict === undefined) return '';
+  const { problems, policy, path, brokenLinks } = verdict;
+  return JSON.stringify([problems, policy, path, brokenLinks.filter(({ severity }) => severity !== 'info')]);
+}
+
+function hoursLeft(member: JudgedMember | undefined): number {
+  return Math.max(0, Math.ceil((member?.verdict.certificateLeftMs ?? 0) / HOUR_MS));
 }

@@ -1,5 +1,5 @@
+import type { JudgedMember } from '../model/fleet.ts';
 import { type MemberQuery, matches } from '../model/member-query.ts';
-import type { ShownMember } from '../model/port.ts';
 import type { ChangeFeed, MemberChange } from './change-feed.ts';
 import type { SharedFrames } from './shared-frames.ts';
 import type { ChangeType, EndReason } from './watch-event.ts';
@@ -113,13 +113,13 @@ export class WatchCursor {
     return this.#frames.ofMember(member, 'ADDED');
   }
 
-  #typeOf({ before, after }: MemberChange): ChangeType | undefined {
+  #typeOf({ before, after, isQuiet }: MemberChange): ChangeType | undefined {
     const was = this.#shows(before);
-    if (this.#shows(after)) return was ? 'MODIFIED' : 'ADDED';
-    return was ? 'DELETED' : undefined;
+    if (was !== this.#shows(after)) return was ? 'DELETED' : 'ADDED';
+    return was && !isQuiet ? 'MODIFIED' : undefined;
   }
 
-  #shows(member: ShownMember | undefined): boolean {
+  #shows(member: JudgedMember | undefined): boolean {
     return member !== undefined && matches(member, this.#query);
   }
 

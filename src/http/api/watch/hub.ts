@@ -78,6 +78,7 @@ export class WatchHub {
     };
     if (this.#ended) return refuse('shutdown');
     if (!this.#places.hasPlaceFor(client)) return refuse('too_many_watchers');
+    this.#feed.refresh();
     const resumeAt = this.#feed.sequenceOf(lastEventId);
     if (lastEventId !== '' && resumeAt === undefined) return refuse('resume_impossible');
     return new WatchCursor({ feed: this.#feed, frames, query, resumeAt });
@@ -153,6 +154,7 @@ export class WatchHub {
 
   /** Requests a bookmark from every watcher. If a watcher has made no progress since the last one, its client does not read. */
   #beat(): void {
+    if (this.#watchers.size > 0) this.#feed.refresh();
     for (const [watcher, stepsBefore] of this.#watchers) {
       const { cursor } = watcher;
       if (cursor.steps === stepsBefore) {

@@ -1,5 +1,5 @@
-import { memberJson } from '../model/memberlist-json.ts';
-import type { ShownMember } from '../model/port.ts';
+import type { JudgedMember } from '../model/fleet.ts';
+import { judgedJson } from '../model/memberlist-json.ts';
 
 /** The change from the watcher's point of view: a member that begins to match the query is ADDED, one that ceases to match is DELETED. */
 export type ChangeType = 'ADDED' | 'MODIFIED' | 'DELETED';
@@ -8,7 +8,7 @@ export type ChangeType = 'ADDED' | 'MODIFIED' | 'DELETED';
 export type EndReason = 'shutdown' | 'slow_reader' | 'resume_impossible' | 'too_many_watchers';
 
 export type WatchEvent =
-  | { readonly type: ChangeType; readonly member: ShownMember }
+  | { readonly type: ChangeType; readonly member: JudgedMember }
   /** The initial list is complete and has `count` members. */
   | { readonly type: 'SYNCED'; readonly count: number }
   /** A keep-alive without changes. */
@@ -22,7 +22,7 @@ export type WatchEvent =
 export type EncodeEvent = (event: WatchEvent, id?: string) => Buffer;
 
 export function eventJson(event: WatchEvent): object {
-  return 'member' in event ? { type: event.type, member: memberJson(event.member) } : event;
+  return 'member' in event ? { type: event.type, member: judgedJson(event.member) } : event;
 }
 
 /** Encodes a server-sent event. An empty id makes the client forget its last one. */

@@ -1,0 +1,109 @@
+import { indirectLink, linkProblem, missingLinks, pathOf } from './links.ts';
+import { factsOf, type MemberFacts } from './member-facts.ts';
+import { policyProblem, policyVerdict } from './policy-verdict.ts';
+import type { ShownMember } from './port.ts';
+import { agentProblem, apiServerProblem, certificateProblem, signInProblem } from './problems.ts';
+import { Relays } from './relays.ts';
+import { HEALTH_NAMES, HEALTHS, type Health, type Problem, type Verdict } from './verdict.ts';
+
+interface Judged {
+  readonly verdict: Verdict;
+}
+
+export interface JudgedMember extends ShownMember, Judged {}
+
+/** Judges the members of a memberlist. A verdict depends on the member, the time, the local member and the relays. */
+export class Fleet {
+  readonly relays: Relays;
+  #local: MemberFacts | undefined;
+
+  /** @param members the whole memberlist */
+  constructor(members: readonly MemberFacts[]) {
+    this.relays = new Relays(members);
+    this.#local = members.find(({ isLocal }) => isLocal);
+  }
+
+  /** Adds or replaces a member, or removes it. */
+  update(id: string, member: MemberFacts | undefined): void {
+    this.relays.update(id, member);
+    if (member?.isLocal === true) this.#local = member;
+  }
+
+  /** @param now in milliseconds since 1970 */
+  judge(member: MemberFacts, now: number): Verdict {
+    const [{ relays }, local] = [this, this.#local];
+    const { peerState, left, outbound, orphaned, state, certificateExpiresAt: expiry } = member;
+    const authServer = authServerOf(member);
+    const policy = policyVerdict(member, local, authServer.status !== 'NONE');
+    const path = pathOf(member, local, relays);
+
+    const isLinked = outbound === true && peerState === 'HEALTHY';
+    const gossip = isLinked || (outbound === true && orphaned === true) ? missingLinks(member, relays, 'gossip') : [];
+    // An earlier release does not say whether it has an auth server.
+    const needsTunnels = state.hasAuthServer === true || (state.tunnelRelays ?? member.authServer) !== undefined;
+    const tunnels = isLinked && needsTunnels ? missingLinks(member, relays, 'tunnels') : [];
+    const indirect = path.kind === 'indirect' ? [indirectLink(member, local?.id ?? 'this node', path)] : [];
+
+    const signIn = signInProblem(authServer);
+    const found = [
+      apiServerProblem(member),
+      signIn,
+      isLinked ? linkProblem(gossip) : undefined,
+      signIn?.severity === 'error' ? undefined : linkProblem(tunnels),
+      left === true ? undefined : certificateProblem(member, now),
+      peerState === 'DEAD' ? undefined : policyProblem(policy, authServer),
+    ].filter((problem) => problem !== undefined);
+    const agent = agentProblem(member, relays);
+    const problems = [...(agent === undefined ? [] : [agent]), ...found.toSorted(bySeverity)];
+    return {
+      health: healthOf(member, problems),
+      problems,
+      authServer,
+      policy,
+      path,
+      brokenLinks: [...gossip, ...tunnels, ...indirect],
+      certificateLeftMs: expiry === undefined ? undefined : expiry - now,
+    };
+  }
+}
+
+/** The whole memberlist with a verdict on each member. */
+export function judged(members: readonly ShownMember[], now: number): readonly JudgedMember[] {
+  const pairs = members.map((member) => ({ member, facts: factsOf(member) }));
+  const fleet = new Fleet(pairs.map(({ facts }) => facts));
+  return pairs.map(({ member, facts }) => Object.assign({ verdict: fleet.judge(facts, now) }, member));
+}
+
+export function countHealth(members: readonly Judged[]): Readonly<Record<Health, number>> {
+  const counts = { FAILED: 0, DEGRADED: 0, SUSPECTED: 0, WARNING: 0, STOPPED: 0, HEALTHY: 0 };
+  for (const { verdict } of members) counts[verdict.health] += 1;
+  return counts;
+}
+
+/** For example `40 clusters: 35 healthy, 4 failed, 1 stopped`, or `All 3 clusters are healthy`. */
+export function countText(members: readonly Judged[]): string {
+  const [counts, total] = [countHealth(members), members.length];
+  if (counts.HEALTHY === total && total > 1) return `All ${total} clusters are healthy`;
+  const order = ['HEALTHY', ...HEALTHS.filter((health) => health !== 'HEALTHY')] as const;
+  const parts = order.flatMap((health) => (counts[health] === 0 ? [] : [`${counts[health]} ${HEALTH_NAMES[health]}`]));
+  return total === 0 ? 'No clusters' : `${total} ${total === 1 ? 'cluster' : 'clusters'}: ${parts.join(', ')}`;
+}
+
+/** Nobody checks the auth server of a dead agent. */
+function authServerOf({ authServer, peerState, outbound, state }: MemberFacts): Verdict['authServer'] {
+  if (authServer !== undefined && peerState !== 'DEAD')
+    return { ...authServer, message: authServer.message || undefined };
+  const hasSign = (authServer ?? state.authUrl ?? state.tunnelRelays ?? state.policy?.enforced) !== undefined;
+  return { status: hasSign || (state.hasAuthServer ?? outbound === true) ? 'UNKNOWN' : 'NONE' };
+}
+
+function bySeverity(a: Problem, b: Problem): number {
+  return Number(b.severity === 'error') - Number(a.severity === 'error');
+}
+
+function healthOf({ peerState, left }: MemberFacts, [worst]: readonly Problem[]): Health {
+  if (peerState === 'DEAD') return left === true ? 'STOPPED' : 'FAILED';
+  if (peerState === 'SUSPECTED_DEAD') return 'SUSPECTED';
+  if (worst === undefined) return 'HEALTHY';
+  return worst.severity === 'error' ? 'DEGRADED' : 'WARNING';
+}

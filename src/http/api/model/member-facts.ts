@@ -1,0 +1,53 @@
+import { apiRefusalOf, apiServerOf, type ShownApiStatus } from './api-server.ts';
+import type { Published } from './policy-status.ts';
+import type { ShownMember } from './port.ts';
+import type { RelayFacts } from './relays.ts';
+
+/** The state of a server in a cluster. */
+export interface ServerFacts<Status = ShownApiStatus> {
+  readonly status: Status;
+  readonly since?: number | undefined;
+  readonly message?: string | undefined;
+}
+
+export interface Versions {
+  readonly kubernetesVersion?: string | undefined;
+  readonly musterVersion?: string | undefined;
+}
+
+/**
+ * What a verdict on a member rests on. An agent takes it from its node, and a command from the JSON of an agent of any release. Times are
+ * milliseconds since 1970.
+ */
+export interface MemberFacts extends RelayFacts {
+  readonly state: RelayFacts['state'] & Published & Versions;
+  readonly since?: number | undefined;
+  readonly reachability?: ShownMember['reachability'] | undefined;
+  readonly via?: string | undefined;
+  readonly lastError?: string | undefined;
+  readonly apiServer: ServerFacts;
+  /** Absent if the member publishes nothing about it. */
+  readonly authServer?: ServerFacts | undefined;
+  readonly certificateIssuedAt?: number | undefined;
+  readonly certificateExpiresAt?: number | undefined;
+}
+
+export function factsOf(member: ShownMember): MemberFacts {
+  return {
+    id: member.id,
+    peerState: member.state,
+    isLocal: member.isLocal,
+    left: member.left,
+    outbound: member.outbound,
+    orphaned: member.orphaned,
+    state: member.decoded,
+    since: member.since,
+    reachability: member.reachability,
+    via: member.via,
+    lastError: member.lastError,
+    apiServer: apiServerOf(member) ?? { status: 'UNKNOWN', message: apiRefusalOf(member) },
+    authServer: member.decoded.authServer,
+    certificateIssuedAt: member.certificateIssuedAt,
+    certificateExpiresAt: member.certificateExpiresAt,
+  };
+}

@@ -1,0 +1,41 @@
+import type { MemberFacts } from './member-facts.ts';
+import { isEmptyChecksum } from './policy-status.ts';
+import type { PolicyVerdict, Problem, Verdict } from './verdict.ts';
+
+const NO_REPORT = 'its auth server does not report which policy it enforces';
+
+/**
+ * Whether a member enforces the directives that the local one holds. Checksums have no order, so the local member may be the one that lags.
+ * If that has no policy keys, the member's own agent is the measure.
+ */
+export function policyVerdict(
+  { state: { policy }, peerState }: MemberFacts,
+  local: MemberFacts | undefined,
+  hasAuthServer: boolean,
+): PolicyVerdict {
+  const wanted = local?.state.policy;
+  const isWanted = wanted !== undefined && !isEmptyChecksum(wanted.held);
+  if (policy === undefined) {
+    const message = 'it enforces no policy, blocks or revocations: it has no policy.keys, or runs an earlier release';
+    return isWanted && hasAuthServer ? { status: 'NONE', message } : { status: 'NONE' };
+  }
+  if (peerState === 'DEAD') return { status: 'UNKNOWN' };
+  const { keys, held, enforced, problem } = policy;
+  const inForce = hasAuthServer ? enforced : held;
+  const checksum = inForce === undefined || isEmptyChecksum(inForce) ? undefined : inForce;
+  const behind = (message: string): PolicyVerdict => ({ status: 'BEHIND', checksum, message });
+  if (problem !== undefined) return behind(`its auth server reports: ${problem}`);
+  if (wanted !== undefined && held !== wanted.held) {
+    const sharesKey = keys.some((key) => wanted.keys.includes(key));
+    return behind(`it ${sharesKey ? 'holds other directives' : 'obeys other policy keys'} than ${local?.id}`);
+  }
+  if (isEmptyChecksum(held) && checksum === undefined) return { status: 'NONE' };
+  if (inForce === held) return { status: 'IN_FORCE', checksum };
+  return behind(inForce === undefined ? NO_REPORT : 'its auth server enforces other directives than its agent holds');
+}
+
+export function policyProblem({ status, message }: PolicyVerdict, auth: Verdict['authServer']): Problem | undefined {
+  // That an auth server is down says it all.
+  if (message === undefined || (message === NO_REPORT && auth.status === 'UNREACHABLE')) return undefined;
+  return { kind: 'policy', severity: 'warning', summary: status === 'NONE' ? 'no policy' : 'policy behind', message };
+}

@@ -1,0 +1,65 @@
+import type { MemberFacts } from './member-facts.ts';
+import type { Relays } from './relays.ts';
+import type { Problem, Verdict } from './verdict.ts';
+
+export const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+const CERTIFICATE_WARNING_MS = 30 * DAY_MS;
+
+export function agentProblem({ id, peerState, left, since }: MemberFacts, relays: Relays): Problem | undefined {
+  if (peerState === 'HEALTHY') return undefined;
+  if (left === true) {
+    return { kind: 'stopped', severity: 'warning', summary: 'stopped', message: 'its agent was shut down', since };
+  }
+  const grade =
+    peerState === 'DEAD'
+      ? ({ kind: 'failed', severity: 'error', summary: 'agent down' } as const)
+      : ({ kind: 'suspected', severity: 'warning', summary: 'no response' } as const);
+  const reason = relays.orphanReason(id);
+  if (reason === undefined) return { ...grade, message: 'its agent does not respond', since };
+  return { ...grade, summary: 'relays down', message: `${reason}; it may well be running`, since };
+}
+
+export function apiServerProblem({ apiServer: { status, since, message } }: MemberFacts): Problem | undefined {
+  const kind = 'api-server';
+  if (status === 'READY' || (status === 'UNKNOWN' && message === undefined)) return undefined;
+  if (status === 'UNKNOWN') {
+    const text = withCause('its agent can not check the API server', message);
+    return { kind, severity: 'warning', summary: 'API server unchecked', message: text };
+  }
+  const text = withCause(`its API server is ${status === 'NOT_READY' ? 'not ready' : 'unreachable'}`, message);
+  return { kind, severity: 'error', summary: 'API server down', message: text, since };
+}
+
+export function signInProblem({ status, since, message }: Verdict['authServer']): Problem | undefined {
+  const kind = 'sign-in';
+  if (status === 'NONE' || status === 'UNKNOWN') return undefined;
+  if (status === 'READY') {
+    if (message === undefined) return undefined;
+    return { kind, severity: 'warning', summary: 'auth server warns', message: `its auth server warns: ${message}` };
+  }
+  const text = withCause(`its auth server is ${status === 'NOT_READY' ? 'not ready' : 'unreachable'}`, message);
+  return { kind, severity: 'error', summary: 'sign-in down', message: text, since };
+}
+
+/** A short-lived certificate is no problem while a third of its lifetime is left: tools such as cert-manager renew it only then. */
+export function certificateProblem(member: MemberFacts, now: number): Problem | undefined {
+  const { certificateExpiresAt: expiry, certificateIssuedAt: issue = Number.NEGATIVE_INFINITY } = member;
+  if (expiry === undefined || expiry - now > Math.min(CERTIFICATE_WARNING_MS, (expiry - issue) / 3)) return undefined;
+  const [kind, day] = ['certificate', new Date(expiry).toISOString().slice(0, 10)] as const;
+  if (expiry <= now) {
+    const message = `its certificate expired on ${day}`;
+    return { kind, severity: 'error', summary: 'certificate expired', message, since: expiry };
+  }
+  const summary = `certificate expires in ${timeLeftText(expiry - now)}`;
+  return { kind, severity: 'warning', summary, message: `its certificate expires on ${day}` };
+}
+
+/** Rounded up, as the filter by expiry counts: `12d`, `30h`. */
+export function timeLeftText(leftMs: number): string {
+  return leftMs > 2 * DAY_MS ? `${Math.ceil(leftMs / DAY_MS)}d` : `${Math.ceil(leftMs / HOUR_MS)}h`;
+}
+
+function withCause(text: string, cause: string | undefined): string {
+  return cause === undefined || cause === '' ? text : `${text}: ${cause}`;
+}
