@@ -2,16 +2,15 @@ import type { Bench } from './harness/bench.ts';
 import { type Figure, ratios } from './harness/figure.ts';
 import { runApart } from './mesh/apart.ts';
 import type { DirectivesFigures, DirectivesRequest } from './mesh/inside-directives.ts';
+import { SETTLED_S } from './mesh/life.ts';
 
 const NODES = 30;
-/** Long enough for every agent to connect to every other one. */
-const SETTLE_S = 40;
 const IDLE_S = 30;
 const INSIDE = new URL('./mesh/inside-directives.ts', import.meta.url);
 
 /** Real agents with certificates: a block against a label update in one mesh, and idle traffic against a mesh without policy keys. */
 export const directives: Bench = async (options) => {
-  const { runs, nodes = NODES, settle = SETTLE_S, idle = IDLE_S, rival, program, note } = options;
+  const { runs, nodes = NODES, settle = SETTLED_S, idle = IDLE_S, rival, program, note } = options;
   const figures: Figure[] = [];
   for (const beside of rival === undefined ? [{}] : [{}, { rival }]) {
     const mesh = 'rival' in beside ? `${nodes} nodes, half of the rival` : `${nodes} nodes`;

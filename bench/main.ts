@@ -9,6 +9,7 @@ import { resultLines, resultsJson } from './harness/report.ts';
 const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   codec: async () => (await import('./codec.ts')).codec,
   directives: async () => (await import('./directives.ts')).directives,
+  failures: async () => (await import('./mesh.ts')).failures,
   files: async () => (await import('./files.ts')).files,
   handshake: async () => (await import('./handshake.ts')).handshake,
   store: async () => (await import('./store.ts')).store,
@@ -28,13 +29,16 @@ const USAGE = `npm run bench -- [${Object.keys(BENCHES).join('|')} …] [options
   --json <file>      also write all values of all runs there
   --nodes <count>    directives, mesh, login: how many; default 30, 10 and 50. links, relays: outbound members of one real relay, or of two simulated ones
   --crowd <count>    mesh: how many of them share processes, up to thirty each; default 0
-  --settle <seconds> directives, links, mesh: how long it is left alone once it has formed; default 40, 10 and 3
+  --settle <seconds> directives, links, mesh: how long it is left alone once it has formed; default 95, 10 and 3, or 95 with a rival
   --idle <seconds>   directives, links, mesh: how long it is only watched then; default 30, 20 and 20
   --update <seconds> mesh: how long updates go on after the twenty that are timed; default 0
   --interval <ms>    mesh: Muster's gossip interval; default 1000. Not with a crowd or a rival
   --rival <name>     mesh: with certificates, and in turn with it Serf (serf), no certificates (plaintext), or another build (its main.js)
                      directives: also with every second agent of another build (its main.js)
   --program <file>   directives, http, links, login, mesh, startup: the command that is measured; default dist/src/cli/main.js
+
+failures is the last part of mesh alone, with certificates. It takes the options of mesh; --settle is 3 by default.
+The haproxy of both has the configuration of docs/guides/load-balancers.md.
 `;
 
 const { values, positionals } = parseArgs({
@@ -75,6 +79,9 @@ const problems = [
   ...(values.rival === 'serf' && spawnSync('serf', ['version']).error !== undefined
     ? ['--rival: serf is not on the PATH: go install github.com/hashicorp/serf/cmd/serf@v0.11.0']
     : []),
+  ...(names.includes('mesh') || names.includes('failures') ? ['nft', 'ss'] : [])
+    .filter((tool) => spawnSync(tool, ['--version']).error !== undefined)
+    .map((tool) => `${tool} is not on the PATH: install nftables and iproute2, and add /usr/sbin`),
 ];
 
 if (values.help || problems.length > 0) {

@@ -1,25 +1,34 @@
-import type { Bench } from './harness/bench.ts';
+import type { Bench, BenchOptions } from './harness/bench.ts';
 import { type Figure, ratios } from './harness/figure.ts';
 import { runApart } from './mesh/apart.ts';
+import { FAILURE_UNITS } from './mesh/failures.ts';
 import type { MeshRequest } from './mesh/inside.ts';
-import { type LifeFigures, UNITS } from './mesh/life.ts';
+import { type LifeFigures, SETTLED_S, UNITS } from './mesh/life.ts';
 
 const NODES = 10;
-/** After the mesh has formed, before anything is measured. */
+/** After the mesh has formed, before anything is measured. Idle figures that are set against a rival's need {@link SETTLED_S}. */
 const SETTLE_S = 3;
 const IDLE_S = 20;
 const INSIDE = new URL('./mesh/inside.ts', import.meta.url);
 
-/** What a rival gives that does not form a mesh. */
-const NOTHING = Object.fromEntries(Object.keys(UNITS).map((what) => [what, Number.NaN])) as LifeFigures;
+type Row = keyof LifeFigures;
+/** A rival that forms no mesh gives none. */
+type Figures = Partial<LifeFigures>;
 
-/** Real processes, or with a crowd several nodes in one, that form a mesh, idle, get updates, and lose one by a graceful leave and one by a crash. */
-export const mesh: Bench = async (options) => {
+const BEHIND_HAPROXY: Row = 'a crash behind haproxy is known by all';
+
+/** Real processes, or with a crowd several nodes in one, that form a mesh, idle, get updates, and lose agents in four ways. */
+export const mesh: Bench = async (options) => measure(options, false);
+
+/** Only the last part of {@link mesh}. */
+export const failures: Bench = async (options) => measure(options, true);
+
+async function measure(options: BenchOptions, isOnlyFailures: boolean): Promise<Figure[]> {
   const {
     runs,
     nodes = NODES,
     crowd = 0,
-    settle = SETTLE_S,
+    settle = options.rival === undefined || isOnlyFailures ? SETTLE_S : SETTLED_S,
     idle = IDLE_S,
     update = 0,
     interval,
@@ -34,33 +43,45 @@ export const mesh: Bench = async (options) => {
     idleMs: idle * 1_000,
     updatingMs: update * 1_000,
     interval,
-    certificates: rival !== undefined,
+    // The nodes of a crowd have none.
+    certificates: rival !== undefined || (isOnlyFailures && crowd === 0),
+    isOnlyFailures,
   };
-  const ours: LifeFigures[] = [];
-  const theirs: LifeFigures[] = [];
+  const isBuild = rival !== 'serf' && rival !== 'plaintext';
+  const ours: Figures[] = [];
+  const theirs: Figures[] = [];
   for (let run = 0; run < runs; run += 1) {
     note(`run ${run + 1} of ${runs}, ${nodes} nodes`);
     ours.push(await liveApart({ ...request, program }));
     if (rival === undefined) continue;
     note(`the same with ${rival}`);
-    const isBuild = rival !== 'serf' && rival !== 'plaintext';
     const other = { ...request, program: rival === 'plaintext' ? program : rival, certificates: isBuild };
     theirs.push(
       await liveApart(other).catch((error: unknown) => {
         note(`${rival} has failed: ${String(error)}`);
-        return NOTHING;
+        return {};
       }),
     );
   }
-  return (Object.keys(UNITS) as (keyof LifeFigures)[]).flatMap((what): Figure[] => {
+  const rows = Object.keys(isOnlyFailures ? FAILURE_UNITS : UNITS) as Row[];
+  return rows.flatMap((what): Figure[] => {
+    if (what === BEHIND_HAPROXY && !request.certificates) return [];
     const unit = UNITS[what];
-    const own = { what: `${nodes} nodes: ${what}`, unit, values: ours.map((figures) => figures[what]) };
+    const own = { what: `${nodes} nodes: ${what}`, unit, values: valuesOf(ours, what) };
     if (rival === undefined) return [own];
-    const other = { what: `the same with ${rival}`, unit, values: theirs.map((figures) => figures[what]) };
+    if (what === BEHIND_HAPROXY && !isBuild) {
+      const crashes = valuesOf(theirs, 'a crash is known by all');
+      return [{ ...own, against: { what: `${rival}, plain crash`, ratios: ratios(own.values, crashes) } }];
+    }
+    const other = { what: `the same with ${rival}`, unit, values: valuesOf(theirs, what) };
     return [{ ...own, against: { what: rival, ratios: ratios(own.values, other.values) } }, other];
   });
-};
+}
 
-async function liveApart(request: MeshRequest): Promise<LifeFigures> {
+function valuesOf(runs: readonly Figures[], what: Row): number[] {
+  return runs.map((figures) => figures[what] ?? Number.NaN);
+}
+
+async function liveApart(request: MeshRequest): Promise<Figures> {
   return runApart(INSIDE, request);
 }

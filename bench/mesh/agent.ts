@@ -18,17 +18,31 @@ export interface Agent {
   leave(): void;
 }
 
+/** The addresses of an agent behind a load balancer. */
+export interface Place {
+  readonly bind: string;
+  readonly advertise: string;
+}
+
 /** A program whose agents form a mesh. */
 export interface Program {
   readonly name: string;
+  /** Whether its agents can be put behind a load balancer that routes by SNI. */
+  readonly sendsSni: boolean;
   /**
    * Starts an agent and waits until it takes part.
    *
    * @param number from 0, of its own in the mesh
    * @param join the address of another; undefined for the first
    * @param saw is told what it shows
+   * @param place only if it {@link sendsSni}; default: a port on loopback
    */
-  start(number: number, join: string | undefined, saw: (sight: Sight, member: string) => void): Promise<Agent>;
+  start(
+    number: number,
+    join: string | undefined,
+    saw: (sight: Sight, member: string) => void,
+    place?: Place,
+  ): Promise<Agent>;
   /**
    * Starts several nodes in one process, with all that an agent has but its HTTP server and its log. Absent: this program has no such thing.
    *

@@ -7,8 +7,9 @@ import { PolicyAuthor } from '../../test/helpers/policy-author.ts';
 import { summarize } from '../harness/figure.ts';
 import { type Agent, crash } from './agent.ts';
 import { serveApart } from './apart.ts';
-import { DEADLINE_MS, startAll, watchIdle } from './life.ts';
+import { watchIdle } from './life.ts';
 import { issue, musterProgram } from './muster.ts';
+import { DEADLINE_MS, startAll } from './running-mesh.ts';
 import { Sightings } from './sightings.ts';
 
 /** The directives that the idle mesh holds, and those that are timed. */

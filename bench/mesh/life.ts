@@ -1,21 +1,16 @@
-import type { ChildProcess } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { summarize } from '../harness/figure.ts';
-import { type Agent, crash, type Program } from './agent.ts';
+import type { Agent } from './agent.ts';
+import { FAILURE_UNITS, timeFailures } from './failures.ts';
 import { cpuMs, loopbackBytes, rssMiB } from './process-figures.ts';
-import { type Sight, Sightings } from './sightings.ts';
+import { DEADLINE_MS, type RunningMesh } from './running-mesh.ts';
+
+/** Thirty agents still open connections after a minute. After so many seconds their traffic is that of an idle mesh. */
+export const SETTLED_S = 95;
 
 const UPDATES = 20;
 /** Updates that nobody times come so far apart, ms. */
 const UPDATE_EVERY_MS = 5_000;
-/** Nodes of a crowd that share a process. */
-const IN_A_PROCESS = 30;
-/** How many agents start at the same time. */
-const STARTING = 4;
-/** How long anything may take until all have seen it: Serf's cold starts have taken over a minute. */
-export const DEADLINE_MS = 180_000;
-/** Serf sometimes loses a leave. It has reported the member as failed by then. */
-const LEAVE_DEADLINE_MS = 30_000;
 
 /** What is measured, and in what unit. */
 export const UNITS = {
@@ -28,8 +23,7 @@ export const UNITS = {
   'an update has reached the last node, slowest': 'ms',
   'RSS halfway through the updates': 'MiB',
   'RSS after the updates': 'MiB',
-  'a leave is known by all': 'ms',
-  'a crash is known by all': 's',
+  ...FAILURE_UNITS,
 } as const;
 
 /** One value for each. */
@@ -47,90 +41,30 @@ export interface LifePlan {
   readonly updatingMs: number;
 }
 
-/** The life of one mesh, from its start to its end: everything is measured once, updates twenty times. */
-export async function life(program: Program, plan: LifePlan): Promise<LifeFigures> {
+/** The life of one mesh, from its start to its end: updates are timed twenty times, failures three times, and the rest once. */
+export async function life(mesh: RunningMesh, plan: LifePlan): Promise<LifeFigures> {
   const { nodes, crowd, settleMs, idleMs, updatingMs } = plan;
-  const sightings = new Sightings();
-  const agents: Agent[] = [];
-  const crowded = Array.from({ length: crowd }, (_, at) => `node-${nodes - crowd + at}`);
-  const crowds: ChildProcess[] = [];
-  const start = async (number: number): Promise<void> => {
-    const saw = (sight: Sight, member: string): void => sightings.saw(`node-${number}`, sight, member);
-    agents.push(await program.start(number, agents[0]?.address, saw));
+  const { agents } = mesh;
+  const coldStart = await mesh.form(nodes, crowd);
+  await delay(settleMs);
+  const idle = await watchIdle(agents, nodes, idleMs);
+  const execAt = performance.now();
+  await mesh.add();
+  const newcomer = performance.now() - execAt;
+  const updates = summarize(await update(mesh));
+  await keepUpdating(agents, updatingMs / 2);
+  const halfway = rss(agents);
+  await keepUpdating(agents, updatingMs / 2);
+  return {
+    'cold start, last exec until all see all': coldStart / 1_000,
+    ...idle,
+    'a newcomer is known by all, from its exec': newcomer,
+    'an update has reached the last node, median': updates.median,
+    'an update has reached the last node, slowest': updates.high,
+    'RSS halfway through the updates': halfway,
+    'RSS after the updates': rss(agents),
+    ...(await timeFailures(mesh, nodes)),
   };
-  const allOthers = (id: string): string[] =>
-    [...agents.map((agent) => agent.id), ...crowded].filter((other) => other !== id);
-  try {
-    let lastExecAt = await startAll(nodes - crowd, start);
-    for (let first = 0; first < crowd; first += IN_A_PROCESS) {
-      lastExecAt = performance.now();
-      crowds.push(await startCrowd(program, crowded.slice(first, first + IN_A_PROCESS), agents, sightings));
-    }
-    const ids = Array.from({ length: nodes }, (_, number) => `node-${number}`);
-    const coldStart = (await sightings.all('appeared', ids, ids, DEADLINE_MS)) - lastExecAt;
-    await delay(settleMs);
-    const idle = await watchIdle(agents, nodes, idleMs);
-    const execAt = performance.now();
-    await start(nodes);
-    const newcomer =
-      (await sightings.all('appeared', [`node-${nodes}`], allOthers(`node-${nodes}`), DEADLINE_MS)) - execAt;
-    const updates = summarize(await update(agents, allOthers, sightings));
-    await keepUpdating(agents, updatingMs / 2);
-    const halfway = rss(agents);
-    await keepUpdating(agents, updatingMs / 2);
-    const afterUpdates = rss(agents);
-    const gone = async (agent: Agent, sight: Sight, go: () => unknown): Promise<number> => {
-      agents.splice(agents.indexOf(agent), 1);
-      const before = performance.now();
-      void go();
-      const deadline = sight === 'left' ? LEAVE_DEADLINE_MS : DEADLINE_MS;
-      const seenAt = await sightings.all(sight, [agent.id], allOthers(agent.id), deadline).catch(() => Number.NaN);
-      return seenAt - before;
-    };
-    const leaving = agents[1] ?? agents[0];
-    const crashing = agents[2] ?? agents[0];
-    if (leaving === undefined || crashing === undefined) throw new Error('the mesh is empty');
-    const left = await gone(leaving, 'left', () => leaving.leave());
-    const dead = await gone(crashing, 'dead', async () => crash(crashing.process));
-    return {
-      'cold start, last exec until all see all': coldStart / 1_000,
-      ...idle,
-      'a newcomer is known by all, from its exec': newcomer,
-      'an update has reached the last node, median': updates.median,
-      'an update has reached the last node, slowest': updates.high,
-      'RSS halfway through the updates': halfway,
-      'RSS after the updates': afterUpdates,
-      'a leave is known by all': left,
-      'a crash is known by all': dead / 1_000,
-    };
-  } finally {
-    await Promise.all([...agents.map(({ process }) => process), ...crowds].map(crash));
-  }
-}
-
-async function startCrowd(
-  program: Program,
-  ids: readonly string[],
-  [first]: readonly Agent[],
-  sightings: Sightings,
-): Promise<ChildProcess> {
-  if (program.startCrowd === undefined) throw new Error(`${program.name} has one node in each process`);
-  return program.startCrowd(ids, first?.address ?? '', (...seen) => sightings.saw(...seen));
-}
-
-/** @returns when the last one was started, by `performance.now()` */
-export async function startAll(nodes: number, start: (number: number) => Promise<void>): Promise<number> {
-  let lastExecAt = performance.now();
-  await start(0);
-  const waiting = Array.from({ length: nodes - 1 }, (_, at) => at + 1);
-  const work = async (): Promise<void> => {
-    for (let number = waiting.shift(); number !== undefined; number = waiting.shift()) {
-      lastExecAt = performance.now();
-      await start(number);
-    }
-  };
-  await Promise.all(Array.from({ length: STARTING }, work));
-  return lastExecAt;
 }
 
 /** @param nodes of the mesh, those of the crowd included */
@@ -152,11 +86,8 @@ function rss(agents: readonly Agent[]): number {
   return summarize(agents.map(({ process: { pid } }) => rssMiB(pid ?? 0))).median;
 }
 
-async function update(
-  agents: readonly Agent[],
-  allOthers: (id: string) => readonly string[],
-  sightings: Sightings,
-): Promise<number[]> {
+async function update(mesh: RunningMesh): Promise<number[]> {
+  const { agents, sightings } = mesh;
   const stops = await Promise.all(agents.map(async (agent) => agent.watchUpdates()));
   const times: number[] = [];
   for (let turn = 0; turn < UPDATES; turn += 1) {
@@ -165,7 +96,7 @@ async function update(
     sightings.forget('updated', agent.id);
     const before = performance.now();
     await agent.update(String(turn));
-    times.push((await sightings.all('updated', [agent.id], allOthers(agent.id), DEADLINE_MS)) - before);
+    times.push((await sightings.all('updated', [agent.id], mesh.othersThan(agent), DEADLINE_MS)) - before);
     await delay(500 * Math.random());
   }
   for (const stop of stops) stop();

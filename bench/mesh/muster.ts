@@ -40,13 +40,15 @@ export function musterProgram(
   const pace = interval === undefined ? [] : ['--gossip-interval', `${interval}ms`];
   return {
     name: 'Muster',
-    start: async (number, join, saw) => {
+    sendsSni: certificates !== undefined,
+    start: async (number, join, saw, place) => {
       const id = `node-${number}`;
       const settings = [
         '--node-id',
         id,
         '--gossip-bind',
-        ANY_PORT,
+        place?.bind ?? ANY_PORT,
+        ...(place === undefined ? [] : ['--gossip-advertise', place.advertise]),
         '--http-bind',
         ANY_PORT,
         '--http-allow-writes',

@@ -20,6 +20,7 @@ const SIGHTS: Readonly<Record<string, Sight>> = {
 /** Serf with its defaults: the LAN profile. It encrypts, as agents with certificates do. */
 export const serfProgram: Program = {
   name: 'Serf',
+  sendsSni: false,
   start: async (number, join, saw) => {
     const id = `node-${number}`;
     const address = `127.0.0.1:${FIRST_PORT + 2 * number}`;
