@@ -5,7 +5,7 @@ export interface Contestant {
   readonly what: string;
   readonly unit: string;
   /** The ceiling or rival that it is set against: the `what` of another contestant. */
-  readonly against?: string;
+  readonly against?: string | undefined;
   /** Measures once. */
   readonly measure: () => Promise<number> | number;
 }
