@@ -10,6 +10,7 @@ import { CompressibleBody } from '../middleware/compression.ts';
 import type { ErrorBody } from '../middleware/errors.ts';
 import { policyOfPage } from '../middleware/security-headers.ts';
 import { ASSETS_PATH } from './asset-routes.ts';
+import { askedPage } from './person-return.ts';
 
 /** Next to this file both in the sources and in the build. */
 const VIEWS = fileURLToPath(new URL('./views', import.meta.url));
@@ -74,11 +75,11 @@ export async function sendPage(reply: FastifyReply, template: Template, data: ob
 /** Sends an error as a page. For UNAUTHENTICATED this is the login page. */
 export async function sendErrorPage(reply: FastifyReply, body: ErrorBody): Promise<FastifyReply> {
   return body.code === 'UNAUTHENTICATED'
-    ? sendPage(reply, 'login', { problem: body.message })
+    ? sendPage(reply, 'login', { problem: body.message, page: askedPage(reply.request) })
     : sendPage(reply, 'error', body);
 }
 
-/** Sends a rendered page, with the logout form if the request has a session. */
+/** Sends a rendered page, with the logout form if the request has a session, and at an auth server with a place for the person's name. */
 export async function sendMadePage(
   reply: FastifyReply,
   making: SharedAnswer | Promise<SharedAnswer>,
@@ -87,12 +88,12 @@ export async function sendMadePage(
   const page = await making;
   const { plain } = page.body;
   const { principal } = request;
-  const isAtAuthServer = request.headers[VISITOR_HEADER] === 'session';
-  const place = isAtAuthServer || principal?.kind === 'session' ? plain.indexOf(SESSION_PLACE) : -1;
+  const visitor = request.headers[VISITOR_HEADER];
+  const place = visitor !== undefined || principal?.kind === 'session' ? plain.indexOf(SESSION_PLACE) : -1;
   if (place === -1) return sendShared(request, reply, page);
   // The auth server relies on `Origin` and SameSite cookies instead.
-  const csrfToken = isAtAuthServer ? '' : reply.generateCsrf({ userInfo: principal?.id ?? '' });
-  const form = await server.view('logout.eta', { csrfToken });
+  const csrfToken = visitor === undefined ? reply.generateCsrf({ userInfo: principal?.id ?? '' }) : '';
+  const form = await server.view('logout.eta', { csrfToken, visitor });
   const own = Buffer.concat([plain.subarray(0, place), Buffer.from(form), plain.subarray(place)]);
   return sendShared(request, reply, { ...page, body: new CompressibleBody(own) });
 }

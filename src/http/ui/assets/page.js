@@ -48,3 +48,5 @@ if (watch !== '') {
     if (live && document.visibilityState === 'visible') refresh({ byPerson: false });
   }, everyMs);
 }
+// Only an auth server knows who the visitor is.
+if (document.getElementById('person') !== null) void import('./person.js');
