@@ -15,6 +15,7 @@ import { createLogger } from '../observability/logger.ts';
 import { createMetrics } from '../observability/metrics.ts';
 import type { Tracing } from '../observability/tracing.ts';
 import { monitorApiServer } from './api-server/open.ts';
+import { AuthServerMonitor } from './auth-server/monitor.ts';
 import { configInput } from './config-input.ts';
 import { ExitCode } from './exit-code.ts';
 import { misconfigured, printUnknownVariables, runService, type Service } from './life-cycle.ts';
@@ -92,11 +93,13 @@ async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Se
   const reported = { node, config, meshCa: settings.meshCa, now: () => systemClock().wall };
   const tunnels = new TunnelLeases(reported);
   const policy = new AgentPolicy({ ...reported, keys: settings.policyKeys, metrics, logger });
+  const authServer = new AuthServerMonitor({ ...reported, logger });
   const http: HttpServer = await HttpServer.open(config, {
     port: membershipPort(node, config, () => [...settings.warnings(), ...node.warnings(), ...http.warnings()]),
     control: controlPort(node, config),
     directives: policy.port,
     reportTunnels: async (report) => tunnels.take(report),
+    reportSignIn: async (report) => authServer.take(report),
     metrics,
     logger,
     now: () => systemClock().wall,
@@ -112,6 +115,7 @@ async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Se
         warnOfGaps(config, node, logger);
         await Promise.race([node.ready, signal]);
         apiServer.start();
+        authServer.start();
         policy.start();
         setFlagsFromString(STEADY_YOUNG_GENERATION);
         const { nodeId, mesh } = config;
@@ -130,6 +134,7 @@ async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Se
     stopping: config.replicated ? 'stopping this replica' : 'leaving the mesh and stopping',
     stop: async () => {
       apiServer.stop();
+      authServer.stop();
       tunnels.stop();
       policy.stop();
       await shutDown({ node, http, logger, drainTimeout: config.drainTimeout, isReplica: config.replicated });

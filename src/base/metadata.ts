@@ -32,6 +32,7 @@ export interface ApiServerHealth {
 export interface EndpointHealth extends ApiServerHealth {
   readonly endpoint: string;
   readonly certificateAuthority?: string | undefined;
+  readonly kubernetesVersion?: string | undefined;
 }
 
 /** Whether people can sign in to a cluster, as the agent beside its auth server has found it. */
@@ -182,6 +183,12 @@ export const MAX_API_MESSAGE_BYTES = 200;
 /** Whether `text` may be the message of {@link ApiServerHealth}: printable ASCII. */
 export function isApiMessage(text: string): boolean {
   return text.length <= MAX_API_MESSAGE_BYTES && /^[\x20-\x7e]*$/.test(text);
+}
+
+/** Makes any text such a message. */
+export function toApiMessage(text: string): string {
+  const printable = text.replaceAll(/[^\x20-\x7e]/g, '?');
+  return printable.length <= MAX_API_MESSAGE_BYTES ? printable : `${printable.slice(0, MAX_API_MESSAGE_BYTES - 3)}...`;
 }
 
 const MAX_CERTIFICATE_BYTES = 4_096;

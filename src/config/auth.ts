@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../base/brands.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { quote } from '../base/text.ts';
-import { formatHostPort, type HostPort } from '../net/address.ts';
+import { formatHostPort, type HostPort, isUnspecified } from '../net/address.ts';
 import type { HttpProxy } from '../net/proxy.ts';
 import { hasPolicyKeys, prefixProblems, providerProblems } from './auth-conflicts.ts';
 import { ALL_SETTINGS, type AnySettingKey, AUTH_SETTING_LIST } from './auth-settings.ts';
@@ -125,7 +125,7 @@ function isUsed(key: string, draft: Draft): boolean {
 }
 
 function assemble(draft: Draft): AuthConfig {
-  const { agent, bind, grantableRoles, impersonate, impersonationPrefix: prefix, ...own } = draft.group('auth.');
+  const { agent, bind: _, grantableRoles, impersonate, impersonationPrefix: prefix, ...own } = draft.group('auth.');
   const { issuer, clientId, ...oidc } = draft.group('auth.oidc.');
   const overrides = Object.entries(oidc).filter(
     ([name]) => draft.source(`auth.oidc.${name}` as AnySettingKey)?.kind !== 'default',
@@ -154,7 +154,7 @@ function assemble(draft: Draft): AuthConfig {
     outbound,
     relays: draft.get('relays'),
     isRelay: tls !== undefined && meshCa !== undefined && mayRelay(draft),
-    bind: bind ?? (outbound ? ANY_LOOPBACK_PORT : { host: tls === undefined ? '127.0.0.1' : '0.0.0.0', port: PORT }),
+    bind: bindOf(draft),
     agent: {
       ...(agent === undefined ? agentOnLoopback(draft) : { url: agent }),
       ...given({ tokenFile: draft.find('http.tokenFile') }),
@@ -171,6 +171,18 @@ function assemble(draft: Draft): AuthConfig {
     policy: draft.group('policy.'),
     log: draft.group('log.'),
   };
+}
+
+function bindOf(draft: Draft): HostPort {
+  const host = draft.find('auth.tls.cert') === undefined ? '127.0.0.1' : '0.0.0.0';
+  return draft.find('auth.bind') ?? (draft.find('outbound') === true ? ANY_LOOPBACK_PORT : { host, port: PORT });
+}
+
+/** Where an agent reaches the auth server of its own host; undefined if that takes any free port. */
+export function localAuthUrl(draft: Draft): string | undefined {
+  const { host, port } = bindOf(draft);
+  const address = formatHostPort({ host: isUnspecified(host) ? '127.0.0.1' : host, port });
+  return port === 0 ? undefined : `${draft.find('auth.tls.cert') === undefined ? 'http' : 'https'}://${address}`;
 }
 
 function agentOnLoopback(draft: Draft): Pick<AuthConfig['agent'], 'url' | 'tls'> {

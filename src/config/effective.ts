@@ -17,6 +17,8 @@ export interface EffectiveConfig extends Group<''> {
   readonly hasAuthServer?: boolean;
   /** Present if only a report can tell whether the cluster has an auth server: what the agent publishes from then on. */
   readonly possibleAuthServer?: Pick<ClusterObservations, 'authUrl' | 'hasAuthServer'>;
+  /** Present if the settings describe an auth server beside this agent. It has no `localUrl` if it takes any free port. */
+  readonly authServer?: { readonly localUrl?: string };
   readonly gossip: Group<'gossip.'> & {
     /** For an outbound member its placeholder. */
     readonly advertise: Advertised;

@@ -3,7 +3,7 @@ import { quote } from '../base/text.ts';
 import { callTimeout } from '../gossip/config.ts';
 import { formatHostPort, type HostPort } from '../net/address.ts';
 import { type Advertised, defaultAdvertised } from './advertise.ts';
-import { hasIdentitySource, standardAuthUrl } from './auth.ts';
+import { hasIdentitySource, localAuthUrl, standardAuthUrl } from './auth.ts';
 import { agentProblems, allowsRemoteClients } from './conflicts.ts';
 import type { Draft } from './draft.ts';
 import { deepFreeze, type EffectiveConfig } from './effective.ts';
@@ -43,6 +43,7 @@ function assemble(draft: Draft, advertise: Advertised, env: Environment): Effect
     isRelay: gossipTls.cert !== undefined && mayRelay(draft),
     ...(isOutbound ? { hasAuthServer } : {}),
     ...(isUndecided ? { possibleAuthServer: isOutbound ? { hasAuthServer: true } : given({ authUrl }) } : {}),
+    ...(hasAuthServer ? { authServer: given({ localUrl: localAuthUrl(draft) }) } : {}),
     gossip: {
       ...gossip,
       advertise,

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import type { UnixMillis } from '../base/brands.ts';
 import type { Metrics } from '../observability/metrics.ts';
+import { SIGN_IN_REPORT_PATH } from '../security/sign-in-report.ts';
 import { type AccessOptions, registerGuard } from './access/guard.ts';
 import { registerCookies, registerLogin } from './access/login.ts';
 import type { ControlPort } from './api/control/control-port.ts';
@@ -39,6 +40,7 @@ export interface HttpAppOptions extends ServerOptions, AccessOptions {
   readonly port: MembershipPort;
   readonly control: ControlPort;
   readonly reportTunnels: TakeReport;
+  readonly reportSignIn?: TakeReport;
   readonly directives: DirectivesPort & AuthServerPort;
   readonly metrics: Metrics;
   /** Wall time. */
@@ -81,6 +83,7 @@ export function createHttpApp(options: HttpAppOptions): FastifyInstance {
     registerInfo(app, context);
     registerControl(app, { port, control: options.control, logger });
     registerReport(app, LOCAL_TUNNELS_PATH, options.reportTunnels);
+    if (options.reportSignIn !== undefined) registerReport(app, SIGN_IN_REPORT_PATH, options.reportSignIn);
     registerLocalPolicy(app, options.directives);
     registerDirectives(app, options.directives, { admitsReaders: true });
     registerServiceDiscovery(app, context);

@@ -1,6 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MAX_ID_BYTES } from '../base/brands.ts';
-import { type ClusterObservations, type ClusterSettings, type EndpointHealth, MAX_RELAYS } from '../base/metadata.ts';
+import {
+  type AuthServerHealth,
+  type ClusterObservations,
+  type ClusterSettings,
+  type EndpointHealth,
+  MAX_RELAYS,
+} from '../base/metadata.ts';
 import { metadataSizeProblem } from '../config/conflicts.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import { given } from '../config/read.ts';
@@ -32,6 +38,19 @@ export interface KeptMetadata {
   readonly metadata?: PublishedMetadata;
   /** Absent while it is unknown. */
   readonly apiServer?: EndpointHealth;
+  readonly authServer?: AuthServerHealth;
+}
+
+/** The observations without those that were made at the endpoint of the API server. */
+export function withoutEndpoint(observations: ClusterObservations): ClusterObservations {
+  const {
+    apiServer: _,
+    apiServerUnknown: __,
+    certificateAuthority: ___,
+    kubernetesVersion: ____,
+    ...others
+  } = observations;
+  return others;
 }
 
 /**
@@ -75,17 +94,26 @@ export class OwnMetadata {
 
   /**
    * Settings and observations, encoded for the wire. If they are too large, the certificate authority is left out, then the URLs of the
-   * auth server, then all observations except the keys about relays and the policy, and then that too.
+   * auth server, then all observations except the keys about relays and the policy, and then that too. What is only shown to people
+   * yields to each of them.
    */
   get encoded(): Uint8Array {
-    const { relaysTunnels: _tunnels, tunnelRelays: _relays, ...all } = this.#observations;
+    const {
+      relaysTunnels: _tunnels,
+      tunnelRelays: _relays,
+      authServer,
+      kubernetesVersion,
+      ...all
+    } = this.#observations;
     const { certificateAuthority: _, ...small } = all;
     const { authUrl: __, authPublicUrl: ___, ...smallest } = small;
     const required = { ...this.#published, ...this.#relayKeys() };
     const most = DEFAULT_WIRE_LIMITS.maxMetadataBytes - (this.#role === 'outbound' ? RELAYS_BYTES : 0);
     for (const observations of [all, small, smallest, given({ policy: all.policy })]) {
-      const encoded = encodeMetadata({ ...observations, ...required });
-      if (encoded.length <= most) return encoded;
+      for (const shown of [given({ authServer, kubernetesVersion }), {}]) {
+        const encoded = encodeMetadata({ ...observations, ...shown, ...required });
+        if (encoded.length <= most) return encoded;
+      }
     }
     return encodeMetadata(required);
   }
@@ -103,12 +131,20 @@ export class OwnMetadata {
 
   get toKeep(): KeptMetadata {
     const { otherwise } = this;
-    const { apiServer, certificateAuthority } = this.#observations;
+    const { apiServer, authServer, certificateAuthority, kubernetesVersion } = this.#observations;
     return {
+      ...given({ authServer }),
       ...(otherwise === undefined ? {} : { metadata: otherwise }),
       ...(apiServer === undefined
         ? {}
-        : { apiServer: { endpoint: this.#published.apiEndpoint, ...apiServer, certificateAuthority } }),
+        : {
+            apiServer: {
+              endpoint: this.#published.apiEndpoint,
+              ...apiServer,
+              certificateAuthority,
+              ...given({ kubernetesVersion }),
+            },
+          }),
     };
   }
 
@@ -120,8 +156,7 @@ export class OwnMetadata {
   set(metadata: ClusterSettings): boolean {
     const isChanged = !areEqual(metadata, this.#published);
     if (metadata.apiEndpoint !== this.#published.apiEndpoint) {
-      const { apiServer: _, apiServerUnknown: __, certificateAuthority: ___, ...others } = this.#observations;
-      this.#observations = others;
+      this.#observations = withoutEndpoint(this.#observations);
     }
     this.#published = metadata;
     return isChanged;
@@ -139,12 +174,13 @@ export class OwnMetadata {
   }
 
   /** Restores after a restart what the node published before, as far as its configuration is the same. */
-  restore({ metadata, apiServer }: KeptMetadata): void {
+  restore({ metadata, apiServer, authServer }: KeptMetadata): void {
     this.#published = underConfiguration(this.#configured, metadata, this.#role === 'outbound');
+    this.#observations = { ...this.#observations, ...given({ authServer }) };
     if (apiServer?.endpoint !== this.#published.apiEndpoint) return;
-    const { endpoint: _, certificateAuthority, ...health } = apiServer;
-    const authority = certificateAuthority === undefined ? {} : { certificateAuthority };
-    this.#observations = { ...this.#observations, apiServer: health, ...authority };
+    const { endpoint: _, certificateAuthority, kubernetesVersion, ...health } = apiServer;
+    const found = given({ certificateAuthority, kubernetesVersion });
+    this.#observations = { ...this.#observations, apiServer: health, ...found };
   }
 
   /**

@@ -5,7 +5,7 @@ import { DEFAULT_WIRE_LIMITS } from './limits.ts';
 import { encodeMetadata, metadataOf } from './metadata.ts';
 import { RELAY_RULES } from './relay-metadata.ts';
 
-/** The fields that follow from the configuration and the program of a replica. All others are observations of the API server. */
+/** The fields that follow from the configuration and the program of a replica. All others are observations. */
 const SETTINGS = [
   'apiEndpoint',
   'apiPort',
@@ -34,7 +34,10 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
 
   contradicts(ownBytes, heldBytes) {
     const [own, held] = [decoded(ownBytes), decoded(heldBytes)];
-    if (own === undefined || statusOf(own) === undefined) return false;
+    if (own === undefined) return false;
+    if (own.authServer !== undefined && own.authServer.status !== held?.authServer?.status) return true;
+    if (statusOf(own) === undefined) return false;
+    if (own.kubernetesVersion !== undefined && own.kubernetesVersion !== held?.kubernetesVersion) return true;
     const hasOtherAuthority =
       own.certificateAuthority !== undefined && own.certificateAuthority !== held?.certificateAuthority;
     return statusOf(own) !== statusOf(held ?? {}) || hasOtherAuthority;
@@ -44,7 +47,7 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
     const [own, held] = [decoded(ownBytes), decoded(heldBytes)];
     // What was found at one endpoint says nothing about another one.
     if (own === undefined || held?.apiEndpoint !== own.apiEndpoint) return ownBytes;
-    const merged = encodeMetadata({ ...own, ...keptObservations(own, held) });
+    const merged = encodeMetadata({ ...own, ...keptObservations(own, held), ...keptAuthServer(own, held) });
     return merged.length <= DEFAULT_WIRE_LIMITS.maxMetadataBytes ? merged : ownBytes;
   },
 };
@@ -52,10 +55,21 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
 /** A replica that has not checked the API server yet keeps all observations. After that it keeps the time since which its own status holds. */
 function keptObservations(own: NodeMetadata, held: NodeMetadata): ClusterObservations {
   if (statusOf(own) === undefined) {
-    return Object.fromEntries(Object.entries(held).filter(([name]) => !SETTINGS.some((setting) => setting === name)));
+    const { authServer: _, ...others } = held;
+    return Object.fromEntries(Object.entries(others).filter(([name]) => !SETTINGS.some((setting) => setting === name)));
   }
-  if (own.apiServer === undefined || own.apiServer.status !== held.apiServer?.status) return {};
-  return { apiServer: { ...own.apiServer, since: held.apiServer.since } };
+  const { kubernetesVersion = held.kubernetesVersion } = own;
+  const version = kubernetesVersion === undefined ? {} : { kubernetesVersion };
+  if (own.apiServer === undefined || own.apiServer.status !== held.apiServer?.status) return version;
+  return { ...version, apiServer: { ...own.apiServer, since: held.apiServer.since } };
+}
+
+/** The same for the auth server. Without the check of the URL, the health of one that was removed would stay for ever. */
+function keptAuthServer({ authServer: own, authUrl }: NodeMetadata, held: NodeMetadata): ClusterObservations {
+  const { authServer } = held;
+  if (own !== undefined)
+    return { authServer: own.status === authServer?.status ? { ...own, since: authServer.since } : own };
+  return authServer !== undefined && authUrl !== undefined && authUrl === held.authUrl ? { authServer } : {};
 }
 
 /** Undefined before the first check. */

@@ -1,13 +1,17 @@
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../base/brands.ts';
 import { type ClusterObservations, isCertificates } from '../../base/metadata.ts';
+import { given } from '../../config/read.ts';
 import { combined, type Health, isFailing, SteadyHealth } from './health.ts';
-import { probe } from './probe.ts';
+import { type Finding, type ProbeOptions, probe, probeVersion } from './probe.ts';
 import { NOT_CONFIGURED, readToken } from './token.ts';
+import { SteadyVersion } from './version.ts';
 
 const INTERVAL_MS = 10_000;
 /** With two intervals, so that all clusters know within 25 s that an API server no longer answers. */
 const TIMEOUT_MS = 5_000;
+/** For all requests of the version in one check, whose result waits for them. */
+const VERSION_TIMEOUT_MS = 3_000;
 
 export interface MonitorOptions {
   /** The published URL of the API server; empty if there is none. Read before each check. */
@@ -35,12 +39,20 @@ export interface MonitorOptions {
   readonly intervalMs?: number;
 }
 
+/** One address of the API server, and the result of its check. */
+interface Checked {
+  readonly versionUrl: string;
+  readonly options: ProbeOptions;
+  readonly finding: Finding | undefined;
+}
+
 /** Checks the API server of the agent's own cluster, and publishes what it finds (docs/guides/operations.md, "Health of API servers"). */
 export class ApiServerMonitor {
   readonly #options: MonitorOptions;
   #timer: NodeJS.Timeout | undefined;
   #endpoint: string | undefined;
   #health = new SteadyHealth();
+  #version = new SteadyVersion();
   #lastLogged: string | undefined;
   /** The authority that verified the published endpoint. */
   #verified: string | undefined;
@@ -67,9 +79,10 @@ export class ApiServerMonitor {
     const { endpoint, publish } = this.#options;
     const url = endpoint();
     if (url !== this.#endpoint) {
-      const { apiServer, certificateAuthority } = this.#options.known();
+      const { apiServer, certificateAuthority, kubernetesVersion } = this.#options.known();
       this.#endpoint = url;
       this.#health = new SteadyHealth(apiServer);
+      this.#version = new SteadyVersion(kubernetesVersion);
       this.#verified = certificateAuthority;
     }
     const observations = await this.#observe(url);
@@ -85,8 +98,9 @@ export class ApiServerMonitor {
     const token = await readToken(tokenFile);
     const options = { authority, token, timeoutMs: TIMEOUT_MS };
     const publishedToken = token.ok && url !== configuredEndpoint() ? NOT_CONFIGURED : token;
+    const publishedOptions = { ...options, tlsServerName, token: publishedToken };
     const [published, inside] = await Promise.all([
-      url === '' ? undefined : probe(readyzOf(url), { ...options, tlsServerName, token: publishedToken }),
+      url === '' ? undefined : probe(below(url, '/readyz'), publishedOptions),
       insideUrl === undefined ? undefined : probe(insideUrl, options),
     ]);
     const found = published === undefined ? inside : combined(published, inside);
@@ -94,14 +108,36 @@ export class ApiServerMonitor {
     if (published?.status !== 'UNREACHABLE') this.#verified = published?.usedAuthority === true ? authority : undefined;
     const apiServer = this.#health.take(found, now());
     this.#log(apiServer);
+    await this.#checkVersion([
+      { versionUrl: below(url, '/version'), options: publishedOptions, finding: published },
+      { versionUrl: versionBeside(insideUrl ?? ''), options, finding: inside },
+    ]);
     const { status, message, since } = apiServer;
     return {
+      ...given({ kubernetesVersion: this.#version.current }),
       ...(status === 'UNKNOWN' ? { apiServerUnknown: message } : { apiServer: { status, message, since } }),
       // Longer ones do not fit into the metadata.
       ...(this.#verified !== undefined && isCertificates(this.#verified)
         ? { certificateAuthority: this.#verified }
         : {}),
     };
+  }
+
+  /** An address that refuses `/readyz` may still serve `/version`. */
+  async #checkVersion(addresses: readonly Checked[]): Promise<void> {
+    const responding = addresses.filter(({ finding }) => finding !== undefined && !isFailing(finding));
+    if (responding.length === 0) {
+      this.#version.noteFailure();
+      return;
+    }
+    const deadline = performance.now() + VERSION_TIMEOUT_MS;
+    await this.#version.check(async () => {
+      for (const { versionUrl, options } of responding) {
+        const version = await probeVersion(versionUrl, { ...options, timeoutMs: deadline - performance.now() });
+        if (version !== undefined) return version;
+      }
+      return undefined;
+    });
   }
 
   #log(health: Health): void {
@@ -126,6 +162,14 @@ export class ApiServerMonitor {
 }
 
 /** Clusters behind a proxy such as Rancher have an endpoint with a path. */
-function readyzOf(endpoint: string): string {
-  return endpoint.replace(/\/*(?=$|[?#])/, '/readyz');
+function below(endpoint: string, path: string): string {
+  return endpoint.replace(/\/*(?=$|[?#])/, path);
+}
+
+/** For the URL of `--api-check-url`, such as `https://kubernetes.default.svc/readyz?exclude=etcd`. */
+function versionBeside(checkUrl: string): string {
+  return below(
+    checkUrl.replace(/[?#].*/, '').replace(/\/(?:readyz|livez|healthz|version)(?:\/[^/]*)?$/, ''),
+    '/version',
+  );
 }

@@ -6,6 +6,7 @@ import { given } from '../../config/read.ts';
 import { type FileKind, ReloadedFile } from '../../files/reloaded-file.ts';
 import { systemClock } from '../../node/clock.ts';
 import type { MusterNode } from '../../node/muster-node.ts';
+import { withoutEndpoint } from '../../node/own-metadata.ts';
 import type { Metrics } from '../../observability/metrics.ts';
 import { parseCertificates } from '../../security/credentials.ts';
 import { version } from '../version.ts';
@@ -81,10 +82,7 @@ export async function monitorApiServer({
     tokenFile: apiTokenFile,
     known: () => node.observations,
     authority: () => authority?.current,
-    publish: (observations) => {
-      const { apiServer: _, apiServerUnknown: __, certificateAuthority: ___, ...others } = node.observations;
-      node.observe({ ...observations, ...others });
-    },
+    publish: (observations) => node.observe({ ...observations, ...withoutEndpoint(node.observations) }),
     logger,
     now: () => systemClock().wall,
   });

@@ -4,6 +4,10 @@ import { NOT_HTTP, REASONS, UNKNOWN_AUTHORITY } from '../../net/failure-reason.t
 import { sendRequest } from '../../net/http-client.ts';
 import { kubectlTls, WRONG_NAME } from '../../security/api-server-tls.ts';
 import type { Token } from './token.ts';
+import { versionIn } from './version.ts';
+
+/** The response of an API server has about 400 bytes. */
+const MAX_VERSION_BYTES = 16 << 10;
 
 /** The result of checking one URL of an API server. */
 export interface Finding {
@@ -32,21 +36,24 @@ interface Attempt {
   readonly ca: string | undefined;
   readonly tlsServerName: string | undefined;
   readonly token?: string;
+  /** Of the body. Default: it is not read, since it may have no end. */
+  readonly maxBytes?: number;
 }
 
 interface Outcome {
   /** The HTTP status, or the code of the error. */
   readonly answer: number | string;
+  readonly body?: Buffer | undefined;
   readonly usedAuthority: boolean;
 }
 
 /** Requests a URL of an API server over a new connection, as its clients do. Follows no redirect, and never rejects. */
 export async function probe(text: string, options: ProbeOptions): Promise<Finding> {
-  const { authority, tlsServerName, token, timeoutMs } = options;
+  const { token } = options;
   if (!URL.canParse(text)) return findingOf({ answer: 'its URL is not valid', usedAuthority: false });
   const url = new URL(text);
   const isTls = url.protocol === 'https:';
-  const attempt = { url, deadline: performance.now() + timeoutMs, ca: isTls ? authority : undefined, tlsServerName };
+  const attempt = attemptAt(url, options);
   if (!token.ok || !isTls) {
     const outcome = await askWithEitherTrust(attempt);
     if (!isRefused(outcome)) return findingOf(outcome);
@@ -65,25 +72,43 @@ export async function probe(text: string, options: ProbeOptions): Promise<Findin
   return unknown(outcome, `to the token of --api-token-file; ${remedy}`);
 }
 
+/** Requests `/version` with the same trust and credentials. Undefined if that fails in any way. */
+export async function probeVersion(text: string, options: ProbeOptions): Promise<string | undefined> {
+  if (!URL.canParse(text)) return undefined;
+  const { token } = options;
+  const attempt = { ...attemptAt(new URL(text), options), maxBytes: MAX_VERSION_BYTES };
+  const hasToken = token.ok && attempt.url.protocol === 'https:';
+  let outcome = await askWithEitherTrust(hasToken ? { ...attempt, token: token.value } : attempt);
+  if (hasToken && isRefused(outcome)) outcome = await askWithEitherTrust(attempt);
+  return outcome.answer === 200 ? versionIn(outcome.body) : undefined;
+}
+
+function attemptAt(url: URL, { authority, tlsServerName, timeoutMs }: ProbeOptions): Attempt {
+  const ca = url.protocol === 'https:' ? authority : undefined;
+  return { url, deadline: performance.now() + timeoutMs, ca, tlsServerName };
+}
+
 /** Tries the given certificate authority, and then those of Node.js. */
 async function askWithEitherTrust(attempt: Attempt): Promise<Outcome> {
   if (attempt.ca !== undefined) {
-    const answer = await ask(attempt);
-    if (!UNKNOWN_AUTHORITY.has(answer)) return { answer, usedAuthority: true };
+    const outcome = await ask(attempt);
+    if (!UNKNOWN_AUTHORITY.has(outcome.answer)) return { ...outcome, usedAuthority: true };
   }
-  return { answer: await ask({ ...attempt, ca: undefined }), usedAuthority: false };
+  return { ...(await ask({ ...attempt, ca: undefined })), usedAuthority: false };
 }
 
-async function ask({ url, deadline, ca, tlsServerName, token }: Attempt): Promise<Outcome['answer']> {
+async function ask(attempt: Attempt): Promise<Omit<Outcome, 'usedAuthority'>> {
+  const { url, deadline, ca, tlsServerName, token, maxBytes = 0 } = attempt;
   const trust = kubectlTls({ ca, tlsServerName });
   // NODE_TLS_REJECT_UNAUTHORIZED=0 would turn the default off.
   const verification = token === undefined ? {} : { rejectUnauthorized: true };
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  // The body does not matter, and may have no end.
-  const request = { headers, maxBytes: 0, timeoutMs: Math.max(deadline - performance.now(), 0) };
+  const request = { headers, maxBytes, timeoutMs: Math.max(deadline - performance.now(), 0) };
   return sendRequest(url, request, { tls: { ...trust, ...verification } }).then(
-    ({ status }) => status,
-    (error: NodeJS.ErrnoException) => (error instanceof Overdue ? 'ETIMEDOUT' : (error.code ?? error.message)),
+    ({ status, body }) => ({ answer: status, body }),
+    (error: NodeJS.ErrnoException) => ({
+      answer: error instanceof Overdue ? 'ETIMEDOUT' : (error.code ?? error.message),
+    }),
   );
 }
 

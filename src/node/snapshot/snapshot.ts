@@ -2,7 +2,7 @@ import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { isVersion, type NodeId, nodeId, unixMillis, type Version } from '../../base/brands.ts';
-import { API_SERVER_STATUSES, isUnixMillis } from '../../base/metadata.ts';
+import { API_SERVER_STATUSES, isApiMessage, isKubernetesVersion, isUnixMillis } from '../../base/metadata.ts';
 import { formatLimit, MAX_BYTES } from '../../files/limits.ts';
 import { codeOf, readBytes } from '../../files/read.ts';
 import { writeWhole } from '../../files/write.ts';
@@ -37,7 +37,7 @@ const UNLIMITED: WireLimits = {
 
 /**
  * What a node keeps across a restart: its version, the records of all other members, directives, metadata that were changed over HTTP, and
- * since when the API server has its status.
+ * what it has found of the API server and the auth server.
  */
 export interface Snapshot extends KeptMetadata {
   readonly mesh: string;
@@ -118,8 +118,17 @@ const format2Shape = z.object({
       since: z.number().refine(isUnixMillis, 'must be a time'),
       message: z.string(),
       certificateAuthority: z.string().optional(),
+      kubernetesVersion: z.string().refine(isKubernetesVersion).optional().catch(undefined),
     })
     .optional(),
+  authServer: z
+    .object({
+      status: z.enum(API_SERVER_STATUSES),
+      since: z.number().refine(isUnixMillis),
+      message: z.string().refine(isApiMessage),
+    })
+    .optional()
+    .catch(undefined),
 });
 
 const fileShape = z.discriminatedUnion('format', [format1Shape, format2Shape]);
@@ -163,7 +172,7 @@ export async function readSnapshot(
   const parsed = fileShape.safeParse(parseJson(text.value));
   if (!parsed.success) return damaged(z.prettifyError(parsed.error).replaceAll('\n', ' '));
   const content = parsed.data.format === 1 ? migrated(parsed.data, defaultPort) : parsed.data;
-  const { version, records, peers, localDeaths, directives, nodeId, metadata, apiServer } = content;
+  const { version, records, peers, localDeaths, directives, nodeId, metadata, apiServer, authServer } = content;
   if (parsed.data.mesh !== mesh) {
     const problem = `it is of mesh '${parsed.data.mesh}', this node belongs to '${mesh}'`;
     return { kind: 'unusable', code: 'SNAPSHOT_OTHER_MESH', problem, ...(await setAside(file, 'other-mesh', now)) };
@@ -179,6 +188,7 @@ export async function readSnapshot(
     ...(isOwn && metadata !== undefined ? { metadata } : {}),
     ...(isOwn && localDeaths !== undefined ? { localDeaths } : {}),
     ...(isOwn && apiServer !== undefined ? { apiServer } : {}),
+    ...(isOwn && authServer !== undefined ? { authServer } : {}),
   };
   return {
     kind: 'found',

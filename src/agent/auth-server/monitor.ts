@@ -1,0 +1,127 @@
+import type { Logger } from 'pino';
+import { type AuthServerHealth, toApiMessage } from '../../base/metadata.ts';
+import { ok } from '../../base/result.ts';
+import type { EffectiveConfig } from '../../config/effective.ts';
+import { given } from '../../config/read.ts';
+import { readPem } from '../../files/read.ts';
+import { jsonIn } from '../../net/json-client.ts';
+import type { MusterNode } from '../../node/muster-node.ts';
+import { readSignInReport, SIGN_IN_REPORT, type SignInReport } from '../../security/sign-in-report.ts';
+import { ReportLeases, type ReportTrust, verifiedReport } from '../report-leases.ts';
+import { SteadyAuthHealth } from './health.ts';
+import { type AuthFinding, probeAuthServer } from './probe.ts';
+
+const INTERVAL_MS = 5_000;
+/** While an auth server that does not report is ready. Each check is a TLS handshake then. */
+const READY_INTERVAL_MS = 15_000;
+
+interface AuthMonitorOptions extends ReportTrust {
+  readonly node: Pick<MusterNode, 'observations' | 'observe'>;
+  readonly config: Pick<EffectiveConfig, 'mesh' | 'nodeId' | 'replicated' | 'cluster' | 'authServer'>;
+  readonly logger: Logger;
+  readonly probe?: typeof probeAuthServer;
+}
+
+/**
+ * Publishes whether people can sign in to this cluster (docs/guides/operations.md, "Health of auth servers"). The auth server reports that.
+ * Without a report the agent asks `/readyz`, which tells a released auth server from one that does not run.
+ */
+export class AuthServerMonitor {
+  readonly #options: AuthMonitorOptions;
+  readonly #leases = new ReportLeases<SignInReport>(() => void this.#check());
+  /** Undefined unless the monitor runs. */
+  #health: SteadyAuthHealth | undefined;
+  #hasReported = false;
+  #timer: NodeJS.Timeout | undefined;
+  /** A check that ends after a later one has begun is outdated. */
+  #checks = 0;
+
+  constructor(options: AuthMonitorOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { node, config } = this.#options;
+    const known = config.cluster.hasAuthServer === false ? undefined : node.observations.authServer;
+    this.#health = new SteadyAuthHealth(known, performance.now());
+    void this.#check();
+  }
+
+  /** Leaves the record as it is from now on. */
+  stop(): void {
+    this.#health = undefined;
+    clearTimeout(this.#timer);
+    this.#leases.stop();
+  }
+
+  /** @returns why the report is refused; undefined if it is valid */
+  async take(text: string): Promise<string | undefined> {
+    // In a mesh without certificates anybody can forge a record, so a report needs no signature.
+    const plain = this.#options.meshCa() === undefined ? SIGN_IN_REPORT.safeParse(jsonIn(text)).data : undefined;
+    const report = plain === undefined ? await verifiedReport(text, readSignInReport, this.#options) : ok(plain);
+    if (!report.ok) return report.error;
+    if (this.#options.config.cluster.hasAuthServer === false) return undefined;
+    this.#hasReported = true;
+    this.#leases.renew(report.value);
+    return undefined;
+  }
+
+  async #check(): Promise<void> {
+    if (this.#health === undefined) return;
+    clearTimeout(this.#timer);
+    this.#checks += 1;
+    const check = this.#checks;
+    const found = await this.#find();
+    if (check !== this.#checks || this.#health === undefined) return;
+    const health = this.#health.take(found, performance.now(), this.#options.now());
+    this.#publish(health);
+    const interval = found?.status === 'READY' ? READY_INTERVAL_MS : INTERVAL_MS;
+    this.#timer = setTimeout(() => void this.#check(), interval).unref();
+  }
+
+  async #find(): Promise<AuthFinding | undefined> {
+    const { node, config } = this.#options;
+    const reports = this.#leases.current;
+    // The lease of a process that has stopped still runs when the next one starts.
+    const report = reports.find(({ status }) => status === 'READY') ?? reports[0];
+    const { authUrl } = node.observations;
+    const isExpected = this.#hasReported || config.authServer !== undefined || authUrl !== undefined;
+    if (!isExpected || config.cluster.hasAuthServer === false) return undefined;
+    const own = report === undefined ? await this.#askOwn() : { status: report.status, message: report.message };
+    if (own?.status === 'READY' || authUrl === undefined) return own;
+    // A sibling may serve the address of the member, or a released auth server on another host.
+    if (!config.replicated && own?.status !== 'UNREACHABLE') return own;
+    return (await this.#probe(authUrl)).status === 'READY' ? { status: 'READY', message: '' } : own;
+  }
+
+  /** @returns undefined if the auth server runs, but not where the configuration of the agent says */
+  async #askOwn(): Promise<AuthFinding | undefined> {
+    const { node, config } = this.#options;
+    const localUrl = config.authServer?.localUrl;
+    const found = localUrl === undefined ? undefined : await this.#probe(localUrl);
+    if (found !== undefined && found.status !== 'UNREACHABLE') return found;
+    const { relaysTunnels, tunnelRelays, policy } = node.observations;
+    if ((relaysTunnels ?? tunnelRelays ?? policy?.enforced) !== undefined) return undefined;
+    const cause = found === undefined ? '' : `, and does not answer at ${localUrl} (${found.message})`;
+    return { status: 'UNREACHABLE', message: toApiMessage(`it does not report to its agent${cause}: see its log`) };
+  }
+
+  async #probe(origin: string): Promise<AuthFinding> {
+    const { meshCa, probe = probeAuthServer } = this.#options;
+    const source = meshCa();
+    const ca = source && (await readPem(source, 'certificate authority').catch(() => undefined));
+    return probe(origin, ca);
+  }
+
+  #publish(authServer: AuthServerHealth | undefined): void {
+    const { node, logger } = this.#options;
+    const { authServer: before, ...others } = node.observations;
+    node.observe({ ...others, ...given({ authServer }) });
+    if (authServer === undefined || authServer === before) return;
+    const { status, message: problem } = authServer;
+    if (status !== 'READY') logger.warn({ code: 'AUTH_SERVER_FAILING', status, problem }, 'sign-in fails');
+    else if (before !== undefined && before.status !== status) {
+      logger.info({ code: 'AUTH_SERVER_READY', status }, 'sign-in works again');
+    }
+  }
+}

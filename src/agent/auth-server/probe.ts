@@ -1,0 +1,56 @@
+import * as z from 'zod';
+import { type AuthServerHealth, toApiMessage } from '../../base/metadata.ts';
+import { Overdue, type TlsOptions } from '../../net/dial.ts';
+import { REASONS, UNKNOWN_AUTHORITY } from '../../net/failure-reason.ts';
+import { type HttpResponse, sendRequest } from '../../net/http-client.ts';
+import { jsonIn } from '../../net/json-client.ts';
+
+const TIMEOUT_MS = 4_000;
+const MAX_BYTES = 16 << 10;
+
+const READINESS = z.object({
+  status: z.enum(['ready', 'not_ready']),
+  message: z.string().optional(),
+  warnings: z.array(z.string()).default([]),
+});
+
+/** A released auth server stays ready with these warnings, although nobody can sign in. */
+const OBSTACLE = /^(?:no link to a relay|this cluster is revoked|the identity provider )/i;
+
+export type AuthFinding = Pick<AuthServerHealth, 'status' | 'message'>;
+
+/**
+ * Requests `/readyz` of an auth server. Sends no credentials, and never rejects.
+ *
+ * @param ca CAs of the mesh, in PEM. They only show whether the certificate has expired: it may be from another authority
+ */
+export async function probeAuthServer(origin: string, ca: string | undefined): Promise<AuthFinding> {
+  const get = async (tls: TlsOptions): Promise<HttpResponse> =>
+    sendRequest(new URL('/readyz', origin), { maxBytes: MAX_BYTES, timeoutMs: TIMEOUT_MS }, { tls, isDirect: true });
+  try {
+    const verified = { ...(ca === undefined ? {} : { ca }), checkServerIdentity: () => undefined };
+    const response = await get(verified).catch(async (error: NodeJS.ErrnoException) => {
+      if (UNKNOWN_AUTHORITY.has(error.code)) return get({ rejectUnauthorized: false });
+      throw error;
+    });
+    return findingOf(response);
+  } catch (error) {
+    const { code }: { readonly code?: unknown } = error instanceof Overdue ? { code: 'ETIMEDOUT' } : Object(error);
+    const message = REASONS.get(code) ?? 'the request failed';
+    return { status: String(code).startsWith('CERT_') ? 'NOT_READY' : 'UNREACHABLE', message };
+  }
+}
+
+function findingOf({ status, body }: HttpResponse): AuthFinding {
+  const readiness = READINESS.safeParse(jsonIn(body)).data;
+  if (readiness === undefined) return { status: 'UNREACHABLE', message: `another server answers ${status}` };
+  const { message, warnings } = readiness;
+  const obstacle =
+    readiness.status === 'ready'
+      ? warnings.find((warning) => OBSTACLE.test(warning))
+      : (message ?? 'it can not read its sessions or directives from the API server: see its log');
+  return {
+    status: obstacle === undefined ? 'READY' : 'NOT_READY',
+    message: toApiMessage(obstacle ?? warnings[0] ?? ''),
+  };
+}
