@@ -1,6 +1,6 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
-import { type NodeId, type UnixMillis, unixMillis } from '../../base/brands.ts';
+import { type NodeId, unixMillis } from '../../base/brands.ts';
 import { forLog } from '../../base/for-log.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Input } from '../../gossip/input.ts';
@@ -81,7 +81,7 @@ export class RecordVerifier {
   /** By member. Several peers may send a new record while another thread verifies its signature. */
   readonly #running = new Map<NodeId, Verification>();
   /** For the present CAs. Each memberlist asks for all members, and an invalid certificate is in no other cache. */
-  #expiries = new WeakMap<Proof, UnixMillis | undefined>();
+  #validities = new WeakMap<Proof, Validity | undefined>();
   #secondBegan = 0;
 
   constructor(options: RecordVerifierOptions) {
@@ -89,7 +89,7 @@ export class RecordVerifier {
     this.#now = options.now ?? (() => performance.now());
     options.tls.onChange(() => {
       this.#certificates.clear();
-      this.#expiries = new WeakMap();
+      this.#validities = new WeakMap();
       void this.#verifyAgain();
     });
   }
@@ -140,17 +140,20 @@ export class RecordVerifier {
     return known.ok ? known.value.key : undefined;
   }
 
-  /** When the certificate of a member expires, or its CA if that is earlier. Undefined if no CA of this node has issued it. */
-  expiryOf(id: NodeId): UnixMillis | undefined {
+  /** Of the certificate of a member. It ends with that of its CA, if that is earlier. Undefined if no CA of this node has issued it. */
+  validityOf(id: NodeId): Validity | undefined {
     const { self, tls, held } = this.#options;
-    if (id === self) return unixMillis(Math.min(...Object.values(tls.expiresAt)));
+    if (id === self) {
+      const { certificate, ca } = tls.expiresAt;
+      return { ...validityOf(tls.current.credentials.certificate), to: certificate < ca ? certificate : ca };
+    }
     const record = held(id);
     if (record?.proof === undefined) return undefined;
-    if (!this.#expiries.has(record.proof)) {
+    if (!this.#validities.has(record.proof)) {
       const known = this.#check(record, record.proof.certificate);
-      this.#expiries.set(record.proof, known.ok ? known.value.validity.to : undefined);
+      this.#validities.set(record.proof, known.ok ? known.value.validity : undefined);
     }
-    return this.#expiries.get(record.proof);
+    return this.#validities.get(record.proof);
   }
 
   #admit<Message extends Envelope & { readonly delta: Delta }>(
