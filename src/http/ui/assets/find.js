@@ -46,6 +46,6 @@ function addressOf(form) {
   for (const [name, value] of new FormData(form)) {
     if (typeof value === 'string' && value !== '') address.searchParams.append(name, value);
   }
-  if (address.searchParams.get('sort') === 'name') address.searchParams.delete('sort');
+  if (address.searchParams.get('sort') === 'state') address.searchParams.delete('sort');
   return address.href;
 }

@@ -1,5 +1,6 @@
 import { addCopyButtons, followCopyButtons } from './copy.js';
 import { followForm, showProblem } from './find.js';
+import { followGridKeys } from './grid.js';
 import { createRefresh } from './refresh.js';
 import { followStream } from './stream.js';
 
@@ -29,6 +30,7 @@ function showPulse(state) {
 document.documentElement.classList.add('scripted');
 addCopyButtons(document);
 followCopyButtons();
+followGridKeys();
 followForm(() => refresh({ byPerson: true }));
 if (watch !== '') {
   followStream(watch, {

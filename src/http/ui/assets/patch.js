@@ -82,7 +82,7 @@ function patchInOrder(live, fresh, marking) {
 
 /** @param {Element} element */
 function keyOf(element) {
-  return element.getAttribute('data-key');
+  return element.getAttribute('data-key') ?? (element.matches('.cell') ? element.getAttribute('data-member') : null);
 }
 
 /** @param {Element} element */

@@ -1,12 +1,7 @@
 import { formatSelector } from '../../../base/label-selector.ts';
-import { labelKeyProblem } from '../../../base/metadata.ts';
-import { type PeerState, STATES } from '../../api/model/member-query.ts';
-import type { ShownMember } from '../../api/model/port.ts';
-import { countStates, SHOWN_STATES, STATE_FILTERS } from './member-state.ts';
+import { FILTERS, filterEntries } from '../../api/model/member-filters.ts';
+import type { PeerState } from '../../api/model/member-query.ts';
 import { type PageQuery, pageHref, SORTS, type Sort } from './page-query.ts';
-
-/** Label keys offered for grouping. */
-const MAX_GROUP_KEYS = 20;
 
 /**
  * Up to this many label conditions each have a link that removes them. A link repeats all other conditions, so with more there is one link
@@ -14,44 +9,34 @@ const MAX_GROUP_KEYS = 20;
  */
 const MAX_SINGLE_CONDITIONS = 20;
 
-const SWITCH_NAMES: Readonly<Record<PeerState, string>> = { ...STATE_FILTERS, DEAD: 'Dead' };
+const STATE_FILTERS: Readonly<Record<PeerState, string>> = {
+  HEALTHY: 'Alive',
+  SUSPECTED_DEAD: 'Suspected',
+  DEAD: 'Dead or left',
+};
 
-/** The number of members in each state, each with a link that toggles the filter for that state. */
-export function stateSwitches(members: readonly ShownMember[], query: PageQuery) {
-  const counts = countStates(members);
-  return STATES.map((state) => {
-    const { kind } = SHOWN_STATES[state];
-    const active = query.states.includes(state);
-    const states = active
-      ? query.states.filter((other) => other !== state)
-      : STATES.filter((other) => other === state || query.states.includes(other));
-    return {
-      kind,
-      name: state === 'DEAD' && counts.left > 0 ? `Dead, ${counts.left} left` : SWITCH_NAMES[state],
-      count: counts[kind],
-      active,
-      href: pageHref(query, { states }),
-    };
-  });
-}
-
-/** The search form, filled with the current query. */
-export function finder(members: readonly ShownMember[], query: PageQuery) {
+/**
+ * The search form, filled with the current query.
+ *
+ * @param keys the label keys to offer for grouping
+ */
+export function finder(keys: readonly string[], query: PageQuery) {
+  const { search, selector, sort, group } = query;
   return {
-    search: query.search,
-    selector: formatSelector(query.selector),
-    states: query.states,
-    apiStatuses: query.apiStatuses,
-    sort: query.sort,
+    search,
+    selector: formatSelector(selector),
+    /** The parameters that have no field. */
+    hidden: [...new URLSearchParams(pageHref(query, { search: '', selector: [], sort: 'state', group: '' }))],
+    sort,
     sorts: Object.entries(SORTS).map(([value, name]) => ({ value, name })),
-    group: query.group,
-    groups: groupKeys(members, query.group),
+    group,
+    groups: group === '' || keys.includes(group) ? keys : [...keys, group].toSorted(),
   };
 }
 
 /** The active filters, each with a link that removes it. */
 export function activeFilters(query: PageQuery) {
-  const { search, selector, ids, states, apiStatuses } = query;
+  const { search, selector, ids, states, apiStatuses, filters } = query;
   const parts = selector.length <= MAX_SINGLE_CONDITIONS ? selector.map((requirement) => [requirement]) : [selector];
   return [
     ...(search === '' ? [] : [{ what: `“${search}”`, href: pageHref(query, { search: '' }) }]),
@@ -71,6 +56,10 @@ export function activeFilters(query: PageQuery) {
       what: `API server ${status}`,
       href: pageHref(query, { apiStatuses: apiStatuses.filter((other) => other !== status) }),
     })),
+    ...filterEntries(filters).map(([name, value]) => ({
+      what: `${FILTERS[name].title} ${value}`,
+      href: pageHref(query, { filters: { ...filters, [name]: filters?.[name]?.filter((other) => other !== value) ?? [] } }),
+    })),
   ];
 }
 
@@ -83,18 +72,4 @@ export function sortLink(query: PageQuery, first: Sort, second: Sort = first) {
     href: pageHref(query, { sort: next }),
     sorted: current ? (descending ? 'descending' : 'ascending') : undefined,
   };
-}
-
-/** The most common label keys, and the selected one. */
-function groupKeys(members: readonly ShownMember[], asked: string): readonly string[] {
-  const counts = new Map<string, number>();
-  for (const { decoded } of members) {
-    for (const key of Object.keys(decoded.labels)) counts.set(key, (counts.get(key) ?? 0) + 1);
-  }
-  const common = [...counts.entries()]
-    .filter(([key]) => labelKeyProblem(key) === undefined)
-    .toSorted(([a, many], [b, more]) => more - many || (a < b ? -1 : 1))
-    .slice(0, MAX_GROUP_KEYS)
-    .map(([key]) => key);
-  return [...new Set(asked === '' ? common : [...common, asked])].toSorted();
 }

@@ -1,7 +1,7 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { MEMBERS_PATH } from '../../api/model/paths.ts';
 import type { MembershipPort } from '../../api/model/port.ts';
-import { notices } from './headline.ts';
+import { notices } from './notices.ts';
 import { shownTime } from './time.ts';
 
 /**
@@ -20,4 +20,9 @@ export function frame(port: MembershipPort, now: UnixMillis, version: string) {
  */
 export function memberHref(id: string): string | undefined {
   return id === '.' || id === '..' ? undefined : `${MEMBERS_PATH}${encodeURIComponent(id)}`;
+}
+
+/** An id without bidirectional control characters, for places such as titles, where markup cannot isolate it from the surrounding text. */
+export function plainName(id: string): string {
+  return id.replaceAll(/[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g, '');
 }

@@ -1,13 +1,16 @@
 import { PLAIN_NAME, type UnixMillis } from '../../../base/brands.ts';
+import { judged } from '../../api/model/fleet.ts';
+import { linkSentences } from '../../api/model/links.ts';
 import { memberJson } from '../../api/model/memberlist-json.ts';
 import { policyStatusOf } from '../../api/model/policy-status.ts';
 import type { MembershipPort, ShownMember } from '../../api/model/port.ts';
 import { Relays } from '../../api/model/relays.ts';
+import { sentenceOf } from './attention.ts';
 import { changeLines } from './change-description.ts';
 import { commandsFor } from './commands.ts';
-import { frame, memberHref } from './frame.ts';
-import { plainName } from './headline.ts';
-import { clusterState, clusterStateSince, shownReach } from './member-state.ts';
+import { FACTS, pathFact } from './facts.ts';
+import { frame, memberHref, plainName } from './frame.ts';
+import { shownState, stateSince } from './member-state.ts';
 import { MAX_SEARCH_CHARACTERS, pageHref, UNFILTERED } from './page-query.ts';
 import { authUrlOf, endpoint, labelChips, relayLinks } from './roll.ts';
 import { shownTime, sinceText } from './time.ts';
@@ -25,8 +28,11 @@ export interface PageSurroundings {
 }
 
 /** Data for the page of one member. */
-export function memberPage(port: MembershipPort, member: ShownMember, { now, version, server }: PageSurroundings) {
-  const members = port.members();
+export function memberPage(port: MembershipPort, { id: wanted }: ShownMember, { now, version, server }: PageSurroundings) {
+  const members = judged(port.members(), now);
+  const member = members.find(({ id }) => id === wanted);
+  if (member === undefined) throw new Error('the member is not in the memberlist');
+  const since = stateSince(member);
   const relays = Relays.of(members);
   const gateway = member.outbound === true ? gatewayOf(member, members) : undefined;
   return {
@@ -36,15 +42,20 @@ export function memberPage(port: MembershipPort, member: ShownMember, { now, ver
     member: {
       id: member.id,
       isLocal: member.isLocal,
-      state: clusterState(member),
-      since: sinceText(clusterStateSince(member), now),
-      reach: shownReach(member, relays),
-      orphanReason: relays.orphanReason(member.id),
+      state: shownState(member),
+      since: since === undefined ? undefined : sinceText(since, now),
+      problems: member.verdict.problems.map(({ message }) => sentenceOf(message)),
+      otherLinks: linkSentences(member.verdict.brokenLinks.filter(({ severity }) => severity === 'info')).map(({ text }) => text),
+      kubernetesVersion: member.decoded.kubernetesVersion ?? 'unknown',
+      certificate: FACTS.certificate.of(member, now),
+      signIn: FACTS.signIn.of(member, now),
+      path: pathFact(member),
+      isOrphan: member.orphaned === true,
       outbound: member.outbound === true ? outboundFacts(member, relays) : undefined,
       // A visitor of an auth server sees here what that page would show.
       gateway: server === undefined ? undefined : gateway,
       relay: relayFacts(member, relays),
-      lastError: member.lastError,
+      lastError: member.verdict.problems.some(({ message }) => message.includes(member.lastError ?? '')) ? undefined : member.lastError,
       policy: member.state === 'DEAD' ? undefined : policyStatusOf(member.decoded),
       apiServer: memberJson(member).apiServer,
       musterVersion: member.decoded.musterVersion ?? 'unknown',

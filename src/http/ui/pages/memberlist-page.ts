@@ -1,20 +1,21 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import { judged } from '../../api/model/fleet.ts';
 import { isUnfiltered } from '../../api/model/member-query.ts';
-import type { MembershipPort, ShownMember } from '../../api/model/port.ts';
+import type { MembershipPort } from '../../api/model/port.ts';
+import { Relays } from '../../api/model/relays.ts';
+import { attention } from './attention.ts';
 import { changeLines } from './change-description.ts';
-import { activeFilters, finder, sortLink, stateSwitches } from './filters.ts';
+import { activeFilters, finder, sortLink } from './filters.ts';
 import { frame } from './frame.ts';
+import { grid } from './grid.ts';
+import { groupKeys } from './groups.ts';
 import { headline } from './headline.ts';
-import { isIndirect } from './member-state.ts';
-import { type PageQuery, pageHref } from './page-query.ts';
-import { picture } from './picture.ts';
-import { roll } from './roll.ts';
+import type { PageQuery } from './page-query.ts';
+import { found, roll } from './roll.ts';
+import { versions } from './versions.ts';
 
-/** Latest changes next to the headline. The page of changes has the rest. */
+/** Latest changes below the list. The page of changes has the rest. */
 const CHANGES_SHOWN = 3;
-
-/** Label keys for the location of a cluster. The first one in use groups the picture. */
-const PLACE_KEYS = ['region', 'topology.kubernetes.io/region', 'zone', 'env', 'environment'];
 
 /** Up to this many members the page refreshes often, to keep the ages current. Larger pages are too much to send that often. */
 const SMALL_MESH = 100;
@@ -26,40 +27,36 @@ const SMALL_MESH = 100;
  * @param version of Muster
  */
 export function memberlistPage(port: MembershipPort, query: PageQuery, now: UnixMillis, version: string) {
-  const members = port.members();
+  const members = judged(port.members(), now);
+  const relays = Relays.of(members);
+  const shown = found(members, relays, query);
+  const keys = groupKeys(members);
   const local = members.find(({ isLocal }) => isLocal);
   const history = port.history();
   return {
     ...frame(port, now, version),
-    ...headline(members, port.status(), now),
+    ...headline(members, port.status(), query),
     // Nobody can join an outbound member.
     alone: members.length === 1 && local?.outbound !== true,
     ownAddress: local?.address,
     total: members.length,
-    switches: stateSwitches(members, query),
-    all: { href: pageHref(query, { states: [] }), active: query.states.length === 0 },
-    // The picture shows how members are reached, which matters only if some are not reached directly.
-    ...(members.some((member) => isIndirect(member) || member.outbound === true)
-      ? { picture: picture(members, query.group === '' ? placeKey(members) : query.group) }
-      : {}),
+    attention: attention(members, query, now),
+    grid: grid(members, shown, keys.useful, query),
+    versions: versions(members, query),
     changes: changeLines(history, now, CHANGES_SHOWN),
     moreChanges: Math.max(0, history.length - CHANGES_SHOWN),
-    finder: finder(members, query),
+    finder: finder(keys.all, query),
     narrowings: activeFilters(query),
     filtered: !isUnfiltered(query) || query.search !== '',
     sorting: {
       name: sortLink(query, 'name'),
       state: sortLink(query, 'state'),
-      endpoint: sortLink(query, 'endpoint'),
+      kubernetes: sortLink(query, 'kubernetesVersion'),
+      muster: sortLink(query, 'musterVersion'),
+      certificate: sortLink(query, 'certificateExpiresAt'),
       seen: sortLink(query, '-seen', 'seen'),
     },
     refreshSeconds: members.length <= SMALL_MESH ? 5 : 30,
-    roll: roll(members, query, now),
+    roll: roll(members, shown, relays, query, now),
   };
-}
-
-/** The label key that groups the picture if the query has none; empty if no member has a location. */
-function placeKey(members: readonly ShownMember[]): string {
-  const has = (key: string): boolean => members.some(({ decoded }) => Object.hasOwn(decoded.labels, key));
-  return PLACE_KEYS.find(has) ?? '';
 }

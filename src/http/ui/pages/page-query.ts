@@ -1,5 +1,6 @@
 import { formatSelector } from '../../../base/label-selector.ts';
 import { labelKeyProblem } from '../../../base/metadata.ts';
+import { type FilterName, filterEntries } from '../../api/model/member-filters.ts';
 import { type MemberQuery, parameter, parseMemberQuery } from '../../api/model/member-query.ts';
 import { HttpError } from '../../middleware/errors.ts';
 
@@ -10,7 +11,10 @@ export const SORTS = {
   seen: 'Last seen, longest ago first',
   '-seen': 'Last seen, latest first',
   endpoint: 'API endpoint',
-  '-version': 'Version, newest first',
+  kubernetesVersion: 'Kubernetes, oldest first',
+  musterVersion: 'Muster, oldest first',
+  certificateExpiresAt: 'Certificate, next to expire',
+  '-version': 'Record, newest first',
 } as const;
 
 export type Sort = keyof typeof SORTS;
@@ -24,7 +28,7 @@ export interface PageQuery extends MemberQuery {
   /** Words that must all occur in the displayed data of a member; empty for all members. */
   readonly search: string;
   readonly sort: Sort;
-  /** The label key that groups the list; empty for one list. */
+  /** The label key that groups the list and the grid; empty for one list, and the default of the grid. */
   readonly group: string;
 }
 
@@ -55,16 +59,26 @@ export function parsePageQuery(query: unknown): PageQuery {
 
 /** The query string for a page, without default values. Equal queries give equal strings. */
 export function pageHref(query: PageQuery, changes: Partial<PageQuery> = {}): string {
-  const { search, selector, ids, states, apiStatuses, sort, group } = { ...query, ...changes };
+  const { search, selector, ids, states, apiStatuses, filters, sort, group } = { ...query, ...changes };
   const parameters = new URLSearchParams();
   if (search !== '') parameters.set('q', search);
   if (selector.length > 0) parameters.set('labelSelector', formatSelector(selector));
   for (const id of ids) parameters.append('id', id);
   for (const state of states) parameters.append('peerState', state);
   for (const status of apiStatuses) parameters.append('apiServer', status);
+  for (const [name, value] of filterEntries(filters)) parameters.append(name, value);
   if (sort !== DEFAULT_SORT) parameters.set('sort', sort);
   if (group !== '') parameters.set('group', group);
   return `?${parameters.toString()}`;
+}
+
+/**
+ * The link of a count of the whole fleet. It drops all other conditions, so that the list has as many members as the count says. If the
+ * query has this condition, the link removes it.
+ */
+export function filterLink({ filters, sort, group }: PageQuery, name: FilterName, value: string) {
+  const active = filters?.[name]?.includes(value) === true;
+  return { active, href: `${pageHref(UNFILTERED, { sort, group, filters: active ? {} : { [name]: [value] } })}#members` };
 }
 
 function searchOf(text: string): string {

@@ -2,79 +2,69 @@ import type { UnixMillis } from '../../../base/brands.ts';
 import type { LabelSelector } from '../../../base/label-selector.ts';
 import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
 import { apiRefusalOf } from '../../api/model/api-server.ts';
-import { matching } from '../../api/model/member-query.ts';
+import type { JudgedMember } from '../../api/model/fleet.ts';
+import { selected } from '../../api/model/member-query.ts';
 import type { ShownMember } from '../../api/model/port.ts';
-import { Relays, type Traffic } from '../../api/model/relays.ts';
+import type { Relays, Traffic } from '../../api/model/relays.ts';
+import { FACTS, factColumns, pathFact } from './facts.ts';
 import { memberHref } from './frame.ts';
-import { clusterState, clusterStateSince, severity, unhealthySummary } from './member-state.ts';
+import { grouped, order } from './groups.ts';
+import { byHealth, shownState, unhealthySummary } from './member-state.ts';
 import { type PageQuery, pageHref, type Sort } from './page-query.ts';
-import { shownTime, sinceText } from './time.ts';
+import { shownTime } from './time.ts';
+import { versionOrder } from './versions.ts';
 
 /** The longest query string that the links of all labels repeat. */
 const MAX_REPEATED_CHARACTERS = 256;
 
-/** The members that match a query, sorted and in groups. */
-export function roll(members: readonly ShownMember[], query: PageQuery, now: UnixMillis) {
-  const relays = Relays.of(members);
-  const wanted = matching(members, query).filter((member) => isFound(member, relays, words(query.search)));
-  const sorted = wanted.toSorted(ORDERS[query.sort]);
+/** The members that match a query and its search. */
+export function found(members: readonly JudgedMember[], relays: Relays, query: PageQuery): readonly JudgedMember[] {
+  const wanted = words(query.search);
+  return selected(members, query).filter((member) => isFound(member, relays, wanted));
+}
+
+/**
+ * The table, sorted and in groups.
+ *
+ * @param members all members. They decide on the columns, so that a filter does not change those.
+ */
+export function roll(members: readonly JudgedMember[], shown: readonly JudgedMember[], relays: Relays, query: PageQuery, now: UnixMillis) {
   const chips = labelChips(query);
+  const columns = factColumns(members, now);
   return {
-    shown: sorted.length,
-    groups: grouped(sorted, query.group).map(({ name, members: inGroup }) => ({
+    shown: shown.length,
+    columns: columns.map((key) => ({ key, title: FACTS[key].title })),
+    hasLabels: members.some(({ decoded }) => Object.keys(decoded.labels).length > 0),
+    groups: grouped(shown.toSorted(ORDERS[query.sort]), query.group).map(({ key, name, members: inGroup }) => ({
+      key,
       name,
       count: inGroup.length,
       trouble: unhealthySummary(inGroup),
-      rows: inGroup.map((member) => ({ ...row(member, relays, now), labels: chips(member) })),
+      rows: inGroup.map((member) => ({
+        ...row(member, relays, now),
+        facts: columns.map((key) => FACTS[key].of(member, now)),
+        labels: chips(member),
+      })),
     })),
   };
 }
 
-/**
- * Groups members by the value of a label, in the order of the values; members without the label come last. Without a key there is one group
- * without a name.
- */
-export function grouped<Member extends ShownMember>(
-  members: readonly Member[],
-  key: string,
-): readonly { readonly name: string | undefined; readonly members: readonly Member[] }[] {
-  if (key === '') return members.length === 0 ? [] : [{ name: undefined, members }];
-  const groups = new Map<string | undefined, Member[]>();
-  for (const member of members) {
-    const value = labelOf(member, key);
-    const inGroup = groups.get(value);
-    if (inGroup === undefined) groups.set(value, [member]);
-    else inGroup.push(member);
-  }
-  const named = [...groups.entries()].toSorted(
-    ([a], [b]) => Number(a === undefined) - Number(b === undefined) || order(a, b),
-  );
-  return named.map(([value, inGroup]) => ({ name: value ?? `without ${key}`, members: inGroup }));
-}
-
-function labelOf(member: ShownMember, key: string): string | undefined {
-  const { labels } = member.decoded;
-  return Object.hasOwn(labels, key) ? labels[key] : undefined;
-}
-
-type Order = (a: ShownMember, b: ShownMember) => number;
+type Order = (a: JudgedMember, b: JudgedMember) => number;
 
 const byName: Order = (a, b) => order(a.id, b.id);
 
 /** Every order ends with the id, so that equal members keep their order when the page refreshes. */
 const ORDERS: Readonly<Record<Sort, Order>> = {
   name: byName,
-  state: (a, b) => severity(b) - severity(a) || byName(a, b),
+  state: (a, b) => byHealth(a, b) || byName(a, b),
   seen: (a, b) => a.lastSeen - b.lastSeen || byName(a, b),
   '-seen': (a, b) => b.lastSeen - a.lastSeen || byName(a, b),
   endpoint: (a, b) => order(a.decoded.apiEndpoint, b.decoded.apiEndpoint) || byName(a, b),
+  kubernetesVersion: (a, b) => versionOrder(a.decoded.kubernetesVersion, b.decoded.kubernetesVersion) || byName(a, b),
+  musterVersion: (a, b) => versionOrder(a.decoded.musterVersion, b.decoded.musterVersion) || byName(a, b),
+  certificateExpiresAt: (a, b) => (a.certificateExpiresAt ?? Number.MAX_VALUE) - (b.certificateExpiresAt ?? Number.MAX_VALUE) || byName(a, b),
   '-version': (a, b) => b.version - a.version || byName(a, b),
 };
-
-function order(a: string | undefined = '', b: string | undefined = ''): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
-}
 
 function words(search: string): readonly string[] {
   return search.toLowerCase().split(/\s+/).filter(Boolean);
@@ -88,16 +78,17 @@ function isFound({ id, address, decoded, outbound }: ShownMember, relays: Relays
   return wanted.every((word) => text.includes(word));
 }
 
-function row(member: ShownMember, relays: Relays, now: UnixMillis) {
+function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
   const { id, isLocal, version } = member;
-  const state = clusterState(member);
+  const state = shownState(member);
   return {
     id,
     href: memberHref(id),
     isLocal,
     state,
-    since: state.kind === 'healthy' ? '' : sinceText(clusterStateSince(member), now),
-    apiRefusal: state.kind === 'healthy' ? apiRefusalOf(member) : undefined,
+    note: noteOf(member),
+    apiRefusal: apiRefusalOf(member),
+    path: pathFact(member),
     ...endpoint(member),
     relays: member.outbound === true ? relayLinks(relays, id) : undefined,
     authUrl: authUrlOf(member),
@@ -105,6 +96,13 @@ function row(member: ShownMember, relays: Relays, now: UnixMillis) {
     /** Changes when anything but the age has changed. */
     mark: `${version}/${state.name}`,
   };
+}
+
+/** What the state of a member does not say, and no other column does. */
+function noteOf(member: JudgedMember): string | undefined {
+  if (member.orphaned === true) return 'relays down';
+  if (apiRefusalOf(member) !== undefined) return 'API server unknown';
+  return member.verdict.problems.find(({ kind }) => kind === 'api-server' || kind === 'link')?.summary;
 }
 
 /** Data for the template `relays`. */

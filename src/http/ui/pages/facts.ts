@@ -1,0 +1,79 @@
+import type { UnixMillis } from '../../../base/brands.ts';
+import type { JudgedMember } from '../../api/model/fleet.ts';
+
+const DAY_MS = 86_400_000;
+
+/** Data for the template `fact`. */
+interface Fact {
+  readonly text: string;
+  /** A second, smaller line. */
+  readonly note?: string | undefined;
+  readonly title?: string | undefined;
+  /** The style. */
+  readonly tone?: 'quiet' | 'lacking' | 'failing' | undefined;
+}
+
+interface FactColumn {
+  readonly title: string;
+  /** Undefined if the member has no value. */
+  readonly of: (member: JudgedMember, now: UnixMillis) => Fact | undefined;
+}
+
+/** The columns that only some fleets have values for. */
+export const FACTS = {
+  kubernetes: { title: 'Kubernetes', of: ({ decoded }) => versionFact(decoded.kubernetesVersion) },
+  muster: { title: 'Muster', of: ({ decoded }) => versionFact(decoded.musterVersion) },
+  signIn: { title: 'Sign-in', of: signInFact },
+  certificate: { title: 'Certificate', of: certificateFact },
+  policy: { title: 'Policy', of: policyFact },
+} as const satisfies Record<string, FactColumn>;
+
+type FactName = keyof typeof FACTS;
+
+/** The columns in which some member has more to say than "none". */
+export function factColumns(members: readonly JudgedMember[], now: UnixMillis): readonly FactName[] {
+  return (Object.keys(FACTS) as FactName[]).filter((name) =>
+    members.some((member) => (FACTS[name].of(member, now) ?? NONE) !== NONE),
+  );
+}
+
+const NONE: Fact = { text: 'none', tone: 'quiet' };
+
+/** The suffix of a distribution, as in `v1.33.4-eks-e386d34`, gets a line of its own. */
+function versionFact(version: string | undefined): Fact | undefined {
+  if (version === undefined) return undefined;
+  const [, text = version, note] = /^(v?[\d.]+)[+-](.+)$/.exec(version) ?? [];
+  return { text, note };
+}
+
+function signInFact({ verdict: { authServer } }: JudgedMember): Fact | undefined {
+  const { status, message: title } = authServer;
+  if (status === 'UNKNOWN') return undefined;
+  if (status === 'NONE') return NONE;
+  if (status === 'READY') return { text: 'works' };
+  return { text: status === 'NOT_READY' ? 'not ready' : 'down', title, tone: 'failing' };
+}
+
+function certificateFact({ certificateExpiresAt: at, verdict }: JudgedMember, now: UnixMillis): Fact | undefined {
+  if (at === undefined) return undefined;
+  const note = new Date(at).toISOString().slice(0, 10);
+  if (at <= now) return { text: 'expired', note, tone: 'failing' };
+  const days = Math.floor((at - now) / DAY_MS);
+  const text = days < 2 ? `${Math.floor((at - now) / 3_600_000)} h left` : `${days} d left`;
+  return { text, note, tone: verdict.problems.some(({ kind }) => kind === 'certificate') ? 'lacking' : undefined };
+}
+
+function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefined {
+  const { status, checksum, message: title } = policy;
+  if (status === 'UNKNOWN') return undefined;
+  if (status === 'NONE') return NONE;
+  const note = checksum?.slice(0, 8);
+  return status === 'IN_FORCE' ? { text: 'in force', note, title } : { text: 'behind', note, title, tone: 'lacking' };
+}
+
+/** How this node reaches a member. The template `relays` names the relays of an outbound one. */
+export function pathFact({ outbound, verdict: { path } }: JudgedMember): Fact {
+  if (path.kind === 'none') return NONE;
+  const via = outbound === true ? [] : (path.via ?? []);
+  return { text: path.kind, note: via.length === 0 ? undefined : `via ${via.join(', ')}` };
+}

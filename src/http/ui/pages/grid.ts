@@ -1,0 +1,65 @@
+import type { JudgedMember } from '../../api/model/fleet.ts';
+import { memberHref, plainName } from './frame.ts';
+import { type Group, grouped, MAX_GROUPS } from './groups.ts';
+import { shownState } from './member-state.ts';
+import { type PageQuery, pageHref } from './page-query.ts';
+
+/** Up to this many cells show their names. */
+const MAX_NAMED = 12;
+/** With more members than this, the cells are small. */
+const MAX_LARGE = 120;
+/** Label keys next to the grid. The form has the others. */
+const MAX_KEYS = 4;
+
+/**
+ * One cell for each member. Within a group they are in the order of the ids, so a cell keeps its place when its state changes.
+ *
+ * @param shown the members that the query selects
+ * @param keys label keys that make good groups; the first one is the default
+ */
+export function grid(members: readonly JudgedMember[], shown: readonly JudgedMember[], keys: readonly string[], query: PageQuery) {
+  const key = query.group === '' ? (keys[0] ?? '') : query.group;
+  const offered = keys.slice(0, MAX_KEYS);
+  const selected = new Set(shown);
+  const groups = bounded(grouped(members, key)).map((group) => ({
+    key: group.key,
+    name: group.name === undefined ? undefined : plainName(group.name),
+    cells: group.members.map((member) => cell(member, !selected.has(member))),
+  }));
+  return {
+    size: sizeFor(members.length),
+    keys: (key === '' || offered.includes(key) ? offered : [...offered, key]).map((name) => ({
+      name,
+      active: name === key,
+      href: pageHref(query, { group: name }),
+    })),
+    groups,
+    /** The id of the only cell that the Tab key reaches. */
+    tabStop: groups.flatMap(({ cells }) => cells).find(({ href }) => href !== undefined)?.id,
+  };
+}
+
+function sizeFor(count: number): 'named' | 'large' | 'small' {
+  if (count <= MAX_NAMED) return 'named';
+  return count <= MAX_LARGE ? 'large' : 'small';
+}
+
+/** Merges the smallest groups if there are too many. Members without the label stay apart. */
+function bounded(groups: readonly Group[]): readonly Group[] {
+  const valued = groups.filter(({ key }) => key.startsWith('='));
+  if (valued.length <= MAX_GROUPS) return groups;
+  const merged = new Set(valued.toSorted((a, b) => b.members.length - a.members.length).slice(MAX_GROUPS / 2));
+  const rest = valued.filter((group) => merged.has(group));
+  return [
+    ...valued.filter((group) => !merged.has(group)),
+    { key: 'others', name: `${rest.length} other values`, members: rest.flatMap(({ members }) => members) },
+    ...groups.slice(valued.length),
+  ];
+}
+
+function cell(member: JudgedMember, isFilteredOut: boolean) {
+  const { id, verdict } = member;
+  const problems = verdict.problems.map(({ summary }) => summary).join(', ');
+  const label = `${plainName(id)}: ${problems === '' ? 'healthy' : problems}`;
+  return { id, href: memberHref(id), kind: shownState(member).kind, label, isFilteredOut };
+}

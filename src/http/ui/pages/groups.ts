@@ -1,0 +1,74 @@
+import { labelKeyProblem } from '../../../base/metadata.ts';
+import type { JudgedMember } from '../../api/model/fleet.ts';
+
+/** Label keys offered for grouping. */
+const MAX_KEYS = 20;
+
+/** A label with more values than this makes a poor overview. */
+export const MAX_GROUPS = 24;
+
+/** Label keys that commonly divide a fleet, the most telling first. */
+const COMMON_KEYS = ['region', 'topology.kubernetes.io/region', 'zone', 'env', 'environment'];
+
+export interface Group {
+  /** Differs between all groups, even if a value equals the name of another group. */
+  readonly key: string;
+  /** Undefined if the members are not grouped. */
+  readonly name: string | undefined;
+  readonly members: readonly JudgedMember[];
+}
+
+/**
+ * Groups members by the value of a label, in the order of the values; members without the label come last. Without a key there is one group
+ * without a name.
+ */
+export function grouped(members: readonly JudgedMember[], key: string): readonly Group[] {
+  if (key === '') return members.length === 0 ? [] : [{ key: '', name: undefined, members }];
+  const groups = new Map<string | undefined, JudgedMember[]>();
+  for (const member of members) {
+    const { labels } = member.decoded;
+    const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
+    const inGroup = groups.get(value);
+    if (inGroup === undefined) groups.set(value, [member]);
+    else inGroup.push(member);
+  }
+  return [...groups.entries()]
+    .toSorted(([a], [b]) => Number(a === undefined) - Number(b === undefined) || order(a, b))
+    .map(([value, inGroup]) => ({ key: value === undefined ? 'without' : `=${value}`, name: value === '' ? `${key}=` : (value ?? `without ${key}`), members: inGroup }));
+}
+
+export function order(a: string | undefined = '', b: string | undefined = ''): number {
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
+}
+
+export interface GroupKeys {
+  /** The most common label keys, in alphabetical order. */
+  readonly all: readonly string[];
+  /** Those that divide the fleet into a few groups, the best first. */
+  readonly useful: readonly string[];
+}
+
+export function groupKeys(members: readonly JudgedMember[]): GroupKeys {
+  const uses = new Map<string, { count: number; readonly values: Set<string> }>();
+  for (const { decoded } of members) {
+    for (const [key, value] of Object.entries(decoded.labels)) {
+      const use = uses.get(key) ?? { count: 0, values: new Set<string>() };
+      use.count += 1;
+      use.values.add(value);
+      uses.set(key, use);
+    }
+  }
+  const common = [...uses.entries()]
+    .filter(([key]) => labelKeyProblem(key) === undefined)
+    .toSorted(([a, many], [b, more]) => more.count - many.count || order(a, b))
+    .slice(0, MAX_KEYS);
+  const useful = common
+    .filter(([, { count, values }]) => count >= members.length / 2 && values.size > 1)
+    .filter(([, { count, values }]) => values.size <= Math.min(MAX_GROUPS, count / 2))
+    .map(([key]) => key);
+  return {
+    all: common.map(([key]) => key).toSorted(),
+    useful: [...new Set([...COMMON_KEYS.filter((key) => useful.includes(key)), ...useful])],
+  };
+}

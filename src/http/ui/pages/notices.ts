@@ -1,0 +1,48 @@
+import type { MembershipPort } from '../../api/model/port.ts';
+import { shownAddress } from '../../api/model/relays.ts';
+
+/** A problem that affects the whole memberlist, and what to do about it. */
+export interface Notice {
+  readonly what: string;
+  readonly advice: string;
+}
+
+/** Notices for the top of a page. */
+export function notices(port: MembershipPort): readonly Notice[] {
+  const { isolated, leaving, firstRoundTried, waitingFor, duplicateIds, linkedRelays } = port.status();
+  const paths =
+    linkedRelays === undefined
+      ? 'its gossip port can be reached from the others, and theirs from here'
+      : 'its relays are up, and can be reached from here';
+  return [
+    ...(leaving
+      ? [{ what: 'This node is leaving the mesh.', advice: 'Look at the page of another one from now on.' }]
+      : []),
+    ...(isolated
+      ? [
+          {
+            what: 'This node is isolated: it hears from no other, so what it shows may be old.',
+            advice: `See whether ${paths}. "muster doctor" on its host checks this, and its certificate.`,
+          },
+        ]
+      : []),
+    ...(waitingFor.length > 0
+      ? [
+          {
+            what: `This node is alone and still waiting for ${waitingFor.join(', ')}.`,
+            advice: 'See whether an agent of this mesh listens there. It is tried again until it answers.',
+          },
+        ]
+      : []),
+    ...duplicateIds.map(({ id, addresses }) => ({
+      what: `Two live agents use the id ${id}, at ${addresses.map(shownAddress).join(' and ')}. The list shows one of them.`,
+      advice: 'Give one of the two another --node-id, or its own file of "muster invite".',
+    })),
+    ...port
+      .warnings()
+      .map((what) => ({ what, advice: '"muster doctor" on the host of this node shows whether it is solved.' })),
+    ...(firstRoundTried || leaving
+      ? []
+      : [{ what: 'This node has only just started.', advice: 'The list is whole once it has asked the others.' }]),
+  ];
+}
