@@ -94,7 +94,18 @@ export class Stage {
     ];
   }
 
+  /** Shows these members, as the local one of them sees them. */
+  showFleet(members: readonly ShownMember[]): void {
+    Object.assign(this.port, { nodeId: members.find(({ isLocal }) => isLocal)?.id });
+    this.port.list = members;
+    this.port.past = members
+      .filter(({ state }) => state === 'DEAD')
+      .toSorted((a, b) => a.since - b.since)
+      .map(({ id, left, since }, index) => entry([id, left ? 'left' : 'died', (NOW - since) / 1_000], index));
+  }
+
   reset(): void {
+    Object.assign(this.port, { nodeId: 'prod-eu' });
     this.port.currentStatus = nodeStatus();
     this.gateway = undefined;
     this.show(1);

@@ -116,7 +116,7 @@ export class TestPage {
 
   /** The names of the members, in the displayed order. */
   async members(): Promise<string[]> {
-    return this.page.locator('tbody tr:not(.group) .name').allTextContents();
+    return this.page.locator('tbody tr:not(.group) th .name').allTextContents();
   }
 
   /**

@@ -1,0 +1,67 @@
+import { unixMillis } from '../../src/base/brands.ts';
+import type { ShownMember } from '../../src/http/api/model/port.ts';
+import { member, NOON, outboundMember } from '../unit/http/fixture.ts';
+
+const MINUTE = 60_000;
+const DAY = 1_440 * MINUTE;
+const TEAMS = ['payments', 'checkout', 'search', 'platform', 'analytics', 'identity', 'ml-training', 'media'];
+const REGIONS = ['eu-west-1', 'us-east-1', 'ap-south-1', 'eu-central-1', 'us-west-2'];
+const KUBERNETES = ['v1.33.4-eks-e386d34', 'v1.34.1', 'v1.33.5', 'v1.32.9-gke.1072', 'v1.34.1', 'v1.33.5', 'v1.31.12+k3s1'];
+const RELAYS = ['payments-prod-eu-west-1', 'payments-prod-us-east-1'];
+const POLICY = { keys: ['4f1c9a7be2d03c58'], held: '7d41c09be35a82f6', enforced: '7d41c09be35a82f6' };
+const READY = { status: 'READY', since: unixMillis(NOON - 9 * DAY), message: '' } as const;
+
+type Changes = NonNullable<Parameters<typeof member>[1]>;
+
+const failed = (minutes: number, lastError: string): Changes => {
+  const since = NOON - minutes * MINUTE;
+  return { state: 'DEAD', since, lastSeen: since - 4_000, lastError };
+};
+
+/** What is wrong, by the position of a member. */
+const TROUBLES: Readonly<Record<number, Changes>> = {
+  7: failed(12, 'connection refused'),
+  12: failed(13, 'no response within 3 s'),
+  16: failed(47, 'its certificate has expired'),
+  22: failed(12, 'no response within 3 s'),
+  19: { state: 'DEAD', left: true, since: NOON - 190 * MINUTE, lastSeen: NOON - 190 * MINUTE },
+  9: { decoded: { authServer: { status: 'UNREACHABLE', since: unixMillis(NOON - 25 * MINUTE), message: 'connection refused' } } },
+  28: { certificateExpiresAt: unixMillis(NOON + 6.5 * DAY) },
+  13: { reachability: 'indirect', lastError: 'no response within 3 s' },
+};
+
+/**
+ * A fleet in which every member publishes all facts. Of 40, four have failed, one has stopped, one has no sign-in, one has a certificate
+ * that expires soon, one has a broken link, and three are outbound.
+ */
+export function fleet(size: number, troubles: (index: number) => Changes | undefined = (index) => TROUBLES[index % 170]): ShownMember[] {
+  return Array.from({ length: size }, (_, index) => cluster(index, troubles(index) ?? {})).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+function cluster(index: number, changes: Changes): ShownMember {
+  const region = REGIONS[index % REGIONS.length] ?? '';
+  const team = TEAMS[Math.floor(index / REGIONS.length) % TEAMS.length] ?? '';
+  const env = index % 4 === 3 ? 'staging' : 'prod';
+  const isOutbound = index % 40 >= 37;
+  const id = isOutbound ? `store-${index + 100}` : `${team}-${env}-${region}${index < 40 ? '' : `-${Math.floor(index / 40)}`}`;
+  const all: Changes = {
+    isLocal: index === 0,
+    verified: true,
+    since: NOON - 9 * DAY,
+    lastSeen: NOON - ((index * 777) % 4_000),
+    certificateExpiresAt: unixMillis(NOON + (80 + ((index * 37) % 280)) * DAY),
+    ...changes,
+    decoded: {
+      labels: isOutbound ? { env: 'edge' } : { env, region, team },
+      kubernetesVersion: KUBERNETES[index % KUBERNETES.length] ?? '',
+      musterVersion: index % 9 === 8 ? '0.0.9' : '0.1.0',
+      apiServer: READY,
+      authServer: READY,
+      policy: POLICY,
+      ...(isOutbound ? { hasAuthServer: true } : { authUrl: `https://muster.${id}.example.com` }),
+      ...(RELAYS.includes(id) ? { relaysGossip: true, relaysTunnels: true } : {}),
+      ...changes.decoded,
+    },
+  };
+  return isOutbound ? outboundMember(id, RELAYS, all) : member(id, all);
+}
