@@ -6,7 +6,15 @@ const MINUTE = 60_000;
 const DAY = 1_440 * MINUTE;
 const TEAMS = ['payments', 'checkout', 'search', 'platform', 'analytics', 'identity', 'ml-training', 'media'];
 const REGIONS = ['eu-west-1', 'us-east-1', 'ap-south-1', 'eu-central-1', 'us-west-2'];
-const KUBERNETES = ['v1.33.4-eks-e386d34', 'v1.34.1', 'v1.33.5', 'v1.32.9-gke.1072', 'v1.34.1', 'v1.33.5', 'v1.31.12+k3s1'];
+const KUBERNETES = [
+  'v1.33.4-eks-e386d34',
+  'v1.34.1',
+  'v1.33.5',
+  'v1.32.9-gke.1072',
+  'v1.34.1',
+  'v1.33.5',
+  'v1.31.12+k3s1',
+];
 const RELAYS = ['payments-prod-eu-west-1', 'payments-prod-us-east-1'];
 const POLICY = { keys: ['4f1c9a7be2d03c58'], held: '7d41c09be35a82f6', enforced: '7d41c09be35a82f6' };
 const READY = { status: 'READY', since: unixMillis(NOON - 9 * DAY), message: '' } as const;
@@ -25,7 +33,11 @@ const TROUBLES: Readonly<Record<number, Changes>> = {
   16: failed(47, 'its certificate has expired'),
   22: failed(12, 'no response within 3 s'),
   19: { state: 'DEAD', left: true, since: NOON - 190 * MINUTE, lastSeen: NOON - 190 * MINUTE },
-  9: { decoded: { authServer: { status: 'UNREACHABLE', since: unixMillis(NOON - 25 * MINUTE), message: 'connection refused' } } },
+  9: {
+    decoded: {
+      authServer: { status: 'UNREACHABLE', since: unixMillis(NOON - 25 * MINUTE), message: 'connection refused' },
+    },
+  },
   28: { certificateExpiresAt: unixMillis(NOON + 6.5 * DAY) },
   13: { reachability: 'indirect', lastError: 'no response within 3 s' },
 };
@@ -34,8 +46,13 @@ const TROUBLES: Readonly<Record<number, Changes>> = {
  * A fleet in which every member publishes all facts. Of 40, four have failed, one has stopped, one has no sign-in, one has a certificate
  * that expires soon, one has a broken link, and three are outbound.
  */
-export function fleet(size: number, troubles: (index: number) => Changes | undefined = (index) => TROUBLES[index % 170]): ShownMember[] {
-  return Array.from({ length: size }, (_, index) => cluster(index, troubles(index) ?? {})).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+export function fleet(
+  size: number,
+  troubles: (index: number) => Changes | undefined = (index) => TROUBLES[index % 170],
+): ShownMember[] {
+  return Array.from({ length: size }, (_, index) => cluster(index, troubles(index) ?? {})).toSorted((a, b) =>
+    a.id < b.id ? -1 : 1,
+  );
 }
 
 function cluster(index: number, changes: Changes): ShownMember {
@@ -43,7 +60,9 @@ function cluster(index: number, changes: Changes): ShownMember {
   const team = TEAMS[Math.floor(index / REGIONS.length) % TEAMS.length] ?? '';
   const env = index % 4 === 3 ? 'staging' : 'prod';
   const isOutbound = index % 40 >= 37;
-  const id = isOutbound ? `store-${index + 100}` : `${team}-${env}-${region}${index < 40 ? '' : `-${Math.floor(index / 40)}`}`;
+  const id = isOutbound
+    ? `store-${index + 100}`
+    : `${team}-${env}-${region}${index < 40 ? '' : `-${Math.floor(index / 40)}`}`;
   const all: Changes = {
     isLocal: index === 0,
     verified: true,

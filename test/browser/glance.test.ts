@@ -41,22 +41,29 @@ test.each([
   [40, '33 of 40 clusters healthy', 860],
   [40, '33 of 40 clusters healthy', 1_280],
   [500, '479 of 500 clusters healthy', 320],
-])('%i clusters: "%s" is one line at %i px, the numbers add up, and nothing is too wide', async (size, headline, width) => {
-  const page = await open(fleet(size), { width });
-  expect(await page.page.locator('h1').textContent()).toBe(headline);
-  expect(await wrapped(page, 'h1, .name, .word')).toEqual([]);
-  expect(await page.page.evaluate('(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)(document.getElementById("summary"))')).toBe(0);
-  expect(await page.tooWide()).toEqual([]);
-  const healthy = Number(/\d+/.exec(headline)?.[0]);
-  expect({
-    states: healthy + (await sum(page, '.tally b')),
-    cells: await page.page.locator('.cell').count(),
-    rows: (await page.members()).length,
-    kubernetes: await sum(page, '[data-key=Kubernetes] .count'),
-    muster: await sum(page, '[data-key=Muster] .count'),
-  }).toEqual({ states: size, cells: size, rows: size, kubernetes: size, muster: size });
-  expect(await page.page.locator('.cell.healthy').count()).toBe(healthy);
-});
+])(
+  '%i clusters: "%s" is one line at %i px, the numbers add up, and nothing is too wide',
+  async (size, headline, width) => {
+    const page = await open(fleet(size), { width });
+    expect(await page.page.locator('h1').textContent()).toBe(headline);
+    expect(await wrapped(page, 'h1, .name, .word')).toEqual([]);
+    expect(
+      await page.page.evaluate(
+        '(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)(document.getElementById("summary"))',
+      ),
+    ).toBe(0);
+    expect(await page.tooWide()).toEqual([]);
+    const healthy = Number(/\d+/.exec(headline)?.[0]);
+    expect({
+      states: healthy + (await sum(page, '.tally b')),
+      cells: await page.page.locator('.cell').count(),
+      rows: (await page.members()).length,
+      kubernetes: await sum(page, '[data-key=Kubernetes] .count'),
+      muster: await sum(page, '[data-key=Muster] .count'),
+    }).toEqual({ states: size, cells: size, rows: size, kubernetes: size, muster: size });
+    expect(await page.page.locator('.cell.healthy').count()).toBe(healthy);
+  },
+);
 
 test("a phone's first screen shows the failed clusters with their causes", async () => {
   const page = await open(fleet(40), { ...PHONE, scripts: false });
@@ -70,7 +77,10 @@ test("a phone's first screen shows the failed clusters with their causes", async
 });
 
 test('the list of problems stays short when 200 clusters have failed, and links to all', async () => {
-  const page = await open(fleet(210, (index) => (index < 10 ? {} : { state: 'DEAD' })), PHONE);
+  const page = await open(
+    fleet(210, (index) => (index < 10 ? {} : { state: 'DEAD' })),
+    PHONE,
+  );
   expect(await page.page.locator('.attention li').count()).toBe(8);
   await page.page.getByRole('link', { name: 'and 192 more' }).click();
   await page.page.getByText('Showing 200 of 210').waitFor();

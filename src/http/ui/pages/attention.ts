@@ -2,7 +2,7 @@ import type { UnixMillis } from '../../../base/brands.ts';
 import type { JudgedMember } from '../../api/model/fleet.ts';
 import { linkSentences } from '../../api/model/links.ts';
 import { memberHref } from './frame.ts';
-import { byHealth, shownState, stateSince } from './member-state.ts';
+import { byHealth, causesOf, shownState, stateSince } from './member-state.ts';
 import { filterLink, type PageQuery } from './page-query.ts';
 import { sinceText } from './time.ts';
 
@@ -15,7 +15,9 @@ export function attention(members: readonly JudgedMember[], query: PageQuery, no
   const troubled = members.filter(({ verdict }) => verdict.health !== 'HEALTHY').toSorted(byHealth);
   const listed = new Set(troubled.slice(0, MAX_LISTED));
   const links = linkSentences(
-    members.flatMap((member) => member.verdict.brokenLinks.filter(({ severity }) => severity === 'info' || !listed.has(member))),
+    members.flatMap((member) =>
+      member.verdict.brokenLinks.filter(({ severity }) => severity === 'info' || !listed.has(member)),
+    ),
   );
   return {
     items: [...listed].map((member) => {
@@ -27,7 +29,7 @@ export function attention(members: readonly JudgedMember[], query: PageQuery, no
         kind,
         state: name,
         since: since === undefined ? '' : `since ${sinceText(since, now)}`,
-        cause: member.verdict.problems.map(({ message }) => sentenceOf(message)).join(' '),
+        cause: causesOf(member).join(' '),
       };
     }),
     more: troubled.length - listed.size,
@@ -35,9 +37,4 @@ export function attention(members: readonly JudgedMember[], query: PageQuery, no
     links: links.slice(0, MAX_LINK_SENTENCES).map(({ text }) => text),
     moreLinks: Math.max(0, links.length - MAX_LINK_SENTENCES),
   };
-}
-
-/** The message of a problem as a sentence of its own. */
-export function sentenceOf(message: string): string {
-  return `${message.replace(/^(?:its?|the|this|no)(?= )/, (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`).replace(/\.$/, '')}.`;
 }

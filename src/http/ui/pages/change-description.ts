@@ -1,14 +1,12 @@
 import type { UnixMillis } from '../../../base/brands.ts';
-import type { FieldChange } from '../../../observability/field-changes.ts';
 import type { JournalEntry, JournalKind } from '../../../observability/journal.ts';
 import { shownAddress } from '../../api/model/relays.ts';
 import { memberHref } from './frame.ts';
-import type { ShownState } from './member-state.ts';
 import { shownTime } from './time.ts';
 
 /** The description of a change. `icon` also selects the style. */
 export interface ChangeDescription {
-  readonly icon: ShownState['kind'] | 'note';
+  readonly icon: 'healthy' | 'suspected' | 'dead' | 'left' | 'note';
   /** Follows the member's name. */
   readonly text: string;
 }
@@ -26,7 +24,7 @@ const DESCRIPTIONS: Readonly<Record<JournalKind, ChangeDescription>> = {
   reconnected: { icon: 'healthy', text: 'is in contact again' },
 };
 
-const FIELDS: Readonly<Record<Exclude<FieldChange['field'], 'label'>, string>> = {
+const FIELDS: Readonly<Record<string, string>> = {
   apiEndpoint: 'API endpoint',
   apiPort: 'auth port',
   apiServer: 'API server',
@@ -38,6 +36,18 @@ const FIELDS: Readonly<Record<Exclude<FieldChange['field'], 'label'>, string>> =
   address: 'address',
   relays: 'relays',
   tunnelRelays: 'relays for tunnels',
+  apiServerMessage: 'problem of the API server',
+  kubernetesVersion: 'version of Kubernetes',
+  authServer: 'sign-in',
+  authServerMessage: 'problem of sign-in',
+  hasAuthServer: 'has an auth server',
+  certificateExpiresAt: 'expiry of the certificate',
+  relaysGossip: 'relays gossip',
+  relaysTunnels: 'relays tunnels',
+  policyKeys: 'policy keys',
+  policyHeld: 'directives held',
+  policyEnforced: 'directives enforced',
+  policyProblem: 'problem of the policy',
 };
 
 /** For a member that may well be running. */
@@ -71,7 +81,7 @@ export function describeChange({
 /** The display name of a changed field. */
 export function fieldName({ field, key = '' }: { readonly field: string; readonly key?: string | undefined }): string {
   if (field === 'label') return `label ${key}`;
-  return Object.hasOwn(FIELDS, field) ? FIELDS[field as keyof typeof FIELDS] : field;
+  return (Object.hasOwn(FIELDS, field) ? FIELDS[field] : undefined) ?? field;
 }
 
 /** The value of a changed field, for display. */

@@ -1,7 +1,6 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { JudgedMember } from '../../api/model/fleet.ts';
-
-const DAY_MS = 86_400_000;
+import { timeLeftText } from '../../api/model/problems.ts';
 
 /** Data for the template `fact`. */
 interface Fact {
@@ -58,16 +57,15 @@ function certificateFact({ certificateExpiresAt: at, verdict }: JudgedMember, no
   if (at === undefined) return undefined;
   const note = new Date(at).toISOString().slice(0, 10);
   if (at <= now) return { text: 'expired', note, tone: 'failing' };
-  const days = Math.floor((at - now) / DAY_MS);
-  const text = days < 2 ? `${Math.floor((at - now) / 3_600_000)} h left` : `${days} d left`;
+  const text = `${timeLeftText(at - now)} left`;
   return { text, note, tone: verdict.problems.some(({ kind }) => kind === 'certificate') ? 'lacking' : undefined };
 }
 
 function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefined {
   const { status, checksum, message: title } = policy;
   if (status === 'UNKNOWN') return undefined;
-  if (status === 'NONE') return NONE;
-  const note = checksum?.slice(0, 8);
+  if (status === 'NONE') return title === undefined ? NONE : { text: 'none', title, tone: 'lacking' };
+  const note = checksum;
   return status === 'IN_FORCE' ? { text: 'in force', note, title } : { text: 'behind', note, title, tone: 'lacking' };
 }
 

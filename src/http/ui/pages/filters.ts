@@ -58,7 +58,9 @@ export function activeFilters(query: PageQuery) {
     })),
     ...filterEntries(filters).map(([name, value]) => ({
       what: `${FILTERS[name].title} ${value}`,
-      href: pageHref(query, { filters: { ...filters, [name]: filters?.[name]?.filter((other) => other !== value) ?? [] } }),
+      href: pageHref(query, {
+        filters: { ...filters, [name]: filters?.[name]?.filter((other) => other !== value) ?? [] },
+      }),
     })),
   ];
 }

@@ -17,7 +17,12 @@ const MAX_KEYS = 4;
  * @param shown the members that the query selects
  * @param keys label keys that make good groups; the first one is the default
  */
-export function grid(members: readonly JudgedMember[], shown: readonly JudgedMember[], keys: readonly string[], query: PageQuery) {
+export function grid(
+  members: readonly JudgedMember[],
+  shown: readonly JudgedMember[],
+  keys: readonly string[],
+  query: PageQuery,
+) {
   const key = query.group === '' ? (keys[0] ?? '') : query.group;
   const offered = keys.slice(0, MAX_KEYS);
   const selected = new Set(shown);

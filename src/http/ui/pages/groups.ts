@@ -34,7 +34,11 @@ export function grouped(members: readonly JudgedMember[], key: string): readonly
   }
   return [...groups.entries()]
     .toSorted(([a], [b]) => Number(a === undefined) - Number(b === undefined) || order(a, b))
-    .map(([value, inGroup]) => ({ key: value === undefined ? 'without' : `=${value}`, name: value === '' ? `${key}=` : (value ?? `without ${key}`), members: inGroup }));
+    .map(([value, inGroup]) => ({
+      key: value === undefined ? 'without' : `=${value}`,
+      name: value === '' ? `${key}=` : (value ?? `without ${key}`),
+      members: inGroup,
+    }));
 }
 
 export function order(a: string | undefined = '', b: string | undefined = ''): number {

@@ -2,15 +2,13 @@ import { PLAIN_NAME, type UnixMillis } from '../../../base/brands.ts';
 import { judged } from '../../api/model/fleet.ts';
 import { linkSentences } from '../../api/model/links.ts';
 import { memberJson } from '../../api/model/memberlist-json.ts';
-import { policyStatusOf } from '../../api/model/policy-status.ts';
 import type { MembershipPort, ShownMember } from '../../api/model/port.ts';
 import { Relays } from '../../api/model/relays.ts';
-import { sentenceOf } from './attention.ts';
 import { changeLines } from './change-description.ts';
 import { commandsFor } from './commands.ts';
 import { FACTS, pathFact } from './facts.ts';
 import { frame, memberHref, plainName } from './frame.ts';
-import { shownState, stateSince } from './member-state.ts';
+import { causesOf, shownState, stateSince } from './member-state.ts';
 import { MAX_SEARCH_CHARACTERS, pageHref, UNFILTERED } from './page-query.ts';
 import { authUrlOf, endpoint, labelChips, relayLinks } from './roll.ts';
 import { shownTime, sinceText } from './time.ts';
@@ -28,7 +26,11 @@ export interface PageSurroundings {
 }
 
 /** Data for the page of one member. */
-export function memberPage(port: MembershipPort, { id: wanted }: ShownMember, { now, version, server }: PageSurroundings) {
+export function memberPage(
+  port: MembershipPort,
+  { id: wanted }: ShownMember,
+  { now, version, server }: PageSurroundings,
+) {
   const members = judged(port.members(), now);
   const member = members.find(({ id }) => id === wanted);
   if (member === undefined) throw new Error('the member is not in the memberlist');
@@ -44,19 +46,21 @@ export function memberPage(port: MembershipPort, { id: wanted }: ShownMember, { 
       isLocal: member.isLocal,
       state: shownState(member),
       since: since === undefined ? undefined : sinceText(since, now),
-      problems: member.verdict.problems.map(({ message }) => sentenceOf(message)),
-      otherLinks: linkSentences(member.verdict.brokenLinks.filter(({ severity }) => severity === 'info')).map(({ text }) => text),
+      problems: causesOf(member),
+      otherLinks: linkSentences(member.verdict.brokenLinks.filter(({ severity }) => severity === 'info')).map(
+        ({ text }) => text,
+      ),
       kubernetesVersion: member.decoded.kubernetesVersion ?? 'unknown',
       certificate: FACTS.certificate.of(member, now),
-      signIn: FACTS.signIn.of(member, now),
+      signIn: FACTS.signIn.of(member),
       path: pathFact(member),
       isOrphan: member.orphaned === true,
       outbound: member.outbound === true ? outboundFacts(member, relays) : undefined,
       // A visitor of an auth server sees here what that page would show.
       gateway: server === undefined ? undefined : gateway,
       relay: relayFacts(member, relays),
-      lastError: member.verdict.problems.some(({ message }) => message.includes(member.lastError ?? '')) ? undefined : member.lastError,
-      policy: member.state === 'DEAD' ? undefined : policyStatusOf(member.decoded),
+      policy: FACTS.policy.of(member),
+      policyKeys: member.decoded.policy?.keys.join(', '),
       apiServer: memberJson(member).apiServer,
       musterVersion: member.decoded.musterVersion ?? 'unknown',
       hasAuthority: member.decoded.certificateAuthority !== undefined,

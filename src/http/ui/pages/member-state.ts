@@ -24,11 +24,18 @@ export function shownState({ verdict }: JudgedMember): ShownState {
 /** When a cluster got its present state; undefined if that is not known. */
 export function stateSince({ since, decoded: { apiServer }, verdict }: JudgedMember): UnixMillis | undefined {
   const { authServer, problems } = verdict;
-  const kind = problems[0]?.kind;
-  if (kind === undefined) return unixMillis(Math.max(since, apiServer?.since ?? 0, authServer.since ?? 0));
-  if (kind === 'api-server') return apiServer?.since;
-  if (kind === 'sign-in') return authServer.since === undefined ? undefined : unixMillis(authServer.since);
-  return kind === 'failed' || kind === 'suspected' || kind === 'stopped' ? since : undefined;
+  const [worst] = problems;
+  const at = worst === undefined ? Math.max(since, apiServer?.since ?? 0, authServer.since ?? 0) : worst.since;
+  return at === undefined ? undefined : unixMillis(at);
+}
+
+/** The problems of a member, each as a sentence. */
+export function causesOf({ lastError, orphaned, verdict }: JudgedMember): readonly string[] {
+  return verdict.problems.map(({ kind, message }) => {
+    const isOfCalls = (kind === 'failed' || kind === 'suspected') && orphaned !== true && lastError !== undefined;
+    const text = isOfCalls ? `${message}: ${lastError}` : message;
+    return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`;
+  });
 }
 
 /** Counts unhealthy members by state, the worst first, such as `1 failed, 2 suspected`. Empty if all are healthy. */

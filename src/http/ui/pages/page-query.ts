@@ -78,7 +78,10 @@ export function pageHref(query: PageQuery, changes: Partial<PageQuery> = {}): st
  */
 export function filterLink({ filters, sort, group }: PageQuery, name: FilterName, value: string) {
   const active = filters?.[name]?.includes(value) === true;
-  return { active, href: `${pageHref(UNFILTERED, { sort, group, filters: active ? {} : { [name]: [value] } })}#members` };
+  return {
+    active,
+    href: `${pageHref(UNFILTERED, { sort, group, filters: active ? {} : { [name]: [value] } })}#members`,
+  };
 }
 
 function searchOf(text: string): string {

@@ -1,11 +1,11 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { LabelSelector } from '../../../base/label-selector.ts';
 import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
-import { apiRefusalOf } from '../../api/model/api-server.ts';
 import type { JudgedMember } from '../../api/model/fleet.ts';
 import { selected } from '../../api/model/member-query.ts';
 import type { ShownMember } from '../../api/model/port.ts';
 import type { Relays, Traffic } from '../../api/model/relays.ts';
+import type { Problem } from '../../api/model/verdict.ts';
 import { FACTS, factColumns, pathFact } from './facts.ts';
 import { memberHref } from './frame.ts';
 import { grouped, order } from './groups.ts';
@@ -28,7 +28,13 @@ export function found(members: readonly JudgedMember[], relays: Relays, query: P
  *
  * @param members all members. They decide on the columns, so that a filter does not change those.
  */
-export function roll(members: readonly JudgedMember[], shown: readonly JudgedMember[], relays: Relays, query: PageQuery, now: UnixMillis) {
+export function roll(
+  members: readonly JudgedMember[],
+  shown: readonly JudgedMember[],
+  relays: Relays,
+  query: PageQuery,
+  now: UnixMillis,
+) {
   const chips = labelChips(query);
   const columns = factColumns(members, now);
   return {
@@ -62,7 +68,8 @@ const ORDERS: Readonly<Record<Sort, Order>> = {
   endpoint: (a, b) => order(a.decoded.apiEndpoint, b.decoded.apiEndpoint) || byName(a, b),
   kubernetesVersion: (a, b) => versionOrder(a.decoded.kubernetesVersion, b.decoded.kubernetesVersion) || byName(a, b),
   musterVersion: (a, b) => versionOrder(a.decoded.musterVersion, b.decoded.musterVersion) || byName(a, b),
-  certificateExpiresAt: (a, b) => (a.certificateExpiresAt ?? Number.MAX_VALUE) - (b.certificateExpiresAt ?? Number.MAX_VALUE) || byName(a, b),
+  certificateExpiresAt: (a, b) =>
+    (a.certificateExpiresAt ?? Number.MAX_VALUE) - (b.certificateExpiresAt ?? Number.MAX_VALUE) || byName(a, b),
   '-version': (a, b) => b.version - a.version || byName(a, b),
 };
 
@@ -87,7 +94,6 @@ function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
     isLocal,
     state,
     note: noteOf(member),
-    apiRefusal: apiRefusalOf(member),
     path: pathFact(member),
     ...endpoint(member),
     relays: member.outbound === true ? relayLinks(relays, id) : undefined,
@@ -99,10 +105,8 @@ function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
 }
 
 /** What the state of a member does not say, and no other column does. */
-function noteOf(member: JudgedMember): string | undefined {
-  if (member.orphaned === true) return 'relays down';
-  if (apiRefusalOf(member) !== undefined) return 'API server unknown';
-  return member.verdict.problems.find(({ kind }) => kind === 'api-server' || kind === 'link')?.summary;
+function noteOf({ orphaned, verdict }: JudgedMember): Problem | undefined {
+  return verdict.problems.find(({ kind }) => orphaned === true || kind === 'api-server' || kind === 'link');
 }
 
 /** Data for the template `relays`. */

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { ShownMember } from '../../../../src/http/api/model/port.ts';
 import { VISITOR_HEADER } from '../../../../src/http/middleware/access.ts';
-import { picture } from '../../../../src/http/ui/pages/picture.ts';
 import { member, NOON, nodeStatus, outboundMember, relayMember, setUp } from '../fixture.ts';
 import { getList, getPage, hrefs, names, rows, text, textOf } from '../html.ts';
 
@@ -136,21 +135,4 @@ test('the page of a relay names 20 of its 300 outbound members, and links to all
       ).body,
     ),
   ).toHaveLength(300);
-});
-
-describe('the picture', () => {
-  test('joins an outbound member to each working relay, and not to this node', () => {
-    const { spokes, links, description } = picture([SELF, EU, relayMember('us', DEAD), SHOP], '');
-    expect(spokes.map(({ kind }) => kind)).toEqual(['direct']);
-    expect(links).toHaveLength(1);
-    expect(description).toBe('4 members, 1 dead, 1 reached through relays');
-  });
-
-  test('of an outbound agent shows only its relays as reached directly', () => {
-    const { dots } = picture([outboundMember('self', ['eu'], { isLocal: true }), EU, US], '');
-    expect(dots.map(({ title }) => title)).toEqual([
-      'eu: healthy, reached directly',
-      'us: healthy, known through relays',
-    ]);
-  });
 });
