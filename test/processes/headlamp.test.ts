@@ -91,18 +91,6 @@ describe('the frontend of Headlamp', () => {
     for (const path of others) expect(await get(path)).toMatchObject({ status: 404 });
   });
 
-  it('must be in the folder of the setting', async () => {
-    await expect(Frontend.open('/nowhere', '')).rejects.toThrow(
-      'the frontend of Headlamp /nowhere/index.html can not be read: ENOENT',
-    );
-  });
-
-  it('must be built', async () => {
-    const folder = await buildFrontend();
-    await writeFile(join(folder, 'index.html'), '<script type="module" src="/src/index.tsx"></script>');
-    await expect(Frontend.open(folder, '')).rejects.toThrow('cd frontend && npm ci && npx vite build');
-  });
-
   it('is only for people who have logged in', async () => {
     const { eu } = await setUp();
     for (const path of ['', '/config', '/plugins', '/icon.png']) {

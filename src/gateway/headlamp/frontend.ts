@@ -1,12 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { readSmallFile } from '../../files/read.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../http/middleware/negotiation.ts';
 import { StaticFiles } from '../../http/middleware/static-files.ts';
+import { INDEX, pageOf, readIndex } from './index-page.ts';
 
-const INDEX = 'index.html';
 const NONCE_BYTES = 16;
 
 /** The frontend of Headlamp, as its build leaves it in a folder. */
@@ -21,20 +19,12 @@ export class Frontend {
 
   /**
    * @param base path below which browsers reach the frontend
-   * @throws {Error} with the reason in one line, if the folder has no `index.html`, or that of the source
+   * @throws {Error} with the reason in one line, if the folder has no `index.html`, or browsers would show a blank page
    */
   static async open(folder: string, base: string): Promise<Frontend> {
-    const index = await readSmallFile(join(folder, INDEX), 'frontend of Headlamp');
-    if (index.includes('/src/index.tsx')) {
-      throw new Error(
-        `${folder} has the source of Headlamp's frontend: run "cd frontend && npm ci && npx vite build" in Headlamp's repository, and name frontend/build`,
-      );
-    }
-    // Headlamp's own server replaces the same.
-    const page = index
-      .replaceAll('headlampBaseUrl = __baseUrl__', `headlampBaseUrl = '${base}'`)
-      .replaceAll('./', `${base}/`);
-    return new Frontend(page, new StaticFiles(folder));
+    const index = await readIndex(folder);
+    const files = new StaticFiles(folder);
+    return new Frontend(await pageOf(index, { folder, base, files: files.files }), files);
   }
 
   /**
