@@ -10,7 +10,7 @@ import { testStreams, WEB_POD } from './lab/streams.ts';
 import { Terminal } from './lab/terminal.ts';
 
 // The tests are the life of two clusters, so each needs those before it. eu has the plain installation. us has what a platform team
-// adds: another namespace, a Secret of its own, replicas, a user that the platform has chosen, and no anonymous access.
+// adds: another namespace, a Secret of its own, replicas, Headlamp, a user that the platform has chosen, and no anonymous access.
 
 const CHROMIUM = process.env['MUSTER_TEST_CHROMIUM'] ?? 'chromium';
 const USERS = `rules: [{ when: { groups: platform }, grants: [{ role: edit, period: 1h, namespaces: [store] }] }]`;
@@ -51,6 +51,7 @@ const platformValues = () => [
   us.documented('Let others in the cluster read the memberlist', 'yaml'),
   ...signInValues(),
   `kubernetes:
+    headlamp: { enabled: true }
     podSecurityContext: { runAsNonRoot: true, runAsUser: 1000670000, seccompProfile: { type: RuntimeDefault } }`,
 ];
 
@@ -91,6 +92,12 @@ test('install: two clusters see each other and their API servers, also without a
   expect(await us.admin.run('helm test muster --namespace platform')).toMatch(/Phase: +Succeeded/);
   expect(await us.admin.run('helm get all muster --namespace platform')).not.toContain('PRIVATE KEY');
   expect(await us.kubectl('get pdb muster --output jsonpath={.status.disruptionsAllowed}')).toBe('1');
+});
+
+test('Headlamp: the user that the platform has chosen copies the frontend, and the auth server can not change it', async () => {
+  const shell = 'exec deployment/muster -c auth-server -- sh -c';
+  expect(await us.kubectl(`${shell} 'stat -c %u "$MUSTER_HEADLAMP/index.html"'`)).toBe('1000670000\n');
+  await expect(us.kubectl(`${shell} 'touch "$MUSTER_HEADLAMP/index.html"'`)).rejects.toThrow(/Read-only/);
 });
 
 test('the token of the agent may not read or grant anything', async () => {

@@ -41,8 +41,8 @@ beforeEach(({ onTestFailed }) => {
 });
 afterAll(async () => void (await Promise.all(nodes.map(async (node) => node.stop()))));
 
-function commandsBelow(heading: string): readonly string[] {
-  return codeBlocks(PAGE, heading, 'sh').flatMap((block) => block.trim().split(/(?<!\\)\n/));
+function commandsBelow(heading: string, page = PAGE): readonly string[] {
+  return codeBlocks(page, heading, 'sh').flatMap((block) => block.trim().split(/(?<!\\)\n/));
 }
 
 /** Runs a command of the page. One with an administrator's context runs behind the firewall of that cluster, as through a VPN. */
@@ -172,4 +172,22 @@ test('quick start: a fourth cluster gets the policy from the others', async () =
   await follow('Add a cluster');
   expect(await laptop.run('muster login')).toMatch(/^store-19 +alice +muster-view /m);
   expect(await laptop.run('kubectl --context store-19 get nodes --output name')).toBe('node/s18\n');
+});
+
+test('Headlamp: after the commands of its guide, alice gets the frontend and the pods of an outbound cluster', async () => {
+  const guide = 'guides/headlamp.md';
+  await adminOf(hq).run('kubectl label namespace muster pod-security.kubernetes.io/enforce=restricted');
+  for (const command of commandsBelow('Choose how people log in', guide)) await type(command);
+  const [notes] = await Promise.all(commandsBelow('Turn it on with the chart', guide).map(type));
+  const origin = 'https://muster.hq.example.com:8443';
+  expect(notes).toContain(`Headlamp is at ${origin}/headlamp/\n`);
+
+  const curl = 'curl --silent --show-error --fail-with-body --cacert acme/ca.crt --cookie jar --cookie-jar jar';
+  await laptop.until(`${curl} --header 'Origin: ${origin}' --data-urlencode token@alice.token ${origin}/login`);
+  const page = await laptop.run(`${curl} --header 'Accept: text/html' ${origin}/headlamp/c/store-17/pods`);
+  const [, script] = /src="(\/headlamp\/assets\/index-[^"]+)"/.exec(page) ?? [];
+  await laptop.run(`${curl} ${origin}${script} | grep headlampBaseUrl >/dev/null`);
+  const fetch = `${curl} --header 'Sec-Fetch-Site: same-origin' --header 'Sec-Fetch-Mode: cors'`;
+  const pods = await laptop.until(`${fetch} ${origin}/headlamp/clusters/store-17/api/v1/namespaces/shop/pods`);
+  expect(JSON.parse(pods)).toMatchObject({ items: [{ metadata: { name: 'web' } }] });
 });

@@ -225,6 +225,7 @@ describe('the Helm chart', () => {
 const set = (...values: readonly string[]) => values.map((value) => `--set=kubernetes.${value}`);
 
 const SIGN_IN = 'authServer.usersSecret=users';
+const HEADLAMP = 'headlamp.enabled=true';
 
 describe('the Helm chart of an outbound cluster', () => {
   let outbound: string;
@@ -435,16 +436,74 @@ describe('the options of the Helm chart', () => {
     );
   });
 
-  it('work with the defaults of the last release, which helm upgrade --reuse-values brings', async () => {
-    const chart = join(folder, 'reused');
-    await cp(CHART, chart, { recursive: true });
-    await writeFile(
-      join(chart, 'values.yaml'),
-      (await run('git', ['show', `${lastReleaseCommit()}:${CHART}/values.yaml`])).stdout,
-    );
-    const { stdout } = await run('helm', ['template', 'muster', chart, '--values', invited, ...set(SIGN_IN)]);
-    const reused = manifestsIn(stdout);
-    expect(find(reused, 'Deployment')).toEqual(find(await render(invited, ...set(SIGN_IN)), 'Deployment'));
+  it.each([[[SIGN_IN]], [[SIGN_IN, HEADLAMP]]])(
+    'work with the defaults of the last release, which helm upgrade --reuse-values brings: %j',
+    async (values) => {
+      const chart = join(folder, 'reused');
+      await cp(CHART, chart, { recursive: true });
+      await writeFile(
+        join(chart, 'values.yaml'),
+        (await run('git', ['show', `${lastReleaseCommit()}:${CHART}/values.yaml`])).stdout,
+      );
+      const { stdout } = await run('helm', ['template', 'muster', chart, '--values', invited, ...set(...values)]);
+      const reused = manifestsIn(stdout);
+      expect(find(reused, 'Deployment')).toEqual(find(await render(invited, ...set(...values)), 'Deployment'));
+    },
+  );
+});
+
+describe('Headlamp in the Helm chart', () => {
+  it('is off by default', async () => {
+    expect(JSON.stringify(await render(invited, ...set(SIGN_IN)))).not.toMatch(/headlamp/i);
+  });
+
+  it('is copied from the image that the guide names', async () => {
+    const guide = await readFile('docs/guides/headlamp.md', 'utf8');
+    const pod = podOf(await render(invited, ...set(SIGN_IN, HEADLAMP)));
+    const [tag, ...others] = new Set(guide.match(/\bv\d+\.\d+\.\d+/g));
+    expect(others).toEqual([]);
+    expect(pod).toHaveProperty('spec.initContainers.0.image', `ghcr.io/headlamp-k8s/headlamp:${tag}`);
+  });
+
+  it('takes image, pull secrets, resources and the size of the volume from the values', async () => {
+    const pod = podOf(await render(EVERY_OPTION));
+    expect(pod).toHaveProperty('spec.imagePullSecrets', [{ name: 'registry' }, { name: 'mirror' }]);
+    expect(pod).toHaveProperty('spec.initContainers', [
+      expect.objectContaining({
+        image: expect.stringMatching(/^registry\.example\.com\/headlamp@sha256:fedc/),
+        imagePullPolicy: 'Always',
+        resources: expect.objectContaining({ limits: { memory: '64Mi' } }),
+      }),
+    ]);
+    const volume = { name: 'muster-headlamp', emptyDir: { sizeLimit: '1Gi' } };
+    expect(pod).toHaveProperty('spec.volumes', expect.arrayContaining([volume]));
+  });
+
+  it.each([
+    [set('podSecurityContext.runAsNonRoot=true'), ['65532']],
+    [set('podSecurityContext.runAsUser=7'), ['7']],
+    [set('containerSecurityContext.runAsUser=7'), ['7']],
+    [['--api-versions=security.openshift.io/v1'], []],
+  ])('is copied by a user with a number, unless the platform chooses one: %j', async (flags, users) => {
+    const pod = JSON.stringify(podOf(await render(invited, ...set(SIGN_IN, HEADLAMP), ...flags)));
+    expect([...new Set(pod.match(/(?<="runAsUser":)\d+/g))]).toEqual(users);
+  });
+
+  it.each([
+    [[], /needs the auth server, which serves Headlamp: set kubernetes\.authServer\.enabled/],
+    [[...set(SIGN_IN), '--set=auth.headlamp=/own'], /auth\.headlamp and kubernetes\.headlamp\.enabled exclude/],
+    [set(SIGN_IN, 'headlamp.sizeLimit=256m'), /sizeLimit/],
+    [set(SIGN_IN, 'headlamp.image.name=x'), /name/],
+  ])('is refused with %j', async (flags, message) => {
+    const refusal = { stderr: expect.stringMatching(message) };
+    await expect(render(invited, ...set(HEADLAMP), ...flags)).rejects.toMatchObject(refusal);
+  });
+
+  it('notes: name its public address, and the value by which other clusters trust this one', async () => {
+    const publicUrl = '--set=cluster.authPublicUrl=https://login.example.com/';
+    const text = await notes(invited, ...set(SIGN_IN, HEADLAMP), publicUrl);
+    expect(text).toContain('Headlamp is at https://login.example.com/headlamp/\n');
+    expect(text).toContain("--set 'auth.trustedGateways={prod-eu}'");
   });
 });
 

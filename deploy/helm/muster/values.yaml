@@ -79,6 +79,29 @@ kubernetes:
     # Mounts of kubernetes.extraVolumes that only this container gets.
     extraVolumeMounts: []
 
+  # Lets the auth server serve Headlamp for all clusters, at /headlamp/: docs/guides/headlamp.md. An init container copies the frontend
+  # from Headlamp's image, so the pod does not start until the node has pulled that image.
+  headlamp:
+    enabled: false
+    # It needs the folder /headlamp/frontend and the command cp.
+    image:
+      repository: ghcr.io/headlamp-k8s/headlamp
+      tag: v0.45.0
+      # It takes the place of the tag.
+      digest: ""
+      pullPolicy: IfNotPresent
+      # In addition to those of kubernetes.image.
+      pullSecrets: []
+    # Of the init container.
+    resources:
+      requests:
+        cpu: 10m
+        memory: 32Mi
+      limits:
+        memory: 128Mi
+    # Of the emptyDir with the copy. Kubernetes evicts a pod that exceeds it.
+    sizeLimit: 256Mi
+
   # Through this Service the other clusters reach the agent, and people the auth server. Its ports are those of gossip.advertise and
   # cluster.apiPort, which is that of the auth server. An outbound cluster has no such Service.
   gossipService:

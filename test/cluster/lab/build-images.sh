@@ -3,6 +3,8 @@
 #   registry.example.com/muster:VERSION   the Dockerfile of this checkout, under its name in the docs
 #   registry.example.com/muster:released  the Dockerfile of .ci/last-release, whose chart goes to FOLDER/released
 #   registry.example.com/busybox:1        the sandbox of pods, and a workload
+#   ghcr.io/headlamp-k8s/headlamp:TAG     a stand-in with the user, paths and cp of Headlamp's Dockerfile, under its name in the chart.
+#                                         MUSTER_TEST_HEADLAMP may name a folder with the real frontend.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 mkdir -p "$1/released"
@@ -33,3 +35,19 @@ container=$(storage from scratch)
 storage copy --quiet "$container" "$work/busybox" /
 storage config --env PATH=/bin --user 65535 --cmd '/bin/sleep 2147483647' "$container"
 storage commit --quiet --format docker "$container" "docker-archive:$images/busybox.tar:registry.example.com/busybox:1" >&2
+
+frontend=$work/headlamp/frontend
+mkdir -p "$work/headlamp" "$work/etc"
+if [[ -n ${MUSTER_TEST_HEADLAMP:-} ]]; then
+  cp -R "$MUSTER_TEST_HEADLAMP" "$frontend"
+else
+  mkdir -p "$frontend/assets"
+  echo '<script type="module" crossorigin src="./assets/index-1a2b.js"></script>' >"$frontend/index.html"
+  echo 'document.title = window.headlampBaseUrl;' >"$frontend/assets/index-1a2b.js"
+fi
+echo 'headlamp:x:100:101::/home/headlamp:/sbin/nologin' >"$work/etc/passwd"
+storage copy --quiet "$container" "$work/etc" /etc
+storage copy --quiet --chown 100:101 "$container" "$work/headlamp" /headlamp
+storage config --user headlamp --cmd '' --entrypoint '["/headlamp/headlamp-server"]' "$container"
+tag=$(node -p 'require("yaml").parse(fs.readFileSync("deploy/helm/muster/values.yaml", "utf8")).kubernetes.headlamp.image.tag')
+storage commit --quiet --format docker "$container" "docker-archive:$images/headlamp.tar:ghcr.io/headlamp-k8s/headlamp:$tag" >&2

@@ -37,6 +37,16 @@ kubernetes:
     resources: { limits: { memory: 128Mi } }
     extraEnv: [{ name: NODE_EXTRA_CA_CERTS, value: /etc/provider/ca.crt }]
     extraVolumeMounts: [{ name: provider, mountPath: /etc/provider }]
+  headlamp:
+    enabled: true
+    image:
+      repository: registry.example.com/headlamp
+      tag: v0.45.0-1
+      digest: sha256:fedcba9876543210fedcba9876543210fedcba9876543210fedcba9876543210
+      pullPolicy: Always
+      pullSecrets: [{ name: registry }, { name: mirror }]
+    resources: { limits: { memory: 64Mi } }
+    sizeLimit: 1Gi
   gossipService:
     type: LoadBalancer
     annotations:

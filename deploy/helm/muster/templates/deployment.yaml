@@ -1,5 +1,6 @@
 {{- $metricsPort := include "muster.openPort" (list "metrics.bind" .Values.metrics.bind) }}
 {{- $hasAuthServer := include "muster.hasAuthServer" . }}
+{{- $headlamp := include "muster.headlamp" . | fromYaml }}
 {{- with .Values.kubernetes }}
 {{- if and (include "muster.isReplicated" $) (omit (.dataVolume | default dict) "emptyDir" "ephemeral") }}
 {{- fail "replicas cannot share kubernetes.dataVolume: remove it, or use an emptyDir or ephemeral volume" }}
@@ -39,10 +40,14 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ include "muster.seconds" $.Values.drainTimeout | int | add 5 }}
-      {{- with .image.pullSecrets }}
+      {{- with concat (.image.pullSecrets | default list) (($headlamp.image).pullSecrets | default list) | uniq }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
       securityContext: {{- include "muster.podSecurity" $ | nindent 8 }}
+      {{- if $headlamp }}
+      initContainers:
+        - {{ include "muster.headlampCopy" $ | indent 10 | trim }}
+      {{- end }}
       containers:
         - name: agent
           image: {{ include "muster.image" $ | quote }}
@@ -84,6 +89,11 @@ spec:
           args: [auth-server, --config, /etc/muster/muster.yaml]
           env:
             - name: MUSTER_HTTP_BIND
+            {{- if $headlamp }}
+            # Not in the file, which also reaches the pods that an upgrade has yet to replace.
+            - name: MUSTER_HEADLAMP
+              value: /var/lib/muster-headlamp/frontend
+            {{- end }}
             {{- with include "muster.proxyEnv" $ }}{{ . | trim | nindent 12 }}{{ end }}
             {{- with .authServer.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
@@ -109,6 +119,11 @@ spec:
             {{- if or .authServer.oidcSecret .authServer.oidcCaConfigMap }}
             - name: muster-oidc
               mountPath: /etc/muster-oidc
+              readOnly: true
+            {{- end }}
+            {{- if $headlamp }}
+            - name: muster-headlamp
+              mountPath: /var/lib/muster-headlamp
               readOnly: true
             {{- end }}
             - name: api-token
@@ -171,6 +186,11 @@ spec:
                   optional: true
                   items: [{ key: ca.crt, path: ca.crt }]
               {{- end }}
+        {{- end }}
+        {{- with $headlamp }}
+        - name: muster-headlamp
+          emptyDir:
+            sizeLimit: {{ .sizeLimit | quote }}
         {{- end }}
         - name: api-token
           projected:
