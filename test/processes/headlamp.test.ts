@@ -98,7 +98,7 @@ describe('the frontend of Headlamp', () => {
     }
     expect(await ask(eu, '/headlamp/', { headers: PERSON })).toMatchObject({
       status: 302,
-      headers: { location: '/login' },
+      headers: { location: '/login?page=%2Fheadlamp%2F' },
     });
   });
 
