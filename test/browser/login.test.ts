@@ -57,6 +57,17 @@ describe('authentication in the browser', () => {
     },
   );
 
+  test('the login returns to the page that was opened, also after a wrong token', async () => {
+    const asked = `${origin}${MEMBERLIST}?q=prod-us`;
+    const page = await browser.open(asked);
+    await page.page.getByLabel('Token').fill('wrong-0123456789');
+    await page.page.getByRole('button', { name: 'Log in' }).click();
+    await page.page.waitForURL(/\/login\?/);
+    await logIn(page);
+    expect(page.page.url()).toBe(asked);
+    expect(await page.page.getByText('Your role').isVisible()).toBe(false);
+  });
+
   test('a live page asks for a token when its session has ended', async () => {
     const page = await browser.open(`${origin}${MEMBERLIST}`);
     await logIn(page);

@@ -24,6 +24,7 @@ import { Replica } from './session-cases.ts';
 export const PASSWORD = 'alice-0123456789';
 export const TOKEN = 'token-of-alice';
 export const BEARER = { authorization: `Bearer ${TOKEN}` };
+export const ALICE = { name: 'alice', token: PASSWORD, grants: [{ role: 'view', period: '1h' }] };
 
 type Id = 'eu' | 'us';
 
@@ -69,19 +70,23 @@ interface MeshOptions {
   readonly api?: Awaited<ReturnType<typeof startApi>>;
   /** The clusters that `us` trusts. */
   readonly trusted?: readonly string[];
+  /** The users of each. Default: alice, with the role `view`. */
+  readonly users?: Partial<Record<Id, readonly object[]>>;
+  /** The URL of the agent whose pages both serve. */
+  readonly agent?: string;
   /** Served by both. */
   readonly frontend?: Frontend;
   readonly access?: Partial<ConstructorParameters<typeof ClusterClient>[0]['access']>;
 }
 
 /** Starts the auth servers of `eu` and `us`. Both use the same API server, and both know some broken clusters. */
-export async function startMesh({ api, trusted = ['eu'], frontend, access = {} }: MeshOptions = {}) {
+export async function startMesh({ api, trusted = ['eu'], users, agent, frontend, access = {} }: MeshOptions = {}) {
   const { seen, url } = api ?? (await startApi());
   const members: object[] = [];
   const start = async (id: Id, store = new FakeCluster()): Promise<Cluster> => {
     const lines: string[] = [];
     const server = { mesh: 'acme', nodeId: id, meshCa: ca.cert, trustedGateways: id === 'us' ? trusted : [] };
-    const current = usersOf({ users: [{ name: 'alice', token: PASSWORD, grants: [{ role: 'view', period: '1h' }] }] });
+    const current = usersOf({ users: users?.[id] ?? [ALICE] });
     const held = new HeldDirectives(POLICY_TRUST);
     held.markLoaded();
     const sources = new IdentitySources([new UsersFileSource({ current })], new Blocks(held));
@@ -93,6 +98,7 @@ export async function startMesh({ api, trusted = ['eu'], frontend, access = {} }
       certificate: credentials[id],
       secret: () => credentials[id].key,
       frontend,
+      ...(agent === undefined ? {} : { agent: { url: agent } }),
       clusters: new ClusterClient({
         config: server,
         access: { server: url, tls: {}, ...access },
@@ -117,7 +123,7 @@ export async function startMesh({ api, trusted = ['eu'], frontend, access = {} }
   add('impostor', us.port);
   const [closed = 0] = await reservePorts(1);
   add('closed', closed);
-  return { eu, us, seen, startReplica: async () => start('eu', eu.store) };
+  return { eu, us, seen, members, add, startReplica: async () => start('eu', eu.store) };
 }
 
 export interface Sent {
@@ -149,9 +155,9 @@ export async function ask(cluster: Pick<Cluster, 'port'>, path: string, sent: Se
 export const cookiesOf = ({ headers }: { readonly headers: IncomingHttpHeaders }): string =>
   (headers['set-cookie'] ?? []).map((line) => line.split(';', 1)[0]).join('; ');
 
-export async function logIn(cluster: Pick<Cluster, 'port'>): Promise<string> {
+export async function logIn(cluster: Pick<Cluster, 'port'>, token = PASSWORD): Promise<string> {
   const headers = { 'content-type': 'application/x-www-form-urlencoded' };
-  return cookiesOf(await ask(cluster, '/login', { method: 'POST', headers, body: `token=${PASSWORD}` }));
+  return cookiesOf(await ask(cluster, '/login', { method: 'POST', headers, body: `token=${token}` }));
 }
 
 /** The lines about requests to clusters. */

@@ -213,9 +213,17 @@ test('Keycloak: only with impersonation Kubernetes sees Bob and all his groups, 
 });
 
 test("Keycloak: the page logs in with a confidential client, and a cluster's page and API act as Bob", async () => {
-  const shown = await signInAt(pageUrl());
+  const asked = `${pageUrl()}/api/v1alpha1/memberlist?id=eu&id=us`;
+  const shown = await signInAt(asked);
   await shown.live();
-  await shown.page.locator('#members .name', { hasText: 'us' }).waitFor();
+  expect(shown.page.url()).toBe(asked);
+  await shown.page.locator('#person', { hasText: 'bob@example.com' }).waitFor();
+  for (const id of CLUSTERS) {
+    const roles = shown.page.locator(`muster-role[data-member="${id}"] [part="role"]`);
+    expect((await roles.innerText()).split('; ').toSorted()).toEqual(['edit in pay', 'edit in shop', 'view']);
+    const title = (await roles.getAttribute('title')) ?? '';
+    expect(title.includes('RoleBindings for your name')).toBe(id === 'us');
+  }
   expect(await secretsInBrowser(shown, 'eu')).toEqual({ pay: 200, default: 403 });
   expect(await secretsInBrowser(shown, 'us')).toEqual({ pay: 200, default: 200 });
   for (const { output } of servers.values()) expect(output).not.toMatch(/PAGE-SECRET|eyJ/);

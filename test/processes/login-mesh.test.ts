@@ -117,6 +117,10 @@ it('muster login: an elevation, its repetition and a dead gateway leave the othe
   }
   eu.up.kill('SIGKILL');
   await eu.up.exited;
+  expect(await runMuster(['whoami'], { env })).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('the list is incomplete: your sessions at eu are unknown'),
+  });
   const without = await runMuster(['login'], { env });
   expect(without.stderr).toContain(`using the key of your last login, ${mesh.path('bob.key')}`);
   expect(['eu', 'us'].filter((id) => profiles.credential('acme', id) !== undefined)).toEqual(['eu']);
