@@ -36,6 +36,7 @@ import { createAuthApp } from './app.ts';
 import { openDialBack } from './dial-back.ts';
 import { keepDirectives } from './directives.ts';
 import { openPublicCertificate } from './public-certificate.ts';
+import { reportSignIn } from './sign-in-report.ts';
 
 interface AuthServerOptions {
   readonly config: AuthConfig;
@@ -128,6 +129,19 @@ export class AuthServer {
       policy: effective,
     });
     const paths = { config: current, fetchMemberlist, certificate: () => certificate?.current, relay: dialBack.relay };
+    const allWarnings = (): readonly string[] => [
+      ...[
+        operator,
+        directives,
+        users,
+        effective,
+        revoked,
+        certificate,
+        publicCertificate?.source,
+        dialBack.links,
+      ].flatMap((part) => part?.warnings ?? []),
+      ...(warnings?.() ?? []),
+    ];
     const app = createAuthApp({
       api,
       sources,
@@ -146,19 +160,7 @@ export class AuthServer {
       secret: await sharedSecret(certificate, access),
       isReady: () => operator.isReady && held.isLoaded,
       obstacle: () => operator.obstacle,
-      warnings: () => [
-        ...[
-          operator,
-          directives,
-          users,
-          effective,
-          revoked,
-          certificate,
-          publicCertificate?.source,
-          dialBack.links,
-        ].flatMap((part) => part?.warnings ?? []),
-        ...(warnings?.() ?? []),
-      ],
+      warnings: allWarnings,
       agent: config.agent,
       clusters: new ClusterClient({
         ...paths,
@@ -196,6 +198,18 @@ export class AuthServer {
     operator.wake();
     dialBack.start();
     directives.start();
+    reportSignIn({
+      ...ofProcess,
+      isSigned: config.meshCa !== undefined,
+      certificate: () => certificate?.current,
+      obstacle: () =>
+        operator.cause ??
+        (held.isLoaded ? undefined : (directives.warnings[0] ?? 'it has not read the stored directives yet')) ??
+        revoked.warnings[0] ??
+        dialBack.links?.warnings[0] ??
+        effective.obstacle,
+      warnings: allWarnings,
+    });
     return new AuthServer({
       address,
       stop: async () => {

@@ -15,6 +15,8 @@ import {
 } from '../../security/provider-metadata.ts';
 
 const RETRY_MS = 15_000;
+/** Time between two checks of a provider that works. */
+const RECHECK_MS = 60_000;
 const KEYS = z.object({ keys: z.array(z.object({ kty: z.string(), use: z.string().optional() })) });
 const ASYMMETRIC: ReadonlySet<string> = new Set(['RSA', 'EC', 'OKP']);
 
@@ -48,9 +50,10 @@ export async function providerProblem(settings: Checked): Promise<string | undef
   }
 }
 
-/** Checks the provider when the auth server gets its settings, and again until it can be used. */
+/** Checks the provider when the auth server gets its settings, and again and again. */
 export class ProviderCheck {
   #problem: string | undefined;
+  #hasJustWorked = false;
 
   /** Does not wait for the provider: sessions and keys work without it. */
   constructor(settings: Checked, logger: Logger, ended: AbortSignal) {
@@ -66,10 +69,13 @@ export class ProviderCheck {
     if (ended.aborted) return;
     const [former, problem] = [this.#problem, await providerProblem(settings)];
     if (ended.aborted) return;
-    this.#problem = problem;
-    if (problem === undefined) return;
-    if (problem !== former) logger.warn({ code: 'PROVIDER_UNUSABLE', problem }, `new logins will fail: ${problem}`);
-    setTimeout(() => void this.#run(settings, logger, ended), RETRY_MS).unref();
+    // A single failure of a provider that works does not count.
+    this.#problem = this.#hasJustWorked ? undefined : problem;
+    this.#hasJustWorked = problem === undefined;
+    if (this.#problem !== undefined && problem !== former) {
+      logger.warn({ code: 'PROVIDER_UNUSABLE', problem }, `new logins will fail: ${problem}`);
+    }
+    setTimeout(() => void this.#run(settings, logger, ended), problem === undefined ? RECHECK_MS : RETRY_MS).unref();
   }
 }
 

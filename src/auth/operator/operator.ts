@@ -70,6 +70,11 @@ export class Operator {
     return this.isReady ? undefined : this.#obstacle;
   }
 
+  /** Why it is not ready, also if that is no mistake in the cluster's setup. Only for those who may read the memberlist. */
+  get cause(): string | undefined {
+    return this.isReady ? undefined : (this.#obstacle ?? (this.#reported || 'it waits for the API server'));
+  }
+
   /** What an administrator should correct, although people can sign in. */
   get warnings(): readonly string[] {
     return this.#admitted?.warnings ?? [];

@@ -111,6 +111,15 @@ export class EffectiveSources {
     return this.#policy.fallback;
   }
 
+  /** Why no new login can succeed, or none at the provider. */
+  get obstacle(): string | undefined {
+    if (this.#provider !== undefined) return this.#provider.check.warnings[0];
+    const hasUsers = this.#policy.policy !== undefined || this.#tokens.length + this.#tailscale.length > 0;
+    return hasUsers
+      ? undefined
+      : (this.problem ?? 'it knows no users: run "muster policy apply", or set auth.usersFile');
+  }
+
   /** For `/readyz`. */
   get warnings(): readonly string[] {
     return [...(this.#provider?.check.warnings ?? []), ...(this.problem === undefined ? [] : [this.problem])];
