@@ -81,7 +81,7 @@ export function createHttpApp(options: HttpAppOptions): FastifyInstance {
     registerEvents(app, context);
     registerAssets(app);
     registerInfo(app, context);
-    registerControl(app, { port, control: options.control, logger });
+    registerControl(app, { port, control: options.control, logger, now });
     registerReport(app, LOCAL_TUNNELS_PATH, options.reportTunnels);
     if (options.reportSignIn !== undefined) registerReport(app, SIGN_IN_REPORT_PATH, options.reportSignIn);
     registerLocalPolicy(app, options.directives);

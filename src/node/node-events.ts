@@ -61,16 +61,16 @@ export class NodeEvents {
   }
 
   #report(event: GossipEvent): void {
-    const { metrics, clock, driver, bootstrap, peers } = this.#options;
+    const { metrics, clock, driver, bootstrap, peers, signing } = this.#options;
     const { kind } = event;
     const now = clock().wall;
     recordGossipEvent(metrics, event);
     bootstrap.noteEvent(event);
     peers.noteEvent(event);
-    this.#log(event);
     const record = kind === 'memberChanged' ? driver.core?.record(event.id) : undefined;
     const metadata = record && metadataOf(record.metadata);
-    this.journal.note(event, now, metadata?.ok === true ? metadata.value : undefined);
+    const expiresAt = record && signing?.verifier.validityOf(record.id)?.to;
+    this.#log(event, this.journal.note(event, now, metadata?.ok === true ? metadata.value : undefined, expiresAt));
     if (kind !== 'memberChanged' && kind !== 'reachabilityChanged' && kind !== 'proofChanged') return;
     this.#notify(event.id);
   }

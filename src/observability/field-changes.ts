@@ -1,9 +1,11 @@
+import type { UnixMillis } from '../base/brands.ts';
 import type { NodeMetadata } from '../base/metadata.ts';
 
-/** The address and metadata that a member publishes. */
+/** The address, metadata and certificate that a member publishes. */
 export interface Facts {
   readonly address: string;
   readonly metadata: NodeMetadata;
+  readonly certificateExpiresAt?: UnixMillis | undefined;
 }
 
 /** A value that has changed. `from` is absent for a new label, `to` for a removed one. */
@@ -12,12 +14,24 @@ export interface FieldChange {
     | 'apiEndpoint'
     | 'apiPort'
     | 'apiServer'
+    | 'apiServerMessage'
+    | 'kubernetesVersion'
+    | 'authServer'
+    | 'authServerMessage'
+    | 'hasAuthServer'
     | 'authUrl'
     | 'authPublicUrl'
     | 'tlsServerName'
     | 'certificateAuthority'
     | 'musterVersion'
+    | 'certificateExpiresAt'
+    | 'policyKeys'
+    | 'policyHeld'
+    | 'policyEnforced'
+    | 'policyProblem'
     | 'address'
+    | 'relaysGossip'
+    | 'relaysTunnels'
     | 'relays'
     | 'tunnelRelays'
     | 'label';
@@ -34,21 +48,42 @@ export function fieldChanges(before: Facts, now: Facts): readonly FieldChange[] 
   return [
     ...change('apiEndpoint', was.apiEndpoint, is.apiEndpoint),
     ...change('apiPort', String(was.apiPort), String(is.apiPort)),
-    ...change('apiServer', was.apiServer?.status ?? 'UNKNOWN', is.apiServer?.status ?? 'UNKNOWN'),
+    ...apiServerChanges(was, is),
+    ...change('kubernetesVersion', was.kubernetesVersion, is.kubernetesVersion),
+    ...change('authServer', was.authServer?.status ?? 'UNKNOWN', is.authServer?.status ?? 'UNKNOWN'),
+    ...change('authServerMessage', was.authServer?.message, is.authServer?.message),
+    ...change('hasAuthServer', was.hasAuthServer?.toString(), is.hasAuthServer?.toString()),
     ...change('authUrl', was.authUrl ?? '', is.authUrl ?? ''),
     ...change('authPublicUrl', was.authPublicUrl ?? '', is.authPublicUrl ?? ''),
     ...change('tlsServerName', was.tlsServerName ?? '', is.tlsServerName ?? ''),
     // The certificates are too long to be shown.
     ...(was.certificateAuthority === is.certificateAuthority ? [] : [{ field: 'certificateAuthority' as const }]),
     ...change('musterVersion', was.musterVersion ?? '', is.musterVersion ?? ''),
+    ...change('certificateExpiresAt', timeOf(before.certificateExpiresAt), timeOf(now.certificateExpiresAt)),
+    ...change('policyKeys', was.policy?.keys.join(', '), is.policy?.keys.join(', ')),
+    ...change('policyHeld', was.policy?.held, is.policy?.held),
+    ...change('policyEnforced', was.policy?.enforced, is.policy?.enforced),
+    ...change('policyProblem', was.policy?.problem, is.policy?.problem),
     ...change('address', before.address, now.address),
+    ...change('relaysGossip', String(was.relaysGossip === true), String(is.relaysGossip === true)),
+    ...change('relaysTunnels', String(was.relaysTunnels === true), String(is.relaysTunnels === true)),
     ...change('relays', was.relays?.join(', ') ?? '', is.relays?.join(', ') ?? ''),
     ...change('tunnelRelays', was.tunnelRelays?.join(', ') ?? '', is.tunnelRelays?.join(', ') ?? ''),
     ...labelChanges(was.labels, is.labels),
   ];
 }
 
-function change(field: FieldChange['field'], from: string, to: string): readonly FieldChange[] {
+function apiServerChanges(was: NodeMetadata, is: NodeMetadata): readonly FieldChange[] {
+  const status = change('apiServer', was.apiServer?.status ?? 'UNKNOWN', is.apiServer?.status ?? 'UNKNOWN');
+  const [from, to] = [was, is].map(({ apiServer, apiServerUnknown }) => apiServer?.message ?? apiServerUnknown);
+  return status.length > 0 ? status : change('apiServerMessage', from, to);
+}
+
+function timeOf(at: UnixMillis | undefined): string | undefined {
+  return at === undefined ? undefined : new Date(at).toISOString();
+}
+
+function change(field: FieldChange['field'], from = '', to = ''): readonly FieldChange[] {
   return from === to ? [] : [{ field, from, to }];
 }
 

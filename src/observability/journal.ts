@@ -43,7 +43,7 @@ export interface JournalEntry {
   readonly orphaned?: true;
   /** The version of the member's record; absent if the entry is about this node itself. */
   readonly version?: Version;
-  /** Changes of its address and metadata. */
+  /** Changes of its address, metadata and certificate. */
   readonly changes: readonly FieldChange[];
 }
 
@@ -78,24 +78,32 @@ export class Journal {
    * Adds an entry if the event changes the membership.
    *
    * @param metadata current metadata of the member in the event; undefined if unknown
+   * @returns the changed fields of the new entry
    */
-  note(event: GossipEvent, at: UnixMillis, metadata: NodeMetadata | undefined): void {
+  note(
+    event: GossipEvent,
+    at: UnixMillis,
+    metadata: NodeMetadata | undefined,
+    certificateExpiresAt?: UnixMillis,
+  ): readonly FieldChange[] {
+    if (event.kind === 'memberChanged') {
+      return this.#noteMember(event, at, metadata && { address: event.address, metadata, certificateExpiresAt });
+    }
     if (event.kind === 'isolated' || event.kind === 'reconnected') {
       this.#add({ at, kind: event.kind, id: this.#self, changes: [] });
-    } else if (event.kind === 'memberChanged') {
-      this.#noteMember(event, at, metadata);
     }
+    return [];
   }
 
-  #noteMember(event: MemberChanged, at: UnixMillis, metadata: NodeMetadata | undefined): void {
-    if (event.isRoutine === true) return;
-    const { id, address, from, to, version } = event;
+  #noteMember(event: MemberChanged, at: UnixMillis, now: Facts | undefined): readonly FieldChange[] {
+    const { id, from, to, version } = event;
     const before = this.#known.get(id);
-    const now = metadata === undefined ? undefined : { address, metadata };
+    // The core does not see that a renewal comes with another certificate.
+    if (event.isRoutine === true && before?.facts.certificateExpiresAt === now?.certificateExpiresAt) return [];
     const isLate = before === undefined || Math.abs(at - before.since) >= MINUTE_MS;
     const versions = isLate ? 0 : before.versions;
     // Changes that are skipped here are part of the next entry.
-    if (from === to && versions === MAX_VERSIONS) return;
+    if (from === to && versions === MAX_VERSIONS) return [];
     if (to === undefined) this.#known.delete(id);
     else if (now !== undefined) {
       this.#known.set(id, {
@@ -106,9 +114,10 @@ export class Journal {
     }
     const changes = before === undefined || now === undefined ? [] : fieldChanges(before.facts, now);
     const kind = kindOf(event, changes.length > 0);
-    if (kind === undefined) return;
+    if (kind === undefined) return [];
     const states = { ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
     this.#add({ at, kind, id, ...states, ...(event.isOrphan === true ? { orphaned: true } : {}), version, changes });
+    return changes;
   }
 
   #add(entry: Omit<JournalEntry, 'seq'>): void {

@@ -2,6 +2,7 @@ import type { Level, Logger } from 'pino';
 import type { Millis, NodeId } from '../base/brands.ts';
 import { unreachable } from '../base/invariant.ts';
 import type { GossipEvent } from '../gossip/event.ts';
+import type { FieldChange } from './field-changes.ts';
 import { LineLimiter } from './line-limiter.ts';
 
 /** The `code` field in the log line of each gossip event. Stable, since alerts and searches rely on it. */
@@ -34,6 +35,8 @@ export const GOSSIP_LOG_CODES = {
 
 /** Longest text from a peer in a log line: the length of an id. */
 const MAX_TEXT = 253;
+/** Changed fields in one line. A member may replace 64 labels at once. */
+const MAX_CHANGES = 16;
 
 /**
  * Writes gossip events to the log. Each event is one line with a constant message and the details in fields.
@@ -51,14 +54,14 @@ export function createEventLog(
   monotonic: () => Millis,
   causesOf?: (target: string) => readonly string[],
   lastErrorOf?: (id: NodeId) => string | undefined,
-): (event: GossipEvent) => void {
+): (event: GossipEvent, changes?: readonly FieldChange[]) => void {
   const limiter = new LineLimiter(monotonic);
   const cause = (id: NodeId): object => {
     const lastError = lastErrorOf?.(id);
     return lastError === undefined ? {} : { lastError };
   };
 
-  return (event) => {
+  return (event, changes = []) => {
     const code = GOSSIP_LOG_CODES[event.kind];
     /** @param suppressed result of the limiter */
     const write = (level: Level, suppressed: number | undefined, fields: object, message: string): void => {
@@ -72,10 +75,12 @@ export function createEventLog(
       case 'memberChanged': {
         const { id, address, from, to, left, version } = event;
         // A member may publish any number of versions, and an attacker may invent members.
-        const suppressed = from === to ? limiter.admit(`${code} renewed`, [id]) : limiter.admitEach(code);
+        const suppressed = from === to ? admitVersion(limiter, id, changes) : limiter.admitEach(code);
         const why = event.isOrphan === true ? { reason: 'relays_down' } : cause(id);
         const fields = { member: shown(id), address: shown(address), from, to, left, version, ...why };
-        write(event.isRoutine === true ? 'debug' : 'info', suppressed, fields, memberChange(event));
+        const changed = changes.length === 0 ? {} : { changes: changes.slice(0, MAX_CHANGES).map(shownChange) };
+        const level = event.isRoutine === true && changes.length === 0 ? 'debug' : 'info';
+        write(level, suppressed, { ...fields, ...changed }, memberChange(event));
         break;
       }
       case 'handshakeFinished':
@@ -206,6 +211,17 @@ function memberChange(event: Extract<GossipEvent, { kind: 'memberChanged' }>): s
   if (event.from === undefined) return 'member appeared';
   if (event.isOrphan === true) return 'member changed: no relay leads to it';
   return event.left ? 'member left' : 'member changed';
+}
+
+/** A new status has a limit of its own, so that a new label hides no failure, and a failure no recovery. */
+function admitVersion(limiter: LineLimiter, id: NodeId, changes: readonly FieldChange[]): number | undefined {
+  const statuses = changes.filter(({ field }) => field === 'apiServer' || field === 'authServer');
+  if (statuses.length > 0) return limiter.admit('status', [id, ...statuses.map(({ field, to }) => `${field} ${to}`)]);
+  return limiter.admit('version', [id, changes[0]?.field ?? '']);
+}
+
+function shownChange({ from, to, ...named }: FieldChange): object {
+  return { ...named, from: from && shown(from), to: to && shown(to) };
 }
 
 /** Limits the length of a text from a peer. */

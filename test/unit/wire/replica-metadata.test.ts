@@ -56,3 +56,23 @@ describe('the metadata of replicas', () => {
     expect(RULES.merge(bytes({ labels }), bytes({ ...ready(1), ...authority(60) }))).toEqual(bytes({ labels }));
   });
 });
+
+describe('the Kubernetes version and the auth server of replicas', () => {
+  const auth = (status: 'READY' | 'NOT_READY', since: number): Fields => ({
+    authUrl: 'https://auth',
+    authServer: { status, since: unixMillis(since), message: '' },
+  });
+  const version = (kubernetesVersion: string): Fields => ({ ...ready(1), kubernetesVersion });
+
+  it.each<[string, Fields, Fields, Fields, boolean]>([
+    ['without an own version', ready(1), version('v1.30.0'), version('v1.30.0'), false],
+    ['with another version', version('v1.31.0'), version('v1.30.0'), version('v1.31.0'), true],
+    ['while the auth server starts', { authUrl: 'https://auth' }, auth('READY', 1), auth('READY', 1), false],
+    ['with the same status', auth('READY', 2), auth('READY', 1), auth('READY', 1), false],
+    ['with another status', auth('READY', 2), auth('NOT_READY', 1), auth('READY', 2), true],
+    ['after the auth server was removed', {}, auth('READY', 1), {}, false],
+  ])('are merged %s', (_, own, held, merged, isContradiction) => {
+    expect(RULES.merge(bytes(own), bytes(held))).toEqual(bytes(merged));
+    expect(RULES.contradicts(bytes(own), bytes(held))).toBe(isContradiction);
+  });
+});
