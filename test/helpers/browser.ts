@@ -95,10 +95,10 @@ export class TestPage {
     await this.page.screenshot({ path: `${SCREENSHOTS}/${name}.png`, fullPage });
   }
 
-  /** The elements that are wider than the window. */
+  /** The elements that are wider than the window, except texts that are cut with an ellipsis. */
   async tooWide(): Promise<string[]> {
     return this.page.evaluate<string[]>(`[...document.querySelectorAll('body *')]
-      .filter((element) => !element.closest('pre, .unseen, .skip, svg') && element.getBoundingClientRect().right > innerWidth + 1)
+      .filter((element) => !element.closest('pre, .unseen, .skip, svg, tbody small *, .name *, .cell *, .groups p *') && element.getBoundingClientRect().right > innerWidth + 1)
       .map((element) => element.outerHTML.slice(0, 120))
       .concat(document.documentElement.scrollWidth > innerWidth ? ['the page'] : [])`);
   }
@@ -116,7 +116,7 @@ export class TestPage {
 
   /** The names of the members, in the displayed order. */
   async members(): Promise<string[]> {
-    return this.page.locator('tbody tr:not(.group) th .name').allTextContents();
+    return this.page.locator('tbody tr:not(.group) .who .name').allTextContents();
   }
 
   /**

@@ -28,7 +28,7 @@ export function attention(members: readonly JudgedMember[], query: PageQuery, no
         href: memberHref(member.id),
         kind,
         state: name,
-        since: since === undefined ? '' : `since ${sinceText(since, now)}`,
+        since: since === undefined ? undefined : sinceText(since, now),
         cause: causesOf(member).join(' '),
       };
     }),

@@ -65,7 +65,7 @@ function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefined {
   const { status, checksum, message: title } = policy;
   if (status === 'UNKNOWN') return undefined;
   if (status === 'NONE') return title === undefined ? NONE : { text: 'none', title, tone: 'lacking' };
-  const note = checksum;
+  const note = checksum?.slice(0, 8);
   return status === 'IN_FORCE' ? { text: 'in force', note, title } : { text: 'behind', note, title, tone: 'lacking' };
 }
 
@@ -73,5 +73,6 @@ function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefined {
 export function pathFact({ outbound, verdict: { path } }: JudgedMember): Fact {
   if (path.kind === 'none') return NONE;
   const via = outbound === true ? [] : (path.via ?? []);
-  return { text: path.kind, note: via.length === 0 ? undefined : `via ${via.join(', ')}` };
+  const note = via.length === 0 ? undefined : `via ${via.join(', ')}`;
+  return { text: path.kind, note, title: note };
 }

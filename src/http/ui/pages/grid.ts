@@ -8,6 +8,8 @@ import { type PageQuery, pageHref } from './page-query.ts';
 const MAX_NAMED = 12;
 /** With more members than this, the cells are small. */
 const MAX_LARGE = 120;
+/** A group with more cells takes the whole width. */
+const MAX_IN_COLUMN = { named: MAX_NAMED, large: 24, small: 110 } as const;
 /** Label keys next to the grid. The form has the others. */
 const MAX_KEYS = 4;
 
@@ -25,14 +27,16 @@ export function grid(
 ) {
   const key = query.group === '' ? (keys[0] ?? '') : query.group;
   const offered = keys.slice(0, MAX_KEYS);
+  const size = sizeFor(members.length);
   const selected = new Set(shown);
   const groups = bounded(grouped(members, key)).map((group) => ({
     key: group.key,
     name: group.name === undefined ? undefined : plainName(group.name),
+    isWide: group.name === undefined || group.members.length > MAX_IN_COLUMN[size],
     cells: group.members.map((member) => cell(member, !selected.has(member))),
   }));
   return {
-    size: sizeFor(members.length),
+    size,
     keys: (key === '' || offered.includes(key) ? offered : [...offered, key]).map((name) => ({
       name,
       active: name === key,

@@ -6,7 +6,7 @@ import { HttpError } from '../../middleware/errors.ts';
 
 /** Sort orders of the list, with their names for display. */
 export const SORTS = {
-  state: 'Worst first, then name',
+  state: 'Worst first',
   name: 'Name',
   seen: 'Last seen, longest ago first',
   '-seen': 'Last seen, latest first',
