@@ -1,4 +1,4 @@
-import { unixMillis } from '../../src/base/brands.ts';
+import { nodeId, unixMillis } from '../../src/base/brands.ts';
 import type { ShownMember } from '../../src/http/api/model/port.ts';
 import { member, NOON, outboundMember } from '../unit/http/fixture.ts';
 
@@ -15,6 +15,7 @@ const KUBERNETES = [
   'v1.33.5',
   'v1.31.12+k3s1',
 ];
+const NO_ANSWER = 'no answer in time: the host may be down, or a firewall drops the packets';
 const RELAYS = ['payments-prod-eu-west-1', 'payments-prod-us-east-1'];
 const POLICY = { keys: ['4f1c9a7be2d03c58'], held: '7d41c09be35a82f6', enforced: '7d41c09be35a82f6' };
 const READY = { status: 'READY', since: unixMillis(NOON - 9 * DAY), message: '' } as const;
@@ -29,9 +30,9 @@ const failed = (minutes: number, lastError: string): Changes => {
 /** What is wrong, by the position of a member. */
 const TROUBLES: Readonly<Record<number, Changes>> = {
   7: failed(12, 'connection refused'),
-  12: failed(13, 'no response within 3 s'),
+  12: failed(13, NO_ANSWER),
   16: failed(47, 'its certificate has expired'),
-  22: failed(12, 'no response within 3 s'),
+  22: failed(12, NO_ANSWER),
   19: { state: 'DEAD', left: true, since: NOON - 190 * MINUTE, lastSeen: NOON - 190 * MINUTE },
   9: {
     decoded: {
@@ -39,7 +40,7 @@ const TROUBLES: Readonly<Record<number, Changes>> = {
     },
   },
   28: { certificateExpiresAt: unixMillis(NOON + 6.5 * DAY) },
-  13: { reachability: 'indirect', lastError: 'no response within 3 s' },
+  13: { reachability: 'indirect', via: nodeId('payments-prod-us-east-1'), lastError: 'connection refused' },
 };
 
 /**

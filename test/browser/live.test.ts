@@ -44,20 +44,21 @@ test('the memberlist page shows that a member is killed and returns, without a r
   const page = await browser.open(`http://${first.http}/`);
   await page.live();
   expect(await page.members()).toEqual(['prod-ap', 'prod-eu', 'prod-us']);
-  expect(await page.page.locator('h1').textContent()).toBe('All 3 clusters are healthy.');
+  expect(await page.page.locator('h1').textContent()).toBe('All 3 clusters healthy');
   await page.page.evaluate('window.sameDocument = true');
 
   await page.page.evaluate(recordStates('prod-ap'));
   third.kill('SIGKILL');
-  await page.until(`${stateOf('prod-ap')} === 'Dead'`, HANG_MS);
-  expect(await page.page.evaluate('window.states')).toEqual(['Healthy', 'Suspected', 'Dead']);
-  await page.until(`document.querySelector('h1').textContent.startsWith('prod-ap has been down since ')`);
+  await page.until(`${stateOf('prod-ap')} === 'Failed'`, HANG_MS);
+  expect(await page.page.evaluate('window.states')).toEqual(['Healthy', 'Suspected', 'Failed']);
+  await page.until(`document.querySelector('h1').textContent === '2 of 3 clusters healthy'`);
+  expect(await page.page.locator('.attention li').textContent()).toMatch(/^prod-ap: Failed.Its agent does not respond/);
   await page.until(`document.getElementById('spoken').textContent.includes('prod-ap was declared dead')`);
   await page.keep('killed', false);
 
   await agents.start('prod-ap', ...flags('prod-ap'), '--label', 'env=new', '--gossip-bind', third.gossip, ...join);
   await page.until(`${stateOf('prod-ap')} === 'Healthy'`, HANG_MS);
-  await page.until(`document.querySelector('h1').textContent === 'All 3 clusters are healthy.'`);
+  await page.until(`document.querySelector('h1').textContent === 'All 3 clusters healthy'`);
   expect(await page.page.evaluate('window.sameDocument')).toBe(true);
 
   await page.page.locator('.lately').getByRole('link', { name: 'prod-ap' }).first().click();

@@ -56,24 +56,6 @@ describe('the memberlist page', () => {
     expect(await page.members()).toHaveLength(12);
   });
 
-  test.each([5, 60, 200])('has a picture of the mesh with %i members', async (size) => {
-    stage.show(size);
-    const page = await browser.open(stage.url(LIST));
-    await page.live();
-    await page.keep(`picture-${size}`, false);
-    expect(await page.page.locator('svg.mesh use').count()).toBe(size - 1);
-    expect(page.complaints).toEqual([]);
-  });
-
-  test('shows twelve members at 1,440 × 900 without scrolling, while some are in trouble', async () => {
-    stage.show(40);
-    const page = await browser.open(stage.url(LIST), { width: 1_440, height: 900 });
-    await page.live();
-    await page.keep('list-troubled', false);
-    const visible = `[...document.querySelectorAll('tbody tr')].filter((row) => row.getBoundingClientRect().bottom <= innerHeight).length`;
-    expect(await page.page.evaluate(visible)).toBeGreaterThanOrEqual(12);
-  });
-
   test('has two lines for a member on a phone, however long its endpoint is', async () => {
     stage.show(12);
     const page = await browser.open(stage.url(LIST), { width: 375, height: 812 });

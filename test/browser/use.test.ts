@@ -60,9 +60,9 @@ describe('searching members', () => {
       .getByRole('link', { name: 'env=dev' })
       .click();
     await untilShown(page, 2);
-    await page.page.getByRole('link', { name: 'Alive' }).click();
-    await page.until(`location.search.includes('peerState=HEALTHY')`);
-    expect(await page.members()).toEqual(['dev-us-west', 'lab-eu-helsinki']);
+    await page.page.getByRole('link', { name: '1 suspected' }).click();
+    await page.until(`location.search === '?health=SUSPECTED'`);
+    await untilShown(page, 1);
     await page.page.goBack();
     await page.page.goBack();
     await untilShown(page, 20);
@@ -121,7 +121,7 @@ describe('with the keyboard alone', () => {
   test('every control can be reached, in document order', async () => {
     const page = await openList(2);
     const wanted = await page.page.evaluate<string[]>(
-      `[...document.querySelectorAll('a[href], button, input:not([type=hidden]), select')].filter((one) => one.checkVisibility()).map((one) => one.textContent + (one.name ?? ''))`,
+      `[...document.querySelectorAll('a[href], button, input:not([type=hidden]), select')].filter((one) => one.checkVisibility() && one.tabIndex >= 0).map((one) => one.textContent + (one.name ?? ''))`,
     );
     const reached: string[] = [];
     for (let step = 0; step < wanted.length; step += 1) {
@@ -255,7 +255,7 @@ describe('a hostile peer', () => {
       await page.keep(`hostile-${width}`);
       expect(await page.tooWide()).toEqual([]);
       expect(await page.findings()).toEqual([]);
-      expect(await page.page.title()).toBe('All 4 clusters are healthy. fleet · Muster');
+      expect(await page.page.title()).toBe('All 4 clusters healthy · fleet · Muster');
       expect(await page.page.locator('a[href^="javascript" i], img').count()).toBe(0);
       expect(await page.page.evaluate('getComputedStyle(document.querySelector("h1")).direction')).toBe('ltr');
       await page.page

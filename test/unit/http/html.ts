@@ -38,9 +38,9 @@ export function rows(html: string): string[][] {
   );
 }
 
-/** The first cells of the table's rows. */
+/** The first lines of the first cells of the table's rows. */
 export function names(html: string): string[] {
-  return rows(html).map(([name = '']) => name);
+  return rows(html.replaceAll(/<small>.*?<\/small>/g, '')).map(([name = '']) => name);
 }
 
 /** Every address that a page leads to. */

@@ -33,7 +33,7 @@ export function stateSince({ since, decoded: { apiServer }, verdict }: JudgedMem
 export function causesOf({ lastError, orphaned, verdict }: JudgedMember): readonly string[] {
   return verdict.problems.map(({ kind, message }) => {
     const isOfCalls = (kind === 'failed' || kind === 'suspected') && orphaned !== true && lastError !== undefined;
-    const text = isOfCalls ? `${message} (${lastError})` : message;
+    const text = isOfCalls ? `${message}: ${lastError}` : message;
     return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`;
   });
 }

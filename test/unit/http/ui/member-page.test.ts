@@ -42,9 +42,9 @@ describe('the page of a member', () => {
     expect(textOf(body, 'title')).toBe('a · fleet · Muster');
     expect(textOf(body, 'h1')).toBe('a');
     expect(textOf(body, 'dl')).toBe(
-      'API endpoint https://api.a.example.com:6443 API server UNKNOWN Auth port 6443 Gossip address 10.0.3.7:7946 ' +
-        'Last seen 2026-11-21T11:59:58.500Z Version of its record 42 Version of Muster unknown ' +
-        'CA of the API server not needed Size of its metadata 77 bytes Labels env= prod',
+      'Kubernetes unknown Muster unknown Sign-in none Policy none Path direct Your role ' +
+        'API endpoint https://api.a.example.com:6443 API server UNKNOWN Auth port 6443 Gossip address 10.0.3.7:7946 ' +
+        'Version of its record 42 CA of the API server not needed Size of its metadata 77 bytes Labels env= prod',
     );
     expect(body).toContain('href="/api/v1alpha1/memberlist?labelSelector=env%3Dprod"');
     expect(changes(body)).toEqual([
@@ -69,7 +69,7 @@ describe('the page of a member', () => {
   it('says that the member has signed its record only if it is verified', async () => {
     const { app, port } = setUp();
     port.list = [member('a', { version: 42, verified: true }), member('b', { version: 42 })];
-    expect(textOf((await getPage(app, '/members/a')).body, 'dl')).toContain('record 42, signed by the member Version');
+    expect(textOf((await getPage(app, '/members/a')).body, 'dl')).toContain('record 42, signed by the member CA');
     expect(textOf((await getPage(app, '/members/b')).body, 'dl')).not.toContain('signed');
   });
 
@@ -77,10 +77,12 @@ describe('the page of a member', () => {
     const { app, port } = setUp();
     const apiServer = { status: 'UNREACHABLE', since: unixMillis(NOON - 3_600_000), message: '' } as const;
     port.list = [member('a', { decoded: { apiServer } })];
-    expect(text((await getPage(app, '/members/a')).body)).toContain('API server down since 11:00 UTC, reached');
+    expect(text((await getPage(app, '/members/a')).body)).toContain(
+      'Degraded since 11:00 UTC, last seen 1 s ago . Its API server is unreachable.',
+    );
     const back = { ...apiServer, status: 'READY' } as const;
     port.list = [member('a', { since: unixMillis(NOON - 7_200_000), decoded: { apiServer: back } })];
-    expect(text((await getPage(app, '/members/a')).body)).toContain('Healthy since 11:00 UTC, reached');
+    expect(text((await getPage(app, '/members/a')).body)).toContain('Healthy since 11:00 UTC, last seen');
   });
 
   it('gives advice only for a dead member, and names its certificate', async () => {
@@ -146,7 +148,7 @@ describe('the page of a member', () => {
       const { app, port } = setUp();
       port.list = [member(id)];
       const list = (await getPage(app, '/api/v1alpha1/memberlist')).body;
-      const href = /<th role="rowheader"[^>]*><a class="name" href="([^"]*)"/.exec(list)?.[1] ?? '';
+      const href = /<span class="who"><a class="name" href="([^"]*)"/.exec(list)?.[1] ?? '';
       expect(textOf((await getPage(app, href)).body, 'h1')).toBe(id);
     },
   );

@@ -17,8 +17,8 @@ function showing(...members: readonly ShownMember[]) {
   return made;
 }
 
-const detail = async (...members: readonly ShownMember[]) =>
-  textOf((await getList(showing(SELF, ...members).app)).body, 'p', 'class="detail"');
+const attention = async (...members: readonly ShownMember[]) =>
+  textOf((await getList(showing(SELF, ...members).app)).body, 'section', 'class="attention"');
 
 /** Tags leave blanks behind. */
 const words = (shown = ''): string => shown.replaceAll(' ,', ',');
@@ -40,24 +40,24 @@ describe('the list of members', () => {
     ['it has none', [EU, outboundMember('shop', [])], 'no relay'],
   ] as const)('says through which relays an outbound member is reached: %s', async ([, members, wanted]) => {
     const { body } = await getList(showing(SELF, ...members).app, '?id=shop');
-    expect(words(rows(body)[0]?.[2])).toBe(wanted);
+    expect(words(rows(body)[0]?.[0])).toBe(`shop ${wanted}`);
     expect(body).not.toContain('.invalid');
   });
 
   test('names the members that are down to one relay', async () => {
-    expect(await detail(EU, US, SHOP)).toBe('1 of them only dials out.');
-    expect(await detail(EU, relayMember('us', DEAD), SHOP)).toBe(
-      '3 of 4 clusters are healthy. shop is down to one relay.',
+    expect(await attention(EU, US, SHOP)).toBe('');
+    expect(await attention(EU, relayMember('us', DEAD), SHOP)).toContain(
+      'shop : Warning. It has a gossip link to eu only',
     );
   });
 
   test('says of an orphan that its relays are down, and not that it is dead', async () => {
     const { app } = showing(SELF, member('ap'), relayMember('eu', DEAD), relayMember('us', DEAD), ORPHAN);
     const { body } = await getList(app, '?id=shop');
-    expect(rows(body)[0]?.[1]).toMatch(/^Relays down since/);
-    expect(text(body)).toMatch(/shop has been out of reach since .*: its relays are down/);
+    expect(rows(body)[0]?.[1]).toBe('Failed relays down');
+    expect(text(body)).toContain('shop : Failed. Its relays are down; it may well be running.');
     const page = text((await getPage(app, '/members/shop')).body);
-    expect(page).toContain('It may well be running, but its relays are down.');
+    expect(page).toContain('Its relays are down; it may well be running. It comes back by itself');
     expect(page).not.toContain('See whether its agent runs');
   });
 
@@ -113,7 +113,7 @@ describe('the page of an outbound member', () => {
       outboundMember('shop', ['us'], cutOff),
     );
     for (const id of ['us', 'shop']) {
-      expect((await getPage(app, `/members/${id}`)).body).toContain('this node reaches none of its own relays');
+      expect((await getPage(app, `/members/${id}`)).body).toContain('This node reaches none of its own relays');
     }
   });
 });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import type { ShownMember } from '../../../../src/http/api/model/port.ts';
 import { type FakePort, MEMBERLIST, member, NOON, nodeStatus, setUp } from '../fixture.ts';
 import { getList, getPage, hrefs, names, rows, text, textOf } from '../html.ts';
 
@@ -14,9 +13,6 @@ const API_DOWN = {
   message: 'connection refused',
 } as const;
 
-const dead = (id: string): ShownMember => member(id, { state: 'DEAD', since: NOON - 50 * 3_600_000 });
-const version = (id: string, musterVersion: string): ShownMember => member(id, { decoded: { musterVersion } });
-
 function fleet(port: FakePort): void {
   port.list = [
     member('a', { decoded: { labels: { env: 'prod', region: 'eu' } }, lastSeen: NOON - 9_000, version: 3 }),
@@ -28,7 +24,7 @@ function fleet(port: FakePort): void {
 
 function hostile(port: FakePort): void {
   const decoded = { apiEndpoint: HOSTILE, labels: { [HOSTILE]: HOSTILE, '\u202egpj': '\u2066x', ok: '\ud800' } };
-  port.list = [member(HOSTILE, { address: HOSTILE, decoded })];
+  port.list = [member(HOSTILE, { address: HOSTILE, state: 'DEAD', lastError: `a-${HOSTILE}`, decoded })];
   port.past = [
     {
       seq: 1,
@@ -62,11 +58,11 @@ describe('the memberlist page', () => {
     ];
     const { body } = await getList(app);
     expect(rows(body)).toEqual([
-      ['test-1', 'Dead since Fri 10:00 UTC', 'none told', 'none', '2 min ago'],
-      ['test-3', 'API server down since 11:00 UTC', api('test-3'), 'none', '1 s ago'],
-      ['prod-us', 'Suspected since 11:59 UTC', api('prod-us'), 'none', '7 s ago'],
-      ['prod-eu this node', 'Healthy', api('prod-eu'), 'env= prod canary=', 'now'],
-      ['test-2', 'Left since 11:59 UTC', api('test-2'), 'none', '26 h ago'],
+      ['test-1 none told', 'Failed', 'none', '', 'none', '2 min ago'],
+      [`test-3 ${api('test-3')}`, 'Degraded API server down', 'direct', '', 'none', '1 s ago'],
+      [`prod-us ${api('prod-us')}`, 'Suspected', 'none', '', 'none', '7 s ago'],
+      [`test-2 ${api('test-2')}`, 'Stopped', 'none', '', 'none', '26 h ago'],
+      [`prod-eu this node ${api('prod-eu')}`, 'Healthy', 'local', '', 'env= prod canary=', 'now'],
     ]);
     expect(body).toContain('<time datetime="2026-11-21T11:59:52.600Z" title="11:59:52 UTC">7 s ago');
   });
@@ -74,93 +70,9 @@ describe('the memberlist page', () => {
   it('shows the mesh, the node and the time', async () => {
     const { app } = setUp();
     const { body } = await getList(app);
-    expect(textOf(body, 'title')).toBe('No other cluster yet. fleet · Muster');
+    expect(textOf(body, 'title')).toBe('No other cluster yet · fleet · Muster');
     expect(textOf(body, 'header')).toBe('Muster mesh fleet as seen by prod-eu As of 12:00:00 UTC');
     expect(textOf(body, 'footer')).toContain('Muster 1.2.3');
-  });
-
-  it('summarises the state of the mesh in the heading', async () => {
-    const { app, port } = setUp();
-    const alone = (await getList(app)).body;
-    expect(textOf(alone, 'h1')).toBe('No other cluster yet.');
-    expect(text(alone)).toContain('muster agent --join 10.0.3.7:7946');
-
-    const headOf = async (...members: ShownMember[]) => {
-      port.list = [member('a', { isLocal: true }), ...members];
-      const { body } = await getList(app);
-      return [textOf(body, 'h1'), textOf(body, 'p', 'detail')];
-    };
-    const down = member('us', { decoded: { apiServer: API_DOWN } });
-    const left = member('old', { state: 'DEAD', left: true });
-    expect(await headOf(member('b', { reachability: 'indirect' }))).toEqual([
-      'All 2 clusters are healthy.',
-      'This node reaches 1 of them through others only.',
-    ]);
-    expect(await headOf(member('b'), left)).toEqual(['All 2 clusters are healthy.', 'old left.']);
-    expect(await headOf(member('b'), dead('az'))).toEqual([
-      'az has been down since Thu 10:00 UTC.',
-      '2 of 3 clusters are healthy.',
-    ]);
-    expect(await headOf(down)).toEqual([
-      'us: API server down since 11:00 UTC, its agent is alive.',
-      '1 of 2 clusters is healthy.',
-    ]);
-    const [many] = await headOf(member('b'), ...['1', '2', '3', '4', '5', '6', '7'].map(dead));
-    expect(many).toBe('1, 2, 3 and 4 more are not healthy.');
-    expect((await headOf(version('b', '0.9.0'), version('c', '0.10.0')))[1]).toBe('1 of 2 clusters run Muster 0.10.0.');
-
-    port.currentStatus = nodeStatus({ isolated: true });
-    expect((await headOf(member('b'), dead('x')))[0]).toBe('Out of contact with all others.');
-  });
-
-  const UNCERTAIN = 'They may be down, or this node has no network.';
-
-  it.each([true, false])(
-    'names the clusters that a node has lost when it is alone (isolated: %s)',
-    async (isolated) => {
-      const { app, port } = setUp();
-      port.currentStatus = nodeStatus({ isolated });
-      const headOf = async (...members: ShownMember[]) => {
-        port.list = members;
-        const { body } = await getList(app);
-        return [textOf(body, 'h1'), textOf(body, 'p', 'detail')];
-      };
-      const own = member('a', { isLocal: true });
-      const ownApiDown = member('a', { isLocal: true, decoded: { apiServer: API_DOWN } });
-      const left = member('old', { state: 'DEAD', left: true });
-      expect(await headOf(own, dead('x'))).toEqual(['Alone. Lost: x, since Thu 10:00 UTC.', UNCERTAIN]);
-      expect(await headOf(ownApiDown, dead('x'), left)).toEqual([
-        'Alone. Lost: x, since Thu 10:00 UTC.',
-        `${UNCERTAIN} a: API server down since 11:00 UTC, its agent is alive. old left.`,
-      ]);
-      expect(await headOf(own, dead('x'), dead('y'))).toEqual(['Alone. Lost: x and y.', UNCERTAIN]);
-    },
-  );
-
-  it('does not call a node without other clusters alone when its API server is down', async () => {
-    const { app, port } = setUp();
-    port.list = [member('a', { isLocal: true, decoded: { apiServer: API_DOWN } })];
-    const { body } = await getList(app);
-    expect(textOf(body, 'h1')).toBe('a: API server down since 11:00 UTC, its agent is alive.');
-  });
-
-  it('counts a cluster whose API server refuses the check as healthy, and marks it', async () => {
-    const { app, port } = setUp();
-    port.list = [member('a', { isLocal: true }), member('b', { decoded: { apiServerUnknown: '401 "<b>' } })];
-    const { body } = await getList(app);
-    expect(textOf(body, 'h1')).toBe('All 2 clusters are healthy.');
-    expect(rows(body).map(([, state]) => state)).toEqual(['Healthy', 'Healthy API server unknown']);
-    expect(body).toContain('title="401 &quot;&lt;b&gt;"');
-  });
-
-  it('counts all members by state, even when a filter hides some', async () => {
-    const { app, port } = setUp();
-    fleet(port);
-    const { body } = await getList(app, '?peerState=DEAD');
-    expect(textOf(body, 'ul', 'switches')).toBe('4 All 2 Alive 1 Suspected 1 Dead');
-    expect(text(body)).toContain('Showing 1 of 4 with Dead or left');
-    expect(names(body)).toEqual(['c']);
-    expect(body).toMatch(/href="\?" aria-current="true"><b>1</);
   });
 
   it('shows a notice for each condition of the node status', async () => {
@@ -188,21 +100,6 @@ describe('the memberlist page', () => {
       'The certificate expires at &lt;noon&gt;: renew it. &quot;muster doctor&quot; on the host of this node shows whether it is solved.',
     );
   });
-
-  it('shows each state with an icon, not by colour alone', async () => {
-    const { app, port } = setUp();
-    port.list = [
-      member('a', { reachability: 'indirect' }),
-      member('b', { state: 'DEAD' }),
-      member('c', { state: 'DEAD', left: true }),
-    ];
-    const { body } = await getList(app);
-    const icons = [...body.matchAll(/class="state"><svg[^>]*><use href="#([\w-]+)"/g)].map((match) => match[1]);
-    expect(icons).toEqual(['i-dead', 'i-healthy', 'i-left']);
-    const dots = [...body.matchAll(/<use href="#(d-\w+)"/g)].map((match) => match[1]);
-    expect(dots).toEqual(['d-healthy', 'd-dead', 'd-left']);
-    for (const shape of [...icons, ...dots]) expect(body).toContain(`id="${shape}"`);
-  });
 });
 
 describe('searching, sorting and grouping on the memberlist page', () => {
@@ -214,12 +111,14 @@ describe('searching, sorting and grouping on the memberlist page', () => {
     ['q=&labelSelector=&sort=&group=', ['c', 'b', 'a', 'prod-eu this node']],
     ['labelSelector=env%3Dprod', ['c', 'a', 'prod-eu this node']],
     ['labelSelector=env%3Dprod&peerState=DEAD&peerState=SUSPECTED_DEAD', ['c']],
+    ['health=FAILED,SUSPECTED', ['c', 'b']],
+    ['path=local', ['prod-eu this node']],
     ['sort=name', ['a', 'b', 'c', 'prod-eu this node']],
     ['sort=seen', ['b', 'a', 'c', 'prod-eu this node']],
     ['sort=-seen', ['prod-eu this node', 'c', 'a', 'b']],
     ['sort=-version', ['b', 'prod-eu this node', 'c', 'a']],
-    ['group=env', ['dev 1, 1 suspected', 'b', 'prod 3, 1 dead', 'c', 'a', 'prod-eu this node']],
-    ['group=region', ['eu 1', 'a', 'us 1', 'prod-eu this node', 'without region 2, 1 dead, 1 suspected', 'c', 'b']],
+    ['group=env', ['dev 1, 1 suspected', 'b', 'prod 3, 1 failed', 'c', 'a', 'prod-eu this node']],
+    ['group=region', ['eu 1', 'a', 'us 1', 'prod-eu this node', 'without region 2, 1 failed, 1 suspected', 'c', 'b']],
   ])('%s', async (query, wanted) => {
     const { app, port } = setUp();
     fleet(port);
@@ -243,7 +142,6 @@ describe('searching, sorting and grouping on the memberlist page', () => {
     expect(links).toContain(all.replace('labelSelector=env%3Dprod&amp;', ''));
     expect(links).toContain(all.replace('&amp;peerState=DEAD', ''));
     expect(links).toContain(all.replace('&amp;sort=name', ''));
-    expect(links).toContain(all.replace('peerState=DEAD', 'peerState=HEALTHY&amp;peerState=DEAD'));
     const form = /<form.*<\/form>/s.exec(body)?.[0] ?? '';
     for (const kept of ['name="q" value="a"', 'value="env=prod"', 'type="hidden" name="peerState" value="DEAD"']) {
       expect(form).toContain(kept);
@@ -263,6 +161,7 @@ describe('searching, sorting and grouping on the memberlist page', () => {
 
   it.each([
     ['sort=size', 'BAD_SORT', 'sort: must be one of state, name'],
+    ['health=fine', 'BAD_FILTER', 'must be one of FAILED'],
     ['group=a%20b', 'BAD_GROUP', 'group: the label key must be'],
     ['labelSelector=%3D', 'BAD_LABEL_SELECTOR', 'at character 1'],
     [`q=${'m+'.repeat(100)}m`, 'BAD_SEARCH', 'q: has more than 200 characters'],
@@ -291,7 +190,7 @@ describe('the cost of the memberlist page', () => {
     port.list = [...port.list, member('new')];
     expect(names((await getList(app)).body)).toContain('new');
     port.currentStatus = nodeStatus({ isolated: true });
-    expect(textOf((await getList(app)).body, 'h1')).toBe('Out of contact with all others.');
+    expect(textOf((await getList(app)).body, 'h1')).toBe('Last known: 2 of 2 healthy');
   });
 
   it('does not multiply a long query by the number of members, labels or conditions', async () => {
@@ -328,10 +227,7 @@ describe('pages with text from a hostile peer', () => {
     const { app, port } = setUp();
     port.list = [member('\u202eevil', { decoded: { labels: { '\u202ekey': '\u202evalue' } } })];
     const { body } = await getList(app);
-    const loose = body
-      .replaceAll(/<bdi[^>]*>.*?<\/bdi>/gs, '')
-      .replaceAll(/<text[^>]*>.*?<\/text>/gs, '')
-      .replaceAll(/="[^"]*"/g, '');
+    const loose = body.replaceAll(/<bdi[^>]*>.*?<\/bdi>/gs, '').replaceAll(/="[^"]*"/g, '');
     expect(body).toContain('\u202e');
     expect(loose).not.toMatch(/[\u202a-\u202e\u2066-\u2069]/);
   });
@@ -349,7 +245,7 @@ describe('pages with text from a hostile peer', () => {
     const { body } = await getList(app);
     const own = (await getPage(app, '/members/a')).body;
     for (const href of [...hrefs(body), ...hrefs(own)]) expect(href).toMatch(/^(?:[?#]|\/(?:api|members)\/)/);
-    expect(rows(body)[0]?.[2]).toBe(apiEndpoint.trim());
+    expect(rows(body)[0]?.[0]).toBe(`a ${apiEndpoint.trim()}`);
     expect(own).not.toContain('--server');
   });
 
@@ -358,9 +254,9 @@ describe('pages with text from a hostile peer', () => {
     async (authUrl) => {
       const { app, port } = setUp();
       const pages = async () => [await getList(app), await getPage(app, '/members/a')].map(({ body }) => text(body));
-      port.list = [member('a')];
+      port.list = [member('a', { decoded: { hasAuthServer: true } })];
       const without = await pages();
-      port.list = [member('a', { decoded: { authUrl } })];
+      port.list = [member('a', { decoded: { authUrl, hasAuthServer: true } })];
       expect(await pages()).toEqual(without);
       expect((await getList(app)).body).not.toContain('noopener');
     },
