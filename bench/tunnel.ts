@@ -10,13 +10,12 @@ import { startHaproxy } from '../test/helpers/haproxy.ts';
 import type { Bench } from './harness/bench.ts';
 import { type Contestant, compare } from './harness/compare.ts';
 import { type Figure, ratios } from './harness/figure.ts';
+import { childrenOf, cpuMs } from './mesh/process-figures.ts';
 
 const MIB = 1 << 20;
 /** What the API server responds, how often one run asks for it, and the figure for a request that takes so many ms. */
-const LOADS = [
-  { what: '200 bytes', bytes: 200, requests: 1_000, unit: 'ms', figureOf: (ms: number) => ms },
-  { what: '16 MiB', bytes: 16 * MIB, requests: 16, unit: 'MiB/s', figureOf: (ms: number) => 16_000 / ms },
-];
+const LARGE = { what: '16 MiB', bytes: 16 * MIB, requests: 16, unit: 'MiB/s', figureOf: (ms: number) => 16_000 / ms };
+const LOADS = [{ what: '200 bytes', bytes: 200, requests: 1_000, unit: 'ms', figureOf: (ms: number) => ms }, LARGE];
 
 const DIRECT = 'direct';
 const ONE_HAPROXY = 'through one haproxy';
@@ -31,6 +30,8 @@ interface Way {
   readonly socket: Socket;
   /** The name of the way that it is compared with. */
   readonly against?: string;
+  /** The processes between client and API server, if their CPU time is measured. */
+  readonly pids?: readonly number[];
 }
 
 /**
@@ -70,7 +71,17 @@ export const tunnel: Bench = async ({ runs }) => {
       await compare(contestants, 1);
       figures.push(...withFurtherRatios(what, await compare(contestants, runs)));
     }
-    return figures;
+    const costs = ways.flatMap(({ name, against, pids }, at): Contestant[] => {
+      if (pids === undefined) return [];
+      const cpu = (): number => pids.reduce((sum, pid) => sum + cpuMs(pid), 0);
+      const measure = async (): Promise<number> => {
+        const before = cpu();
+        for (let sent = 0; sent < LARGE.requests; sent += 1) await download(target, LARGE.bytes, agents[at]);
+        return (cpu() - before) / ((LARGE.requests * LARGE.bytes) / MIB);
+      };
+      return [{ what: `CPU time, ${name}`, unit: 'ms/MiB', against: against && `CPU time, ${against}`, measure }];
+    });
+    return [...figures, ...(await compare(costs, runs))];
   } finally {
     for (const end of ends) await end();
   }
@@ -101,16 +112,18 @@ async function startApiServer(credentials: Issued, defer: Defer): Promise<number
 }
 
 async function throughHaproxy(target: string, tls: Issued, defer: Defer): Promise<Way[]> {
+  const pids: number[] = [];
   const start = async (server: string): Promise<string> => {
-    const { addresses, stop } = await startHaproxy({ hop: { tls, rules: `server next ${server}` } });
+    const { addresses, command, stop } = await startHaproxy({ hop: { tls, rules: `server next ${server}` } });
     defer(stop);
+    pids.push(Number(/^Pid: (\d+)/m.exec(await command('show info'))?.[1]));
     return addresses.hop;
   };
   const last = await start(target);
   const first = await start(`${last} ssl verify none`);
   return [
     { name: ONE_HAPROXY, socket: await openTls(last) },
-    { name: TWO_HAPROXIES, socket: await openTls(first) },
+    { name: TWO_HAPROXIES, socket: await openTls(first), pids },
   ];
 }
 
@@ -131,7 +144,12 @@ async function throughAuthServers(target: string, defer: Defer): Promise<Way[]> 
     return socket;
   };
   return [
-    { name: TUNNEL, socket: await through(eu, us), against: TWO_HAPROXIES },
+    {
+      name: TUNNEL,
+      socket: await through(eu, us),
+      against: TWO_HAPROXIES,
+      pids: [eu, us].flatMap(({ up }) => childrenOf(up.pid ?? 0)),
+    },
     { name: 'by dial-back', socket: await through(eu, store), against: TUNNEL },
     { name: 'by dial-back through another gateway', socket: await through(us, store), against: TUNNEL },
   ];

@@ -21,3 +21,8 @@ export function loopbackBytes(): number {
   const counters = /^\s*lo:\s*(.*)$/m.exec(readFileSync('/proc/net/dev', 'utf8'))?.[1] ?? '';
   return Number(counters.trim().split(/\s+/)[0]);
 }
+
+/** The processes that one has started. */
+export function childrenOf(pid: number): number[] {
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number);
+}
