@@ -30,6 +30,8 @@ export interface ConnectionLimits {
   readonly unproven?: number;
   /** Bytes held for all connections together: incomplete requests, and answers that the peers do not take. */
   readonly heldBytes: number;
+  /** Idle time until TCP keepalive probes a connection. Default: {@link KEEP_ALIVE_MS}. */
+  readonly keepAliveMs?: number;
 }
 
 interface Connection {
@@ -91,7 +93,7 @@ export class Connections {
       socket.destroy();
       return;
     }
-    if (known === undefined) socket.setKeepAlive(true, KEEP_ALIVE_MS);
+    if (known === undefined) socket.setKeepAlive(true, this.#limits.keepAliveMs ?? KEEP_ALIVE_MS);
     else this.#remove(known);
     if (this.#open.size >= this.#limits.connections) {
       const least = leastOf(this.#unproven) ?? leastOf(this.#proven);

@@ -17,7 +17,7 @@ import { trustedAuthorities, trustingContext } from './system-authorities.ts';
 
 export { addressOf, type HttpProxy, Overdue, withinLimits };
 
-const TCP = { autoSelectFamily: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS } as const;
+const TCP = { autoSelectFamily: true, noDelay: true, keepAlive: true } as const;
 
 /**
  * An absent option has the default of Node.js, with two exceptions: `servername` is the host, unless that is an IP address, and without `ca`
@@ -37,6 +37,8 @@ export interface Route {
   readonly socketPath?: string | undefined;
   /** Resolves the name of the first hop. It is asked for all addresses, which are tried in turn. Default: the resolver of the system. */
   readonly lookup?: LookupFunction | undefined;
+  /** Idle time until TCP keepalive probes the first hop. Default: {@link KEEP_ALIVE_MS}. */
+  readonly keepAliveMs?: number | undefined;
 }
 
 /** Both limits cover all steps up to the end of the TLS handshake, and have no effect on the connection afterwards. */
@@ -115,12 +117,16 @@ async function ready(socket: Socket, event: 'connect' | 'secureConnect', signal:
 }
 
 async function open(address: HostPort, route: Route, signal: AbortSignal): Promise<Socket> {
-  const { tls, socketPath, lookup } = route;
+  const { tls, socketPath, lookup, keepAliveMs = KEEP_ALIVE_MS } = route;
   const proxy = socketPath === undefined ? route.proxy : undefined;
   const place = socketPath === undefined ? address : { path: socketPath };
   const socket = await (proxy === undefined
-    ? ready(connect({ ...place, ...(lookup && { lookup }), ...TCP }), 'connect', signal)
-    : tunnel(proxy, address, lookup, signal));
+    ? ready(
+        connect({ ...place, ...(lookup && { lookup }), ...TCP, keepAliveInitialDelay: keepAliveMs }),
+        'connect',
+        signal,
+      )
+    : tunnel(proxy, address, route, signal));
   if (tls === undefined) return socket;
   return ready(startTls(socket, address.host, tls), 'secureConnect', signal).catch((error: Error) => {
     throw inTlsHandshake(error, forwardProxyOf(proxy));
@@ -130,12 +136,12 @@ async function open(address: HostPort, route: Route, signal: AbortSignal): Promi
 async function tunnel(
   proxy: HttpProxy,
   server: HostPort,
-  lookup: Route['lookup'],
+  { lookup, keepAliveMs }: Route,
   signal: AbortSignal,
 ): Promise<Socket> {
   let socket: Socket | undefined;
   try {
-    socket = await open(proxy.address, { tls: proxy.tls, proxy: proxy.via, lookup }, signal);
+    socket = await open(proxy.address, { tls: proxy.tls, proxy: proxy.via, lookup, keepAliveMs }, signal);
     await (proxy.socks === undefined ? connectHandshake : socksHandshake)(socket, proxy, server, signal);
     return socket;
   } catch (error) {

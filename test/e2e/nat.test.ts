@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { labOf } from './lab/lab.ts';
 import { keepUp, lasting } from './lab/lengths.ts';
-import { CLOSED_AFTER_MS, socketsOf } from './lab/sockets.ts';
+import { isOverdue, socketsOf } from './lab/sockets.ts';
 
 /** Far below the time of TCP keepalive, so that all connections but those to the successors in the ring are forgotten. */
 const IDLE_SECONDS = 4;
@@ -16,11 +16,11 @@ test('NAT drops or resets idle flows: the log stays quiet, no handshake fails, a
   const [failuresBefore, linesBefore] = [await failures(), agents.map(({ steadyLog }) => steadyLog.length)];
   const socketsBefore = lab.hosts.flatMap(socketsOf).map(({ ends }) => ends);
 
-  await keepUp(lasting({ ci: 18, full: 120 }));
+  await keepUp(lasting({ ci: 18, full: 240 }));
 
   expect(agents.flatMap(({ steadyLog }, at) => steadyLog.slice(linesBefore[at]))).toStrictEqual([]);
   expect(await failures()).toStrictEqual(failuresBefore);
   const sockets = lab.hosts.flatMap(socketsOf);
   expect(socketsBefore.filter((ends) => !sockets.some((socket) => socket.ends === ends))).not.toStrictEqual([]);
-  expect(sockets.filter(({ hasTimer, idleMs }) => !hasTimer || idleMs > CLOSED_AFTER_MS)).toStrictEqual([]);
+  expect(sockets.filter((socket) => !socket.hasTimer || isOverdue(socket))).toStrictEqual([]);
 });

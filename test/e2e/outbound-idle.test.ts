@@ -5,7 +5,7 @@ import { idsOf } from './lab/lab.ts';
 import { AFTERMATH_MS, keepUp, lasting } from './lab/lengths.ts';
 import { type Layout, OutboundMesh } from './lab/outbound-mesh.ts';
 import { NOT_HEALTHY } from './lab/record.ts';
-import { CLOSED_AFTER_MS, connectionsOf, listenersOf, socketsOf } from './lab/sockets.ts';
+import { connectionsOf, isOverdue, listenersOf, socketsOf } from './lab/sockets.ts';
 import { TunnelUser } from './lab/tunnel-user.ts';
 
 const LAYOUTS = {
@@ -51,7 +51,7 @@ test.concurrent.for(NAMES)(
       .flatMap(socketsOf)
       .filter(({ ends }) => ends.includes(` ${mesh.lab.network.router.address}:`));
     const all = [...fromRouter, ...mesh.outbound.flatMap(socketsOf)];
-    expect(all.filter(({ idleMs }) => idleMs > CLOSED_AFTER_MS)).toStrictEqual([]);
+    expect(all.filter(isOverdue)).toStrictEqual([]);
     for (const host of mesh.outbound) {
       const sockets = connectionsOf(host);
       // The gossip links and control links are never replaced. The NAT may forget an ordinary connection, which then has a successor.

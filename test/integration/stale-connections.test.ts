@@ -13,6 +13,8 @@ const traffic = { bytes: () => undefined, delta: () => undefined };
 const { sendHeartbeat, probe } = gossipService(traffic);
 const TIMEOUT = millis(1_000);
 const IDLE_MS = 4_000;
+/** The header of an HTTP/2 ping, in hex (RFC 9113, section 6.7). */
+const PING_HEAD = '000008060000000000';
 const ENVELOPE = { source: nodeId('peer'), mesh: 'default' };
 
 /** A connection through the relay. */
@@ -92,6 +94,22 @@ describe('a call over an idle connection', () => {
     const { flows, call } = await setUp();
     vi.advanceTimersByTime(IDLE_MS);
     expect([await call(), await call(), flows.length]).toEqual(['answered', 'answered', 1]);
+  });
+
+  test('takes no ping if the response is prompt, unless it is a probe', async () => {
+    const { flows, call } = await setUp();
+    let sent = '';
+    flows[0]?.near.on('data', (bytes: Buffer) => (sent += bytes.toString('hex')));
+    const hasPinged = async (kind: 'heartbeat' | 'probe'): Promise<boolean> => {
+      vi.advanceTimersByTime(IDLE_MS);
+      await call(kind);
+      return sent.includes(PING_HEAD);
+    };
+    expect([await hasPinged('heartbeat'), await hasPinged('heartbeat'), await hasPinged('probe')]).toEqual([
+      false,
+      false,
+      true,
+    ]);
   });
 
   test('is repeated over one new connection if NAT drops its packets, and the stale one is closed', async () => {

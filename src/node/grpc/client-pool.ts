@@ -115,7 +115,9 @@ export class ClientPool {
     };
     const mayBeStale = peer?.missed === 0 && peer.connection.isIdle;
     const first = attempt(peer);
-    const outcome = await (mayBeStale ? this.#stale.guard(peer.connection, first, repeat) : first);
+    const outcome = await (mayBeStale
+      ? this.#stale.guard(peer.connection, first, repeat, method.waits === true)
+      : first);
     if (outcome.ok || method.waits !== true) this.lastErrors.noteCall(address, outcome);
     return outcome;
   }

@@ -4,6 +4,7 @@ import type { ExchangeFailure } from '../../gossip/input.ts';
 import type { HostPort } from '../../net/address.ts';
 import { dial, type HttpProxy, startTls } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
+import { GOSSIP_KEEP_ALIVE_MS } from '../../net/keep-alive.ts';
 import { ProxyError } from '../../net/proxy.ts';
 import { TargetRefused } from '../../net/proxy-handshake.ts';
 import type { CertificateRefusal, CertifiedNode } from '../../security/certificate.ts';
@@ -81,7 +82,8 @@ export class PeerSocket {
     }
     const { proxy, ip = target.host } = options;
     this.#dialing = new AbortController();
-    dial({ host: ip, port: target.port }, { proxy, lookup: lookUp, signal: this.#dialing.signal })
+    const route = { proxy, lookup: lookUp, keepAliveMs: GOSSIP_KEEP_ALIVE_MS.dialled };
+    dial({ host: ip, port: target.port }, { ...route, signal: this.#dialing.signal })
       .then((socket) => this.#secure(socket, target.host))
       .catch((error: Error) => this.fail(error));
   }

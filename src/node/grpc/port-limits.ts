@@ -1,5 +1,6 @@
 import type { ConnectionLimits } from '../../net/connections.ts';
 import { connectionShare } from '../../net/descriptors.ts';
+import { GOSSIP_KEEP_ALIVE_MS } from '../../net/keep-alive.ts';
 import { CALL_BYTES } from './metered-calls.ts';
 
 /**
@@ -44,5 +45,6 @@ export function portLimits(
     get heldBytes() {
       return MAX_HELD_BYTES + linked() * CALL_BYTES;
     },
+    keepAliveMs: GOSSIP_KEEP_ALIVE_MS.accepted,
   };
 }

@@ -1,5 +1,5 @@
 import { type Millis, millis } from '../../base/brands.ts';
-import type { GrpcConnection } from './connection.ts';
+import type { GrpcConnection, LinkState } from './connection.ts';
 
 /** How long silence proves nothing after a peer has answered late. */
 const SLOW_FOR_MS = 10_000;
@@ -27,14 +27,16 @@ export class StaleConnections {
   /**
    * @param first a call that has just started over the idle connection
    * @param repeat makes the call over a new connection
+   * @param waits whether the peer may hold back its response, so that only a ping shows in time that the connection works
    * @returns the first success, or else the last failure
    */
   async guard<Result extends Outcome>(
     idle: Pick<GrpcConnection, 'ping'>,
     first: Promise<Result>,
     repeat: () => Promise<Result>,
+    waits: boolean,
   ): Promise<Result> {
-    const verdict = idle.ping(this.#patience);
+    const verdict = waits ? idle.ping(this.#patience) : this.#pingUnlessAnswered(idle, first);
     const early = await Promise.race([first, verdict.then(() => undefined)]);
     if (early?.ok === true) return early;
     const link = await verdict;
@@ -46,5 +48,19 @@ export class StaleConnections {
       return outcome;
     });
     return Promise.race([slow, second.then(async (outcome) => (outcome.ok || !(await first).ok ? outcome : first))]);
+  }
+
+  /** A prompt response proves as much as a ping, whose acknowledgement would take packets of its own. */
+  async #pingUnlessAnswered(idle: Pick<GrpcConnection, 'ping'>, call: Promise<Outcome>): Promise<LinkState> {
+    const half = millis(this.#patience / 2);
+    return new Promise((resolve) => {
+      let verdict: Promise<LinkState> | undefined;
+      const ping = (): void => resolve((verdict ??= idle.ping(half)));
+      const overdue = setTimeout(ping, half);
+      void call.then(({ ok }) => {
+        clearTimeout(overdue);
+        return ok ? resolve('alive') : ping();
+      });
+    });
   }
 }

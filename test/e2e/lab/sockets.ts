@@ -1,8 +1,9 @@
+import { GOSSIP_KEEP_ALIVE_MS } from '../../../src/net/keep-alive.ts';
 import { run } from './command.ts';
-import type { Host } from './network.ts';
+import { GOSSIP_PORT, type Host } from './network.ts';
 
-/** TCP keepalive has closed a connection by then that a NAT has forgotten. */
-export const CLOSED_AFTER_MS = 45_000;
+/** Ten probes of TCP keepalive, and some slack. */
+const PROBING_MS = 15_000;
 
 interface OpenSocket {
   /** `LOCAL REMOTE` */
@@ -22,7 +23,13 @@ export function socketsOf({ inside, address }: Host): readonly OpenSocket[] {
   }));
 }
 
-/** The ends of those connections. */
+/** Whether TCP keepalive should have closed a connection by now that a NAT has forgotten. */
+export function isOverdue({ ends, idleMs }: OpenSocket): boolean {
+  const isAccepted = ends.includes(`:${GOSSIP_PORT} `);
+  return idleMs > GOSSIP_KEEP_ALIVE_MS[isAccepted ? 'accepted' : 'dialled'] + PROBING_MS;
+}
+
+/** The ends of {@link socketsOf}. */
 export function connectionsOf(host: Host): readonly string[] {
   return socketsOf(host).map(({ ends }) => ends);
 }

@@ -142,6 +142,10 @@ describe('limits of a relay', () => {
   });
 
   it('without outbound members they are those of any agent', () => {
-    expect({ ...portLimits(undefined, 500_000) }).toEqual({ connections: 2_048, unproven: 256, heldBytes: 32 << 20 });
+    expect({ ...portLimits(undefined, 500_000) }).toMatchObject({
+      connections: 2_048,
+      unproven: 256,
+      heldBytes: 32 << 20,
+    });
   });
 });
