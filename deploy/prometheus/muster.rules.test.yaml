@@ -278,3 +278,21 @@ tests:
         eval_time: 10m
         exp_samples:
           - { labels: '{instance="a"}', value: 1 }
+
+  - name: a failed auth server raises an alert, unless its API server is the cause
+    interval: 15s
+    input_series:
+      - { series: 'muster_cluster_auth_ready{job="muster",instance="a",member="eu"}', values: 1x20 }
+      - { series: 'muster_cluster_auth_ready{job="muster",instance="a",member="us"}', values: 0x20 }
+      - { series: 'muster_cluster_api_ready{job="muster",instance="a",member="us"}', values: 1x20 }
+      - { series: 'muster_cluster_auth_ready{job="muster",instance="a",member="ap"}', values: 0x20 }
+      - { series: 'muster_cluster_api_ready{job="muster",instance="a",member="ap"}', values: 0x20 }
+    alert_rule_test:
+      - { alertname: ClusterSignInDown, eval_time: 1m, exp_alerts: [] }
+      - alertname: ClusterSignInDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: muster, member: us }
+            exp_annotations:
+              summary: Nobody can sign in to us
+              description: "`muster describe us` says why. Its agent is alive."

@@ -8,4 +8,5 @@ export {
   type SignIn,
 } from './client.ts';
 export { ClusterError } from './error.ts';
+export type { Member } from './member.ts';
 export type { WatchEvent } from './watch.ts';

@@ -12,6 +12,10 @@ export interface MemberFigures {
   readonly hasLeft: boolean;
   /** Whether its API server is ready; undefined if nobody knows. */
   readonly isApiReady: boolean | undefined;
+  /** Whether its auth server is ready; undefined if it has none, or nobody knows. */
+  readonly isAuthReady?: boolean | undefined;
+  readonly kubernetesVersion?: string | undefined;
+  readonly musterVersion?: string | undefined;
   /** When its certificate for gossip expires; undefined for dead members, this node, and those that it was never connected to. */
   readonly certificateExpiry: UnixMillis | undefined;
 }
@@ -69,6 +73,16 @@ export function createMetrics(options: MetricsOptions) {
     "For each live member 1 if its cluster's API server is ready, else 0. No series if that is not known.",
     ['member'],
   );
+  const authReady = gauge(
+    'muster_cluster_auth_ready',
+    "For each live member 1 if its cluster's auth server is ready, else 0. No series if it has none, or that is not known.",
+    ['member'],
+  );
+  const info = gauge('muster_member_info', 'For each member 1, with the versions that it has published.', [
+    'member',
+    'kubernetes_version',
+    'muster_version',
+  ]);
   const indirect = gauge('muster_members_indirect', 'Live members that other nodes reach and this node does not.');
   const tombstones = gauge(
     'muster_tombstones',
@@ -205,11 +219,14 @@ export function createMetrics(options: MetricsOptions) {
 
   function show(now: NodeFigures): void {
     for (const [state, count] of Object.entries(now.members)) members.set({ state }, count);
-    for (const byMember of [up, left, apiReady, peerExpiry]) byMember.reset();
-    for (const { id, isUp, hasLeft, isApiReady, certificateExpiry: expiry } of now.each) {
+    for (const byMember of [up, left, apiReady, authReady, info, peerExpiry]) byMember.reset();
+    for (const { id, isUp, hasLeft, isApiReady, isAuthReady, certificateExpiry: expiry, ...versions } of now.each) {
+      const { kubernetesVersion = '', musterVersion = '' } = versions;
+      info.set({ member: id, kubernetes_version: kubernetesVersion, muster_version: musterVersion }, 1);
       up.set({ member: id }, Number(isUp));
       left.set({ member: id }, Number(hasLeft));
       if (isApiReady !== undefined) apiReady.set({ member: id }, Number(isApiReady));
+      if (isAuthReady !== undefined) authReady.set({ member: id }, Number(isAuthReady));
       if (expiry !== undefined) peerExpiry.set({ member: id }, expiry / 1_000);
     }
     indirect.set(now.indirect);

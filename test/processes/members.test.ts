@@ -46,11 +46,13 @@ describe('muster members with a running node', () => {
 
   test('prints a table without colours when the output is no terminal', async () => {
     const { code, stdout, stderr } = await runMuster(['members', '--http', url]);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect(code).toBe(0);
+    // The endpoint of `first` does not exist, which its agent may have found by now.
+    expect(stderr).toMatch(/^(?:first: its API server is unreachable.*\n2 clusters: 1 healthy, 1 degraded\.\n)?$/);
     const [head, first, second, ...rest] = stdout.split('\n');
-    expect(head).toMatch(/^NAME +STATE +API SERVER +API ENDPOINT +LABELS +LAST SEEN$/);
-    expect(first).toMatch(/^first \* +HEALTHY +\S+ +https:\/\/api\.first\.example\.com +env=prod +now$/);
-    expect(second).toMatch(/^second +HEALTHY +\S+ +env=dev +(?:now|\d+s ago)$/);
+    expect(head).toMatch(/^NAME +STATE +API SERVER +API ENDPOINT +LABELS +LAST SEEN +SIGN-IN +KUBERNETES +PROBLEM$/);
+    expect(first).toMatch(/^first \* +HEALTHY +\S+ +https:\/\/api\.first\.example\.com +env=prod +now /);
+    expect(second).toMatch(/^second +HEALTHY +\S+ +env=dev +(?:now|\d+s ago) /);
     expect(rest).toEqual(['']);
   });
 
@@ -66,7 +68,7 @@ describe('muster members with a running node', () => {
     expect(JSON.parse(json.stdout)).toMatchObject(ids);
     expect(parse(yaml.stdout)).toMatchObject(ids);
     expect(wide.stdout).toMatch(
-      /ADDRESS +AUTH PORT +VERSION +REACHED +VERIFIED\n.*127\.0\.0\.1:\d+ +8443 +\d{13} +- +no\n.* 9443 +\d{13} +direct +no\n$/,
+      /ADDRESS +AUTH PORT +VERSION +REACHED +VERIFIED .*\n.*127\.0\.0\.1:\d+ +8443 +\d{13} +- +no .*\n.* 9443 +\d{13} +direct +no .*\n$/,
     );
   });
 

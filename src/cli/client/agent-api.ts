@@ -11,7 +11,6 @@ import {
   MEMBERLIST_PATH,
   MEMBERS_API_PATH,
 } from '../../http/api/model/paths.ts';
-import { Relays } from '../../http/api/model/relays.ts';
 import type { NodeAccess } from './node-access.ts';
 import type { RequestProblem } from './problem.ts';
 import { type Answer, type RequestOptions, requestJson, send } from './request.ts';
@@ -77,26 +76,6 @@ export async function fetchMemberlist(
   const items: readonly unknown[] = Array.isArray(raw) ? raw : [];
   const isWanted = (_: unknown, at: number): boolean => ids.length === 0 || ids.includes(value[at]?.id ?? '');
   return ok({ members: value.filter(isWanted), raw: items.filter(isWanted), asOf, warning });
-}
-
-/** Selected members, and what the whole list says about their relays. */
-export interface RelayedList extends Memberlist {
-  readonly relays: Relays;
-}
-
-/** Fetches members. If one of them is outbound and the query may have left out its relays, it asks for the whole list too. */
-export async function fetchWithRelays(
-  node: NodeAccess,
-  query: MemberlistQuery,
-  options?: RequestOptions,
-): Asked<RelayedList> {
-  const list = await fetchMemberlist(node, query, options);
-  if (!list.ok) return list;
-  const { selector, states = [], ids = [] } = query;
-  const isWhole = selector === undefined && states.length === 0 && ids.length === 0;
-  const isEnough = isWhole || !list.value.members.some(({ outbound }) => outbound === true);
-  const whole = isEnough ? list : await fetchMemberlist(node, {}, options);
-  return whole.ok ? ok({ ...list.value, relays: new Relays(whole.value.members) }) : whole;
 }
 
 /** Fetches the latest events of a node, oldest first. */

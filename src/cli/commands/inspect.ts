@@ -22,9 +22,30 @@ export function registerMembers(program: Command): void {
       'only members in this state; repeatable. Those that left are DEAD',
       collect,
     )
+    .addOption(new Option('--problems', 'only members with a problem').conflicts('problem'))
+    .option(
+      '--problem <any|failed|suspected|stopped|api-server|sign-in|certificate|policy|link>',
+      'only members with a problem of this kind; repeatable, like the next six',
+      collect,
+    )
+    .option('--health <FAILED|DEGRADED|SUSPECTED|WARNING|STOPPED|HEALTHY>', 'only members in this category', collect)
+    .option(
+      '--auth-server <READY|NOT_READY|UNREACHABLE|NONE|UNKNOWN>',
+      'only members whose auth server has this status',
+      collect,
+    )
+    .option('--policy <IN_FORCE|BEHIND|NONE|UNKNOWN>', 'only members whose policy has this status', collect)
+    .option('--path <local|direct|indirect|relay|none>', 'only members that the agent reaches in this way', collect)
+    .option('--kubernetes-version <version>', 'only members with this version, such as 1.30, or unknown', collect)
+    .option('--muster-version <version>', 'only members with this version, such as 0.1, or unknown', collect)
+    .option(
+      '--certificate-expires-within <duration>',
+      'only members whose certificate has expired, or expires within this time, such as 30d',
+      collect,
+    )
     .option(
       '--sort <field>',
-      'name, state (worst first), last-seen (oldest first), endpoint, address, version or label:KEY; a leading minus reverses the order; default name',
+      'name, endpoint, address, version or label:KEY; worst first: health, state, auth-server, policy or path; oldest first: last-seen, kubernetes-version, muster-version or certificate-expiry; a leading minus reverses the order; default name',
     )
     .option('-w, --watch', 'watch until Ctrl-C: a live table on a terminal, else one line per change')
     .option('--exit-code', 'exit with 3 if no member matches')
@@ -38,6 +59,9 @@ Examples:
   muster members prod-eu prod-us
   muster members --http http://10.0.3.7:8080 -o wide
   muster members -l 'env=prod,region in (eu-west-1,us-east-1)' --state HEALTHY
+  muster members --problems
+  muster members --kubernetes-version 1.30,1.31 --sort kubernetes-version
+  muster members --certificate-expires-within 60d -o name
   muster members --sort label:region
   muster members --state DEAD -o name
   muster members --state DEAD --exit-code >/dev/null && echo a member has died or left

@@ -1,9 +1,10 @@
 import type { ExitCode } from '../../agent/exit-code.ts';
 import { err, ok } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import { Relays } from '../../http/api/model/relays.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
 import { fetchEvents, fetchMemberlist } from '../client/agent-api.ts';
+import { judgedList } from '../client/judged-list.ts';
+import { fetchPerson } from '../members/roles.ts';
 import { runOnNode } from '../node-command.ts';
 import { warn } from '../terminal/complain.ts';
 import { asLines } from '../terminal/text.ts';
@@ -22,10 +23,11 @@ export async function runDescribe(id: string, flags: MeshFlags): Promise<ExitCod
     const events = await fetchEvents(node.value);
     if (!events.ok) return events;
     if (list.value.warning !== undefined) warn(COMMAND, list.value.warning);
-    const { members, asOf } = list.value;
+    const { members, asOf, relays } = judgedList(list.value);
     const member = members.find((each) => each.id === id);
     if (member === undefined) return err({ message: `no member has the id ${quote(id)}` });
     const about = events.value.flatMap(({ event }) => (event.id === id ? [event] : []));
-    return ok(asLines(descriptionLines(member, about, { asOf, color, relays: new Relays(members) })));
+    const person = await fetchPerson(node.value, flags.mesh, [member]);
+    return ok(asLines(descriptionLines(member, about, { asOf, color, relays, person })));
   });
 }

@@ -1,9 +1,14 @@
 import { X509Certificate } from 'node:crypto';
+import { linkSentences, pathText } from '../../http/api/model/links.ts';
 import { policyStatusOf } from '../../http/api/model/policy-status.ts';
-import { firstOf, Relays, shownAddress } from '../../http/api/model/relays.ts';
+import { timeLeftText } from '../../http/api/model/problems.ts';
+import { firstOf, type Relays, shownAddress } from '../../http/api/model/relays.ts';
 import type { ListedEvent, ListedMember } from '../client/agent-api.ts';
+import type { JudgedListedMember } from '../client/judged-list.ts';
 import { newest } from '../events/tail.ts';
 import { eventLine } from '../events/text.ts';
+import type { Person } from '../members/roles.ts';
+import { HEALTH_STYLES } from '../members/table.ts';
 import { shownState, stateStyle } from '../terminal/member-state.ts';
 import { type Style, styled } from '../terminal/table.ts';
 import { counted, visible } from '../terminal/text.ts';
@@ -19,8 +24,9 @@ interface DescriptionOptions {
   /** Reference time for ages, in milliseconds since 1970. */
   readonly asOf: number;
   readonly color: boolean;
-  /** Of the whole memberlist. Default: of the member alone. */
-  readonly relays?: Relays;
+  /** Of the whole memberlist. */
+  readonly relays: Relays;
+  readonly person?: Person | undefined;
 }
 
 interface Status {
@@ -34,25 +40,32 @@ interface Status {
  * @param events about this member, oldest first
  */
 export function descriptionLines(
-  member: ListedMember,
+  member: JudgedListedMember,
   events: readonly ListedEvent[],
-  { asOf, color, relays = new Relays([member]) }: DescriptionOptions,
+  { asOf, color, relays, person }: DescriptionOptions,
 ): string[] {
-  const { state } = member;
+  const { state, verdict } = member;
   const status = statusOf(member, relays, asOf);
   const labels = Object.entries(state.labels).map(([key, value]) => `${key}=${value}`);
   const facts: readonly Fact[] = [
     ['Name', [member.isLocal ? `${member.id} (the cluster of this agent)` : member.id], 'title'],
     ['Status', [status.text], status.style],
+    ['Problems', verdict.problems.map(({ message }) => message), HEALTH_STYLES[verdict.health]],
+    ...(person === undefined ? [] : [['Your role', [roleText(member.id, person)]] as const]),
+    ['Kubernetes', [state.kubernetesVersion ?? 'unknown']],
     ['API endpoint', [state.apiEndpoint || 'none']],
     ...ifPresent('TLS server name', state.tlsServerName),
     ['CA of API server', certificateTexts(state.certificateAuthority)],
+    ['Auth server', [authServerText(member, asOf)]],
     ...(member.outbound === true ? [] : authFacts(member)),
     ['Labels', labels.length > 0 ? labels : ['none']],
     ...(member.outbound === true ? outboundFacts(member, relays) : reachableFacts(member, relays)),
     ...policyFacts(member),
     ['Verified', [member.verified === true ? 'yes, signed by the member' : 'no']],
+    ['Certificate', [expiryText(member)]],
     ['Reachability', [reachabilityOf(member, relays)]],
+    ['Path', [pathText(verdict.path)]],
+    ['Broken links', linkSentences(verdict.brokenLinks).map(({ text }) => text)],
     ...ifPresent('Last error', member.lastError),
     ['Last seen', [pastTime(member.lastSeen, asOf)]],
     ['Muster version', [state.musterVersion ?? 'unknown']],
@@ -76,22 +89,55 @@ function authFacts({ state }: ListedMember): readonly Fact[] {
   ];
 }
 
-function policyFacts({ state, peerState }: ListedMember): readonly Fact[] {
+function roleText(id: string, { names: [name], roles }: Person): string {
+  const role = roles.get(id);
+  if (role === undefined) return 'none: you are not signed in to this cluster';
+  return name === undefined ? 'unknown: its auth server does not respond' : `${role}, as ${name}`;
+}
+
+function authServerText({ peerState, verdict }: JudgedListedMember, asOf: number): string {
+  const { status, since, message } = verdict.authServer;
+  if (status === 'NONE') return 'none';
+  if (status === 'UNKNOWN') return peerState === 'DEAD' ? 'unknown' : 'unknown: nothing is published about it';
+  const time = since === undefined ? '' : ` since ${pastTime(new Date(since).toISOString(), asOf)}`;
+  return `${status}${time}${message === undefined ? '' : `: ${message}`}`;
+}
+
+function expiryText({
+  certificateExpiresAt,
+  verified,
+  verdict: { certificateLeftMs = 0 },
+}: JudgedListedMember): string {
+  if (certificateExpiresAt === undefined) return verified === true ? 'expiry unknown' : 'none';
+  const time = dateTime(new Date(certificateExpiresAt));
+  return certificateLeftMs > 0 ? `valid until ${time}, for ${timeLeftText(certificateLeftMs)}` : `expired on ${time}`;
+}
+
+function policyFacts({ state, peerState, verdict: { policy } }: JudgedListedMember): readonly Fact[] {
   const status = policyStatusOf(state);
   if (status === undefined) return [];
   if (peerState === 'DEAD') return [['Policy', [`when last seen: ${status.text}`]]];
-  return [['Policy', [status.text], status.isLagging ? 'warning' : undefined]];
+  const isBehind = policy.status === 'BEHIND';
+  const text = isBehind && !status.isLagging ? `${status.text}, but ${policy.message}` : status.text;
+  return [['Policy', [text], isBehind || status.isLagging ? 'warning' : undefined]];
 }
 
-function outboundFacts({ id, state }: ListedMember, relays: Relays): readonly Fact[] {
-  const tunnels =
-    state.tunnelRelays === undefined
-      ? 'no relay: it has no auth server, or that has no control link'
-      : relays.via(id, 'tunnels');
+function outboundFacts(member: JudgedListedMember, relays: Relays): readonly Fact[] {
+  const { id, verdict } = member;
+  const lacks = (traffic: string): Style | undefined =>
+    verdict.brokenLinks.some((link) => link.traffic === traffic) ? 'warning' : undefined;
   return [
-    ['Gossip', [relays.via(id)], relays.lacksRelay(id) ? 'warning' : undefined],
-    ['Tunnels', [tunnels], relays.lacksRelay(id, 'tunnels') ? 'warning' : undefined],
+    ['Gossip', [relays.via(id)], lacks('gossip')],
+    ['Tunnels', [tunnelsText(member, relays)], lacks('tunnels')],
   ];
+}
+
+function tunnelsText({ id, state, verdict: { authServer } }: JudgedListedMember, relays: Relays): string {
+  if (state.tunnelRelays !== undefined) return relays.via(id, 'tunnels');
+  if (authServer.status === 'NONE') return 'none: it has no auth server';
+  // An earlier release does not say whether it has one.
+  const isKnown = state.hasAuthServer === true || authServer.status !== 'UNKNOWN';
+  return `no relay: ${isKnown ? 'its auth server has' : 'it has no auth server, or that has'} no control link`;
 }
 
 function reachableFacts({ id, address }: ListedMember, relays: Relays): readonly Fact[] {
@@ -103,8 +149,8 @@ function reachableFacts({ id, address }: ListedMember, relays: Relays): readonly
   ];
 }
 
-/** The status of the whole cluster: that of its agent or, if that is alive, of its API server. */
-function statusOf(member: ListedMember, relays: Relays, asOf: number): Status {
+/** The status of the whole cluster: that of its agent, else of its API server, else its other problems. */
+function statusOf(member: JudgedListedMember, relays: Relays, asOf: number): Status {
   const state = shownState(member);
   const { status, since = member.since, message } = member.apiServer;
   const style = stateStyle(state);
@@ -118,6 +164,10 @@ function statusOf(member: ListedMember, relays: Relays, asOf: number): Status {
   if (state === 'SUSPECTED_DEAD') return { text: `agent SUSPECTED_DEAD${agentSince}`, style };
   if (status === 'UNKNOWN' && message !== undefined) {
     return { text: `agent healthy${agentSince}; API server unknown: ${message}`, style: 'warning' };
+  }
+  const { health, problems } = member.verdict;
+  if (health !== 'HEALTHY' && (status === 'UNKNOWN' || status === 'READY')) {
+    return { text: `${health}: ${problems.map(({ summary }) => summary).join(', ')}`, style: HEALTH_STYLES[health] };
   }
   if (status === 'UNKNOWN') return { text: `healthy${agentSince}; its API server is not checked`, style };
   if (status === 'READY') {

@@ -13,7 +13,11 @@ const ASK_THERE = '"muster doctor" on its host says why';
 /** A member as the agent lists it, or as a peer has sent it. */
 export interface KnownMember extends RelayFacts {
   readonly address: string;
-  readonly state: RelayFacts['state'] & { readonly authUrl?: string | undefined; readonly apiPort: number };
+  readonly state: RelayFacts['state'] & {
+    readonly authUrl?: string | undefined;
+    readonly hasAuthServer?: boolean | undefined;
+    readonly apiPort: number;
+  };
 }
 
 interface Host extends Pick<EffectiveConfig, 'outbound' | 'relays' | 'replicated'> {
@@ -130,14 +134,20 @@ function aboutTunnels(outbound: readonly KnownMember[], relays: Relays, host: Ho
       'no member relays them, so nobody can sign in to an outbound cluster: give a relay users, so that it runs an auth server';
     return host.hasAuthServer ? [(isOwn ? problem : warning)(what, text)] : [];
   }
-  const living = outbound.filter(({ peerState, isLocal }) => peerState === 'HEALTHY' && !isLocal);
+  const living = outbound.filter(
+    ({ peerState, isLocal, state }) => peerState === 'HEALTHY' && !isLocal && state.hasAuthServer !== false,
+  );
   const unlinked = living.filter(({ id }) => relays.working(id, 'tunnels').length === 0);
   const halved = living.filter((member) => !unlinked.includes(member) && relays.lacksRelay(member.id, 'tunnels'));
   const own = isOwn && host.isRunning ? outbound.filter(({ isLocal }) => isLocal) : [];
+  const broken = unlinked.filter(({ state }) => state.hasAuthServer === true);
+  const unclear = unlinked.filter((member) => !broken.includes(member));
+  const lostLink = `its auth server has no control link to a relay, so no sign-in and no kubectl; ${ASK_THERE}`;
   const noLink = `no auth server with a control link to a relay, so no sign-in and no kubectl; if it has one, ${ASK_THERE}`;
   return [
     ...own.map(({ id }) => aboutOwnTunnels(id, relays, host)),
-    ...(unlinked.length === 0 ? [] : [warning(what, `${namesOf(unlinked)}: ${noLink}`)]),
+    ...(broken.length === 0 ? [] : [warning(what, `${namesOf(broken)}: ${lostLink}`)]),
+    ...(unclear.length === 0 ? [] : [warning(what, `${namesOf(unclear)}: ${noLink}`)]),
     ...(halved.length === 0 ? [] : [warning(what, `${namesOf(halved)}: the second relay is missing; ${ASK_THERE}`)]),
   ];
 }

@@ -37,7 +37,9 @@ export function infoLines(info: NodeInfo, { asOf, color, relays = new Relays([])
     ...(isOutbound ? outboundFacts(info, relays) : reachableFacts(info, relays)),
     ['http', info.httpAddress ?? 'none'],
     ['API endpoint', state.apiEndpoint || 'none'],
-    apiServerFact(info.apiServer),
+    serverFact('API server', info.apiServer),
+    ...(state.kubernetesVersion === undefined ? [] : [['Kubernetes', state.kubernetesVersion] as const]),
+    ...authServerFacts(info.authServer),
     ...(isOutbound ? [] : [['auth port', String(state.apiPort)] as const]),
     ['labels', labelsText(state.labels) || 'none'],
     ...(policy === undefined ? [] : [['policy', policy.text, policy.isLagging ? 'warning' : undefined] as const]),
@@ -70,10 +72,15 @@ function readinessFact({ readiness: { status, reason = '' } }: NodeInfo): readon
   return ['ready', why ? `no: ${why}` : 'no', 'bad'];
 }
 
-function apiServerFact({ status, message }: NodeInfo['apiServer']): readonly [string, string, Style] {
+function authServerFacts(authServer: NodeInfo['authServer']): readonly Fact[] {
+  if (authServer === undefined || authServer.status === 'NONE') return [];
+  return [serverFact('auth server', { ...authServer, status: authServer.status })];
+}
+
+function serverFact(name: string, { status, message }: NodeInfo['apiServer']): Fact {
   const unknown = message === undefined ? 'faint' : 'warning';
   const style = { READY: 'good', UNKNOWN: unknown, NOT_READY: 'bad', UNREACHABLE: 'bad' } as const;
-  return ['API server', message === undefined ? status : `${status}: ${message}`, style[status]];
+  return [name, message === undefined ? status : `${status}: ${message}`, style[status]];
 }
 
 /** Conditions that need attention, with untrusted text. docs/guides/troubleshooting.md says what to do about each. */

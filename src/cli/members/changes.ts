@@ -1,5 +1,6 @@
 import { shownAddress } from '../../http/api/model/relays.ts';
-import type { ListedMember } from '../client/agent-api.ts';
+import type { Problem } from '../../http/api/model/verdict.ts';
+import type { JudgedListedMember } from '../client/judged-list.ts';
 import { shownState } from '../terminal/member-state.ts';
 import { visible } from '../terminal/text.ts';
 import { labelsText } from './table.ts';
@@ -10,7 +11,7 @@ import { labelsText } from './table.ts';
  *
  * @param before the previous list; empty at the beginning, so that every member is reported once
  */
-export function memberChanges(before: readonly ListedMember[], after: readonly ListedMember[]): string[] {
+export function memberChanges(before: readonly JudgedListedMember[], after: readonly JudgedListedMember[]): string[] {
   const known = new Map(before.map((member) => [member.id, member]));
   const lines: string[] = [];
   for (const member of after) {
@@ -23,7 +24,7 @@ export function memberChanges(before: readonly ListedMember[], after: readonly L
   return lines.map(visible);
 }
 
-function changesOf(before: ListedMember, after: ListedMember): string[] {
+function changesOf(before: JudgedListedMember, after: JudgedListedMember): string[] {
   const former = facts(before);
   return facts(after).flatMap(([name, value], at) => {
     const old = former[at]?.[1];
@@ -32,8 +33,9 @@ function changesOf(before: ListedMember, after: ListedMember): string[] {
 }
 
 /** The properties of a member that are compared, each with its prefix in the output. */
-function facts(member: ListedMember): [string, string][] {
-  const { apiEndpoint, apiPort, labels, relays = [] } = member.state;
+function facts(member: JudgedListedMember): [string, string][] {
+  const { apiEndpoint, apiPort, labels, relays = [], kubernetesVersion = '', musterVersion = '' } = member.state;
+  const { authServer, problems } = member.verdict;
   return [
     ['', stateText(member)],
     ['API server ', member.apiServer.status],
@@ -42,10 +44,21 @@ function facts(member: ListedMember): [string, string][] {
     ['labels ', labelsText(labels)],
     ['address ', shownAddress(member.address)],
     ['relays ', relays.join(',')],
+    ['Kubernetes ', kubernetesVersion],
+    ['Muster ', musterVersion],
+    ['auth server ', authServer.status],
+    ['problems ', problemsText(problems)],
   ];
 }
 
-function stateText(member: ListedMember): string {
+/** Without those that another line reports. */
+function problemsText(problems: readonly Problem[]): string {
+  return problems
+    .flatMap(({ kind, summary }) => (['certificate', 'policy', 'link'].includes(kind) ? [summary] : []))
+    .join(', ');
+}
+
+function stateText(member: JudgedListedMember): string {
   return `${shownState(member)}${member.orphaned === true ? ' (relays down)' : ''}`;
 }
 

@@ -1,4 +1,6 @@
 import { err, ok, type Result } from '../../base/result.ts';
+import { quote } from '../../base/text.ts';
+import { FILTER_NAMES, type FilterName, type Filters, parseFilters } from '../../http/api/model/member-filters.ts';
 import type { PeerState } from '../../http/api/model/member-query.ts';
 import { type NodeAccess, type NodeVariables, nodeAccess } from '../client/node-access.ts';
 import type { OutputFlags } from '../node-command.ts';
@@ -11,7 +13,9 @@ const OUTPUTS = ['table', 'wide', 'json', 'yaml', 'name'] as const;
 export type Output = (typeof OUTPUTS)[number];
 
 /** The unparsed flags of `muster members`. */
-export interface MembersFlags extends OutputFlags {
+export interface MembersFlags extends OutputFlags, Filters {
+  readonly mesh?: string;
+  readonly problems?: boolean;
   readonly selector?: string;
   readonly state?: readonly string[];
   readonly sort?: string;
@@ -27,6 +31,9 @@ export interface MembersRequest {
   readonly output: Output;
   readonly selector?: string | undefined;
   readonly states: readonly PeerState[];
+  readonly filters: Filters;
+  /** Of the login; default: that of the last one. */
+  readonly mesh?: string | undefined;
   readonly sort: MemberOrder;
   readonly watch: boolean;
   /** Whether the exit code shows that no member matches. */
@@ -44,7 +51,7 @@ export function parseMembersFlags(
   flags: MembersFlags,
   env: NodeVariables,
 ): Result<MembersRequest, readonly string[]> {
-  const { selector, watch = false, exitCode = false } = flags;
+  const { selector, mesh, watch = false, exitCode = false } = flags;
   const output = parseOutput(flags.output, OUTPUTS);
   const isTable = !output.ok || output.value === 'table' || output.value === 'wide';
   const sort = parseOrder(flags.sort ?? 'name');
@@ -53,8 +60,27 @@ export function parseMembersFlags(
     watch: watch && !isTable ? err(`--watch: works with --output table or wide, not with ${flags.output}`) : ok(watch),
     exitCode: watch && exitCode ? err('--exit-code: can not be combined with --watch') : ok(exitCode),
     states: parseStates(flags.state),
+    filters: filtersOf(flags),
     sort: sort.ok ? sort : err(`--sort: ${sort.error}`),
     node: nodeAccess(flags, env),
   });
-  return given.ok ? ok({ ...given.value, ids, selector }) : given;
+  return given.ok ? ok({ ...given.value, ids, selector, mesh }) : given;
+}
+
+function filtersOf(flags: MembersFlags): Result<Filters, readonly string[]> {
+  const { problems = false } = flags;
+  const parsed = parseFilters((name) => flags[name] ?? (name === 'problem' && problems ? ['any'] : []));
+  // An unset variable of a script must not select all members.
+  const empty = FILTER_NAMES.filter((name) => flags[name]?.some((value) => /^[\s,]*$/.test(value)));
+  const errors = [
+    ...empty.map((name) => `${flagOf(name)}: must not be empty`),
+    ...(parsed.ok ? [] : parsed.error).map(
+      ({ name, value, message }) => `${flagOf(name)}: ${message}${value === undefined ? '' : `, got ${quote(value)}`}`,
+    ),
+  ];
+  return parsed.ok && errors.length === 0 ? parsed : err(errors);
+}
+
+function flagOf(name: FilterName): string {
+  return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }

@@ -1,11 +1,12 @@
 import { labelKeyProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import type { ListedMember, Memberlist } from '../client/agent-api.ts';
+import { HEALTHS } from '../../http/api/model/verdict.ts';
+import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
 import { type ShownState, shownState } from '../terminal/member-state.ts';
 
 /** A comparator for `sort`. */
-export type MemberOrder = (a: ListedMember, b: ListedMember) => number;
+export type MemberOrder = (a: JudgedListedMember, b: JudgedListedMember) => number;
 
 const LABEL = 'label:';
 const DESCENDING = '-';
@@ -23,6 +24,16 @@ const FIELDS: Readonly<Record<string, MemberOrder>> = {
   endpoint: (a, b) => compare(a.state.apiEndpoint, b.state.apiEndpoint),
   address: (a, b) => byNumbers.compare(a.address, b.address),
   version: (a, b) => a.version - b.version,
+  health: byRank(HEALTHS, ({ verdict }) => verdict.health),
+  'auth-server': byRank(
+    ['UNREACHABLE', 'NOT_READY', 'UNKNOWN', 'READY', 'NONE'],
+    ({ verdict }) => verdict.authServer.status,
+  ),
+  policy: byRank(['BEHIND', 'UNKNOWN', 'NONE', 'IN_FORCE'], ({ verdict }) => verdict.policy.status),
+  path: byRank(['none', 'indirect', 'relay', 'direct', 'local'], ({ verdict }) => verdict.path.kind),
+  'kubernetes-version': byText(({ state }) => state.kubernetesVersion?.replace(/^v/, '')),
+  'muster-version': byText(({ state }) => state.musterVersion),
+  'certificate-expiry': byText(({ certificateExpiresAt }) => certificateExpiresAt),
 };
 
 /** Compares numbers in texts by value: `10.0.0.9:7946` before `10.0.0.10:7946`. */
@@ -43,7 +54,7 @@ export function parseOrder(text: string): Result<MemberOrder, string> {
   return ok((a, b) => sign * field.value(a, b) || byName(a, b));
 }
 
-export function sortedMembers<List extends Memberlist>(list: List, order: MemberOrder): List {
+export function sortedMembers(list: JudgedList, order: MemberOrder): JudgedList {
   const pairs = list.members.map((member, at) => ({ member, raw: list.raw[at] }));
   pairs.sort((a, b) => order(a.member, b.member));
   return { ...list, members: pairs.map(({ member }) => member), raw: pairs.map(({ raw }) => raw) };
@@ -53,23 +64,33 @@ function orderBy(name: string): Result<MemberOrder, string> {
   if (name.startsWith(LABEL)) {
     const key = name.slice(LABEL.length);
     const problem = labelKeyProblem(key);
-    return problem === undefined ? ok(byLabel(key)) : err(`the label key ${problem}, got ${quote(key)}`);
+    return problem === undefined
+      ? ok(byText((member) => labelOf(member, key), compare))
+      : err(`the label key ${problem}, got ${quote(key)}`);
   }
   const field = Object.hasOwn(FIELDS, name) ? FIELDS[name] : undefined;
   if (field !== undefined) return ok(field);
   return err(`must be one of ${Object.keys(FIELDS).join(', ')} or label:KEY, got ${quote(name)}`);
 }
 
-function byLabel(key: string): MemberOrder {
+/** @param ranks the worst first */
+function byRank<Value>(ranks: readonly Value[], keyOf: (member: JudgedListedMember) => Value): MemberOrder {
+  return (a, b) => ranks.indexOf(keyOf(a)) - ranks.indexOf(keyOf(b));
+}
+
+/** Members without the text come last. */
+function byText(
+  keyOf: (member: JudgedListedMember) => string | undefined,
+  order = (a: string, b: string): number => byNumbers.compare(a, b),
+): MemberOrder {
   return (a, b) => {
-    const left = labelOf(a, key);
-    const right = labelOf(b, key);
+    const [left, right] = [keyOf(a), keyOf(b)];
     if (left === undefined || right === undefined) return Number(left === undefined) - Number(right === undefined);
-    return compare(left, right);
+    return order(left, right);
   };
 }
 
-function labelOf({ state }: ListedMember, key: string): string | undefined {
+function labelOf({ state }: JudgedListedMember, key: string): string | undefined {
   return Object.hasOwn(state.labels, key) ? state.labels[key] : undefined;
 }
 

@@ -1,65 +1,125 @@
-import { Relays, shownAddress } from '../../http/api/model/relays.ts';
+import { pathText } from '../../http/api/model/links.ts';
+import { timeLeftText } from '../../http/api/model/problems.ts';
+import { type Relays, shownAddress } from '../../http/api/model/relays.ts';
+import type { Health, Verdict } from '../../http/api/model/verdict.ts';
 import type { ListedMember } from '../client/agent-api.ts';
+import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
 import { shownState, stateStyle } from '../terminal/member-state.ts';
-import { type Cell, type Column, renderTable } from '../terminal/table.ts';
+import { type Cell, type Column, renderTable, type Style } from '../terminal/table.ts';
 import { age } from '../terminal/time.ts';
+import type { Person } from './roles.ts';
+import { SEVERITY_STYLES } from './summary.ts';
+
+type List = Pick<JudgedList, 'members' | 'relays' | 'asOf'>;
 
 interface MembersTableOptions {
-  /** Whether to add address, port of the auth server, version, reachability and whether the record is verified. */
   readonly wide: boolean;
-  /** Reference time for ages, in milliseconds since 1970. */
-  readonly asOf: number;
-  /** Of the whole memberlist. Default: of the members in the table. */
-  readonly relays?: Relays;
-  /** The terminal's width in columns. When absent, the width is not limited. */
+  readonly person?: Person | undefined;
+  /** The terminal's width in columns; absent for a pipe or a file. */
   readonly width?: number | undefined;
+  /** Whether wide lines end at the edge of the terminal. Otherwise they wrap, so that no column is lost. */
+  readonly isCut?: boolean;
   readonly color: boolean;
 }
 
-const COLUMNS: readonly Column[] = [
-  { title: 'NAME', least: 12 },
-  { title: 'STATE' },
-  { title: 'API SERVER' },
-  { title: 'API ENDPOINT', least: 20 },
-  { title: 'LABELS', least: 20 },
-  { title: 'LAST SEEN' },
+interface MemberColumn extends Column {
+  readonly cell: (member: JudgedListedMember, list: List) => Cell | string;
+}
+
+export const HEALTH_STYLES: Readonly<Record<Health, Style>> = {
+  FAILED: 'bad',
+  DEGRADED: 'bad',
+  SUSPECTED: 'warning',
+  WARNING: 'warning',
+  STOPPED: 'faint',
+  HEALTHY: 'good',
+};
+
+/** Not the words of the API server's column, which scripts search for. */
+const SIGN_IN_CELLS: Readonly<Record<Verdict['authServer']['status'], Cell>> = {
+  READY: { text: 'ok', style: 'good' },
+  NOT_READY: { text: 'failing', style: 'bad' },
+  UNREACHABLE: { text: 'down', style: 'bad' },
+  NONE: { text: '-' },
+  UNKNOWN: { text: '?' },
+};
+
+const NAME: MemberColumn = { title: 'NAME', least: 12, cell: ({ id, isLocal }) => (isLocal ? `${id} *` : id) };
+const API_SERVER: MemberColumn = { title: 'API SERVER', cell: apiServerCell };
+const SIGN_IN: MemberColumn = { title: 'SIGN-IN', cell: signInCell };
+const PROBLEM: MemberColumn = { title: 'PROBLEM', least: 26, cell: problemCell };
+const RELAYS: MemberColumn = { title: 'RELAYS', cell: (member, { relays }) => relaysCell(member, relays) };
+const KUBERNETES: MemberColumn = {
+  title: 'KUBERNETES',
+  least: 10,
+  cell: ({ state }) => state.kubernetesVersion ?? '-',
+};
+const HEALTH: MemberColumn = {
+  title: 'HEALTH',
+  cell: ({ verdict: { health } }) => ({ text: health, style: HEALTH_STYLES[health] }),
+};
+
+/** Scripts rely on the positions of these, of {@link SCRIPT_WIDE} and of {@link RELAYS}, so new columns come after them. */
+const SCRIPT: readonly MemberColumn[] = [
+  NAME,
+  { title: 'STATE', cell: (member) => ({ text: shownState(member), style: stateStyle(shownState(member)) }) },
+  API_SERVER,
+  { title: 'API ENDPOINT', least: 20, cell: ({ state }) => state.apiEndpoint },
+  { title: 'LABELS', least: 20, cell: ({ state }) => labelsText(state.labels) },
+  { title: 'LAST SEEN', cell: ({ lastSeen }, { asOf }) => age(asOf - Date.parse(lastSeen)) },
 ];
-const WIDE_COLUMNS: readonly Column[] = [
-  { title: 'ADDRESS' },
-  { title: 'AUTH PORT' },
-  { title: 'VERSION' },
-  { title: 'REACHED' },
-  { title: 'VERIFIED' },
+const SCRIPT_WIDE: readonly MemberColumn[] = [
+  { title: 'ADDRESS', cell: ({ address }) => shownAddress(address) },
+  { title: 'AUTH PORT', cell: ({ outbound, state }) => (outbound === true ? '-' : String(state.apiPort)) },
+  { title: 'VERSION', cell: ({ version }) => String(version) },
+  { title: 'REACHED', cell: (member, { relays }) => reachCell(member, relays) },
+  { title: 'VERIFIED', cell: ({ verified }) => (verified === true ? 'yes' : 'no') },
+];
+const WIDE: readonly MemberColumn[] = [
+  { title: 'MUSTER', cell: ({ state }) => state.musterVersion ?? '-' },
+  { title: 'EXPIRES', cell: ({ verdict }) => expiryText(verdict.certificateLeftMs) },
+  { title: 'POLICY', cell: ({ verdict: { policy } }) => (policy.status === 'NONE' ? '-' : policy.status) },
+  { title: 'PATH', cell: ({ verdict }) => pathText(verdict.path) },
 ];
 
-/** Formats members as a table, one line each. An asterisk marks the local node. With outbound members the last column has their relays. */
-export function membersTable(members: readonly ListedMember[], options: MembersTableOptions): string[] {
-  const { relays = new Relays(members) } = options;
-  const hasRelays = members.some(({ outbound }) => outbound === true);
-  const rows = members.map((member): Cell[] => {
-    const { apiEndpoint, apiPort, labels } = member.state;
-    const state = shownState(member);
-    return [
-      { text: member.isLocal ? `${member.id} *` : member.id },
-      { text: state, style: stateStyle(state) },
-      apiServerCell(member),
-      { text: apiEndpoint },
-      { text: labelsText(labels) },
-      { text: age(options.asOf - Date.parse(member.lastSeen)) },
-      ...(options.wide
-        ? [
-            { text: shownAddress(member.address) },
-            { text: member.outbound === true ? '-' : String(apiPort) },
-            { text: String(member.version) },
-            reachCell(member, relays),
-            { text: member.verified === true ? 'yes' : 'no' },
-          ]
-        : []),
-      ...(hasRelays ? [relaysCell(member, relays)] : []),
-    ];
-  });
-  const columns = [...COLUMNS, ...(options.wide ? WIDE_COLUMNS : []), ...(hasRelays ? [{ title: 'RELAYS' }] : [])];
-  return renderTable(columns, rows, options);
+/**
+ * Formats members as a table, one line each. An asterisk marks the local node. A terminal gets few columns, which say what is wrong. A pipe
+ * gets those for scripts first.
+ */
+export function membersTable(list: List, options: MembersTableOptions): string[] {
+  const columns = columnsOf(list, options);
+  const rows = list.members.map((member) =>
+    columns.map(({ cell }) => {
+      const content = cell(member, list);
+      return typeof content === 'string' ? { text: content } : content;
+    }),
+  );
+  return renderTable(columns, rows, options.wide && options.isCut !== true ? { color: options.color } : options);
+}
+
+function columnsOf({ members }: List, { wide, person, width }: MembersTableOptions): readonly MemberColumn[] {
+  const role: readonly MemberColumn[] =
+    person === undefined ? [] : [{ title: 'ROLE', least: 8, cell: ({ id }) => person.roles.get(id) ?? '-' }];
+  if (!wide && width !== undefined) return [NAME, HEALTH, API_SERVER, SIGN_IN, KUBERNETES, ...role, PROBLEM];
+  const relays = members.some(({ outbound }) => outbound === true) ? [RELAYS] : [];
+  if (!wide) return [...SCRIPT, ...relays, SIGN_IN, KUBERNETES, ...role, PROBLEM];
+  return [...SCRIPT, ...SCRIPT_WIDE, ...relays, SIGN_IN, KUBERNETES, ...WIDE, ...role, PROBLEM];
+}
+
+function problemCell({ verdict: { problems } }: JudgedListedMember): Cell {
+  const [worst] = problems;
+  if (worst === undefined) return { text: '-' };
+  return { text: problems.map(({ summary }) => summary).join(', '), style: SEVERITY_STYLES[worst.severity] };
+}
+
+function signInCell({ verdict: { authServer, brokenLinks } }: JudgedListedMember): Cell {
+  const isCutOff = brokenLinks.some(({ traffic, severity }) => traffic === 'tunnels' && severity === 'error');
+  return SIGN_IN_CELLS[isCutOff && authServer.status !== 'UNREACHABLE' ? 'NOT_READY' : authServer.status];
+}
+
+function expiryText(leftMs: number | undefined): string {
+  if (leftMs === undefined) return '-';
+  return leftMs <= 0 ? 'expired' : timeLeftText(leftMs);
 }
 
 function relaysCell({ id, outbound, orphaned }: ListedMember, relays: Relays): Cell {
@@ -83,7 +143,7 @@ function apiServerCell({ peerState, apiServer: { status, message } }: ListedMemb
 function reachCell({ id, isLocal, peerState, reachability, outbound }: ListedMember, relays: Relays): Cell {
   if (isLocal || peerState === 'DEAD' || reachability === undefined) return { text: '-' };
   if (outbound === true || relays.isBeyondOwnRelays(id)) return { text: 'relayed' };
-  return reachability === 'indirect' ? { text: reachability, style: 'warning' } : { text: reachability };
+  return { text: reachability };
 }
 
 /** Labels in the syntax of a selector: `env=prod,tier=edge`. */

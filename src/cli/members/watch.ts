@@ -1,18 +1,23 @@
 import { ExitCode } from '../../agent/exit-code.ts';
-import { fetchWithRelays, type ListedMember, type RelayedList } from '../client/agent-api.ts';
+import { fetchJudged, type JudgedList, type JudgedListedMember } from '../client/judged-list.ts';
 import { failed } from '../terminal/complain.ts';
 import { FullScreen } from '../terminal/full-screen.ts';
 import { endSignal, note, type PollDisplay, poll } from '../terminal/poll.ts';
 import type { StandardOutput } from '../terminal/standard-output.ts';
-import { styled, truncated } from '../terminal/table.ts';
+import { type Style, styled, truncated } from '../terminal/table.ts';
 import { asLines, counted } from '../terminal/text.ts';
 import { timeOfDay } from '../terminal/time.ts';
 import { memberChanges } from './changes.ts';
 import type { MembersRequest } from './flags.ts';
+import { fetchPerson, type Person } from './roles.ts';
 import { sortedMembers } from './sort.ts';
+import { countLine, detailLines, personLines } from './summary.ts';
 import { membersTable } from './table.ts';
 
-interface Display extends PollDisplay<RelayedList> {
+/** Each time, all clusters of the login get a request. */
+const ROLES_MS = 60_000;
+
+interface Display extends PollDisplay<JudgedList> {
   close?(): void;
 }
 
@@ -24,7 +29,7 @@ interface Display extends PollDisplay<RelayedList> {
 export async function watchMembers(request: MembersRequest, output: StandardOutput): Promise<ExitCode> {
   const ended = endSignal(output.closed);
   const display = output.terminal ? tableDisplay(request, output) : changesDisplay(request, output);
-  const refused = await poll(ended, async () => fetchWithRelays(request.node, request, { signal: ended }), display);
+  const refused = await poll(ended, async () => fetchJudged(request.node, request, { signal: ended }), display);
   display.close?.();
   return refused === undefined ? ExitCode.ok : failed('muster members', refused.message);
 }
@@ -32,19 +37,34 @@ export async function watchMembers(request: MembersRequest, output: StandardOutp
 /** For a terminal: a status line and the table. */
 function tableDisplay(request: MembersRequest, output: StandardOutput): Display {
   const screen = new FullScreen(output);
-  let last: RelayedList | undefined;
+  let last: JudgedList | undefined;
   let awaySince: Date | undefined;
-  const draw = (status: string, list: RelayedList | undefined): void => {
+  let person: Person | undefined;
+  let rolesDueAt = 0;
+  const updateRoles = async ({ all }: JudgedList): Promise<void> => {
+    rolesDueAt = performance.now() + ROLES_MS;
+    person = await fetchPerson(request.node, request.mesh, all);
+  };
+  const draw = (status: string, list: JudgedList | undefined): void => {
     const width = output.size()?.columns;
     const { color } = output;
-    const options = { wide: request.output === 'wide', width, color };
-    const table = list ? membersTable(sortedMembers(list, request.sort).members, { ...list, ...options }) : [];
-    const line = truncated(status, width ?? Number.POSITIVE_INFINITY);
-    screen.draw([styled(line, awaySince === undefined ? 'faint' : 'bad', color), ...table]);
+    const line = (text: string, style: Style): string =>
+      styled(truncated(text, width ?? Number.POSITIVE_INFINITY), style, color);
+    const options = { wide: request.output === 'wide', person, width, color, isCut: true };
+    const table = list ? membersTable(sortedMembers(list, request.sort), options) : [];
+    const count = list && awaySince === undefined ? [countLine(list)] : [];
+    const notes = list ? [...detailLines(list.members), ...personLines(person)] : [];
+    screen.draw([
+      line(status, awaySince === undefined ? 'faint' : 'bad'),
+      ...count.map(({ text, style }) => line(text, style)),
+      ...table,
+      ...(notes.length === 0 ? [] : ['', ...notes.map(({ text, style }) => line(text, style))]),
+    ]);
   };
   return {
     show(list) {
       last = list;
+      if (performance.now() >= rolesDueAt) void updateRoles(list);
       awaySince = undefined;
       const warning = list.warning === undefined ? '' : `; ${list.warning}`;
       draw(`${timeOfDay()}  ${counted(list.members.length, 'member')} at ${request.node.url.host}${warning}`, list);
@@ -60,7 +80,7 @@ function tableDisplay(request: MembersRequest, output: StandardOutput): Display 
 
 /** For a pipe: changes on standard output, and on standard error when the node becomes unreachable or reachable. */
 function changesDisplay(request: MembersRequest, output: StandardOutput): Display {
-  let last: readonly ListedMember[] = [];
+  let last: readonly JudgedListedMember[] = [];
   let warned: string | undefined;
   return {
     show({ members, warning }, wasAway) {

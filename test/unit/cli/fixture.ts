@@ -1,4 +1,5 @@
 import type { ListedEvent, ListedMember, NodeInfo } from '../../../src/cli/client/agent-api.ts';
+import { type JudgedList, type JudgedListedMember, judgedList } from '../../../src/cli/client/judged-list.ts';
 import type { StandardOutput } from '../../../src/cli/terminal/standard-output.ts';
 
 export const NOON = Date.UTC(2026, 10, 21, 12);
@@ -30,6 +31,18 @@ export function listed(
       ...changes.state,
     },
   };
+}
+
+/** A whole memberlist, judged at noon. */
+export function listOf(...members: readonly ListedMember[]): JudgedList {
+  return judgedList({ members, raw: members.map(({ id }) => ({ id })), asOf: NOON });
+}
+
+/** Like {@link listed}, with the verdict that it gets as the only member. */
+export function judgedAlone(...given: Parameters<typeof listed>): JudgedListedMember {
+  const [member] = listOf(listed(...given)).members;
+  if (member === undefined) throw new Error('the list is empty');
+  return member;
 }
 
 /** A terminal that records its output and can be resized. */

@@ -8,7 +8,7 @@ import { memberJson } from '../../../src/http/api/model/memberlist-json.ts';
 import type { ShownMember } from '../../../src/http/api/model/port.ts';
 import { runInProcess } from '../../helpers/in-process.ts';
 import { member, outboundMember, relayMember, setUp } from '../http/fixture.ts';
-import { changed } from './fixture.ts';
+import { changed, listOf } from './fixture.ts';
 
 const DEAD = { state: 'DEAD' } as const;
 const [EU, US] = [relayMember('eu', { isLocal: true }), relayMember('us')];
@@ -35,7 +35,7 @@ async function agentWith(...members: readonly ShownMember[]) {
 test('muster members says through whom an outbound member is reached, also if a filter leaves out the relays', async () => {
   const run = await agentWith(EU, SHOP, relayMember('us', DEAD));
   for (const filter of [[], ['shop'], ['-l', 'kind=shop'], ['--state', 'HEALTHY']]) {
-    expect(await run('members', ...filter)).toMatch(/RELAYS\n[^]*^shop .* via eu, us \(down\)$/m);
+    expect(await run('members', ...filter)).toMatch(/RELAYS .*\n[^]*^shop .* via eu, us \(down\) /m);
   }
   expect(await run('members', '-o', 'wide')).toMatch(/^shop .* outbound +- +\d+ +relayed .* via eu/m);
   expect(await run('members', 'eu')).not.toContain('RELAYS');
@@ -58,8 +58,8 @@ test('the commands say of an orphan that its relays are down', async () => {
   expect(await run('describe', 'shop')).toMatch(
     /^Status: +DEAD since .*: its relays are down; it may well be running$/m,
   );
-  expect(await run('members')).toMatch(/^shop +DEAD .* relays down: us$/m);
-  expect(memberChanges(received([SHOP]), received([orphan]))).toEqual(
+  expect(await run('members')).toMatch(/^shop +DEAD .* relays down: us /m);
+  expect(memberChanges(listOf(...received([SHOP])).members, listOf(...received([orphan])).members)).toEqual(
     expect.arrayContaining(['shop HEALTHY -> DEAD (relays down)', 'shop relays eu,us -> us']),
   );
   expect(eventLine(changed({ kind: 'died', orphaned: true }), false)).toMatch(/counts as dead: relays still down$/);

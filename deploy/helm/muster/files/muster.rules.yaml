@@ -54,6 +54,18 @@ groups:
           summary: The API server of {{ $labels.member }} does not answer or is not ready
           description: "`muster info` at its agent says why. The agent is alive."
 
+      # While the API server is down, its auth server is not ready either, and ClusterApiDown says why.
+      - alert: ClusterSignInDown
+        expr: |
+          max by (job, member) (muster_cluster_auth_ready unless on (job, instance) muster_relay_links == 0) == 0
+            unless max by (job, member) (muster_cluster_api_ready unless on (job, instance) muster_relay_links == 0) == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Nobody can sign in to {{ $labels.member }}
+          description: "`muster describe {{ $labels.member }}` says why. Its agent is alive."
+
       # ClusterApiDown can not fire for such a cluster.
       - alert: ClusterApiUnknown
         expr: |

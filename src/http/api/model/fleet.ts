@@ -3,7 +3,7 @@ import { factsOf, type MemberFacts } from './member-facts.ts';
 import { policyProblem, policyVerdict } from './policy-verdict.ts';
 import type { ShownMember } from './port.ts';
 import { agentProblem, apiServerProblem, certificateProblem, signInProblem } from './problems.ts';
-import { Relays } from './relays.ts';
+import { Relays, TRAFFICS } from './relays.ts';
 import { HEALTH_NAMES, HEALTHS, type Health, type Problem, type Verdict } from './verdict.ts';
 
 interface Judged {
@@ -23,10 +23,24 @@ export class Fleet {
     this.#local = members.find(({ isLocal }) => isLocal);
   }
 
-  /** Adds or replaces a member, or removes it. */
-  update(id: string, member: MemberFacts | undefined): void {
-    this.relays.update(id, member);
+  /**
+   * Adds or replaces a member, or removes it.
+   *
+   * @returns the other members whose verdict may have changed with it
+   */
+  update(id: string, member: MemberFacts | undefined): readonly string[] | 'all' {
+    const { relays } = this;
+    const measures = (): string =>
+      JSON.stringify([
+        this.#local?.state.policy,
+        this.#local?.state.relays,
+        TRAFFICS.map((traffic) => relays.wanted(traffic)),
+      ]);
+    const before = measures();
+    relays.update(id, member);
     if (member?.isLocal === true) this.#local = member;
+    const isOwnRelay = this.#local?.state.relays?.includes(id) === true;
+    return isOwnRelay || measures() !== before ? 'all' : relays.servedBy(id);
   }
 
   /** @param now in milliseconds since 1970 */

@@ -49,7 +49,7 @@ export function missingLinks(
     .namedBy(from, traffic)
     .flatMap(({ id: to, trouble }) => (trouble === undefined ? [] : [{ ...link, to, reason: TROUBLES[trouble] }]));
   if (broken.length > 0) return broken;
-  const isOffered = orphaned === true || relays.offering(traffic).length > 0;
+  const isOffered = orphaned === true || relays.wanted(traffic) > 0;
   return [isOffered ? link : { ...link, reason: `no member relays ${traffic}` }];
 }
 

@@ -38,6 +38,8 @@ export type Traffic = (typeof TRAFFICS)[number];
 export class Relays {
   readonly #members = new Map<string, RelayFacts>();
   #local: RelayFacts | undefined;
+  /** By relay. */
+  readonly #served = new Map<string, Set<string>>();
   readonly #offering = { gossip: new Set<string>(), tunnels: new Set<string>() };
 
   /** @param members the whole memberlist */
@@ -55,6 +57,12 @@ export class Relays {
 
   /** Adds or replaces a member, or removes it. */
   update(id: string, member: RelayFacts | undefined): void {
+    for (const relay of relaysOf(this.#members.get(id))) {
+      const served = this.#served.get(relay);
+      if (served?.delete(id) === true && served.size === 0) this.#served.delete(relay);
+    }
+    for (const relay of relaysOf(member))
+      this.#served.set(relay, (this.#served.get(relay) ?? new Set<string>()).add(id));
     if (member === undefined) this.#members.delete(id);
     else this.#members.set(id, member);
     if (member?.isLocal === true) this.#local = member;
@@ -86,7 +94,12 @@ export class Relays {
   lacksRelay(id: string, traffic: Traffic = 'gossip'): boolean {
     const member = this.#members.get(id);
     if (member?.outbound !== true || member.peerState !== 'HEALTHY') return false;
-    return this.working(id, traffic).length < Math.min(MAX_RELAYS, this.#offering[traffic].size);
+    return this.working(id, traffic).length < this.wanted(traffic);
+  }
+
+  /** How many relays the mesh could give an outbound member. */
+  wanted(traffic: Traffic): number {
+    return Math.min(MAX_RELAYS, this.#offering[traffic].size);
   }
 
   /** For example `via prod-eu, prod-us (down)`, or `via prod-eu only` if the mesh has more relays. */
@@ -111,9 +124,7 @@ export class Relays {
 
   /** The outbound members that name a relay, without those that have left. */
   servedBy(relay: string): readonly string[] {
-    return [...this.#members.values()].flatMap(({ id, outbound, left, state: { relays = [], tunnelRelays = [] } }) =>
-      outbound === true && left !== true && [...relays, ...tunnelRelays].includes(relay) ? [id] : [],
-    );
+    return [...(this.#served.get(relay) ?? [])];
   }
 
   /** Why an orphan is not HEALTHY, as a part of a sentence; undefined for other members. */
@@ -125,6 +136,11 @@ export class Relays {
     if (isCutOff) return 'this node reaches none of its own relays';
     return this.namedBy(id).length === 0 ? 'it has no relay' : 'its relays are down';
   }
+}
+
+function relaysOf(member: RelayFacts | undefined): readonly string[] {
+  if (member?.outbound !== true || member.left === true) return [];
+  return [...(member.state.relays ?? []), ...(member.state.tunnelRelays ?? [])];
 }
 
 function troubleOf(relay: RelayFacts | undefined, traffic: Traffic): NamedRelay['trouble'] {

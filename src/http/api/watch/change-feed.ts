@@ -1,4 +1,4 @@
-import { type NodeId, nodeId, type UnixMillis } from '../../../base/brands.ts';
+import type { NodeId, UnixMillis } from '../../../base/brands.ts';
 import { RESOLUTION_MS } from '../model/etag.ts';
 import { Fleet, type JudgedMember } from '../model/fleet.ts';
 import { factsOf } from '../model/member-facts.ts';
@@ -51,7 +51,7 @@ export class ChangeFeed {
   readonly #port: MembershipPort;
   readonly #now: () => UnixMillis;
   readonly #capacity: number;
-  readonly #known = new Map<NodeId, JudgedMember>();
+  readonly #known = new Map<string, JudgedMember>();
   readonly #fleet = new Fleet([]);
   /** The members after the latest change, sorted by id, and the second in which they were last read from the node. */
   #list: { readonly members: JudgedMember[]; readonly second: number } = { members: [], second: Number.NaN };
@@ -131,13 +131,11 @@ export class ChangeFeed {
   #take(id: NodeId, member: ShownMember | undefined): void {
     const before = this.#known.get(id);
     if (isSame(before, member)) return;
-    this.#fleet.update(id, member && factsOf(member));
+    const affected = this.#fleet.update(id, member && factsOf(member));
     this.#put(id, member && this.#judge(member));
-    if (!affectsOthers(before) && !affectsOthers(member)) return;
-    const local = this.#known.get(nodeId(this.#port.nodeId));
-    const affectsAll = id === local?.id || local?.decoded.relays?.includes(id) === true;
-    for (const other of this.#known.values()) {
-      if (affectsAll || other.outbound === true) this.#put(other.id, this.#judge(other));
+    for (const each of affected === 'all' ? this.#known.keys() : affected) {
+      const other = this.#known.get(each);
+      if (other !== undefined) this.#put(other.id, this.#judge(other));
     }
   }
 
@@ -205,14 +203,6 @@ function isSame(a: ShownMember | undefined, b: ShownMember | undefined): boolean
     a.address === b.address &&
     a.reachability === b.reachability &&
     a.certificateExpiresAt === b.certificateExpiresAt
-  );
-}
-
-/** Whether the verdicts on others depend on a member. */
-function affectsOthers(member: ShownMember | undefined): boolean {
-  return (
-    member !== undefined &&
-    (member.isLocal || member.decoded.relaysGossip === true || member.decoded.relaysTunnels === true)
   );
 }
 

@@ -3,35 +3,43 @@ import type { ListedMember } from '../../../../src/cli/client/agent-api.ts';
 import { descriptionLines } from '../../../../src/cli/describe/text.ts';
 import { dateTime } from '../../../../src/cli/terminal/time.ts';
 import { selfSigned } from '../../../helpers/certificates.ts';
-import { changed, FORBIDDEN, HOSTILE, listed, NOON } from '../fixture.ts';
+import { changed, FORBIDDEN, HOSTILE, judgedAlone, listOf, NOON } from '../fixture.ts';
 
-const PLAIN = { asOf: NOON, color: false };
+const PLAIN = { asOf: NOON, color: false, relays: listOf().relays };
 const minutesAgo = (minutes: number): string => new Date(NOON - minutes * 60_000).toISOString();
 const shown = (minutes: number): string => `${dateTime(new Date(NOON - minutes * 60_000))}, ${minutes}m ago`;
 
 /** The value of a line, without its name. */
 function valueOf(name: string, changes: Parameters<typeof listed>[1]): string | undefined {
-  const line = descriptionLines(listed('prod-eu', changes), [], PLAIN).find((text) => text.startsWith(`${name}:`));
+  const line = descriptionLines(judgedAlone('prod-eu', changes), [], PLAIN).find((text) => text.startsWith(`${name}:`));
   return line?.slice(name.length + 1).trim();
 }
 
 describe('the description of a member', () => {
   it('has a line for each field and label, and the latest events', () => {
-    const member = listed('prod-eu', { since: minutesAgo(5), lastSeen: minutesAgo(3), reachability: 'direct' });
+    const member = judgedAlone('prod-eu', {
+      since: minutesAgo(5),
+      lastSeen: minutesAgo(3),
+      reachability: 'direct',
+      state: { authUrl: 'https://auth.prod-eu.example.com' },
+    });
     Object.assign(member.state.labels, { region: 'eu' });
-    Object.assign(member.state, { authUrl: 'https://auth.prod-eu.example.com' });
     expect(descriptionLines(member, [changed({ kind: 'joined' })], PLAIN)).toEqual([
       'Name:              prod-eu',
       `Status:            healthy since ${shown(5)}`,
+      'Kubernetes:        unknown',
       'API endpoint:      https://api.prod-eu.example.com:6443',
       'CA of API server:  none',
+      'Auth server:       unknown: nothing is published about it',
       'Auth port:         443',
       'Auth URL:          https://auth.prod-eu.example.com',
       'Labels:            env=prod',
       '                   region=eu',
       'Gossip address:    10.0.3.7:7946',
       'Verified:          no',
+      'Certificate:       none',
       'Reachability:      direct',
+      'Path:              direct',
       `Last seen:         ${shown(3)}`,
       'Muster version:    unknown',
       'Events:',
@@ -72,7 +80,7 @@ describe('the description of a member', () => {
   });
 
   it('has no control or invisible characters', () => {
-    const hostile = listed(HOSTILE, {
+    const hostile = judgedAlone(HOSTILE, {
       address: HOSTILE,
       apiServer: { status: 'NOT_READY', message: HOSTILE },
       state: { apiEndpoint: HOSTILE, authUrl: HOSTILE, labels: { [HOSTILE]: HOSTILE }, musterVersion: HOSTILE },

@@ -1,36 +1,39 @@
 import { describe, expect, it } from 'vitest';
 import { memberChanges } from '../../../../src/cli/members/changes.ts';
 import { timeOfDay } from '../../../../src/cli/terminal/time.ts';
-import { FORBIDDEN, HOSTILE, listed, NOON } from '../fixture.ts';
+import { FORBIDDEN, HOSTILE, judgedAlone, NOON } from '../fixture.ts';
 
 describe('changes of a memberlist', () => {
   it('lists every member at first', () => {
-    const after = [listed('a'), listed('b', { peerState: 'DEAD', left: true })];
+    const after = [judgedAlone('a'), judgedAlone('b', { peerState: 'DEAD', left: true })];
     expect(memberChanges([], after)).toEqual(['a listed HEALTHY', 'b listed LEFT']);
   });
 
   it('shows a changed state', () => {
-    const lines = memberChanges([listed('prod-eu')], [listed('prod-eu', { peerState: 'SUSPECTED_DEAD' })]);
+    const lines = memberChanges([judgedAlone('prod-eu')], [judgedAlone('prod-eu', { peerState: 'SUSPECTED_DEAD' })]);
     expect(lines).toEqual(['prod-eu HEALTHY -> SUSPECTED_DEAD']);
   });
 
   it('shows LEFT for a DEAD member that turns out to have left', () => {
-    const lines = memberChanges([listed('a', { peerState: 'DEAD' })], [listed('a', { peerState: 'DEAD', left: true })]);
+    const lines = memberChanges(
+      [judgedAlone('a', { peerState: 'DEAD' })],
+      [judgedAlone('a', { peerState: 'DEAD', left: true })],
+    );
     expect(lines).toEqual(['a DEAD -> LEFT']);
   });
 
   it('shows a member that is no longer listed', () => {
-    expect(memberChanges([listed('a'), listed('b', { peerState: 'DEAD' })], [listed('a')])).toEqual([
+    expect(memberChanges([judgedAlone('a'), judgedAlone('b', { peerState: 'DEAD' })], [judgedAlone('a')])).toEqual([
       'b no longer listed, was DEAD',
     ]);
   });
 
   it('shows changed metadata and addresses', () => {
-    const after = listed('a', {
+    const after = judgedAlone('a', {
       address: '10.0.0.9:7946',
       state: { apiEndpoint: '', apiPort: 8_443, labels: { env: 'dev' } },
     });
-    expect(memberChanges([listed('a')], [after])).toEqual([
+    expect(memberChanges([judgedAlone('a')], [after])).toEqual([
       'a API endpoint https://api.a.example.com:6443 -> none',
       'a auth port 443 -> 8443',
       'a labels env=prod -> env=dev',
@@ -38,13 +41,21 @@ describe('changes of a memberlist', () => {
     ]);
   });
 
+  it('shows an upgrade, and an auth server that fails', () => {
+    const after = judgedAlone('a', { state: { kubernetesVersion: 'v1.31.0' }, authServer: { status: 'UNREACHABLE' } });
+    expect(memberChanges([judgedAlone('a')], [after])).toEqual([
+      'a Kubernetes none -> v1.31.0',
+      'a auth server NONE -> UNREACHABLE',
+    ]);
+  });
+
   it('shows nothing when only the version and lastSeen have changed', () => {
-    const after = listed('a', { version: 8, lastSeen: new Date(NOON).toISOString() });
-    expect(memberChanges([listed('a')], [after])).toEqual([]);
+    const after = judgedAlone('a', { version: 8, lastSeen: new Date(NOON).toISOString() });
+    expect(memberChanges([judgedAlone('a')], [after])).toEqual([]);
   });
 
   it('has no control or invisible characters', () => {
-    const lines = memberChanges([], [listed(HOSTILE)]);
+    const lines = memberChanges([], [judgedAlone(HOSTILE)]);
     expect(lines).toHaveLength(1);
     expect(lines[0]).not.toMatch(FORBIDDEN);
   });

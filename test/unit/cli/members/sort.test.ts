@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseOrder, sortedMembers } from '../../../../src/cli/members/sort.ts';
-import { listed, NOON } from '../fixture.ts';
+import { listed, listOf, NOON } from '../fixture.ts';
 
 const ago = (seconds: number) => ({ lastSeen: new Date(NOON - seconds * 1_000).toISOString() });
 const MEMBERS = [
@@ -13,7 +13,7 @@ const MEMBERS = [
 function sorted(by: string): string {
   const order = parseOrder(by);
   if (!order.ok) throw new Error(order.error);
-  const list = sortedMembers({ members: MEMBERS, raw: MEMBERS.map(({ id }) => ({ id })), asOf: NOON }, order.value);
+  const list = sortedMembers(listOf(...MEMBERS), order.value);
   expect(list.raw).toEqual(list.members.map(({ id }) => ({ id })));
   return list.members.map(({ id }) => id).join('');
 }
@@ -36,7 +36,10 @@ describe('the order of members', () => {
   });
 
   it.each([
-    ['age', 'must be one of name, id, state, last-seen, endpoint, address, version or label:KEY, got "age"'],
+    [
+      'age',
+      'must be one of name, id, state, last-seen, endpoint, address, version, health, auth-server, policy, path, kubernetes-version, muster-version, certificate-expiry or label:KEY, got "age"',
+    ],
     ['constructor', 'must be one of '],
     ['label:', 'the label key must be 1 to 63 letters'],
     ['label:a b\u001B[31m', 'got "a b[31m"'],

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { membersTable } from '../../../../src/cli/members/table.ts';
 import { age } from '../../../../src/cli/terminal/time.ts';
-import { FORBIDDEN, HOSTILE, listed, NOON } from '../fixture.ts';
+import { FORBIDDEN, HOSTILE, listed, listOf } from '../fixture.ts';
 
-const OPTIONS = { wide: false, asOf: NOON, color: false };
+const OPTIONS = { wide: false, color: false };
 
 describe('the table of members', () => {
-  it('shows name, state, endpoint, labels and age, and marks the local member', () => {
+  it('keeps its columns for a pipe: name, state, endpoint, labels and age, and marks the local member', () => {
     const members = [
       listed('a', { isLocal: true, state: { labels: { env: 'prod', tier: 'core' } } }),
       listed('b', {
@@ -15,10 +15,10 @@ describe('the table of members', () => {
         state: { labels: {}, apiEndpoint: '' },
       }),
     ];
-    expect(membersTable(members, OPTIONS)).toEqual([
-      'NAME   STATE            API SERVER    API ENDPOINT                     LABELS               LAST SEEN',
-      'a *    HEALTHY          READY         https://api.a.example.com:6443   env=prod,tier=core   3s ago',
-      'b      SUSPECTED_DEAD   UNREACHABLE                                                         3s ago',
+    expect(membersTable(listOf(...members), OPTIONS)).toEqual([
+      'NAME   STATE            API SERVER    API ENDPOINT                     LABELS               LAST SEEN   SIGN-IN   KUBERNETES   PROBLEM',
+      'a *    HEALTHY          READY         https://api.a.example.com:6443   env=prod,tier=core   3s ago      -         -            -',
+      'b      SUSPECTED_DEAD   UNREACHABLE                                                         3s ago      -         -            no response, API server down',
     ]);
   });
 
@@ -26,7 +26,7 @@ describe('the table of members', () => {
     [{ status: 'UNKNOWN', message: 'it answers 401' }, 'UNKNOWN'],
     [{ status: 'UNKNOWN' }, '-'],
   ] as const)('tells an API server that refuses the check from one that nobody checks: %j', (apiServer, cell) => {
-    const [, row] = membersTable([listed('a', { apiServer })], OPTIONS);
+    const [, row] = membersTable(listOf(listed('a', { apiServer })), OPTIONS);
     expect(row?.split(/ +/).slice(0, 3)).toEqual(['a', 'HEALTHY', cell]);
   });
 
@@ -38,10 +38,12 @@ describe('the table of members', () => {
       listed('d', { reachability: 'indirect', peerState: 'DEAD', left: true }),
       listed('e'),
     ];
-    const [head, first, ...others] = membersTable(members, { ...OPTIONS, wide: true });
-    expect(head).toMatch(/LAST SEEN {3}ADDRESS {9}AUTH PORT {3}VERSION {3}REACHED {4}VERIFIED$/);
-    expect(first).toMatch(/3s ago {6}10\.0\.3\.7:7946 {3}443 {9}7 {9}direct {5}yes$/);
-    expect(others.map((row) => row.split(/ {2,}/).slice(-2))).toEqual([
+    const [head, first, ...others] = membersTable(listOf(...members), { ...OPTIONS, wide: true });
+    expect(head).toMatch(
+      /LAST SEEN {3}ADDRESS {9}AUTH PORT {3}VERSION {3}REACHED {4}VERIFIED {3}SIGN-IN +KUBERNETES +MUSTER +EXPIRES +POLICY +PATH +PROBLEM$/,
+    );
+    expect(first).toMatch(/3s ago {6}10\.0\.3\.7:7946 {3}443 {9}7 {9}direct {5}yes /);
+    expect(others.map((row) => row.split(/ {2,}/).slice(9, 11))).toEqual([
       ['indirect', 'no'],
       ['-', 'no'],
       ['-', 'no'],
@@ -52,7 +54,7 @@ describe('the table of members', () => {
 
   it('shows LEFT for members that left gracefully, and DEAD for others', () => {
     const lines = membersTable(
-      [listed('a', { peerState: 'DEAD', left: true }), listed('b', { peerState: 'DEAD' })],
+      listOf(listed('a', { peerState: 'DEAD', left: true }), listed('b', { peerState: 'DEAD' })),
       OPTIONS,
     );
     expect(lines[1]).toMatch(/^a {6}LEFT /);
@@ -61,13 +63,13 @@ describe('the table of members', () => {
 
   it('has no control or invisible characters', () => {
     const state = { apiEndpoint: HOSTILE, labels: { [HOSTILE]: HOSTILE } };
-    const lines = membersTable([listed(HOSTILE, { address: HOSTILE, state })], { ...OPTIONS, wide: true });
+    const lines = membersTable(listOf(listed(HOSTILE, { address: HOSTILE, state })), { ...OPTIONS, wide: true });
     expect(lines).toHaveLength(2);
     expect(lines.join('')).not.toMatch(FORBIDDEN);
   });
 
   it('has only the header when there are no members', () => {
-    expect(membersTable([], OPTIONS)).toHaveLength(1);
+    expect(membersTable(listOf(), OPTIONS)).toHaveLength(1);
   });
 });
 

@@ -26,6 +26,7 @@ describe('the node info', () => {
       version: 42,
       state: { apiEndpoint: 'https://api.prod-eu.example.com:6443', apiPort: 6443, labels: { env: 'prod' } },
       apiServer: { status: 'UNKNOWN' },
+      authServer: { status: 'NONE' },
       readiness: { status: 'ready' },
       members: { total: 5, healthy: 2, suspected: 1, dead: 1, left: 1, indirect: 1 },
       startedAt: new Date(NOON).toISOString(),

@@ -75,6 +75,11 @@ describe('the memberlist as JSON', () => {
         isLocal: true,
         reachability: 'direct',
         verified: false,
+        authServer: { status: 'NONE' },
+        policy: { status: 'NONE' },
+        path: { kind: 'local' },
+        health: 'HEALTHY',
+        problems: [],
       },
       {
         id: 'prod-us',
@@ -88,6 +93,19 @@ describe('the memberlist as JSON', () => {
         isLocal: false,
         reachability: 'direct',
         verified: true,
+        authServer: { status: 'NONE' },
+        policy: { status: 'NONE' },
+        path: { kind: 'none' },
+        health: 'SUSPECTED',
+        problems: [
+          {
+            kind: 'suspected',
+            severity: 'warning',
+            summary: 'no response',
+            message: 'its agent does not respond',
+            since: '2026-11-21T11:59:00.000Z',
+          },
+        ],
       },
     ]);
   });

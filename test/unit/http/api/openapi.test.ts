@@ -159,6 +159,14 @@ describe('the OpenAPI document', () => {
       'query id',
       'query peerState',
       'query apiServer',
+      'query health',
+      'query problem',
+      'query authServer',
+      'query policy',
+      'query path',
+      'query kubernetesVersion',
+      'query musterVersion',
+      'query certificateExpiresWithin',
       'query watch',
     ]);
     expect(named(SD, 'get')).toEqual(['query labelSelector', 'query id', 'query peerState', 'query apiServer']);

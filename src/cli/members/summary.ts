@@ -1,0 +1,69 @@
+import { countText } from '../../http/api/model/fleet.ts';
+import { linkSentences } from '../../http/api/model/links.ts';
+import { firstOf } from '../../http/api/model/relays.ts';
+import type { BrokenLink } from '../../http/api/model/verdict.ts';
+import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
+import type { Style } from '../terminal/table.ts';
+import { visible } from '../terminal/text.ts';
+import type { Person } from './roles.ts';
+
+/** Members that a line names. */
+const MAX_NAMED = 5;
+/** Lines about problems and links. */
+const MAX_DETAILS = 10;
+
+export const SEVERITY_STYLES = {
+  error: 'bad',
+  warning: 'warning',
+  info: 'faint',
+} as const satisfies Record<BrokenLink['severity'], Style>;
+
+/** Safe to print. */
+interface Line {
+  readonly text: string;
+  readonly style: Style;
+}
+
+/** The problems and broken links of members, the worst first. Members with the same problem share a line. */
+export function detailLines(members: readonly JudgedListedMember[]): readonly Line[] {
+  const groups = new Map<string, { readonly severity: BrokenLink['severity']; readonly ids: string[] }>();
+  for (const { id, verdict } of members) {
+    for (const { kind, severity, message } of verdict.problems) {
+      if (kind === 'link') continue;
+      const group = groups.get(message) ?? { severity, ids: [] };
+      group.ids.push(id);
+      groups.set(message, group);
+    }
+  }
+  const unchecked = members.filter(
+    ({ peerState, verdict }) => peerState !== 'DEAD' && verdict.authServer.status === 'UNKNOWN',
+  );
+  if (unchecked.length > 0) {
+    groups.set('whether sign-in works is unknown', { severity: 'info', ids: unchecked.map(({ id }) => id) });
+  }
+  const found = [
+    ...Array.from(groups, ([message, { severity, ids }]) => ({
+      severity,
+      text: `${firstOf(ids, MAX_NAMED)}: ${message}`,
+    })),
+    ...linkSentences(members.flatMap(({ verdict }) => verdict.brokenLinks)),
+  ];
+  const lines = Object.entries(SEVERITY_STYLES).flatMap(([grade, style]) =>
+    found.filter(({ severity }) => severity === grade).map(({ text }): Line => ({ text: visible(text), style })),
+  );
+  if (lines.length <= MAX_DETAILS) return lines;
+  const rest = `… and ${lines.length - MAX_DETAILS + 1} more: see "muster describe ID"`;
+  return [...lines.slice(0, MAX_DETAILS - 1), { text: rest, style: 'faint' }];
+}
+
+export function personLines(person: Person | undefined): readonly Line[] {
+  if (person === undefined || person.names.length === 0) return [];
+  return [{ text: visible(`Signed in as ${firstOf(person.names, MAX_NAMED)}.`), style: 'faint' }];
+}
+
+/** Counts the whole mesh, whatever the filters are. */
+export function countLine({ all, members, warning }: JudgedList): Line {
+  const doubt = warning === undefined ? '' : ', as far as this agent knows';
+  const part = members.length === all.length ? '' : ` ${members.length} listed.`;
+  return { text: `${countText(all)}${doubt}.${part}`, style: 'title' };
+}

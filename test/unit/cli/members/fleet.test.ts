@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest';
+import { RECEIVED_MEMBER } from '../../../../src/cli/client/shapes.ts';
+import { descriptionLines } from '../../../../src/cli/describe/text.ts';
+import { parseMembersFlags } from '../../../../src/cli/members/flags.ts';
+import { parseOrder, sortedMembers } from '../../../../src/cli/members/sort.ts';
+import { countLine, detailLines } from '../../../../src/cli/members/summary.ts';
+import { membersTable } from '../../../../src/cli/members/table.ts';
+import { judged } from '../../../../src/http/api/model/fleet.ts';
+import { judgedJson } from '../../../../src/http/api/model/memberlist-json.ts';
+import { FakeAgent } from '../../../helpers/fake-agent.ts';
+import { runInProcess } from '../../../helpers/in-process.ts';
+import { TROUBLED_FLEET } from '../../http/troubled-fleet.ts';
+import { FORBIDDEN, HOSTILE, listed, listOf, NOON } from '../fixture.ts';
+
+const AT_AGENT = judged(TROUBLED_FLEET, NOON);
+const LIST = listOf(...AT_AGENT.map((member) => RECEIVED_MEMBER.parse(judgedJson(member))));
+
+describe('muster members', () => {
+  it('comes to the same verdicts as the agent', () => {
+    expect(LIST.members.map(({ verdict }) => verdict)).toEqual(AT_AGENT.map(({ verdict }) => verdict));
+  });
+
+  it('says on a terminal what is wrong', () => {
+    const person = { names: ['bob'], roles: new Map([['eu', 'admin']]) };
+    expect(membersTable(LIST, { wide: false, width: 100, color: false, person })).toMatchInlineSnapshot();
+    expect([...detailLines(LIST.members), countLine(LIST)].map(({ text }) => text)).toMatchInlineSnapshot();
+  });
+
+  it('does not say that all are healthy while one has stopped', () => {
+    const list = listOf(listed('a'), listed('b'), listed('c', { peerState: 'DEAD', left: true }));
+    expect(countLine({ ...list, members: list.members.slice(0, 2) }).text).toBe(
+      '3 clusters: 2 healthy, 1 stopped. 2 listed.',
+    );
+  });
+
+  it('has no control or invisible characters below the table', () => {
+    const { members } = listOf(listed(HOSTILE, { authServer: { status: 'NOT_READY', message: HOSTILE } }));
+    expect(detailLines(members).map(({ text }) => FORBIDDEN.test(text))).toEqual([false]);
+  });
+
+  it.each([
+    ['health', 'old ap shop us lab eu spoke'],
+    ['kubernetes-version', 'ap us eu shop spoke lab old'],
+    ['certificate-expiry', 'old us eu ap lab shop spoke'],
+    ['path', 'lab old spoke shop ap us eu'],
+  ])('sorts by %s', (by, ids) => {
+    const order = parseOrder(by);
+    expect(order.ok && sortedMembers(LIST, order.value).members.map(({ id }) => id)).toEqual(ids.split(' '));
+  });
+
+  it('refuses bad and empty filters', () => {
+    expect(parseMembersFlags([], { kubernetesVersion: [''], certificateExpiresWithin: ['30'] }, {})).toEqual({
+      ok: false,
+      error: [
+        '--kubernetes-version: must not be empty',
+        '--certificate-expires-within: must be a duration with a unit (d, h, m or s), such as 30d or 12h, got "30"',
+      ],
+    });
+  });
+
+  it('filters the list of an agent that knows no filters, and keeps the summary out of a pipe', async () => {
+    const { url } = await FakeAgent.start(listed('a'), listed('b', { peerState: 'DEAD' }));
+    const { stdout, stderr } = await runInProcess(['members', '--http', url, '--problems']);
+    expect(stdout).toMatch(/^NAME .*\nb +DEAD .* agent down\n$/);
+    expect(stderr).toBe('b: its agent does not respond\n2 clusters: 1 healthy, 1 failed. 1 listed.\n');
+  });
+});
+
+it.each([
+  [
+    'ap',
+    /^Status: +DEGRADED: sign-in down\n.*\nKubernetes: +v1\.30\.2-[^]*^Auth server: +UNREACHABLE since .*refused$/m,
+  ],
+  ['shop', /^Tunnels: +no relay: its auth server has no control link$/m],
+  ['spoke', /^Path: +via us\nBroken links: +eu reaches spoke only through us \(connection refused\)$/m],
+  ['us', /^Policy: .*, but it holds other directives than eu\n.*\nCertificate: +valid until .*, for 12d$/m],
+])('muster describe shows the facts of %s', (id, pattern) => {
+  const found = LIST.members.filter((member) => member.id === id);
+  expect(found.flatMap((member) => descriptionLines(member, [], { ...LIST, color: false })).join('\n')).toMatch(
+    pattern,
+  );
+});

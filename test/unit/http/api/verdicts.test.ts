@@ -1,0 +1,176 @@
+import { describe, expect, expectTypeOf, it } from 'vitest';
+import * as z from 'zod';
+import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
+import type { Member } from '../../../../src/client/index.ts';
+import { MEMBER } from '../../../../src/http/api/model/answer-shapes.ts';
+import { countText, judged } from '../../../../src/http/api/model/fleet.ts';
+import { linkSentences } from '../../../../src/http/api/model/links.ts';
+import { FILTER_NAMES } from '../../../../src/http/api/model/member-filters.ts';
+import { parseMemberQuery } from '../../../../src/http/api/model/member-query.ts';
+import type { ShownMember } from '../../../../src/http/api/model/port.ts';
+import { ChangeFeed } from '../../../../src/http/api/watch/change-feed.ts';
+import { WatchCursor } from '../../../../src/http/api/watch/cursor.ts';
+import { SharedFrames } from '../../../../src/http/api/watch/shared-frames.ts';
+import { MEMBER_WATCH } from '../../../../src/http/middleware/channel-messages.ts';
+import { FakePort, MEMBERLIST, member, NOON, outboundMember, relayMember, setUp } from '../fixture.ts';
+import { DAY_MS, expiring, holding, TROUBLED_FLEET } from '../troubled-fleet.ts';
+
+const DEAD = { state: 'DEAD' } as const;
+const verdictOf = (...members: readonly ShownMember[]) => judged(members, NOON).at(-1)?.verdict;
+const linksOf = (...members: readonly ShownMember[]) =>
+  linkSentences(judged(members, NOON).flatMap(({ verdict }) => verdict.brokenLinks)).map(({ text }) => text);
+
+describe('the verdict in the memberlist', () => {
+  const { app, port, clock } = setUp();
+  port.list = TROUBLED_FLEET;
+  const list = async (query = '') => z.array(MEMBER).parse((await app.inject(`${MEMBERLIST}?${query}`)).json());
+  const idsOf = async (query: string) => (await list(query)).map(({ id }) => id).join(' ');
+
+  it('puts each member into one category, in the type of the client library', async () => {
+    const members = await list();
+    expectTypeOf(members).toExtend<readonly Member[]>();
+    expect(members.map(({ id, health, problems }) => [id, health, ...problems.map(({ summary }) => summary)])).toEqual([
+      ['ap', 'DEGRADED', 'sign-in down'],
+      ['eu', 'HEALTHY'],
+      ['lab', 'STOPPED', 'stopped'],
+      ['old', 'FAILED', 'agent down', 'certificate expired'],
+      ['shop', 'DEGRADED', 'no control link'],
+      ['spoke', 'HEALTHY'],
+      ['us', 'WARNING', 'certificate expires in 12d', 'policy behind'],
+    ]);
+    expect(countText(judged(TROUBLED_FLEET, NOON))).toBe(
+      '7 clusters: 2 healthy, 1 failed, 2 degraded, 1 with warnings, 1 stopped',
+    );
+    expect(members[5]).toMatchObject({
+      path: { kind: 'indirect', via: ['us'] },
+      brokenLinks: [{ from: 'eu', to: 'spoke', via: ['us'], reason: 'connection refused', severity: 'info' }],
+    });
+  });
+
+  it.each([
+    ['problem=any', 'ap lab old shop us'],
+    ['problem=certificate,sign-in', 'ap old us'],
+    ['health=degraded&health=FAILED', 'ap old shop'],
+    ['authServer=UNREACHABLE', 'ap'],
+    ['policy=BEHIND', 'us'],
+    ['path=relay&path=indirect', 'shop spoke'],
+    ['kubernetesVersion=1.30', 'ap us'],
+    ['kubernetesVersion=v1.30.x&problem=policy', 'us'],
+    ['kubernetesVersion=1.3', ''],
+    ['kubernetesVersion=1.30.2', 'ap'],
+    ['musterVersion=unknown&peerState=DEAD', 'lab old'],
+    ['certificateExpiresWithin=12d', 'old us'],
+    ['certificateExpiresWithin=11d', 'old'],
+    ['health=&kubernetesVersion=&id=eu', 'eu'],
+  ])('filters by %s', async (query, ids) => {
+    expect(await idsOf(query)).toBe(ids);
+  });
+
+  it.each([
+    ['health=fine', 'health: must be one of FAILED, '],
+    ['kubernetesVersion=>1.30', 'kubernetesVersion: must be a version or its beginning, such as 1.30'],
+    ['certificateExpiresWithin=30', 'certificateExpiresWithin: must be a duration with a unit'],
+    [`musterVersion=${Array.from({ length: 33 }, (_, at) => at).join(',')}`, 'may have at most 32 values'],
+  ])('refuses %s', async (query, message) => {
+    const response = await app.inject(`${MEMBERLIST}?${query}`);
+    expect(response.statusCode).toBe(400);
+    expect(response.json()).toMatchObject({ code: 'BAD_FILTER', message: expect.stringContaining(message) });
+  });
+
+  it('has the same filters in service discovery and on the WebSocket', async () => {
+    const targets = await app.inject('/api/v1alpha1/sd/prometheus?problem=sign-in');
+    expect(targets.json()).toMatchObject([{ labels: { __meta_muster_id: 'ap' } }]);
+    expect(MEMBER_WATCH.safeParse(Object.fromEntries(FILTER_NAMES.map((name) => [name, '']))).success).toBe(true);
+  });
+
+  it('is made again when time alone has changed it', async () => {
+    const url = `${MEMBERLIST}?health=DEGRADED&id=us`;
+    const before = await app.inject(url);
+    clock.wall += 13 * DAY_MS;
+    const after = await app.inject({ url, headers: { 'if-none-match': String(before.headers.etag) } });
+    clock.wall = NOON;
+    expect([before.json(), after.json()]).toMatchObject([[], [{ id: 'us' }]]);
+  });
+});
+
+describe('a verdict', () => {
+  it('does not warn of a short-lived certificate while a third of its lifetime is left', () => {
+    const daily = (left: number) =>
+      member('a', { ...expiring(left), certificateIssuedAt: unixMillis(NOON - (1 - left) * DAY_MS) });
+    expect([0.5, 0.25].map((left) => verdictOf(daily(left))?.health)).toEqual(['HEALTHY', 'WARNING']);
+  });
+
+  it('warns of a cluster that people sign in to without the policy of the mesh', () => {
+    const local = member('eu', { isLocal: true, decoded: holding('a') });
+    expect(verdictOf(local, relayMember('us'))?.problems).toMatchObject([{ summary: 'no policy' }]);
+    expect(verdictOf(local, member('us'))?.health).toBe('HEALTHY');
+  });
+
+  it('hub and spoke: a spoke that reaches no other spoke finds all healthy, and names them in one sentence', () => {
+    const spokes = Array.from({ length: 30 }, (_, at) =>
+      member(`s${at}`, { reachability: 'indirect', via: nodeId('hub'), lastError: `no route to 10.0.0.${at}` }),
+    );
+    const members = [member('me', { isLocal: true }), member('hub'), ...spokes];
+    expect(countText(judged(members, NOON))).toBe('All 32 clusters are healthy');
+    expect(linksOf(...members)).toEqual([
+      'me reaches s0, s1, s2, s3, s4 and 25 more only through hub (for example: no route to 10.0.0.0)',
+    ]);
+  });
+
+  it('names the links that outbound members lack', () => {
+    const relays = [relayMember('eu', { isLocal: true }), relayMember('us', DEAD)];
+    expect(linksOf(...relays, outboundMember('a', ['eu', 'us']), outboundMember('b', ['eu', 'us']))).toEqual([
+      'a, b have no gossip link to us (the relay is down), only to eu',
+      'a, b have no control link to us (the relay is down), only to eu',
+    ]);
+    const bare = outboundMember('a', [], { decoded: { relays: [nodeId('eu')], hasAuthServer: false } });
+    expect(verdictOf(relayMember('eu'), bare)).toMatchObject({ health: 'HEALTHY', authServer: { status: 'NONE' } });
+  });
+});
+
+describe('a watch', () => {
+  function watching(query: object, ...members: readonly ShownMember[]) {
+    const [port, clock] = [new FakePort(), { wall: NOON }];
+    port.list = [];
+    const feed = new ChangeFeed({ port, epoch: 'e', now: () => unixMillis(clock.wall) });
+    for (const each of members) port.put(each);
+    const frames = new SharedFrames((event) =>
+      Buffer.from('member' in event ? `${event.type} ${event.member.id} ${event.member.verdict.health}` : ''),
+    );
+    const cursor = new WatchCursor({ feed, frames, query: parseMemberQuery(query), resumeAt: undefined });
+    const read = (): string[] => cursor.take(10_000).map(String).filter(Boolean);
+    const after = (days: number): string[] => {
+      clock.wall += days * DAY_MS;
+      feed.refresh();
+      return read();
+    };
+    read();
+    return { port, read, after };
+  }
+
+  it('gets an outbound member again when its relay fails, and when the mesh gains a second relay', () => {
+    const { port, read } = watching({ id: 'shop' }, relayMember('eu'), outboundMember('shop', ['eu']));
+    port.put(relayMember('us'));
+    expect(read()).toEqual(['MODIFIED shop WARNING']);
+    port.put(relayMember('eu', DEAD));
+    expect(read()).toEqual(['MODIFIED shop DEGRADED']);
+  });
+
+  it('gets the members that are behind when the local one holds new directives', () => {
+    const local = (checksum: string, version: number) =>
+      member('eu', { isLocal: true, version, decoded: holding(checksum) });
+    const { port, read } = watching({ policy: 'BEHIND' }, local('a', 1), member('us', { decoded: holding('a') }));
+    port.put(local('b', 2));
+    expect(read()).toEqual(['ADDED us WARNING']);
+  });
+
+  it('gets a member when time changes its verdict, and not before', () => {
+    const { after } = watching({}, member('us', expiring(40)));
+    expect([after(9), after(1), after(30)]).toEqual([[], ['MODIFIED us WARNING'], ['MODIFIED us DEGRADED']]);
+  });
+
+  it('gets a member when its certificate comes within the time of the filter', () => {
+    const { after } = watching({ certificateExpiresWithin: '60d' }, member('us', expiring(62)));
+    expect([after(1), after(1), after(1)]).toEqual([[], ['ADDED us HEALTHY'], []]);
+  });
+});
