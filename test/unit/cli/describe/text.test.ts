@@ -10,7 +10,7 @@ const minutesAgo = (minutes: number): string => new Date(NOON - minutes * 60_000
 const shown = (minutes: number): string => `${dateTime(new Date(NOON - minutes * 60_000))}, ${minutes}m ago`;
 
 /** The value of a line, without its name. */
-function valueOf(name: string, changes: Parameters<typeof listed>[1]): string | undefined {
+function valueOf(name: string, changes: Parameters<typeof judgedAlone>[1]): string | undefined {
   const line = descriptionLines(judgedAlone('prod-eu', changes), [], PLAIN).find((text) => text.startsWith(`${name}:`));
   return line?.slice(name.length + 1).trim();
 }

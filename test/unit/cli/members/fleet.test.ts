@@ -22,8 +22,31 @@ describe('muster members', () => {
 
   it('says on a terminal what is wrong', () => {
     const person = { names: ['bob'], roles: new Map([['eu', 'admin']]) };
-    expect(membersTable(LIST, { wide: false, width: 100, color: false, person })).toMatchInlineSnapshot();
-    expect([...detailLines(LIST.members), countLine(LIST)].map(({ text }) => text)).toMatchInlineSnapshot();
+    expect(membersTable(LIST, { wide: false, width: 100, color: false, person })).toMatchInlineSnapshot(`
+      [
+        "NAME   HEALTH    API SERVER  SIGN-IN  KUBERNETES           ROLE   PROBLEM",
+        "ap     DEGRADED  READY       down     v1.30.2-eks-db838b0  -      sign-in down",
+        "eu *   HEALTHY   READY       ok       v1.31.4              admin  -",
+        "lab    STOPPED   -           -        -                    -      stopped",
+        "old    FAILED    -           -        -                    -      agent down, certificate expired",
+        "shop   DEGRADED  READY       failing  v1.31.4              -      no control link",
+        "spoke  HEALTHY   READY       ok       v1.31.4              -      -",
+        "us     WARNING   READY       ok       v1.30.10             -      certificate expires in 12d, polic…",
+      ]
+    `);
+    expect([...detailLines(LIST.members), countLine(LIST)].map(({ text }) => text)).toMatchInlineSnapshot(`
+      [
+        "ap: its auth server is unreachable: connection refused",
+        "old: its agent does not respond",
+        "old: its certificate expired on 2026-11-20",
+        "shop has no control link to any relay",
+        "lab: its agent was shut down",
+        "us: its certificate expires on 2026-12-03",
+        "us: it holds other directives than eu",
+        "eu reaches spoke only through us (connection refused)",
+        "7 clusters: 2 healthy, 1 failed, 2 degraded, 1 with warnings, 1 stopped.",
+      ]
+    `);
   });
 
   it('does not say that all are healthy while one has stopped', () => {
