@@ -1,5 +1,5 @@
 import { countText } from '../../http/api/model/fleet.ts';
-import { linkSentences } from '../../http/api/model/links.ts';
+import { causeText, linkSentences } from '../../http/api/model/links.ts';
 import { firstOf } from '../../http/api/model/relays.ts';
 import type { BrokenLink } from '../../http/api/model/verdict.ts';
 import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
@@ -24,27 +24,36 @@ interface Line {
   readonly style: Style;
 }
 
+interface Group {
+  readonly severity: BrokenLink['severity'];
+  readonly message: string;
+  readonly ids: string[];
+  readonly causes: Set<string>;
+}
+
 /** The problems and broken links of members, the worst first. Members with the same problem share a line. */
 export function detailLines(members: readonly JudgedListedMember[]): readonly Line[] {
-  const groups = new Map<string, { readonly severity: BrokenLink['severity']; readonly ids: string[] }>();
-  for (const { id, verdict } of members) {
+  const groups = new Map<string, Group>();
+  for (const { id, verdict, lastError } of members) {
     for (const { kind, severity, message } of verdict.problems) {
       if (kind === 'link') continue;
-      const group = groups.get(message) ?? { severity, ids: [] };
+      const group = groups.get(`${severity} ${message}`) ?? { severity, message, ids: [], causes: new Set() };
       group.ids.push(id);
-      groups.set(message, group);
+      if (lastError !== undefined && (kind === 'failed' || kind === 'suspected')) group.causes.add(lastError);
+      groups.set(`${severity} ${message}`, group);
     }
   }
   const unchecked = members.filter(
     ({ peerState, verdict }) => peerState !== 'DEAD' && verdict.authServer.status === 'UNKNOWN',
   );
   if (unchecked.length > 0) {
-    groups.set('whether sign-in works is unknown', { severity: 'info', ids: unchecked.map(({ id }) => id) });
+    const ids = unchecked.map(({ id }) => id);
+    groups.set('', { severity: 'info', message: 'whether sign-in works is unknown', ids, causes: new Set() });
   }
   const found = [
-    ...Array.from(groups, ([message, { severity, ids }]) => ({
+    ...Array.from(groups.values(), ({ severity, message, ids, causes }) => ({
       severity,
-      text: `${firstOf(ids, MAX_NAMED)}: ${message}`,
+      text: `${firstOf(ids, MAX_NAMED)}: ${message}${causeText(causes)}`,
     })),
     ...linkSentences(members.flatMap(({ verdict }) => verdict.brokenLinks)),
   ];

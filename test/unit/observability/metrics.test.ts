@@ -151,7 +151,16 @@ describe('the metrics of a node', () => {
       'muster_member_left{member="c"}': '1',
       'muster_cluster_api_ready{member="a"}': '1',
       'muster_cluster_api_ready{member="b"}': '0',
+      'muster_member_info{member="a",kubernetes_version="",muster_version=""}': '1',
+      'muster_member_info{member="b",kubernetes_version="",muster_version=""}': '1',
+      'muster_member_info{member="c",kubernetes_version="",muster_version=""}': '1',
       'muster_peer_certificate_expiry_timestamp_seconds{member="b"}': '1',
+    });
+    const upgraded = { isAuthReady: false, kubernetesVersion: 'v1.31.4', musterVersion: '0.2.0' };
+    metrics.observe(() => ({ ...figures(), each: figures().each.map((each) => Object.assign(each, upgraded)) }));
+    expect(await named()).toMatchObject({
+      'muster_cluster_auth_ready{member="a"}': '0',
+      'muster_member_info{member="a",kubernetes_version="v1.31.4",muster_version="0.2.0"}': '1',
     });
     metrics.observe(() => ({ ...figures(), each: [] }));
     expect(await named()).toEqual({});

@@ -83,11 +83,16 @@ export function linkSentences(links: readonly BrokenLink[]): readonly LinkSenten
     if (reason !== undefined) group.reasons.add(reason);
     groups.set(key, group);
   }
-  const sentences = [...groups.values()].map(({ link, members, reasons: [reason, other] }) => {
-    const cause = reason === undefined ? '' : ` (${other === undefined ? '' : 'for example: '}${reason})`;
-    return { severity: link.severity, text: sentenceOf(link, members, cause) };
-  });
+  const sentences = [...groups.values()].map(({ link, members, reasons }) => ({
+    severity: link.severity,
+    text: sentenceOf(link, members, causeText(reasons)),
+  }));
   return (['error', 'warning', 'info'] as const).flatMap((one) => sentences.filter(({ severity }) => severity === one));
+}
+
+/** One of several causes, in parentheses after a blank. Empty if there is none. */
+export function causeText([cause, other]: ReadonlySet<string>): string {
+  return cause === undefined ? '' : ` (${other === undefined ? '' : 'for example: '}${cause})`;
 }
 
 function sentenceOf(

@@ -5,7 +5,6 @@ import { HttpError, type HttpErrorCode } from '../../middleware/errors.ts';
 import { API_STATUSES, apiStatusOf, type ShownApiStatus } from './api-server.ts';
 import type { JudgedMember } from './fleet.ts';
 import { type Filters, filterEntries, parseFilters, passes } from './member-filters.ts';
-import type { ShownMember } from './port.ts';
 
 export type PeerState = MemberView['state'];
 
@@ -75,20 +74,16 @@ export function selected(members: readonly JudgedMember[], query: MemberQuery): 
   return isUnfiltered(query) ? members : members.filter((member) => matches(member, query));
 }
 
-export function matching(members: readonly ShownMember[], query: MemberQuery): readonly ShownMember[] {
-  return members.filter((member) => matchesRecord(member, query));
-}
-
-export function matches(member: JudgedMember, query: MemberQuery): boolean {
-  return matchesRecord(member, query) && passes(query.filters ?? {}, member.verdict, member.decoded);
-}
-
-function matchesRecord(member: ShownMember, { selector, ids, states, apiStatuses }: MemberQuery): boolean {
+export function matches(
+  member: JudgedMember,
+  { selector, ids, states, apiStatuses, filters = {} }: MemberQuery,
+): boolean {
   return (
     (ids.size === 0 || ids.has(member.id)) &&
     (states.length === 0 || states.includes(member.state)) &&
     (apiStatuses.length === 0 || apiStatuses.includes(apiStatusOf(member))) &&
-    selects(selector, member.decoded.labels)
+    selects(selector, member.decoded.labels) &&
+    passes(filters, member.verdict, member.decoded)
   );
 }
 
