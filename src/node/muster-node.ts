@@ -11,6 +11,7 @@ import type { BootstrapTarget } from '../gossip/input.ts';
 import type { MemberView, NodeStatus } from '../gossip/view.ts';
 import { Turns } from '../net/turns.ts';
 import type { JournalEntry } from '../observability/journal.ts';
+import type { Validity } from '../security/certificate.ts';
 import type { Directive } from '../store/directive.ts';
 import type { Directives } from '../store/directive-set.ts';
 import { METADATA_RULES } from '../wire/replica-metadata.ts';
@@ -112,7 +113,8 @@ export class MusterNode {
       input: (input) => this.#driver.take(input),
     });
     const turns = tls?.turns ?? new Turns();
-    this.#events = new NodeEvents({ ...shared, id: this.id, metrics, turns, bootstrap, peers: this.#peers });
+    const parts = { bootstrap, peers: this.#peers, signing: this.#signing };
+    this.#events = new NodeEvents({ ...shared, id: this.id, metrics, turns, ...parts });
     this.#events.onMemberChanged(() => this.#keeper?.changed());
     this.#left = new Promise((resolve) => {
       this.#resolveLeft = resolve;
@@ -190,6 +192,11 @@ export class MusterNode {
   /** Why this node does not reach a member that is indirect, suspected or dead. Safe to print. */
   lastErrorOf(member: MemberView | undefined): string | undefined {
     return this.#peers.lastErrorOf(member);
+  }
+
+  /** Of the certificate of a member, within that of its CA. Undefined in plaintext. */
+  certificateOf(id: NodeId): Validity | undefined {
+    return this.#signing?.verifier.validityOf(id);
   }
 
   /**
