@@ -121,11 +121,11 @@ export class Calls {
     return took;
   }
 
-  /** No process listens at the address, so the machine refuses the connection. */
+  /** No process listens at the address, so the machine refuses the connection, or its load balancer closes it. */
   #refuse({ host, life, call }: Caller, target: Host): void {
     const travel = this.#setup.network.send(target, host, RESET_BYTES);
-    if (travel !== undefined)
-      this.#setup.later(travel, () => this.#conclude(host, life, call, failure(call, 'connection_refused')));
+    const reason = target.hasBalancer ? 'closed' : 'connection_refused';
+    if (travel !== undefined) this.#setup.later(travel, () => this.#conclude(host, life, call, failure(call, reason)));
   }
 
   #request(caller: Caller, target: Host, effect: Send): void {

@@ -81,6 +81,8 @@ export class Host {
   role: Role;
   /** It is one of the replicas of a member, and advertises the address of their balancer. */
   isReplica = false;
+  /** A load balancer accepts and then closes the connections that the host would refuse. */
+  hasBalancer = false;
   readonly region: string;
   readonly clock: NodeClock;
   readonly join: readonly string[];

@@ -19,6 +19,8 @@ export type Action =
   | { readonly kind: 'pause' | 'resume' | 'leave' | 'relabel'; readonly host: string }
   /** The machine refuses connections while the node runs, like a load balancer before a node that is not ready. */
   | { readonly kind: 'refuse'; readonly host: string }
+  /** A load balancer stands before the host: it accepts and then closes the connections that the host would refuse. */
+  | { readonly kind: 'balancer'; readonly host: string }
   /** Sets the wall clock of a running node, in ms relative to the true time. */
   | { readonly kind: 'clock'; readonly host: string; readonly ahead: number }
   /** Adds a node on a new host. */

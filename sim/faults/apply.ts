@@ -69,6 +69,9 @@ export function apply(world: World, action: Action, { join }: ApplyOptions): voi
     case 'refuse':
       world.refuse(action.host);
       break;
+    case 'balancer':
+      if (world.hosts.has(action.host)) world.host(action.host).hasBalancer = true;
+      break;
     case 'isolate':
       isolate(world, action);
       break;

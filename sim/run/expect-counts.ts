@@ -9,8 +9,9 @@ import { type ExpectationCheck, type Expected, membersOf, seconds, TOO_LATE } fr
 
 export function neverJudge(
   expectation: Extract<Expectation, { kind: 'never' }>,
-  { nodes }: Expected,
+  { world, nodes }: Expected,
 ): ExpectationCheck {
+  const { from: begin = 0 } = expectation;
   const who = membersOf(expectation.hosts, nodes);
   const by = expectation.by === undefined ? () => true : membersOf(expectation.by, nodes);
   const state = expectation.state === 'dead' ? 'DEAD' : 'SUSPECTED_DEAD';
@@ -18,11 +19,13 @@ export function neverJudge(
   return {
     expectation,
     stepped(step) {
-      for (const { id, to, left } of changesOf(step)) {
-        if (to === state && !left && who(id) && by(step.host.name)) seen.add(step, `${id} was ${state}`);
+      if (step.at < begin) return;
+      for (const { id, from, to, left } of changesOf(step)) {
+        const isOld = begin > 0 && from === to;
+        if (to === state && !isOld && !left && who(id) && by(step.host.name)) seen.add(step, `${id} was ${state}`);
       }
     },
-    verdict: () => ({ met: seen.count === 0, seen: seen.text }),
+    verdict: () => (world.now < begin ? TOO_LATE : { met: seen.count === 0, seen: seen.text }),
   };
 }
 

@@ -12,6 +12,7 @@ const SIMPLE = [
   'leave',
   'relabel',
   'refuse',
+  'balancer',
   'join',
   'replica',
   'misadvertise',

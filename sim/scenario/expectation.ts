@@ -29,8 +29,14 @@ type Condition =
    * alive.
    */
   | { readonly kind: 'agreed'; readonly within: Millis; readonly after: Verb }
-  /** No node, or none of `by`, ever shows one of `hosts` in this state. Graceful leaves do not count. */
-  | { readonly kind: 'never'; readonly state: 'dead' | 'suspected'; readonly hosts: HostSet; readonly by?: HostSet }
+  /** No node, or none of `by`, ever puts one of `hosts` into this state. Graceful leaves do not count, nor do changes before `from`. */
+  | {
+      readonly kind: 'never';
+      readonly state: 'dead' | 'suspected';
+      readonly hosts: HostSet;
+      readonly by?: HostSet;
+      readonly from?: Millis;
+    }
   /** Maximum number of times that a running node is shown in this state, counted once per member and version. */
   | { readonly kind: 'false'; readonly what: 'deaths' | 'suspicions'; readonly atMost: number }
   /** At this time all live nodes, or those of `by`, show `hosts` in this state. */
@@ -92,7 +98,8 @@ function parseKind(words: Words): Condition {
     case 'never': {
       const state = words.choice(['dead', 'suspected']);
       const hosts = fixedHosts(words);
-      return { kind, state, hosts, ...observers(words) };
+      const by = observers(words);
+      return { kind, state, hosts, ...by, ...(words.takeIf('from') ? { from: words.duration('a time') } : {}) };
     }
     case 'shown': {
       const state = words.choice(['healthy', 'suspected', 'dead']);
