@@ -70,7 +70,7 @@ export const bounds: CheckerFactory = (world) => {
   function noteReports({ life, input }: Step): void {
     if (!('message' in input && 'delta' in input.message)) return;
     for (const { id, state } of input.message.delta) {
-      if (state !== 'DEAD' || life.core.record(id)?.state !== 'SUSPECTED_DEAD') continue;
+      if (state === 'HEALTHY' || life.core.record(id)?.state !== 'SUSPECTED_DEAD') continue;
       reports.set(life, (reports.get(life) ?? new Map<NodeId, number>()).set(id, world.now));
     }
   }

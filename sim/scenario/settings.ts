@@ -5,7 +5,9 @@ import { callTimeout, DEFAULT_GOSSIP_CONFIG, type GossipConfig } from '../../src
 import { Expected, type Words } from './words.ts';
 
 /** The protocol settings that a scenario can change. */
-export type Settings = Partial<Omit<GossipConfig, 'mesh' | 'signed' | 'replicated' | 'allowedRelays'>> & {
+export type Settings = Partial<
+  Omit<GossipConfig, 'mesh' | 'signed' | 'replicated' | 'allowedRelays' | 'earlyVerdicts'>
+> & {
   /** The deadline of a call. Default: the gossip interval. */
   readonly rpcTimeout?: Millis;
 };

@@ -26,6 +26,11 @@ export interface GossipConfig {
    * suspicion timeout.
    */
   readonly deadThreshold: number;
+  /**
+   * Confirmed failures lead to early verdicts, and recoveries postpone deaths (docs/protocol/failure-detection.md). Absent only in the
+   * recordings of releases without these rules, which so replay as they ran.
+   */
+  readonly earlyVerdicts?: true;
   /** How long a member that was reported DEAD stays in the memberlist. Default 7 days. */
   readonly deadRetention: Millis;
   /** How long a member that left gracefully stays in the memberlist. Default 7 days. */
@@ -69,6 +74,7 @@ export const DEFAULT_GOSSIP_CONFIG: GossipConfig = Object.freeze({
   gossipInterval: millis(1_000),
   stalenessThreshold: 5,
   deadThreshold: 10,
+  earlyVerdicts: true,
   deadRetention: millis(7 * DAY),
   leftRetention: millis(7 * DAY),
   tombstoneTtl: millis(8 * DAY),

@@ -12,6 +12,7 @@ import { Context } from './context.ts';
 import { DirectiveGossip } from './directive-gossip.ts';
 import type { DirectiveOutcome } from './directive-messages.ts';
 import { DirectiveTable } from './directive-table.ts';
+import { EarlyVerdicts } from './early-verdicts.ts';
 import type { Effect } from './effect.ts';
 import { Exchanges } from './exchanges.ts';
 import { FailureDetector } from './failure-detector.ts';
@@ -31,6 +32,7 @@ import { OwnRecord } from './own-record.ts';
 import { chooseCandidate } from './reconnect.ts';
 import { RelayLinks } from './relay-links.ts';
 import { RelayedMembers } from './relayed-members.ts';
+import { Remembered } from './remembered.ts';
 import { type MetadataRules, Replica } from './replica.ts';
 import type { Roster } from './roster.ts';
 import { NO_RELAYS, type RelayRules } from './routes.ts';
@@ -79,6 +81,7 @@ export class GossipCore {
   readonly #table: MemberTable;
   readonly #membership: Membership;
   readonly #detector: FailureDetector;
+  readonly #early: EarlyVerdicts;
   readonly #contacts: Contacts;
   readonly #own: OwnRecord;
   /** Undefined unless this node is one of several replicas, like {@link #siblings}. */
@@ -96,14 +99,13 @@ export class GossipCore {
   readonly #held: DirectiveTable;
   readonly #directives: DirectiveGossip;
   readonly #handshakes: Handshakes;
-  readonly #remembered: readonly MemberRecord[];
-  readonly #localDeaths: LocalDeaths;
+  readonly #remembered: Remembered;
   #cycleDueAt: Millis;
   /** A replica was asked to leave. It gossips until its process ends, since peers may still send it changes for its siblings. */
   #isStopping = false;
 
   constructor(setup: CoreSetup) {
-    const { config, identity, random, bootstrap, formerVersion, remembered = [], localDeaths, known, now } = setup;
+    const { config, identity, random, bootstrap, formerVersion, known, now } = setup;
     // Each part uses only those above it.
     this.#context = new Context(identity.id, config, random, now);
     const queue = new BroadcastQueue(this.#context);
@@ -111,6 +113,7 @@ export class GossipCore {
     this.#table = new MemberTable(this.#context, identity, rules, known);
     this.#membership = new Membership(this.#context, this.#table, queue);
     this.#detector = new FailureDetector(this.#context, this.#table, this.#membership);
+    this.#early = new EarlyVerdicts(this.#context, this.#table, this.#membership, this.#detector);
     this.#contacts = new Contacts(this.#context, this.#table, this.#detector);
     this.#own = new OwnRecord(this.#context, identity, formerVersion);
     if (config.replicated === true) {
@@ -140,6 +143,7 @@ export class GossipCore {
       ...parts,
       directives: this.#directives,
       detector: this.#detector,
+      early: this.#early,
       contacts: this.#contacts,
       replica: this.#replica,
       messages,
@@ -149,11 +153,10 @@ export class GossipCore {
       broadcasts: this.#broadcasts,
       joiner: this.#joiner,
       gracefulLeave: this.#gracefulLeave,
-      prober: new IndirectProbes(this.#context, this.#table, this.#detector, this.#contacts, this.#exchanges),
+      prober: new IndirectProbes({ ...parts, detector: this.#detector, early: this.#early, contacts: this.#contacts }),
     });
     if (setup.revocations !== undefined) this.#membership.revoke(setup.revocations);
-    this.#remembered = remembered;
-    this.#localDeaths = localDeaths ?? new Map();
+    this.#remembered = new Remembered(this.#context, this.#membership, this.#detector, setup);
     // A random start keeps nodes that start together from gossiping in step.
     this.#cycleDueAt = millis(now.monotonic + config.gossipInterval * random.fraction());
   }
@@ -213,7 +216,7 @@ export class GossipCore {
     switch (input.kind) {
       case 'start':
         this.#membership.setOwn(this.#own.record);
-        this.#restore();
+        this.#remembered.restore();
         this.#joiner.tryDue();
         this.#siblings?.tryDue();
         break;
@@ -388,12 +391,19 @@ export class GossipCore {
       case 'suspicionTimeout':
         this.#detector.suspicionTimedOut(task.id, task.since);
         break;
+      case 'checkSuspect':
+        if (this.#early.watchSuspect(task.id, task.since)) this.#handshakes.contact(task.id);
+        break;
+      case 'earlyVerdict':
+        this.#early.review(task.id);
+        break;
       case 'confirmDeath':
+        this.#early.review(task.id);
         // Must not wait, however many are due: it may be the only way for a live member to hear of a false report in time.
         if (this.#detector.suspicion(task.id, task.since) !== undefined) this.#handshakes.contact(task.id);
         break;
       case 'recall':
-        this.#detector.recall(this.#remembered, this.#localDeaths);
+        this.#remembered.recall();
         break;
       case 'retire':
         this.#membership.retire(task.id, task.since);
@@ -416,14 +426,6 @@ export class GossipCore {
     this.#replica?.review();
     const renewed = this.#own.renew();
     if (renewed !== undefined) this.#membership.setOwn(renewed);
-  }
-
-  /** Lists the dead members of the snapshot. The others have until the suspicion threshold to appear by themselves. */
-  #restore(): void {
-    this.#membership.restoreDead(this.#remembered);
-    if (this.#remembered.length === 0) return;
-    const { stalenessThreshold, gossipInterval } = this.#context.config;
-    this.#context.plan(stalenessThreshold * gossipInterval, { kind: 'recall' });
   }
 
   #update(metadata: Uint8Array): void {

@@ -1,6 +1,7 @@
 import type { Millis, NodeId, UnixMillis } from '../base/brands.ts';
 import type { Digest, MemberRecord } from '../store/record.ts';
 import type { Context } from './context.ts';
+import type { HandshakeFailure } from './input.ts';
 import { type Liveness, listsAsAlive, REFUSED_WEIGHT, refutationTime, suspicionTime } from './liveness.ts';
 import type { LocalDeaths, MemberTable } from './member-table.ts';
 import type { Membership } from './membership.ts';
@@ -120,7 +121,10 @@ export class FailureDetector {
    * @param peer undefined if the sender is not a known member
    */
   markAlive(peer: Peer | undefined): void {
-    if (peer !== undefined) this.#clearFailures(peer);
+    if (peer !== undefined) {
+      this.#membership.noteSignOfLife(peer.id);
+      this.#clearFailures(peer);
+    }
     this.#heardFromPeer = true;
     this.#lastContact = this.#context.now.wall;
     if (this.#silentCycles === 0) return;
@@ -161,6 +165,7 @@ export class FailureDetector {
     const refusalsCount = this.cyclesUnsynced <= 1 || !this.#heardFromPeer;
     const missed = this.#context.isOverloaded ? OVERLOADED_WEIGHT : 1;
     for (const peer of this.#watched.values()) {
+      if (!this.#heardFromPeer) peer.outage = undefined;
       if (peer.pending === 0) continue;
       const failed = peer.pending * (refusalsCount && peer.refusal === 'telling' ? REFUSED_WEIGHT : missed);
       peer.failures += failed;
@@ -177,7 +182,10 @@ export class FailureDetector {
     this.#voidBefore = this.#context.cycle;
     this.#heardFromPeer = false;
     for (const peer of this.#watched.values()) peer.pending = 0;
-    for (const peer of this.#table.peers.values()) this.#membership.restartSuspicion(peer);
+    for (const peer of this.#table.peers.values()) {
+      peer.outage = undefined;
+      this.#membership.restartSuspicion(peer);
+    }
   }
 
   /** Ends a suspicion: the member is DEAD if a peer has reported that, otherwise this node contacts it in every cycle. */
@@ -185,8 +193,8 @@ export class FailureDetector {
     const peer = this.#table.peers.get(id);
     const suspicion = this.suspicion(id, since);
     if (peer === undefined || suspicion === undefined) return;
-    if (suspicion.diedAt !== undefined) this.#membership.accuse(id, 'DEAD', suspicion.diedAt);
-    else this.watch(peer);
+    if (suspicion.diedAt === undefined) this.watch(peer);
+    else if (!this.#membership.recoveries.postponeDeath(peer)) this.#membership.accuse(id, 'DEAD', suspicion.diedAt);
   }
 
   /** A handshake that this node started with a member has succeeded. */
@@ -201,13 +209,23 @@ export class FailureDetector {
    *
    * @returns true if this confirms its death: a peer has reported it, the member has not refuted it, and no process listens at its address
    */
-  confirmsDeath(peer: Peer, refused: boolean): boolean {
-    peer.noteFailure(refused);
+  confirmsDeath(peer: Peer, reason: HandshakeFailure): boolean {
+    peer.noteFailure(reason === 'connection_refused' || reason === 'closed');
+    // A load balancer, or a busy agent, may close some connections and accept others. So indirect probes must fail too.
+    if (reason === 'closed') return false;
     const { id, liveness, refusal } = peer;
     if (refusal !== 'telling' || liveness.state !== 'suspect' || liveness.diedAt === undefined) return false;
-    if (this.#mayStillRefute(peer)) return false;
+    if (this.#mayStillRefute(peer) || this.#membership.recoveries.postponeDeath(peer)) return false;
     this.#membership.accuse(id, 'DEAD', liveness.diedAt);
     return true;
+  }
+
+  /** Reports what this node has found itself, after so many failed cycles. */
+  report(peer: Peer, state: 'SUSPECTED_DEAD' | 'DEAD', failures = peer.failures + peer.pending): void {
+    // This order keeps the member from being shown HEALTHY between the local verdict and the report.
+    this.#membership.accuse(peer.id, state);
+    this.#clearLocalVerdict(peer);
+    this.#context.report({ kind: 'accused', id: peer.id, state, failures });
   }
 
   /** The suspicion of a member, if it has not ended or restarted since then. */
@@ -248,17 +266,15 @@ export class FailureDetector {
     if (peer.awaitsProbe || !this.#table.routes.isJudged(peer.id)) return;
     // An outbound node reports nothing: of hundreds of sites, some always have a poor line.
     const certain = this.#table.routes.isOutbound ? 0 : peer.failures - peer.silentFailures;
-    const mayBeDead = !this.#mayStillRefute(peer);
+    const mayBeDead =
+      peer.failures >= deadThreshold && !this.#mayStillRefute(peer) && !this.#membership.recoveries.postponeDeath(peer);
     const state = certain >= deadThreshold && held !== 'HEALTHY' && mayBeDead ? 'DEAD' : 'SUSPECTED_DEAD';
     const shown = this.#table.shown(peer.id);
     // A report must change the held state, and needs a cycle in which this node heard from a peer.
     const isNews = held !== undefined && held !== 'DEAD' && held !== state;
     if (certain >= stalenessThreshold && isNews && this.#heardFromPeer) {
-      // This order keeps the member from being shown HEALTHY between the local verdict and the report.
-      this.#membership.accuse(peer.id, state);
-      this.#clearLocalVerdict(peer);
-      this.#context.report({ kind: 'accused', id: peer.id, state, failures: certain });
-    } else if (peer.failures >= deadThreshold && shown !== 'DEAD' && mayBeDead) {
+      this.report(peer, state, certain);
+    } else if (shown !== 'DEAD' && mayBeDead) {
       this.#judgeLocally(peer, 'DEAD');
     } else if (peer.failures >= stalenessThreshold && shown === 'HEALTHY') {
       this.#judgeLocally(peer, 'SUSPECTED_DEAD');

@@ -5,12 +5,13 @@ import type { Contacts } from './contacts.ts';
 import type { Context } from './context.ts';
 import { isJoin } from './direct-broadcast.ts';
 import type { DirectiveGossip } from './directive-gossip.ts';
+import type { EarlyVerdicts } from './early-verdicts.ts';
 import type { ProbeResult } from './event.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import type { FailureDetector } from './failure-detector.ts';
 import type { GracefulLeave } from './graceful-leave.ts';
 import type { IndirectProbes } from './indirect-probes.ts';
-import type { CallId, ExchangeFailure, ExchangeId } from './input.ts';
+import type { CallId, ExchangeFailure, ExchangeId, HandshakeFailure } from './input.ts';
 import type { Intake } from './intake.ts';
 import type { Joiner } from './joiner.ts';
 import type { LinkBroadcasts } from './link-broadcasts.ts';
@@ -25,12 +26,11 @@ import type { Replica } from './replica.ts';
 /** Maximum number of heartbeats in a handshake: one per bucket, and up to two before the buckets are compared. */
 const MAX_ROUNDS = BUCKETS + 2;
 
-type HandshakeFailure = ExchangeFailure | 'wrong_peer' | 'wrong_mesh';
-
 interface Parts {
   readonly context: Context;
   readonly table: MemberTable;
   readonly detector: FailureDetector;
+  readonly early: EarlyVerdicts;
   readonly contacts: Contacts;
   readonly own: OwnRecord;
   readonly replica: Replica | undefined;
@@ -54,6 +54,7 @@ export class Handshakes {
   readonly #context: Context;
   readonly #table: MemberTable;
   readonly #detector: FailureDetector;
+  readonly #early: EarlyVerdicts;
   readonly #contacts: Contacts;
   readonly #own: OwnRecord;
   readonly #replica: Replica | undefined;
@@ -72,6 +73,7 @@ export class Handshakes {
     this.#context = parts.context;
     this.#table = parts.table;
     this.#detector = parts.detector;
+    this.#early = parts.early;
     this.#contacts = parts.contacts;
     this.#own = parts.own;
     this.#replica = parts.replica;
@@ -158,6 +160,8 @@ export class Handshakes {
     } else if (!expected) {
       this.#fail(exchange, 'wrong_peer', message.source);
     } else {
+      if (!exchange.answered && exchange.purpose.kind === 'gossip')
+        this.#early.responded(message.source, this.#context.now.monotonic - exchange.startedAt);
       exchange.answered = true;
       this.#afterHeartbeat(exchange, message);
       if (!this.#gracefulLeave.hasStarted) this.#directives.compare(exchange.address, message);
@@ -307,18 +311,18 @@ export class Handshakes {
       reason,
       isReconnect,
     });
-    if (purpose.kind === 'gossip') this.#countFailure(exchange, reason === 'connection_refused');
+    if (purpose.kind === 'gossip') this.#countFailure(exchange, reason);
     this.#conclude(exchange, undefined, reason);
   }
 
   /** A failure counts against a peer only in a regular handshake, without any answer, and if the peer still has that address. */
-  #countFailure({ peer, address, answered, cycle, startedAt, check }: Exchange, refused: boolean): void {
+  #countFailure({ peer, address, answered, cycle, startedAt, check }: Exchange, reason: HandshakeFailure): void {
     if (peer === undefined || answered || this.#detector.isVoid(cycle)) return;
     const known = this.#table.peers.get(peer);
     const moved = this.#table.store.live.get(peer)?.address !== address;
     if (known === undefined || moved || !this.#table.routes.isJudged(peer)) return;
     if (!this.#table.routes.isDirect(peer)) this.#relayed.failed(known, cycle, startedAt);
-    else if (!this.#detector.confirmsDeath(known, refused))
+    else if (!this.#detector.confirmsDeath(known, reason))
       this.#prober.failed(check ?? this.#prober.check(known, cycle, startedAt));
   }
 

@@ -2,6 +2,7 @@ import type { Millis, NodeId } from '../base/brands.ts';
 import { sample } from '../base/random.ts';
 import type { Contacts } from './contacts.ts';
 import type { Context } from './context.ts';
+import type { EarlyVerdicts } from './early-verdicts.ts';
 import type { ProbeResult } from './event.ts';
 import type { Exchanges } from './exchanges.ts';
 import type { FailureDetector } from './failure-detector.ts';
@@ -20,6 +21,15 @@ const MAX_SERVED = 64;
 /** The same for a single peer, so that it can not take the capacity of the others. An honest one contacts 11 peers in a cycle at most. */
 const MAX_SERVED_PER_PEER = 12;
 
+interface Parts {
+  readonly context: Context;
+  readonly table: MemberTable;
+  readonly detector: FailureDetector;
+  readonly early: EarlyVerdicts;
+  readonly contacts: Contacts;
+  readonly exchanges: Exchanges;
+}
+
 /**
  * Indirect probes (docs/protocol/failure-detection.md, "Failed handshakes"; SWIM, section 3.1). Before a failed handshake counts, the node
  * asks peers whether they reach the member. If one does, the link is at fault and not the member. If the member has failed before, the
@@ -29,21 +39,17 @@ export class IndirectProbes {
   readonly #context: Context;
   readonly #table: MemberTable;
   readonly #detector: FailureDetector;
+  readonly #early: EarlyVerdicts;
   readonly #contacts: Contacts;
   readonly #exchanges: Exchanges;
   /** The probes that this node is making for peers, with the peer that waits for the result. */
   readonly #served = new Map<CallId, NodeId>();
 
-  constructor(
-    context: Context,
-    table: MemberTable,
-    detector: FailureDetector,
-    contacts: Contacts,
-    exchanges: Exchanges,
-  ) {
+  constructor({ context, table, detector, early, contacts, exchanges }: Parts) {
     this.#context = context;
     this.#table = table;
     this.#detector = detector;
+    this.#early = early;
     this.#contacts = contacts;
     this.#exchanges = exchanges;
   }
@@ -76,6 +82,7 @@ export class IndirectProbes {
     // One success is enough: later results change nothing.
     if (check.reachedBy !== undefined) return;
     if (result === 'reached') check.reachedBy = prober;
+    else if (prober !== undefined && this.#hasTried(prober, check)) check.isConfirmed = true;
     if (check.failed) this.#decide(check);
   }
 
@@ -99,10 +106,21 @@ export class IndirectProbes {
     this.#answer(call, result);
   }
 
+  /**
+   * A peer whose probe fails stays silent for a whole deadline, so that nobody can scan ports through it. An earlier response means that it
+   * has not tried: it lacks the capacity, or does not know the member.
+   */
+  #hasTried(prober: NodeId, { askedAt }: ProbeRound): boolean {
+    const { now, config } = this.#context;
+    const isInTouch = this.#table.connected.has(prober) && this.#table.isResponding(prober);
+    return isInTouch && now.monotonic - askedAt >= config.gossipInterval / 2;
+  }
+
   #begin(most: number, about: Pick<ProbeRound, 'peer' | 'cycle' | 'startedAt' | 'isProbeOnly'>): ProbeRound {
     const target = about.peer.id;
     const probers = this.#probers(target, most);
-    const check: ProbeRound = { ...about, pending: probers.length, failed: false, reachedBy: undefined };
+    const askedAt = this.#context.now.monotonic;
+    const check: ProbeRound = { ...about, askedAt, pending: probers.length, failed: false, reachedBy: undefined };
     for (const prober of probers) this.#exchanges.probe(prober, { kind: 'ask', check }, { target });
     return check;
   }
@@ -147,15 +165,19 @@ export class IndirectProbes {
     this.#context.emit({ kind: 'answerProbe', call, message });
   }
 
-  #decide({ peer, cycle, startedAt, pending, reachedBy, isProbeOnly }: ProbeRound): void {
+  #decide(check: ProbeRound): void {
+    const { peer, cycle, startedAt, pending, reachedBy, isProbeOnly } = check;
     const address = this.#table.store.live.get(peer.id)?.address;
     if (this.#table.peers.get(peer.id) !== peer || address === undefined) return;
     if (reachedBy === undefined) {
-      if (pending === 0) this.#detector.failed(peer, cycle, startedAt);
+      if (pending > 0) return;
+      this.#detector.failed(peer, cycle, startedAt);
+      this.#early.failed(check);
       return;
     }
     this.#detector.markAlive(peer);
     this.#contacts.ended(peer.id);
+    peer.reachedBy = reachedBy;
     if (isProbeOnly) return;
     this.#table.setIndirect(peer, true);
     // A later handshake may have succeeded.

@@ -15,6 +15,9 @@ export type CallId = number;
  */
 export type ExchangeFailure = 'connection_refused' | 'closed' | 'unreachable' | 'timeout' | 'refused' | 'bad_answer';
 
+/** Why a handshake has failed: its call has, or the response is from another node or mesh. */
+export type HandshakeFailure = ExchangeFailure | 'wrong_peer' | 'wrong_mesh';
+
 /** Everything that can happen to a node. The same inputs in the same order and at the same times replay a run exactly. */
 export type Input =
   /** The first input, sent exactly once. */

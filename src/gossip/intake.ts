@@ -86,7 +86,9 @@ export class Intake {
 
   /** @param answer the new own record, if there is one */
   answerClaim(answer: MemberRecord | undefined): void {
-    if (answer !== undefined) this.#membership.setOwn(answer);
+    if (answer === undefined) return;
+    this.#membership.recoveries.note();
+    this.#membership.setOwn(answer);
   }
 
   /**

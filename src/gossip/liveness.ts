@@ -1,6 +1,6 @@
 import { type Millis, millis, type Now, type UnixMillis } from '../base/brands.ts';
 import { compareClaims, DEATH_RESOLUTION, type Digest, type MemberRecord } from '../store/record.ts';
-import type { GossipConfig } from './config.ts';
+import { DEFAULT_GOSSIP_CONFIG, type GossipConfig } from './config.ts';
 
 /** The failed cycles for which one counts in which the machine of the member refused the connection. */
 export const REFUSED_WEIGHT = 2.5;
@@ -76,4 +76,16 @@ export function refutationTime(config: GossipConfig): number {
 /** The least time in which a node can find that a member does not answer, ms. */
 export function timeToFind(config: GossipConfig): number {
   return (config.stalenessThreshold - 1) * config.gossipInterval;
+}
+
+/** False if a threshold or the suspicion timeout is above its default: the operator has asked for more patience. */
+export function hasEarlyVerdicts({ earlyVerdicts, stalenessThreshold, deadThreshold }: GossipConfig): boolean {
+  const standard = DEFAULT_GOSSIP_CONFIG;
+  const isTimeoutLonger = deadThreshold - stalenessThreshold > standard.deadThreshold - standard.stalenessThreshold;
+  return earlyVerdicts === true && stalenessThreshold <= standard.stalenessThreshold && !isTimeoutLonger;
+}
+
+/** The cycle in which the times of early verdicts are measured, ms. Pauses and restarts do not get shorter with the interval. */
+export function earlyCycle(config: GossipConfig): number {
+  return Math.max(config.gossipInterval, DEFAULT_GOSSIP_CONFIG.gossipInterval);
 }

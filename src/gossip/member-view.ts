@@ -18,5 +18,6 @@ export function viewOf(context: Context, table: MemberTable, id: NodeId, wall: U
   const verified = context.config.signed === true && !table.isUnproven(id);
   const outbound = isOutboundAddress(address) ? { outbound: true as const } : {};
   const orphaned = table.isOrphan(id) ? { orphaned: true as const } : {};
-  return { ...shown, ...outbound, ...orphaned, verified, metadata };
+  const via = reachability === 'indirect' ? table.peers.get(id)?.reachedBy : undefined;
+  return { ...shown, ...outbound, ...orphaned, ...(via === undefined ? {} : { via }), verified, metadata };
 }

@@ -4,10 +4,19 @@ import { compareRecords, type MemberRecord } from '../store/record.ts';
 import type { BroadcastQueue } from './broadcast-queue.ts';
 import type { Context } from './context.ts';
 import type { Revocations } from './input.ts';
-import { deadFor, livenessAfter, refutationTime, retentionOf, suspicionTime, timeToFind } from './liveness.ts';
+import {
+  deadFor,
+  hasEarlyVerdicts,
+  livenessAfter,
+  refutationTime,
+  retentionOf,
+  suspicionTime,
+  timeToFind,
+} from './liveness.ts';
 import type { MemberTable } from './member-table.ts';
 import type { RecordRefusal } from './messages.ts';
 import type { LocalVerdict, Peer } from './peer.ts';
+import { Recoveries } from './recoveries.ts';
 import { UpdateRate } from './update-rate.ts';
 
 /** What {@link Membership.learn} did with a record. `alive`: the record was merged and is a sign of life of its member. */
@@ -16,6 +25,7 @@ export type Learned = 'ignored' | 'merged' | 'alive';
 /** The rules by which members join, change state and are removed (docs/protocol.md, "Life of a member"). */
 export class Membership {
   readonly table: MemberTable;
+  readonly recoveries: Recoveries;
   readonly #context: Context;
   readonly #queue: BroadcastQueue;
   readonly #updateRate = new UpdateRate();
@@ -24,6 +34,7 @@ export class Membership {
   constructor(context: Context, table: MemberTable, queue: BroadcastQueue) {
     this.#context = context;
     this.table = table;
+    this.recoveries = new Recoveries(context);
     this.#queue = queue;
   }
 
@@ -71,6 +82,7 @@ export class Membership {
     // An early death of a known suspect changes nothing that peers could learn from this node.
     const isKnownSuspect = held?.state === 'SUSPECTED_DEAD' && held.version === record.version && !isVoid;
     if (!isEarlyDeath || !isKnownSuspect) {
+      if (!isDeath && held !== undefined && record.version > held.version) this.noteSignOfLife(record.id);
       this.#adopt(isEarlyDeath ? record.suspected() : record);
       // Anti-entropy is enough for a more exact time of death.
       const isDetail = held?.state === 'DEAD' && held.version === record.version && held.left === record.left;
@@ -98,6 +110,11 @@ export class Membership {
     const since = this.#context.now.monotonic;
     peer.liveness = { state: 'suspect', since, diedAt: undefined };
     this.#context.plan(suspicionTime(this.#context.config), { kind: 'suspicionTimeout', id: peer.id, since });
+  }
+
+  /** Runs before a sign of life changes what is shown of a member. The return after a graceful leave is no recovery. */
+  noteSignOfLife(id: NodeId): void {
+    if (this.table.shown(id) !== 'HEALTHY' && this.table.store.get(id)?.left === false) this.recoveries.note();
   }
 
   /** True if the current version of the member arrived so recently that no node believes a report against it. */
@@ -293,9 +310,9 @@ export class Membership {
     const { now, config } = this.#context;
     const listed = this.table.store.live.get(record.id);
     if (listed === undefined) return deadFor(record, now.wall) >= suspicionTime(config);
-    const liveness = this.table.peers.get(record.id)?.liveness;
-    if (liveness?.state !== 'suspect' || listed.version !== record.version) return false;
-    return now.monotonic - liveness.since >= suspicionTime(config);
+    const peer = this.table.peers.get(record.id);
+    if (peer?.liveness.state !== 'suspect' || listed.version !== record.version) return false;
+    return now.monotonic - peer.liveness.since >= suspicionTime(config) && !this.recoveries.postponeDeath(peer);
   }
 
   #noteReportedDead({ id, diedAt }: MemberRecord): void {
@@ -322,6 +339,7 @@ export class Membership {
       const held = peer.liveness;
       const isNewVersion = before?.version !== version;
       if (isNewVersion) peer.versionAt = this.#context.now.monotonic;
+      if (isNewVersion && held.state === 'suspect' && state !== 'DEAD') peer.refutedAt = peer.versionAt;
       peer.liveness = livenessAfter(held, record, isNewVersion, this.#context.now);
       const wasRetired = peer.localVerdict?.retired === true;
       if (state === 'DEAD') peer.localVerdict = undefined;
@@ -335,6 +353,8 @@ export class Membership {
     const { config, now } = this.#context;
     if (liveness.state === 'suspect') {
       this.#context.plan(suspicionTime(config), { kind: 'suspicionTimeout', id, since: liveness.since });
+      if (hasEarlyVerdicts(config))
+        this.#context.plan(refutationTime(config), { kind: 'checkSuspect', id, since: liveness.since });
     } else if (liveness.state === 'dead') {
       const delay = liveness.since + retentionOf(record, config) - now.monotonic;
       this.#context.plan(Math.max(0, delay), { kind: 'retire', id, since: liveness.since });

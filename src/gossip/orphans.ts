@@ -81,7 +81,8 @@ export class Orphans {
       held?.evidenceAt === evidenceAt && held.isOrphan === isOrphan ? held : { cycle, evidenceAt, isOrphan };
     const overdue = cycle - doubt.cycle - PATIENCE;
     if (overdue < 0 || localVerdict?.state === 'DEAD') return doubt;
-    const isDead = overdue >= config.deadThreshold - config.stalenessThreshold;
+    const isDead =
+      overdue >= config.deadThreshold - config.stalenessThreshold && !this.#membership.recoveries.postponeDeath(peer);
     this.#membership.setLocalVerdict(peer, isDead ? 'DEAD' : 'SUSPECTED_DEAD', { isOrphan });
     return doubt;
   }

@@ -14,6 +14,18 @@ export interface LocalVerdict {
   readonly isOrphan?: boolean;
 }
 
+/** The failures of a member since its last sign of life, as far as they count for early verdicts. Times are monotonic. */
+export interface Outage {
+  /** Start of the first failed handshake. */
+  readonly since: Millis;
+  /** Start of the first of the latest handshakes that were all refused. */
+  refusedSince?: Millis | undefined;
+  /** Cycles with a failure that an indirect probe has confirmed. */
+  readonly confirmedCycles: Set<number>;
+  /** Start of the latest such handshake. */
+  confirmedAt?: number;
+}
+
 /** Indirect probes end at most this many cycles after the cycle of their handshake. */
 const REMEMBERED_CYCLES = 10;
 
@@ -34,12 +46,21 @@ export class Peer {
   silentFailures = 0;
   /** Failures that count when the current cycle ends. */
   pending = 0;
+  outage: Outage | undefined;
+  /** How long its latest response to a regular handshake took, ms. */
+  roundTrip = 0;
+  /** Monotonic time at which it last refuted a suspicion. */
+  refutedAt = Number.NEGATIVE_INFINITY;
+  /** Monotonic time until which its death is postponed. It stays set afterwards, until the next sign of life. */
+  postponedUntil: number | undefined;
   liveness: Liveness = ALIVE;
   localVerdict: LocalVerdict | undefined;
   /** Other nodes reach the member, but this node does not. */
   indirect = false;
+  /** The peer whose indirect probe has reached it last. */
+  reachedBy: NodeId | undefined;
   /**
-   * Set if its machine refused the latest connection. `misleading`: the member has given a sign of life since, as an agent does that is not
+   * Set if its machine refused the latest connection, or its load balancer closed it. `misleading`: the member has given a sign of life since, as an agent does that is not
    * ready and stands behind a load balancer. Until a handshake succeeds, a refusal then says no more than silence.
    */
   refusal: 'telling' | 'misleading' | undefined;
@@ -94,6 +115,8 @@ export class Peer {
   clearFailures(): void {
     if (this.refusal === 'telling') this.refusal = 'misleading';
     this.awaitsProbe = false;
+    this.outage = undefined;
+    this.postponedUntil = undefined;
     this.failures = 0;
     this.silentFailures = 0;
     this.pending = 0;

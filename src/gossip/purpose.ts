@@ -52,6 +52,10 @@ export interface ProbeRound {
   failed: boolean;
   /** There is no handshake, because the link is dead. */
   readonly isProbeOnly: boolean;
+  /** A peer that is in touch with this node has tried for a whole deadline, and not reached the member. */
+  isConfirmed?: true;
+  /** When the peers were asked. */
+  readonly askedAt: Millis;
   /** The first peer that has reached the member. */
   reachedBy: NodeId | undefined;
 }

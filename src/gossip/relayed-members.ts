@@ -86,6 +86,7 @@ export class RelayedMembers {
   /** The other relay of a member has answered whether it reaches it, or the call has failed. */
   heard(peer: Peer, result: ProbeResult): void {
     this.#context.report({ kind: 'probed', id: peer.id, result });
+    if (result === 'reached') peer.reachedBy = this.#asked.get(peer);
     this.#asked.delete(peer);
     if (result !== 'reached') {
       peer.awaitsProbe = false;

@@ -16,6 +16,10 @@ export type Task =
   | { readonly kind: 'suspicionTimeout'; readonly id: NodeId; readonly since: Millis }
   /** A peer has reported the death of a member, which had time to refute it. */
   | { readonly kind: 'confirmDeath'; readonly id: NodeId; readonly since: Millis }
+  /** A suspect has had time to refute the suspicion. */
+  | { readonly kind: 'checkSuspect'; readonly id: NodeId; readonly since: Millis }
+  /** Only time was missing for an early verdict. */
+  | { readonly kind: 'earlyVerdict'; readonly id: NodeId }
   /** The retention of a dead member has passed. */
   | { readonly kind: 'retire'; readonly id: NodeId; readonly since: Millis }
   /** Members that the node knew before its restart should have appeared by now. */

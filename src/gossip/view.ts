@@ -20,6 +20,8 @@ export interface MemberView {
   readonly left: boolean;
   readonly isLocal: boolean;
   readonly reachability: Reachability;
+  /** Only of an indirect member: the peer whose indirect probe has reached it last. */
+  readonly via?: NodeId | undefined;
   /** The member only dials out. Its metadata name its relays. */
   readonly outbound?: true;
   /** It is not shown HEALTHY only because no relay leads to it: its own are down, or those of this outbound node. */

@@ -96,6 +96,7 @@ function nobodyIsAsked(): () => void {
     peer,
     cycle,
     startedAt,
+    askedAt: startedAt,
     pending: 0,
     failed: false,
     isProbeOnly: false,

@@ -132,18 +132,20 @@ function cyclesOf(mesh: VirtualMesh, name: string, cycles: number, length = CYCL
 describe('members that stop answering', () => {
   // The deadline of a call is 1 s, so it fails only after the next cycle has handshakesPerCycle.
   const LENGTH = 900;
+  // An early verdict would end the contacts that these tests count.
+  const PATIENT = { deadThreshold: 11 };
 
   it.each(SEEDS)(
     'are contacted by their predecessor in the ring in every cycle from the second on (seed %i)',
     (seed) => {
-      const mesh = quietMesh(10, seed, { gossipInterval: millis(LENGTH) });
+      const mesh = quietMesh(10, seed, { ...PATIENT, gossipInterval: millis(LENGTH) });
       vanish(mesh, 'n9');
       for (const contacts of cyclesOf(mesh, 'n8', 8, LENGTH).slice(1)) expect(contacts).toContain('n9');
     },
   );
 
   it.each(SEEDS)('next to each other in the ring are found one per cycle, and then followed (seed %i)', (seed) => {
-    const mesh = quietMesh(10, seed, { gossipInterval: millis(LENGTH) });
+    const mesh = quietMesh(10, seed, { ...PATIENT, gossipInterval: millis(LENGTH) });
     const failed = ['n4', 'n5', 'n6', 'n7'];
     vanish(mesh, ...failed);
     for (const [cycle, contacts] of cyclesOf(mesh, 'n3', 8, LENGTH).slice(1).entries()) {
@@ -154,7 +156,7 @@ describe('members that stop answering', () => {
   it.each(SEEDS)(
     'directly after a node in the ring are followed first, and the next live one is contacted too (seed %i)',
     (seed) => {
-      const mesh = quietMesh(30, seed);
+      const mesh = quietMesh(30, seed, PATIENT);
       // In the ring of ids n1 is followed by n10 to n19.
       const next = Array.from({ length: 7 }, (_, index) => `n${10 + index}`);
       vanish(mesh, ...next, 'n3', 'n5', 'n7', 'n9', 'n21', 'n23', 'n25');

@@ -92,14 +92,14 @@ describe('a member that crashed', () => {
   });
 
   it.each([1, 2, 3])(
-    'is shown DEAD in the same time if its address drops packets instead of refusing connections (seed %i)',
+    'is shown DEAD early if its address drops packets, since probes confirm each failure (seed %i)',
     (seed) => {
       const mesh = formedMesh(5, seed);
       mesh.reaches = (from, to) => from !== 'n1:1' && to !== 'n1:1';
       mesh.kill('n1');
       const allDead = (): boolean => observersOf(mesh, 'n1').every((name) => mesh.state(name, 'n1') === 'DEAD');
-      const took = mesh.runUntil(allDead, 16_000);
-      expect(took).toBeGreaterThan(9_000);
+      const took = mesh.runUntil(allDead, 8_000);
+      expect(took).toBeGreaterThan(5_400);
     },
   );
 

@@ -19,8 +19,9 @@ function withPausedMember(seed = 1): { readonly mesh: VirtualMesh; readonly held
 }
 
 describe('suspicion timeout: a member reported DEAD by a peer', () => {
-  it('is shown SUSPECTED_DEAD until it runs out', () => {
+  it('is shown SUSPECTED_DEAD until it runs out, if no probe confirms the failure', () => {
     const { mesh, held } = withPausedMember();
+    mesh.kill('n1');
     report(mesh, 'n0', { ...held, state: 'DEAD' });
     expect(mesh.state('n0', 'n2')).toBe('SUSPECTED_DEAD');
     mesh.run(4_990);

@@ -55,7 +55,9 @@ describe.each(RELEASES)('files of release %s', (release) => {
   it('every input of the recording reaches the core', () => {
     const [first = '', ...lines] = recordingOf(release);
     const header = readHeader(first);
-    expect(Object.keys(header.config)).toEqual(expect.arrayContaining(Object.keys(DEFAULT_GOSSIP_CONFIG)));
+    // Without `earlyVerdicts` the core follows the rules of these releases.
+    const missing = Object.keys(DEFAULT_GOSSIP_CONFIG).filter((key) => !(key in header.config));
+    expect(missing).toEqual(['earlyVerdicts']);
     const core = new GossipCore({ ...header, random: seededRandom(header.seed) });
     for (const { input, now } of lines.map(readInput)) core.handle(input, now);
     expect(core.otherRecords()).toMatchObject([{ id: 'peer', state: 'HEALTHY' }]);

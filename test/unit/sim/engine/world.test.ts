@@ -9,7 +9,7 @@ import { shownBy, startNodes, stepsOf, type TestWorld, worldOf } from '../../../
 const EXACT: LatencyModel = { name: 'exact', regions: ['here'], between: () => ({ base: 10, jitter: 0 }) };
 
 /** Recorded from a run. It changes with the protocol, the engine and the random number generator. */
-const PINNED = { hash: '53f654adf34795b6', events: 1_068 };
+const PINNED = { hash: 'b5c9faa5776afb8b', events: 1_147 };
 
 /** Six nodes, of which one crashes and comes back, one is stopped for a while, and some packets are lost. */
 function eventfulRun(options: TestWorld): World {

@@ -6,7 +6,7 @@ type Json = { [field: string]: unknown };
 type Line = { n: number; now: { monotonic: number }; input: { kind: string }; effects: Json[] };
 
 /** The run with this seed has every kind of input. */
-const SEED = 9;
+const SEED = 8;
 
 let lines: readonly string[] = [];
 

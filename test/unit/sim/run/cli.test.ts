@@ -32,7 +32,7 @@ describe('muster sim size', () => {
     const figures = measureSize(request, 3, () => undefined);
     expect(figures.spread).toBeGreaterThan(0);
     expect(figures.spread).toBeLessThan(5_000);
-    expect(figures.firstDetection).toBeGreaterThan(8_000);
+    expect(figures.firstDetection).toBeGreaterThan(5_000);
     expect(figures.detection).toBeGreaterThanOrEqual(figures.firstDetection ?? 0);
     expect(figures.detection).toBeLessThan(16_000);
     expect(figures.quietBytes).toBeGreaterThan(0);

@@ -1,0 +1,150 @@
+import type { Millis, NodeId, UnixMillis } from '../base/brands.ts';
+import type { Context } from './context.ts';
+import type { FailureDetector } from './failure-detector.ts';
+import { earlyCycle, hasEarlyVerdicts, refutationTime } from './liveness.ts';
+import type { MemberTable } from './member-table.ts';
+import type { Membership } from './membership.ts';
+import type { Outage, Peer } from './peer.ts';
+import type { ProbeRound } from './purpose.ts';
+
+/** What a verdict needs: confirmed cycles, and time. The time is in cycles, plus so many round trips. */
+interface Need {
+  readonly confirmed: number;
+  readonly cycles: number;
+  readonly roundTrips: number;
+}
+
+/** Since the first failed handshake. */
+const SUSPICION: Need = { confirmed: 3, cycles: 2.8, roundTrips: 0 };
+/** Since the first failed handshake: a member that was paused for 5 s has time to respond, also over a new connection. */
+const SILENCE: Need = { confirmed: 5, cycles: 5.4, roundTrips: 2 };
+/** Since the first refusal: a live member that nobody contacts calls peers within three cycles, and then spreads its refutation. */
+const REFUSALS: Need = { confirmed: 3, cycles: 3.1, roundTrips: 4 };
+/** Since the suspicion of a silent member, or of one whose death a peer has reported. */
+const REFUTATION: Need = { confirmed: 1, cycles: 2.3, roundTrips: 2 };
+
+/** Cycles after its start for which a confirmed failure says something about the present. */
+const FRESH_FOR = 2.5;
+/** Cycles for which a member that has refuted a suspicion gets no early verdict. */
+const TRUSTED_FOR = 30;
+/** With more direct members, a node contacts a suspect only after its death was reported: all of them would connect to it at once. */
+const MOST_CHECKERS = 200;
+/** Weight of the newest handshake in the average round trip. */
+const NEWEST_WEIGHT = 1 / 8;
+
+/**
+ * Reaches verdicts before the thresholds do, if indirect probes confirm each failure and this node is in good health
+ * (docs/protocol/failure-detection.md, "Early verdicts"). A node never shows a member as DEAD early on the word of a peer alone.
+ */
+export class EarlyVerdicts {
+  readonly #context: Context;
+  readonly #table: MemberTable;
+  readonly #membership: Membership;
+  readonly #detector: FailureDetector;
+  /** Average duration of this node's latest handshakes, ms. It grows with distance, packet loss and load. */
+  #roundTrip = 0;
+
+  constructor(context: Context, table: MemberTable, membership: Membership, detector: FailureDetector) {
+    this.#context = context;
+    this.#table = table;
+    this.#membership = membership;
+    this.#detector = detector;
+  }
+
+  /** A peer has responded to the first message of a regular handshake after `took` ms. */
+  responded(id: NodeId, took: number): void {
+    this.#roundTrip += (took - this.#roundTrip) * NEWEST_WEIGHT;
+    const peer = this.#table.peers.get(id);
+    if (peer !== undefined) peer.roundTrip = took;
+  }
+
+  /** A handshake and all its indirect probes have failed. */
+  failed({ peer, cycle, startedAt, isConfirmed }: ProbeRound): void {
+    if (!this.#appliesTo(peer) || this.#detector.isVoid(cycle) || peer.evidenceAt > startedAt) return;
+    const outage = (peer.outage ??= { since: startedAt, confirmedCycles: new Set() });
+    if (peer.refusal === 'telling') outage.refusedSince ??= startedAt;
+    else outage.refusedSince = undefined;
+    if (isConfirmed !== true || this.#detector.cyclesUnsynced > 1) return;
+    if (outage.confirmedCycles.size < SILENCE.confirmed) outage.confirmedCycles.add(cycle);
+    outage.confirmedAt = Math.max(startedAt, outage.confirmedAt ?? startedAt);
+    this.review(peer.id);
+  }
+
+  /**
+   * Begins to watch a suspect, so that this node has its own result when the death is reported.
+   *
+   * @returns true if the node must contact it now
+   */
+  watchSuspect(id: NodeId, since: Millis): boolean {
+    const peer = this.#table.peers.get(id);
+    const suspicion = this.#detector.suspicion(id, since);
+    if (peer === undefined || suspicion === undefined || suspicion.diedAt !== undefined) return false;
+    if (!this.#appliesTo(peer) || this.#table.walk.size > MOST_CHECKERS || this.#isFresh(peer.outage)) return false;
+    this.#detector.watch(peer);
+    return true;
+  }
+
+  /** Reaches the verdict that is due, or plans another review if only time is missing. */
+  review(id: NodeId): void {
+    const peer = this.#table.peers.get(id);
+    const outage = peer?.outage;
+    if (peer === undefined || outage === undefined || !this.#isFresh(outage) || !this.#appliesTo(peer)) return;
+    if (this.#detector.cyclesUnsynced > 1) return;
+    const { liveness } = peer;
+    if (liveness.state === 'alive') {
+      const isDue = this.#dueAt(peer, outage, SUSPICION, outage.since) <= this.#context.now.monotonic;
+      if (isDue && !this.#membership.hasJustChanged(peer)) this.#detector.report(peer, 'SUSPECTED_DEAD');
+    } else if (liveness.state === 'suspect') {
+      this.#reviewSuspect(peer, outage, liveness.since, liveness.diedAt);
+    }
+  }
+
+  #reviewSuspect(peer: Peer, outage: Outage, since: Millis, diedAt: UnixMillis | undefined): void {
+    const found = this.#foundDeadAt(peer, outage, since);
+    const confirmed = diedAt === undefined ? Number.POSITIVE_INFINITY : this.#confirmedDeadAt(peer, outage, since);
+    const wait = Math.min(found, confirmed) - this.#context.now.monotonic;
+    // The next failed cycle causes a review anyway.
+    if (wait > this.#context.config.gossipInterval) return;
+    if (wait > 0) this.#context.plan(Math.ceil(wait), { kind: 'earlyVerdict', id: peer.id });
+    else if (this.#membership.recoveries.postponeDeath(peer)) return;
+    else if (diedAt === undefined) this.#detector.report(peer, 'DEAD');
+    else this.#membership.accuse(peer.id, 'DEAD', diedAt);
+  }
+
+  /** When this node's own failures are enough for a report of the death. */
+  #foundDeadAt(peer: Peer, outage: Outage, suspectedAt: Millis): number {
+    const silence = Math.max(
+      this.#dueAt(peer, outage, SILENCE, outage.since),
+      this.#dueAt(peer, outage, REFUTATION, suspectedAt),
+    );
+    if (outage.refusedSince === undefined) return silence;
+    const refusals = this.#dueAt(peer, outage, REFUSALS, outage.refusedSince);
+    return Math.min(silence, Math.max(refusals, suspectedAt + refutationTime(this.#context.config)));
+  }
+
+  /** When they are enough to accept the report of a peer. A member that is only silent must have been so for longer than a pause. */
+  #confirmedDeadAt(peer: Peer, outage: Outage, suspectedAt: Millis): number {
+    const unrefuted = this.#dueAt(peer, outage, REFUTATION, suspectedAt);
+    if (outage.refusedSince !== undefined) return unrefuted;
+    return Math.max(unrefuted, peer.evidenceAt + SILENCE.cycles * earlyCycle(this.#context.config));
+  }
+
+  /** When the time of a need has passed; never while confirmed cycles are missing. */
+  #dueAt(peer: Peer, outage: Outage, { confirmed, cycles, roundTrips }: Need, from: Millis): number {
+    if (outage.confirmedCycles.size < confirmed) return Number.POSITIVE_INFINITY;
+    return from + cycles * earlyCycle(this.#context.config) + roundTrips * Math.max(this.#roundTrip, peer.roundTrip);
+  }
+
+  #isFresh(outage: Outage | undefined): boolean {
+    const { now, config } = this.#context;
+    return outage?.confirmedAt !== undefined && now.monotonic - outage.confirmedAt < FRESH_FOR * config.gossipInterval;
+  }
+
+  /** Outbound members, and the nodes that judge them, keep the whole thresholds. */
+  #appliesTo({ id, refusal, refutedAt }: Peer): boolean {
+    const { config, now, isOverloaded } = this.#context;
+    const { routes } = this.#table;
+    if (!hasEarlyVerdicts(config) || isOverloaded || routes.isOutbound || !routes.isDirect(id)) return false;
+    return refusal !== 'misleading' && now.monotonic - refutedAt >= TRUSTED_FOR * config.gossipInterval;
+  }
+}
