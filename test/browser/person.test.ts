@@ -73,7 +73,7 @@ describe('the person on the page', () => {
     const { eu, us } = await start({ frontend });
     const url = urlOf(eu, `${MEMBERLIST}?sort=name`);
     const [alice, bob] = [await open(url), await open(url, BOB, { width: 375, scheme: 'dark' })];
-    expect(await rolesOf(alice)).toEqual(['view', 'edit in cart, mail, pay and 1 more', 'unknown']);
+    expect(await rolesOf(alice)).toEqual(['view', 'edit in cart, mail +2', 'unknown']);
     expect(await rolesOf(bob)).toEqual(['view', 'no access', 'unknown']);
     for (const [shown, { name }, file] of [
       [alice, ALICE, 'wide'],
@@ -86,6 +86,11 @@ describe('the person on the page', () => {
     expect(us.store.objects.size).toBe(0);
     await alice.page.getByRole('link', { name: 'Headlamp' }).click();
     await alice.page.getByRole('heading', { name: 'Frontend' }).waitFor();
+
+    // As if Alice had logged in in another tab of Bob's browser.
+    await bob.page.context().addCookies(await alice.page.context().cookies());
+    await bob.page.evaluate("document.dispatchEvent(new Event('visibilitychange'))");
+    await bob.page.locator('#person', { hasText: 'alice' }).waitFor();
   });
 
   test("a member's page has all namespaces and leads to its cluster in Headlamp, also through a new login", async () => {

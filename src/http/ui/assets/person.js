@@ -4,8 +4,10 @@ import { accessTo } from './person-access.js';
 
 /** How long a role on the screen is shown before its cluster is asked again. */
 const FRESH_MS = 60_000;
+/** Time between two looks for roles that are due. */
+const CHECK_MS = 5_000;
 /** In a row of the list. Its tooltip and the member's page name all. */
-const MAX_NAMESPACES = 3;
+const MAX_NAMESPACES = 2;
 
 /** @typedef {import('./person-access.js').Access} Access */
 /** @typedef {import('./person-access.js').Grant} Grant */
@@ -82,7 +84,9 @@ function update() {
     slot.show();
     const state = slot.dataset['state'] ?? '';
     const last = known.get(slot.member);
-    const isFresh = last?.state === state && performance.now() - last.at < FRESH_MS;
+    // A member's page signs in, and only then the cluster's RBAC has its say.
+    const isSigningIn = slot.hasAttribute('data-detailed') && last?.access.hasSession === false;
+    const isFresh = last?.state === state && performance.now() - last.at < (isSigningIn ? CHECK_MS / 2 : FRESH_MS);
     if (!isFresh && !asking.has(slot.member) && !document.hidden) void ask(slot, state);
   }
 }
@@ -115,7 +119,7 @@ function summaryOf({ status, grants }, most) {
 function grantText({ role = '', namespaces }, most = Number.POSITIVE_INFINITY) {
   if (namespaces === undefined) return role;
   const more = namespaces.length - most;
-  return `${role} in ${namespaces.slice(0, most).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${role} in ${namespaces.slice(0, most).join(', ')}${more > 0 ? ` +${more}` : ''}`;
 }
 
 /** @param {Access} access */
@@ -166,21 +170,33 @@ function link(text, href) {
   return Object.assign(element('a', text, 'link'), { href });
 }
 
-async function start() {
+/** @returns {Promise<{ username: string, subject: string, headlamp?: string } | undefined>} */
+async function whoami() {
   const response = await fetch(`${server}/api/v1alpha1/whoami`).catch(() => undefined);
   // An auth server of an earlier release.
-  if (response?.status === 404) return masthead.remove();
-  if (response?.ok !== true) return void setTimeout(start, FRESH_MS / 10);
-  /** @type {{ username: string, headlamp?: string }} */
-  const person = await response.json();
+  if (response?.status === 404) masthead.remove();
+  return response?.ok === true ? response.json().catch(() => undefined) : undefined;
+}
+
+async function start() {
+  const person = await whoami();
+  if (person === undefined) {
+    if (masthead.isConnected) setTimeout(start, CHECK_MS);
+    return;
+  }
+  const { username, subject } = person;
   headlamp = person.headlamp;
   if (headlamp !== undefined) masthead.append(link('Headlamp', headlamp));
-  masthead.append(
-    Object.assign(element('bdi', person.username, 'name'), { title: 'You are logged in with this name' }),
-  );
+  masthead.append(Object.assign(element('bdi', username, 'name'), { title: `Logged in as ${username}` }));
   customElements.define('muster-role', RoleElement);
-  document.addEventListener('visibilitychange', update);
-  setInterval(update, FRESH_MS / 10);
+  setInterval(update, CHECK_MS);
+  document.addEventListener('visibilitychange', async () => {
+    if (document.hidden) return;
+    // Somebody else may have logged in, in another tab.
+    const present = await whoami();
+    if (present !== undefined && present.subject !== subject) location.reload();
+    else update();
+  });
 }
 
 void start();
