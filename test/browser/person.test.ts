@@ -80,7 +80,9 @@ describe('the person on the page', () => {
       [bob, BOB, 'narrow'],
     ] as const) {
       await shown.keep(`person-${file}`);
-      expect(await shown.page.locator('#person bdi').innerText()).toBe(name);
+      const shownName = shown.page.locator('#person bdi');
+      expect(await shownName.innerText()).toBe(name);
+      expect((await shownName.boundingBox())?.width).toBeGreaterThan(name === BOB.name ? 150 : 0);
       expect([...(await shown.tooWide()), ...(await shown.findings()), ...shown.complaints]).toEqual([]);
     }
     expect(us.store.objects.size).toBe(0);
