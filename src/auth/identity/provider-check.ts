@@ -54,6 +54,7 @@ export async function providerProblem(settings: Checked): Promise<string | undef
 export class ProviderCheck {
   #problem: string | undefined;
   #hasJustWorked = false;
+  #hasChecked = false;
 
   /** Does not wait for the provider: sessions and keys work without it. */
   constructor(settings: Checked, logger: Logger, ended: AbortSignal) {
@@ -65,6 +66,11 @@ export class ProviderCheck {
     return this.#problem === undefined ? [] : [this.#problem];
   }
 
+  /** Why logins fail, or may fail. */
+  get obstacle(): string | undefined {
+    return this.#hasChecked ? this.#problem : 'it waits for the identity provider';
+  }
+
   async #run(settings: Checked, logger: Logger, ended: AbortSignal): Promise<void> {
     if (ended.aborted) return;
     const [former, problem] = [this.#problem, await providerProblem(settings)];
@@ -72,6 +78,7 @@ export class ProviderCheck {
     // A single failure of a provider that works does not count.
     this.#problem = this.#hasJustWorked ? undefined : problem;
     this.#hasJustWorked = problem === undefined;
+    this.#hasChecked = true;
     if (this.#problem !== undefined && problem !== former) {
       logger.warn({ code: 'PROVIDER_UNUSABLE', problem }, `new logins will fail: ${problem}`);
     }

@@ -113,7 +113,7 @@ export class EffectiveSources {
 
   /** Why no new login can succeed, or none at the provider. */
   get obstacle(): string | undefined {
-    if (this.#provider !== undefined) return this.#provider.check.warnings[0];
+    if (this.#provider !== undefined) return this.#provider.check.obstacle;
     const hasUsers = this.#policy.policy !== undefined || this.#tokens.length + this.#tailscale.length > 0;
     return hasUsers
       ? undefined
