@@ -1,4 +1,5 @@
 import type { UnixMillis } from '../base/brands.ts';
+import type { ClusterObservations } from '../base/metadata.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import type { GossipCore } from '../gossip/core.ts';
 import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../gossip/view.ts';
@@ -40,10 +41,14 @@ export function figuresOf(
 }
 function memberFigures({ id, state, left, metadata, isLocal }: MemberView, tls: MeshTls | undefined): MemberFigures {
   const decoded = metadataOf(metadata);
-  const status = decoded.ok && state !== 'DEAD' ? decoded.value.apiServer?.status : undefined;
-  const isApiReady = status === undefined ? undefined : status === 'READY';
-  const certificateExpiry = state === 'DEAD' || isLocal ? undefined : tls?.expiryOf(id);
-  return { id, isUp: state !== 'DEAD', hasLeft: left, isApiReady, certificateExpiry };
+  const published: ClusterObservations = decoded.ok ? decoded.value : {};
+  const { kubernetesVersion, musterVersion } = published;
+  const isUp = state !== 'DEAD';
+  const [isApiReady, isAuthReady] = [published.apiServer, published.authServer].map((health) =>
+    isUp && health !== undefined ? health.status === 'READY' : undefined,
+  );
+  const certificateExpiry = !isUp || isLocal ? undefined : tls?.expiryOf(id);
+  return { id, isUp, hasLeft: left, isApiReady, isAuthReady, kubernetesVersion, musterVersion, certificateExpiry };
 }
 
 /** @param refusal why a peer has just refused the certificate of this node */
