@@ -13,8 +13,8 @@ import { type Figure, ratios } from './harness/figure.ts';
 import { childrenOf, cpuMs } from './mesh/process-figures.ts';
 
 const MIB = 1 << 20;
-/** What the API server responds, how often one run asks for it, and the figure for a request that takes so many ms. */
 const LARGE = { what: '16 MiB', bytes: 16 * MIB, requests: 16, unit: 'MiB/s', figureOf: (ms: number) => 16_000 / ms };
+/** What the API server responds, how often one run asks for it, and the figure for a request that takes so many ms. */
 const LOADS = [{ what: '200 bytes', bytes: 200, requests: 1_000, unit: 'ms', figureOf: (ms: number) => ms }, LARGE];
 
 const DIRECT = 'direct';
