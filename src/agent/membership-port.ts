@@ -47,5 +47,12 @@ export function controlPort(node: MusterNode, { replicated, outbound }: Effectiv
 
 function shown(node: MusterNode, member: MemberView): ShownMember {
   const metadata = metadataOf(member.metadata);
-  return { ...member, decoded: metadata.ok ? metadata.value : NOTHING, lastError: node.lastErrorOf(member) };
+  const certificate = node.certificateOf(member.id);
+  return {
+    ...member,
+    decoded: metadata.ok ? metadata.value : NOTHING,
+    lastError: node.lastErrorOf(member),
+    certificateIssuedAt: certificate?.from,
+    certificateExpiresAt: certificate?.to,
+  };
 }

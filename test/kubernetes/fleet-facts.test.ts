@@ -36,7 +36,8 @@ test('a peer shows the Kubernetes version, the certificate and whether sign-in w
   timeout: RELEASE_BUILD_MS,
 }, async () => {
   const released = programIn(await buildRelease('deddb0c'));
-  const mesh = await InvitedMesh.init({});
+  // Without a policy key, which the release does not know.
+  const mesh = await InvitedMesh.init(released);
   const kubeconfig = mesh.path('auth-server.kubeconfig');
   const users = await mesh.write('users.yaml', USERS);
   const startAuthServer = (flags: readonly string[], program: ProgramOptions = {}): void => {

@@ -7,7 +7,7 @@ import { tlsSettings } from '../helpers/certificates.ts';
 import { type ProgramOptions, runMuster } from '../helpers/program.ts';
 import { buildRelease, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
 
-/** The last release that does not know the key `apiServerUnknown`. */
+/** The last release that does not know the keys `apiServerUnknown`, `kubernetesVersion` and `authServer`. */
 const RELEASE = 'deddb0c';
 
 let released: ProgramOptions;
@@ -42,12 +42,23 @@ test('UNKNOWN API server: a release keeps and relays the record, reads the membe
     onTestFinished(async () => end(agent, 'SIGKILL'));
     return agent.ready();
   };
-  const { url } = await listen(createServer((_, response) => void response.writeHead(401).end()));
+  const { url } = await listen(
+    createServer((request, response) =>
+      request.url === '/version' ? response.end('{"gitVersion":"v1.31.1+k3s1"}') : response.writeHead(401).end(),
+    ),
+  );
+  const auth = await listen(createServer((_, response) => response.end('{"status":"ready"}')));
+  const env = { ...settings.get('edge'), MUSTER_HAS_AUTH_SERVER: 'true', MUSTER_AUTH_BIND: `127.0.0.1:${auth.port}` };
+  const facts = { state: { kubernetesVersion: 'v1.31.1+k3s1' }, authServer: { status: 'READY' } };
   const edgeFlags = ['--api-endpoint', url, '--data-dir', await agents.directory()];
   const lateFlags = ['--data-dir', await agents.directory()];
 
   const old = await startReleased('old');
-  const edge = await agents.start('edge', ...edgeFlags, '--join', old.gossip);
+  const edge = agents.add(
+    new AgentProcess('edge', ['--mesh', agents.mesh, ...edgeFlags, '--join', old.gossip], { env }),
+  );
+  await edge.ready();
+  await expect.poll(async () => edgeIn(await edge.memberlist()), { timeout: CHECKED_MS }).toMatchObject(facts);
   await edge.waitFor(hasMessage, CHECKED_MS, 'its own message');
   const { version = 0, apiServer } = edgeIn(await edge.memberlist()) ?? {};
   await old.waitFor((members) => (edgeIn(members)?.version ?? 0) >= version, CHECKED_MS, 'the record of edge');
@@ -64,6 +75,7 @@ test('UNKNOWN API server: a release keeps and relays the record, reads the membe
   expect(relayed).toBe(await sizeAt(edge));
   await late.waitFor((members) => allHealthy('edge', 'late', 'old')(members) && hasMessage(members), CHECKED_MS, 'all');
   expect(edgeIn(await late.memberlist())?.apiServer).toEqual(apiServer);
+  expect(edgeIn(await late.memberlist())).toMatchObject(facts);
   expect([...old.logged('RECORD_REFUSED'), ...old.logged('MESSAGE_REFUSED')]).toEqual([]);
 
   for (const [args, printed] of [

@@ -26,6 +26,11 @@ export class SteadyAuthHealth {
     this.#startedAt = startedAt;
   }
 
+  /** Whether it is too early for a failure. */
+  isStarting(at: number): boolean {
+    return at - this.#startedAt < START_MS;
+  }
+
   /**
    * @param found undefined if the state is unknown
    * @param at monotonic time
@@ -43,7 +48,7 @@ export class SteadyAuthHealth {
     const isDue =
       differing === undefined
         ? at - this.#changedAt >= (found?.status === 'READY' ? HOLD_MS : REWORD_MS)
-        : found?.status === 'READY' || (at - differing.at >= HOLD_MS && at - this.#startedAt >= START_MS);
+        : found?.status === 'READY' || (at - differing.at >= HOLD_MS && !this.isStarting(at));
     if (!isDue) return current;
     this.#current = found && { ...found, since: differing?.since ?? current?.since ?? wall };
     this.#changedAt = at;

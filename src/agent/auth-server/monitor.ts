@@ -42,9 +42,13 @@ export class AuthServerMonitor {
 
   start(): void {
     const { node, config } = this.#options;
-    const known = config.cluster.hasAuthServer === false ? undefined : node.observations.authServer;
-    this.#health = new SteadyAuthHealth(known, performance.now());
-    void this.#check();
+    if (config.cluster.hasAuthServer === false) {
+      this.#publish(undefined);
+      return;
+    }
+    this.#health = new SteadyAuthHealth(node.observations.authServer, performance.now());
+    // A report says more than `/readyz`, so it gets the time to arrive.
+    this.#checkIn(this.#hasReported ? 0 : INTERVAL_MS);
   }
 
   /** Leaves the record as it is from now on. */
@@ -60,7 +64,6 @@ export class AuthServerMonitor {
     const plain = this.#options.meshCa() === undefined ? SIGN_IN_REPORT.safeParse(jsonIn(text)).data : undefined;
     const report = plain === undefined ? await verifiedReport(text, readSignInReport, this.#options) : ok(plain);
     if (!report.ok) return report.error;
-    if (this.#options.config.cluster.hasAuthServer === false) return undefined;
     this.#hasReported = true;
     this.#leases.renew(report.value);
     return undefined;
@@ -71,24 +74,28 @@ export class AuthServerMonitor {
     clearTimeout(this.#timer);
     this.#checks += 1;
     const check = this.#checks;
-    const found = await this.#find();
+    const at = performance.now();
+    const found = await this.#find(this.#health.isStarting(at));
     if (check !== this.#checks || this.#health === undefined) return;
-    const health = this.#health.take(found, performance.now(), this.#options.now());
+    const health = this.#health.take(found, at, this.#options.now());
     this.#publish(health);
-    const interval = found?.status === 'READY' ? READY_INTERVAL_MS : INTERVAL_MS;
-    this.#timer = setTimeout(() => void this.#check(), interval).unref();
+    this.#checkIn(found?.status === 'READY' ? READY_INTERVAL_MS : INTERVAL_MS);
   }
 
-  async #find(): Promise<AuthFinding | undefined> {
+  #checkIn(ms: number): void {
+    this.#timer = setTimeout(() => void this.#check(), ms).unref();
+  }
+
+  async #find(isStarting: boolean): Promise<AuthFinding | undefined> {
     const { node, config } = this.#options;
     const reports = this.#leases.current;
     // The lease of a process that has stopped still runs when the next one starts.
     const report = reports.find(({ status }) => status === 'READY') ?? reports[0];
     const { authUrl } = node.observations;
     const isExpected = this.#hasReported || config.authServer !== undefined || authUrl !== undefined;
-    if (!isExpected || config.cluster.hasAuthServer === false) return undefined;
+    if (!isExpected) return undefined;
     const own = report === undefined ? await this.#askOwn() : { status: report.status, message: report.message };
-    if (own?.status === 'READY' || authUrl === undefined) return own;
+    if (own?.status === 'READY' || authUrl === undefined || isStarting) return own;
     // A sibling may serve the address of the member, or a released auth server on another host.
     if (!config.replicated && own?.status !== 'UNREACHABLE') return own;
     return (await this.#probe(authUrl)).status === 'READY' ? { status: 'READY', message: '' } : own;

@@ -22,7 +22,7 @@ type Options = ConstructorParameters<typeof AuthServerMonitor>[0];
 
 /** A monitor in virtual time. `published` has the status in each new version of the record. */
 function agent(config: Partial<Options['config']> = {}, observations: ClusterObservations = {}, meshCa?: string) {
-  freeze('setTimeout', 'clearTimeout', 'Date', 'performance');
+  if (!vi.isFakeTimers()) freeze('setTimeout', 'clearTimeout', 'Date', 'performance');
   const own = new OwnMetadata(CLUSTER);
   own.observe(observations);
   const published: (string | undefined)[] = [];

@@ -27,7 +27,9 @@ const SNAPSHOT = {
     status: 'UNREACHABLE',
     since: unixMillis(9),
     message: 'connection refused',
+    kubernetesVersion: 'v1.31.1+k3s1',
   },
+  authServer: { status: 'NOT_READY', since: unixMillis(8), message: 'no rights' },
 } as const;
 
 let directory = '';
