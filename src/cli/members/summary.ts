@@ -43,9 +43,7 @@ export function detailLines(members: readonly JudgedListedMember[]): readonly Li
       groups.set(`${severity} ${message}`, group);
     }
   }
-  const unchecked = members.filter(
-    ({ peerState, verdict }) => peerState !== 'DEAD' && verdict.authServer.status === 'UNKNOWN',
-  );
+  const unchecked = members.filter(isUnchecked);
   if (unchecked.length > 0) {
     const ids = unchecked.map(({ id }) => id);
     groups.set('', { severity: 'info', message: 'whether sign-in works is unknown', ids, causes: new Set() });
@@ -72,7 +70,12 @@ export function personLines(person: Person | undefined): readonly Line[] {
 
 /** Counts the whole mesh, whatever the filters are. */
 export function countLine({ all, members, warning }: JudgedList): Line {
-  const doubt = warning === undefined ? '' : ', as far as this agent knows';
+  const doubt = warning === undefined && !all.some(isUnchecked) ? '' : ', as far as this agent knows';
   const part = members.length === all.length ? '' : ` ${members.length} listed.`;
   return { text: `${countText(all)}${doubt}.${part}`, style: 'title' };
+}
+
+/** Whether a live member may have an auth server of which nothing is known, as with an earlier release. */
+function isUnchecked({ peerState, verdict }: JudgedListedMember): boolean {
+  return peerState !== 'DEAD' && verdict.authServer.status === 'UNKNOWN';
 }

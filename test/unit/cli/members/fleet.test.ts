@@ -56,6 +56,14 @@ describe('muster members', () => {
     );
   });
 
+  it('does not vouch for an auth server that nobody checks', () => {
+    const list = listOf(listed('a'), listed('b', { state: { authUrl: 'https://b.example.com' } }));
+    expect([...detailLines(list.members), countLine(list)].map(({ text }) => text)).toEqual([
+      'b: whether sign-in works is unknown',
+      'All 2 clusters are healthy, as far as this agent knows.',
+    ]);
+  });
+
   it('has no control or invisible characters below the table', () => {
     const { members } = listOf(listed(HOSTILE, { authServer: { status: 'NOT_READY', message: HOSTILE } }));
     expect(detailLines(members).map(({ text }) => FORBIDDEN.test(text))).toEqual([false]);
