@@ -78,16 +78,8 @@ export class ChangeFeed {
   /** The member with the next higher id, after the latest change. Its `lastSeen` may be up to 1 s old. */
   memberAfter(id: string): JudgedMember | undefined {
     const second = Math.floor(this.#now() / RESOLUTION_MS);
-    if (this.#list.second !== second) {
-      // A newer verdict than that of the journal would add a member to a watch twice.
-      const listed = this.#port.members().map((member) => {
-        const known = this.#known.get(member.id);
-        return known !== undefined && isSame(known, member)
-          ? { ...member, verdict: known.verdict }
-          : this.#judge(member);
-      });
-      this.#list = { members: listed, second };
-    }
+    if (this.#list.second !== second)
+      this.#list = { members: this.#port.members().map((member) => this.#listed(member)), second };
     const { members } = this.#list;
     return members[indexAfter(members, id)];
   }
@@ -137,6 +129,12 @@ export class ChangeFeed {
       const other = this.#known.get(each);
       if (other !== undefined) this.#put(other.id, this.#judge(other));
     }
+  }
+
+  /** A newer verdict than that of the journal would add a member to a watch twice. */
+  #listed(member: ShownMember): JudgedMember {
+    const known = this.#known.get(member.id);
+    return known !== undefined && isSame(known, member) ? { ...member, verdict: known.verdict } : this.#judge(member);
   }
 
   #judge(member: ShownMember): JudgedMember {

@@ -93,10 +93,12 @@ describe('the verdict in the memberlist', () => {
   });
 });
 
+/** A member whose certificate lasts a day, of which this part is left. */
+const daily = (left: number) =>
+  member('a', { ...expiring(left), certificateIssuedAt: unixMillis(NOON - (1 - left) * DAY_MS) });
+
 describe('a verdict', () => {
   it('does not warn of a short-lived certificate while a third of its lifetime is left', () => {
-    const daily = (left: number) =>
-      member('a', { ...expiring(left), certificateIssuedAt: unixMillis(NOON - (1 - left) * DAY_MS) });
     expect([0.5, 0.25].map((left) => verdictOf(daily(left))?.health)).toEqual(['HEALTHY', 'WARNING']);
   });
 
@@ -128,26 +130,29 @@ describe('a verdict', () => {
   });
 });
 
-describe('a watch', () => {
-  function watching(query: object, ...members: readonly ShownMember[]) {
-    const [port, clock] = [new FakePort(), { wall: NOON }];
-    port.list = [];
-    const feed = new ChangeFeed({ port, epoch: 'e', now: () => unixMillis(clock.wall) });
-    for (const each of members) port.put(each);
-    const frames = new SharedFrames((event) =>
-      Buffer.from('member' in event ? `${event.type} ${event.member.id} ${event.member.verdict.health}` : ''),
-    );
-    const cursor = new WatchCursor({ feed, frames, query: parseMemberQuery(query), resumeAt: undefined });
-    const read = (): string[] => cursor.take(10_000).map(String).filter(Boolean);
-    const after = (days: number): string[] => {
-      clock.wall += days * DAY_MS;
-      feed.refresh();
-      return read();
-    };
-    read();
-    return { port, read, after };
-  }
+const localHolding = (checksum: string, version: number) =>
+  member('eu', { isLocal: true, version, decoded: holding(checksum) });
 
+function watching(query: object, ...members: readonly ShownMember[]) {
+  const [port, clock] = [new FakePort(), { wall: NOON }];
+  port.list = [];
+  const feed = new ChangeFeed({ port, epoch: 'e', now: () => unixMillis(clock.wall) });
+  for (const each of members) port.put(each);
+  const frames = new SharedFrames((event) =>
+    Buffer.from('member' in event ? `${event.type} ${event.member.id} ${event.member.verdict.health}` : ''),
+  );
+  const cursor = new WatchCursor({ feed, frames, query: parseMemberQuery(query), resumeAt: undefined });
+  const read = (): string[] => cursor.take(10_000).map(String).filter(Boolean);
+  const after = (days: number): string[] => {
+    clock.wall += days * DAY_MS;
+    feed.refresh();
+    return read();
+  };
+  read();
+  return { port, read, after };
+}
+
+describe('a watch', () => {
   it('gets an outbound member again when its relay fails, and when the mesh gains a second relay', () => {
     const { port, read } = watching({ id: 'shop' }, relayMember('eu'), outboundMember('shop', ['eu']));
     port.put(relayMember('us'));
@@ -157,10 +162,12 @@ describe('a watch', () => {
   });
 
   it('gets the members that are behind when the local one holds new directives', () => {
-    const local = (checksum: string, version: number) =>
-      member('eu', { isLocal: true, version, decoded: holding(checksum) });
-    const { port, read } = watching({ policy: 'BEHIND' }, local('a', 1), member('us', { decoded: holding('a') }));
-    port.put(local('b', 2));
+    const { port, read } = watching(
+      { policy: 'BEHIND' },
+      localHolding('a', 1),
+      member('us', { decoded: holding('a') }),
+    );
+    port.put(localHolding('b', 2));
     expect(read()).toEqual(['ADDED us WARNING']);
   });
 
