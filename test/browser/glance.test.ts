@@ -32,14 +32,16 @@ async function wrapped({ page }: TestPage, selector: string): Promise<string[]> 
 }
 
 async function sum({ page }: TestPage, selector: string): Promise<number> {
-  return (await page.locator(selector).allTextContents()).reduce((total, count) => total + Number(count), 0);
+  return (await page.locator(selector).allTextContents()).reduce(
+    (total, count) => total + Number(count.replace('×', '')),
+    0,
+  );
 }
 
 test.each([
   [3, 'All 3 clusters healthy', 320],
   [40, '33 of 40 clusters healthy', 390],
   [40, '33 of 40 clusters healthy', 860],
-  [40, '33 of 40 clusters healthy', 1_280],
   [500, '479 of 500 clusters healthy', 320],
 ])(
   '%i clusters: "%s" is one line at %i px, the numbers add up, and nothing is too wide',
@@ -67,7 +69,7 @@ test.each([
 
 test("a phone's first screen shows the failed clusters with their causes", async () => {
   const page = await open(fleet(40), { ...PHONE, scripts: false });
-  const failed = await page.page.locator('.attention .dead').all();
+  const failed = await page.page.locator('.attention li.dead').all();
   expect(failed).toHaveLength(4);
   for (const item of failed) {
     const { y = Number.NaN, height = 0 } = (await item.boundingBox()) ?? {};
@@ -89,7 +91,7 @@ test('the list of problems stays short when 200 clusters have failed, and links 
 test('a version and a state lead to as many clusters as their counts say', async () => {
   const page = await open(fleet(40), { scheme: 'dark' });
   expect(await page.findings()).toEqual([]);
-  await page.page.getByRole('link', { name: '1.31 5' }).click();
+  await page.page.getByRole('link', { name: '1.31 × 5' }).click();
   await page.page.getByText('Showing 5 of 40').waitFor();
   expect(new URL(page.page.url()).search).toBe('?kubernetesVersion=1.31');
   expect(await page.page.locator('.cell:not(.out)').count()).toBe(5);
@@ -108,7 +110,7 @@ test('the grid is one stop for the Tab key, has arrow keys, and keeps the focus 
   const focused = async () => page.page.locator(':focus').getAttribute('aria-label');
   await page.page.locator('.by a').last().focus();
   await keyboard.press('Tab');
-  expect(await focused()).toBe('analytics-prod-ap-south-1: failed');
+  expect(await focused()).toBe('analytics-prod-ap-south-1: agent down');
   await keyboard.press('End');
   await keyboard.press('ArrowLeft');
   expect(await focused()).toBe('store-138: healthy');

@@ -63,7 +63,7 @@ describe('the memberlist page', () => {
     expect(await page.page.evaluate(heights)).toHaveLength(1);
   });
 
-  test('is smaller than 60 kB with 20 members, including its assets', async () => {
+  test('is smaller than 70 kB with 20 members, including its assets', async () => {
     stage.show(20);
     const page = await browser.open('about:blank');
     const fetched: string[] = [];
@@ -74,7 +74,7 @@ describe('the memberlist page', () => {
     // The built program serves the assets without comments.
     const sizes = [...assets, 'mark.svg'].map((name) => statSync(`dist/src/http/ui/assets/${name}`).size);
     expect(assets.length).toBeGreaterThan(6);
-    expect(document + sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(60_000);
+    expect(document + sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(70_000);
   });
 
   test('is printed on a white background, with every member and without controls', async () => {

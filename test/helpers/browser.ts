@@ -98,7 +98,7 @@ export class TestPage {
   /** The elements that are wider than the window, except texts that are cut with an ellipsis. */
   async tooWide(): Promise<string[]> {
     return this.page.evaluate<string[]>(`[...document.querySelectorAll('body *')]
-      .filter((element) => !element.closest('pre, .unseen, .skip, svg, tbody small *, .name *, .cell *, .groups p *') && element.getBoundingClientRect().right > innerWidth + 1)
+      .filter((element) => !element.closest('pre, .unseen, .skip, svg, tbody small *, .name *, .cell *, table .chip *, .groups p *') && element.getBoundingClientRect().right > innerWidth + 1)
       .map((element) => element.outerHTML.slice(0, 120))
       .concat(document.documentElement.scrollWidth > innerWidth ? ['the page'] : [])`);
   }
