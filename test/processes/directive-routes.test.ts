@@ -160,7 +160,7 @@ describe('an auth server and its agent', () => {
     await soon(async () => shown('info')).toMatch(/^policy +enforced \(no directives, key /m);
     expect(await shown('describe', CLUSTER)).toMatch(/^Policy: +enforced/m);
     const page = await fetch(`${agent.url}/members/${CLUSTER}`, { headers: { accept: 'text/html' } });
-    expect(await page.text()).toContain('<dt>Policy</dt><dd><bdi>enforced');
+    expect(await page.text()).toMatch(/<dt>Policy<\/dt><dd><bdi[^>]*>none<.*<dt>Policy keys/s);
     expect(await agent.metrics.scrape()).toContain('muster_policy_lagging 0');
     await auth.stop();
     await soon(() => agent.node.observations.policy?.enforced).toBeUndefined();

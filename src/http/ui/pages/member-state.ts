@@ -33,9 +33,14 @@ export function stateSince({ since, decoded: { apiServer }, verdict }: JudgedMem
 export function causesOf({ lastError, orphaned, verdict }: JudgedMember): readonly string[] {
   return verdict.problems.map(({ kind, message }) => {
     const isOfCalls = (kind === 'failed' || kind === 'suspected') && orphaned !== true && lastError !== undefined;
-    const text = isOfCalls ? `${message}: ${lastError}` : message;
+    const text = isOfCalls ? withError(message, lastError) : message;
     return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`;
   });
+}
+
+/** An error such as `no answer in time: …` says all that the message does. */
+function withError(message: string, error: string): string {
+  return error.startsWith('no answer') ? error : `${message}: ${error}`;
 }
 
 /** Counts unhealthy members by state, the worst first, such as `1 failed, 2 suspected`. Empty if all are healthy. */
