@@ -44,6 +44,9 @@ export class Stage {
       if (this.gateway !== undefined) request.headers[VISITOR_HEADER] = 'session';
       return undefined;
     });
+    const open = { config: { access: 'open' } } as const;
+    app.get('/api/v1alpha1/whoami', open, async () => ({ username: 'alice@example.com', subject: 'alice' }));
+    app.get('/clusters/:id/access', async () => ({ status: 'GRANTED', grants: [{ role: 'view' }], hasSession: true }));
     const method = ['GET', 'POST'];
     app.route({
       method,
