@@ -143,7 +143,6 @@ export class GossipCore {
       ...parts,
       directives: this.#directives,
       detector: this.#detector,
-      early: this.#early,
       contacts: this.#contacts,
       replica: this.#replica,
       messages,

@@ -1,7 +1,7 @@
 import type { Millis, NodeId, UnixMillis } from '../base/brands.ts';
 import type { Context } from './context.ts';
 import type { FailureDetector } from './failure-detector.ts';
-import { earlyCycle, hasEarlyVerdicts, refutationTime } from './liveness.ts';
+import { earlyCycle, hasEarlyVerdicts, suspicionTime } from './liveness.ts';
 import type { MemberTable } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { Outage, Peer } from './peer.ts';
@@ -29,8 +29,6 @@ const FRESH_FOR = 2.5;
 const TRUSTED_FOR = 30;
 /** With more direct members, a node contacts a suspect only after its death was reported: all of them would connect to it at once. */
 const MOST_CHECKERS = 200;
-/** Weight of the newest handshake in the average round trip. */
-const NEWEST_WEIGHT = 1 / 8;
 
 /**
  * Reaches verdicts before the thresholds do, if indirect probes confirm each failure and this node is in good health
@@ -41,21 +39,12 @@ export class EarlyVerdicts {
   readonly #table: MemberTable;
   readonly #membership: Membership;
   readonly #detector: FailureDetector;
-  /** Average duration of this node's latest handshakes, ms. It grows with distance, packet loss and load. */
-  #roundTrip = 0;
 
   constructor(context: Context, table: MemberTable, membership: Membership, detector: FailureDetector) {
     this.#context = context;
     this.#table = table;
     this.#membership = membership;
     this.#detector = detector;
-  }
-
-  /** A peer has responded to the first message of a regular handshake after `took` ms. */
-  responded(id: NodeId, took: number): void {
-    this.#roundTrip += (took - this.#roundTrip) * NEWEST_WEIGHT;
-    const peer = this.#table.peers.get(id);
-    if (peer !== undefined) peer.roundTrip = took;
   }
 
   /** A handshake and all its indirect probes have failed. */
@@ -113,26 +102,36 @@ export class EarlyVerdicts {
 
   /** When this node's own failures are enough for a report of the death. */
   #foundDeadAt(peer: Peer, outage: Outage, suspectedAt: Millis): number {
+    // If packets are lost, the first handshake may have failed before a pause began.
     const silence = Math.max(
-      this.#dueAt(peer, outage, SILENCE, outage.since),
-      this.#dueAt(peer, outage, REFUTATION, suspectedAt),
+      this.#dueAt(peer, outage, SILENCE, outage.since) + this.#detector.roundTrips.slowest,
+      this.#unrefutedAt(peer, outage, suspectedAt),
     );
     if (outage.refusedSince === undefined) return silence;
     const refusals = this.#dueAt(peer, outage, REFUSALS, outage.refusedSince);
-    return Math.min(silence, Math.max(refusals, suspectedAt + refutationTime(this.#context.config)));
+    return Math.min(silence, Math.max(refusals, this.#detector.refutableUntil(peer, suspectedAt)));
   }
 
   /** When they are enough to accept the report of a peer. A member that is only silent must have been so for longer than a pause. */
   #confirmedDeadAt(peer: Peer, outage: Outage, suspectedAt: Millis): number {
-    const unrefuted = this.#dueAt(peer, outage, REFUTATION, suspectedAt);
-    if (outage.refusedSince !== undefined) return unrefuted;
-    return Math.max(unrefuted, peer.evidenceAt + SILENCE.cycles * earlyCycle(this.#context.config));
+    if (outage.refusedSince !== undefined) return this.#dueAt(peer, outage, REFUTATION, suspectedAt);
+    const silent = peer.evidenceAt + SILENCE.cycles * earlyCycle(this.#context.config);
+    return Math.max(silent, this.#unrefutedAt(peer, outage, suspectedAt));
+  }
+
+  /**
+   * When a silent suspect has had time to refute. Outbound members can not check a report, and wait for the suspicion timeout. So in their mesh
+   * an earlier verdict would cost accuracy, and reach the last node no sooner.
+   */
+  #unrefutedAt(peer: Peer, outage: Outage, suspectedAt: Millis): number {
+    if (this.#table.routes.outbound.size > 0) return suspectedAt + suspicionTime(this.#context.config);
+    return this.#dueAt(peer, outage, REFUTATION, suspectedAt);
   }
 
   /** When the time of a need has passed; never while confirmed cycles are missing. */
   #dueAt(peer: Peer, outage: Outage, { confirmed, cycles, roundTrips }: Need, from: Millis): number {
     if (outage.confirmedCycles.size < confirmed) return Number.POSITIVE_INFINITY;
-    return from + cycles * earlyCycle(this.#context.config) + roundTrips * Math.max(this.#roundTrip, peer.roundTrip);
+    return from + cycles * earlyCycle(this.#context.config) + roundTrips * this.#detector.roundTrips.of(peer);
   }
 
   #isFresh(outage: Outage | undefined): boolean {

@@ -6,9 +6,12 @@ import { type Liveness, listsAsAlive, REFUSED_WEIGHT, refutationTime, suspicionT
 import type { LocalDeaths, MemberTable } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { Peer } from './peer.ts';
+import { RoundTrips } from './round-trips.ts';
 
 /** What a failure counts at an overloaded node, in failed cycles: the node itself may be the reason. */
 const OVERLOADED_WEIGHT = 1 / 8;
+/** Round trips in which a suspicion reaches its member and the refutation returns, over several hops each. */
+const REFUTATION_TRIPS = 4;
 
 /**
  * Detects crashed members by counting cycles with failed handshakes (docs/protocol/failure-detection.md).
@@ -19,6 +22,7 @@ const OVERLOADED_WEIGHT = 1 / 8;
  * whole cycles are silent, detection takes a cycle or two longer (docs/decisions/silent-cycles.md).
  */
 export class FailureDetector {
+  readonly roundTrips: RoundTrips;
   readonly #context: Context;
   readonly #table: MemberTable;
   readonly #membership: Membership;
@@ -39,6 +43,7 @@ export class FailureDetector {
     this.#context = context;
     this.#table = table;
     this.#membership = membership;
+    this.roundTrips = new RoundTrips(context);
   }
 
   get isolated(): boolean {
@@ -215,7 +220,7 @@ export class FailureDetector {
     if (reason === 'closed') return false;
     const { id, liveness, refusal } = peer;
     if (refusal !== 'telling' || liveness.state !== 'suspect' || liveness.diedAt === undefined) return false;
-    if (this.#mayStillRefute(peer) || this.#membership.recoveries.postponeDeath(peer)) return false;
+    if (this.#mayStillRefute(peer, true) || this.#membership.recoveries.postponeDeath(peer)) return false;
     this.#membership.accuse(id, 'DEAD', liveness.diedAt);
     return true;
   }
@@ -234,15 +239,24 @@ export class FailureDetector {
     return liveness?.state === 'suspect' && liveness.since === since ? liveness : undefined;
   }
 
+  /** Until when this node does not report the death of a member that refuses connections and is suspected since then. */
+  refutableUntil(peer: Peer, since: Millis): number {
+    return since + refutationTime(this.#context.config) + REFUTATION_TRIPS * this.roundTrips.of(peer);
+  }
+
   /**
    * True if the member refuses connections, and may not have heard yet that it is suspected. An outbound member gets the whole suspicion
    * timeout: a proxy that restarts closes its links just as a crash does.
+   *
+   * @param isReported a peer has reported the death, and has so waited for the round trips
    */
-  #mayStillRefute({ id, liveness, refusal }: Peer): boolean {
+  #mayStillRefute(peer: Peer, isReported = false): boolean {
+    const { id, liveness, refusal } = peer;
     if (refusal !== 'telling' || liveness.state !== 'suspect') return false;
     const { now, config } = this.#context;
-    const time = this.#table.routes.outbound.has(id) ? suspicionTime(config) : refutationTime(config);
-    return now.monotonic - liveness.since < time;
+    const age = now.monotonic - liveness.since;
+    if (this.#table.routes.outbound.has(id)) return age < suspicionTime(config);
+    return isReported ? age < refutationTime(config) : now.monotonic < this.refutableUntil(peer, liveness.since);
   }
 
   /** The failing peers that directly follow this node in the ring, up to the first that is not failing. */

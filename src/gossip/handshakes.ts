@@ -5,7 +5,6 @@ import type { Contacts } from './contacts.ts';
 import type { Context } from './context.ts';
 import { isJoin } from './direct-broadcast.ts';
 import type { DirectiveGossip } from './directive-gossip.ts';
-import type { EarlyVerdicts } from './early-verdicts.ts';
 import type { ProbeResult } from './event.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import type { FailureDetector } from './failure-detector.ts';
@@ -30,7 +29,6 @@ interface Parts {
   readonly context: Context;
   readonly table: MemberTable;
   readonly detector: FailureDetector;
-  readonly early: EarlyVerdicts;
   readonly contacts: Contacts;
   readonly own: OwnRecord;
   readonly replica: Replica | undefined;
@@ -54,7 +52,6 @@ export class Handshakes {
   readonly #context: Context;
   readonly #table: MemberTable;
   readonly #detector: FailureDetector;
-  readonly #early: EarlyVerdicts;
   readonly #contacts: Contacts;
   readonly #own: OwnRecord;
   readonly #replica: Replica | undefined;
@@ -73,7 +70,6 @@ export class Handshakes {
     this.#context = parts.context;
     this.#table = parts.table;
     this.#detector = parts.detector;
-    this.#early = parts.early;
     this.#contacts = parts.contacts;
     this.#own = parts.own;
     this.#replica = parts.replica;
@@ -161,7 +157,10 @@ export class Handshakes {
       this.#fail(exchange, 'wrong_peer', message.source);
     } else {
       if (!exchange.answered && exchange.purpose.kind === 'gossip')
-        this.#early.responded(message.source, this.#context.now.monotonic - exchange.startedAt);
+        this.#detector.roundTrips.note(
+          this.#table.peers.get(message.source),
+          this.#context.now.monotonic - exchange.startedAt,
+        );
       exchange.answered = true;
       this.#afterHeartbeat(exchange, message);
       if (!this.#gracefulLeave.hasStarted) this.#directives.compare(exchange.address, message);
