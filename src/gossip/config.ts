@@ -23,7 +23,7 @@ export interface GossipConfig {
   readonly stalenessThreshold: number;
   /**
    * Consecutive failed cycles until a peer is DEAD. Default 10. Must be greater than `stalenessThreshold`: the difference, in intervals, is the
-   * suspicion timeout.
+   * suspicion timeout. Above the default, failures get no early verdicts.
    */
   readonly deadThreshold: number;
   /**
