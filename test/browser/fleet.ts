@@ -31,7 +31,7 @@ const failed = (minutes: number, lastError: string): Changes => {
 const TROUBLES: Readonly<Record<number, Changes>> = {
   7: failed(12, 'connection refused'),
   12: failed(13, NO_ANSWER),
-  16: failed(47, 'its certificate has expired'),
+  16: failed(47, 'no route to the host'),
   22: failed(12, NO_ANSWER),
   19: { state: 'DEAD', left: true, since: NOON - 190 * MINUTE, lastSeen: NOON - 190 * MINUTE },
   9: {

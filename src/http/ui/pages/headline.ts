@@ -16,7 +16,7 @@ export function headline(members: readonly JudgedMember[], { isolated }: NodeSta
       kind: SHOWN_STATES[health].kind,
       name: HEALTH_NAMES[health],
       count: counts[health],
-      ...filterLink(query, 'health', health),
+      link: filterLink(query, 'health', health),
     })),
   };
 }

@@ -30,10 +30,10 @@ export function versions(members: readonly JudgedMember[], query: PageQuery) {
       .toSorted(([, few], [, many]) => many - few)
       .slice(0, MAX_VERSIONS)
       .toSorted(([a], [b]) => versionOrder(b, a))
-      .map(([version, count]) => ({ name: version, count, ...filterLink(query, filter, version) }));
+      .map(([version, count]) => ({ name: version, count, link: filterLink(query, filter, version) }));
     const rest = [
       { name: 'other', count: named.reduce((left, { count }) => left - count, published.length) },
-      { name: 'unknown', count: members.length - published.length, ...filterLink(query, filter, 'unknown') },
+      { name: 'unknown', count: members.length - published.length, link: filterLink(query, filter, 'unknown') },
     ];
     return [{ name, versions: [...named, ...rest.filter(({ count }) => count > 0)] }];
   });

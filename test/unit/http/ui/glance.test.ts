@@ -87,12 +87,12 @@ describe('the grid', () => {
   });
 });
 
-describe('versions', () => {
-  const running = (...versions: readonly string[]) => [
-    SELF,
-    ...versions.map((kubernetesVersion, index) => member(`m${index}`, { decoded: { kubernetesVersion } })),
-  ];
+const running = (...versions: readonly string[]) => [
+  SELF,
+  ...versions.map((kubernetesVersion, index) => member(`m${index}`, { decoded: { kubernetesVersion } })),
+];
 
+describe('versions', () => {
   test('are counted by minor version, the newest first, and each links to its members', async () => {
     const members = running('v1.30.1-eks-1', 'v1.9.2', 'v1.30.7+k3s1', 'v1.3.0');
     const page = await pageOf(members);
