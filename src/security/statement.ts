@@ -27,6 +27,31 @@ interface Signer {
   readonly validity: Validity;
 }
 
+/** A certificate that was checked, and under which rules. */
+interface Checked extends Signer {
+  readonly der: Buffer;
+  readonly key: KeyObject;
+  readonly rules: StatementRules;
+}
+
+/** An agent gets up to three reports with the same certificate every 5 s, and to check it takes longer than to verify them. */
+let lastChecked: Checked | undefined;
+
+/** @throws {Error} if the bytes are no certificate */
+function signerOf(der: Buffer, rules: StatementRules): Checked | undefined {
+  const { ca, mesh, at } = rules;
+  const last = lastChecked;
+  const isSame = last?.der.equals(der) === true && last.rules.ca === ca && last.rules.mesh === mesh;
+  if (isSame && at >= last.rules.at && at < last.validity.to) return last;
+  if (hasOwnCurve(der)) return undefined;
+  const certificate = new X509Certificate(der);
+  const authorities = parseCertificates(ca) ?? [];
+  const node = checkNodeCertificate(certificate, { authorities, mesh, identity: AUTH_IDENTITY, at });
+  if (!node.ok) return undefined;
+  lastChecked = { der, key: certificate.publicKey, rules, issuer: node.value.id, validity: node.value.validity };
+  return lastChecked;
+}
+
 type Verified<Statement> = Result<Statement & Signer, 'invalid' | 'expired'>;
 
 /**
@@ -51,20 +76,16 @@ export function statementKind<Statement extends { readonly until: number }>(
   }
 
   /** Verifies a statement. Returns it with the cluster whose auth server has signed it. Never rejects. */
-  async function read(text: string, { ca, mesh, at }: StatementRules): Promise<Verified<Statement>> {
+  async function read(text: string, rules: StatementRules): Promise<Verified<Statement>> {
     const [der = EMPTY, claims = EMPTY, signature = EMPTY] = text
       .split('.')
       .map((part) => Buffer.from(part, 'base64url'));
-    if (hasOwnCurve(der)) return err('invalid');
     try {
-      const certificate = new X509Certificate(der);
-      const authorities = parseCertificates(ca) ?? [];
-      const issuer = checkNodeCertificate(certificate, { authorities, mesh, identity: AUTH_IDENTITY, at });
-      if (!issuer.ok || !(await verifyParts([context, claims], signature, certificate.publicKey)))
-        return err('invalid');
+      const signer = signerOf(der, rules);
+      if (signer === undefined || !(await verifyParts([context, claims], signature, signer.key))) return err('invalid');
       const statement = shape.parse(JSON.parse(claims.toString()));
-      const { id, validity } = issuer.value;
-      return statement.until > at ? ok({ ...statement, issuer: id, validity }) : err('expired');
+      const { issuer, validity } = signer;
+      return statement.until > rules.at ? ok({ ...statement, issuer, validity }) : err('expired');
     } catch {
       return err('invalid');
     }
