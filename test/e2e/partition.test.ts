@@ -6,8 +6,12 @@ import { NOT_HEALTHY } from './lab/record.ts';
 
 /** The number of partitions in a row: `E2E_CUTS=10`. */
 const CUTS = Number(process.env['E2E_CUTS'] ?? 1);
+/** Their lengths in turn. At these, reports of deaths are still spreading when the partition heals. */
+const CUT_SECONDS = [12, 14, 16, 13, 15];
+/** A suspicion that nobody refutes ends with a death after this time. */
+const SUSPICION_MS = 5_000;
 
-test('five and five nodes merge again after a partition, without a bootstrap node', async (context) => {
+test('five and five nodes merge again after a partition, without a bootstrap node, and none becomes DEAD after it', async (context) => {
   const lab = labOf(context, 11);
   const [introducer, hosts] = [lab.host(0), lab.hosts.slice(1)];
   const [left, right] = [hosts.slice(0, 5), hosts.slice(5)];
@@ -23,13 +27,17 @@ test('five and five nodes merge again after a partition, without a bootstrap nod
   for (let cut = 0; cut < CUTS; cut += 1) {
     const cutAt = performance.now();
     lab.network.cut(left, right);
-    await keepUp(lasting({ ci: 25, full: 60 }));
+    await keepUp(lasting({ ci: CUT_SECONDS[cut % CUT_SECONDS.length] ?? 0, full: 60 }));
     measured('5 and 5: the other side DEAD', await acrossTheCut(cutAt, 'DEAD'));
 
     const healedAt = performance.now();
     lab.network.heal();
     await lab.formed(agents);
     measured('5 and 5: healed', await acrossTheCut(healedAt, 'HEALTHY'));
+    await keepUp(SUSPICION_MS);
+    const died = lab.record.showings({ since: healedAt, members: idsOf(hosts), states: ['DEAD', 'gone'] });
+    // A poll may be the first to see a death from before the healing.
+    expect(died.filter(({ source }) => source === 'log')).toStrictEqual([]);
   }
   for (const side of [idsOf(left), idsOf(right)]) {
     const deadOnOwnSide = lab.record.showings({

@@ -156,6 +156,13 @@ export class Network {
     run([...host.inside, 'ip', 'link', 'set', 'data', state]);
   }
 
+  /** While it refuses, the gossip port of a host resets new and open connections. Those that the host dials are not affected. */
+  setGossipPort(host: Host, state: 'refusing' | 'open'): void {
+    const rule = state === 'open' ? '' : `tcp dport ${GOSSIP_PORT} reject with tcp reset;`;
+    const table = `table ip port { chain in { type filter hook input priority 0; ${rule} }\n}`;
+    run([...host.inside, 'nft', '-f', '-'], `table ip port\ndelete table ip port\n${table}\n`);
+  }
+
   /** Removes the network. Programs that still run in it keep their namespace until they end. */
   remove(): void {
     ip([`link delete ${this.#link}`]);
