@@ -49,11 +49,13 @@ test('one of two relays is killed: no outbound member is shown DEAD, tunnels wor
 
 test('the NAT forgets all its mappings: the links are replaced, nobody is shown DEAD, and the old sockets close', async () => {
   const user = await TunnelUser.signIn(mesh, mesh.lab.host(0), mesh.spoke(0));
-  const forgotten = new Set(mesh.outbound.flatMap(connectionsOf));
+  // An unused connection to another member ends only by TCP keepalive, after a minute.
+  const leadsToRelay = (ends: string): boolean => mesh.relays.some(({ address }) => ends.includes(` ${address}:`));
+  const forgotten = new Set(mesh.outbound.flatMap(connectionsOf).filter(leadsToRelay));
   const since = performance.now();
   mesh.lab.network.forgetMappings();
   await eventually({
-    what: 'the outbound members have closed the forgotten connections',
+    what: 'the outbound members have closed the forgotten connections to their relays',
     deadlineMs: 4 * HANG_MS,
     read: () => mesh.outbound.flatMap(connectionsOf).filter((ends) => forgotten.has(ends)),
     until: (open) => open.length === 0,
