@@ -143,7 +143,7 @@ describe('the commands for a running node', () => {
     const left = await at(loner, 'leave', '--yes');
     expect(left.stdout).toMatch(/^loner has left the mesh test-\S+; 2 peers have acknowledged it\n$/);
     expect(await at(first, 'members', '-o', 'name')).toEqual(done('prod-eu\nprod-us\n'));
-    expect((await at(loner, 'members')).stderr).toBe(
+    expect((await at(loner, 'members', '-o', 'name')).stderr).toBe(
       'muster members: this agent has left its mesh, so its memberlist no longer changes\n',
     );
     loner.kill('SIGKILL');

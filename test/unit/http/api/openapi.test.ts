@@ -169,7 +169,7 @@ describe('the OpenAPI document', () => {
       'query certificateExpiresWithin',
       'query watch',
     ]);
-    expect(named(SD, 'get')).toEqual(['query labelSelector', 'query id', 'query peerState', 'query apiServer']);
+    expect(named(SD, 'get')).toEqual(named(MEMBERLIST, 'get')?.slice(0, -1));
     expect(named(FORGET, 'delete')).toEqual(['path id']);
   });
 
