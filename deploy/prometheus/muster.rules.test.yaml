@@ -296,3 +296,5 @@ tests:
             exp_annotations:
               summary: Nobody can sign in to us
               description: "`muster describe us` says why. Its agent is alive."
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="ClusterSignInDown"})', eval_time: 3m, exp_samples: [{ labels: '{}', value: 1 }] }
