@@ -73,44 +73,44 @@ describe('access of a login to a cluster', () => {
   });
 });
 
-describe('a pooled connection to another auth server', () => {
-  /** `eu` reaches `us` through a relay, which can drop what its present connections carry. Two of them are idle. */
-  async function setUp() {
-    const held: (() => void)[] = [];
-    const api = await startApi(({ url }, response) =>
-      url === '/slow' ? held.push(() => response.end()) : response.end(),
-    );
-    const { eu, us, members, add } = await startMesh({ api });
-    const flows: (readonly [Socket, Socket])[] = [];
-    const relay = createServer((near) => {
-      const far = connect(us.port, '127.0.0.1');
-      for (const socket of [near, far]) socket.on('error', () => undefined);
-      near.pipe(far).pipe(near);
-      flows.push([near, far]);
-    });
-    await once(relay.listen(0, '127.0.0.1'), 'listening');
-    onTestFinished(() => {
-      relay.close();
-      for (const socket of flows.flat()) socket.destroy();
-    });
-    members.splice(1);
-    add('us', (relay.address() as AddressInfo).port);
-    const send = async (path: string, method = 'GET') => ask(eu, `/clusters/us${path}`, { method, headers: BEARER });
-    const first = [send('/slow'), send('/slow')];
-    await vi.waitUntil(() => held.length === 2, 30_000);
-    for (const respond of held.splice(0)) respond();
-    await Promise.all(first);
-    freeze('setTimeout', 'clearTimeout');
-    /** Resolves when a request has been dropped. */
-    const vanish = async () => Promise.race(flows.map(async ([near]) => once(near.unpipe().resume(), 'data')));
-    return { api, held, flows, send, vanish };
-  }
+/** `eu` reaches `us` through a relay, which can drop what its present connections carry. Two of them are idle. */
+async function startRelayed() {
+  const held: (() => void)[] = [];
+  const api = await startApi(({ url }, response) =>
+    url === '/slow' ? held.push(() => response.end()) : response.end(),
+  );
+  const { eu, us, members, add } = await startMesh({ api });
+  const flows: (readonly [Socket, Socket])[] = [];
+  const relay = createServer((near) => {
+    const far = connect(us.port, '127.0.0.1');
+    for (const socket of [near, far]) socket.on('error', () => undefined);
+    near.pipe(far).pipe(near);
+    flows.push([near, far]);
+  });
+  await once(relay.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    relay.close();
+    for (const socket of flows.flat()) socket.destroy();
+  });
+  members.splice(1);
+  add('us', (relay.address() as AddressInfo).port);
+  const send = async (path: string, method = 'GET') => ask(eu, `/clusters/us${path}`, { method, headers: BEARER });
+  const first = [send('/slow'), send('/slow')];
+  await vi.waitUntil(() => held.length === 2, 30_000);
+  for (const respond of held.splice(0)) respond();
+  await Promise.all(first);
+  freeze('setTimeout', 'clearTimeout');
+  /** Resolves when a request has been dropped. */
+  const vanish = async () => Promise.race(flows.map(async ([near]) => once(near.unpipe().resume(), 'data')));
+  return { api, held, flows, send, vanish };
+}
 
+describe('a pooled connection to another auth server', () => {
   test.each([
     ['GET', 200],
     ['DELETE', 504],
   ])('is given up after 5 s of silence, with the other idle ones: %s gets %i', async (method, status) => {
-    const { send, vanish, flows } = await setUp();
+    const { send, vanish, flows } = await startRelayed();
     const dropped = vanish();
     const sent = send('/version', method);
     await dropped;
@@ -121,7 +121,7 @@ describe('a pooled connection to another auth server', () => {
   });
 
   test('is kept while a slow API server works', async () => {
-    const { api, held, send } = await setUp();
+    const { api, held, send } = await startRelayed();
     const arrived = once(api.server, 'request');
     const sent = send('/slow', 'DELETE');
     await arrived;

@@ -43,10 +43,10 @@ test.for([
 
     const form = { 'content-type': 'application/x-www-form-urlencoded' };
     let cookie = cookiesOf(await ask(eu, '/login', { headers: form, body: `token=${PASSWORD}` }));
-    if (ofGateway === 'today') {
-      const access = await ask(eu, '/clusters/us/access', { method: 'GET', headers: { cookie } });
-      expect(JSON.parse(access.text)).toMatchObject({ status: 'UNKNOWN', reason: 'EARLIER_RELEASE' });
-    }
+    const access = await ask(eu, '/clusters/us/access', { method: 'GET', headers: { cookie } });
+    expect(JSON.parse(access.text)).toMatchObject({
+      reason: ofGateway === 'today' ? 'EARLIER_RELEASE' : 'UNAUTHENTICATED',
+    });
     await eventually({
       what: 'the browser has a token for us',
       read: async () => {

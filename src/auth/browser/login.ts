@@ -15,8 +15,8 @@ import {
 import { answerError } from '../../http/middleware/error-answers.ts';
 import { type ErrorBody, HttpError } from '../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../http/middleware/negotiation.ts';
+import { askedPage, withBasePath } from '../../http/middleware/return-page.ts';
 import { sendErrorPage, sendPage } from '../../http/ui/page.ts';
-import { askedPage, withBasePath } from '../../http/ui/person-return.ts';
 import {
   hasLoginEnded,
   type Identity,

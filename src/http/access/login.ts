@@ -6,8 +6,8 @@ import * as z from 'zod';
 import type { Metrics } from '../../observability/metrics.ts';
 import { MEMBERLIST_PATH } from '../api/model/paths.ts';
 import { type CookieScope, cookieName, cookieOptions } from '../middleware/cookie-sessions.ts';
+import { askedPage, withBasePath } from '../middleware/return-page.ts';
 import { sendPage } from '../ui/page.ts';
-import { askedPage, withBasePath } from '../ui/person-return.ts';
 import { type Authentication, checkToken, refused } from './authenticator.ts';
 
 const LOGIN_PATH = '/login';

@@ -8,9 +8,9 @@ import { type SharedAnswer, sendShared } from '../api/model/shared-answers.ts';
 import { VISITOR_HEADER } from '../middleware/access.ts';
 import { CompressibleBody } from '../middleware/compression.ts';
 import type { ErrorBody } from '../middleware/errors.ts';
+import { askedPage } from '../middleware/return-page.ts';
 import { policyOfPage } from '../middleware/security-headers.ts';
 import { ASSETS_PATH } from './asset-routes.ts';
-import { askedPage } from './person-return.ts';
 
 /** Next to this file both in the sources and in the build. */
 const VIEWS = fileURLToPath(new URL('./views', import.meta.url));

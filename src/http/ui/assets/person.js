@@ -190,13 +190,15 @@ async function start() {
   masthead.append(Object.assign(element('bdi', username, 'name'), { title: `Logged in as ${username}` }));
   customElements.define('muster-role', RoleElement);
   setInterval(update, CHECK_MS);
-  document.addEventListener('visibilitychange', async () => {
-    if (document.hidden) return;
-    // Somebody else may have logged in, in another tab.
-    const present = await whoami();
-    if (present !== undefined && present.subject !== subject) location.reload();
-    else update();
-  });
+  document.addEventListener('visibilitychange', () => void resume(subject));
+}
+
+/** @param {string} subject of the person on the page. Somebody else may have logged in since, in another tab. */
+async function resume(subject) {
+  if (document.hidden) return;
+  const present = await whoami();
+  if (present !== undefined && present.subject !== subject) location.reload();
+  else update();
 }
 
 void start();

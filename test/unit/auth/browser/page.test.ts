@@ -232,9 +232,9 @@ describe('the page of the auth server', () => {
   });
 });
 
-describe('return after a login with a token', () => {
-  const formOf = ({ url, text: page }: Shown): string => new URL(/action="([^"]+)"/.exec(page)?.[1] ?? '', url).href;
+const formOf = ({ url, text: page }: Shown): string => new URL(/action="([^"]+)"/.exec(page)?.[1] ?? '', url).href;
 
+describe('return after a login with a token', () => {
   it.each(['', '/muster'])(
     'leads to the page with its query, also after a wrong token, below "%s"',
     async (basePath) => {
