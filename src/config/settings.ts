@@ -167,7 +167,8 @@ export const SETTINGS = {
     kind: wholeNumber(1, 9_999),
     standard: String(GOSSIP.stalenessThreshold),
     summary: 'Consecutive cycles without an answer until a peer is suspected.',
-    advice: 'Sensible: 3 to 20. Each further cycle tolerates worse links and delays detection by one interval.',
+    advice:
+      'Sensible: 3 to 20. Each further cycle tolerates worse links and delays detection by one interval. Up to the default, 3 cycles suffice if other peers confirm each failure.',
   },
   'gossip.deadThreshold': {
     flag: '--dead-threshold',
@@ -176,7 +177,7 @@ export const SETTINGS = {
     standard: String(GOSSIP.deadThreshold),
     summary: 'Consecutive cycles without an answer until a peer is dead. Must be greater than the staleness threshold.',
     advice:
-      'Sensible: twice the staleness threshold. The difference between the two, in intervals, is the suspicion timeout. Each further cycle delays detection by one interval.',
+      'Sensible: twice the staleness threshold. The difference between the two, in intervals, is the suspicion timeout. If other peers confirm each failure, about 5.5 cycles suffice, but at least 5.4 s. Raise a threshold or the difference above its default to turn that off and tolerate longer pauses.',
   },
   'gossip.deadRetention': {
     flag: '--dead-retention',

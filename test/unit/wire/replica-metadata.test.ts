@@ -19,6 +19,10 @@ const ready = (since: number): Fields => ({ apiServer: { status: 'READY', since:
 const failing = (since: number, message: string): Fields => ({
   apiServer: { status: 'UNREACHABLE', since: unixMillis(since), message },
 });
+const auth = (status: 'READY' | 'NOT_READY', since: number): Fields => ({
+  authUrl: 'https://auth',
+  authServer: { status, since: unixMillis(since), message: '' },
+});
 const UNKNOWN = { apiServerUnknown: 'answers 401' };
 const ELSEWHERE = { apiEndpoint: 'https://b.example.com' };
 
@@ -58,10 +62,6 @@ describe('the metadata of replicas', () => {
 });
 
 describe('the Kubernetes version and the auth server of replicas', () => {
-  const auth = (status: 'READY' | 'NOT_READY', since: number): Fields => ({
-    authUrl: 'https://auth',
-    authServer: { status, since: unixMillis(since), message: '' },
-  });
   const version = (kubernetesVersion: string): Fields => ({ ...ready(1), kubernetesVersion });
 
   it.each<[string, Fields, Fields, Fields, boolean]>([
