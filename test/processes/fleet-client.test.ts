@@ -114,8 +114,7 @@ test('after a login, the commands know the whole fleet, also what has changed si
 
   expect((await muster('describe', 'us')).stdout).toMatch(/^Your role: +view, as bob$[^]*id=us/m);
   const table = await muster('members', '--certificate-expires-within=9999d', '--auth-server=READY,UNKNOWN');
-  expect(table.stdout).toMatch(/ ROLE +PROBLEM\nclosed .* - .*\neu .* view .*\nlate .*\nus .* view .*\n$/);
-  expect(table.stderr).toContain('Signed in as bob.');
+  expect(table.stdout).toMatch(/ USER +ROLE +PROBLEM\nclosed .*\neu .* bob +view .*\nlate .*\nus .* bob +view .*\n$/);
   expect((await muster('events')).stdout).toContain('late');
   expect(await muster('members', '-l', '=')).toMatchObject({ code: 1, stderr: expect.stringContaining('400') });
   expect((await muster('members', '--mesh=lab')).stderr).toContain('you are signed in to acme');

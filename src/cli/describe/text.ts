@@ -89,8 +89,8 @@ function authFacts({ state }: ListedMember): readonly Fact[] {
   ];
 }
 
-function roleText(id: string, { names: [name], roles }: Person): string {
-  const role = roles.get(id);
+function roleText(id: string, { names, roles }: Person): string {
+  const [name, role] = [names.get(id), roles.get(id)];
   if (role === undefined) return 'none: you are not signed in to this cluster';
   return name === undefined ? 'unknown: its auth server does not respond' : `${role}, as ${name}`;
 }

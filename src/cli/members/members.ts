@@ -50,9 +50,11 @@ async function print(list: JudgedList, request: MembersRequest, output: Standard
   const { color, terminal } = output;
   const person = await fetchPerson(node, mesh, list.members);
   output.write(asLines(membersTable(list, { wide: form === 'wide', person, width: output.size()?.columns, color })));
-  const notes = [...detailLines(list.members), ...personLines(person)];
-  const summary = [...notes, countLine(list)].map(({ text, style }) => styled(text, style, color));
+  const details = detailLines(list.members);
+  const summary = [...details, ...personLines(person), countLine(list)].map(({ text, style }) =>
+    styled(text, style, color),
+  );
   if (terminal) output.write(asLines(['', ...summary]));
   // A script takes each line of standard output for a member.
-  else if (notes.length > 0) process.stderr.write(asLines(summary));
+  else if (details.length > 0) process.stderr.write(asLines(summary));
 }

@@ -17,8 +17,8 @@ const UNKNOWN_ROLE = '?';
 
 /** The person who reads through a login. The strings are untrusted. */
 export interface Person {
-  /** Usually one: clusters may know a person by different names. */
-  readonly names: readonly string[];
+  /** By cluster, for those that have responded with a session. */
+  readonly names: ReadonlyMap<string, string>;
   /** By cluster, without those in which the person has no session. */
   readonly roles: ReadonlyMap<string, string>;
 }
@@ -58,7 +58,7 @@ export async function fetchPerson(
   clearTimeout(timer);
   ended.abort();
   return {
-    names: [...new Set(sessions.flatMap(({ name }) => name ?? []))],
+    names: new Map(sessions.flatMap(({ id, name }) => (name === undefined ? [] : [[id, name]]))),
     roles: new Map(sessions.flatMap(({ id, role }) => (role === undefined ? [] : [[id, role]]))),
   };
 }

@@ -64,8 +64,9 @@ export function detailLines(members: readonly JudgedListedMember[]): readonly Li
 }
 
 export function personLines(person: Person | undefined): readonly Line[] {
-  if (person === undefined || person.names.length === 0) return [];
-  return [{ text: visible(`Signed in as ${firstOf(person.names, MAX_NAMED)}.`), style: 'faint' }];
+  const names = [...new Set(person?.names.values())];
+  if (names.length === 0) return [];
+  return [{ text: visible(`Signed in as ${firstOf(names, MAX_NAMED)}.`), style: 'faint' }];
 }
 
 /** Counts the whole mesh, whatever the filters are. */

@@ -101,9 +101,11 @@ function columnsOf({ members }: List, { wide, person, width }: MembersTableOptio
   const role: readonly MemberColumn[] =
     person === undefined ? [] : [{ title: 'ROLE', least: 8, cell: ({ id }) => person.roles.get(id) ?? '-' }];
   if (!wide && width !== undefined) return [NAME, HEALTH, API_SERVER, SIGN_IN, KUBERNETES, ...role, PROBLEM];
+  const user: readonly MemberColumn[] =
+    person === undefined ? [] : [{ title: 'USER', cell: ({ id }) => person.names.get(id) ?? '-' }, ...role];
   const relays = members.some(({ outbound }) => outbound === true) ? [RELAYS] : [];
-  if (!wide) return [...SCRIPT, ...relays, SIGN_IN, KUBERNETES, ...role, PROBLEM];
-  return [...SCRIPT, ...SCRIPT_WIDE, ...relays, SIGN_IN, KUBERNETES, ...WIDE, ...role, PROBLEM];
+  if (!wide) return [...SCRIPT, ...relays, SIGN_IN, KUBERNETES, ...user, PROBLEM];
+  return [...SCRIPT, ...SCRIPT_WIDE, ...relays, SIGN_IN, KUBERNETES, ...WIDE, ...user, PROBLEM];
 }
 
 function problemCell({ verdict: { problems } }: JudgedListedMember): Cell {

@@ -21,7 +21,7 @@ describe('muster members', () => {
   });
 
   it('says on a terminal what is wrong', () => {
-    const person = { names: ['bob'], roles: new Map([['eu', 'admin']]) };
+    const person = { names: new Map([['eu', 'bob']]), roles: new Map([['eu', 'admin']]) };
     expect(membersTable(LIST, { wide: false, width: 100, color: false, person })).toMatchInlineSnapshot(`
       [
         "NAME   HEALTH    API SERVER  SIGN-IN  KUBERNETES           ROLE   PROBLEM",
