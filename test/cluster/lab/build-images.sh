@@ -48,6 +48,6 @@ fi
 echo 'headlamp:x:100:101::/home/headlamp:/sbin/nologin' >"$work/etc/passwd"
 storage copy --quiet "$container" "$work/etc" /etc
 storage copy --quiet --chown 100:101 "$container" "$work/headlamp" /headlamp
-storage config --user headlamp --cmd '' --entrypoint '["/headlamp/headlamp-server"]' "$container"
+storage config --user headlamp --entrypoint '["/headlamp/headlamp-server"]' --cmd '-html-static-dir /headlamp/frontend' "$container"
 tag=$(node -p 'require("yaml").parse(fs.readFileSync("deploy/helm/muster/values.yaml", "utf8")).kubernetes.headlamp.image.tag')
 storage commit --quiet --format docker "$container" "docker-archive:$images/headlamp.tar:ghcr.io/headlamp-k8s/headlamp:$tag" >&2
