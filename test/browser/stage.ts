@@ -9,7 +9,7 @@ import type { JournalEntry, JournalKind } from '../../src/observability/journal.
 import { type FakePort, member, nodeStatus, outboundMember, relayMember, setUp } from '../unit/http/fixture.ts';
 
 /** The wall time of the fake node. */
-export const NOW = Date.UTC(2026, 10, 21, 12);
+const NOW = Date.UTC(2026, 10, 21, 12);
 
 /** Past events, the oldest first: member, kind, and age in seconds. */
 const PAST: readonly (readonly [string, JournalKind, number])[] = [
@@ -32,7 +32,7 @@ export class Stage {
   #address = '';
 
   private constructor() {
-    const { app, port, clock } = setUp();
+    const { app, port, clock } = setUp({ version: '0.1.0' });
     clock.wall = NOW;
     this.#app = app;
     this.port = port;

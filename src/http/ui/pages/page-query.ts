@@ -1,7 +1,12 @@
-import { formatSelector } from '../../../base/label-selector.ts';
 import { labelKeyProblem } from '../../../base/metadata.ts';
-import { type FilterName, filterEntries } from '../../api/model/member-filters.ts';
-import { type MemberQuery, parameter, parseMemberQuery } from '../../api/model/member-query.ts';
+import type { FilterName } from '../../api/model/member-filters.ts';
+import {
+  ALL_MEMBERS,
+  type MemberQuery,
+  parameter,
+  parseMemberQuery,
+  queryParameters,
+} from '../../api/model/member-query.ts';
 import { HttpError } from '../../middleware/errors.ts';
 
 /** Sort orders of the list, with their names for display. */
@@ -33,10 +38,7 @@ export interface PageQuery extends MemberQuery {
 }
 
 export const UNFILTERED: PageQuery = {
-  selector: [],
-  ids: new Set(),
-  states: [],
-  apiStatuses: [],
+  ...ALL_MEMBERS,
   search: '',
   sort: DEFAULT_SORT,
   group: '',
@@ -59,14 +61,10 @@ export function parsePageQuery(query: unknown): PageQuery {
 
 /** The query string for a page, without default values. Equal queries give equal strings. */
 export function pageHref(query: PageQuery, changes: Partial<PageQuery> = {}): string {
-  const { search, selector, ids, states, apiStatuses, filters, sort, group } = { ...query, ...changes };
-  const parameters = new URLSearchParams();
-  if (search !== '') parameters.set('q', search);
-  if (selector.length > 0) parameters.set('labelSelector', formatSelector(selector));
-  for (const id of ids) parameters.append('id', id);
-  for (const state of states) parameters.append('peerState', state);
-  for (const status of apiStatuses) parameters.append('apiServer', status);
-  for (const [name, value] of filterEntries(filters)) parameters.append(name, value);
+  const changed = { ...query, ...changes };
+  const { search, sort, group } = changed;
+  const parameters = new URLSearchParams(search === '' ? {} : { q: search });
+  for (const [name, value] of queryParameters(changed)) parameters.append(name, value);
   if (sort !== DEFAULT_SORT) parameters.set('sort', sort);
   if (group !== '') parameters.set('group', group);
   return `?${parameters.toString()}`;
