@@ -26,7 +26,7 @@ interface ControlOptions {
   readonly port: MembershipPort;
   readonly control: ControlPort;
   readonly logger: Logger;
-  readonly now?: () => number;
+  readonly now: () => number;
 }
 
 /** Routes that change the node: its metadata, joining and leaving the mesh, and forgetting dead members. */
@@ -37,7 +37,7 @@ export function registerControl(app: FastifyInstance, options: ControlOptions): 
   });
 }
 
-function addRoutes(scope: FastifyInstance, { port, control, logger, now = Date.now }: ControlOptions): void {
+function addRoutes(scope: FastifyInstance, { port, control, logger, now }: ControlOptions): void {
   const write = { config: { access: 'write' } } as const;
 
   function note(request: FastifyRequest, action: string, fields: object = {}): void {

@@ -22,11 +22,7 @@ export function apiStatusOf(member: ShownMember): ShownApiStatus {
   return apiServerOf(member)?.status ?? 'UNKNOWN';
 }
 
-export function isClusterHealthy(member: ShownMember): boolean {
-  return isHealthy(member.state, apiStatusOf(member));
-}
-
-/** Whether a cluster is healthy: its agent answers and has not found its API server failing. */
+/** Whether a cluster counts for `muster wait`: its agent answers and has not found its API server failing. */
 export function isHealthy(agent: ShownMember['state'], apiServer: ShownApiStatus): boolean {
   return agent === 'HEALTHY' && isServing(apiServer);
 }
