@@ -47,8 +47,15 @@ test('a live agent that haproxy cannot reach for a while is not shown DEAD', asy
 test('an agent that is killed behind haproxy is shown DEAD everywhere, and no other is suspected', async () => {
   const victim = mesh.lab.host(4);
   const others = mesh.members.filter((host) => host !== victim);
+  // A member that has just started is reported later.
+  await keepUp(lasting({ ci: 0, full: 10 }));
   const since = performance.now();
   await mesh.stop([victim], 'SIGKILL');
+  const reachable = others.filter((host) => !mesh.outbound.includes(host));
+  measured(
+    'killed behind haproxy: DEAD at reachable members',
+    await mesh.lab.shown(since, reachable, [victim], 'DEAD'),
+  );
   measured('killed behind haproxy: DEAD everywhere', await mesh.lab.shown(since, others, [victim], 'DEAD'));
   // The suspicion of the last test may still spread.
   const members = idsOf(others.filter((host) => host !== mesh.lab.host(3)));
