@@ -46,7 +46,7 @@ export function needsFile(info: SignInInfo): boolean {
 /** Why an auth server accepts nobody's key; undefined if it accepts keys. */
 export function keyProblem({ sources }: Pick<SignInInfo, 'sources'>): string | undefined {
   if (sources.some(({ type }) => type === 'key')) return undefined;
-  return 'its auth server accepts no keys; ask its operator to upgrade Muster, and to add your key to the users file';
+  return 'its auth server accepts no keys; ask its operator to add your key to the policy or a users file, and to upgrade an earlier release first';
 }
 
 async function signInWithKey(info: SignInInfo, path: string): Promise<User> {
