@@ -60,7 +60,7 @@ describe('the documentation matches the code', () => {
     const inSource = sourceFiles('src').flatMap(({ text }) =>
       [...text.matchAll(/\bcode: '([A-Z_]+)'/g)].map((match) => match[1] ?? ''),
     );
-    const logged = inSource.filter((code) => code !== 'ECONNRESET' && !code.startsWith('MUSTER_'));
+    const logged = inSource.filter((code) => !/^(?:ECONNRESET$|ETIMEDOUT$|MUSTER_)/.test(code));
     const codes = new Set([
       ...logged,
       ...Object.values(GOSSIP_LOG_CODES),
