@@ -4,7 +4,7 @@
 # the environment, and the environment overrides this file. `muster agent --print-config` prints the effective configuration
 # in the same format, with the source of every value.
 #
-# Durations have a unit: 200ms, 1s, 1m30s, 24h. Text that looks like a number or like true or false needs quotes.
+# Durations have a unit: 200ms, 1s, 1m30s, 24h.
 
 # Name of this node, unique in its mesh. Default: the host name.
 nodeId: prod-eu
@@ -59,22 +59,24 @@ gossip:
     # or all addresses of a service record.
     - dns+srv://_gossip._tcp.muster.example.com
 
-  # Random peers contacted in each cycle, 1 to 100. Default: 3; sensible: 2 to 6. A higher value spreads changes in fewer
-  # cycles, and traffic grows in proportion.
+  # Peers to which each change is relayed, and random peers contacted per cycle while a member is failing, 1 to 100.
+  # Default: 3; sensible: 2 to 6. A higher value spreads changes faster, and costs more traffic.
   factor: 3
 
   # Length of a cycle, 50ms to 5m. Default: 1s; sensible: 200ms to 10s. A longer cycle delays detection and reduces traffic.
   interval: 1s
 
-  # How long a call to a peer may take, 10ms to 5m. Default: the interval. A longer timeout tolerates slower links.
-  rpcTimeout: 1s
+  # How long a call to a peer may take, 10ms to 5m. Default: nine tenths of the interval. A longer timeout tolerates slower
+  # links, and delays detection.
+  rpcTimeout: 900ms
 
   # Consecutive cycles without an answer until a peer is suspected. Default: 5; sensible: 3 to 20. Each further cycle tolerates
   # worse links and delays detection by one interval.
   stalenessThreshold: 5
 
   # Consecutive cycles without an answer until a peer is dead; must be greater than stalenessThreshold. Default: 10. The
-  # difference between the two, in intervals, is the suspicion timeout.
+  # difference between the two, in intervals, is the suspicion timeout. Failures that peers confirm are found sooner, unless you
+  # raise a threshold or their difference.
   deadThreshold: 10
 
   # How long a member that was found dead stays in the memberlist, 0s to 365d. Default: 7d.
@@ -161,7 +163,7 @@ cluster:
   # Bearer token for the checks of an API server that refuses anonymous requests. Default: none.
   apiTokenFile: /etc/muster/api-token
 
-  # Port that the auth server listens on. Default: 8443.
+  # Port at which others reach the auth server. Default: 8443.
   apiPort: 8443
 
   # Whether an auth server runs beside this agent. Default: true with an identity source; with only policy.keys, once it has reported.
