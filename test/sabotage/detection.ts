@@ -1,4 +1,5 @@
 import { Context } from '../../src/gossip/context.ts';
+import { EarlyVerdicts } from '../../src/gossip/early-verdicts.ts';
 import { FailureDetector } from '../../src/gossip/failure-detector.ts';
 import { IndirectProbes } from '../../src/gossip/indirect-probes.ts';
 import { Membership } from '../../src/gossip/membership.ts';
@@ -26,7 +27,12 @@ export const DETECTION: readonly Sabotage[] = [
     name: 'nobody-followed',
     what: 'a peer that has failed waits for its random turn',
     expected: 'completeness',
-    apply: () => replaced(FailureDetector.prototype, 'followed', () => () => []),
+    // In a small mesh, random contacts alone give enough failures for an early verdict.
+    apply: () =>
+      both(
+        replaced(FailureDetector.prototype, 'followed', () => () => []),
+        noEarlyVerdicts(),
+      ),
   },
   {
     name: 'leave-not-believed',
@@ -102,6 +108,13 @@ function nobodyIsAsked(): () => void {
     isProbeOnly: false,
     reachedBy: undefined,
   }));
+}
+
+function noEarlyVerdicts(): () => void {
+  return both(
+    replaced(EarlyVerdicts.prototype, 'failed', () => () => undefined),
+    replaced(EarlyVerdicts.prototype, 'watchSuspect', () => () => false),
+  );
 }
 
 /** Lets failures count in full although cycles start late. */
