@@ -333,9 +333,7 @@ export class GossipCore {
 
   /** The records of all other members, and of those that were forgotten, for the snapshot. */
   otherRecords(): readonly MemberRecord[] {
-    const { live, tombstones } = this.#table.store;
-    const forgotten = [...tombstones.values()].flatMap(({ record }) => (record.forgotten ? [record] : []));
-    return [...live.values(), ...forgotten].filter(({ id }) => id !== this.#context.self);
+    return this.#remembered.toKeep();
   }
 
   /** See {@link CoreSetup.localDeaths}. */

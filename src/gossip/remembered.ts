@@ -34,7 +34,14 @@ export class Remembered {
     this.#context.plan(stalenessThreshold * gossipInterval, { kind: 'recall' });
   }
 
-  /** Lists those that have not appeared. */
+  /** The records for the next snapshot. */
+  toKeep(): readonly MemberRecord[] {
+    const { live, tombstones } = this.#membership.table.store;
+    const forgotten = [...tombstones.values()].flatMap(({ record }) => (record.forgotten ? [record] : []));
+    return [...live.values(), ...forgotten].filter(({ id }) => id !== this.#context.self);
+  }
+
+  /** Lists the members that have not appeared. */
   recall(): void {
     this.#detector.recall(this.#records, this.#localDeaths);
   }
