@@ -21,7 +21,7 @@ describe.concurrent('the HTTP server of an agent', () => {
     const answer = await agent.get(MEMBERLIST);
     expect(answer.status).toBe(200);
     expect(answer.headers.get('content-type')).toBe('application/json; charset=utf-8');
-    expect(answer.headers.get('vary')).toBe('Accept');
+    expect(answer.headers.get('vary')).toBe('Accept, Accept-Encoding');
     const members = (await answer.json()) as MemberJson[];
     const state = { apiEndpoint: 'https://api.prod-eu.example.com:6443', apiPort: 3080, labels: { env: 'prod' } };
     const [own, peer] = members.map(({ id, address, isLocal, peerState, reachability, state: told }) => {
