@@ -50,7 +50,9 @@ describe('muster members with a running node', () => {
     // The endpoint of `first` does not exist, which its agent may have found by now.
     expect(stderr).toMatch(/^(?:first: its API server is unreachable.*\n2 clusters: 1 healthy, 1 degraded\.\n)?$/);
     const [head, first, second, ...rest] = stdout.split('\n');
-    expect(head).toMatch(/^NAME +STATE +API SERVER +API ENDPOINT +LABELS +LAST SEEN +SIGN-IN +KUBERNETES +PROBLEM$/);
+    expect(head).toMatch(
+      /^NAME +STATE +API SERVER +API ENDPOINT +LABELS +LAST SEEN +HEALTH +SIGN-IN +KUBERNETES +PROBLEM$/,
+    );
     expect(first).toMatch(/^first \* +HEALTHY +\S+ +https:\/\/api\.first\.example\.com +env=prod +now /);
     expect(second).toMatch(/^second +HEALTHY +\S+ +env=dev +(?:now|\d+s ago) /);
     expect(rest).toEqual(['']);

@@ -1,7 +1,8 @@
 import { pathText } from '../../http/api/model/links.ts';
 import { timeLeftText } from '../../http/api/model/problems.ts';
 import { type Relays, shownAddress } from '../../http/api/model/relays.ts';
-import type { Health, Verdict } from '../../http/api/model/verdict.ts';
+import type { Health } from '../../http/api/model/verdict.ts';
+import { POLICY_WORDS, type SignInWord, signInWord } from '../../http/api/model/words.ts';
 import type { ListedMember } from '../client/agent-api.ts';
 import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
 import { shownState, stateStyle } from '../terminal/member-state.ts';
@@ -35,18 +36,16 @@ export const HEALTH_STYLES: Readonly<Record<Health, Style>> = {
   HEALTHY: 'good',
 };
 
-/** Not the words of the API server's column, which scripts search for. */
-const SIGN_IN_CELLS: Readonly<Record<Verdict['authServer']['status'], Cell>> = {
-  READY: { text: 'ok', style: 'good' },
-  NOT_READY: { text: 'failing', style: 'bad' },
-  UNREACHABLE: { text: 'down', style: 'bad' },
-  NONE: { text: '-' },
-  UNKNOWN: { text: '?' },
+const SIGN_IN_CELLS: Readonly<Record<SignInWord, Cell>> = {
+  works: { text: 'works', style: 'good' },
+  down: { text: 'down', style: 'bad' },
+  none: { text: 'none' },
+  unknown: { text: 'unknown' },
 };
 
 const NAME: MemberColumn = { title: 'NAME', least: 12, cell: ({ id, isLocal }) => (isLocal ? `${id} *` : id) };
 const API_SERVER: MemberColumn = { title: 'API SERVER', cell: apiServerCell };
-const SIGN_IN: MemberColumn = { title: 'SIGN-IN', cell: signInCell };
+const SIGN_IN: MemberColumn = { title: 'SIGN-IN', cell: ({ verdict }) => SIGN_IN_CELLS[signInWord(verdict)] };
 const PROBLEM: MemberColumn = { title: 'PROBLEM', least: 26, cell: problemCell };
 const RELAYS: MemberColumn = { title: 'RELAYS', cell: (member, { relays }) => relaysCell(member, relays) };
 const KUBERNETES: MemberColumn = {
@@ -78,7 +77,7 @@ const SCRIPT_WIDE: readonly MemberColumn[] = [
 const WIDE: readonly MemberColumn[] = [
   { title: 'MUSTER', cell: ({ state }) => state.musterVersion ?? '-' },
   { title: 'EXPIRES', cell: ({ verdict }) => expiryText(verdict.certificateLeftMs) },
-  { title: 'POLICY', cell: ({ verdict: { policy } }) => (policy.status === 'NONE' ? '-' : policy.status) },
+  { title: 'POLICY', cell: ({ verdict: { policy } }) => POLICY_WORDS[policy.status] },
   { title: 'PATH', cell: ({ verdict }) => pathText(verdict.path) },
 ];
 
@@ -104,19 +103,15 @@ function columnsOf({ members }: List, { wide, person, width }: MembersTableOptio
   const user: readonly MemberColumn[] =
     person === undefined ? [] : [{ title: 'USER', cell: ({ id }) => person.names.get(id) ?? '-' }, ...role];
   const relays = members.some(({ outbound }) => outbound === true) ? [RELAYS] : [];
-  if (!wide) return [...SCRIPT, ...relays, SIGN_IN, KUBERNETES, ...user, PROBLEM];
-  return [...SCRIPT, ...SCRIPT_WIDE, ...relays, SIGN_IN, KUBERNETES, ...WIDE, ...user, PROBLEM];
+  if (!wide) return [...SCRIPT, ...relays, HEALTH, SIGN_IN, KUBERNETES, ...user, PROBLEM];
+  const all = [...SCRIPT, ...SCRIPT_WIDE, ...relays, HEALTH, SIGN_IN, KUBERNETES, ...WIDE, ...user, PROBLEM];
+  return width === undefined ? all : [...new Set([NAME, HEALTH, ...all])];
 }
 
 function problemCell({ verdict: { problems } }: JudgedListedMember): Cell {
   const [worst] = problems;
   if (worst === undefined) return { text: '-' };
   return { text: problems.map(({ summary }) => summary).join(', '), style: SEVERITY_STYLES[worst.severity] };
-}
-
-function signInCell({ verdict: { authServer, brokenLinks } }: JudgedListedMember): Cell {
-  const isCutOff = brokenLinks.some(({ traffic, severity }) => traffic === 'tunnels' && severity === 'error');
-  return SIGN_IN_CELLS[isCutOff && authServer.status !== 'UNREACHABLE' ? 'NOT_READY' : authServer.status];
 }
 
 function expiryText(leftMs: number | undefined): string {

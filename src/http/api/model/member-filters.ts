@@ -2,6 +2,7 @@ import { parseDuration } from '../../../base/duration.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Versions } from './member-facts.ts';
 import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS, type Verdict } from './verdict.ts';
+import { signInWord } from './words.ts';
 
 /** Different values of one filter. Each is compared with each member. */
 const MAX_VALUES = 32;
@@ -37,9 +38,14 @@ export const FILTERS: Readonly<Record<FilterName, Filter>> = {
   problem: choice('Problem', ['any', ...PROBLEM_KINDS], (value, { problems }) =>
     problems.some(({ kind }) => value === 'any' || kind === value),
   ),
-  authServer: choice('Auth server', AUTH_STATUSES, (value, { authServer }) => authServer.status === value),
+  authServer: choice(
+    'Auth server',
+    ['works', 'down', ...AUTH_STATUSES],
+    (value, verdict) => value === signInWord(verdict) || value === verdict.authServer.status,
+    { ok: 'works' },
+  ),
   policy: choice('Policy', POLICY_STATUSES, (value, { policy }) => policy.status === value),
-  path: choice('Path', PATH_KINDS, (value, { path }) => path.kind === value),
+  path: choice('Path', PATH_KINDS, (value, { path }) => path.kind === value, { via: 'indirect' }),
   kubernetesVersion: version('Kubernetes', 'kubernetesVersion', '1.30'),
   musterVersion: version('Muster', 'musterVersion', '0.1'),
   certificateExpiresWithin: {
@@ -53,9 +59,17 @@ export const FILTERS: Readonly<Record<FilterName, Filter>> = {
   },
 };
 
-function choice(title: string, choices: readonly string[], matches: Filter['matches']): Filter {
+/** Case does not matter, and a blank or a hyphen may stand for `_`: tables show `IN_FORCE` as `in force`. */
+function choice(
+  title: string,
+  choices: readonly string[],
+  matches: Filter['matches'],
+  synonyms: Readonly<Record<string, string>> = {},
+): Filter {
+  const plain = (text: string): string => text.toLowerCase().replaceAll(/[ -]/g, '_');
+  const known = new Map([...choices.map((value) => [plain(value), value] as const), ...Object.entries(synonyms)]);
   const parse = (text: string): Result<string, string> => {
-    const found = choices.find((known) => known.toLowerCase() === text.toLowerCase());
+    const found = known.get(plain(text));
     return found === undefined ? err(`must be one of ${choices.join(', ')}`) : ok(found);
   };
   return { title, choices, parse, matches };

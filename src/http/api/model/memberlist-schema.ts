@@ -38,7 +38,10 @@ export const MEMBER_QUERY = {
   },
   health: filter('health', 'Only members in these categories.'),
   problem: filter('problem', 'Only members with a problem of these kinds.'),
-  authServer: filter('authServer', 'Only members whose auth server has one of these statuses.'),
+  authServer: filter(
+    'authServer',
+    'Only members where sign-in works or is down, or whose auth server has one of these statuses.',
+  ),
   policy: filter('policy', 'Only members whose policy has one of these statuses.'),
   path: filter('path', 'Only members that the responding node reaches in these ways.'),
   kubernetesVersion: byVersion('kubernetesVersion', '1.30'),

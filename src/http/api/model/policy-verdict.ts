@@ -1,6 +1,7 @@
 import type { MemberFacts } from './member-facts.ts';
 import { isEmptyChecksum } from './policy-status.ts';
 import type { PolicyVerdict, Problem, Verdict } from './verdict.ts';
+import { POLICY_WORDS } from './words.ts';
 
 const NO_REPORT = 'its auth server does not report which policy it enforces';
 
@@ -31,11 +32,17 @@ export function policyVerdict(
   }
   if (isEmptyChecksum(held) && checksum === undefined) return { status: 'NONE' };
   if (inForce === held) return { status: 'IN_FORCE', checksum };
-  return behind(inForce === undefined ? NO_REPORT : 'its auth server enforces other directives than its agent holds');
+  if (inForce === undefined) return { status: 'UNKNOWN', message: NO_REPORT };
+  return behind('its auth server enforces other directives than its agent holds');
 }
 
 export function policyProblem({ status, message }: PolicyVerdict, auth: Verdict['authServer']): Problem | undefined {
   // That an auth server is down says it all.
-  if (message === undefined || (message === NO_REPORT && auth.status === 'UNREACHABLE')) return undefined;
-  return { kind: 'policy', severity: 'warning', summary: status === 'NONE' ? 'no policy' : 'policy behind', message };
+  if (message === undefined || (status === 'UNKNOWN' && auth.status === 'UNREACHABLE')) return undefined;
+  return {
+    kind: 'policy',
+    severity: 'warning',
+    summary: status === 'NONE' ? 'no policy' : `policy ${POLICY_WORDS[status]}`,
+    message,
+  };
 }

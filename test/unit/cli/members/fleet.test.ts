@@ -26,12 +26,12 @@ describe('muster members', () => {
       [
         "NAME   HEALTH    API SERVER  SIGN-IN  KUBERNETES           ROLE   PROBLEM",
         "ap     DEGRADED  READY       down     v1.30.2-eks-db838b0  -      sign-in down",
-        "eu *   HEALTHY   READY       ok       v1.31.4              admin  -",
-        "lab    STOPPED   -           -        -                    -      stopped",
-        "old    FAILED    -           -        -                    -      agent down, certificate expired",
-        "shop   DEGRADED  READY       failing  v1.31.4              -      no control link",
-        "spoke  HEALTHY   READY       ok       v1.31.4              -      -",
-        "us     WARNING   READY       ok       v1.30.10             -      certificate expires in 12d, polic…",
+        "eu *   HEALTHY   READY       works    v1.31.4              admin  -",
+        "lab    STOPPED   -           none     -                    -      stopped",
+        "old    FAILED    -           none     -                    -      agent down, certificate expired",
+        "shop   DEGRADED  READY       down     v1.31.4              -      no control link",
+        "spoke  HEALTHY   READY       works    v1.31.4              -      -",
+        "us     WARNING   READY       works    v1.30.10             -      certificate expires in 12d, polic…",
       ]
     `);
     expect([...detailLines(LIST.members), countLine(LIST)].map(({ text }) => text)).toMatchInlineSnapshot(`

@@ -16,9 +16,9 @@ describe('the table of members', () => {
       }),
     ];
     expect(membersTable(listOf(...members), OPTIONS)).toEqual([
-      'NAME   STATE            API SERVER    API ENDPOINT                     LABELS               LAST SEEN   SIGN-IN   KUBERNETES   PROBLEM',
-      'a *    HEALTHY          READY         https://api.a.example.com:6443   env=prod,tier=core   3s ago      -         -            -',
-      'b      SUSPECTED_DEAD   UNREACHABLE                                                         3s ago      -         -            no response, API server down',
+      'NAME   STATE            API SERVER    API ENDPOINT                     LABELS               LAST SEEN   HEALTH      SIGN-IN   KUBERNETES   PROBLEM',
+      'a *    HEALTHY          READY         https://api.a.example.com:6443   env=prod,tier=core   3s ago      HEALTHY     none      -            -',
+      'b      SUSPECTED_DEAD   UNREACHABLE                                                         3s ago      SUSPECTED   none      -            no response, API server down',
     ]);
   });
 
@@ -40,7 +40,7 @@ describe('the table of members', () => {
     ];
     const [head, first, ...others] = membersTable(listOf(...members), { ...OPTIONS, wide: true });
     expect(head).toMatch(
-      /LAST SEEN {3}ADDRESS {9}AUTH PORT {3}VERSION {3}REACHED {4}VERIFIED {3}SIGN-IN +KUBERNETES +MUSTER +EXPIRES +POLICY +PATH +PROBLEM$/,
+      /LAST SEEN {3}ADDRESS {9}AUTH PORT {3}VERSION {3}REACHED {4}VERIFIED {3}HEALTH +SIGN-IN +KUBERNETES +MUSTER +EXPIRES +POLICY +PATH +PROBLEM$/,
     );
     expect(first).toMatch(/3s ago {6}10\.0\.3\.7:7946 {3}443 {9}7 {9}direct {5}yes /);
     expect(others.map((row) => row.split(/ {2,}/).slice(9, 11))).toEqual([
@@ -50,6 +50,13 @@ describe('the table of members', () => {
       ['-', 'no'],
     ]);
     expect(others[2]).toContain(' LEFT ');
+  });
+
+  it('leads with the health in the wide format on a terminal, and has it later in a pipe', () => {
+    const list = listOf(listed('a', { authServer: { status: 'UNREACHABLE' } }));
+    const [terminal, pipe] = [80, undefined].map((width) => membersTable(list, { ...OPTIONS, wide: true, width })[1]);
+    expect(terminal).toMatch(/^a +DEGRADED +HEALTHY +READY .* no +down /);
+    expect(pipe).toMatch(/^a +HEALTHY +READY .* no +DEGRADED +down /);
   });
 
   it('shows LEFT for members that left gracefully, and DEAD for others', () => {

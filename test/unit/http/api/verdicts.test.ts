@@ -52,6 +52,11 @@ describe('the verdict in the memberlist', () => {
     ['problem=certificate,sign-in', 'ap old us'],
     ['health=degraded&health=FAILED', 'ap old shop'],
     ['authServer=UNREACHABLE', 'ap'],
+    ['authServer=down', 'ap shop'],
+    ['authServer=works', 'eu spoke us'],
+    ['authServer=ok,none', 'eu lab old spoke us'],
+    ['policy=in%20force&id=eu&id=us', 'eu'],
+    ['path=via', 'spoke'],
     ['policy=BEHIND', 'us'],
     ['path=relay&path=indirect', 'shop spoke'],
     ['kubernetesVersion=1.30', 'ap us'],
@@ -106,6 +111,18 @@ describe('a verdict', () => {
     const local = member('eu', { isLocal: true, decoded: holding('a') });
     expect(verdictOf(local, relayMember('us'))?.problems).toMatchObject([{ summary: 'no policy' }]);
     expect(verdictOf(local, member('us'))?.health).toBe('HEALTHY');
+  });
+
+  it.each([
+    ['UNREACHABLE', ['sign-in down']],
+    ['READY', ['policy unknown']],
+  ] as const)('does not know the policy of an auth server that is %s and does not report it', (status, summaries) => {
+    const local = member('eu', { isLocal: true, decoded: holding('a') });
+    const policy = local.decoded.policy && { keys: local.decoded.policy.keys, held: local.decoded.policy.held };
+    const authServer = { status, since: unixMillis(NOON), message: '' };
+    const verdict = verdictOf(local, member('us', { decoded: { ...(policy && { policy }), authServer } }));
+    expect(verdict?.policy.status).toBe('UNKNOWN');
+    expect(verdict?.problems.map(({ summary }) => summary)).toEqual(summaries);
   });
 
   it('hub and spoke: a spoke that reaches no other spoke finds all healthy, and names them in one sentence', () => {
