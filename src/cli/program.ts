@@ -13,16 +13,21 @@ import { registerLogin, registerProxy } from './commands/login.ts';
 import { registerPolicy } from './commands/policy.ts';
 import { registerRevoke } from './commands/revoke.ts';
 import { registerSim } from './commands/sim.ts';
+import { type StandardOutput, standardOutput } from './terminal/standard-output.ts';
 import { warnOfUnknownVariables } from './unknown-variables.ts';
 
 /** The command `muster`. Each subcommand loads its modules when it runs. */
 export function buildProgram(): Command {
+  let output: StandardOutput | undefined;
   const program = new Command('muster')
     .description('Cluster membership by gossip: every cluster of an organisation knows all the others.')
     .usage('<command> [arguments] [options]')
     .version(version, '-V, --version', 'print the version')
     .showHelpAfterError('(see --help)')
-    .configureOutput({ outputError: (text, write) => write(inputWithoutSecrets(text)) })
+    .configureOutput({
+      writeOut: (text) => (output ??= standardOutput()).write(text),
+      outputError: (text, write) => write(inputWithoutSecrets(text)),
+    })
     .hook('preAction', async (_program, command) => warnOfUnknownVariables(command))
     .exitOverride();
   registerVersion(program);

@@ -70,6 +70,7 @@ async function startMesh(answer: (socket: Socket) => void = echo, changes: objec
     member('us', us.url),
     member('forged', us.url, { verified: false }),
     member('dead', us.url, { peerState: 'DEAD' }),
+    member('lab', us.url, { peerState: 'DEAD', left: true }),
     member('impostor', us.url),
     member('closed', `https://${await closedAddress()}`),
   );
@@ -250,6 +251,7 @@ describe('a tunnel', () => {
     ['with the ticket of another cluster', { ticket: 'eu' }, '403 This ticket is not from us'],
     ['to an unknown cluster', { cluster: 'asia' }, '404 eu knows no cluster asia'],
     ['to a cluster whose record is not signed', { cluster: 'forged' }, '404 eu knows no cluster forged'],
+    ['to a cluster that has left', { cluster: 'lab' }, '503 the cluster lab has stopped'],
     ['to a dead cluster', { cluster: 'dead' }, '503 the cluster dead is dead'],
     ['to a cluster at whose address another one answers', { cluster: 'impostor' }, '502 impostor can not be reached'],
     ['to a cluster that does not answer', { cluster: 'closed' }, '502 closed can not be reached: connection refused'],

@@ -228,7 +228,7 @@ test('failover: after a gateway is killed one command fails, also with the files
   expect(await gateways()).toEqual({ eu: 'eu', asia: 'asia', us: 'asia', store: 'asia' });
 });
 
-test('failover: muster kubectl, whoami and logout replace a gateway without a failure', async () => {
+test('failover: muster kubectl, members, whoami and logout replace a gateway without a failure', async () => {
   const [from, to] = [members.asia.url, members.eu.url].map((url) => new URL(url).host);
   const backToEu = async () => {
     for (const path of ['.kube/config', '.config/muster/acme.kubeconfig', '.config/muster/acme.json']) {
@@ -239,6 +239,11 @@ test('failover: muster kubectl, whoami and logout replace a gateway without a fa
   expect(await muster('kubectl', '-l', 'name=us', '--', ...GET)).toMatchObject({
     code: 0,
     stdout: 'us: namespace/shop\n',
+  });
+  await backToEu();
+  expect(await muster('members', '--mesh=acme', 'us')).toMatchObject({
+    stdout: expect.stringMatching(/^us .* alice +view /m),
+    stderr: expect.stringMatching(/^muster members: the gateway eu .* is down/),
   });
   await backToEu();
   expect((await muster('whoami')).stdout).toMatch(/^us +alice/m);

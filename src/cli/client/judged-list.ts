@@ -5,6 +5,7 @@ import type { MemberFacts } from '../../http/api/model/member-facts.ts';
 import { type Filters, passes } from '../../http/api/model/member-filters.ts';
 import type { Relays } from '../../http/api/model/relays.ts';
 import type { Verdict } from '../../http/api/model/verdict.ts';
+import { isInState, type ShownState } from '../terminal/member-state.ts';
 import { fetchMemberlist, type ListedMember, type Memberlist, type MemberlistQuery } from './agent-api.ts';
 import type { NodeAccess } from './node-access.ts';
 import type { RequestProblem } from './problem.ts';
@@ -21,19 +22,28 @@ export interface JudgedList extends Memberlist {
   readonly relays: Relays;
 }
 
+interface JudgedQuery extends Omit<MemberlistQuery, 'states'> {
+  readonly states?: readonly ShownState[];
+  readonly filters?: Filters;
+}
+
 /** Fetches and judges members. The command applies the filters itself, because released agents ignore those that they do not know. */
 export async function fetchJudged(
   node: NodeAccess,
-  { selector, states = [], ids = [], filters = {} }: MemberlistQuery & { readonly filters?: Filters },
+  { selector, states: shown = [], ids = [], filters = {} }: JudgedQuery,
   options?: RequestOptions,
 ): Promise<Result<JudgedList, RequestProblem>> {
+  const states = shown.map((state) => (state === 'LEFT' ? 'DEAD' : state));
   const list = await fetchMemberlist(node, { selector, states }, options);
   if (!list.ok) return list;
   const whole = selector === undefined && states.length === 0 ? list : await fetchMemberlist(node, {}, options);
   if (!whole.ok) return whole;
   const { members, ...judged } = judgedList(list.value, whole.value.members);
   const wanted = members.map(
-    ({ id, verdict, state }) => (ids.length === 0 || ids.includes(id)) && passes(filters, verdict, state),
+    (member) =>
+      (ids.length === 0 || ids.includes(member.id)) &&
+      isInState(member, shown) &&
+      passes(filters, member.verdict, member.state),
   );
   const isWanted = (_: unknown, at: number): boolean => wanted[at] === true;
   return ok({ ...judged, members: members.filter(isWanted), raw: judged.raw.filter(isWanted) });

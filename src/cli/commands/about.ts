@@ -1,6 +1,7 @@
 import { Argument, type Command } from 'commander';
 import { version } from '../../agent/version.ts';
 import { MEMBER_IDS_COMMAND, modelOf } from '../completion/command-model.ts';
+import { standardOutput } from '../terminal/standard-output.ts';
 
 const SHELLS = ['bash', 'zsh', 'fish'] as const;
 
@@ -20,7 +21,7 @@ Examples:
     )
     .action(async (shell: (typeof SHELLS)[number]) => {
       const { completionScript } = await import('../completion/script.ts');
-      process.stdout.write(completionScript(program, shell));
+      standardOutput().write(completionScript(program, shell));
     });
   program.command(MEMBER_IDS_COMMAND, { hidden: true }).action(async () => {
     const { printMemberIds } = await import('../completion/print-member-ids.ts');
@@ -43,7 +44,7 @@ Examples:
     .action(async () => {
       const { manualPage } = await import('../manual/page.ts');
       const { MANUAL_SECTIONS } = await import('../manual/sections.ts');
-      process.stdout.write(manualPage(modelOf(program), version, MANUAL_SECTIONS));
+      standardOutput().write(manualPage(modelOf(program), version, MANUAL_SECTIONS));
     });
 }
 
@@ -53,6 +54,6 @@ export function registerVersion(program: Command): void {
     .description('print the versions of Muster and Node.js')
     .addHelpText('after', '\nExamples:\n  muster version')
     .action(() => {
-      process.stdout.write(`muster ${version} (node ${process.version})\n`);
+      standardOutput().write(`muster ${version} (node ${process.version})\n`);
     });
 }

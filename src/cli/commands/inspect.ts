@@ -18,21 +18,26 @@ export function registerMembers(program: Command): void {
     )
     .option('-l, --selector <selector>', 'only members whose labels match, as in kubectl')
     .option(
-      '--state <HEALTHY|SUSPECTED_DEAD|DEAD>',
-      'only members in this state; repeatable. Those that left are DEAD',
+      '--state <HEALTHY|SUSPECTED_DEAD|DEAD|LEFT>',
+      'only members in this state; repeatable. DEAD includes LEFT',
       collect,
     )
     .addOption(new Option('--problems', 'only members with a problem').conflicts('problem'))
     .option(
       '--problem <any|failed|suspected|stopped|api-server|sign-in|certificate|policy|link>',
-      'only members with a problem of this kind; repeatable, like the next six',
+      'only members with a problem of this kind; repeatable, like the next eight',
       collect,
     )
     .option('--health <FAILED|DEGRADED|SUSPECTED|WARNING|STOPPED|HEALTHY>', 'only members in this category', collect)
     .option(
-      '--auth-server <READY|NOT_READY|UNREACHABLE|NONE|UNKNOWN>',
-      'only members whose auth server has this status',
+      '--auth-server <works|down|READY|NOT_READY|UNREACHABLE|NONE|UNKNOWN>',
+      'only members where sign-in works or is down, or whose auth server has this status',
       collect,
+    )
+    .addOption(
+      new Option('--sign-in <works|down|none|unknown>', 'the same as --auth-server')
+        .argParser(collect)
+        .conflicts('authServer'),
     )
     .option('--policy <IN_FORCE|BEHIND|NONE|UNKNOWN>', 'only members whose policy has this status', collect)
     .option('--path <local|direct|indirect|relay|none>', 'only members that the agent reaches in this way', collect)
@@ -128,7 +133,7 @@ export function registerWait(program: Command): void {
       collect,
     )
     .option(
-      '--state <HEALTHY|SUSPECTED_DEAD|DEAD>',
+      '--state <HEALTHY|SUSPECTED_DEAD|DEAD|LEFT>',
       'count only members in this state, for members and member; repeatable',
       collect,
     )

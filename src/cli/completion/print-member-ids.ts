@@ -2,6 +2,7 @@ import { PLAIN_NAME } from '../../base/brands.ts';
 import { agentOrLogin } from '../agent-or-login.ts';
 import { fetchMemberlist } from '../client/agent-api.ts';
 import { nodeAccess } from '../client/node-access.ts';
+import { standardOutput } from '../terminal/standard-output.ts';
 
 /** Short, because the shell waits for the answer after a key press. */
 const TIMEOUT_MS = 1_000;
@@ -17,5 +18,5 @@ export async function printMemberIds(): Promise<void> {
   const fetched = await fetchMemberlist(node.value, {}, { signal: AbortSignal.timeout(TIMEOUT_MS) });
   if (!fetched.ok) return;
   const ids = fetched.value.members.map(({ id }) => id).filter((id) => PLAIN_NAME.test(id));
-  process.stdout.write(ids.map((id) => `${id}\n`).join(''));
+  standardOutput().write(ids.map((id) => `${id}\n`).join(''));
 }

@@ -6,6 +6,7 @@ import { createAuthority } from '../../security/authority.ts';
 import { newUserKey } from '../../security/user-key.ts';
 import { failed, misused } from '../terminal/complain.ts';
 import { allValid } from '../terminal/flags.ts';
+import { standardOutput } from '../terminal/standard-output.ts';
 import { shellWord } from './advice.ts';
 import { firstUserFiles } from './first-user.ts';
 import { parseMeshName } from './flags.ts';
@@ -25,7 +26,7 @@ export async function runInit(name: string, { dir = name, user }: InitFlags): Pr
   const created = await createFolder(dir, mesh, await createAuthority(mesh, new Date()), files);
   if (!created.ok) return failed('muster init', created.error);
   const folder = printable(dir);
-  process.stdout.write(`Created ${folder} with the CA of the mesh ${mesh}.
+  standardOutput().write(`Created ${folder} with the CA of the mesh ${mesh}.
 Keep ${folder}/${CA_KEY} secret: whoever has it can join the mesh as any cluster.
 Keep ${folder}/${POLICY_KEY} secret: whoever has it decides who may sign in to all clusters.
 

@@ -1,10 +1,10 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { FILTER_NAMES, type FilterName, type Filters, parseFilters } from '../../http/api/model/member-filters.ts';
-import type { PeerState } from '../../http/api/model/member-query.ts';
 import { type NodeAccess, type NodeVariables, nodeAccess } from '../client/node-access.ts';
 import type { OutputFlags } from '../node-command.ts';
 import { allValid, parseOutput, parseStates } from '../terminal/flags.ts';
+import type { ShownState } from '../terminal/member-state.ts';
 import { type MemberOrder, parseOrder } from './sort.ts';
 
 const OUTPUTS = ['table', 'wide', 'json', 'yaml', 'name'] as const;
@@ -16,6 +16,8 @@ export type Output = (typeof OUTPUTS)[number];
 export interface MembersFlags extends OutputFlags, Filters {
   readonly mesh?: string;
   readonly problems?: boolean;
+  /** Another name of `authServer`: that of its column. */
+  readonly signIn?: readonly string[];
   readonly selector?: string;
   readonly state?: readonly string[];
   readonly sort?: string;
@@ -30,7 +32,7 @@ export interface MembersRequest {
   readonly ids: readonly string[];
   readonly output: Output;
   readonly selector?: string | undefined;
-  readonly states: readonly PeerState[];
+  readonly states: readonly ShownState[];
   readonly filters: Filters;
   /** Of the login; default: that of the last one. */
   readonly mesh?: string | undefined;
@@ -67,15 +69,17 @@ export function parseMembersFlags(
   return given.ok ? ok({ ...given.value, ids, selector, mesh }) : given;
 }
 
-function filtersOf(flags: MembersFlags): Result<Filters, readonly string[]> {
+function filtersOf({ signIn, ...given }: MembersFlags): Result<Filters, readonly string[]> {
+  const flags = signIn === undefined ? given : { ...given, authServer: signIn };
+  const nameOf = (name: FilterName): string => (name === 'authServer' && signIn ? '--sign-in' : flagOf(name));
   const { problems = false } = flags;
   const parsed = parseFilters((name) => flags[name] ?? (name === 'problem' && problems ? ['any'] : []));
   // An unset variable of a script must not select all members.
   const empty = FILTER_NAMES.filter((name) => flags[name]?.some((value) => /^[\s,]*$/.test(value)));
   const errors = [
-    ...empty.map((name) => `${flagOf(name)}: must not be empty`),
+    ...empty.map((name) => `${nameOf(name)}: must not be empty`),
     ...(parsed.ok ? [] : parsed.error).map(
-      ({ name, value, message }) => `${flagOf(name)}: ${message}${value === undefined ? '' : `, got ${quote(value)}`}`,
+      ({ name, value, message }) => `${nameOf(name)}: ${message}${value === undefined ? '' : `, got ${quote(value)}`}`,
     ),
   ];
   return parsed.ok && errors.length === 0 ? parsed : err(errors);

@@ -3,17 +3,27 @@ import pLimit from 'p-limit';
 import type { ListedMember } from '../client/agent-api.ts';
 import type { NodeAccess } from '../client/node-access.ts';
 import { AuthApi } from '../login/auth-api.ts';
+import { ensureGateways } from '../login/failover.ts';
 import { type Profile, Profiles, type SignedInCluster } from '../login/profile.ts';
 import { SESSION } from '../login/session-table.ts';
+import { gatewayOf } from '../login/tunnel.ts';
 
 /** For all clusters together. The memberlist matters most while some of them do not respond. */
 const WAIT_MS = 3_000;
+/** A silent gateway has a head start of 3 s over the others. */
+const FAILOVER_MS = 5_000;
 /** A gateway grants a user 100 tunnels, of which kubectl may have some. */
 const AT_ONCE = 32;
 /** Responses for somebody without a session, or with a block. */
 const NO_SESSION: ReadonlySet<number | undefined> = new Set([401, 403, 404]);
 
-const UNKNOWN_ROLE = '?';
+/** Of one cluster. Empty without a session. */
+interface Answer {
+  readonly name?: string;
+  readonly role?: string;
+}
+
+const UNKNOWN: Answer = { role: '?' };
 
 /** The person who reads through a login. The strings are untrusted. */
 export interface Person {
@@ -40,39 +50,70 @@ export async function fetchPerson(
   members: readonly ListedMember[],
 ): Promise<Person | undefined> {
   if (node.read === undefined) return undefined;
-  const profiles = await new Profiles().all().catch(() => []);
-  const profile = profiles.find((each) => each.mesh === (mesh ?? each.mesh));
+  const profile = await profileOf(mesh);
   if (profile === undefined) return undefined;
   const states = new Map(members.map(({ id, peerState }) => [id, peerState]));
+  const listed = profile.clusters.filter(({ id }) => states.has(id));
+  const alive = listed.filter(({ id }) => states.get(id) !== 'DEAD');
+  const answers = await askAll(alive, profile);
+  // The gateway that has just brought the memberlist works.
+  const cutOff = alive.filter(
+    ({ id, proxy }) => answers.get(id) === UNKNOWN && proxy !== undefined && gatewayOf(proxy) !== node.url.origin,
+  );
+  const retried = cutOff.length === 0 ? undefined : await askThroughOthers(cutOff, profile);
+  const sessions = listed.map(({ id }) => [id, retried?.get(id) ?? answers.get(id) ?? UNKNOWN] as const);
+  return {
+    names: new Map(sessions.flatMap(([id, { name }]) => (name === undefined ? [] : [[id, name]]))),
+    roles: new Map(sessions.flatMap(([id, { role }]) => (role === undefined ? [] : [[id, role]]))),
+  };
+}
+
+async function profileOf(mesh: string | undefined): Promise<Profile | undefined> {
+  const profiles = await new Profiles().all().catch(() => []);
+  return profiles.find((each) => each.mesh === (mesh ?? each.mesh));
+}
+
+async function askAll(clusters: readonly SignedInCluster[], profile: Profile): Promise<ReadonlyMap<string, Answer>> {
   const ended = new AbortController();
   setMaxListeners(0, ended.signal);
   const timer = setTimeout(() => ended.abort(), WAIT_MS);
-  const sessions = await pLimit(AT_ONCE).map(
-    profile.clusters.filter(({ id }) => states.has(id)),
-    async (cluster) => {
-      const isAsked = states.get(cluster.id) !== 'DEAD' && !ended.signal.aborted;
-      const session = isAsked ? await sessionIn(cluster, profile, ended.signal) : { role: UNKNOWN_ROLE };
-      return { id: cluster.id, ...session };
-    },
+  const answers = await pLimit(AT_ONCE).map(
+    clusters,
+    async (cluster) =>
+      [cluster.id, ended.signal.aborted ? UNKNOWN : await sessionIn(cluster, profile, ended.signal)] as const,
   );
   clearTimeout(timer);
   ended.abort();
-  return {
-    names: new Map(sessions.flatMap(({ id, name }) => (name === undefined ? [] : [[id, name]]))),
-    roles: new Map(sessions.flatMap(({ id, role }) => (role === undefined ? [] : [[id, role]]))),
-  };
+  return new Map(answers);
+}
+
+/** Replaces the gateways of these clusters if they fail, and asks those that have got another one. */
+async function askThroughOthers(
+  clusters: readonly SignedInCluster[],
+  profile: Profile,
+): Promise<ReadonlyMap<string, Answer>> {
+  const before = new Map(clusters.map(({ id, proxy }) => [id, proxy]));
+  const ended = new AbortController();
+  const timer = setTimeout(() => ended.abort(new Error('no gateway has responded in time')), FAILOVER_MS);
+  await ensureGateways(profile, [...before.keys()], ended.signal, 'muster members');
+  clearTimeout(timer);
+  const changed = (await profileOf(profile.mesh)) ?? profile;
+  return askAll(
+    changed.clusters.filter(({ id, proxy }) => before.has(id) && before.get(id) !== proxy),
+    changed,
+  );
 }
 
 async function sessionIn(
   cluster: SignedInCluster,
   { mesh, ca, revoked, user }: Profile,
   ended: AbortSignal,
-): Promise<{ readonly name?: string; readonly role?: string }> {
+): Promise<Answer> {
   const api = new AuthApi({ ...cluster, mesh, ca, revoked }, cluster.user ?? user, ended);
   const answer = await api.send({ method: 'GET', path: '/login' }).catch(() => undefined);
   if (answer?.ok === false && NO_SESSION.has(answer.error.status)) return {};
   const session = SESSION.safeParse(answer?.ok === true ? answer.value.body : undefined);
-  if (!session.success) return { role: UNKNOWN_ROLE };
+  if (!session.success) return UNKNOWN;
   const { username, grants = [] } = session.data;
   const all: readonly Grant[] = grants.length > 0 ? grants : [session.data];
   return { name: username, role: all.map(grantText).join('; ') };

@@ -4,7 +4,8 @@ import type { LabelSelector } from '../../base/label-selector.ts';
 import { parseLabelSelector } from '../../base/label-selector-parser.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import { type PeerState, STATES } from '../../http/api/model/member-query.ts';
+import { STATES } from '../../http/api/model/member-query.ts';
+import type { ShownState } from './member-state.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -53,10 +54,11 @@ export function parseOutput<const Form extends string>(
  *
  * @returns the states, or one line per problem, safe to print
  */
-export function parseStates(given: readonly string[] = []): Result<readonly PeerState[], readonly string[]> {
+export function parseStates(given: readonly string[] = []): Result<readonly ShownState[], readonly string[]> {
+  const all = [...STATES, 'LEFT'] as const;
   return eachValid(given, (text) => {
-    const state = STATES.find((known) => known === text.toUpperCase());
-    return state === undefined ? err(`--state: must be one of ${STATES.join(', ')}, got ${quote(text)}`) : ok(state);
+    const state = all.find((known) => known === text.toUpperCase());
+    return state === undefined ? err(`--state: must be one of ${all.join(', ')}, got ${quote(text)}`) : ok(state);
   });
 }
 

@@ -17,3 +17,8 @@ export function shownState(member: ListedMember): ShownState {
 export function stateStyle(state: ShownState): Style {
   return STATE_STYLES[state];
 }
+
+/** Whether a member has one of the states of `--state`; without any, each has. `DEAD` includes `LEFT`. */
+export function isInState(member: ListedMember, states: readonly ShownState[]): boolean {
+  return states.length === 0 || states.includes(member.peerState) || states.includes(shownState(member));
+}

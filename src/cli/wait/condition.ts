@@ -1,9 +1,8 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { isHealthy } from '../../http/api/model/api-server.ts';
-import type { PeerState } from '../../http/api/model/member-query.ts';
 import type { ListedMember, NodeInfo } from '../client/agent-api.ts';
-import { shownState } from '../terminal/member-state.ts';
+import { isInState, type ShownState, shownState } from '../terminal/member-state.ts';
 import { counted, visible } from '../terminal/text.ts';
 
 /** The state of a node at one poll. It contains only what the conditions need. */
@@ -39,19 +38,19 @@ const RELATIONS: Readonly<Record<string, (count: number, wanted: number) => bool
  * @param states the member states that count; an empty list means all
  * @returns the condition, or an error message, safe to print
  */
-export function parseCondition(text: string, states: readonly PeerState[]): Result<Condition, string> {
+export function parseCondition(text: string, states: readonly ShownState[]): Result<Condition, string> {
   if (text === 'ready') return ok(ready);
   const [, name, relation = '', count] = /^(members|healthy)(=|>=|<=)(\d{1,6})$/.exec(text) ?? [];
   const holds = RELATIONS[relation];
-  const isInState = ({ peerState }: ListedMember): boolean => states.length === 0 || states.includes(peerState);
+  const hasState = (member: ListedMember): boolean => isInState(member, states);
   if (name !== undefined && holds !== undefined) {
     const wanted = Number(count);
-    const counts = name === 'healthy' ? isClusterHealthy : isInState;
+    const counts = name === 'healthy' ? isClusterHealthy : hasState;
     return ok(membersCondition(text, counts, (matching) => holds(matching.length, wanted)));
   }
   const [, id] = /^member=(.+)$/s.exec(text) ?? [];
   if (id !== undefined)
-    return ok(membersCondition(visible(text), isInState, (matching) => matching.some((one) => one.id === id)));
+    return ok(membersCondition(visible(text), hasState, (matching) => matching.some((one) => one.id === id)));
   return err(`must be ${EXPECTED}; got ${quote(text)}`);
 }
 

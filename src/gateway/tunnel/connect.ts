@@ -17,7 +17,8 @@ export async function connectToCluster(id: string, options: PathOptions): Promis
   const [member, self] = [id, own].map((wanted) => members.find((each) => each.id === wanted));
   if (member === undefined) throw new HttpError('NO_SUCH_MEMBER', `${own} knows no cluster ${id}`);
   if (member.peerState === 'DEAD') {
-    const reason = member.orphaned === true ? `the relays of ${id} are down` : `the cluster ${id} is dead`;
+    const fate = member.left === true ? 'has stopped' : 'is dead';
+    const reason = member.orphaned === true ? `the relays of ${id} are down` : `the cluster ${id} ${fate}`;
     throw new HttpError('CLUSTER_DEAD', reason);
   }
   const ownRelays = self?.state.relays ?? [];

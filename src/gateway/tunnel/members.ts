@@ -10,6 +10,7 @@ const MEMBER = z.object({
   verified: z.boolean().optional(),
   outbound: z.boolean().optional(),
   orphaned: z.boolean().optional(),
+  left: z.boolean().optional(),
   state: z.object({
     authUrl: z.string().optional(),
     apiPort: z.number(),

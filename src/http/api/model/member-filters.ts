@@ -60,13 +60,16 @@ export const FILTERS: Readonly<Record<FilterName, Filter>> = {
 };
 
 /** Case does not matter, and a blank or a hyphen may stand for `_`: tables show `IN_FORCE` as `in force`. */
+function plain(text: string): string {
+  return text.toLowerCase().replaceAll(/[ -]/g, '_');
+}
+
 function choice(
   title: string,
   choices: readonly string[],
   matches: Filter['matches'],
   synonyms: Readonly<Record<string, string>> = {},
 ): Filter {
-  const plain = (text: string): string => text.toLowerCase().replaceAll(/[ -]/g, '_');
   const known = new Map([...choices.map((value) => [plain(value), value] as const), ...Object.entries(synonyms)]);
   const parse = (text: string): Result<string, string> => {
     const found = known.get(plain(text));

@@ -89,6 +89,20 @@ describe('muster members', () => {
     });
   });
 
+  it.each([
+    ['--state=LEFT', 'c\n'],
+    ['--state=DEAD', 'b\nc\n'],
+    ['--sign-in=down', 'd\n'],
+  ])('takes the words of its table: %s', async (flag, stdout) => {
+    const { url } = await FakeAgent.start(
+      listed('a'),
+      listed('b', { peerState: 'DEAD' }),
+      listed('c', { peerState: 'DEAD', left: true }),
+      listed('d', { authServer: { status: 'NOT_READY' } }),
+    );
+    expect(await runInProcess(['members', '--http', url, '-o', 'name', flag])).toMatchObject({ code: 0, stdout });
+  });
+
   it('filters the list of an agent that knows no filters, and keeps the summary out of a pipe', async () => {
     const { url } = await FakeAgent.start(listed('a'), listed('b', { peerState: 'DEAD' }));
     const { stdout, stderr } = await runInProcess(['members', '--http', url, '--problems']);
