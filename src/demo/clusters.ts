@@ -31,6 +31,14 @@ const FLEET = [
 /** The fourth, so that a demo with an outbound cluster has two relays for it, and a third that can replace one. */
 const OUTBOUND = 'prod-sa-paulo';
 
+/** What the API servers of each provider report. */
+const KUBERNETES_VERSIONS = {
+  aws: 'v1.33.5-eks-113cf36',
+  gcp: 'v1.34.1-gke.1829',
+  azure: 'v1.32.9',
+  hetzner: 'v1.31.13+k3s1',
+} as const;
+
 const KUBERNETES_API_PORT = 6_443;
 
 const fictitiousEndpoint = (name: string): string => `https://api.${name}.example.com:${KUBERNETES_API_PORT}`;
@@ -52,9 +60,13 @@ export function demoClusters(wanted: number, endpointOf = fictitiousEndpoint): r
     .slice(0, wanted);
 }
 
-/** Stands in for the API servers of all clusters of the demo, each at a path of its own, so that the agents find them ready. */
+/** Stands in for the API servers of all clusters of the demo, each at a path of its own, so that the agents find them ready and learn a version. */
 export async function startApiServers(): Promise<{ readonly url: string; close(): void }> {
-  const server = createServer((_, response) => void response.end('ok'));
+  const server = createServer(({ url = '' }, response) => {
+    const place = /^\/(.+?)(?:-\d+)?\/version$/.exec(url)?.[1];
+    const provider = FLEET.find(([name]) => name === place)?.[3];
+    response.end(provider === undefined ? 'ok' : JSON.stringify({ gitVersion: KUBERNETES_VERSIONS[provider] }));
+  });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,

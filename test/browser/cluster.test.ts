@@ -115,6 +115,10 @@ beforeAll(async () => {
 beforeEach(() => {
   cluster = new FakeCluster();
   stage.show(5);
+  stage.port.list = stage.port.list.map((shown) => ({
+    ...shown,
+    decoded: { ...shown.decoded, authUrl: 'https://auth.example.com' },
+  }));
   stage.gateway = cluster.answer;
 });
 

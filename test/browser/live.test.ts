@@ -87,6 +87,8 @@ test('the memberlist page reports a lost connection, and reconnects when the nod
   await node.exited;
   await page.page.locator('[data-pulse="lost"]').waitFor();
   expect(await page.page.locator('#pulse').textContent()).toContain('Not connected, trying again.');
+  await page.page.getByText('This page is out of date').waitFor();
+  expect(await page.page.locator('.c-seen time').first().textContent()).toMatch(/^\d\d:\d\d:\d\d UTC$/);
   await page.keep('lost', false);
   expect(await page.members()).toEqual(['a', 'b']);
 
@@ -96,6 +98,7 @@ test('the memberlist page reports a lost connection, and reconnects when the nod
   await page.until(`document.querySelector('[data-key="a"] .chip')?.textContent === 'life=second'`);
   await page.until(`${stateOf('b')} === 'Healthy'`);
   expect(await page.page.evaluate('window.sameDocument')).toBe(true);
+  expect(await page.page.locator('.stale').count()).toBe(0);
   // The browser itself logs failed connections.
   expect(page.complaints.filter((complaint) => !/net::ERR_/.test(complaint))).toEqual([]);
 });

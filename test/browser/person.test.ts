@@ -34,8 +34,11 @@ beforeAll(async () => {
 afterEach(async () => browser.closePages());
 afterAll(async () => Promise.all([browser.close(), stage.close(), rm(folder, { recursive: true })]));
 
+const withAuth = (id: string, changes: Parameters<typeof member>[1] = {}) =>
+  member(id, { ...changes, decoded: { authUrl: `https://${id}.example.com` } });
+
 async function start(options: Parameters<typeof startMesh>[0] = {}) {
-  stage.port.list = [member('closed'), member('eu', { isLocal: true }), member('us')];
+  stage.port.list = [withAuth('closed'), member('eu', { isLocal: true }), withAuth('us')];
   return startMesh({ users: USERS, agent: stage.url(''), ...options });
 }
 
@@ -128,9 +131,22 @@ describe('the person on the page', () => {
     await shown.page.waitForURL(url);
   });
 
+  test('a cluster without an auth server is not asked for roles', async () => {
+    const { eu } = await start({ frontend });
+    stage.port.list = [member('ap'), ...stage.port.list];
+    const shown = await open(urlOf(eu, MEMBERLIST));
+    expect(await rolesOf(shown)).toHaveLength(3);
+    expect(await shown.page.locator('tr[data-member="ap"] .c-role').innerText()).toBe('no sign-in');
+    await shown.page.goto(urlOf(eu, '/members/ap'));
+    await shown.page.locator('#person bdi').waitFor();
+    await shown.keep('person-no-auth-server');
+    expect(await shown.page.locator('main').innerText()).not.toMatch(/Your role|Headlamp|Auth port|Now in this/);
+    expect(lookups(eu)).not.toContain('ap');
+  });
+
   test('of 500 clusters only those on the screen are asked, and again only if their state changes', async () => {
     const { eu } = await start();
-    const stores = Array.from({ length: 497 }, (_, index) => member(`store-${String(index).padStart(3, '0')}`));
+    const stores = Array.from({ length: 497 }, (_, index) => withAuth(`store-${String(index).padStart(3, '0')}`));
     stage.port.list = [...stage.port.list, ...stores];
     const shown = await open(urlOf(eu, `${MEMBERLIST}?sort=name`));
     await shown.live();
@@ -138,12 +154,12 @@ describe('the person on the page', () => {
     expect(lookups(eu)).not.toContain('us');
     expect(await roleIn(shown, 'us')).toMatch(/^edit in/);
 
-    stage.port.put(member('ur'));
+    stage.port.put(withAuth('ur'));
     expect(await roleIn(shown, 'ur')).toBe('unknown');
     expect(await roleIn(shown, 'us')).toMatch(/^edit in/);
     expect(lookups(eu)).toEqual([...new Set(lookups(eu))]);
     expect(lookups(eu).length).toBeLessThan(100);
-    stage.port.put(member('us', { state: 'DEAD' }));
+    stage.port.put(withAuth('us', { state: 'DEAD' }));
     await expect.poll(() => lookups(eu).filter((id) => id === 'us'), { timeout: 30_000 }).toHaveLength(2);
   });
 });

@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { TestBrowser, type TestPage } from '../helpers/browser.ts';
 import { member } from '../unit/http/fixture.ts';
+import { fleet } from './fleet.ts';
 import { Stage } from './stage.ts';
 
 const LIST = '/api/v1alpha1/memberlist';
@@ -82,6 +83,25 @@ describe('searching members', () => {
     expect(await problem.textContent()).toBe('');
     // The browser itself logs answers with an error status.
     expect(page.complaints.filter((complaint) => !/status of 400/.test(complaint))).toEqual([]);
+  });
+
+  test.each([
+    { scripts: true, width: 1_440 },
+    { scripts: false, width: 375 },
+  ])('more filters select by sign-in and by certificate: %o', async (look) => {
+    stage.showFleet(fleet(40));
+    const page = await browser.open(stage.url(LIST), look);
+    const choose = async (name: string, label: string, shown: number): Promise<void> => {
+      await page.page.getByRole('combobox', { name: new RegExp(`^${name}`) }).selectOption({ label });
+      if (!look.scripts) await page.page.getByRole('button', { name: 'Find' }).click();
+      await expect.poll(async () => page.page.locator('tbody tr').count(), { timeout: 30_000 }).toBe(shown);
+    };
+    await page.page.getByText('More filters').click();
+    await choose('Sign-in', 'down', 1);
+    await choose('Certificate', 'expires within 7 days', 0);
+    await choose('Sign-in', 'any', 1);
+    expect(await page.members()).toEqual(['identity-prod-eu-central-1']);
+    await page.keep(`more-filters-${look.width}`);
   });
 
   test('the form works without scripts', async () => {
@@ -216,7 +236,7 @@ describe('a live page', () => {
       .getByText('Copied')
       .waitFor();
     expect(await page.page.evaluate('navigator.clipboard.readText()')).toBe(
-      "curl -s 'https://api.prod-us-east.example.com:6443/version'",
+      "curl -sS 'https://api.prod-us-east.example.com:6443/version'",
     );
     expect(page.complaints).toEqual([]);
   });

@@ -2,6 +2,7 @@ import { addCopyButtons, followCopyButtons } from './copy.js';
 import { followForm, showProblem } from './find.js';
 import { followGridKeys } from './grid.js';
 import { createRefresh } from './refresh.js';
+import { markStale } from './stale.js';
 import { followStream } from './stream.js';
 
 // The page is complete without scripts. With them it stays current: when the node reports a change, the script requests the page again and
@@ -13,8 +14,8 @@ const everyMs = Number(main?.getAttribute('data-refresh')) * 1_000;
 let live = false;
 
 const refresh = createRefresh((outcome) => {
-  if (outcome.kind === 'away') return;
-  showProblem(outcome.kind === 'problem' ? outcome.message : '');
+  if (outcome.kind === 'away') markStale();
+  else showProblem(outcome.kind === 'problem' ? outcome.message : '');
 });
 
 /** @param {'live' | 'lost'} state */

@@ -1,6 +1,7 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { JournalEntry, JournalKind } from '../../../observability/journal.ts';
 import { shownAddress } from '../../api/model/relays.ts';
+import { changeSentence } from './change-sentences.ts';
 import { memberHref } from './frame.ts';
 import { shownTime } from './time.ts';
 
@@ -97,6 +98,7 @@ export function changeLines(entries: readonly JournalEntry[], now: UnixMillis, l
     .map((entry) => {
       const { icon, text } = describeChange(entry);
       const changes = entry.changes.map((change) => ({
+        sentence: changeSentence(change),
         name: fieldName(change),
         was: fieldValue(change.field, change.from),
         to: fieldValue(change.field, change.to),

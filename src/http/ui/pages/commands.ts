@@ -17,23 +17,30 @@ const PLAIN_SERVER = /^https?:\/\/[A-Za-z0-9.:[\]/_~-]+$/;
  *
  * @param server URL that the client used for this server, such as `http://host:port` or `https://host/base`; default: it can not reach it
  * @param login URL of an auth server at which people sign in to the member; default: there is none
+ * @param isPublic whether `login` is a public URL, whose certificate needs no confirmation
  */
-export function commandsFor({ id, decoded, outbound }: ShownMember, server = '', login = ''): readonly Command[] {
+export function commandsFor(
+  { id, decoded, outbound }: ShownMember,
+  server = '',
+  login = '',
+  isPublic = false,
+): readonly Command[] {
   if (!PLAIN_NAME.test(id)) return [];
   const { apiEndpoint } = decoded;
   const lawful = outbound !== true && apiEndpoint !== '' && endpointProblem(apiEndpoint) === undefined;
   const [hasLogin, hasServer] = [PLAIN_SERVER.test(login), PLAIN_SERVER.test(server)];
   return [
-    ...(hasLogin ? loginCommands(id, login) : []),
+    ...(hasLogin ? loginCommands(id, login, isPublic) : []),
     ...(!hasLogin && lawful && hasServer ? [kubeconfigCommand(server)] : []),
     ...(lawful && !/[?#]/.test(apiEndpoint) ? [versionCommand(apiEndpoint)] : []),
     ...(hasServer ? [recordCommand(id, server)] : []),
   ];
 }
 
-function loginCommands(id: string, login: string): readonly Command[] {
+function loginCommands(id: string, login: string, isPublic: boolean): readonly Command[] {
+  const trust = isPublic ? '' : ". The first time, it asks you to confirm the fingerprint of the mesh's CA";
   return [
-    { what: 'Sign in to this cluster and your other ones', line: `muster login '${login}'` },
+    { what: `Sign in to this cluster and your other ones${trust}`, line: `muster login '${login}'` },
     { what: 'Use the cluster', line: `kubectl --context ${id} get pods` },
   ];
 }
@@ -41,16 +48,16 @@ function loginCommands(id: string, login: string): readonly Command[] {
 /** Unlike entries of `kubectl config set-cluster`, these have the CA, and a later login takes them over. */
 function kubeconfigCommand(server: string): Command {
   return {
-    what: 'It has no auth server. Put all clusters into your kubeconfig, for credentials of your own',
+    what: 'Put all clusters into your kubeconfig, for credentials of your own',
     line: `muster kubeconfig --http '${server}' --merge`,
   };
 }
 
 function versionCommand(apiEndpoint: string): Command {
-  return { what: 'Ask its API server for its version', line: `curl -s '${apiEndpoint.replace(/\/$/, '')}/version'` };
+  return { what: 'Ask its API server for its version', line: `curl -sS '${apiEndpoint.replace(/\/$/, '')}/version'` };
 }
 
 function recordCommand(id: string, server: string): Command {
-  const line = `curl -s '${server}${MEMBERLIST_PATH}' | jq '.[] | select(.id == "${id}")'`;
+  const line = `curl -sS '${server}${MEMBERLIST_PATH}' | jq '.[] | select(.id == "${id}")'`;
   return { what: 'Read what this node knows of it', line };
 }

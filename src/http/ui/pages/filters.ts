@@ -1,6 +1,8 @@
 import { formatSelector } from '../../../base/label-selector.ts';
+import type { JudgedMember } from '../../api/model/fleet.ts';
 import { FILTERS, filterEntries } from '../../api/model/member-filters.ts';
 import type { PeerState } from '../../api/model/member-query.ts';
+import { FACT_FILTER_NAMES, factFilters } from './fact-filters.ts';
 import { type PageQuery, pageHref, SORTS, type Sort } from './page-query.ts';
 
 /**
@@ -20,13 +22,16 @@ const STATE_FILTERS: Readonly<Record<PeerState, string>> = {
  *
  * @param keys the label keys to offer for grouping
  */
-export function finder(keys: readonly string[], query: PageQuery) {
+export function finder(members: readonly JudgedMember[], keys: readonly string[], query: PageQuery) {
   const { search, selector, sort, group } = query;
   return {
     search,
     selector: formatSelector(selector),
     /** The parameters that have no field. */
-    hidden: [...new URLSearchParams(pageHref(query, { search: '', selector: [], sort: 'state', group: '' }))],
+    hidden: [...new URLSearchParams(pageHref(query, { search: '', selector: [], sort: 'state', group: '' }))].filter(
+      ([name]) => !FACT_FILTER_NAMES.has(name),
+    ),
+    facts: factFilters(members, query.filters),
     sort,
     sorts: Object.entries(SORTS).map(([value, name]) => ({ value, name })),
     group,

@@ -10,7 +10,7 @@ import { FACTS, pathFact } from './facts.ts';
 import { frame, memberHref, plainName } from './frame.ts';
 import { causesOf, shownState, stateSince } from './member-state.ts';
 import { MAX_SEARCH_CHARACTERS, pageHref, UNFILTERED } from './page-query.ts';
-import { authUrlOf, endpoint, labelChips, relayLinks } from './roll.ts';
+import { authUrlOf, endpoint, labelChips, ownPageOf, relayLinks } from './roll.ts';
 import { shownTime, sinceText } from './time.ts';
 
 /** Outbound members that the page of their relay names. */
@@ -37,6 +37,10 @@ export function memberPage(
   const since = stateSince(member);
   const relays = Relays.of(members);
   const gateway = member.outbound === true ? gatewayOf(member, members) : undefined;
+  // An auth server that forwards this request exists, whatever its agent knows.
+  const lacksAuthServer = member.verdict.authServer.status === 'NONE' && !(member.isLocal && server === undefined);
+  const login = loginUrlOf(member, members, server === undefined);
+  const isPublic = members.some(({ decoded }) => decoded.authPublicUrl?.replace(/\/$/, '') === login);
   return {
     ...frame(port, now, version),
     title: plainName(member.id),
@@ -52,7 +56,8 @@ export function memberPage(
       ),
       kubernetesVersion: member.decoded.kubernetesVersion ?? 'unknown',
       certificate: FACTS.certificate.of(member, now),
-      signIn: FACTS.signIn.of(member),
+      signIn: lacksAuthServer ? { text: 'none', note: 'It has no auth server.' } : FACTS.signIn.of(member),
+      lacksAuthServer,
       path: pathFact(member),
       isOrphan: member.orphaned === true,
       outbound: member.outbound === true ? outboundFacts(member, relays) : undefined,
@@ -65,7 +70,7 @@ export function memberPage(
       musterVersion: member.decoded.musterVersion ?? 'unknown',
       hasAuthority: member.decoded.certificateAuthority !== undefined,
       ...endpoint(member),
-      authUrl: authUrlOf(member),
+      ownPage: ownPageOf(member),
       labels: labelChips(UNFILTERED)(member),
       seen: shownTime(member.lastSeen, now),
       version: member.version,
@@ -77,7 +82,7 @@ export function memberPage(
       port.history().filter(({ id }) => id === member.id),
       now,
     ),
-    commands: commandsFor(member, server, loginUrlOf(member, members, server === undefined)),
+    commands: commandsFor(member, server, login, isPublic),
     hasPlainName: PLAIN_NAME.test(member.id),
   };
 }
@@ -119,7 +124,7 @@ function relayFacts({ id }: ShownMember, relays: Relays) {
 
 /** A live auth server through which people reach an outbound member: if possible one of its relays, which saves a hop. */
 function gatewayOf({ id, decoded: { tunnelRelays = [] } }: ShownMember, members: readonly ShownMember[]) {
-  const gateways = members.filter((member) => member.state === 'HEALTHY' && authUrlOf(member) !== undefined);
+  const gateways = members.filter((member) => member.state === 'HEALTHY' && ownPageOf(member) !== undefined);
   const gateway = gateways.find((member) => tunnelRelays.includes(member.id)) ?? gateways[0];
   const url = gateway && authUrlOf(gateway)?.replace(/\/$/, '');
   if (gateway === undefined || url === undefined) return undefined;

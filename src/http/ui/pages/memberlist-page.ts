@@ -45,7 +45,7 @@ export function memberlistPage(port: MembershipPort, query: PageQuery, now: Unix
     versions: versions(members, query),
     changes: changeLines(history, now, CHANGES_SHOWN),
     moreChanges: Math.max(0, history.length - CHANGES_SHOWN),
-    finder: finder(keys.all, query),
+    finder: finder(members, keys.all, query),
     narrowings: activeFilters(query),
     filtered: !isUnfiltered(query) || query.search !== '',
     sorting: {

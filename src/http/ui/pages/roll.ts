@@ -82,7 +82,14 @@ function isFound({ id, address, decoded, outbound }: ShownMember, relays: Relays
   const labels = Object.entries(decoded.labels).map(([key, value]) => `${key}=${value}`);
   const route = outbound === true ? `outbound ${relays.via(id)}` : address;
   const text = [id, route, decoded.apiEndpoint, ...labels].join('\n').toLowerCase();
-  return wanted.every((word) => text.includes(word));
+  const versions = [decoded.kubernetesVersion, decoded.musterVersion].flatMap((version) => version ?? []);
+  return wanted.every((word) => text.includes(word) || versions.some((version) => isInVersion(word, version)));
+}
+
+/** A number must begin the version, so that `1.2` does not find `v1.31.2`. A word such as `eks` may be anywhere. */
+function isInVersion(word: string, version: string): boolean {
+  if (!/^v?\d/.test(word)) return version.toLowerCase().includes(word);
+  return version.toLowerCase().replace(/^v/, '').startsWith(word.replace(/^v/, ''));
 }
 
 function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
@@ -97,7 +104,9 @@ function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
     path: pathFact(member),
     ...endpoint(member),
     relays: member.outbound === true ? relayLinks(relays, id) : undefined,
-    authUrl: authUrlOf(member),
+    ownPage: ownPageOf(member),
+    // The visitor who sees roles has come through the auth server of this node, whatever its agent knows.
+    hasRoles: isLocal || member.verdict.authServer.status !== 'NONE',
     seen: shownTime(member.lastSeen, now),
     /** Changes when anything but the age has changed. */
     mark: `${version}/${state.name}`,
@@ -127,6 +136,12 @@ export function authUrlOf({ decoded, outbound }: ShownMember): string | undefine
   if (outbound === true) return undefined;
   const authUrl = decoded.authPublicUrl ?? decoded.authUrl;
   return authUrl !== undefined && isWebUrl(authUrl) ? authUrl : undefined;
+}
+
+/** The URL of a member's page, unless that is known to fail. It needs both the auth server and the agent. */
+export function ownPageOf(member: ShownMember): string | undefined {
+  const isDown = member.state === 'DEAD' || member.decoded.authServer?.status === 'UNREACHABLE';
+  return isDown ? undefined : authUrlOf(member);
 }
 
 /** A label, with a link to all members that have it. */

@@ -42,13 +42,13 @@ describe('the page of a member', () => {
     expect(textOf(body, 'title')).toBe('a · fleet · Muster');
     expect(textOf(body, 'h1')).toBe('a');
     expect(textOf(body, 'dl')).toBe(
-      'Kubernetes unknown Muster unknown Sign-in none Policy none Path direct Your role ' +
-        'API endpoint https://api.a.example.com:6443 API server UNKNOWN Auth port 6443 Gossip address 10.0.3.7:7946 ' +
+      'Kubernetes unknown Muster unknown Sign-in none It has no auth server. Policy none Path direct ' +
+        'API endpoint https://api.a.example.com:6443 API server UNKNOWN Gossip address 10.0.3.7:7946 ' +
         'Version of its record 42 CA of the API server not needed Size of its metadata 77 bytes Labels env= prod',
     );
     expect(body).toContain('href="/api/v1alpha1/memberlist?labelSelector=env%3Dprod"');
     expect(changes(body)).toEqual([
-      '11:59:06 UTC a changed label env : dev prod API endpoint : empty https://a 54 s ago',
+      '11:59:06 UTC a changed label env : dev → prod API endpoint : https://a 54 s ago',
       '11:59:05 UTC a came back 55 s ago',
       '11:59:04 UTC a answers again 56 s ago',
       '11:59:03 UTC a stopped answering 57 s ago',
@@ -94,7 +94,7 @@ describe('the page of a member', () => {
 
   it('asks the cluster what is wrong only for people who have signed in at an auth server', async () => {
     const { app, port } = setUp();
-    port.list = [member('a')];
+    port.list = [member('a', { decoded: { authUrl: 'https://a.example' } })];
     const script = 'cluster.js';
     expect((await getPage(app, '/members/a')).body).not.toContain(script);
     const headers = { accept: 'text/html', 'x-muster-visitor': 'session' };
@@ -112,8 +112,8 @@ describe('the page of a member', () => {
     );
     expect(lines).toEqual([
       "muster kubeconfig --http 'http://localhost:80' --merge",
-      "curl -s 'https://api.example.com:6443/version'",
-      "curl -s 'http://localhost:80/api/v1alpha1/memberlist' | jq '.[] | select(.id == &quot;prod-us&quot;)'",
+      "curl -sS 'https://api.example.com:6443/version'",
+      "curl -sS 'http://localhost:80/api/v1alpha1/memberlist' | jq '.[] | select(.id == &quot;prod-us&quot;)'",
     ]);
   });
 

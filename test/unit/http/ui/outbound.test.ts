@@ -82,7 +82,7 @@ describe('the list of members', () => {
     ];
     const shown = text((await getPage(app, '/api/v1alpha1/events')).body);
     expect(shown).toContain('shop is out of reach: relays down');
-    expect(shown).toContain('address : 10.0.0.1:7946 outbound relays : empty eu, us');
+    expect(shown).toContain('address : 10.0.0.1:7946 → outbound relays : eu, us');
   });
 });
 

@@ -1,0 +1,59 @@
+import type { JudgedMember } from '../../api/model/fleet.ts';
+import type { FilterName, Filters } from '../../api/model/member-filters.ts';
+import { PATH_KINDS } from '../../api/model/verdict.ts';
+
+interface FactFilter {
+  readonly name: FilterName;
+  readonly title: string;
+  /** The values of the parameter, in the words of the table. */
+  readonly words: Readonly<Record<string, string>>;
+  /** The values that a member gives reason to offer. */
+  readonly of: (member: JudgedMember) => readonly string[];
+}
+
+const EXPIRIES = { '7d': 'expires within 7 days', '30d': 'expires within 30 days', '90d': 'expires within 90 days' };
+
+const FACT_FILTERS: readonly FactFilter[] = [
+  {
+    name: 'authServer',
+    title: 'Sign-in',
+    words: { READY: 'works', NOT_READY: 'not ready', UNREACHABLE: 'down', NONE: 'none', UNKNOWN: 'unknown' },
+    of: ({ verdict }) => [verdict.authServer.status],
+  },
+  {
+    name: 'certificateExpiresWithin',
+    title: 'Certificate',
+    words: EXPIRIES,
+    of: ({ certificateExpiresAt }) => (certificateExpiresAt === undefined ? [] : Object.keys(EXPIRIES)),
+  },
+  {
+    name: 'policy',
+    title: 'Policy',
+    words: { IN_FORCE: 'in force', BEHIND: 'behind', NONE: 'none', UNKNOWN: 'unknown' },
+    of: ({ verdict }) => [verdict.policy.status],
+  },
+  {
+    name: 'path',
+    title: 'Path',
+    words: Object.fromEntries(PATH_KINDS.map((kind) => [kind, kind])),
+    of: ({ verdict }) => [verdict.path.kind],
+  },
+];
+
+/** The parameters that {@link factFilters} sends. */
+export const FACT_FILTER_NAMES: ReadonlySet<string> = new Set(FACT_FILTERS.map(({ name }) => name));
+
+/** The selects under "More filters". Each offers the values that the fleet has, and what the query asks for. */
+export function factFilters(members: readonly JudgedMember[], filters: Filters = {}) {
+  return FACT_FILTERS.flatMap(({ name, title, words, of }) => {
+    const present = new Set(members.flatMap(of));
+    const chosen = (filters[name] ?? []).join(',');
+    if (chosen === '' && [...present].every((value) => value === 'NONE')) return [];
+    const values = new Set(['', ...Object.keys(words).filter((value) => present.has(value)), chosen]);
+    const options = [...values].map((value) => {
+      const parts = value.split(',').map((part) => words[part] ?? `expires within ${part}`);
+      return { value, text: value === '' ? 'any' : parts.join(' or ') };
+    });
+    return [{ name, title, chosen, options }];
+  });
+}

@@ -1,0 +1,85 @@
+import { describe, expect, test } from 'vitest';
+import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
+import type { ShownMember } from '../../../../src/http/api/model/port.ts';
+import { VISITOR_HEADER } from '../../../../src/http/middleware/access.ts';
+import type { FieldChange } from '../../../../src/observability/field-changes.ts';
+import { MEMBERLIST, member, NOON, outboundMember, setUp } from '../fixture.ts';
+import { names, text, textOf } from '../html.ts';
+
+const SINCE = unixMillis(NOON - 60_000);
+const AUTH = { authUrl: 'https://auth.example' };
+const SELF = member('self', { isLocal: true });
+const DOWN = member('down', { decoded: { ...AUTH, authServer: { status: 'UNREACHABLE', since: SINCE, message: '' } } });
+
+async function visit(url: string, members: readonly ShownMember[], changes: readonly FieldChange[] = []) {
+  const { app, port } = setUp();
+  port.list = [...members];
+  port.past = [{ seq: 1, at: SINCE, kind: 'changed', id: nodeId('self'), changes }];
+  return (await app.inject({ url, headers: { accept: 'text/html', [VISITOR_HEADER]: 'session' } })).body;
+}
+
+describe('sign-in on the pages', () => {
+  test.each([
+    ['a cluster without an auth server', member('a'), false],
+    ['an outbound one without', outboundMember('a', [], { decoded: { hasAuthServer: false } }), false],
+    ['an earlier release', member('a', { decoded: AUTH }), true],
+    ['an outbound earlier release', outboundMember('a', []), true],
+    ['the cluster that the visitor came through', member('a', { isLocal: true }), true],
+  ])('%s', async (_case, shown, isAsked) => {
+    const page = await visit('/members/a', [shown]);
+    expect([page.includes('<muster-role'), page.includes('cluster.js')]).toEqual([isAsked, isAsked]);
+    expect(page.split('It has no auth server')).toHaveLength(isAsked ? 1 : 2);
+    expect((await visit(MEMBERLIST, [shown])).includes('<muster-role')).toBe(isAsked);
+  });
+
+  test.each([DOWN, member('dead', { state: 'DEAD', decoded: AUTH })])('no link to the page of $id', async (shown) => {
+    for (const url of [MEMBERLIST, `/members/${shown.id}`]) {
+      expect(await visit(url, [shown, SELF])).not.toContain("cluster's own page");
+    }
+  });
+
+  test('a dash explains itself', async () => {
+    expect(await visit(MEMBERLIST, [DOWN, member('old', { decoded: AUTH })])).toMatch(/title="Unknown: [^>]*>–/);
+  });
+
+  test('the login command announces the fingerprint unless the URL is public', async () => {
+    expect(await visit('/members/a', [member('a', { decoded: AUTH })])).toContain('fingerprint');
+    const decoded = { ...AUTH, authPublicUrl: 'https://muster.example/' };
+    expect(await visit('/members/a', [member('a', { decoded })])).not.toContain('fingerprint');
+  });
+});
+
+test('more filters offer what the fleet has and what the query asks for, and send each parameter once', async () => {
+  expect(textOf(await visit(MEMBERLIST, [DOWN, SELF]), 'details')).toMatch(
+    /^More filters Sign-in any down none (Policy any none unknown )?Path any local direct$/,
+  );
+  const page = await visit(`${MEMBERLIST}?authServer=ready,none&certificateExpiresWithin=12h`, [DOWN, SELF]);
+  expect(page).toMatch(/<details open>.*"NONE,READY" selected>none or works<.*"12h" selected>expires within 12h</);
+  expect(page.split('name="authServer"')).toHaveLength(2);
+});
+
+test.each([
+  ['1.34', ['a']],
+  ['V1.34.3', ['a']],
+  ['eks', ['b']],
+  ['0.2.0', ['b']],
+  ['1.2', []],
+])('the search finds versions: %s', async (search, found) => {
+  const members = [
+    member('a', { decoded: { kubernetesVersion: 'v1.34.3' } }),
+    member('b', { decoded: { kubernetesVersion: 'v1.31.2-eks-1', musterVersion: '0.2.0' } }),
+  ];
+  expect(names(await visit(`${MEMBERLIST}?q=${search}`, members))).toEqual(found);
+});
+
+test.each<[FieldChange, string]>([
+  [{ field: 'policyHeld', from: '0000000000000000', to: '34d8c79a1683e07e' }, 'Its agent has the policy 34d8c79a.'],
+  [{ field: 'policyEnforced', from: '', to: '0000000000000000' }, 'Its auth server enforces no policy.'],
+  [{ field: 'authServer', from: 'READY', to: 'UNREACHABLE' }, 'Sign-in is down.'],
+  [{ field: 'authServerMessage', from: '', to: '<b>' }, 'Its auth server has a problem: &lt;b&gt;.'],
+  [{ field: 'relaysTunnels', from: 'true', to: 'false' }, 'It no longer relays sign-in and kubectl for outbound'],
+  [{ field: 'relays', from: 'ap, eu', to: 'eu, us' }, 'relays : ap, eu → eu, us'],
+  [{ field: 'label', key: 'env', from: 'dev' }, 'label env : dev → removed'],
+])('a change keeps its meaning as plain text: %o', async (change, expected) => {
+  expect(text(await visit(MEMBERLIST, [SELF], [change]))).toContain(`self changed ${expected}`);
+});
