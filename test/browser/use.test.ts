@@ -98,7 +98,7 @@ describe('searching members', () => {
     };
     await page.page.getByText('More filters').click();
     await choose('Sign-in', 'down', 1);
-    await choose('Certificate', 'expires within 7 days', 0);
+    await choose('Certificate', '≤ 7 days left', 0);
     await choose('Sign-in', 'any', 1);
     expect(await page.members()).toEqual(['identity-prod-eu-central-1']);
     await page.keep(`more-filters-${look.width}`);
@@ -141,7 +141,7 @@ describe('with the keyboard alone', () => {
   test('every control can be reached, in document order', async () => {
     const page = await openList(2);
     const wanted = await page.page.evaluate<string[]>(
-      `[...document.querySelectorAll('a[href], button, input:not([type=hidden]), select')].filter((one) => one.checkVisibility() && one.tabIndex >= 0).map((one) => one.textContent + (one.name ?? ''))`,
+      `[...document.querySelectorAll('a[href], button, summary, input:not([type=hidden]), select')].filter((one) => one.checkVisibility() && one.tabIndex >= 0).map((one) => one.textContent + (one.name ?? ''))`,
     );
     const reached: string[] = [];
     for (let step = 0; step < wanted.length; step += 1) {

@@ -11,7 +11,7 @@ interface FactFilter {
   readonly of: (member: JudgedMember) => readonly string[];
 }
 
-const EXPIRIES = { '7d': 'expires within 7 days', '30d': 'expires within 30 days', '90d': 'expires within 90 days' };
+const EXPIRIES = { '7d': '≤ 7 days left', '30d': '≤ 30 days left', '90d': '≤ 90 days left' };
 
 const FACT_FILTERS: readonly FactFilter[] = [
   {
@@ -51,7 +51,7 @@ export function factFilters(members: readonly JudgedMember[], filters: Filters =
     if (chosen === '' && [...present].every((value) => value === 'NONE')) return [];
     const values = new Set(['', ...Object.keys(words).filter((value) => present.has(value)), chosen]);
     const options = [...values].map((value) => {
-      const parts = value.split(',').map((part) => words[part] ?? `expires within ${part}`);
+      const parts = value.split(',').map((part) => words[part] ?? `≤ ${part} left`);
       return { value, text: value === '' ? 'any' : parts.join(' or ') };
     });
     return [{ name, title, chosen, options }];
