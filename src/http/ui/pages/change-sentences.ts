@@ -11,7 +11,7 @@ const API_SERVER: Readonly<Record<string, string>> = {
 
 const SIGN_IN: Readonly<Record<string, string>> = {
   READY: 'Sign-in works.',
-  NOT_READY: 'Sign-in is not ready.',
+  NOT_READY: 'Sign-in is down: its auth server is not ready.',
   UNREACHABLE: 'Sign-in is down.',
 };
 

@@ -1,6 +1,7 @@
 import type { JudgedMember } from '../../api/model/fleet.ts';
 import type { FilterName, Filters } from '../../api/model/member-filters.ts';
 import { PATH_KINDS } from '../../api/model/verdict.ts';
+import { POLICY_WORDS, signInWord } from '../../api/model/words.ts';
 
 interface FactFilter {
   readonly name: FilterName;
@@ -17,8 +18,8 @@ const FACT_FILTERS: readonly FactFilter[] = [
   {
     name: 'authServer',
     title: 'Sign-in',
-    words: { READY: 'works', NOT_READY: 'not ready', UNREACHABLE: 'down', NONE: 'none', UNKNOWN: 'unknown' },
-    of: ({ verdict }) => [verdict.authServer.status],
+    words: { works: 'works', down: 'down', NONE: 'none', UNKNOWN: 'unknown' },
+    of: ({ verdict }) => [signInWord(verdict).replace(/none|unknown/, (word) => word.toUpperCase())],
   },
   {
     name: 'certificateExpiresWithin',
@@ -29,7 +30,7 @@ const FACT_FILTERS: readonly FactFilter[] = [
   {
     name: 'policy',
     title: 'Policy',
-    words: { IN_FORCE: 'in force', BEHIND: 'behind', NONE: 'none', UNKNOWN: 'unknown' },
+    words: POLICY_WORDS,
     of: ({ verdict }) => [verdict.policy.status],
   },
   {
@@ -51,7 +52,7 @@ export function factFilters(members: readonly JudgedMember[], filters: Filters =
     if (chosen === '' && [...present].every((value) => value === 'NONE')) return [];
     const values = new Set(['', ...Object.keys(words).filter((value) => present.has(value)), chosen]);
     const options = [...values].map((value) => {
-      const parts = value.split(',').map((part) => words[part] ?? `≤ ${part} left`);
+      const parts = value.split(',').map((part) => words[part] ?? (words === EXPIRIES ? `≤ ${part} left` : part));
       return { value, text: value === '' ? 'any' : parts.join(' or ') };
     });
     return [{ name, title, chosen, options }];

@@ -1,6 +1,7 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { JudgedMember } from '../../api/model/fleet.ts';
 import { timeLeftText } from '../../api/model/problems.ts';
+import { signInWord } from '../../api/model/words.ts';
 
 /** Data for the template `fact`. */
 interface Fact {
@@ -45,12 +46,11 @@ function versionFact(version: string | undefined): Fact | undefined {
   return { text, note };
 }
 
-function signInFact({ verdict: { authServer } }: JudgedMember): Fact | undefined {
-  const { status, message: title } = authServer;
-  if (status === 'UNKNOWN') return undefined;
-  if (status === 'NONE') return NONE;
-  if (status === 'READY') return { text: 'works' };
-  return { text: status === 'NOT_READY' ? 'not ready' : 'down', title, tone: 'failing' };
+function signInFact({ verdict }: JudgedMember): Fact | undefined {
+  const text = signInWord(verdict);
+  if (text === 'unknown') return undefined;
+  if (text === 'none') return NONE;
+  return text === 'works' ? { text } : { text, title: verdict.authServer.message, tone: 'failing' };
 }
 
 function certificateFact({ certificateExpiresAt: at, verdict }: JudgedMember, now: UnixMillis): Fact | undefined {

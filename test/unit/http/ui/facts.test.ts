@@ -53,8 +53,8 @@ test('more filters offer what the fleet has and what the query asks for, and sen
   expect(textOf(await visit(MEMBERLIST, [DOWN, SELF]), 'details')).toMatch(
     /^More filters Sign-in any down none (Policy any none unknown )?Path any local direct$/,
   );
-  const page = await visit(`${MEMBERLIST}?authServer=ready,none&certificateExpiresWithin=12h`, [DOWN, SELF]);
-  expect(page).toMatch(/<details open>.*"NONE,READY" selected>none or works<.*"12h" selected>≤ 12h left</);
+  const page = await visit(`${MEMBERLIST}?authServer=works,none&certificateExpiresWithin=12h`, [DOWN, SELF]);
+  expect(page).toMatch(/<details open>.*"NONE,works" selected>none or works<.*"12h" selected>≤ 12h left</);
   expect(page.split('name="authServer"')).toHaveLength(2);
 });
 
