@@ -2,7 +2,6 @@ import type { X509Certificate } from 'node:crypto';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-const RELATIVE = new Intl.RelativeTimeFormat('en');
 
 /** Describes a certificate in a few lines. They may contain unsafe characters. */
 export function describeCertificate(certificate: X509Certificate, now: Date): readonly string[] {
@@ -27,7 +26,8 @@ function dateOf(time: string): string {
 function expiryOf(validTo: string, now: Date): string {
   const left = Date.parse(validTo) - now.getTime();
   const [length, unit] = Math.abs(left) < 2 * DAY_MS ? ([HOUR_MS, 'hours'] as const) : ([DAY_MS, 'days'] as const);
-  return `${left < 0 ? 'expired' : 'expires'} ${RELATIVE.format(Math.trunc(left / length), unit)}`;
+  const when = new Intl.RelativeTimeFormat('en').format(Math.trunc(left / length), unit);
+  return `${left < 0 ? 'expired' : 'expires'} ${when}`;
 }
 
 function keyOf({ publicKey }: X509Certificate): string {

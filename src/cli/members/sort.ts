@@ -1,6 +1,7 @@
 import { labelKeyProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
+import { numericOrder } from '../../http/api/model/numeric-order.ts';
 import { HEALTHS } from '../../http/api/model/verdict.ts';
 import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
 import { type ShownState, shownState } from '../terminal/member-state.ts';
@@ -22,7 +23,7 @@ const FIELDS: Readonly<Record<string, MemberOrder>> = {
   state: (a, b) => GRAVITY[shownState(a)] - GRAVITY[shownState(b)],
   'last-seen': (a, b) => Date.parse(a.lastSeen) - Date.parse(b.lastSeen),
   endpoint: (a, b) => compare(a.state.apiEndpoint, b.state.apiEndpoint),
-  address: (a, b) => byNumbers.compare(a.address, b.address),
+  address: (a, b) => numericOrder(a.address, b.address),
   version: (a, b) => a.version - b.version,
   health: byRank(HEALTHS, ({ verdict }) => verdict.health),
   'auth-server': byRank(
@@ -35,9 +36,6 @@ const FIELDS: Readonly<Record<string, MemberOrder>> = {
   'muster-version': byText(({ state }) => state.musterVersion),
   'certificate-expiry': byText(({ certificateExpiresAt }) => certificateExpiresAt),
 };
-
-/** Compares numbers in texts by value: `10.0.0.9:7946` before `10.0.0.10:7946`. */
-const byNumbers = new Intl.Collator('en', { numeric: true });
 
 /**
  * Parses a sort key: a field, or `label:KEY`, which puts members without the label last. A minus in front reverses the order. Members with
@@ -79,10 +77,7 @@ function byRank<Value>(ranks: readonly Value[], keyOf: (member: JudgedListedMemb
 }
 
 /** Members without the text come last. */
-function byText(
-  keyOf: (member: JudgedListedMember) => string | undefined,
-  order = (a: string, b: string): number => byNumbers.compare(a, b),
-): MemberOrder {
+function byText(keyOf: (member: JudgedListedMember) => string | undefined, order = numericOrder): MemberOrder {
   return (a, b) => {
     const [left, right] = [keyOf(a), keyOf(b)];
     if (left === undefined || right === undefined) return Number(left === undefined) - Number(right === undefined);

@@ -1,15 +1,14 @@
 import type { JudgedMember } from '../../api/model/fleet.ts';
+import { numericOrder } from '../../api/model/numeric-order.ts';
 import { filterLink, type PageQuery } from './page-query.ts';
 
 /** Versions of one product that have a count of their own. */
 const MAX_VERSIONS = 8;
 
-const NUMERIC = new Intl.Collator('en', { numeric: true });
-
 /** The oldest first, and unknown versions last. */
 export function versionOrder(a: string | undefined, b: string | undefined): number {
   if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
-  return NUMERIC.compare(a.replace(/^v/, ''), b.replace(/^v/, ''));
+  return numericOrder(a.replace(/^v/, ''), b.replace(/^v/, ''));
 }
 
 /** How many members run each version. The counts of a product add up to all members. A product that nobody publishes is left out. */
