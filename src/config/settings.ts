@@ -144,7 +144,7 @@ export const SETTINGS = {
     kind: wholeNumber(1, 100),
     standard: String(GOSSIP.gossipFactor),
     summary: 'Peers to which each change is relayed, and random peers contacted per cycle while a member is failing.',
-    advice: 'Sensible: 2 to 6. With more, news spread faster and cost more traffic.',
+    advice: 'Sensible: 2 to 6. With more, changes spread faster and cost more traffic.',
   },
   'gossip.interval': {
     flag: '--gossip-interval',

@@ -1,9 +1,10 @@
-import type { UnixMillis } from '../base/brands.ts';
+import type { NodeId, UnixMillis } from '../base/brands.ts';
 import type { ClusterObservations } from '../base/metadata.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import type { GossipCore } from '../gossip/core.ts';
 import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../gossip/view.ts';
 import type { MemberFigures, NodeFigures } from '../observability/metrics.ts';
+import type { Validity } from '../security/certificate.ts';
 import { metadataOf } from '../wire/metadata.ts';
 import { relayFiguresOf } from './links/figures.ts';
 import type { MeshTls } from './tls/mesh-tls.ts';
@@ -14,6 +15,7 @@ export function figuresOf(
   now: UnixMillis,
   config: Pick<EffectiveConfig, 'metrics' | 'relays'>,
   tls: MeshTls | undefined,
+  certificateOf: (id: NodeId) => Validity | undefined,
 ): NodeFigures {
   const members = { HEALTHY: 0, SUSPECTED_DEAD: 0, DEAD: 0, LEFT: 0 };
   let indirect = 0;
@@ -25,7 +27,7 @@ export function figuresOf(
   // A node that has left no longer learns who is alive, and its old knowledge would silence the alerts.
   const status = core.status();
   const isTold = views.length <= config.metrics.members && !status.leaving;
-  const each = isTold ? views.map((view) => memberFigures(view, tls)) : [];
+  const each = isTold ? views.map((view) => memberFigures(view, certificateOf)) : [];
   const { tombstoneCount: tombstones, ownVersion, lastContact } = core;
   const certificate = tls && { expiresAt: tls.expiresAt, isRenewalDue: tls.isRenewalDue };
   return {
@@ -39,7 +41,11 @@ export function figuresOf(
     ...(certificate === undefined ? {} : { certificate }),
   };
 }
-function memberFigures({ id, state, left, metadata, isLocal }: MemberView, tls: MeshTls | undefined): MemberFigures {
+
+function memberFigures(
+  { id, state, left, metadata, isLocal }: MemberView,
+  certificateOf: (id: NodeId) => Validity | undefined,
+): MemberFigures {
   const decoded = metadataOf(metadata);
   const published: ClusterObservations = decoded.ok ? decoded.value : {};
   const { kubernetesVersion, musterVersion } = published;
@@ -47,7 +53,7 @@ function memberFigures({ id, state, left, metadata, isLocal }: MemberView, tls: 
   const [isApiReady, isAuthReady] = [published.apiServer, published.authServer].map((health) =>
     isUp && health !== undefined ? health.status === 'READY' : undefined,
   );
-  const certificateExpiry = !isUp || isLocal ? undefined : tls?.expiryOf(id);
+  const certificateExpiry = !isUp || isLocal ? undefined : certificateOf(id)?.to;
   return { id, isUp, hasLeft: left, isApiReady, isAuthReady, kubernetesVersion, musterVersion, certificateExpiry };
 }
 

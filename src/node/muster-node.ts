@@ -169,7 +169,7 @@ export class MusterNode {
     };
     const core = new GossipCore({ ...setup, random: seededRandom(seed), metadataRules: METADATA_RULES });
     this.#options.record?.begin(setup, seed);
-    metrics.observe(() => figuresOf(core, this.#clock().wall, config, this.#tls));
+    metrics.observe(() => figuresOf(core, this.#clock().wall, config, this.#tls, (id) => this.certificateOf(id)));
     if (config.dataDir !== undefined) {
       this.#keeper = new SnapshotKeeper(config.dataDir, () => restored.snapshotOf(core), logger, metrics);
     }

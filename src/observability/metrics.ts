@@ -103,7 +103,7 @@ export function createMetrics(options: MetricsOptions) {
   );
   const peerExpiry = gauge(
     'muster_peer_certificate_expiry_timestamp_seconds',
-    'For each live member that this node was connected to, when its certificate for gossip expires, in seconds since 1970.',
+    'For each other live member, when its certificate for gossip expires, in seconds since 1970.',
     ['member'],
   );
   const renewalDue = gauge(

@@ -74,6 +74,10 @@ describe.concurrent('outbound node', () => {
       );
     }
     expect(await direct.metrics.scrape()).not.toMatch(/^muster_(?:relay_links|linked_members) /m);
+    // It is never connected to the outbound member, and takes the date from its record.
+    expect(await direct.metrics.scrape()).toMatch(
+      /^muster_peer_certificate_expiry_timestamp_seconds{member="edge"} \d{10}$/m,
+    );
 
     for (const { node } of [edge, hub]) node.configureTls(sourcesOf(await certificateOf(node.id, ca, 60_000), ca));
     // Longer than a link may be silent, and than a renewal takes.

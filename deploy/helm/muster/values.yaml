@@ -4,8 +4,8 @@
 #   muster invite store-17 --outbound --output store-17.yaml    # a cluster that only dials out
 #   helm install muster deploy/helm/muster -f prod-eu.yaml
 #
-# Every key outside of `kubernetes` is a setting of the agent. examples/muster.yaml explains all of them. Below are those that have
-# another default in a pod.
+# Every key outside of `kubernetes` is a setting of the agent. docs/reference/configuration.md explains all of them. Below are those
+# that have another default in a pod.
 
 gossip:
   bind: 0.0.0.0:7946

@@ -121,11 +121,6 @@ export class MeshTls {
     return this.#dueRenewals().length > 0;
   }
 
-  /** When the newest known certificate of another node expires; undefined if this node was never connected to it. */
-  expiryOf(id: NodeId): UnixMillis | undefined {
-    return this.#newest.peek(id)?.to;
-  }
-
   /** Calls back when the credentials have changed. */
   onChange(listener: () => void): void {
     this.#listeners.add(listener);
