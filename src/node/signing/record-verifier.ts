@@ -111,17 +111,23 @@ export class RecordVerifier {
 
   /** Returns those of the records that are proven, without a limit. */
   async proven(records: readonly MemberRecord[]): Promise<readonly MemberRecord[]> {
-    const sender = newPeer(this.#options.self);
-    const problems = await Promise.all(records.map(async (record) => this.#problemOf(record, sender)));
+    const problems = await this.#problemsOf(records);
     return records.filter((_, index) => problems[index] === undefined);
+  }
+
+  async #problemsOf(records: readonly MemberRecord[]): Promise<readonly (SignatureRefusal | undefined)[]> {
+    const sender = newPeer(this.#options.self);
+    return Promise.all(records.map(async (record) => this.#problemOf(record, sender)));
   }
 
   /** Finds the records whose certificates the new CAs have not issued. */
   async #verifyAgain(): Promise<void> {
     const { others, held, pass } = this.#options;
     const records = others();
-    const proven = new Set(await this.proven(records));
-    const unproven = records.filter((record) => !proven.has(record) && held(record.id)?.version === record.version);
+    const problems = await this.#problemsOf(records);
+    // A member that is renewing too shows its new certificate in TLS handshakes before its new record arrives.
+    const failed = records.filter((_, at) => problems[at] !== undefined && problems[at] !== 'certificate_replaced');
+    const unproven = failed.filter(({ id, version }) => held(id)?.version === version);
     pass({ kind: 'authoritiesChanged', unproven: unproven.map(({ id }) => id) });
   }
 

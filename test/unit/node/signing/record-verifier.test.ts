@@ -7,7 +7,7 @@ import { signRecord } from '../../../../src/security/record-signature.ts';
 import type { Delta } from '../../../../src/store/delta.ts';
 import type { MemberRecord } from '../../../../src/store/record.ts';
 import { type Issued, makeCa, makeCertificate, parsed } from '../../../helpers/certificates.ts';
-import { openMeshTls } from '../../../helpers/mesh-tls.ts';
+import { openMeshTls, sourcesOf } from '../../../helpers/mesh-tls.ts';
 import { type RecordOptions, recordOf } from '../../../helpers/records.ts';
 import { SLOW_CERTIFICATE } from '../../../helpers/slow-certificate.ts';
 
@@ -49,13 +49,14 @@ describe('records from peers in a mesh with certificates', () => {
   let passed: Input[];
   let refused: (UnprovenRecord & { readonly source: NodeId })[];
   let verifier: RecordVerifier;
+  let tls: Awaited<ReturnType<typeof openMeshTls>>;
   let now = 0;
 
   beforeEach(async () => {
     held = new Map();
     passed = [];
     refused = [];
-    const tls = await openMeshTls({ id: 'self', credentials: own, ca, now: () => unixMillis(NOW) });
+    tls = await openMeshTls({ id: 'self', credentials: own, ca, now: () => unixMillis(NOW) });
     verifier = new RecordVerifier({
       tls,
       mesh: 'acme',
@@ -145,6 +146,13 @@ describe('records from peers in a mesh with certificates', () => {
     const renewed = await certificateOf('a', 0.5);
     expect(await outcomeOf(signed({ id: 'a' }, renewed))).toEqual(['a']);
     expect(await outcomeOf(signed({ id: 'a', version: NOW + 1 }, certificates.a))).toEqual(['certificate_replaced']);
+  });
+
+  it('stay verified at a reload if the member has just renewed its certificate', async () => {
+    held.set(nodeId('a'), signed({ id: 'a' }, certificates.a));
+    expect(await outcomeOf(signed({ id: 'a', version: NOW + 1 }, await certificateOf('a', 0.5)))).toEqual(['a']);
+    tls.configure(sourcesOf(await certificateOf('self', 0.5), ca));
+    await expect.poll(() => passed.at(-1)).toEqual({ kind: 'authoritiesChanged', unproven: [] });
   });
 
   it('are accepted if they are former records of this node, with any of its certificates', async () => {
