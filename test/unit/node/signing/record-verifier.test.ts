@@ -7,7 +7,8 @@ import { signRecord } from '../../../../src/security/record-signature.ts';
 import type { Delta } from '../../../../src/store/delta.ts';
 import type { MemberRecord } from '../../../../src/store/record.ts';
 import { type Issued, makeCa, makeCertificate, parsed } from '../../../helpers/certificates.ts';
-import { openMeshTls, sourcesOf } from '../../../helpers/mesh-tls.ts';
+import { sourcesOf } from '../../../helpers/linked-nodes.ts';
+import { openMeshTls } from '../../../helpers/mesh-tls.ts';
 import { type RecordOptions, recordOf } from '../../../helpers/records.ts';
 import { SLOW_CERTIFICATE } from '../../../helpers/slow-certificate.ts';
 
