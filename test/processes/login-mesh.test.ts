@@ -97,7 +97,9 @@ it('muster login: an elevation, its repetition and a dead gateway leave the othe
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());
   const warnings = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  await repeatLogin('acme', import.meta.filename, 'dev').finally(() => warnings.mockRestore());
+  await repeatLogin('acme', import.meta.filename, 'dev')
+    .catch((cause: unknown) => Promise.reject(new Error(warnings.mock.calls.map(([text]) => text).join(''), { cause })))
+    .finally(() => warnings.mockRestore());
   expect(sessions().map((name, at) => name === elevated[at])).toEqual([true, false, false]);
   expect((await profiles.of('acme')).clusters.filter(({ elevatedUntil }) => elevatedUntil)).toMatchObject([
     { id: 'eu' },
