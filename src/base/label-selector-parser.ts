@@ -1,6 +1,7 @@
 import type { LabelSelector, Requirement } from './label-selector.ts';
 import { labelKeyProblem, labelValueProblem } from './metadata.ts';
 import { err, ok, type Result } from './result.ts';
+import { invisibleCharacterIn, printable } from './text.ts';
 
 /** Keys and values in one selector. Each of them is compared with every member and every watched change. */
 const MAX_WORDS = 256;
@@ -89,7 +90,7 @@ class Parser {
     const { kind, text, at } = this.#next;
     if (kind !== 'word') throw this.#expected('a label key');
     const problem = labelKeyProblem(text);
-    if (problem !== undefined) throw new ProblemFound(at, `the label key ${problem}`);
+    if (problem !== undefined) throw new ProblemFound(at, `the label key ${problem}${invisibleIn(text)}`);
     this.#advance();
     return text;
   }
@@ -99,7 +100,7 @@ class Parser {
     const { kind, text, at } = this.#next;
     if (kind !== 'word') return '';
     const problem = labelValueProblem(text);
-    if (problem !== undefined) throw new ProblemFound(at, `the label value ${problem}`);
+    if (problem !== undefined) throw new ProblemFound(at, `the label value ${problem}${invisibleIn(text)}`);
     this.#advance();
     return text;
   }
@@ -136,8 +137,16 @@ class Parser {
 
   #expected(what: string): ProblemFound {
     const { kind, text, at } = this.#next;
-    return new ProblemFound(at, `expected ${what}, found ${kind === 'end' ? 'the end' : `'${shortened(text)}'`}`);
+    return new ProblemFound(
+      at,
+      `expected ${what}, found ${kind === 'end' ? 'the end' : `'${printable(shortened(text))}'`}`,
+    );
   }
+}
+
+function invisibleIn(word: string): string {
+  const character = invisibleCharacterIn(word);
+  return character === undefined ? '' : `, and has the invisible character ${character}`;
 }
 
 function shortened(text: string): string {

@@ -3,22 +3,32 @@ import { inputWithoutSecrets, withoutSecrets } from './secrets.ts';
 /** Maximum number of characters of an untrusted value in a message. */
 const SHOWN = 80;
 
-/**
- * Removes characters that could move a terminal's cursor, be invisible or break a log line: control, format, invisible and separator
- * characters.
- */
+/** Characters that could move a terminal's cursor, be invisible or break a log line: control, format, invisible and separator characters. */
+const UNPRINTABLE = /[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
+/** Characters that look like a space and are none: the non-breaking space, the spaces of typography, and the blank of Braille. */
+const FALSE_SPACE = /(?! )[\p{Zs}\u2800]/gu;
+const INVISIBLE = new RegExp(`${UNPRINTABLE.source}|${FALSE_SPACE.source}`, 'u');
+const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+
+/** Writes the characters that a terminal would interpret or hide as escapes, such as `\n` and `\u{200b}`. */
 export function printable(text: string): string {
-  return text.replaceAll(/[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu, '');
+  return text.replaceAll(UNPRINTABLE, escapeOf);
 }
 
-/** Makes untrusted text printable, removes what looks like a secret, and shortens it. */
+/** The first character that a reader cannot see, or cannot tell from a space, as `U+200B`; undefined if there is none. */
+export function invisibleCharacterIn(text: string): string | undefined {
+  const [found] = INVISIBLE.exec(text) ?? [];
+  return found === undefined ? undefined : `U+${hexOf(found).toUpperCase().padStart(4, '0')}`;
+}
+
+/** Makes an untrusted value printable, removes what looks like a secret, and shortens it. */
 export function short(text: string): string {
-  return shortened(text, SHOWN);
+  return revealed(shortened(withoutSecrets(text), SHOWN));
 }
 
-/** {@link short} keeps 80 characters. An error message may have three times as many. */
+/** {@link short} for an error message, which may be three times as long. Its line breaks are layout, so it gets no escapes. */
 export function shortMessage(message: string): string {
-  return shortened(message, 3 * SHOWN);
+  return shortened(withoutSecrets(message).replaceAll(UNPRINTABLE, ''), 3 * SHOWN);
 }
 
 /** An error with a message for the user, in which all text from outside is shortened already. */
@@ -26,18 +36,31 @@ export class ExplainedError extends Error {}
 
 /** The message of an error, safe to print. That of an {@link ExplainedError} stays whole, because it often ends with the remedy. */
 export function errorMessage(error: unknown): string {
-  if (error instanceof ExplainedError) return printable(withoutSecrets(error.message));
+  if (error instanceof ExplainedError) return withoutSecrets(error.message).replaceAll(UNPRINTABLE, '');
   return shortMessage(error instanceof Error ? error.message : String(error));
 }
 
 function shortened(text: string, most: number): string {
-  const characters = Array.from(printable(withoutSecrets(text)));
+  const characters = Array.from(text);
   return characters.length > most ? `${characters.slice(0, most).join('')}…` : characters.join('');
 }
 
 /** Makes input printable, removes what may be a secret, shortens it and puts it in double quotes. */
 export function quote(text: string): string {
-  return JSON.stringify(short(inputWithoutSecrets(text)));
+  return `"${revealed(shortened(inputWithoutSecrets(text), SHOWN).replaceAll(/["\\]/g, '\\$&'))}"`;
+}
+
+function revealed(value: string): string {
+  return printable(value).replaceAll(FALSE_SPACE, escapeOf);
+}
+
+/** The braces keep the digits apart from the next word, which would otherwise look like a secret. */
+function escapeOf(character: string): string {
+  return ESCAPES[character] ?? `\\u{${hexOf(character)}}`;
+}
+
+function hexOf(character: string): string {
+  return (character.codePointAt(0) ?? 0).toString(16);
 }
 
 /**

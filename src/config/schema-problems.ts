@@ -1,5 +1,6 @@
 import type * as z from 'zod';
 import { isKeyName, NOT_SHOWN, withoutSecrets } from '../base/secrets.ts';
+import { printable, quote } from '../base/text.ts';
 
 /** Problems that an answer describes; it counts the rest. */
 const MAX_NAMED = 8;
@@ -19,7 +20,7 @@ export function schemaProblems({ issues }: z.ZodError, whole: string, locate?: L
     const keys = issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [];
     const { prefix = '', path: found = issue.path } = locate?.([...issue.path, ...keys]) ?? {};
     const path = found.slice(0, issue.path.length);
-    const place = path.length === 0 ? whole : path.map((key) => withoutSecrets(String(key))).join('.');
+    const place = path.length === 0 ? whole : path.map((key) => printable(withoutSecrets(String(key)))).join('.');
     const text = `${prefix}${place}: ${messageOf(issue)}`;
     return text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text;
   });
@@ -29,7 +30,7 @@ export function schemaProblems({ issues }: z.ZodError, whole: string, locate?: L
 
 /** Of the input, zod quotes only unknown keys. */
 function messageOf(issue: z.core.$ZodIssue): string {
-  if (issue.code !== 'unrecognized_keys' || issue.keys.every(isKeyName)) return issue.message;
-  const keys = issue.keys.map((key) => (isKeyName(key) ? `"${key}"` : NOT_SHOWN));
+  if (issue.code !== 'unrecognized_keys') return issue.message;
+  const keys = issue.keys.map((key) => (isKeyName(key) ? quote(key) : NOT_SHOWN));
   return `Unrecognized key${keys.length === 1 ? '' : 's'}: ${keys.join(', ')}`;
 }

@@ -173,7 +173,7 @@ test("a refusal has the provider's description: in the terminal, on the last pag
   const { code, stderr, last } = await login(url);
   expect(code).toBe(1);
   expect(stderr).toContain('scope=openid+profile&');
-  expect(stderr).toContain('refused the sign-in (access_denied): AADSTS50105: <b>not assigned</b>. Why?[2J\n');
+  expect(stderr).toContain('refused the sign-in (access_denied): AADSTS50105: <b>not assigned</b>. Why?\\u{1b}[2J\n');
   for (const shown of [last, await browse(url)]) {
     expect(shown).toMatchObject({
       status: 403,

@@ -1,9 +1,54 @@
 import { describe, expect, it } from 'vitest';
-import { nearest, quote } from '../../../src/base/text.ts';
+import {
+  ExplainedError,
+  errorMessage,
+  invisibleCharacterIn,
+  nearest,
+  printable,
+  quote,
+  short,
+} from '../../../src/base/text.ts';
 
 describe('untrusted text in messages', () => {
   it('has no control characters', () => {
-    expect(quote('a\u001b[31mb\nc\u202ed\u2028e')).toBe('"a[31mbcde"');
+    expect(quote('a\u001b[31mb\nc\u202ed\u2028e')).toBe('"a\\u{1b}[31mb\\nc\\u{202e}d\\u{2028}e"');
+  });
+
+  it.each([
+    ['\n', '\\n', 'U+000A'],
+    ['\r', '\\r', 'U+000D'],
+    ['\t', '\\t', 'U+0009'],
+    ['\u200b', '\\u{200b}', 'U+200B'],
+    ['\ufeff', '\\u{feff}', 'U+FEFF'],
+    ['\u00ad', '\\u{ad}', 'U+00AD'],
+    ['\u00a0', '\\u{a0}', 'U+00A0'],
+    ['\u3164', '\\u{3164}', 'U+3164'],
+    ['\u{e0041}', '\\u{e0041}', 'U+E0041'],
+  ])('shows the invisible character %j as %s, and names it %s', (character, shown, name) => {
+    expect(quote(`acme${character}`)).toBe(`"acme${shown}"`);
+    expect(short(`acme${character}`)).toBe(`acme${shown}`);
+    expect(invisibleCharacterIn(`ac me${character}`)).toBe(name);
+  });
+
+  it('keeps spaces and the letters of all scripts', () => {
+    expect(quote('Zoë 山田')).toBe('"Zoë 山田"');
+    expect(invisibleCharacterIn('Zoë 山田')).toBeUndefined();
+  });
+
+  it('shows the carriage return that a script from Windows leaves in a path', () => {
+    expect(printable('policy.yaml\r')).toBe('policy.yaml\\r');
+  });
+
+  it('tells a line break from a backslash and an n', () => {
+    expect(quote('a\\n')).toBe('"a\\\\n"');
+  });
+
+  it('shows the line break after a secret, and not the secret', () => {
+    expect(quote('9f86d081884c7d659a2feaa0c55ad015\n')).toBe('"(not shown)\\n"');
+  });
+
+  it('is not taken for a secret because of an escape', () => {
+    expect(errorMessage(new ExplainedError(quote('\u200bplatformengineers')))).toBe('"\\u{200b}platformengineers"');
   });
 
   it('is shortened by whole characters', () => {

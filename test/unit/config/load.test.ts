@@ -71,7 +71,7 @@ describe('defaults', () => {
 
   it('need a host name that is a valid node id; the error names --node-id', () => {
     const [line, ...others] = linesOf({ hostname: 'a host\u001b[2J' });
-    expect(line).toMatch(/^host name: must be .*, got "a host\[2J"; set --node-id$/);
+    expect(line).toMatch(/^host name: must be .*, got "a host\\u\{1b\}\[2J"; set --node-id$/);
     expect(others).toEqual([]);
     expect(configOf({ hostname: 'a host', flags: { nodeId: 'n1' } }).nodeId).toBe('n1');
   });

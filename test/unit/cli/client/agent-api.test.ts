@@ -66,7 +66,7 @@ describe('fetching a memberlist', () => {
   });
 
   it.each([
-    ['299 - "it is\u009B2J outdated"', 'it is2J outdated'],
+    ['299 - "it is\u009B2J outdated"', 'it is\\u{9b}2J outdated'],
     ['110 - "Response is Stale"', undefined],
   ])('returns the warning of a node, safe to print: %j', async (warning, expected) => {
     answering('[]', { headers: { warning } });

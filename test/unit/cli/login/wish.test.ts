@@ -27,7 +27,7 @@ describe('the flags of muster login that choose grants', () => {
   it.each<[WishFlags, string]>([
     [{ role: [''] }, '--role: must be the name of a ClusterRole, got ""'],
     [{ role: ['view,edit'] }, 'repeat --role for several'],
-    [{ role: ['\u001B[2Jview'] }, 'got "[2Jview"'],
+    [{ role: ['\u001B[2Jview'] }, 'got "\\u{1b}[2Jview"'],
     [{ role: Array.from({ length: 21 }, (_, at) => `role-${at}`) }, 'at most 20 times'],
     [{ for: '30' }, '--for: must be a duration of at least 10m, such as 30m or 8h, got "30"'],
     [{ for: '9m59s' }, 'at least 10m'],

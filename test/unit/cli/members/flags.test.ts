@@ -26,7 +26,7 @@ describe('the flags of muster members', () => {
       ok: false,
       error: [
         '--output: must be one of table, wide, json, yaml, name, got "xml"',
-        '--state: must be one of HEALTHY, SUSPECTED_DEAD, DEAD, LEFT, got "LEFT[31m"',
+        '--state: must be one of HEALTHY, SUSPECTED_DEAD, DEAD, LEFT, got "LEFT\\u{1b}[31m"',
         '--sort: must be one of name, id, state, last-seen, endpoint, address, version, health, auth-server, policy, path, kubernetes-version, muster-version, certificate-expiry or label:KEY, got "age"',
         '--http: must be an http:// or https:// URL without a query, such as http://127.0.0.1:8080, or HOST:PORT, got "localhost"',
       ],

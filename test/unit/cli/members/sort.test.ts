@@ -42,7 +42,7 @@ describe('the order of members', () => {
     ],
     ['constructor', 'must be one of '],
     ['label:', 'the label key must be 1 to 63 letters'],
-    ['label:a b\u001B[31m', 'got "a b[31m"'],
+    ['label:a b\u001B[31m', 'got "a b\\u{1b}[31m"'],
   ])('cannot be %j', (by, message) => {
     const order = parseOrder(by);
     expect(order.ok ? '' : order.error).toContain(message);
