@@ -55,6 +55,8 @@ export interface PolicyState {
   readonly enforced?: string;
   /** What its auth server can not do, in printable ASCII. */
   readonly problem?: string;
+  /** Its auth server also matches blocks by keys and claims. One of ae4f214 does not, and still reports them as enforced. */
+  readonly matchesAliases?: true;
 }
 
 export const MAX_POLICY_KEYS = 8;

@@ -7,7 +7,10 @@ export const BLOCK_KIND = 'block';
 const BLOCK = z.object({
   /** False after `muster unblock`. */
   blocked: z.boolean(),
-  /** Stable ids of the user, which a change of the name does not escape. */
+  /**
+   * Stable ids of the user, which a change of the name does not escape. Public keys are among them: the commands of ae4f214 would drop a field
+   * of their own when they sign the block again.
+   */
   subjects: z.array(z.string()).default([]),
   /** Wall time of the block in milliseconds. An unblock keeps it: logins from before then stay ended. */
   since: z.number().default(0),
@@ -20,11 +23,28 @@ export type Block = Readonly<z.infer<typeof BLOCK>>;
 export interface NamedUser {
   readonly username: string;
   readonly subject: string;
+  /** The claims `email` and `sub`, or the public key, as far as they are known. */
+  readonly aliases?: readonly string[] | undefined;
 }
 
 /** The name of the directive for a user. Names match in any letter case. */
 export function blockName(username: string): string {
   return username.trim().toLowerCase().normalize('NFC');
+}
+
+/** Names that look the same are the same to a block. Nobody could type the characters that can not be seen. */
+export function comparableName(name: string): string {
+  return blockName(name.replaceAll(/\p{Default_Ignorable_Code_Point}/gu, ''));
+}
+
+/** What a block may have as its name, as {@link comparableName} gives it. */
+export function namesOfUser(user: NamedUser): readonly string[] {
+  return [user.username, ...idsOfUser(user)].map(comparableName);
+}
+
+/** What a block may have among its subjects. */
+export function idsOfUser({ subject, aliases = [] }: NamedUser): readonly string[] {
+  return [...subjectForms(subject), ...aliases];
 }
 
 export function blockContent(block: Block): Uint8Array {
@@ -46,19 +66,30 @@ export function subjectForms(subject: string): readonly string[] {
   return id === undefined ? [subject] : [subject, id];
 }
 
+/** The name of a directive, and its content. */
+type NamedBlock = readonly [name: string, block: Block];
+
 /** The blocks and unblocks of a set of directives, indexed. */
 export class BlockIndex {
-  readonly #byName = new Map<string, Block>();
-  readonly #bySubject = new Map<string, string[]>();
+  readonly #standing = new Map<string, Block>();
+  readonly #byName = new Map<string, readonly NamedBlock[]>();
+  readonly #bySubject = new Map<string, readonly NamedBlock[]>();
 
   constructor(directives: Pick<Directives, 'values'>) {
     for (const directive of directives.values()) {
       if (directive.kind !== BLOCK_KIND) continue;
       const block = readBlock(directive);
-      this.#byName.set(directive.name, block);
-      for (const subject of block.subjects)
-        this.#bySubject.set(subject, [...(this.#bySubject.get(subject) ?? []), directive.name]);
+      const add = (index: Map<string, readonly NamedBlock[]>, key: string): unknown =>
+        index.set(key, [...(index.get(key) ?? []), [directive.name, block]]);
+      if (block.blocked) this.#standing.set(directive.name, block);
+      add(this.#byName, comparableName(directive.name));
+      for (const subject of block.subjects) add(this.#bySubject, subject);
     }
+  }
+
+  /** The blocks that have not been undone, by their names. */
+  get standing(): ReadonlyMap<string, Block> {
+    return this.#standing;
   }
 
   /** Of blocks and of unblocks. */
@@ -67,14 +98,12 @@ export class BlockIndex {
   }
 
   /** The blocks and unblocks that match a user, by their names. */
-  matching({ username, subject }: NamedUser): ReadonlyMap<string, Block> {
-    const names = [blockName(username), ...subjectForms(subject).flatMap((form) => this.#bySubject.get(form) ?? [])];
-    const found = new Map<string, Block>();
-    for (const name of names) {
-      const block = this.#byName.get(name);
-      if (block !== undefined) found.set(name, block);
-    }
-    return found;
+  matching(user: NamedUser): ReadonlyMap<string, Block> {
+    if (this.#byName.size === 0) return new Map();
+    return new Map([
+      ...namesOfUser(user).flatMap((name) => this.#byName.get(name) ?? []),
+      ...idsOfUser(user).flatMap((id) => this.#bySubject.get(id) ?? []),
+    ]);
   }
 
   isBlocked(user: NamedUser): boolean {

@@ -188,13 +188,14 @@ function readRelays(content: unknown): readonly NodeId[] {
 
 function readPolicy(content: unknown): PolicyState | undefined {
   if (!isMap(content)) return undefined;
-  const { keys, held, enforced, problem } = content;
+  const { keys, held, enforced, problem, matchesAliases } = content;
   if (!Array.isArray(keys) || !isText(held, isChecksum)) return undefined;
   return {
     keys: keys.filter((key) => isText(key, (text) => /^[A-Za-z0-9+/]{8}$/.test(text))).slice(0, MAX_POLICY_KEYS),
     held,
     ...(isText(enforced, isChecksum) ? { enforced } : {}),
     ...(isText(problem, isApiMessage) ? { problem } : {}),
+    ...(matchesAliases === true ? { matchesAliases } : {}),
   };
 }
 

@@ -23,8 +23,8 @@ export interface Identity {
   /** When the user has proven this identity; absent if every request proves it anew. */
   readonly provenAt?: UnixMillis;
   /**
-   * What the grants rest on: the digest of a token, or the claims of rules. It is short enough for a cookie. Absent if the user needs no
-   * browser session.
+   * What the grants rest on: the digest of a token, a public key, or the claims of rules with the user's aliases. It is short enough for a
+   * cookie. Absent if the user needs no browser session.
    */
   readonly basis?: KnownUser['basis'];
   /** What Kubernetes may call the user, without the prefix. Absent if the source has no name that users can not edit. */
@@ -147,8 +147,9 @@ export class IdentitySources {
   }
 
   /** Whether the user of a session is blocked, or has been since it began. */
-  isBlocked({ spec }: SignIn): boolean {
-    return this.blocks.has(spec) || this.blocks.hasEnded(spec, Date.parse(spec.requestedAt));
+  isBlocked(session: SignIn): boolean {
+    const user = { ...session.spec, basis: loginOf(session).claims };
+    return this.blocks.has(user) || this.blocks.hasEnded(user, Date.parse(user.requestedAt));
   }
 
   /** Whether the present rules allow a session, for the claims that it has stored. True while the policy is not known. */

@@ -11,6 +11,7 @@ import type { Proof } from '../../security/request-proof.ts';
 import { API, LOGIN_PATH } from '../paths.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { loginOf, type SignInSpec } from '../sessions/sign-in.ts';
+import { aliasClaims } from './aliases.ts';
 import { basisOf, type ClaimRule, grantsFor, reliableClaims } from './claim-rules.ts';
 import { claimsForRules, lacksGroups, personOf, subjectOf, usernameOf, whyNotMore } from './claims.ts';
 import { allows, type Grant, MOST_PERIOD } from './grants.ts';
@@ -122,16 +123,17 @@ export class OidcSource implements IdentitySource {
     }
     const rules = settings.rules();
     const reliable = claimsForRules(claims, settings);
+    const username = usernameOf(claims, settings);
     return {
       source: this.name,
       subject,
-      username: usernameOf(claims, settings),
+      username,
       person: personOf(claims, settings),
       grants: grantsFor(rules, reliable),
       formerGrants: grantsFor(rules, reliableClaims(claims, true)),
       whyNotMore: whyNotMore(claims, settings, rules),
       provenAt: unixMillis((claims.iat ?? 0) * 1_000),
-      basis: basisOf(rules, reliable),
+      basis: { ...basisOf(rules, reliable), ...aliasClaims(claims, { username, subject }) },
     };
   }
 

@@ -22,7 +22,7 @@ export interface ExplainedGrant extends LocatedGrant {
   readonly given?: 'default' | 'role' | 'reason' | 'outranked';
 }
 
-export interface Explanation extends Pick<Identity, 'username' | 'subject' | 'whyNotMore'> {
+export interface Explanation extends Pick<Identity, 'username' | 'subject' | 'basis' | 'whyNotMore'> {
   readonly grants: readonly ExplainedGrant[];
 }
 

@@ -1,6 +1,7 @@
 import { HttpError } from '../../http/middleware/errors.ts';
 import { BlockIndex, type NamedUser } from '../../policy/block.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
+import { aliasesIn } from '../identity/aliases.ts';
 import { BLOCKED_MESSAGE } from '../paths.ts';
 import { nameFor } from './sign-in.ts';
 
@@ -14,6 +15,11 @@ interface Held {
   readonly current: Directives;
   readonly isLoaded: boolean;
   onChange(listener: () => void): unknown;
+}
+
+/** A user as an identity, a cookie or a session describes one. */
+interface CheckedUser extends Pick<NamedUser, 'username' | 'subject'> {
+  readonly basis?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** A user as a ticket names one. */
@@ -47,8 +53,8 @@ export class Blocks {
     return this.#held.isLoaded;
   }
 
-  has(user: NamedUser): boolean {
-    return this.#index.isBlocked(user);
+  has(user: CheckedUser): boolean {
+    return this.#index.isBlocked(named(user));
   }
 
   /**
@@ -56,12 +62,12 @@ export class Blocks {
    *
    * @param begunAt wall time in milliseconds
    */
-  hasEnded(user: NamedUser, begunAt: number): boolean {
-    return [...this.#index.matching(user).values()].some(({ since }) => begunAt + ROUNDING_MS <= since);
+  hasEnded(user: CheckedUser, begunAt: number): boolean {
+    return [...this.#index.matching(named(user)).values()].some(({ since }) => begunAt + ROUNDING_MS <= since);
   }
 
   /** @throws {HttpError} BLOCKED, or API_SERVER_UNAVAILABLE until the blocks are known */
-  check(user: NamedUser): void {
+  check(user: CheckedUser): void {
     if (this.has(user)) throw new HttpError('BLOCKED', BLOCKED_MESSAGE);
     this.checkLoaded();
   }
@@ -74,7 +80,7 @@ export class Blocks {
   }
 
   /** Calls `end` as soon as the user is blocked, unless `closed` has aborted before. */
-  follow(user: NamedUser, closed: AbortSignal, end: () => void): void {
+  follow(user: CheckedUser, closed: AbortSignal, end: () => void): void {
     this.#when(() => this.has(user), closed, end);
   }
 
@@ -109,4 +115,8 @@ export class Blocks {
     closed.addEventListener('abort', () => this.#listeners.delete(check), { once: true });
     check();
   }
+}
+
+function named({ username, subject, basis }: CheckedUser): NamedUser {
+  return { username, subject, aliases: aliasesIn(basis) };
 }

@@ -27,6 +27,7 @@ const POLICY = z
       .describe('The checksum of those that its auth server has in force and has stored; absent while it reports none.')
       .optional(),
     problem: text.describe('What its auth server can not do.').optional(),
+    matchesAliases: z.boolean().describe('True if its auth server also matches blocks by keys and claims.').optional(),
   })
   .describe('Which directives the member holds and enforces; absent if it has no policy.keys.');
 
