@@ -24,7 +24,7 @@ export interface ApiServerHealth {
   readonly status: ApiServerStatus;
   /** When it last began to answer or to fail, by the clock of that agent. */
   readonly since: UnixMillis;
-  /** Why it is not `READY`, as a part of a sentence; otherwise empty. */
+  /** Why it is not `READY`, as a part of a sentence. With `READY` it is empty, or says why its CA is not published. */
   readonly message: string;
 }
 
@@ -88,6 +88,8 @@ export interface ClusterObservations {
   readonly hasAuthServer?: boolean;
   /** The certificates that clients need to verify the API server, in PEM. */
   readonly certificateAuthority?: string;
+  /** Another running agent has the same id and the same address, which no other node can detect. */
+  readonly hasDuplicate?: true;
   /** The version of Muster that the member runs. */
   readonly musterVersion?: string;
   /** The name in the certificate of the API server, if it is not the host of the endpoint. */

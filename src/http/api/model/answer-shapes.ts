@@ -60,6 +60,7 @@ export const CLUSTER = z.object({
     .refine(isCertificates, { error: 'no certificates in PEM' })
     .describe('Certificates in PEM that clients need to verify the API server; absent if they need none.')
     .optional(),
+  hasDuplicate: z.boolean().describe('True while another live agent has the same id and address.').optional(),
   musterVersion: text.describe('The version of Muster that the member runs.').optional(),
   kubernetesVersion: text
     .describe('gitVersion of its API server, such as v1.31.1; the last known one while that is down.')
@@ -89,7 +90,9 @@ const API_SERVER = z
         'UNKNOWN if the member is DEAD, has no address to check or has not checked it yet, or if the API server refuses the check.',
       ),
     since: time.describe('When the status last changed, in UTC; absent for UNKNOWN.').optional(),
-    message: text.describe('Why the API server is not READY. UNKNOWN has one only if the check is refused.').optional(),
+    message: text
+      .describe('Why it is not READY. UNKNOWN has one only if the check is refused, READY if its CA is not published.')
+      .optional(),
   })
   .describe("The cluster's API server, as its own agent has found it in the last 20 s.");
 
