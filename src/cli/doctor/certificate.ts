@@ -3,7 +3,8 @@ import type { EffectiveConfig } from '../../config/effective.ts';
 import { MeshTls } from '../../node/tls/mesh-tls.ts';
 import { createLogger } from '../../observability/logger.ts';
 import { createMetrics } from '../../observability/metrics.ts';
-import { type Finding, problem } from './finding.ts';
+import { nameConstraintWarnings } from '../../security/name-constraints.ts';
+import { type Finding, problem, warning } from './finding.ts';
 
 /** Loads the certificate for gossip as an agent does. `tls` is undefined if there is none or it cannot be used. */
 export async function openCertificate({
@@ -27,5 +28,6 @@ export async function openCertificate({
     return { findings: [problem(what, error instanceof Error ? error.message : String(error))] };
   }
   const text = `valid until ${new Date(tls.expiresAt.certificate).toISOString().slice(0, 10)}`;
-  return { tls, findings: [{ what, text }, ...tls.warnings.map((warning) => problem(what, warning))] };
+  const constraints = nameConstraintWarnings(tls.current.credentials.authorities).map((each) => warning(what, each));
+  return { tls, findings: [{ what, text }, ...tls.warnings.map((each) => problem(what, each)), ...constraints] };
 }

@@ -22,6 +22,7 @@ import {
   validityOf,
 } from '../../security/certificate.ts';
 import { type Credentials, type PemCredentials, parseCredentials } from '../../security/credentials.ts';
+import { warnOfNameConstraints } from '../../security/name-constraints.ts';
 import type { Directives } from '../../store/directive-set.ts';
 
 const DAY_MS = 24 * 3_600_000;
@@ -238,6 +239,7 @@ export class MeshTls {
   #adopt(): void {
     this.noticeRevocation();
     this.accept({ id: this.#options.id, validity: validityOf(this.current.credentials.certificate) });
+    warnOfNameConstraints(this.current.credentials.authorities, this.#options.logger);
     this.#remind();
   }
 
