@@ -123,7 +123,7 @@ tests:
           - exp_labels: { severity: info, job: muster, member: edge }
             exp_annotations:
               summary: The agent of edge can not check its API server
-              description: "`muster describe edge` says more. The agent needs --api-token-file or --api-endpoint (if it is outbound, --api-check-url)."
+              description: "`muster describe edge` says more. The agent needs --api-token-file, or an address in --api-endpoint or --api-check-url."
       - alertname: ClusterAgentDown
         eval_time: 19m
         exp_alerts:

@@ -355,7 +355,7 @@ export const SETTINGS = {
     flag: '--api-check-url',
     kind: PUBLIC_URL,
     summary: 'A second URL at which the agent checks the API server, as seen from inside the cluster.',
-    advice: 'Such as https://kubernetes.default.svc/readyz. It shows whether the API server or the way to it fails.',
+    advice: 'Such as https://kubernetes.default.svc/readyz. It shows whether the API server or the way to it fails. Without --api-endpoint, it is checked alone.',
   },
   'cluster.apiTokenFile': {
     flag: '--api-token-file',

@@ -45,20 +45,20 @@ describe('the check of an API server by its agent', () => {
 
 const insideUrl = async (): Promise<string> => `${(await startApi()).replace('127.0.0.1', 'localhost')}/readyz`;
 
-describe('the check of an outbound cluster without an API endpoint', () => {
+describe('the check of a cluster without an API endpoint', () => {
   it('uses --api-check-url alone, and publishes no certificate authority', async () => {
-    const found = await monitor('', { outbound: true, insideUrl: await insideUrl(), authority })('READY');
+    const found = await monitor('', { insideUrl: await insideUrl(), authority })('READY');
     expect(found).not.toHaveProperty('certificateAuthority');
   });
 
   it('reports a failure there', async () => {
-    const options = { outbound: true, insideUrl: `https://${await closedAddress()}/readyz` };
+    const options = { insideUrl: `https://${await closedAddress()}/readyz` };
     expect((await monitor('', options)('UNREACHABLE')).apiServer?.message).toBe('connection refused');
   });
 
   it('goes on with the result from before a restart, so that a restart makes no new version', async () => {
     const apiServer = { status: 'READY', message: '', since: unixMillis(1) } as const;
-    const options = { outbound: true, insideUrl: await insideUrl(), authority, known: () => ({ apiServer }) };
+    const options = { insideUrl: await insideUrl(), authority, known: () => ({ apiServer }) };
     expect(await monitor('', options)('READY')).toEqual({ apiServer });
   });
 });

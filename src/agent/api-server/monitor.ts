@@ -20,10 +20,8 @@ export interface MonitorOptions {
   readonly configuredEndpoint: () => string;
   /** The name in the certificate at the published URL. Default: its host. */
   readonly tlsServerName?: string | undefined;
-  /** A URL inside the cluster that is checked too, from the configuration. */
+  /** A URL inside the cluster, from the configuration. It is checked too, or alone if no URL is published. */
   readonly insideUrl: string | undefined;
-  /** An outbound cluster needs no published URL. Without one, `insideUrl` alone is checked. */
-  readonly outbound?: boolean;
   /** The file with a bearer token. Read before each check. */
   readonly tokenFile: string | undefined;
   /** What the agent publishes now for this endpoint. */
@@ -92,8 +90,8 @@ export class ApiServerMonitor {
   }
 
   async #observe(url: string): Promise<ClusterObservations> {
-    const { configuredEndpoint, insideUrl, outbound = false, tlsServerName, tokenFile, now } = this.#options;
-    if (url === '' && !outbound) return {};
+    const { configuredEndpoint, insideUrl, tlsServerName, tokenFile, now } = this.#options;
+    if (url === '' && insideUrl === undefined) return {};
     const authority = this.#options.authority();
     const token = await readToken(tokenFile);
     const options = { authority, token, timeoutMs: TIMEOUT_MS };

@@ -78,7 +78,6 @@ export async function monitorApiServer({
     configuredEndpoint,
     tlsServerName,
     insideUrl: apiCheckUrl,
-    outbound: config.outbound,
     tokenFile: apiTokenFile,
     known: () => node.observations,
     authority: () => authority?.current,

@@ -43,8 +43,11 @@ function aboutAgent(info: NodeInfo): readonly Finding[] {
   const found = troubles(info).map(([name, text]) => aboutTrouble(name, text));
   if (readiness.status !== 'ready') found.push(problem('agent', 'is not ready: see /readyz'));
   const ready: readonly Finding[] = found.length > 0 ? [] : [{ what: 'agent', text: 'runs and is ready' }];
-  const needsNoEndpoint = state.apiEndpoint === '' && isOutboundAddress(info.gossipAddress);
-  return [...ready, ...found, needsNoEndpoint ? aboutInnerApiServer(apiServer) : aboutApiServer(apiServer, state)];
+  const ofApiServer =
+    state.apiEndpoint === ''
+      ? aboutInnerApiServer(apiServer, isOutboundAddress(info.gossipAddress))
+      : aboutApiServer(apiServer, state);
+  return [...ready, ...found, ofApiServer];
 }
 
 /** Some names of `muster info` do not say what was checked. */
@@ -53,20 +56,20 @@ function aboutTrouble(name: string, text: string): Finding {
   return problem(name === 'warning' ? 'agent' : name, text);
 }
 
-function aboutInnerApiServer({ status, message }: NodeInfo['apiServer']): Finding {
+/** For a cluster without an API endpoint, which people reach through a tunnel. */
+function aboutInnerApiServer({ status, message }: NodeInfo['apiServer'], isOutbound: boolean): Finding {
   const what = 'API server';
   if (status === 'READY') return { what, text: 'is ready inside the cluster' };
   if (status !== 'UNKNOWN') return problem(what, message ?? status);
-  return warning(
-    what,
-    message === undefined ? 'is not checked: set --api-check-url' : `its health is unknown: ${message}`,
-  );
+  if (message !== undefined) return warning(what, `its health is unknown: ${message}`);
+  return isOutbound
+    ? warning(what, 'is not checked: set --api-check-url')
+    : problem(what, 'has no address that others could use: set --api-endpoint or, for tunnels only, --api-check-url');
 }
 
 function aboutApiServer({ status, message }: NodeInfo['apiServer'], state: NodeInfo['state']): Finding {
   const { apiEndpoint: endpoint, musterVersion } = state;
   const what = 'API server';
-  if (endpoint === '') return problem(what, 'has no address that others could use: set --api-endpoint');
   if (status === 'READY') return { what, text: `is ready at ${endpoint}` };
   if (status !== 'UNKNOWN') return problem(what, `${endpoint}: ${message ?? status}`);
   if (musterVersion === undefined)

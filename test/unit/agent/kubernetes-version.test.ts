@@ -84,6 +84,6 @@ test.each<[string, RequestListener]>([
 
 test('Kubernetes version: without an endpoint it comes from beside --api-check-url', async () => {
   const url = await serving((_, response) => response.end(json(NEW)));
-  const status = monitor('', { outbound: true, insideUrl: `${url}/readyz?exclude=etcd` });
+  const status = monitor('', { insideUrl: `${url}/readyz?exclude=etcd` });
   expect((await status('READY')).kubernetesVersion).toBe(NEW);
 });

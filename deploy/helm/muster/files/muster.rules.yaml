@@ -76,7 +76,7 @@ groups:
           severity: info
         annotations:
           summary: The agent of {{ $labels.member }} can not check its API server
-          description: "`muster describe {{ $labels.member }}` says more. The agent needs --api-token-file or --api-endpoint (if it is outbound, --api-check-url)."
+          description: "`muster describe {{ $labels.member }}` says more. The agent needs --api-token-file, or an address in --api-endpoint or --api-check-url."
 
       # The available relays include those that are down. Without any relay the cluster is DEAD, which raises ClusterAgentDown.
       - alert: ClusterRelayLost
