@@ -341,7 +341,7 @@ export const SETTINGS = {
     kind: SECRET_FILE,
     standardWords: "in a pod that of its service account, else the system's",
     summary: "Certificate authority of the cluster's API server, in PEM. Reloaded when it changes.",
-    advice: 'It is published to all members if the API endpoint needs it.',
+    advice: 'It is published to all members if the API endpoint needs it; of a bundle above 4 KiB, only what verifies the endpoint.',
   },
   'cluster.apiTlsServerName': {
     flag: '--api-tls-server-name',

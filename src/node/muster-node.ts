@@ -274,6 +274,11 @@ export class MusterNode {
     return this.#metadata.observations;
   }
 
+  /** Whether the metadata of this node have room for a certificate authority of its API server. */
+  hasRoomForAuthority(pem: string): boolean {
+    return this.#metadata.hasRoomForAuthority(pem);
+  }
+
   /** Publishes new settings of the cluster at once. Does nothing if they are unchanged. */
   setMetadata(metadata: ClusterSettings): void {
     if (!this.#metadata.set(metadata)) return;

@@ -6,6 +6,7 @@ import {
   type ClusterSettings,
   type EndpointHealth,
   MAX_RELAYS,
+  type NodeMetadata,
 } from '../base/metadata.ts';
 import { metadataSizeProblem } from '../config/conflicts.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
@@ -98,24 +99,27 @@ export class OwnMetadata {
    * yields to each of them.
    */
   get encoded(): Uint8Array {
-    const {
-      relaysTunnels: _tunnels,
-      tunnelRelays: _relays,
-      authServer,
-      kubernetesVersion,
-      ...all
-    } = this.#observations;
+    return encodeMetadata(this.#fitting(this.#observations));
+  }
+
+  /** Whether {@link encoded} would keep this certificate authority. */
+  hasRoomForAuthority(certificateAuthority: string): boolean {
+    return this.#fitting({ ...this.#observations, certificateAuthority }).certificateAuthority !== undefined;
+  }
+
+  #fitting(observed: ClusterObservations): NodeMetadata {
+    const { relaysTunnels: _tunnels, tunnelRelays: _relays, authServer, kubernetesVersion, ...all } = observed;
     const { certificateAuthority: _, ...small } = all;
     const { authUrl: __, authPublicUrl: ___, ...smallest } = small;
     const required = { ...this.#published, ...this.#relayKeys() };
     const most = DEFAULT_WIRE_LIMITS.maxMetadataBytes - (this.#role === 'outbound' ? RELAYS_BYTES : 0);
     for (const observations of [all, small, smallest, given({ policy: all.policy })]) {
       for (const shown of [given({ authServer, kubernetesVersion }), {}]) {
-        const encoded = encodeMetadata({ ...observations, ...shown, ...required });
-        if (encoded.length <= most) return encoded;
+        const metadata = { ...observations, ...shown, ...required };
+        if (encodeMetadata(metadata).length <= most) return metadata;
       }
     }
-    return encodeMetadata(required);
+    return required;
   }
 
   /** What the node has observed of its cluster. */

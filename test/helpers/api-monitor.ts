@@ -33,6 +33,7 @@ export function monitor(endpoint: string, options: Partial<MonitorOptions> = {})
     tokenFile: undefined,
     known: () => ({}),
     authority: () => undefined,
+    hasRoomFor: () => true,
     publish: (observations) => {
       last = observations;
     },

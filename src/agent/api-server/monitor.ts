@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import type { UnixMillis } from '../../base/brands.ts';
 import { type ClusterObservations, isCertificates } from '../../base/metadata.ts';
 import { given } from '../../config/read.ts';
+import { AUTHORITY_TOO_LARGE, authorityToPublish } from './authority.ts';
 import { combined, type Health, isFailing, SteadyHealth } from './health.ts';
 import { type Finding, type ProbeOptions, probe, probeVersion } from './probe.ts';
 import { NOT_CONFIGURED, readToken } from './token.ts';
@@ -28,6 +29,8 @@ export interface MonitorOptions {
   readonly known: () => ClusterObservations;
   /** Certificates in PEM that the API server's may be signed with. */
   readonly authority: () => string | undefined;
+  /** Whether the metadata have room for this certificate authority beside all else. */
+  readonly hasRoomFor: (authority: string) => boolean;
   /** Called after each check. */
   readonly publish: (observations: ClusterObservations) => void;
   readonly logger: Logger;
@@ -52,8 +55,9 @@ export class ApiServerMonitor {
   #health = new SteadyHealth();
   #version = new SteadyVersion();
   #lastLogged: string | undefined;
-  /** The authority that verified the published endpoint. */
+  /** The certificates that clients need for the published endpoint, if they fit into the metadata. */
   #verified: string | undefined;
+  #isAuthorityTooLarge = false;
   #isChecking = false;
 
   constructor(options: MonitorOptions) {
@@ -82,6 +86,7 @@ export class ApiServerMonitor {
       this.#health = new SteadyHealth(apiServer);
       this.#version = new SteadyVersion(kubernetesVersion);
       this.#verified = certificateAuthority;
+      this.#isAuthorityTooLarge = false;
     }
     const observations = await this.#observe(url);
     this.#isChecking = false;
@@ -103,22 +108,35 @@ export class ApiServerMonitor {
     ]);
     const found = published === undefined ? inside : combined(published, inside);
     if (found === undefined) return {};
-    if (published?.status !== 'UNREACHABLE') this.#verified = published?.usedAuthority === true ? authority : undefined;
+    if (published?.status !== 'UNREACHABLE') this.#chooseAuthority(authority, published?.chain);
     const apiServer = this.#health.take(found, now());
     this.#log(apiServer);
     await this.#checkVersion([
       { versionUrl: below(url, '/version'), options: publishedOptions, finding: published },
       { versionUrl: versionBeside(insideUrl ?? ''), options, finding: inside },
     ]);
-    const { status, message, since } = apiServer;
+    const { status, since } = apiServer;
+    const warning = this.#isAuthorityTooLarge ? AUTHORITY_TOO_LARGE : '';
+    const message = status === 'READY' ? warning : apiServer.message;
     return {
-      ...given({ kubernetesVersion: this.#version.current }),
+      ...given({ kubernetesVersion: this.#version.current, certificateAuthority: this.#verified }),
       ...(status === 'UNKNOWN' ? { apiServerUnknown: message } : { apiServer: { status, message, since } }),
-      // Longer ones do not fit into the metadata.
-      ...(this.#verified !== undefined && isCertificates(this.#verified)
-        ? { certificateAuthority: this.#verified }
-        : {}),
     };
+  }
+
+  #chooseAuthority(bundle: string | undefined, chain: Finding['chain']): void {
+    const { hasRoomFor, logger } = this.#options;
+    const fits = (pem: string): boolean => isCertificates(pem) && hasRoomFor(pem);
+    const isNeeded = bundle !== undefined && chain !== undefined;
+    this.#verified = isNeeded ? authorityToPublish({ bundle, chain, previous: this.#verified, fits }) : undefined;
+    const isTooLarge = isNeeded && this.#verified === undefined;
+    if (isTooLarge && !this.#isAuthorityTooLarge) {
+      logger.warn(
+        { code: 'API_CA_TOO_LARGE', endpoint: this.#endpoint, problem: AUTHORITY_TOO_LARGE },
+        'the CA of the API server is not published',
+      );
+    }
+    this.#isAuthorityTooLarge = isTooLarge;
   }
 
   /** An address that refuses `/readyz` may still serve `/version`. */

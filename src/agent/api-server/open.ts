@@ -81,6 +81,7 @@ export async function monitorApiServer({
     tokenFile: apiTokenFile,
     known: () => node.observations,
     authority: () => authority?.current,
+    hasRoomFor: (certificateAuthority) => node.hasRoomForAuthority(certificateAuthority),
     publish: (observations) => node.observe({ ...observations, ...withoutEndpoint(node.observations) }),
     logger,
     now: () => systemClock().wall,

@@ -1,3 +1,4 @@
+import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate } from 'node:tls';
 import { type ApiServerStatus, MAX_API_MESSAGE_BYTES } from '../../base/metadata.ts';
 import { Overdue } from '../../net/dial.ts';
 import { NOT_HTTP, REASONS, UNKNOWN_AUTHORITY } from '../../net/failure-reason.ts';
@@ -8,6 +9,8 @@ import { versionIn } from './version.ts';
 
 /** The response of an API server has about 400 bytes. */
 const MAX_VERSION_BYTES = 16 << 10;
+/** Certificates of a chain that are read. A root is its own issuer, so the chain has no end. */
+const MAX_CHAIN = 8;
 
 /** The result of checking one URL of an API server. */
 export interface Finding {
@@ -15,8 +18,8 @@ export interface Finding {
   readonly status: ApiServerStatus | 'UNKNOWN';
   /** Why it is not `READY`, as a part of a sentence; otherwise empty. */
   readonly message: string;
-  /** The given certificate authority was needed to verify the server. */
-  readonly usedAuthority: boolean;
+  /** If the given certificate authority was needed to verify the server: its certificate and the issuers, in DER. */
+  readonly chain?: readonly Buffer[] | undefined;
 }
 
 export interface ProbeOptions {
@@ -44,13 +47,13 @@ interface Outcome {
   /** The HTTP status, or the code of the error. */
   readonly answer: number | string;
   readonly body?: Buffer | undefined;
-  readonly usedAuthority: boolean;
+  readonly chain?: Finding['chain'];
 }
 
 /** Requests a URL of an API server over a new connection, as its clients do. Follows no redirect, and never rejects. */
 export async function probe(text: string, options: ProbeOptions): Promise<Finding> {
   const { token } = options;
-  if (!URL.canParse(text)) return findingOf({ answer: 'its URL is not valid', usedAuthority: false });
+  if (!URL.canParse(text)) return findingOf({ answer: 'its URL is not valid' });
   const url = new URL(text);
   const isTls = url.protocol === 'https:';
   const attempt = attemptAt(url, options);
@@ -92,38 +95,53 @@ function attemptAt(url: URL, { authority, tlsServerName, timeoutMs }: ProbeOptio
 async function askWithEitherTrust(attempt: Attempt): Promise<Outcome> {
   if (attempt.ca !== undefined) {
     const outcome = await ask(attempt);
-    if (!UNKNOWN_AUTHORITY.has(outcome.answer)) return { ...outcome, usedAuthority: true };
+    if (!UNKNOWN_AUTHORITY.has(outcome.answer)) return outcome;
   }
-  return { ...(await ask({ ...attempt, ca: undefined })), usedAuthority: false };
+  return { ...(await ask({ ...attempt, ca: undefined })), chain: undefined };
 }
 
-async function ask(attempt: Attempt): Promise<Omit<Outcome, 'usedAuthority'>> {
+async function ask(attempt: Attempt): Promise<Outcome> {
   const { url, deadline, ca, tlsServerName, token, maxBytes = 0 } = attempt;
-  const trust = kubectlTls({ ca, tlsServerName });
+  const { checkServerIdentity: checkName = checkServerIdentity, ...authorities } = kubectlTls({ ca, tlsServerName });
+  let chain: Outcome['chain'];
+  const trust = {
+    ...authorities,
+    checkServerIdentity: (host: string, certificate: PeerCertificate) => {
+      chain = chainOf(certificate);
+      return checkName(host, certificate);
+    },
+  };
   // NODE_TLS_REJECT_UNAUTHORIZED=0 would turn the default off.
   const verification = token === undefined ? {} : { rejectUnauthorized: true };
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const request = { headers, maxBytes, timeoutMs: Math.max(deadline - performance.now(), 0) };
   return sendRequest(url, request, { tls: { ...trust, ...verification } }).then(
-    ({ status, body }) => ({ answer: status, body }),
+    ({ status, body }) => ({ answer: status, body, chain }),
     (error: NodeJS.ErrnoException) => ({
       answer: error instanceof Overdue ? 'ETIMEDOUT' : (error.code ?? error.message),
     }),
   );
 }
 
+function chainOf(leaf: Partial<DetailedPeerCertificate>): readonly Buffer[] {
+  const chain: Buffer[] = [];
+  let next: typeof leaf | undefined = leaf;
+  for (; next?.raw !== undefined && chain.length < MAX_CHAIN; next = next.issuerCertificate) chain.push(next.raw);
+  return chain;
+}
+
 function isRefused({ answer }: Outcome): boolean {
   return answer === 401 || answer === 403;
 }
 
-function unknown({ answer, usedAuthority }: Outcome, why: string): Finding {
-  return { status: 'UNKNOWN', message: `it answers ${answer} ${why}`, usedAuthority };
+function unknown({ answer, chain }: Outcome, why: string): Finding {
+  return { status: 'UNKNOWN', message: `it answers ${answer} ${why}`, chain };
 }
 
-function findingOf({ answer, usedAuthority }: Outcome): Finding {
-  if (answer === 200) return { status: 'READY', message: '', usedAuthority };
-  if (typeof answer === 'number') return { status: 'NOT_READY', message: `it answers ${answer}`, usedAuthority };
-  return { status: 'UNREACHABLE', message: reasonOf(answer), usedAuthority };
+function findingOf({ answer, chain }: Outcome): Finding {
+  if (answer === 200) return { status: 'READY', message: '', chain };
+  if (typeof answer === 'number') return { status: 'NOT_READY', message: `it answers ${answer}`, chain };
+  return { status: 'UNREACHABLE', message: reasonOf(answer), chain };
 }
 
 function reasonOf(code: string): string {

@@ -70,7 +70,10 @@ function aboutInnerApiServer({ status, message }: NodeInfo['apiServer'], isOutbo
 function aboutApiServer({ status, message }: NodeInfo['apiServer'], state: NodeInfo['state']): Finding {
   const { apiEndpoint: endpoint, musterVersion } = state;
   const what = 'API server';
-  if (status === 'READY') return { what, text: `is ready at ${endpoint}` };
+  if (status === 'READY') {
+    const text = `is ready at ${endpoint}`;
+    return message === undefined ? { what, text } : warning(what, `${text}, but ${message}`);
+  }
   if (status !== 'UNKNOWN') return problem(what, `${endpoint}: ${message ?? status}`);
   if (musterVersion === undefined)
     return { what, text: `${endpoint}: this agent is too old to check it`, isWarning: true };

@@ -1,6 +1,6 @@
 import { endpointProblem, isServerName } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { short } from '../../base/text.ts';
+import { short, shortMessage } from '../../base/text.ts';
 import { given } from '../../config/read.ts';
 import { isServing } from '../../http/api/model/api-server.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
@@ -44,11 +44,14 @@ export function entriesOf(
       warnings.push(`${short(id)} is left out: ${why}`);
       continue;
     }
-    // Its agent has verified the server, and has needed no CA for that.
+    const { status, message } = apiServer;
+    // Its agent has verified the server, and has needed no CA for that. A message says that it has needed one, and can not publish it.
     const isPublic =
-      apiServer.status === 'READY' && state.certificateAuthority === undefined && /^https:/i.test(state.apiEndpoint);
+      status === 'READY' && (message ?? state.certificateAuthority) === undefined && /^https:/i.test(state.apiEndpoint);
     entries.push(isPublic ? { ...entry.value, isPublic } : entry.value);
-    if (!isServing(apiServer.status)) warnings.push(`the API server of ${short(id)} is ${apiServer.status}`);
+    if (!isServing(status)) warnings.push(`the API server of ${short(id)} is ${status}`);
+    if (status === 'READY' && message !== undefined)
+      warnings.push(`kubectl may refuse the API server of ${short(id)}: ${shortMessage(message)}`);
   }
   return { entries, warnings };
 }

@@ -22,7 +22,11 @@ export function agentProblem({ id, peerState, left, since }: MemberFacts, relays
 
 export function apiServerProblem({ apiServer: { status, since, message } }: MemberFacts): Problem | undefined {
   const kind = 'api-server';
-  if (status === 'READY' || (status === 'UNKNOWN' && message === undefined)) return undefined;
+  if ((status === 'READY' || status === 'UNKNOWN') && (message === undefined || message === '')) return undefined;
+  if (status === 'READY') {
+    const text = `its API server is ready, but ${message}`;
+    return { kind, severity: 'warning', summary: 'CA not published', message: text };
+  }
   if (status === 'UNKNOWN') {
     const text = withCause('its agent can not check the API server', message);
     return { kind, severity: 'warning', summary: 'API server unchecked', message: text };
