@@ -13,7 +13,7 @@ const PACE = millis(15_000);
 const MEMORY = millis(120_000);
 const REPORT_EVERY = millis(60_000);
 /** A hostile peer could invent any number of them. */
-const MOST_LISTED = 10;
+export const MAX_LISTED_DUPLICATES = 10;
 
 /** Decides when repeated signs prove that two running nodes have the same id, and when to report it. */
 class Proof {
@@ -104,9 +104,9 @@ export class DuplicateMembers {
     this.#moves.delete(id);
   }
 
-  /** The reported duplicates, at most {@link MOST_LISTED}. */
+  /** The reported duplicates, at most {@link MAX_LISTED_DUPLICATES}. */
   list(now: Millis): readonly DuplicateId[] {
     const reported = [...this.#moves].filter(([, { proof }]) => proof.isReported(now));
-    return reported.slice(0, MOST_LISTED).map(([id, { from, to }]) => ({ id, addresses: [from, to].toSorted() }));
+    return reported.slice(0, MAX_LISTED_DUPLICATES).map(([id, { from, to }]) => ({ id, addresses: [from, to].toSorted() }));
   }
 }

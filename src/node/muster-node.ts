@@ -20,6 +20,7 @@ import { type Clock, systemClock } from './clock.ts';
 import { CoreDriver } from './core-driver.ts';
 import { figuresOf, warningsOf } from './diagnostics.ts';
 import { NodeDirectives } from './directives.ts';
+import { DuplicateReports } from './duplicate-reports.ts';
 import { NodeEvents } from './node-events.ts';
 import type { NodeOptions } from './options.ts';
 import { OwnMetadata, roleOf } from './own-metadata.ts';
@@ -45,6 +46,7 @@ export class MusterNode {
   readonly #peers: Peers;
   readonly #driver: CoreDriver;
   readonly #events: NodeEvents;
+  readonly #duplicates: DuplicateReports;
   readonly #directives: NodeDirectives;
   readonly #left: Promise<number>;
   #resolveLeft: (acknowledged: number) => void = () => undefined;
@@ -116,6 +118,17 @@ export class MusterNode {
     const parts = { bootstrap, peers: this.#peers, signing: this.#signing };
     this.#events = new NodeEvents({ ...shared, id: this.id, metrics, turns, ...parts });
     this.#events.onMemberChanged(() => this.#keeper?.changed());
+    this.#duplicates = new DuplicateReports({
+      id: this.id,
+      detected: () => this.#driver.core?.status().duplicateIds ?? [],
+      member: (id) => this.member(id),
+      publish: (hasDuplicate) => {
+        const { hasDuplicate: _, ...others } = this.observations;
+        this.observe(hasDuplicate ? { ...others, hasDuplicate } : others);
+      },
+      reported: (duplicate) => this.#events.take({ kind: 'duplicateId', ...duplicate }),
+    });
+    this.#events.onMemberChanged((id) => this.#duplicates.memberChanged(id));
     this.#left = new Promise((resolve) => {
       this.#resolveLeft = resolve;
     });
@@ -246,16 +259,15 @@ export class MusterNode {
   }
 
   status(): NodeStatus {
-    return (
-      this.#driver.core?.status() ?? {
-        firstRoundTried: false,
-        leaving: false,
-        isolated: false,
-        waitingFor: [],
-        duplicateIds: [],
-        wrongPeers: [],
-      }
-    );
+    const status = this.#driver.core?.status() ?? {
+      firstRoundTried: false,
+      leaving: false,
+      isolated: false,
+      waitingFor: [],
+      duplicateIds: [],
+      wrongPeers: [],
+    };
+    return { ...status, duplicateIds: this.#duplicates.with(status.duplicateIds) };
   }
 
   /** Problems that keep this node from working, or will do so if nobody acts, each in a sentence with text from peers. */
@@ -338,6 +350,7 @@ export class MusterNode {
 
   /** Stops without a graceful leave. Closes the server, the connections, the snapshot and the recording. */
   async stop(): Promise<void> {
+    this.#duplicates.stop();
     this.#driver.rest();
     this.#listening = false;
     await this.#peers.stopServing();

@@ -55,7 +55,7 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
 /** A replica that has not checked the API server yet keeps all observations. After that it keeps the time since which its own status holds. */
 function keptObservations(own: NodeMetadata, held: NodeMetadata): ClusterObservations {
   if (statusOf(own) === undefined) {
-    const { authServer: _, ...others } = held;
+    const { authServer: _, hasDuplicate: __, ...others } = held;
     return Object.fromEntries(Object.entries(others).filter(([name]) => !SETTINGS.some((setting) => setting === name)));
   }
   const { kubernetesVersion = held.kubernetesVersion } = own;

@@ -2,7 +2,7 @@ import { indirectLink, linkProblem, missingLinks, pathOf } from './links.ts';
 import { factsOf, type MemberFacts } from './member-facts.ts';
 import { policyProblem, policyVerdict } from './policy-verdict.ts';
 import type { ShownMember } from './port.ts';
-import { agentProblem, apiServerProblem, certificateProblem, signInProblem } from './problems.ts';
+import { agentProblem, apiServerProblem, certificateProblem, duplicateProblem, signInProblem } from './problems.ts';
 import { Relays, TRAFFICS } from './relays.ts';
 import { HEALTH_NAMES, HEALTHS, type Health, type Problem, type Verdict } from './verdict.ts';
 
@@ -60,6 +60,7 @@ export class Fleet {
 
     const signIn = signInProblem(authServer);
     const found = [
+      duplicateProblem(member),
       apiServerProblem(member),
       signIn,
       isLinked ? linkProblem(gossip) : undefined,

@@ -20,7 +20,7 @@ export interface Versions {
  * milliseconds since 1970.
  */
 export interface MemberFacts extends RelayFacts {
-  readonly state: RelayFacts['state'] & Published & Versions;
+  readonly state: RelayFacts['state'] & Published & Versions & { readonly hasDuplicate?: boolean | undefined };
   readonly since?: number | undefined;
   readonly reachability?: ShownMember['reachability'] | undefined;
   readonly via?: string | undefined;

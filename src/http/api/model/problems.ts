@@ -20,6 +20,13 @@ export function agentProblem({ id, peerState, left, since }: MemberFacts, relays
   return { ...grade, summary: 'relays down', message: `${reason}; it may well be running`, since };
 }
 
+export function duplicateProblem({ peerState, state }: MemberFacts): Problem | undefined {
+  if (peerState === 'DEAD' || state.hasDuplicate !== true) return undefined;
+  const message =
+    'two live agents use its id, as after a VM was cloned, and the list shows them in turn: give one of them its own file of "muster invite"';
+  return { kind: 'link', severity: 'error', summary: 'duplicate id', message };
+}
+
 export function apiServerProblem({ apiServer: { status, since, message } }: MemberFacts): Problem | undefined {
   const kind = 'api-server';
   if ((status === 'READY' || status === 'UNKNOWN') && (message === undefined || message === '')) return undefined;

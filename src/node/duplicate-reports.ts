@@ -1,0 +1,70 @@
+import type { NodeId } from '../base/brands.ts';
+import { MAX_LISTED_DUPLICATES } from '../gossip/duplicate-id.ts';
+import type { DuplicateId, MemberView } from '../gossip/view.ts';
+import { everySecond } from '../net/every-second.ts';
+import { metadataOf } from '../wire/metadata.ts';
+
+interface DuplicateReportsOptions {
+  readonly id: NodeId;
+  /** The duplicates that the core of this node has detected. */
+  readonly detected: () => readonly DuplicateId[];
+  readonly member: (id: NodeId) => MemberView | undefined;
+  /** Sets `hasDuplicate` in the metadata of this node. */
+  readonly publish: (hasDuplicate: boolean) => void;
+  /** Another member has begun to report a duplicate. */
+  readonly reported: (duplicate: DuplicateId) => void;
+}
+
+/**
+ * Two agents with one id and one address, such as an outbound cluster and the clone of its VM, look like one to all others. They detect
+ * each other, so they report it in their record (docs/protocol/records.md, "Duplicate node ids").
+ */
+export class DuplicateReports {
+  readonly #options: DuplicateReportsOptions;
+  /** The other live members whose record has `hasDuplicate`. */
+  readonly #reported = new Map<NodeId, DuplicateId>();
+  #stopReviews: (() => void) | undefined;
+
+  constructor(options: DuplicateReportsOptions) {
+    this.#options = options;
+  }
+
+  /** Adds the reports of other members to the duplicates that the core has detected. */
+  with(detected: readonly DuplicateId[]): readonly DuplicateId[] {
+    const others = [...this.#reported.values()].filter(({ id }) => !detected.some((known) => known.id === id));
+    return [...detected, ...others.slice(0, MAX_LISTED_DUPLICATES)];
+  }
+
+  memberChanged(id: NodeId): void {
+    if (id !== this.#options.id) this.#readRecord(id);
+    // The core detects a duplicate when it refutes it, and has no event for the end.
+    else if (this.#hasDuplicate) this.#stopReviews ??= everySecond(() => this.#review());
+  }
+
+  stop(): void {
+    this.#stopReviews?.();
+    this.#stopReviews = undefined;
+  }
+
+  get #hasDuplicate(): boolean {
+    return this.#options.detected().some(({ id, addresses }) => id === this.#options.id && addresses.length === 1);
+  }
+
+  #review(): void {
+    const hasDuplicate = this.#hasDuplicate;
+    this.#options.publish(hasDuplicate);
+    if (!hasDuplicate) this.stop();
+  }
+
+  #readRecord(id: NodeId): void {
+    const member = this.#options.member(id);
+    const metadata = member === undefined || member.state === 'DEAD' ? undefined : metadataOf(member.metadata);
+    if (member === undefined || metadata?.ok !== true || metadata.value.hasDuplicate !== true) {
+      this.#reported.delete(id);
+    } else if (!this.#reported.has(id)) {
+      const duplicate = { id, addresses: [member.address] };
+      this.#reported.set(id, duplicate);
+      this.#options.reported(duplicate);
+    }
+  }
+}
