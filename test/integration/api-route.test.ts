@@ -116,10 +116,11 @@ describe('the API server as users reach it', () => {
 describe('the entry of muster login', () => {
   const cluster = { id: 'eu', mesh: 'acme' };
   const gateway = { proxy: 'https://eu:ticket@gateway.test/', ca: 'MESH' };
+  const session = { token: async () => 'of-session', hadTunnel: async () => false };
 
   it('has the published URL in a tunnel of a released auth server, which names no other', async () => {
     const url = `https://${await closedAddress()}`;
-    expect(await routeTo(cluster, { url, certificateAuthority: ca.cert }, gateway, ended)).toMatchObject({
+    expect(await routeTo(cluster, { url, certificateAuthority: ca.cert }, gateway, session, ended)).toMatchObject({
       value: { server: url, proxy: gateway.proxy },
     });
   });
@@ -143,7 +144,7 @@ describe('the entry of muster login', () => {
       .mockImplementation((...args) => (args.at(-1) as (error: Error) => void)(new Error('no such host')));
     onTestFinished(() => lookup.mockRestore());
     const apiServer = { url: 'https://api.test', certificateAuthority: ca.cert, tlsServerName: 'kubernetes' };
-    const routed = await routeTo(cluster, apiServer, gateway, ended);
+    const routed = await routeTo(cluster, apiServer, gateway, session, ended);
     expect(routed.ok ? routed.value.proxy : routed.error).toBe(tunnel);
   });
 
@@ -151,7 +152,7 @@ describe('the entry of muster login', () => {
     const url = (await startApi()).replace('127.0.0.1', 'localhost');
     const proxyOf = async (isTunnelOnly: boolean) => {
       const apiServer = { url, certificateAuthority: ca.cert, isTunnelOnly };
-      const routed = await routeTo({ ...cluster, outbound: true }, apiServer, gateway, ended);
+      const routed = await routeTo({ ...cluster, outbound: true }, apiServer, gateway, session, ended);
       return routed.ok ? routed.value.proxy : routed.error;
     };
     // A busy machine may miss the second that it has.
@@ -161,7 +162,7 @@ describe('the entry of muster login', () => {
 
   it('has no CA, also not that of the mesh, for a tunnel that ends at a public certificate', async () => {
     const url = `https://${await closedAddress()}/k8s`;
-    const routed = await routeTo(cluster, { url, tunnel: { url } }, gateway, ended);
+    const routed = await routeTo(cluster, { url, tunnel: { url } }, gateway, session, ended);
     expect(routed).toMatchObject({ value: { server: url, proxy: gateway.proxy, isPublic: true } });
     expect(routed).not.toHaveProperty('value.authority');
   });

@@ -10,7 +10,8 @@ import { type ApiServerTrust, kubectlTls, type Verification, verifyApiServer } f
 import { entryOf } from '../kubeconfig/entries.ts';
 import { keyOf } from '../proxy/login-contexts.ts';
 import { warnOfLogin } from './progress.ts';
-import { withTunnel } from './tunnel.ts';
+import { REFUSALS, statusForToken } from './token-check.ts';
+import { gatewayTo, withTunnel } from './tunnel.ts';
 
 /** A server that takes longer for a handshake is reached through a tunnel. */
 const DIRECT_MS = 3_000;
@@ -20,7 +21,6 @@ const MAX_SPARE_PORTS = 16;
 /** Characters of the certificates that verify an API server. */
 const MAX_AUTHORITY = 65_536;
 const MAX_VERSION_BYTES = 1 << 16;
-const REFUSALS: ReadonlySet<unknown> = new Set([401, 403]);
 
 const ENDPOINT = z.object({ url: z.string(), certificateAuthority: z.string().max(MAX_AUTHORITY).optional() });
 
@@ -49,8 +49,17 @@ interface Gateway {
   readonly ca: string;
 }
 
+/** The session for which a route is chosen. */
+interface Session {
+  /** Undefined if the auth server issues none yet. */
+  readonly token: () => Promise<string | undefined>;
+  /** Whether the previous login has chosen a tunnel. */
+  readonly hadTunnel: () => Promise<boolean>;
+}
+
 /**
- * The kubeconfig entry with which kubectl works on this machine. Warns if the certificate of the API server will not do.
+ * The kubeconfig entry with which kubectl works on this machine. Warns if the certificate of the API server will not do, or if its
+ * endpoint refuses the token of the session.
  *
  * @param gateway undefined if there are no tunnels
  * @returns the entry, or why the cluster can have none
@@ -59,6 +68,7 @@ export async function routeTo(
   { id, mesh, outbound = false }: Cluster,
   apiServer: ApiServer,
   gateway: Gateway | undefined,
+  session: Session,
   ended: AbortSignal,
 ): Promise<Result<Entry, string>> {
   const { url, tlsServerName } = apiServer;
@@ -72,7 +82,7 @@ export async function routeTo(
   const { found, isPublic } = await verify(apiServer, outbound ? DIRECT_TO_OUTBOUND_MS : DIRECT_MS, ended);
   const { authority: _, ...withoutAuthority } = named.value;
   const direct = isPublic ? { ...withoutAuthority, isPublic } : named.value;
-  if (found.result === 'verified') return ok(direct);
+  if (found.result === 'verified') return routeForToken(direct, apiServer, gateway, session, ended);
 
   const problem = problemOf(found, direct);
   const advise = (outcome: string): void => {
@@ -84,6 +94,39 @@ export async function routeTo(
   }
   advise('until then kubectl uses a tunnel');
   return tunnelled(direct, apiServer, gateway);
+}
+
+/** The tunnel ends behind any front, where the auth server reaches the API server. */
+async function routeForToken(
+  direct: Entry,
+  apiServer: ApiServer,
+  gateway: Gateway | undefined,
+  session: Session,
+  ended: AbortSignal,
+): Promise<Result<Entry, string>> {
+  const token = await session.token();
+  const status = token === undefined ? undefined : await statusForToken(direct, token, kubectlRoute, ended);
+  if (token === undefined || status === undefined) {
+    // A check without a result must not undo what an earlier one has found.
+    return gateway !== undefined && (await session.hadTunnel()) ? tunnelled(direct, apiServer, gateway) : ok(direct);
+  }
+  if (!REFUSALS.has(status)) return ok(direct);
+  const { host } = new URL(direct.server);
+  const refusal = `the API server of ${printable(direct.name)} at ${short(host)} answers ${status} to the token of your session`;
+  const cause = 'as a front does that accepts no tokens of service accounts';
+  if (gateway === undefined) {
+    warnOfLogin(`${refusal}, ${cause}; there is no tunnel, so kubectl will fail: its operator can set --api-endpoint to an address behind it`);
+    return ok(direct);
+  }
+  const tunnel = tunnelled(direct, apiServer, gateway);
+  if (!tunnel.ok) return tunnel;
+  const route = (target: string) => ({ proxy: gatewayTo(target, gateway.proxy, { ca: gateway.ca }) });
+  if (REFUSALS.has(await statusForToken(tunnel.value, token, route, ended))) {
+    warnOfLogin(`${refusal}, also through a tunnel, so kubectl will fail: ask its operator`);
+    return ok(direct);
+  }
+  warnOfLogin(`${refusal}, ${cause}; kubectl uses a tunnel`);
+  return tunnel;
 }
 
 function tunnelled(direct: Entry, apiServer: ApiServer, gateway: Gateway): Result<Entry, string> {

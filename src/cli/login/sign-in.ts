@@ -11,8 +11,9 @@ import { AuthApi, type AuthServerPlace, SIGN_IN_INFO } from './auth-api.ts';
 import { keyProblem } from './authenticate.ts';
 import type { FoundCluster } from './clusters.ts';
 import { contact, isUnreached } from './contact.ts';
-import type { SignedInCluster } from './profile.ts';
+import { Profiles, type SignedInCluster } from './profile.ts';
 import { entryFieldsOf, SESSION } from './session-table.ts';
+import { readEntry } from './stored-routes.ts';
 import { proxyTo } from './tunnel.ts';
 import type { User } from './user.ts';
 import { unknownWish, type Wish } from './wish.ts';
@@ -32,6 +33,7 @@ const BAD_GATEWAY = 502;
 const OUTBOUND_REMEDY = 'log in again later, or ask its operator to run "muster doctor"';
 
 const STATE = z.object({ ready: z.boolean() });
+const ISSUED = z.object({ status: z.object({ token: z.string() }) });
 const BEGUN = SESSION.extend({
   apiServer: API_SERVER,
   ticket: z.string().optional(),
@@ -113,8 +115,12 @@ export async function signIn(
     begun.ticket === undefined || ca === undefined
       ? undefined
       : { proxy: proxyTo(id, proxy === undefined ? url : gateway.url, begun.ticket), ca };
-  const entry = await routeTo({ id, mesh, outbound }, begun.apiServer, tunnel, ended);
-  const ready = entry.ok ? await awaitAccount(server, begun) : entry;
+  let awaited: ReturnType<typeof awaitAccount> | undefined;
+  const account = async () => (awaited ??= awaitAccount(server, begun));
+  const token = async () => ((await account()).ok ? issuedToken(server, begun.shared) : undefined);
+  const hadTunnel = async () => hasStoredTunnel(mesh, id);
+  const entry = await routeTo({ id, mesh, outbound }, begun.apiServer, tunnel, { token, hadTunnel }, ended);
+  const ready = entry.ok ? await account() : entry;
   if (!entry.ok || !ready.ok) {
     // Nobody could use it.
     if (!begun.shared) await undo({ ...place, proxy }, user, cancelled);
@@ -131,6 +137,17 @@ export async function signIn(
   };
   const isNew = !session.shared || (!before.ok && before.error.status === NOT_FOUND);
   return { kind: 'signed_in', cluster, session, isNew, entry: { ...entry.value, ...entryFieldsOf(session) } };
+}
+
+/** Undefined if the account is not ready. */
+async function issuedToken(server: AuthApi, isShared: boolean): Promise<string | undefined> {
+  const answer = await server.send({ method: 'POST', path: isShared ? '/credential' : OWN_SESSION.credential });
+  return ISSUED.safeParse(answer.ok && answer.value.body).data?.status.token;
+}
+
+async function hasStoredTunnel(mesh: string, id: string): Promise<boolean> {
+  const stored = await readEntry(new Profiles(), mesh, id).catch(() => undefined);
+  return stored?.tunnel !== undefined;
 }
 
 /** The words of the server, without its address and the status. */
