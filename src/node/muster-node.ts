@@ -276,6 +276,11 @@ export class MusterNode {
     return [...warningsOf(status, peers.refusal), ...peers.linkWarnings(status), ...(this.#tls?.warnings ?? [])];
   }
 
+  /** Whether peers refuse the certificate of this node as revoked. */
+  get isRevokedByPeers(): boolean {
+    return this.#tls?.revocationNotices.isRevoked === true;
+  }
+
   /** The settings of its cluster that this node publishes. */
   get metadata(): ClusterSettings {
     return this.#metadata.current;

@@ -24,6 +24,7 @@ import {
 import { type Credentials, type PemCredentials, parseCredentials } from '../../security/credentials.ts';
 import { warnOfNameConstraints } from '../../security/name-constraints.ts';
 import type { Directives } from '../../store/directive-set.ts';
+import { RevocationNotices } from './revocation-notices.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** To replace a CA, every cluster needs new certificates, three times. */
@@ -63,6 +64,7 @@ const CERTIFICATE: ReloadKind<Loaded> = {
 export class MeshTls {
   /** Shared by all work for peers, so that the event loop is free in between. */
   readonly turns = new Turns();
+  readonly revocationNotices = new RevocationNotices();
   readonly #options: MeshTlsOptions;
   readonly #listeners = new Set<() => void>();
   #files: Reloaded<Loaded> | undefined;
@@ -237,6 +239,7 @@ export class MeshTls {
   }
 
   #adopt(): void {
+    this.revocationNotices.clear();
     this.noticeRevocation();
     this.accept({ id: this.#options.id, validity: validityOf(this.current.credentials.certificate) });
     warnOfNameConstraints(this.current.credentials.authorities, this.#options.logger);
