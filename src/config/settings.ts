@@ -341,7 +341,8 @@ export const SETTINGS = {
     kind: SECRET_FILE,
     standardWords: "in a pod that of its service account, else the system's",
     summary: "Certificate authority of the cluster's API server, in PEM. Reloaded when it changes.",
-    advice: 'It is published to all members if the API endpoint needs it; of a bundle above 4 KiB, only what verifies the endpoint.',
+    advice:
+      'It is published to all members if the API endpoint needs it; of a bundle above 4 KiB, only what verifies the endpoint.',
   },
   'cluster.apiTlsServerName': {
     flag: '--api-tls-server-name',
@@ -355,7 +356,8 @@ export const SETTINGS = {
     flag: '--api-check-url',
     kind: PUBLIC_URL,
     summary: 'A second URL at which the agent checks the API server, as seen from inside the cluster.',
-    advice: 'Such as https://kubernetes.default.svc/readyz. It shows whether the API server or the way to it fails. Without --api-endpoint, it is checked alone.',
+    advice:
+      'Such as https://kubernetes.default.svc/readyz. It shows whether the API server or the way to it fails. Without --api-endpoint, it is checked alone.',
   },
   'cluster.apiTokenFile': {
     flag: '--api-token-file',

@@ -107,6 +107,8 @@ export class DuplicateMembers {
   /** The reported duplicates, at most {@link MAX_LISTED_DUPLICATES}. */
   list(now: Millis): readonly DuplicateId[] {
     const reported = [...this.#moves].filter(([, { proof }]) => proof.isReported(now));
-    return reported.slice(0, MAX_LISTED_DUPLICATES).map(([id, { from, to }]) => ({ id, addresses: [from, to].toSorted() }));
+    return reported
+      .slice(0, MAX_LISTED_DUPLICATES)
+      .map(([id, { from, to }]) => ({ id, addresses: [from, to].toSorted() }));
   }
 }

@@ -12,7 +12,7 @@ const BEGINNINGS = ['0603551d1e04', '0603551d1e0101'].map((hex) => Buffer.from(h
 export function nameConstraintWarnings(authorities: readonly X509Certificate[]): readonly string[] {
   return authorities
     .filter(({ ca, raw }) => ca && BEGINNINGS.some((beginning) => raw.includes(beginning)))
-    .map(({ subject = '' }) => {
+    .map(({ subject }) => {
       const name = forLog(subject.replaceAll('\n', ', '));
       return `The CA "${name}" in --gossip-tls-ca has name constraints, which Muster does not enforce: it can issue a certificate for any cluster of the mesh. List it only if you trust it with that.`;
     });

@@ -115,7 +115,9 @@ async function routeForToken(
   const refusal = `the API server of ${printable(direct.name)} at ${short(host)} answers ${status} to the token of your session`;
   const cause = 'as a front does that accepts no tokens of service accounts';
   if (gateway === undefined) {
-    warnOfLogin(`${refusal}, ${cause}; there is no tunnel, so kubectl will fail: its operator can set --api-endpoint to an address behind it`);
+    warnOfLogin(
+      `${refusal}, ${cause}; there is no tunnel, so kubectl will fail: its operator can set --api-endpoint to an address behind it`,
+    );
     return ok(direct);
   }
   const tunnel = tunnelled(direct, apiServer, gateway);

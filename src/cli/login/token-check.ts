@@ -27,7 +27,12 @@ export async function statusForToken(
     if (url.protocol !== 'https:') return undefined;
     const ca = authority === undefined ? undefined : Buffer.from(authority, 'base64').toString();
     const tls = { ...kubectlTls({ ca, tlsServerName }), rejectUnauthorized: true };
-    const request = { headers: { authorization: `Bearer ${token}` }, maxBytes: 0, timeoutMs: TIMEOUT_MS, signal: ended };
+    const request = {
+      headers: { authorization: `Bearer ${token}` },
+      maxBytes: 0,
+      timeoutMs: TIMEOUT_MS,
+      signal: ended,
+    };
     return (await sendRequest(url, request, { ...route(formatHostPort(addressOf(url))), tls })).status;
   } catch {
     return undefined;
