@@ -334,6 +334,10 @@ describe('muster kubectl', () => {
     await profiles.save({ ...(await profiles.of('default')), mesh: 'lab', signedInAt: 0 });
     const { stderr } = await muster('kubectl', '-l', '', '--', 'delete', 'pods', '--all');
     expect(stderr).toMatch(/^default-prod-eu\nlab-prod-eu\n/);
+    expect(await muster('kubectl', '-l', '', '--', 'get', 'pods', '--kubeconfig=admin.yaml')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('several meshes have the cluster "prod-eu"; choose one with --mesh'),
+    });
   });
 
   it('asks before it changes anything, and fails without a cluster', async () => {

@@ -79,7 +79,8 @@ Examples:
       'after',
       `
 Exits with 1 if kubectl fails in a cluster, or if a cluster matches in which you
-have no session. With "-f -" or "-i", each kubectl gets all of standard input.
+have no session, unless you have logged in with a token. With "-f -" or "-i",
+each kubectl gets all of standard input.
 
 Examples:
   muster kubectl -l env=prod -- -n shop get pods

@@ -29,6 +29,7 @@ const WITH_VALUE = new Set([
   '--vmodule',
   '--request-timeout',
   '--cache-dir',
+  '--kubeconfig',
   '--kuberc',
   '--as',
   '--as-group',
@@ -37,7 +38,7 @@ const WITH_VALUE = new Set([
 const WITHOUT_VALUE = new Set(['--disable-compression', '--match-server-version', '--warnings-as-errors']);
 
 /** With one of these, the command would run in the same cluster each time, or send the tokens of all to one server. */
-const CHOOSES_CLUSTER = /^(--context|--cluster|--kubeconfig|--server|-s)(?:=|$)/;
+const CHOOSES_CLUSTER = /^(--context|--cluster|--server|-s)(?:=|$)/;
 
 interface KubectlCommand {
   readonly isReading: boolean;
@@ -46,6 +47,8 @@ interface KubectlCommand {
   readonly isEndless: boolean;
   /** A flag that names a cluster. */
   readonly clusterFlag: string | undefined;
+  /** Whether it names its own kubeconfig, in which each cluster is the context with its id. */
+  readonly hasKubeconfig: boolean;
 }
 
 export function analyse(all: readonly string[]): KubectlCommand {
@@ -58,6 +61,7 @@ export function analyse(all: readonly string[]): KubectlCommand {
     readsInput: has(/^(?:-|-f=?-|--filename=-|-[tq]*i[tq]*|(?:-i|--stdin)(?:=true)?)$/),
     isEndless: has(/^(?:-A?wA?|--watch|--watch-only|--follow)(?:=true)?$/) || (first === 'logs' && has(/^-f$/)),
     clusterFlag: args.map((arg) => CHOOSES_CLUSTER.exec(arg)?.[1]).find((flag) => flag !== undefined),
+    hasKubeconfig: has(/^--kubeconfig(?:=|$)/),
   };
 }
 

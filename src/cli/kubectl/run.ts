@@ -37,7 +37,7 @@ export async function runKubectl(args: readonly string[], flags: KubectlFlags): 
   const { mesh, yes = false, json = false, partial = false } = flags;
   const selector = parseSelector(flags.selector);
   if (!selector.ok) return misused([selector.error]);
-  const { isReading, isEndless, clusterFlag } = analyse(args);
+  const { isReading, isEndless, clusterFlag, hasKubeconfig } = analyse(args);
   if (clusterFlag !== undefined) return misused([`${clusterFlag}: names one cluster; choose the clusters with -l`]);
   if (json && isEndless) return misused(['--json: needs a command that ends']);
   const output = standardOutput();
@@ -49,6 +49,10 @@ export async function runKubectl(args: readonly string[], flags: KubectlFlags): 
       if (leftOut !== undefined) warn(COMMAND, `${printable(label)} is left out: ${leftOut.why}`);
     }
     const signedIn = clusters.filter(({ leftOut }) => leftOut === undefined);
+    const repeated = hasKubeconfig ? repeatedId(signedIn) : undefined;
+    if (repeated !== undefined) {
+      return misused([`--kubeconfig: several meshes have the cluster ${quote(repeated)}; choose one with --mesh`]);
+    }
     if (signedIn.length > 0 && !yes && !isReading) {
       process.stderr.write(signedIn.map(({ label }) => `${printable(label)}\n`).join(''));
       const answer = await confirm(`Run kubectl ${short(args.join(' '))} in these clusters?`);
@@ -66,6 +70,11 @@ export async function runKubectl(args: readonly string[], flags: KubectlFlags): 
   });
 }
 
+/** Clusters with the same id would all run in one context of the person's kubeconfig. */
+function repeatedId(clusters: readonly Selected[]): string | undefined {
+  return clusters.map(({ id }) => id).find((id, at, ids) => ids.indexOf(id) < at);
+}
+
 /** @param output gets the lines; default: they are collected */
 async function runInAll(
   clusters: readonly Selected[],
@@ -75,7 +84,7 @@ async function runInAll(
   ended: AbortSignal,
 ): Promise<Outcomes> {
   if (clusters.length === 0) return new Map();
-  const { readsInput, isEndless } = analyse(args);
+  const { readsInput, isEndless, hasKubeconfig } = analyse(args);
   // Otherwise it may be the input of a loop in a script, or never end.
   const input = readsInput ? await readAll(process.stdin, 'standard input') : undefined;
   const idsIn = (mesh: string) => clusters.filter((cluster) => cluster.mesh === mesh).map(({ id }) => id);
@@ -90,9 +99,9 @@ async function runInAll(
   const limit = pLimit(isEndless ? Number.POSITIVE_INFINITY : AT_ONCE);
   const run = async (place: (typeof places)[number]) =>
     [place.cluster, await runIn(place, args, { input, output })] as const;
-  return withUsableTunnels(COMMAND, places, async (usable) => {
-    return new Map(await limit.map(usable, run));
-  });
+  const runAll = async (usable: readonly (typeof places)[number][]) => new Map(await limit.map(usable, run));
+  // kubectl takes the last --kubeconfig, and the person's file lacks the contexts of a temporary proxy.
+  return hasKubeconfig ? runAll(places) : withUsableTunnels(COMMAND, places, runAll);
 }
 
 /** Names the clusters that have failed, at the end, where a long output does not hide them. Returns whether there are any. */

@@ -20,7 +20,7 @@ export interface Selected {
 interface LeftOut {
   /** Safe to print. */
   readonly why: string;
-  /** False if nobody can sign in there. */
+  /** False if nobody can sign in there, or the login is for one cluster only. */
   readonly isFailure: boolean;
 }
 
@@ -55,22 +55,24 @@ export async function selectClusters(profiles: readonly Profile[], selector: Lab
       return { mesh, id, label: isAmbiguous ? `${mesh}-${id}` : id, leftOut: member && leftOutOf(member, profile) };
     });
   });
-  const doubts = meshes.flatMap(({ profile: { mesh, ca }, matching, problem }, at) => {
+  const doubts = meshes.flatMap(({ profile: { mesh, ca, user }, matching, problem }, at) => {
     // Without a CA, a login has only one cluster.
     if (problem === undefined || ca === undefined) return [];
     const why = `further clusters of ${short(mesh)} may match, but its memberlist is not available: ${problem}`;
     // A forgotten login to another mesh should not fail every command.
-    return [{ why, isFailure: at === 0 || matching.length > 0 }];
+    return [{ why, isFailure: isForAllClusters(user) && (at === 0 || matching.length > 0) }];
   });
   return { clusters, doubts };
 }
 
 function leftOutOf(member: ListedMember, { refusedBy = [], user, request }: Profile): LeftOut {
   if (!hasAuthServer(member)) return { why: 'it has no auth server', isFailure: false };
+  if (!isForAllClusters(user)) {
+    const why = 'a token signs in to one cluster only; a key reaches all (see "muster key new --help")';
+    return { why, isFailure: false };
+  }
   if (member.peerState === 'DEAD') return failure('it is down, and you have no session there');
   if (refusedBy.includes(member.id)) return failure('it has granted you no role');
-  if (!isForAllClusters(user))
-    return failure('a token signs in to one cluster only; a key reaches all (see "muster key new --help")');
   return failure(`you have no session there; run ${loginCommand({ request })}`);
 }
 

@@ -47,6 +47,20 @@ test.each([
   ['-s https://other get pods', '-s'],
   ['exec web -- tool --context eu', undefined],
   ['get pods --server-print=false', undefined],
+  ['get pods --kubeconfig admin.yaml', undefined],
 ])('in "%s", the flag that names one cluster is %s', (line, flag) => {
   expect(of(line).clusterFlag).toBe(flag);
+});
+
+test.each([
+  ['get pods --kubeconfig admin.yaml', true],
+  ['--kubeconfig=admin.yaml get pods', true],
+  ['exec web -- tool --kubeconfig admin.yaml', false],
+])('"%s" reads and names its own kubeconfig: %s', (line, expected) => {
+  expect(of(line)).toMatchObject({ hasKubeconfig: expected, isReading: expected });
+});
+
+test('the file after --kubeconfig is not taken for the subcommand', () => {
+  expect(of('--kubeconfig admin.yaml get pods').isReading).toBe(true);
+  expect(of('--kubeconfig get delete pods').isReading).toBe(false);
 });
