@@ -1,12 +1,13 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
+import type { UnixMillis } from '../../../base/brands.ts';
 import { endpointProblem } from '../../../base/metadata.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { PLAIN_LABELS } from '../model/answer-shapes.ts';
 import { judged } from '../model/fleet.ts';
-import { parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
+import { ALL_MEMBERS, type MemberQuery, parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
 import { MEMBER_QUERY } from '../model/memberlist-schema.ts';
-import type { ShownMember } from '../model/port.ts';
+import type { MembershipPort, ShownMember } from '../model/port.ts';
 import { listProblem } from '../model/readiness.ts';
 import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
 
@@ -21,13 +22,25 @@ export function registerServiceDiscovery(app: FastifyInstance, { port, now, answ
     async (request, reply) => {
       const query = parseMemberQuery(request.query);
       const problem = listProblem(port);
-      if (problem !== undefined) throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${problem}.`);
+      if (problem !== undefined && !isWhole(port, query, now())) {
+        throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${problem}.`);
+      }
       const targets = answers.get(request, `targets ${queryKey(query)}`, () =>
         jsonAnswer(selected(judged(port.members(), now()), query).flatMap((member) => targetOf(member) ?? [])),
       );
       return sendShared(request, reply.header('cache-control', 'no-store'), targets);
     },
   );
+}
+
+/**
+ * Whether an agent with a {@link listProblem} can list all targets nevertheless. An isolated agent still knows all members, with their ids
+ * and labels. It cannot judge their health, so a filter on that must not drop any.
+ */
+function isWhole(port: MembershipPort, query: MemberQuery, now: UnixMillis): boolean {
+  if (port.status().leaving || port.members().length === 1) return false;
+  const named = selected(judged(port.members(), now), { ...ALL_MEMBERS, selector: query.selector, ids: query.ids });
+  return selected(named, query).length === named.length;
 }
 
 /** One entry of Prometheus' http_sd format. */

@@ -6,7 +6,7 @@ const at = (apiEndpoint: string) => ({ decoded: { apiEndpoint } });
 
 describe('service discovery for Prometheus', () => {
   it.each([{ isolated: true }, { leaving: true }, { firstRoundTried: false }, { waitingFor: ['hub:7946'] }])(
-    'answers 503 while the node status is %j, so that Prometheus keeps its targets',
+    'answers 503 while it lists only itself and the node status is %j, so that Prometheus keeps its targets',
     async (status) => {
       const { app, port } = setUp();
       port.list = [member('prod-eu')];
@@ -16,6 +16,21 @@ describe('service discovery for Prometheus', () => {
       expect([answer.statusCode, answer.json()]).toMatchObject([503, { code: 'MEMBERLIST_UNRELIABLE' }]);
     },
   );
+
+  it.each([
+    { status: { isolated: true }, query: '', expected: [200, 2] },
+    { status: { isolated: true }, query: '?id=prod-us', expected: [200, 1] },
+    { status: { isolated: true }, query: '?labelSelector=env%3Dnone', expected: [200, 0] },
+    { status: { isolated: true }, query: '?peerState=HEALTHY&peerState=DEAD', expected: [200, 2] },
+    { status: { isolated: true }, query: '?peerState=HEALTHY', expected: [503, undefined] },
+    { status: { isolated: true, leaving: true }, query: '', expected: [503, undefined] },
+  ])('answers 200 with dead peers only if the list is whole: $status $query', async ({ status, query, expected }) => {
+    const { app, port } = setUp();
+    port.list = [member('prod-eu'), member('prod-us', { state: 'DEAD' })];
+    port.currentStatus = nodeStatus(status);
+    const answer = await app.inject(`${PATH}${query}`);
+    expect([answer.statusCode, answer.json<readonly unknown[]>().length]).toEqual(expected);
+  });
 
   it('lists each member as a target with its fields as labels', async () => {
     const { app, port } = setUp();
