@@ -123,7 +123,7 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
       admit: async (request, reply) => (request.policyKey === null ? login.admit.call(app, request, reply) : undefined),
     });
     registerClusters(app, { ...shared, agent, login, sessions, config: server, client: clusters, hasHeadlamp });
-    if (frontend !== undefined) registerHeadlamp(app, { frontend, clusters, admit: login.admit });
+    if (frontend !== undefined) registerHeadlamp(app, { frontend, clusters, admit: login.admit, logger });
     registerDrain(app);
   });
   return app;

@@ -15,7 +15,7 @@ const INDEX = `<script>__baseUrl__ = './'; headlampBaseUrl = __baseUrl__;</scrip
 <link rel="icon" href="./icon.png"><script type="module" src="./assets/index-1a2b.js"></script>`;
 
 /** A folder like that of a build of Headlamp. */
-async function buildFrontend(): Promise<string> {
+async function buildFrontend(index = INDEX): Promise<string> {
   const parent = await mkdtemp(join(tmpdir(), 'muster-headlamp-'));
   onTestFinished(async () => rm(parent, { recursive: true }));
   const folder = join(parent, 'frontend');
@@ -23,7 +23,7 @@ async function buildFrontend(): Promise<string> {
   await writeFile(join(parent, 'secret'), 'secret');
   await symlink(join(parent, 'secret'), join(folder, 'link.json'));
   await symlink(parent, join(folder, 'parent'));
-  await writeFile(join(folder, 'index.html'), INDEX);
+  await writeFile(join(folder, 'index.html'), index);
   await writeFile(join(folder, 'icon.png'), 'icon');
   await writeFile(join(folder, 'assets', 'index-1a2b.js'), 'script');
   await writeFile(join(folder, 'assets', 'index-1a2b.js.br'), 'packed');
@@ -89,6 +89,16 @@ describe('the frontend of Headlamp', () => {
     });
     const others = ['link.json', 'parent/secret', '../secret', '%2e%2e/secret', '..%2fsecret', 'assets', 'drain-node'];
     for (const path of others) expect(await get(path)).toMatchObject({ status: 404 });
+  });
+
+  it('explains an unusable build in the log and in place of a blank page', async () => {
+    const folder = await buildFrontend(INDEX.replaceAll('./', '/'));
+    const { eu } = await startMesh({ frontend: await Frontend.open(folder, '/headlamp') });
+    expect(eu.lines.join('')).toMatch(/"HEADLAMP_UNUSABLE".*built without PUBLIC_URL/);
+    const page = await ask(eu, '/headlamp/', { headers: { ...PERSON, cookie: await logIn(eu) } });
+    expect(page).toMatchObject({ status: 503, headers: { 'content-type': 'text/html; charset=utf-8' } });
+    expect(page.text).toMatch(/built without PUBLIC_URL.*npm run build/);
+    expect(page.text).not.toContain(folder);
   });
 
   it('is only for people who have logged in', async () => {

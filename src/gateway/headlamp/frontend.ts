@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { Result } from '../../base/result.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../http/middleware/negotiation.ts';
 import { StaticFiles } from '../../http/middleware/static-files.ts';
@@ -9,17 +10,17 @@ const NONCE_BYTES = 16;
 
 /** The frontend of Headlamp, as its build leaves it in a folder. */
 export class Frontend {
-  readonly #page: string;
+  readonly #page: Result<string, string>;
   readonly #files: StaticFiles;
 
-  private constructor(page: string, files: StaticFiles) {
+  private constructor(page: Result<string, string>, files: StaticFiles) {
     this.#page = page;
     this.#files = files;
   }
 
   /**
    * @param base path below which browsers reach the frontend
-   * @throws {Error} with the reason in one line, if the folder has no `index.html`, or browsers would show a blank page
+   * @throws {Error} with the reason in one line, if the folder has no `index.html`, or that of the source
    */
   static async open(folder: string, base: string): Promise<Frontend> {
     const index = await readIndex(folder);
@@ -27,15 +28,24 @@ export class Frontend {
     return new Frontend(await pageOf(index, { folder, base, files: files.files }), files);
   }
 
+  /** Why browsers would show a blank page, with the remedy. Undefined if the build is usable. */
+  get problem(): string | undefined {
+    return this.#page.ok ? undefined : this.#page.error;
+  }
+
   /**
    * Sends a file, or the page if a person opens another path: the frontend knows what to show there.
    *
-   * @throws {HttpError} NOT_FOUND
+   * @throws {HttpError} NOT_FOUND or HEADLAMP_UNUSABLE
    */
   send(path: string, request: FastifyRequest, reply: FastifyReply): FastifyReply {
     // The names of these files have a hash of their content.
     const caching = /^assets\/[^/]+$/.test(path) ? 'private, max-age=31536000, immutable' : 'private, max-age=3600';
     if (path !== INDEX && this.#files.send(path, reply, caching) !== undefined) return reply;
+    if (!this.#page.ok) {
+      const message = `The administrator must replace this build of Headlamp, because ${this.#page.error}.`;
+      throw new HttpError('HEADLAMP_UNUSABLE', message);
+    }
     if (preferredRepresentation(request) !== 'html') {
       throw new HttpError('NOT_FOUND', 'There is nothing at this path.');
     }
@@ -43,7 +53,7 @@ export class Frontend {
     return reply
       .headers({ 'cache-control': 'no-store', 'content-security-policy': policyWith(nonce) })
       .type('text/html; charset=utf-8')
-      .send(this.#page.replaceAll('<script', `<script nonce="${nonce}"`));
+      .send(this.#page.value.replaceAll('<script', `<script nonce="${nonce}"`));
   }
 }
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { HEADLAMP_PATH } from '../../auth/paths.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, shortMessage } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
 
@@ -26,21 +27,17 @@ export async function readIndex(folder: string): Promise<string> {
   return index;
 }
 
-/**
- * Returns the page of the frontend, with its addresses below the base.
- *
- * @throws {Error} with cause and remedy in one line, if browsers would show a blank page
- */
-export async function pageOf(index: string, site: Site): Promise<string> {
+/** Returns the page of the frontend, with its addresses below the base. If browsers would show a blank page, returns cause and remedy. */
+export async function pageOf(index: string, site: Site): Promise<Result<string, string>> {
   const { folder, base, files } = site;
   const page = withBase(index, base);
   const problem = problemOf(page, site);
-  if (problem === undefined) return page;
+  if (problem === undefined) return ok(page);
   if (files.has(ORIGINAL_INDEX)) {
     const original = withBase(await readSmallFile(join(folder, ORIGINAL_INDEX), NAME), base);
-    if (problemOf(original, site) === undefined) return original;
+    if (problemOf(original, site) === undefined) return ok(original);
   }
-  throw new ExplainedError(`the ${NAME} in ${folder} would show a blank page, because ${problem}`);
+  return err(problem);
 }
 
 /** As `makeBaseURLReplacements` in Headlamp's backend/cmd/headlamp.go. */

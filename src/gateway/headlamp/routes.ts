@@ -1,4 +1,5 @@
 import type { FastifyInstance, onRequestAsyncHookHandler } from 'fastify';
+import type { Logger } from 'pino';
 import { HEADLAMP_PATH } from '../../auth/paths.ts';
 import type { ClusterClient } from '../proxy/client.ts';
 import type { Frontend } from './frontend.ts';
@@ -8,13 +9,18 @@ interface HeadlampOptions {
   readonly clusters: Pick<ClusterClient, 'clusterIds'>;
   /** Refuses those who have not logged in. */
   readonly admit: onRequestAsyncHookHandler;
+  readonly logger: Logger;
 }
 
 /**
  * Serves the frontend of Headlamp, and what it asks of its own server at the start. It does without the rest: a 404 tells it what this server
  * can not do.
  */
-export function registerHeadlamp(app: FastifyInstance, { frontend, clusters, admit }: HeadlampOptions): void {
+export function registerHeadlamp(app: FastifyInstance, { frontend, clusters, admit, logger }: HeadlampOptions): void {
+  const { problem } = frontend;
+  if (problem !== undefined) {
+    logger.warn({ code: 'HEADLAMP_UNUSABLE', problem }, `Headlamp would show a blank page, because ${problem}`);
+  }
   const route = { config: { access: 'open' }, onRequest: admit } as const;
   app.get(`${HEADLAMP_PATH}/config`, route, async () => {
     const ids = await clusters.clusterIds();

@@ -53,6 +53,8 @@ export const HTTP_ERRORS = {
   API_SERVER_UNAVAILABLE: 503,
   /** The auth server forwards requests to the agent of its cluster. */
   AGENT_UNAVAILABLE: 503,
+  /** The build in the folder of `--headlamp` would show a blank page. */
+  HEADLAMP_UNUSABLE: 503,
   /** Several Tailscale capabilities of a user have the highest priority. */
   AMBIGUOUS_GRANT: 400,
   /** The identity source has grants that can not be read. */

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { err, ok } from '../../../src/base/result.ts';
 import { errorMessage } from '../../../src/base/text.ts';
 import { Frontend } from '../../../src/gateway/headlamp/frontend.ts';
 import { pageOf } from '../../../src/gateway/headlamp/index-page.ts';
@@ -23,8 +24,12 @@ async function folderWith(index: string): Promise<string> {
 }
 
 /** What the auth server prints when it exits. */
-const refusalOf = async (folder: string, base = '/headlamp'): Promise<string | undefined> =>
-  Frontend.open(folder, base).then(() => undefined, errorMessage);
+const refusalOf = async (folder: string): Promise<string | undefined> =>
+  Frontend.open(folder, '/headlamp').then(() => undefined, errorMessage);
+
+/** What the auth server warns of when it starts. */
+const problemOf = async (folder: string, base = '/headlamp'): Promise<string | undefined> =>
+  (await Frontend.open(folder, base)).problem;
 
 describe('the folder with the frontend of Headlamp', () => {
   it.each([
@@ -36,20 +41,23 @@ describe('the folder with the frontend of Headlamp', () => {
     ['with an added script that does not load', `<script src="/stats.js"></script>${builtWith('./')}`, '/headlamp'],
     ['with a query after its script', builtWith('./').replace('.js', '.js?v=2'), '/headlamp'],
   ])('is accepted %s', async (_, index, base) => {
-    expect(await refusalOf(await folderWith(index), base)).toBeUndefined();
+    expect(await problemOf(await folderWith(index), base)).toBeUndefined();
   });
 
-  it.each(['/', '/dashboard/', '/headlamp-ui/'])('is refused if it was built with PUBLIC_URL=%s', async (publicUrl) => {
-    const folder = await folderWith(builtWith(publicUrl));
-    expect(await refusalOf(folder)).toBe(
-      `the frontend of Headlamp in ${folder} would show a blank page, because it was built without PUBLIC_URL=./ and loads ${publicUrl}assets/index-1a2b.js from outside of /headlamp/: ${BUILD}`,
-    );
-  });
+  it.each(['/', '/dashboard/', '/headlamp-ui/'])(
+    'is unusable if it was built with PUBLIC_URL=%s',
+    async (publicUrl) => {
+      const folder = await folderWith(builtWith(publicUrl));
+      expect(await problemOf(folder)).toBe(
+        `it was built without PUBLIC_URL=./ and loads ${publicUrl}assets/index-1a2b.js from outside of /headlamp/: ${BUILD}`,
+      );
+    },
+  );
 
-  it('is refused if its script is a symbolic link, which is not served', async () => {
+  it('is unusable if its script is a symbolic link, which is not served', async () => {
     const folder = await folderWith(builtWith('./').replace('1a2b', 'link'));
     await symlink('index-1a2b.js', join(folder, 'assets/index-link.js'));
-    expect(await refusalOf(folder)).toContain('its script assets/index-link.js is missing or a symbolic link');
+    expect(await problemOf(folder)).toContain('its script assets/index-link.js is missing or a symbolic link');
   });
 
   it('is refused if it has the source', async () => {
@@ -65,8 +73,10 @@ describe('the folder with the frontend of Headlamp', () => {
     const original = join(folder, 'index.baseUrl.html');
     const site = { folder, base: '/headlamp', files: new Set(['index.baseUrl.html', 'assets/index-1a2b.js']) };
     await writeFile(original, builtWith('./'));
-    expect(await pageOf(builtWith('/'), site)).toContain('src="/headlamp/assets/index-1a2b.js"');
+    expect(await pageOf(builtWith('/'), site)).toEqual(
+      ok(expect.stringContaining('src="/headlamp/assets/index-1a2b.js"')),
+    );
     await writeFile(original, builtWith('/'));
-    await expect(pageOf(builtWith('/'), site)).rejects.toThrow('PUBLIC_URL=./');
+    expect(await pageOf(builtWith('/'), site)).toEqual(err(expect.stringContaining('PUBLIC_URL=./')));
   });
 });
