@@ -10,6 +10,17 @@ const UNITS = [
 ] as const;
 
 const MILLIS_OF: ReadonlyMap<string, number> = new Map(UNITS);
+const MAX_LENGTH = 40;
+const DURATION = /^(?:\d+(?:\.\d+)?(?:ms|s|m|h|d))+$/;
+
+/** How people write the units. */
+const UNIT_WORDS = [
+  ['ms', /^(?:ms|msecs?|milliseconds?)$/],
+  ['s', /^(?:s|secs?|seconds?)$/],
+  ['m', /^(?:m|mins?|minutes?)$/],
+  ['h', /^(?:h|hrs?|hours?)$/],
+  ['d', /^(?:d|days?)$/],
+] as const;
 
 /**
  * Parses a duration in Go's syntax, and with days: `1s`, `200ms`, `1m30s`, `1.5h`, `7d`.
@@ -19,8 +30,11 @@ const MILLIS_OF: ReadonlyMap<string, number> = new Map(UNITS);
 export function parseDuration(text: string): Result<Millis, string> {
   if (/^\d+(?:\.\d+)?$/.test(text))
     return err('must be a duration with a unit (ms, s, m, h or d), such as 1s or 200ms');
-  if (text.length > 40 || !/^(?:\d+(?:\.\d+)?(?:ms|s|m|h|d))+$/.test(text)) {
-    return err('must be a duration, such as 1s, 200ms or 1m30s');
+  if (text.length > MAX_LENGTH || !DURATION.test(text)) {
+    const spelling = durationSpelling(text);
+    return err(
+      `must be a duration, ${spelling === undefined ? 'such as 1s, 200ms or 1m30s' : `written as ${spelling}`}`,
+    );
   }
   let total = 0;
   for (const [, amount, unit] of text.matchAll(/([\d.]+)(ms|s|m|h|d)/g)) {
@@ -30,6 +44,18 @@ export function parseDuration(text: string): Result<Millis, string> {
   // Floating-point error: 1.1 s is slightly more than 1,100 ms.
   if (Math.abs(total - whole) > 1e-6) return err('must be a duration of whole milliseconds');
   return ok(millis(whole));
+}
+
+/** The right spelling of a misspelt duration such as `8H`, `1h 30m` or `30min`; undefined if it is right, or its meaning is unclear. */
+export function durationSpelling(text: string): string | undefined {
+  // `1 5m` is not `15m`.
+  if (text.length > MAX_LENGTH || /\d\s+\d/.test(text)) return undefined;
+  const spelling = text
+    .toLowerCase()
+    .replaceAll(/\s/g, '')
+    .replace(/^(\d{1,3})(?:w|weeks?)$/, (_, weeks: string) => `${7 * Number(weeks)}d`)
+    .replaceAll(/[a-z]+/g, (word) => UNIT_WORDS.find(([, words]) => words.test(word))?.[0] ?? word);
+  return spelling !== text && DURATION.test(spelling) ? spelling : undefined;
 }
 
 /** Formats a duration so that {@link parseDuration} returns the same value: 90,000 is `1m30s`. */

@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { type Millis, millis } from '../../base/brands.ts';
-import { formatDuration, parseDuration } from '../../base/duration.ts';
+import { durationSpelling, formatDuration, parseDuration } from '../../base/duration.ts';
 import { isRecord } from '../../config/yaml-values.ts';
 import { type Binding, bindingsOf } from '../sessions/bindings.ts';
 import type { SignInSpec } from '../sessions/sign-in.ts';
+import { inPlainWords } from './file-problems.ts';
 
 const MINUTE = 60_000;
 /** The API server issues no tokens for a shorter time. */
@@ -21,7 +22,9 @@ const PROTECTED: ReadonlySet<string> = new Set(['kube-system', 'muster', 'muster
 const PERIOD = z.string().transform((text, context): Millis => {
   const parsed = parseDuration(text);
   if (parsed.ok && parsed.value >= LEAST_PERIOD && parsed.value <= MOST_PERIOD) return parsed.value;
-  const message = `must be a duration from ${formatDuration(LEAST_PERIOD)} to ${formatDuration(MOST_PERIOD)}`;
+  const spelling = durationSpelling(text);
+  const form = spelling === undefined ? 'such as 8h or 1h30m' : `written as ${spelling}`;
+  const message = `must be a duration from ${formatDuration(LEAST_PERIOD)} to ${formatDuration(MOST_PERIOD)}, ${form}`;
   context.addIssue({ code: 'custom', message });
   return z.NEVER;
 });
@@ -98,7 +101,7 @@ export function withGrantableRoles<Document>(
   const message =
     'must be given for this role, with which a user could otherwise act as anybody, unless auth.grantableRoles lists it';
   return z.unknown().transform((written, context) => {
-    const parsed = shape.safeParse(written);
+    const parsed = shape.safeParse(written, { error: inPlainWords });
     const problems = parsed.success
       ? [...placesWithoutNamespaces(written, grantableRoles, [])].map((path) => ({ code: 'custom', path, message }))
       : parsed.error.issues;
@@ -136,7 +139,9 @@ export function allows(grants: readonly Grant[], session: SignInSpec): boolean {
 }
 
 function covers(grant: Grant, { role, namespace, period, isElevated }: Binding): boolean {
-  const hasPlace = namespace === undefined ? grant.namespaces === undefined : grant.namespaces?.includes(namespace);
+  const hasPlace = grant.namespaces === undefined || (namespace !== undefined && grant.namespaces.includes(namespace));
   const hasReason = isElevated || grant.reasonRequired !== true;
-  return isForSessions(grant) && grant.role === role && hasPlace === true && hasReason && period <= grant.period;
+  // Every grant gives what one without a role gives: a session, with impersonation.
+  const hasRole = role === undefined || grant.role === role;
+  return isForSessions(grant) && hasRole && (hasPlace || role === undefined) && hasReason && period <= grant.period;
 }

@@ -26,6 +26,21 @@ describe('durations', () => {
     },
   );
 
+  it.each([
+    ['8H', '8h'],
+    ['8 h', '8h'],
+    ['1h 30m', '1h30m'],
+    ['30min', '30m'],
+    ['2 Days', '2d'],
+    ['1w', '7d'],
+  ])('shows that %j is written as %s', (text, spelling) => {
+    expect(parseDuration(text)).toEqual({ ok: false, error: `must be a duration, written as ${spelling}` });
+  });
+
+  it.each(['1 5m', '1 month', '1h30'])('guesses no spelling for %j', (text) => {
+    expect(parseDuration(text)).toEqual({ ok: false, error: expect.stringContaining('such as') });
+  });
+
   it('need a unit, and the error says so', () => {
     const parsed = parseDuration('5');
     expect(parsed.ok ? '' : parsed.error).toContain('unit');
