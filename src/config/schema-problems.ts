@@ -8,20 +8,22 @@ const MAX_NAMED = 8;
 const MAX_CHARACTERS = 300;
 
 type Locate = (path: readonly PropertyKey[]) => { readonly prefix: string; readonly path: readonly PropertyKey[] };
+type Describe = (issue: z.core.$ZodIssue) => string | undefined;
 
 /**
  * Describes what is wrong with a client's input, and where.
  *
  * @param whole the name of the whole input, such as "the body"
  * @param locate for a file: the line of a value, and its path in the whole file
+ * @param describe the whole description of an issue, if the caller has a better one
  */
-export function schemaProblems({ issues }: z.ZodError, whole: string, locate?: Locate): string {
+export function schemaProblems({ issues }: z.ZodError, whole: string, locate?: Locate, describe?: Describe): string {
   const named = issues.slice(0, MAX_NAMED).map((issue) => {
     const keys = issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [];
     const { prefix = '', path: found = issue.path } = locate?.([...issue.path, ...keys]) ?? {};
     const path = found.slice(0, issue.path.length);
     const place = path.length === 0 ? whole : path.map((key) => printable(withoutSecrets(String(key)))).join('.');
-    const text = `${prefix}${place}: ${messageOf(issue)}`;
+    const text = describe?.(issue) ?? `${prefix}${place}: ${messageOf(issue)}`;
     return text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text;
   });
   const rest = issues.length - named.length;

@@ -22,6 +22,8 @@ const MAX_TOKENS = 2_000_000;
 
 /** The line starts of the documents that were parsed here. */
 const LINES = new WeakMap<Document, LineCounter>();
+/** The line of the first lone `!` in each of them. */
+const NEGATIONS = new WeakMap<Document, number>();
 
 /** In place of messages that quote the text in their middle, or refer to the parser's API. */
 const REASONS: Partial<Record<ErrorCode, string>> = {
@@ -77,7 +79,7 @@ export function parseYamlWithProblems(
     const { line, col } = lines.linePos(offset);
     return { line, column: col, reason };
   };
-  const { tokens, excess } = tokensOf(text, maxDepth, lines);
+  const { tokens, excess, negation } = tokensOf(text, maxDepth, lines);
   const stop = excess && located(excess);
   // The parser's own check of keys takes quadratic time, and the warnings that it prints quote values.
   const composer = new Composer({ uniqueKeys: false, logLevel: 'error', resolveKnownTags: !isOwnFormat });
@@ -97,16 +99,37 @@ export function parseYamlWithProblems(
       : { offset: second.range[0], reason: 'the file must be one document' };
   if (mistake !== undefined) return err([located(mistake)]);
   LINES.set(document, lines);
+  if (negation !== undefined) NEGATIONS.set(document, lines.linePos(negation).line);
   return ok(document);
 }
 
+/** What is wrong with the line that {@link negationLine} returns. */
+export const NEGATION_DROPPED = 'YAML drops a "!" before a space, so the value counts as if the sign were not there';
+
+/**
+ * The line of the first `!` that stands alone, as in `groups: ! guests`. People mean "not", and YAML reads a tag without an effect. It is no
+ * syntax error, because files that ae4f214 accepted must stay usable.
+ */
+export function negationLine(document: Document): number | undefined {
+  return NEGATIONS.get(document);
+}
+
+interface Tokens {
+  readonly tokens: CST.Token[];
+  readonly excess?: Mistake;
+  /** The offset of the first lone `!`. The syntax tree does not keep it for lists and maps. */
+  readonly negation?: number | undefined;
+}
+
 /** Stops before the size or the depth can end the process. */
-function tokensOf(text: string, maxDepth: number, lines: LineCounter): { tokens: CST.Token[]; excess?: Mistake } {
+function tokensOf(text: string, maxDepth: number, lines: LineCounter): Tokens {
   const parser = new Parser(lines.addNewLine);
   const tokens: CST.Token[] = [];
   let count = 0;
+  let negation: number | undefined;
   lines.addNewLine(0);
   for (const lexeme of new Lexer().lex(text)) {
+    if (lexeme === '!') negation ??= parser.offset;
     for (const token of parser.next(lexeme)) tokens.push(token);
     count += 1;
     const { offset, stack } = parser;
@@ -119,7 +142,7 @@ function tokensOf(text: string, maxDepth: number, lines: LineCounter): { tokens:
       return { tokens: [...tokens, ...parser.end()], excess };
     }
   }
-  return { tokens: [...tokens, ...parser.end()] };
+  return { tokens: [...tokens, ...parser.end()], negation };
 }
 
 /** The cause of a syntax error without the text, which the parser appends after a colon. */

@@ -23,6 +23,8 @@ export interface ReloadKind<Value> {
   /** Fields of the log line after a successful reload, and after a failed one. */
   readonly reloaded: (value: Value) => { readonly code: string };
   readonly unusable: { readonly code: string };
+  /** What is probably not meant in a usable value, with the code of its log line. Anybody may read the text. */
+  readonly warningOf?: (value: Value) => { readonly code: string; readonly problem: string } | undefined;
   /** If true, nothing is reloaded or reported. Default: false. */
   readonly isSame?: (value: Value, former: Value) => boolean;
 }
@@ -54,6 +56,7 @@ export class Reloaded<Value> {
     this.#logger = logger;
     this.#metrics = metrics;
     this.#unwatch = watchFiles(source.paths, () => void this.reload());
+    this.#warn();
   }
 
   get current(): Value {
@@ -65,10 +68,10 @@ export class Reloaded<Value> {
     return this.#problem;
   }
 
-  /** Says if the files have changed and cannot be used. Anybody may read it, so only the log has the cause. */
+  /** Says if the files have changed and cannot be used. Anybody may read it, so only the log has the cause. Otherwise it has the warning of the value. */
   get warnings(): readonly string[] {
-    const { name, unusable } = this.#kind;
-    if (this.#problem === undefined) return [];
+    const { name, unusable, warningOf } = this.#kind;
+    if (this.#problem === undefined) return [warningOf?.(this.#current)?.problem ?? []].flat();
     return [`The changed ${name} is refused, and its former content stays in use: see ${unusable.code} in the log.`];
   }
 
@@ -96,6 +99,11 @@ export class Reloaded<Value> {
     this.#stopRetries();
   }
 
+  #warn(): void {
+    const warning = this.#kind.warningOf?.(this.#current);
+    if (warning !== undefined) this.#logger.warn(warning, warning.problem);
+  }
+
   /** Loads run one after the other, so that a slow one cannot replace a newer value. At most one waits. */
   async #enqueue(reported?: string): Promise<void> {
     this.#waiting ??= this.#last.then(async () => {
@@ -118,6 +126,7 @@ export class Reloaded<Value> {
       for (const listener of this.#listeners) listener();
       this.#metrics.httpReloads.inc({ what, result: 'ok' });
       this.#logger.info(reloaded(value), `reloaded the ${name}`);
+      this.#warn();
     } catch (error) {
       const problem = error instanceof Error ? error.message : String(error);
       this.#problem = problem;

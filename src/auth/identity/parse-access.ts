@@ -2,12 +2,13 @@ import type { Document } from 'yaml';
 import * as z from 'zod';
 import { err, ok, type Result } from '../../base/result.ts';
 import { schemaProblems } from '../../config/schema-problems.ts';
-import { contentWithProblem, lineOf, parseYamlWithProblems } from '../../config/yaml.ts';
+import { contentWithProblem, lineOf, negationLine, parseYamlWithProblems } from '../../config/yaml.ts';
 import { type Piece, piecesOf } from '../../config/yaml-pieces.ts';
 import { bareToken } from '../../files/token.ts';
 import { digestOf } from '../../security/tokens.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
 import { CLAIM_RULE, type ClaimRule } from './claim-rules.ts';
+import { misplacedKey } from './file-problems.ts';
 import { type Grant, withGrantableRoles } from './grants.ts';
 import { WRITTEN_GRANTS, writtenList } from './written-lists.ts';
 
@@ -81,6 +82,8 @@ export interface Access {
   readonly byKey: ReadonlyMap<string, User>;
   /** Grants by claims: those of an id token, or the groups of a user in this file. */
   readonly rules: readonly ClaimRule[];
+  /** The first line of a users file on which YAML has dropped a `!`. */
+  readonly negationLine?: number | undefined;
 }
 
 /** Parses a users file, and pauses after each piece. The error never contains a part of the file, which has tokens. */
@@ -105,6 +108,7 @@ class AccessReader {
     byDigest: new Map<string, User>(),
     byKey: new Map<string, User>(),
     rules: [] as ClaimRule[],
+    negationLine: undefined as number | undefined,
   };
   /** The items of each list in the pieces so far, also the emptied ones. */
   readonly #counts = new Map<PropertyKey | undefined, number>();
@@ -124,16 +128,20 @@ class AccessReader {
       return `line ${line + linesBefore} is not valid YAML: ${cause}`;
     }
     const document: Document = yaml.value;
-    const place = (...path: readonly PropertyKey[]): string => `line ${lineOf(text, document, path) + linesBefore}`;
+    const lineAt = (path: readonly PropertyKey[]): number => lineOf(text, document, path) + linesBefore;
+    const place = (...path: readonly PropertyKey[]): string => `line ${lineAt(path)}`;
+    const negation = negationLine(document);
+    if (negation !== undefined) this.access.negationLine ??= negation + linesBefore;
     const content = contentWithProblem(document, { asText: true, mayHaveAliases: false });
     if (!content.ok) return `line ${content.error.line + linesBefore}: ${content.error.reason}`;
     const parsed = this.#shape.safeParse(content.value ?? {});
     if (!parsed.success) {
-      return schemaProblems(parsed.error, 'the file', (path) => {
+      const locate = (path: readonly PropertyKey[]) => {
         const [list, index] = path;
         const inFile = typeof index === 'number' ? path.with(1, index + (this.#counts.get(list) ?? 0)) : path;
         return { prefix: `${place(...path)}: `, path: inFile };
-      });
+      };
+      return schemaProblems(parsed.error, 'the file', locate, (issue) => misplacedKey(issue, content.value, lineAt));
     }
     const written = (content.value ?? {}) as Readonly<Record<string, unknown>>;
     for (const list of ['users', 'rules'] as const) {

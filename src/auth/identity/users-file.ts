@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify';
+import { NEGATION_DROPPED } from '../../config/yaml.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { atOnce, type FileKind } from '../../files/reloaded-file.ts';
 import { bearerToken } from '../../http/middleware/access.ts';
@@ -20,6 +21,10 @@ export const USERS_FILE: FileKind<Access> = {
   parseInSteps: parseAccess,
   reloaded: ({ byName }) => ({ code: 'USERS_RELOADED', count: byName.size }),
   unusable: { code: 'USERS_UNUSABLE' },
+  warningOf: ({ negationLine: line }) =>
+    line === undefined
+      ? undefined
+      : { code: 'NEGATION_DROPPED', problem: `line ${line} of the users file: ${NEGATION_DROPPED}` },
 };
 
 /** The users file of an installation with `auth.grantableRoles`. */

@@ -14,12 +14,12 @@ export interface Held {
 /** The policy in force: the latest signed one that this release can parse. */
 export class PolicyInForce {
   readonly #held: Held;
-  readonly #logger: Pick<Logger, 'info' | 'error'>;
+  readonly #logger: Pick<Logger, 'info' | 'warn' | 'error'>;
   #seen: Directive | undefined;
   #inForce: { readonly directive: Directive; readonly policy: Policy } | undefined;
   #problem: string | undefined;
 
-  constructor(held: Held, logger: Pick<Logger, 'info' | 'error'>) {
+  constructor(held: Held, logger: Pick<Logger, 'info' | 'warn' | 'error'>) {
     this.#held = held;
     this.#logger = logger;
   }
@@ -28,9 +28,11 @@ export class PolicyInForce {
     return this.#inForce?.policy;
   }
 
-  /** Why the latest policy is not in force. */
+  /** Why the latest policy is not in force, or is in force with another meaning than its author's. */
   get problem(): string | undefined {
-    return this.#problem;
+    const line = this.policy?.negation?.line;
+    if (this.#problem !== undefined || line === undefined) return this.#problem;
+    return `the policy is in force, but YAML drops the "!" on its line ${line}: correct the line, and apply it again`;
   }
 
   /** The former policy, while it stays in force in place of the latest one. */
@@ -52,6 +54,8 @@ export class PolicyInForce {
     if (parsed.ok) {
       this.#inForce = { directive: latest, policy: parsed.value };
       this.#logger.info({ code: 'POLICY_APPLIED', version }, 'a policy is in force');
+      const problem = parsed.value.negation?.problem;
+      if (problem !== undefined) this.#logger.warn({ code: 'NEGATION_DROPPED', version, problem }, this.problem);
     } else {
       this.#problem = `this release can not use the latest policy: ${parsed.error}`;
       this.#logger.error(

@@ -1,10 +1,12 @@
 import * as z from 'zod';
-import { type LabelSelector, selects } from '../../base/label-selector.ts';
+import { formatSelector, type LabelSelector, selects } from '../../base/label-selector.ts';
 import { parseLabelSelector } from '../../base/label-selector-parser.ts';
 import { withoutSecrets } from '../../base/secrets.ts';
+import { quote } from '../../base/text.ts';
 import { NODE_IDS } from '../../config/http-kinds.ts';
 
-const SELECTOR_RULE = 'must be a label selector such as env=prod,tier!=web; leave the key out to select all clusters';
+const SELECTOR_RULE =
+  'must be a label selector such as env=prod or env in (dev,test); leave the key out to select all clusters';
 
 /** An empty one would select all clusters, which is not what deleting its last condition means. */
 const SELECTOR = z
@@ -14,12 +16,25 @@ const SELECTOR = z
   .transform((text, context): LabelSelector => {
     const parsed = parseLabelSelector(text);
     if (parsed.ok && parsed.value.length > 0) return parsed.value;
+    const meant = text.startsWith('!') ? negatedSelector(text.slice(1)) : undefined;
+    const hint = meant === undefined ? '' : `; did you mean ${meant}?`;
     const message = parsed.ok
       ? SELECTOR_RULE
-      : `is no label selector: ${withoutSecrets(parsed.error.message)} at character ${parsed.error.at}`;
+      : `is no label selector: ${withoutSecrets(parsed.error.message)} at character ${parsed.error.at}${hint}`;
     context.addIssue({ code: 'custom', message });
     return z.NEVER;
   });
+
+const OPPOSITES = { in: 'notIn', notIn: 'in' } as const;
+
+/** What to write in YAML for "not" before a selector, safe to print; undefined unless the selector is one condition. */
+export function negatedSelector(text: string): string | undefined {
+  const parsed = parseLabelSelector(text);
+  const [only, ...others] = parsed.ok ? parsed.value : [];
+  if (only === undefined || others.length > 0 || only.operator === 'absent') return undefined;
+  if (!('values' in only)) return quote(`!${only.key}`);
+  return quote(formatSelector([{ ...only, operator: OPPOSITES[only.operator] }]));
+}
 
 const ID_RULE = 'must be the id of a cluster, such as prod-eu; write several as [a, b]';
 const ID = z.string(ID_RULE).refine((text) => NODE_IDS.read([{ at: '', text }], String).ok, ID_RULE);

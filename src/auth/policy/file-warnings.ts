@@ -1,6 +1,7 @@
-import { formatSelector } from '../../base/label-selector.ts';
-import { quote } from '../../base/text.ts';
+import { formatSelector, type Requirement } from '../../base/label-selector.ts';
+import { invisibleCharacterIn, nearest, quote } from '../../base/text.ts';
 import { type ClaimRule, fits, resemblesGroups } from '../identity/claim-rules.ts';
+import { indentedAsClaim, RULE_KEYS } from '../identity/file-problems.ts';
 import type { Grant } from '../identity/grants.ts';
 import { allGrantsOf } from '../identity/listed-users.ts';
 import { accessAt } from './effective-access.ts';
@@ -37,6 +38,9 @@ export function policyWarnings(policy: Policy, clusters?: readonly Place[]): rea
 /** Why rules of a users file probably fit nobody, safe to print; undefined if no reason is found. */
 export function claimWarning(rules: readonly ClaimRule[], hasProvider: boolean): string | undefined {
   const names = rules.flatMap(({ when }) => when.map(({ name }) => name));
+  const key = names.find((name) => RULE_KEYS.has(name));
+  if (key !== undefined)
+    return `a rule of the users file needs the claim "${key}", which is the key of a rule in the policy`;
   const claim = names.find((name) => resemblesGroups(name) || (!hasProvider && name !== 'groups'));
   if (claim === undefined) return undefined;
   const cause = resemblesGroups(claim) ? 'groups are in "groups"' : 'without a provider, users have only "groups"';
@@ -50,7 +54,8 @@ export function needsGrantableRoles({ role, namespaces }: Pick<Grant, 'role' | '
 
 function* userWarnings(policy: Policy): Generator<Warning> {
   const access = accessAt(policy, { id: '', labels: {} });
-  for (const { name, keys, line } of policy.users) {
+  for (const { name, keys, groups, line } of policy.users) {
+    for (const warning of invisibleWarnings([name, ...groups])) yield [line, warning];
     const user = access.byName.get(name);
     if (keys.length === 0) {
       yield [line, `the user ${quote(name)} has no publicKey and can not sign in; people of a provider need a rule`];
@@ -62,9 +67,12 @@ function* userWarnings(policy: Policy): Generator<Warning> {
 
 function ruleWarnings(rule: PolicyRule, { oidc, users }: Policy): readonly string[] {
   const { when, grants, auditor } = rule;
+  const keys = when.filter(({ name }) => RULE_KEYS.has(name));
+  if (keys.length > 0) return keys.map(({ name }) => indentedAsClaim(name));
   if (grants.length === 0 && !auditor) return ['the rule has no grants'];
   const warnings: string[] = [];
   for (const { name, values } of when) {
+    warnings.push(...invisibleWarnings([name, ...values]));
     if (values.size === 0) warnings.push(`the rule fits nobody, because it has no value for ${quote(name)}`);
     if (resemblesGroups(name)) warnings.push(`the rule needs the claim "${name}"; groups are in "groups"`);
     if (EDITABLE_CLAIMS.has(name)) warnings.push(`users can change the claim "${name}" themselves at most providers`);
@@ -81,6 +89,13 @@ function ruleWarnings(rule: PolicyRule, { oidc, users }: Policy): readonly strin
   ];
 }
 
+function invisibleWarnings(texts: readonly string[]): readonly string[] {
+  return texts.flatMap((text) => {
+    const character = invisibleCharacterIn(text);
+    return character === undefined ? [] : [`${quote(text)} has the invisible character ${character}`];
+  });
+}
+
 function roleWarnings(grant: PolicyGrant): readonly Warning[] {
   const { role, namespaces, line } = grant;
   if (role === undefined) return [[line, 'a grant without a role counts only in clusters with auth.impersonate']];
@@ -92,20 +107,49 @@ function roleWarnings(grant: PolicyGrant): readonly Warning[] {
 function scopeWarnings(scope: Scope, known: readonly Place[] | undefined): readonly string[] {
   const { clusters = [], clusterIds } = scope;
   if (clusterIds?.length === 0) return ['"clusterIds" is empty, and selects no cluster'];
-  if (known === undefined) {
-    const bare = clusters.find(({ operator }) => operator === 'exists');
-    return bare === undefined
-      ? []
-      : [`"clusters" selects those with a label named ${quote(bare.key)}; the id of a cluster belongs in "clusterIds"`];
-  }
+  if (known === undefined) return clusters.flatMap(conditionWarnings);
+  const exclusions = clusters.flatMap((condition) => exclusionWarnings(condition, known));
   const unknown = (clusterIds ?? []).filter((id) => !known.some((place) => place.id === id));
-  if (unknown.length > 0) return [`no member has the id ${unknown.map(quote).join(' or ')}`];
+  if (unknown.length > 0) return [`no member has the id ${unknown.map(quote).join(' or ')}`, ...exclusions];
   if (clusters.length > 0 && !known.some((place) => isInScope(scope, place))) {
-    return [`no member fits ${quote(formatSelector(clusters))}`];
+    return [`no member fits ${quote(formatSelector(clusters))}`, ...exclusions];
   }
-  return clusters
-    .filter(({ operator, key }) => operator === 'notIn' && !known.some(({ labels }) => Object.hasOwn(labels, key)))
+  return exclusions;
+}
+
+/** What looks wrong in a condition without a look at the members. */
+function conditionWarnings(condition: Requirement): readonly string[] {
+  const { operator, key } = condition;
+  if (operator === 'exists') {
+    return [`"clusters" selects those with a label named ${quote(key)}; the id of a cluster belongs in "clusterIds"`];
+  }
+  // A template leaves this of `env!=$PRODUCTION` if the variable is not set.
+  if (operator !== 'notIn' || !condition.values.includes('')) return [];
+  return [
+    `${quote(formatSelector([condition]))} has an empty value, which excludes only clusters whose label is empty`,
+  ];
+}
+
+/** A misspelt key or value in a negative condition selects the clusters that it was to exclude. */
+function exclusionWarnings(condition: Requirement, known: readonly Place[]): readonly string[] {
+  const { operator, key } = condition;
+  if (operator !== 'notIn' && operator !== 'absent') return [];
+  const written = quote(formatSelector([condition]));
+  const labels = known.flatMap((place) => Object.entries(place.labels));
+  const inUse = new Set(labels.filter(([name]) => name === key).map(([, value]) => value));
+  if (inUse.size === 0) {
+    const hint = suggestion(key, new Set(labels.map(([name]) => name)));
+    return [`no member has the label ${quote(key)}, so ${written} excludes none${hint}`];
+  }
+  return ('values' in condition ? condition.values : [])
+    .filter((value) => !inUse.has(value))
     .map(
-      (unused) => `no member has the label ${quote(unused.key)}, so ${quote(formatSelector([unused]))} excludes none`,
+      (value) =>
+        `no member has the value ${quote(value)} for the label ${quote(key)}, so that value of ${written} excludes none${suggestion(value, inUse)}`,
     );
+}
+
+function suggestion(written: string, inUse: ReadonlySet<string>): string {
+  const meant = [...inUse].find((each) => each.toLowerCase() === written.toLowerCase()) ?? nearest(written, inUse);
+  return meant === undefined ? '' : `; did you mean ${quote(meant)}?`;
 }

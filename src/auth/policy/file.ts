@@ -1,16 +1,24 @@
-import type { Document } from 'yaml';
+import { type Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
 import { err, ok, type Result } from '../../base/result.ts';
 import { schemaProblems } from '../../config/schema-problems.ts';
-import { contentWithProblem, lineOf, parseYamlWithProblems } from '../../config/yaml.ts';
+import {
+  contentWithProblem,
+  lineIn,
+  lineOf,
+  NEGATION_DROPPED,
+  negationLine,
+  parseYamlWithProblems,
+} from '../../config/yaml.ts';
 import { isRecord } from '../../config/yaml-values.ts';
 import { MAX_DIRECTIVE_BYTES } from '../../store/directive.ts';
 import { CLAIM_RULE } from '../identity/claim-rules.ts';
+import { inPlainWords, misplacedKey } from '../identity/file-problems.ts';
 import { booleanOf, GRANT, MAX_GRANTS } from '../identity/grants.ts';
 import { MOST, USER } from '../identity/parse-access.ts';
 import { tidyGrant, writtenList } from '../identity/written-lists.ts';
 import { POLICY_OIDC, refusedKey } from './file-oidc.ts';
-import { SCOPE } from './file-scope.ts';
+import { negatedSelector, SCOPE } from './file-scope.ts';
 
 /** In PEM, or the middle line of an Ed25519 key alone. Comments are published too. */
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY|MC4CAQAwBQYDK2Vw/;
@@ -51,7 +59,10 @@ const FILE = z.strictObject({
 });
 
 /** Who may sign in where (docs/reference/policy.md). Users, rules and grants have the `line` on which they begin. */
-export type Policy = Readonly<z.output<typeof FILE>>;
+export type Policy = Readonly<z.output<typeof FILE>> & {
+  /** A lone `!`, which YAML has dropped. Commands refuse such a file. A signed one stays in force, since ae4f214 accepted it. */
+  readonly negation?: { readonly line: number; readonly problem: string };
+};
 type PolicyUser = Policy['users'][number];
 export type PolicyRule = Policy['rules'][number];
 export type PolicyGrant = PolicyRule['grants'][number];
@@ -71,12 +82,30 @@ export function parsePolicy(text: string): Result<Policy, string> {
   if (!content.ok) return err(`line ${content.error.line}: ${content.error.reason}`);
   if (content.value === null) return err('it is empty: write "rules: []" to admit nobody');
   const lineAt = (path: readonly PropertyKey[]): number => lineOf(text, document, path);
-  const parsed = FILE.safeParse(withLines(content.value, [], lineAt));
+  const parsed = FILE.safeParse(withLines(content.value, [], lineAt), { error: inPlainWords });
   if (!parsed.success) {
-    return err(schemaProblems(parsed.error, 'the policy', (path) => ({ prefix: `line ${lineAt(path)}: `, path })));
+    const locate = (path: readonly PropertyKey[]) => ({ prefix: `line ${lineAt(path)}: `, path });
+    return err(
+      schemaProblems(parsed.error, 'the policy', locate, (issue) => misplacedKey(issue, content.value, lineAt)),
+    );
   }
   const clash = clashIn(parsed.data.users);
-  return clash === undefined ? ok(parsed.data) : err(clash);
+  if (clash !== undefined) return err(clash);
+  const line = negationLine(document);
+  if (line === undefined) return ok(parsed.data);
+  const negation = { line, problem: `line ${line}: ${NEGATION_DROPPED}; ${negationRemedy(document, line)}` };
+  return ok({ ...parsed.data, negation });
+}
+
+function negationRemedy(document: Document, line: number): string {
+  let meant: string | undefined;
+  visit(document, {
+    Pair(_, { key, value }) {
+      const isSelector = isScalar(key) && key.value === 'clusters' && isScalar(value) && value.tag === '!';
+      if (isSelector && lineIn(document, value) === line) meant ??= negatedSelector(value.source ?? '');
+    },
+  });
+  return meant === undefined ? 'list the values that are allowed' : `did you mean ${meant}?`;
 }
 
 function textProblem(text: string): string | undefined {
@@ -98,7 +127,9 @@ function withLines(
   lineAt: (path: readonly PropertyKey[]) => number,
 ): unknown {
   if (Array.isArray(written)) return written.map((item, index) => withLines(item, [...path, index], lineAt));
-  if (!isRecord(written) || Object.keys(written).length === 0) return written;
+  // In place of a list, `{}` is an empty one.
+  const isItem = typeof path.at(-1) === 'number';
+  if (!isRecord(written) || (!isItem && Object.keys(written).length === 0)) return written;
   const lists = (path.length === 0 ? ['users', 'rules'] : ['grants'])
     .filter((key) => key in written)
     .map((key) => [key, withLines(written[key], [...path, key], lineAt)]);

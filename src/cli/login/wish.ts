@@ -1,5 +1,5 @@
 import { LEAST_PERIOD, MAX_GRANTS } from '../../auth/identity/grants.ts';
-import { formatDuration, parseDuration } from '../../base/duration.ts';
+import { durationSpelling, formatDuration, parseDuration } from '../../base/duration.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printable, quote } from '../../base/text.ts';
 
@@ -49,7 +49,9 @@ function periodProblem(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   const period = parseDuration(text);
   if (period.ok && period.value >= LEAST_PERIOD) return undefined;
-  return `--for: must be a duration of at least ${formatDuration(LEAST_PERIOD)}, such as 30m or 8h, got ${quote(text)}`;
+  const spelling = durationSpelling(text);
+  const form = spelling === undefined ? 'such as 30m or 8h' : `written as ${spelling}`;
+  return `--for: must be a duration of at least ${formatDuration(LEAST_PERIOD)}, ${form}, got ${quote(text)}`;
 }
 
 function reasonProblem(reason: string | undefined): string | undefined {

@@ -43,5 +43,7 @@ export async function readPolicyFile(
   const text = read.value.replaceAll('\r\n', '\n');
   const policy = parsePolicy(text);
   if (!policy.ok) throw new ExplainedError(`${name} is invalid: ${visible(policy.error)}`);
+  const { negation } = policy.value;
+  if (negation !== undefined) throw new ExplainedError(`${name} is invalid: ${negation.problem}`);
   return { policy: policy.value, text, name };
 }

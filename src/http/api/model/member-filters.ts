@@ -1,4 +1,4 @@
-import { parseDuration } from '../../../base/duration.ts';
+import { durationSpelling, parseDuration } from '../../../base/duration.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Versions } from './member-facts.ts';
 import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS, type Verdict } from './verdict.ts';
@@ -50,8 +50,12 @@ export const FILTERS: Readonly<Record<FilterName, Filter>> = {
   musterVersion: version('Muster', 'musterVersion', '0.1'),
   certificateExpiresWithin: {
     title: 'Certificate expires within',
-    parse: (text) =>
-      parseDuration(text).ok ? ok(text) : err('must be a duration with a unit (d, h, m or s), such as 30d or 12h'),
+    parse(text) {
+      if (parseDuration(text).ok) return ok(text);
+      const spelling = durationSpelling(text);
+      const form = spelling === undefined ? 'such as 30d or 12h' : `written as ${spelling}`;
+      return err(`must be a duration with a unit (d, h, m or s), ${form}`);
+    },
     matches(value, { certificateLeftMs }) {
       const limit = parseDuration(value);
       return limit.ok && certificateLeftMs !== undefined && certificateLeftMs <= limit.value;

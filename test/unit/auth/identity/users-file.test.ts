@@ -32,6 +32,7 @@ describe('the users file', () => {
   });
 
   it.each([
+    ['a user without a name', USERS_FILE.parse(`users:\n- token: ${TOKEN}`), /^the user on line 2 has no name$/],
     ['a short token', parse({ name: 'a', token: 'short' }), /users\.0\.token: must be 16/],
     [
       'a token and a digest',

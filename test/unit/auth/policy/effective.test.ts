@@ -87,6 +87,20 @@ describe('the policy in an auth server', () => {
     expect(await sessionCount()).toBe(0);
   });
 
+  it('keeps a signed policy with a dropped "!" in force, and reports it until it is corrected', async () => {
+    const { apply, held, effective, post, log } = await setUp();
+    const rules = JSON.stringify([{ ...CI, clusters: 'env=prod' }]).replace('"env=prod"', '! env=prod');
+    version += 1;
+    const content = Buffer.from(`users: ${JSON.stringify([BOT])}\nrules: ${rules}\n`);
+    await held.add([signDirective({ kind: 'policy', name: '', version, content }, 'acme', POLICY_KEY)]);
+    expect(await post()).toMatchObject({ status: 202, role: 'view' });
+    expect(effective.problem).toContain('the policy is in force, but YAML drops the "!" on its line 2');
+    expect(effective.fallback).toBeUndefined();
+    expect(log.join()).toContain('NEGATION_DROPPED');
+    await apply({ users: [BOT], rules: [CI] });
+    expect(effective.problem).toBeUndefined();
+  });
+
   it('selects by configured labels and id, and is a gateway for the users of other clusters', async () => {
     const { apply, post, effective } = await setUp();
     const grants = [{ ...EDIT, clusters: 'env=dev', clusterIds: 'prod-us' }];

@@ -25,7 +25,7 @@ describe('policy file', () => {
       oidc: { issuer: 'https://login.example.com', clientId: 'muster' },
       users: [{ name: 'deploy-bot', line: 3, grants: [{ role: 'edit', clusterIds: ['prod-eu'], line: 7 }] }],
       rules: [
-        { line: 9, auditor: false, clusters: [{ key: 'env', operator: 'notIn' }] },
+        { line: 9, auditor: false, clusters: [{ key: 'env', operator: 'in' }] },
         { line: 13, auditor: true },
       ],
     });
@@ -50,6 +50,18 @@ describe('policy file', () => {
     [rule('clusters: { env: prod }'), 'line 3: rules.0.clusters: must be a label selector'],
     [rule('clusters: [prod-eu]'), 'Ids belong in "clusterIds"'],
     [rule('clusters: !prod'), 'line 3 is not valid YAML'],
+    [rule('clusters: "!env=prod"'), 'did you mean "env!=prod"?'],
+    ['users:\n  - {}\n', 'the user on line 2 has no name'],
+    ['users:\n  - groups: a\n    name:\n', 'the user on line 2 has no name'],
+    ['users: { groups: a }\n', 'the user on line 1 has no name'],
+    ['users:\n  - name: ""\n', 'line 2: users.0.name: must not be empty'],
+    ['users: [ana]\n', 'line 1: users.0: must be a map'],
+    ['rules:\n  - {}\n', 'the rule on line 2 has no claim below "when"'],
+    [rule('grants: [{}]'), 'the grant on line 3 has no period'],
+    [rule('grants: [{ role: view, period: 1h, priority: high }]'), 'priority: must be a whole number'],
+    [`rules:\n  - when:\n      groups: dev\n      ${VIEW}\n`, 'line 4: "grants" is indented as a claim'],
+    [rule('grants: [{ role: view, period: 8H }]'), 'must be a duration from 10m to 7d, written as 8h'],
+    [rule('"role\\u200b": view'), 'Unrecognized key: "role\\u{200b}"'],
     [rule('clusterIds: a, b'), 'line 3: rules.0.clusterIds.0: must be the id of a cluster'],
     [rule('auditor: yes'), 'line 3: rules.0.auditor: must be true or false'],
     [rule('grants: [{ role: view, period: 1m }]'), 'line 3: rules.0.grants.0.period: must be a duration'],
@@ -73,8 +85,24 @@ describe('policy file', () => {
   ])('refuses mistake %#, with line and cause and without a secret', (text, cause) => {
     const parsed = parsePolicy(text);
     expect(parsed).toEqual({ ok: false, error: expect.stringContaining(cause) });
-    expect(JSON.stringify(parsed)).not.toMatch(/0123456789abcdef|MC4CAQ/);
+    expect(JSON.stringify(parsed)).not.toMatch(/0123456789abcdef|MC4CAQ|#line|received/);
   });
+
+  it.each([
+    ['clusters: ! env=prod', 'did you mean "env!=prod"?'],
+    ['clusters: ! env in (a,b)', 'did you mean "env notin (a,b)"?'],
+    ['clusters: ! legacy', 'did you mean "!legacy"?'],
+    ['clusters: ! env=prod,tier=web', 'list the values that are allowed'],
+    ['clusterIds: ! [prod-eu]', 'list the values that are allowed'],
+    ['grants: [{ role: view, period: 1h, namespaces: [! pay] }]', 'list the values that are allowed'],
+  ])('stays usable with %s, and notes the dropped sign', (line, remedy) => {
+    expect(policyOf(rule(line)).negation).toEqual({ line: 3, problem: expect.stringContaining(remedy) });
+  });
+
+  it.each(['clusters: "!legacy"', 'clusters: env != prod', 'clusters: !!str env=prod', '# ! env=prod'])(
+    'finds no dropped sign in %s',
+    (line) => expect(policyOf(rule(line)).negation).toBeUndefined(),
+  );
 
   it('has at most 256 KiB, counted in bytes', () => {
     const full = `rules: []\n#${'ä'.repeat((256 * 1_024 - 12) / 2)}\n`;
@@ -95,6 +123,11 @@ describe('warnings about a policy', () => {
     [`rules: [{ when: { email: a@example.com }, ${VIEW} }]`, 'own provider can give the claim "email"'],
     [`${OIDC}rules: [{ when: { email: "*@example.com" }, ${VIEW} }]`, 'there are no wildcards'],
     [`${OIDC}rules: [{ when: { group: dev }, ${VIEW} }]`, 'groups are in "groups"'],
+    [`${OIDC}rules: [{ when: { groups: a, clusters: env=dev }, ${VIEW} }]`, '"clusters" is indented as a claim'],
+    [`${OIDC}rules: [{ when: { groups: a, clusterIds: [eu] }, ${VIEW} }]`, '"clusterIds" is indented as a claim'],
+    [`${OIDC}rules: [{ when: { groups: a, auditor: true } }]`, '"auditor" is indented as a claim'],
+    [`${OIDC}rules: [{ when: { groups: dev\u200e }, ${VIEW} }]`, 'has the invisible character U+200E'],
+    [OIDC + rule(`clusters: env!=\n    ${VIEW}`), '"env!=" has an empty value'],
     [OIDC + rule('grants:'), 'line 5: the rule has no grants'],
     [OIDC + rule('grants: [{ role: edit, period: 1h }]'), 'line 6: only clusters whose auth.grantableRoles lists edit'],
     [OIDC + rule(`clusters: prod-eu\n    ${VIEW}`), 'the id of a cluster belongs in "clusterIds"'],
@@ -107,6 +140,15 @@ describe('warnings about a policy', () => {
     ['clusters: env=prod', []],
     ['clusters: env=prd', ['line 5: no member fits "env=prd"']],
     ['clusters: evn!=prod', ['line 5: no member has the label "evn", so "evn!=prod" excludes none']],
+    ['clusters: "!ENV"', ['line 5: no member has the label "ENV", so "!ENV" excludes none; did you mean "env"?']],
+    [
+      'clusters: env!=Prod',
+      [expect.stringMatching(/^line 5: no member has the value "Prod" .*did you mean "prod"\?$/)],
+    ],
+    [
+      'clusters: env notin (dev,production)',
+      [expect.stringContaining('"dev"'), expect.stringContaining('"production"')],
+    ],
     ['clusterIds: [prod-eu, prod-ue]', ['line 5: no member has the id "prod-ue"']],
   ])('compares %s with the members', (scope, warnings) => {
     const members = [{ id: 'prod-eu', labels: { env: 'prod' } }];
