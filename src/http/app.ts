@@ -85,7 +85,7 @@ export function createHttpApp(options: HttpAppOptions): FastifyInstance {
     registerReport(app, LOCAL_TUNNELS_PATH, options.reportTunnels);
     if (options.reportSignIn !== undefined) registerReport(app, SIGN_IN_REPORT_PATH, options.reportSignIn);
     registerLocalPolicy(app, options.directives);
-    registerDirectives(app, options.directives, { admitsReaders: true });
+    registerDirectives(app, options.directives, { admitsReaders: true, takesHandovers: true });
     registerServiceDiscovery(app, context);
     registerArgoGenerator(app, context);
     registerProbes(app, () => readinessOf(port), READINESS);

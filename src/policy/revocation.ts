@@ -16,14 +16,14 @@ const CONTENT = z.union([
 
 export type Revocation = z.infer<typeof CONTENT>;
 
-const parsed = new WeakMap<Directive, Revocation>();
+const parsed = new WeakMap<object, Revocation>();
 
 export function revocationContent(revocation: Revocation): Uint8Array {
   return Buffer.from(JSON.stringify(revocation));
 }
 
 /** Content that this version cannot read revokes the cluster. */
-export function revocationOf(directive: Directive): Revocation {
+export function revocationOf(directive: Pick<Directive, 'content'>): Revocation {
   const revocation = parsed.get(directive) ?? parse(directive.content) ?? { revoked: true };
   parsed.set(directive, revocation);
   return revocation;

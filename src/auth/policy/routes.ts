@@ -49,8 +49,8 @@ export function registerHeldDirectives(
   held: HeldDirectives,
   clientOf: ClientOf,
 ): void {
-  const loaded = (): HeldDirectives['current'] => {
-    if (held.isLoaded) return held.current;
+  const requireAll = (): void => {
+    if (held.isLoaded) return;
     // A command would take an empty list for a mesh without a policy.
     const message = 'This auth server has not read the stored directives yet: see its /readyz.';
     throw new HttpError('API_SERVER_UNAVAILABLE', message, { 'retry-after': '1' });
@@ -60,7 +60,8 @@ export function registerHeldDirectives(
     {
       cluster,
       trust: () => held.trust,
-      held: loaded,
+      held: () => held.current,
+      requireAll,
       add: async (directives) => held.add(directives),
       checksum: () => held.current.checksum,
     },

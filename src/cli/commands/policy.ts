@@ -64,7 +64,7 @@ Examples:
 function registerStatus(policy: Command): void {
   withPolicyKey(policy.command('status'))
     .description('show what is in force, and name the clusters that do not enforce it')
-    .option('--show <policy|blocks|revocations>', 'print only this')
+    .option('--show <part>', 'print only the policy, blocks, unblocks, revocations or readmissions')
     .option('--wait <duration>', 'wait this long at most until all clusters enforce it')
     .option('-o, --output <text|json|yaml>', 'output format; default text')
     .addHelpText(
@@ -73,6 +73,7 @@ function registerStatus(policy: Command): void {
 Exits with 3 if a cluster lags, is down or cut off, does not obey the key, runs
 an earlier release or reports a problem. All clusters in the memberlist and in
 clusters.yaml count, except revoked ones. With --show, they do not matter.
+It also exits with 3 if only a retired key has signed something that is in force.
 
 Examples:
   muster policy status
@@ -87,6 +88,7 @@ function registerRotate(policy: Command): void {
   withPublishing(policy.command('rotate'))
     .description('sign the policy, all blocks and all revocations again with a new key')
     .option('--from <public-key>', 'a former key whose file is not in the folder; repeatable', collect)
+    .option('--reviewed <file>', 'after a theft: sign only the entries of this output of "status -o yaml"')
     .addHelpText(
       'after',
       `
@@ -95,12 +97,16 @@ clusters first, and remove the old one only after this command has succeeded: a
 cluster discards all that a removed key has signed.
 
 It reads the directives of all clusters that it reaches, verifies them, and shows
-them before it signs. When all clusters have them, policy.next.key becomes
-policy.key. Otherwise it exits with 3: run it again when they are back.
+them before it signs. It retires the old key: servers refuse what that signs
+later. When all clusters have them, policy.next.key becomes policy.key.
+Otherwise it exits with 3: run it again when they are back.
+
+With --reviewed it signs no policy: run "muster policy apply" afterwards.
 
 Examples:
   muster policy init --next
-  muster policy rotate`,
+  muster policy rotate
+  muster policy rotate --reviewed reviewed.yaml`,
     )
     .action(lazily(async () => (await import('../policy/rotate.ts')).runRotate));
 }

@@ -1,9 +1,11 @@
 /** What a set of directives says, for people and scripts. */
 import { shortKey } from '../../base/metadata.ts';
 import { BLOCK_KIND, readBlock } from '../../policy/block.ts';
+import { RETIREMENT } from '../../policy/retirement.ts';
 import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
 import type { Directive } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
+import { visible } from '../terminal/text.ts';
 import { dateTime } from '../terminal/time.ts';
 
 export const POLICY_SLOT = { kind: 'policy', name: '' } as const;
@@ -21,26 +23,50 @@ function ofKind(directives: Directives, kind: string): readonly Directive[] {
   return [...directives.values()].filter((each) => each.kind === kind).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The policy, and the blocks and revocations that stand. Names and text are not safe to print. */
+/** The policy, the blocks and revocations that stand, and those that were undone. Names and text are not safe to print. */
 export function contentsOf(directives: Directives) {
   const policy = policyIn(directives);
+  const users = ofKind(directives, BLOCK_KIND).map((each) => {
+    const { blocked, subjects, since } = readBlock(each);
+    return { blocked, entry: { name: each.name, subjects, since, version: each.version, signer: each.signer } };
+  });
+  const clusters = ofKind(directives, REVOCATION).map((each) => ({
+    id: each.name,
+    version: each.version,
+    signer: each.signer,
+    revocation: revocationOf(each),
+  }));
   return {
     policy: policy === undefined ? null : { version: policy.version, signer: policy.signer, text: textOf(policy) },
-    blocks: ofKind(directives, BLOCK_KIND)
-      .filter((each) => readBlock(each).blocked)
-      .map((each) => ({
-        name: each.name,
-        subjects: readBlock(each).subjects,
-        version: each.version,
-        signer: each.signer,
-      })),
-    revocations: ofKind(directives, REVOCATION)
-      .filter((each) => revocationOf(each).revoked)
-      .map((each) => ({ id: each.name, version: each.version, signer: each.signer })),
+    blocks: users.flatMap(({ blocked, entry }) => (blocked ? [entry] : [])),
+    unblocks: users.flatMap(({ blocked, entry }) => (blocked ? [] : [entry])),
+    revocations: clusters.flatMap(({ id, revocation, version, signer }) =>
+      revocation.revoked ? [{ id, issued: revocation.issued, version, signer }] : [],
+    ),
+    readmissions: clusters.flatMap(({ id, revocation, version, signer }) =>
+      revocation.revoked ? [] : [{ id, from: revocation.from, version, signer }],
+    ),
   };
 }
 
 /** `2030-01-31 12:00:00 by key 3kq9Zx1A` */
 export function signedBy({ version, signer }: Pick<Directive, 'version' | 'signer'>): string {
   return `${dateTime(new Date(version))} by key ${shortKey(signer)}`;
+}
+
+/** One line, safe to print: `block alice (SUBJECT)`. It leaves out the text of a policy. */
+export function summaryOfDirective(directive: Pick<Directive, 'kind' | 'name' | 'content'>): string {
+  const { kind, name } = directive;
+  if (kind === BLOCK_KIND) {
+    const { blocked, subjects } = readBlock(directive);
+    return visible(
+      `${blocked ? 'block' : 'unblock'} ${name}${subjects.length === 0 ? '' : ` (${subjects.join(', ')})`}`,
+    );
+  }
+  if (kind === REVOCATION) {
+    const revocation = revocationOf(directive);
+    const start = revocation.revoked ? '' : ` with certificates from ${dateTime(new Date(revocation.from))}`;
+    return visible(`${revocation.revoked ? 'revoke' : 'readmit'} ${name}${start}`);
+  }
+  return visible(kind === RETIREMENT ? `retirement of the key ${shortKey(name)}` : `${kind} ${name}`.trim());
 }

@@ -4,18 +4,21 @@ import { ExitCode } from '../../agent/exit-code.ts';
 import { ExplainedError, errorMessage, quote } from '../../base/text.ts';
 import { DIRECTIVE_RESULTS, portionsOf } from '../../policy/api.ts';
 import { directiveJson } from '../../policy/json.ts';
+import { retirementNotice } from '../../policy/retirement.ts';
 import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
+import { publicKeyOf } from '../../security/user-key.ts';
 import { type Directive, hashOf, MAX_DIRECTIVES } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
 import { asLines } from '../terminal/text.ts';
 import { coverageLines, isComplete } from './coverage.ts';
+import { retiredKeyLines } from './retired-keys.ts';
 import { readDirectives, type View, watch } from './watch.ts';
 import type { WayIn } from './way-in.ts';
 
 /** Leaves room for rotations, which add 1: what they sign again must not win over its successor. */
-const VERSION_STEP = 100;
+export const VERSION_STEP = 100;
 /** A server can make up a key and a version. A directive signed for the future would let it undo later changes. */
 const FOREIGN_LEAD_MS = 600_000;
 
@@ -45,16 +48,16 @@ export function say(...lines: readonly string[]): void {
 export async function publish(way: WayIn, draft: Draft, question: string): Promise<ExitCode> {
   const former = way.directives.get(draft.kind, draft.name);
   await askToSend(way, question);
-  const latest = (await readDirectives(way)).get(draft.kind, draft.name);
+  const held = await readDirectives(way);
+  refuseRetired(way, held);
+  const latest = held.get(draft.kind, draft.name);
   if (latest !== undefined && hashOf(latest) !== (former && hashOf(former)) && !hasContent(latest, draft)) {
     throw new ExplainedError(`${concurrent(draft)} since this command began; nothing was sent. Run it again`);
   }
-  // A version from a clock that is ahead would be refused, or win over the next changes.
-  const now = Date.now() + Math.min(way.server.clockOffset, 0);
-  const version = Math.max(now, (latest?.version ?? 0) + VERSION_STEP);
+  const version = Math.max(versionTime(way), (latest?.version ?? 0) + VERSION_STEP);
   if (latest !== undefined && !way.ownKeys.includes(latest.signer) && version > Date.now() + FOREIGN_LEAD_MS) {
     const what = `${way.id} has a version that is ahead of this clock, signed by a key that is not in the folder`;
-    const remedy = `correct the clock or, if that key is yours, run "muster policy rotate --key FILE --from PUBLIC_KEY"`;
+    const remedy = `correct the clock or, if that key is yours, run "muster policy rotate --key FILE --from PUBLIC_KEY". If it was stolen, remove it from policy.keys`;
     throw new ExplainedError(`${what}; nothing was sent: ${remedy}`);
   }
   const isLost = (directives: Directives): boolean => {
@@ -62,6 +65,7 @@ export async function publish(way: WayIn, draft: Draft, question: string): Promi
     return winner === undefined || winner.version < version || !hasContent(winner, draft);
   };
   const view = await deliver(way, [signDirective({ ...draft, version }, way.mesh, way.key)], isLost);
+  refuseRetired(way, view.directives, 'it was sent, and will be deleted with its key');
   if ((view.directives.get(draft.kind, draft.name)?.version ?? 0) < version) {
     throw new ExplainedError(`${way.id} has accepted it, but does not hold it. Run this again with another --server`);
   }
@@ -73,6 +77,17 @@ export async function publish(way: WayIn, draft: Draft, question: string): Promi
   return reportView(view);
 }
 
+/** The present time as a version. That of a clock that is ahead would be refused, or win over the next changes. */
+export function versionTime({ server }: WayIn): number {
+  return Date.now() + Math.min(server.clockOffset, 0);
+}
+
+/** A server of ae4f214 would take the directive, and so would one that has not got the retirement yet. */
+function refuseRetired({ key }: WayIn, held: Directives, outcome = 'nothing was sent'): void {
+  const notice = retirementNotice(held, publicKeyOf(key));
+  if (notice !== undefined) throw new ExplainedError(`${outcome}, because ${notice}`);
+}
+
 /**
  * Waits and reports like {@link publish}, for a command that has nothing to change.
  *
@@ -80,6 +95,7 @@ export async function publish(way: WayIn, draft: Draft, question: string): Promi
  * @throws {ExplainedError} if that changes meanwhile
  */
 export async function report(way: WayIn, slot?: Slot): Promise<ExitCode> {
+  refuseRetired(way, way.directives);
   const view = await watch(way, way.directives, way.timeout, isSettled);
   const [found, latest] = [way, view].map(({ directives }) => slot && directives.get(slot.kind, slot.name));
   if (slot !== undefined && latest !== undefined && (found === undefined || !hasContent(latest, found))) {
@@ -88,14 +104,15 @@ export async function report(way: WayIn, slot?: Slot): Promise<ExitCode> {
   return reportView(view);
 }
 
-export function reportView({ clusters }: View): ExitCode {
-  say(...coverageLines(clusters));
+export function reportView({ clusters, directives }: View): ExitCode {
+  say(...coverageLines(clusters), ...retiredKeyLines(directives));
   return isComplete(clusters) ? ExitCode.ok : ExitCode.unmet;
 }
 
-/** @throws {ExplainedError} without `--yes` or a yes on the terminal */
-export async function askToSend({ isConfirmed }: WayIn, question: string): Promise<void> {
-  const consent = isConfirmed ? 'yes' : await confirm(question);
+/** @throws {ExplainedError} with a retired key, and without `--yes` or a yes on the terminal */
+export async function askToSend(way: WayIn, question: string): Promise<void> {
+  refuseRetired(way, way.directives);
+  const consent = way.isConfirmed ? 'yes' : await confirm(question);
   if (consent === 'no') throw new ExplainedError('nothing was sent');
   if (consent === 'unasked') throw new ExplainedError('nothing was sent: there is no terminal to ask on, so add --yes');
 }
@@ -125,7 +142,7 @@ export async function deliver(
   }
 }
 
-function hasContent(directive: Directive, { content }: Pick<Draft, 'content'>): boolean {
+export function hasContent(directive: Directive, { content }: Pick<Draft, 'content'>): boolean {
   return Buffer.compare(directive.content, content) === 0;
 }
 
@@ -138,7 +155,8 @@ function concurrent({ kind, name }: Slot): string {
   return `somebody else has changed the ${kind}${name === '' ? '' : ` of ${quote(name)}`}`;
 }
 
-async function send(way: WayIn, directives: readonly Directive[]): Promise<void> {
+/** @throws {ExplainedError} */
+export async function send(way: WayIn, directives: readonly Directive[]): Promise<void> {
   const body = { directives: directives.map(directiveJson) };
   const sent = await way.server.send({ method: 'POST', path: '/directives', body }, DIRECTIVE_RESULTS);
   if (!sent.ok) {

@@ -1,26 +1,29 @@
+import type { KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ExitCode } from '../../agent/exit-code.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { err } from '../../base/result.ts';
-import { ExplainedError, errorMessage, printable } from '../../base/text.ts';
-import { BLOCK_KIND, readBlock } from '../../policy/block.ts';
-import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
-import { signDirective } from '../../policy/signature.ts';
+import { ExplainedError, errorMessage, printable, quote } from '../../base/text.ts';
+import { RETIREMENT, retirementOf } from '../../policy/retirement.ts';
+import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
 import { parsePublicKey, publicKeyOf } from '../../security/user-key.ts';
 import { type Directive, slotOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import { NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import { failed, misused, warn } from '../terminal/complain.ts';
 import { eachValid } from '../terminal/flags.ts';
-import { counted, visible } from '../terminal/text.ts';
+import { counted } from '../terminal/text.ts';
 import { askAll } from './ask-all.ts';
-import { POLICY_SLOT, signedBy, textOf } from './contents.ts';
+import { POLICY_SLOT, policyIn, signedBy, summaryOfDirective, textOf } from './contents.ts';
 import { linesOf, shownLine } from './difference.ts';
-import { findMeshFolder } from './folder.ts';
+import { findMeshFolder, keyIn } from './folder.ts';
 import { byCause } from './names.ts';
-import { askToSend, deliver, reportView, say } from './publish.ts';
+import { askToSend, type Draft, deliver, hasContent, reportView, say, send, versionTime } from './publish.ts';
+import { bySlot } from './retired-keys.ts';
+import { type Reviewed, readReviewed } from './reviewed.ts';
+import { reinstatement, replacing, retirements, signedAgain } from './rotation-plan.ts';
 import { verified } from './verified.ts';
 import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
@@ -28,9 +31,18 @@ const COMMAND = 'muster policy rotate';
 
 interface RotateFlags extends PolicyFlags {
   readonly from?: readonly string[];
+  readonly reviewed?: string;
 }
 
-/** `muster policy rotate`: signs all directives again with a new key. */
+/** The user's keys other than the new one. */
+interface OldKeys {
+  /** Those that the folder has. */
+  readonly files: readonly KeyObject[];
+  /** The public keys whose directives count. A server could name a key of its own, and get its directives signed: so only the user names keys. */
+  readonly trusted: readonly string[];
+}
+
+/** `muster policy rotate`: signs all directives again with a new key, and retires the old one. */
 export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
   const from = eachValid(flags.from ?? [], (text) => {
     const key = parsePublicKey(text);
@@ -38,8 +50,10 @@ export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
   });
   if (!from.ok) return misused(from.error);
   let key = flags.key;
+  let reviewed: Reviewed | undefined;
   try {
     key ??= join((await findMeshFolder(flags.dir)) ?? '.', NEXT_POLICY_KEY);
+    if (flags.reviewed !== undefined) reviewed = await readReviewed(flags.reviewed);
   } catch (error) {
     return failed(COMMAND, errorMessage(error));
   }
@@ -50,52 +64,142 @@ export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
     );
   }
   return withWayIn(COMMAND, { ...flags, key }, async (way) => {
-    const code = await rotate(way, [...way.ownKeys, ...from.value]);
+    const old = await oldKeys(way, from.value);
+    const { code, hasOwnPolicy } = await rotate(way, old, reviewed);
+    if (reviewed !== undefined && !hasOwnPolicy) say('The new key has signed no policy: run "muster policy apply".');
     if (code !== ExitCode.ok) {
-      say('Keep the old key in policy.keys, and run this command again when all clusters can confirm.');
+      say(
+        'The old key is retired. Give the new key to the CI jobs that had it.',
+        reviewed === undefined
+          ? 'Keep the old key in policy.keys, and run this command again when all clusters can confirm.'
+          : 'Remove the stolen key from policy.keys of each cluster, and then run this command again.',
+      );
       return code;
     }
     if (flags.key === undefined) await replaceKeyFile(way.folder ?? '.');
-    say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(way.key)}`);
+    else if (old.files.length > 0) say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
+    const when = reviewed === undefined || hasOwnPolicy ? 'Now' : 'Then';
+    say(`${when} remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(way.key)}`);
     return code;
   });
 }
 
-/** @param trusted a server could name a key of its own, and get its directives signed: so only the user names keys */
-async function rotate(way: WayIn, trusted: readonly string[]): Promise<ExitCode> {
+async function oldKeys({ folder, key, directives }: WayIn, named: readonly string[]): Promise<OldKeys> {
+  const own = publicKeyOf(key);
+  const read = async (name: string) => (folder === undefined ? undefined : keyIn(join(folder, name)));
+  const [current, next] = await Promise.all([read(POLICY_KEY), read(NEXT_POLICY_KEY)]);
+  const held = [...directives.values()];
+  // A next key that has signed nothing is for a later rotation.
+  const nextKey = next && publicKeyOf(next);
+  const files = [current, held.some(({ signer }) => signer === nextKey) ? next : undefined]
+    .filter((each) => each !== undefined)
+    .filter((each) => publicKeyOf(each) !== own);
+  const given = [...files.map(publicKeyOf), ...named];
+  // The user has named these in an earlier rotation.
+  const earlier = held.filter(({ kind, signer }) => kind === RETIREMENT && [own, ...given].includes(signer));
+  const trusted = [...given, ...earlier.flatMap(({ name }) => (parsePublicKey(name).ok ? [name] : []))];
+  return { files, trusted: [...new Set(trusted)].filter((each) => each !== own) };
+}
+
+async function rotate(way: WayIn, old: OldKeys, reviewed: Reviewed | undefined) {
   const own = publicKeyOf(way.key);
-  const foreign = [...way.directives.values()].find(({ signer }) => !trusted.includes(signer));
-  if (foreign !== undefined) {
-    throw new ExplainedError(
-      `${way.id} has directives of the key ${shortKey(foreign.signer)}, which is not in the folder; nothing was sent. If it is yours, copy it from policy.keys of a cluster to --from`,
-    );
+  if (reviewed !== undefined && reviewed.mesh !== way.mesh) {
+    throw new ExplainedError(`the file of --reviewed is of the mesh ${quote(reviewed.mesh)}; nothing was sent`);
   }
-  const { merged, isWhole } = await merge(way, trusted);
-  const former = [...merged.values()].filter(({ signer }) => signer !== own);
-  if (former.length === 0) {
-    say('The new key has signed all directives.');
-  } else {
-    say(
-      former
-        .toSorted((a, b) => (slotOf(a) < slotOf(b) ? -1 : 1))
-        .flatMap(describe)
-        .join('\n'),
-    );
-    await askToSend(way, `Sign ${counted(former.length, 'directive')} with the key ${shortKey(own)}?`);
+  const { merged, isWhole } = await merge(way, [own, ...old.trusted]);
+  if (reviewed === undefined) refuseUnreviewed(merged, [own, ...old.trusted], way.id);
+  const replace = (draft: Draft) => replacing(draft, merged.get(draft.kind, draft.name), versionTime(way));
+  const reinstater = reinstaterOf(own, merged, old);
+  const reinstated = reinstater && signDirective(replace(reinstatement(own)), way.mesh, reinstater);
+  const retiring = retirements(merged, old.trusted, reviewed !== undefined).map(replace);
+  const changes = reviewed === undefined ? showAll(merged, own) : showReviewed(merged, own, reviewed).map(replace);
+  if (reinstated !== undefined) say(`The key ${shortKey(own)} is retired, and will be put back into use.`);
+  say(...retiring.map(({ name }) => `The key ${shortKey(name)} will be retired.`));
+  const unsigned = [...retiring, ...changes];
+  if (reinstated !== undefined) unsigned.push({ ...reinstated, version: reinstated.version + 1 });
+  // Of two for one slot, the later version stays.
+  const signed = new DirectiveSet(unsigned.map((each) => signDirective(each, way.mesh, way.key)));
+  if (signed.size > 0) {
+    const question = `Sign ${counted(signed.size, 'directive')} with the key ${shortKey(own)}?`;
+    await askToSend({ ...way, key: reinstater ?? way.key }, question);
   }
-  // With the time as its version, an unblock would undo a later block that only a cut-off cluster has.
-  const signed = [...merged.values()].map((each) =>
-    each.signer === own ? each : signDirective({ ...each, version: each.version + 1 }, way.mesh, way.key),
-  );
-  const hasOthers = (held: Directives): boolean => [...held.values()].some(({ signer }) => signer !== own);
-  const view = await deliver(way, signed, hasOthers);
+  if (reinstated !== undefined) await send(way, [reinstated]);
+  const kept = [...merged.values()].filter((each) => each.signer === own && !signed.get(each.kind, each.name));
+  const sending = [...signed.values(), ...kept];
+  const hasOthers = (held: Directives): boolean =>
+    reviewed === undefined
+      ? [...held.values()].some(({ signer }) => signer !== own)
+      : retirementOf(held, own) !== undefined || sending.some(({ kind, name }) => held.get(kind, name)?.signer !== own);
+  const view = await deliver(way, sending, hasOthers);
   if (hasOthers(view.directives)) {
     throw new ExplainedError('another key has signed a change meanwhile, which stays in force. Run this command again');
   }
   const code = reportView(view);
   // A cluster that publishes the checksum of this set holds nothing else, also if it was not read.
   if (!isWhole && code === ExitCode.ok) say('The clusters that were not read hold the same directives.');
-  return code;
+  return { code, hasOwnPolicy: policyIn(view.directives)?.signer === own };
+}
+
+/** @throws {ExplainedError} if a key that is not the user's, or a stolen one, has signed a directive */
+function refuseUnreviewed(held: Directives, trusted: readonly string[], server: string): void {
+  for (const signer of new Set(Array.from(held.values(), (each) => each.signer))) {
+    if (!trusted.includes(signer)) {
+      throw new ExplainedError(
+        `${server} has directives of the key ${shortKey(signer)}, which is not in the folder; nothing was sent. If it is yours, copy it from policy.keys of a cluster to --from`,
+      );
+    }
+    const retirement = retirementOf(held, signer);
+    if (retirement?.isStolen === true) {
+      throw new ExplainedError(
+        `the key ${shortKey(signer)} was retired as stolen, so its directives may be the thief's; nothing was sent. Use --reviewed, as in docs/guides/stolen-key.md`,
+      );
+    }
+  }
+}
+
+/**
+ * The key that puts a retired new key back into use: in a rotation back, or after a thief has retired it.
+ *
+ * @throws {ExplainedError} if the folder has none
+ */
+function reinstaterOf(own: string, held: Directives, { files }: OldKeys): KeyObject | undefined {
+  const retirement = retirementOf(held, own);
+  if (retirement === undefined) return undefined;
+  const found = files.find((each) => retirementOf(held, publicKeyOf(each)) === undefined);
+  if (found !== undefined) return found;
+  throw new ExplainedError(
+    `the key ${shortKey(retirement.by)} has retired the key ${shortKey(own)}, and the folder has no key that is in use; nothing was sent. Rotate to a new key or, if ${shortKey(retirement.by)} was stolen, first remove it from policy.keys`,
+  );
+}
+
+/** Shows what other keys have signed, and returns it. */
+function showAll(held: Directives, own: string): readonly UnsignedDirective[] {
+  const others = [...held.values()].filter(({ signer }) => signer !== own);
+  say(others.length === 0 ? 'The new key has signed all directives.' : bySlot(others).flatMap(describe).join('\n'));
+  return signedAgain(held, own);
+}
+
+/** Shows how the file differs from what is in force, and returns its entries. What the new key has signed is later than the file, and stays. */
+function showReviewed(held: Directives, own: string, { drafts }: Reviewed): readonly Draft[] {
+  const listed = new Set(drafts.map(slotOf));
+  const lines = bySlot(drafts).flatMap((draft) => {
+    const found = held.get(draft.kind, draft.name);
+    const wanted = summaryOfDirective(draft);
+    if (found === undefined || hasContent(found, draft)) return found?.signer === own ? [] : [wanted];
+    const other = summaryOfDirective(found);
+    return [
+      found.signer === own
+        ? `Not signed: ${wanted}, because the new key has signed: ${other}`
+        : `${wanted}, in place of: ${other}`,
+    ];
+  });
+  const omitted = [...held.values()].filter((each) => each.signer !== own && !listed.has(slotOf(each)));
+  const shown = [
+    ...lines,
+    ...bySlot(omitted).map((each) => `Not signed: ${summaryOfDirective(each)}, signed ${signedBy(each)}`),
+  ];
+  say(shown.length === 0 ? 'The new key has signed all entries of the file.' : shown.join('\n'));
+  return drafts.filter(({ kind, name }) => held.get(kind, name)?.signer !== own);
 }
 
 async function merge(way: WayIn, keys: readonly string[]): Promise<{ merged: Directives; isWhole: boolean }> {
@@ -113,17 +217,9 @@ async function merge(way: WayIn, keys: readonly string[]): Promise<{ merged: Dir
 }
 
 function describe(directive: Directive): readonly string[] {
-  const { kind, name } = directive;
-  const signed = `signed ${signedBy(directive)}`;
-  if (kind === POLICY_SLOT.kind)
-    return [`policy, ${signed}:`, ...linesOf(textOf(directive)).map((line) => `  ${shownLine(line)}`)];
-  let what = `${kind} ${name}`;
-  if (kind === REVOCATION) what = `${revocationOf(directive).revoked ? 'revoke' : 'readmit'} ${name}`;
-  if (kind === BLOCK_KIND) {
-    const { blocked, subjects } = readBlock(directive);
-    what = `${blocked ? 'block' : 'unblock'} ${name}${subjects.length === 0 ? '' : ` (${subjects.join(', ')})`}`;
-  }
-  return [`${visible(what)}, ${signed}`];
+  const head = `${summaryOfDirective(directive)}, signed ${signedBy(directive)}`;
+  if (directive.kind !== POLICY_SLOT.kind) return [head];
+  return [`${head}:`, ...linesOf(textOf(directive)).map((line) => `  ${shownLine(line)}`)];
 }
 
 /** Commands must not go on signing with a key that is about to be removed. */

@@ -2,22 +2,25 @@ import { ExitCode } from '../../agent/exit-code.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExplainedError, printable, quote } from '../../base/text.ts';
+import { retirementOf } from '../../policy/retirement.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { misused } from '../terminal/complain.ts';
 import { type DocumentForm, documentText } from '../terminal/document.ts';
 import { allValid, parseOutput, parseTimeLimit } from '../terminal/flags.ts';
 import { renderTable } from '../terminal/table.ts';
 import { counted } from '../terminal/text.ts';
+import { dateTime } from '../terminal/time.ts';
 import { contentsOf, policyIn, signedBy } from './contents.ts';
 import { coverageLines, isComplete } from './coverage.ts';
 import { linesOf, shownLine } from './difference.ts';
 import { isSettled, say } from './publish.ts';
+import { retiredKeyLines, signedByRetiredKeys } from './retired-keys.ts';
 import { watch } from './watch.ts';
 import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 /** Without `--wait`. A change that is spreading right now is no lag. */
 const SETTLE_MS = 3_000;
-const PARTS = ['policy', 'blocks', 'revocations'] as const;
+const PARTS = ['policy', 'blocks', 'unblocks', 'revocations', 'readmissions'] as const;
 
 interface StatusFlags extends PolicyFlags {
   readonly show?: string;
@@ -43,20 +46,28 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
     const { directives, clusters } = await watch(way, way.directives, wait, (view) =>
       flags.wait === undefined ? isSettled(view) : isComplete(view.clusters),
     );
+    const retiredKeys = way.keys.filter((key) => retirementOf(directives, key) !== undefined);
+    const endangered = signedByRetiredKeys(directives).map(({ kind, name, signer }) => ({ kind, name, signer }));
     if (form === 'text') {
       const coverage = coverageLines(clusters, policyIn(directives) === undefined ? 'Up to date:  ' : undefined);
-      say(`Mesh ${printable(way.mesh)}, as ${way.id} sees it`, ...summaryOf(directives), ...coverage);
+      say(
+        `Mesh ${printable(way.mesh)}, as ${way.id} sees it`,
+        ...summaryOf(directives, retiredKeys),
+        ...coverage,
+        ...retiredKeyLines(directives),
+      );
     } else {
       const { mesh, id: server } = way;
-      sayDocument({ mesh, server, checksum: directives.checksum, ...contentsOf(directives), clusters }, form);
+      const keys = { retiredKeys, signedByRetiredKeys: endangered };
+      sayDocument({ mesh, server, checksum: directives.checksum, ...contentsOf(directives), ...keys, clusters }, form);
     }
-    return isComplete(clusters) ? ExitCode.ok : ExitCode.unmet;
+    return isComplete(clusters) && endangered.length === 0 ? ExitCode.ok : ExitCode.unmet;
   };
   return withWayIn('muster policy status', flags, action, { mayUseFolderKey: true });
 }
 
-function summaryOf(directives: Directives): readonly string[] {
-  const { policy, blocks, revocations } = contentsOf(directives);
+function summaryOf(directives: Directives, retiredKeys: readonly string[]): readonly string[] {
+  const { policy, blocks, revocations, readmissions } = contentsOf(directives);
   const signers = Array.from(directives.values(), ({ signer }) => signer);
   const shares = [...new Set(signers)].map(
     (key) => `${shortKey(key)} has signed ${counted(signers.filter((signer) => signer === key).length, 'directive')}`,
@@ -65,24 +76,31 @@ function summaryOf(directives: Directives): readonly string[] {
     `Policy:       ${policy === null ? 'none' : `signed ${signedBy(policy)}`}`,
     `Blocks:       ${blocks.length}`,
     `Revocations:  ${revocations.length}`,
+    ...(readmissions.length > 0 ? [`Readmissions: ${readmissions.length}`] : []),
     ...(shares.length > 1 ? [`Keys:         ${shares.join(', ')}`] : []),
+    ...(retiredKeys.length > 0 ? [`Retired keys: ${retiredKeys.map(shortKey).join(', ')}`] : []),
   ];
 }
 
 function show(directives: Directives, part: (typeof PARTS)[number], form: DocumentForm | 'text'): ExitCode {
   const contents = contentsOf(directives);
-  const { policy, blocks, revocations } = contents;
+  const { policy, revocations, readmissions } = contents;
   if (form !== 'text') {
     sayDocument(contents[part], form);
-  } else if (part === 'blocks') {
+  } else if (part === 'blocks' || part === 'unblocks') {
     sayTable(
       ['USER', 'SIGNED', 'SUBJECTS'],
-      blocks.map((each) => [each.name, signedBy(each), each.subjects.join(', ')]),
+      contents[part].map((each) => [each.name, signedBy(each), each.subjects.join(', ')]),
     );
   } else if (part === 'revocations') {
     sayTable(
       ['CLUSTER', 'SIGNED'],
       revocations.map((each) => [each.id, signedBy(each)]),
+    );
+  } else if (part === 'readmissions') {
+    sayTable(
+      ['CLUSTER', 'SIGNED', 'CERTIFICATES FROM'],
+      readmissions.map((each) => [each.id, signedBy(each), dateTime(new Date(each.from))]),
     );
   } else {
     if (policy === null) throw new ExplainedError('no policy is in force');

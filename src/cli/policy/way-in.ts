@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import type { ExitCode } from '../../agent/exit-code.ts';
 import type { Millis } from '../../base/brands.ts';
 import { err, ok } from '../../base/result.ts';
+import { retirementOf } from '../../policy/retirement.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { nodeAccess } from '../client/node-access.ts';
 import type { InvitedCluster } from '../invite/cluster-list.ts';
-import { CLUSTER_LIST, POLICY_KEY } from '../invite/folder.ts';
+import { CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import { attempt, misused } from '../terminal/complain.ts';
 import { allValid, parseTimeLimit } from '../terminal/flags.ts';
 import { findMeshFolder, keyIn, keysInFolder, noFolder, readClusterList, readPolicyKey } from './folder.ts';
@@ -32,7 +33,7 @@ export interface WayIn extends Opened {
   /** From clusters.yaml. */
   readonly invited: readonly InvitedCluster[];
   readonly key: KeyObject;
-  /** The public keys of `key` and of the keys in the folder. No server has a say in them. */
+  /** The public keys of `key` and of the keys in the folder, except retired ones. No server can add to them. */
   readonly ownKeys: readonly string[];
   readonly isConfirmed: boolean;
   readonly timeout: Millis;
@@ -76,13 +77,17 @@ export async function withWayIn(
     if (agent !== undefined) opened = await openAgent(agent, list?.mesh, wish, ended);
     else if (list === undefined || folder === undefined) throw noFolder(flags.dir, 'use --http');
     else opened = await openAuthServer(command, { folder, list, named: flags.server }, wish, ended);
+    const isInUse = (publicKey: string): boolean => retirementOf(opened.directives, publicKey) === undefined;
+    // Until a rotation is complete, policy.key is the retired key. A block must not wait for that.
+    const isRotating = flags.key === undefined && folder !== undefined && !isInUse(publicKeyOf(key));
+    const nextKey = isRotating ? await keyIn(join(folder, NEXT_POLICY_KEY)) : undefined;
     return action({
       ...opened,
       command,
       folder,
       invited,
-      key,
-      ownKeys,
+      key: nextKey !== undefined && opened.keys.includes(publicKeyOf(nextKey)) ? nextKey : key,
+      ownKeys: ownKeys.filter(isInUse),
       isConfirmed: flags.yes === true,
       timeout,
       ended,

@@ -1,4 +1,4 @@
-import type { FastifyInstance, FastifySchema, onRequestAsyncHookHandler } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest, FastifySchema, onRequestAsyncHookHandler } from 'fastify';
 import * as z from 'zod';
 import { subscriberOf } from '../../net/client-network.ts';
 import {
@@ -10,9 +10,13 @@ import {
   MAX_PORTION_BYTES,
   SENT_DIRECTIVES,
 } from '../../policy/api.ts';
+import { FEED_PATH } from '../../policy/feed.ts';
 import { DIRECTIVE_JSON, directiveJson } from '../../policy/json.ts';
 import { POLICY_PROOF_HEADER } from '../../policy/proof.ts';
+import { retirementNotice } from '../../policy/retirement.ts';
 import type { PolicyTrust } from '../../policy/signature.ts';
+import { type Directive, supersedes } from '../../store/directive.ts';
+import type { Directives } from '../../store/directive-set.ts';
 import { HttpError } from './errors.ts';
 import { FairJobQueue } from './fair-job-queue.ts';
 import { hasPolicyProof, policyKeyOf, requirePolicyKeys } from './policy-proof.ts';
@@ -25,15 +29,14 @@ const SMALL_BYTES = 16 << 10;
 const MAX_LARGE_EACH = 4;
 const MAX_LARGE = 32;
 
-type Directive = z.infer<typeof DIRECTIVE_JSON>;
-
 /** The directives of an agent or an auth server. */
 export interface DirectivesPort {
   /** The id of this cluster. */
   readonly cluster: string;
   readonly trust: () => PolicyTrust;
-  /** @throws {HttpError} while they are not known */
-  readonly held: () => { readonly checksum: string; values(): Iterable<Directive> };
+  readonly held: () => Directives;
+  /** @throws {HttpError} while {@link held} may lack some */
+  readonly requireAll?: () => void;
   /** Verifies them. */
   readonly add: (directives: readonly Directive[]) => Promise<readonly DirectiveOutcome[]>;
   readonly checksum: () => string;
@@ -42,6 +45,8 @@ export interface DirectivesPort {
 interface DirectiveRoutesOptions {
   /** Whether read access is enough to read the directives, in place of a proof by a policy key. */
   readonly admitsReaders: boolean;
+  /** Whether an auth server hands over the directives that it holds. */
+  readonly takesHandovers?: boolean;
   readonly clientOf?: ClientOf;
 }
 
@@ -63,30 +68,58 @@ const LIST: FastifySchema = {
 
 /** The routes by which directives get into a mesh, and are read. */
 export function registerDirectives(app: FastifyInstance, port: DirectivesPort, options: DirectiveRoutesOptions): void {
-  const { admitsReaders, clientOf = ({ ip }) => subscriberOf(ip) } = options;
+  const { admitsReaders, takesHandovers = false, clientOf = ({ ip }) => subscriberOf(ip) } = options;
   // Anybody can send directives, so their verification gets at most half of the time.
   const turns = new FairJobQueue();
 
   const onRequest = [async (): Promise<void> => requirePolicyKeys(port.trust()), limitLargeBodies(clientOf)];
   const adding = { config: { access: 'open' }, bodyLimit: MAX_PORTION_BYTES, schema: ADD, onRequest } as const;
-  app.post(DIRECTIVES_PATH, adding, async (request, reply) => {
+  const taking = (add: DirectivesPort['add']) => async (request: FastifyRequest, reply: FastifyReply) => {
     const outcomes = await turns.run(clientOf(request), async () =>
-      reply.raw.destroyed ? [] : port.add(readBody(SENT_DIRECTIVES, request.body).directives),
+      reply.raw.destroyed ? [] : add(readBody(SENT_DIRECTIVES, request.body).directives),
     );
     return { results: outcomes.map((outcome) => ({ outcome })), checksum: port.checksum() };
-  });
+  };
+  app.post(
+    DIRECTIVES_PATH,
+    adding,
+    taking(async (directives) => submit(port, directives)),
+  );
+  if (takesHandovers) {
+    app.put(FEED_PATH, { ...adding, config: { access: 'read' }, schema: { hide: true } }, taking(port.add));
+  }
 
   const config = admitsReaders ? ({ access: 'read', checksPolicyProof: true } as const) : ({ access: 'open' } as const);
   app.get(DIRECTIVES_PATH, { config, schema: LIST }, async (request, reply) => {
     const { cluster } = port;
     if (!admitsReaders || hasPolicyProof(request)) await policyKeyOf(request, cluster, port.trust());
     const body = await turns.run(clientOf(request), () => {
+      port.requireAll?.();
       const held = port.held();
       const directives = Array.from(held.values(), directiveJson);
       return JSON.stringify({ ...port.trust(), cluster, checksum: held.checksum, directives });
     });
     return reply.header('cache-control', 'no-store').type('application/json; charset=utf-8').send(body);
   });
+}
+
+/**
+ * Adds all but the new directives of retired keys. The outcomes are a closed list to clients of ae4f214, so only an error can name the cause.
+ * A request with other directives too gets `untrusted` for these: an auth server of ae4f214 would repeat it for ever.
+ *
+ * @throws {HttpError} FORBIDDEN
+ */
+async function submit(port: DirectivesPort, directives: readonly Directive[]): Promise<readonly DirectiveOutcome[]> {
+  const held = port.held();
+  const notices = directives.map(({ signer }) => retirementNotice(held, signer));
+  const isRefused = directives.map(
+    (each, at) => notices[at] !== undefined && supersedes(each, held.get(each.kind, each.name)),
+  );
+  if (isRefused.includes(true) && !notices.includes(undefined)) {
+    throw new HttpError('FORBIDDEN', `Refused, because ${notices[0]}.`);
+  }
+  const outcomes = (await port.add(directives.filter((_, at) => isRefused[at] !== true))).values();
+  return isRefused.map((refused) => (refused ? undefined : outcomes.next().value) ?? 'untrusted');
 }
 
 /** Limits the memory that bodies take. */

@@ -1,0 +1,86 @@
+/** The file of `muster policy rotate --reviewed`: the output of `muster policy status -o yaml`, as its owner has corrected it. */
+import * as z from 'zod';
+import { shownPath } from '../../base/secrets.ts';
+import { ExplainedError, printable, quote, shortMessage } from '../../base/text.ts';
+import { SETTINGS } from '../../config/settings.ts';
+import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
+import { MAX_BYTES } from '../../files/limits.ts';
+import { readSmallFile } from '../../files/read.ts';
+import { BLOCK_KIND, blockContent, blockName } from '../../policy/block.ts';
+import { DIRECTIVE_JSON } from '../../policy/json.ts';
+import { REVOCATION, revocationContent } from '../../policy/revocation.ts';
+import { MAX_DIRECTIVES, slotOf } from '../../store/directive.ts';
+import type { Draft } from './publish.ts';
+
+const TIME = z.int().min(0);
+/** `status` prints them for the reader. The thief may have chosen them. */
+const IGNORED = { version: z.unknown().optional(), signer: z.unknown().optional() };
+const NAME = z.string().transform(blockName).pipe(DIRECTIVE_JSON.shape.name.min(1));
+const ID = z
+  .string()
+  .refine((text) => text === text.trim() && SETTINGS.nodeId.kind.read([{ at: 'id', text }], quote).ok, {
+    error: `must be ${SETTINGS.nodeId.kind.expects}`,
+  });
+
+const USER = z.strictObject({ ...IGNORED, name: NAME, subjects: z.array(z.string()), since: z.number().min(0) });
+const listOf = <Item extends z.ZodType>(item: Item) => z.array(item).max(MAX_DIRECTIVES);
+
+const FILE = z.object({
+  mesh: z.string(),
+  blocks: listOf(USER),
+  unblocks: listOf(USER),
+  // An entry that was moved here from `readmissions` has `from`.
+  revocations: listOf(z.strictObject({ ...IGNORED, id: ID, issued: TIME.optional(), from: TIME.optional() })),
+  readmissions: listOf(z.strictObject({ ...IGNORED, id: ID, from: TIME })),
+});
+
+export interface Reviewed {
+  readonly mesh: string;
+  readonly drafts: readonly Draft[];
+}
+
+/** @throws {Error} with the line and the cause */
+export async function readReviewed(path: string): Promise<Reviewed> {
+  const text = await readSmallFile(path, 'file of --reviewed', path, MAX_BYTES.clusterList);
+  const invalid = (cause: string): Error =>
+    new ExplainedError(`${printable(shownPath(path))} is invalid, and nothing was sent: ${cause}`);
+  const document = parseYaml(text);
+  if (!document.ok) throw invalid(document.error);
+  const content = contentOf(document.value);
+  if (!content.ok) throw invalid(content.error);
+  const parsed = FILE.safeParse(content.value);
+  if (!parsed.success) {
+    const { path: at = [], message = '' } = parsed.error.issues[0] ?? {};
+    const place = `line ${lineOf(text, document.value, at)}: ${at.join('.') || 'the file'}`;
+    throw invalid(`${place}: ${shortMessage(message)}. Begin with the output of "muster policy status -o yaml"`);
+  }
+  const drafts = draftsOf(parsed.data);
+  const slots = new Set<string>();
+  for (const draft of drafts) {
+    if (slots.has(slotOf(draft))) throw invalid(`${quote(draft.name)} has two entries; delete one`);
+    slots.add(slotOf(draft));
+  }
+  return { mesh: parsed.data.mesh, drafts };
+}
+
+function draftsOf({ blocks, unblocks, revocations, readmissions }: z.infer<typeof FILE>): readonly Draft[] {
+  const user = (blocked: boolean, { name, subjects, since }: z.infer<typeof USER>): Draft => ({
+    kind: BLOCK_KIND,
+    name,
+    content: blockContent({ blocked, subjects, since }),
+  });
+  return [
+    ...blocks.map((each) => user(true, each)),
+    ...unblocks.map((each) => user(false, each)),
+    ...revocations.map(({ id, issued }) => ({
+      kind: REVOCATION,
+      name: id,
+      content: revocationContent({ revoked: true, issued }),
+    })),
+    ...readmissions.map(({ id, from }) => ({
+      kind: REVOCATION,
+      name: id,
+      content: revocationContent({ revoked: false, from }),
+    })),
+  ];
+}

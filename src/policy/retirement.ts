@@ -1,0 +1,50 @@
+import * as z from 'zod';
+import { shortKey } from '../base/metadata.ts';
+import type { Directive } from '../store/directive.ts';
+import type { Directives } from '../store/directive-set.ts';
+
+/** The kind of the directive by which one policy key retires another. Its name is the public key that is retired. */
+export const RETIREMENT = 'retirement';
+
+const CONTENT = z.object({
+  /** False after a rotation back to this key. */
+  retired: z.boolean(),
+  /** What the key has signed may be a thief's, so no command signs it again unreviewed. */
+  stolen: z.boolean().optional(),
+});
+
+export type Retirement = z.infer<typeof CONTENT>;
+
+export function retirementContent(retirement: Retirement): Uint8Array {
+  return Buffer.from(JSON.stringify(retirement));
+}
+
+/**
+ * The retirement of a key, unless the key is in use. A key cannot retire itself, so a cluster with a single key always obeys it. Content
+ * that this version cannot read retires the key.
+ */
+export function retirementOf(
+  directives: Pick<Directives, 'get'>,
+  key: string,
+): { readonly by: string; readonly isStolen: boolean } | undefined {
+  const directive = directives.get(RETIREMENT, key);
+  if (directive === undefined || directive.signer === key) return undefined;
+  const { retired, stolen = false } = parse(directive) ?? { retired: true };
+  return retired ? { by: directive.signer, isStolen: stolen } : undefined;
+}
+
+/** Why a key must not sign, and what to do. Undefined unless it is retired. */
+export function retirementNotice(directives: Pick<Directives, 'get'>, key: string): string | undefined {
+  const by = retirementOf(directives, key)?.by;
+  return (
+    by && `the policy key ${shortKey(key)} was retired by "muster policy rotate": sign with the key ${shortKey(by)}`
+  );
+}
+
+function parse({ content }: Directive): Retirement | undefined {
+  try {
+    return CONTENT.safeParse(JSON.parse(Buffer.from(content).toString())).data;
+  } catch {
+    return undefined;
+  }
+}
