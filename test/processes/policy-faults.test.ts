@@ -156,7 +156,7 @@ test('policy rotate: it never undoes a newer block, and keeps the key files whil
     sign({ kind: 'block', name: 'alice', version, content: blockContent({ blocked, subjects: [], since: 0 }) });
   held.add(block(false, Date.now() - 2 * HOUR_MS));
   expect(await run('rotate', '--yes')).toMatchObject({ code: 3, stdout: expect.stringMatching(/^unblock alice, /) });
-  expect(sent).toMatchObject([{ signer: next.publicKey }]);
+  expect(sent).toMatchObject(['retirement', 'block'].map((kind) => ({ kind, signer: next.publicKey })));
   expect(await readdir(folder)).toContain('policy.next.key');
   expect(held.add(block(true, Date.now() - HOUR_MS))).toBe('added');
   expect((await run('rotate', '--yes')).stdout).toMatch(/^block alice, /);

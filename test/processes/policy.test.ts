@@ -149,7 +149,7 @@ test('access as code: the commands of the guide, from the first policy to a new 
     stderr: expect.stringContaining('eu, us: it does not obey this key'),
   });
   const [lacking, explained] = await Promise.all([
-    sh(documented('Rotate the key', 'status').replace(' --wait 1m', '')),
+    sh(documented('Rotate the key', 'status --key').replace(' --wait 1m', '')),
     sh('muster policy explain --user deploy-bot'),
   ]);
   expect(lacking).toMatchObject({
@@ -158,7 +158,7 @@ test('access as code: the commands of the guide, from the first policy to a new 
   });
   expect(explained.stdout).toMatch(/^ap .*nothing: no auth server.*\neu +view/m);
   await configure([oldKey, newKey]);
-  const obeyed = async () => sh(documented('Rotate the key', 'status'));
+  const obeyed = async () => sh(documented('Rotate the key', 'status --key'));
   await eventually({ what: 'all obey the new key', read: obeyed, until: ({ code }) => code === 0 });
   // Agents publish their keys, and an auth server may reload a moment after its agent.
   const opened = async () => sh('muster sessions --key acme/policy.next.key');

@@ -64,14 +64,9 @@ export async function readReviewed(path: string): Promise<Reviewed> {
 }
 
 function draftsOf({ blocks, unblocks, revocations, readmissions }: z.infer<typeof FILE>): readonly Draft[] {
-  const user = (blocked: boolean, { name, subjects, since }: z.infer<typeof USER>): Draft => ({
-    kind: BLOCK_KIND,
-    name,
-    content: blockContent({ blocked, subjects, since }),
-  });
   return [
-    ...blocks.map((each) => user(true, each)),
-    ...unblocks.map((each) => user(false, each)),
+    ...blocks.map((each) => blockDraft(true, each)),
+    ...unblocks.map((each) => blockDraft(false, each)),
     ...revocations.map(({ id, issued }) => ({
       kind: REVOCATION,
       name: id,
@@ -83,4 +78,8 @@ function draftsOf({ blocks, unblocks, revocations, readmissions }: z.infer<typeo
       content: revocationContent({ revoked: false, from }),
     })),
   ];
+}
+
+function blockDraft(blocked: boolean, { name, subjects, since }: z.infer<typeof USER>): Draft {
+  return { kind: BLOCK_KIND, name, content: blockContent({ blocked, subjects, since }) };
 }

@@ -64,27 +64,23 @@ export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
     );
   }
   return withWayIn(COMMAND, { ...flags, key }, async (way) => {
-    const old = await oldKeys(way, from.value);
+    const old = await oldKeys(way, from.value, reviewed !== undefined);
     const { code, hasOwnPolicy } = await rotate(way, old, reviewed);
-    if (reviewed !== undefined && !hasOwnPolicy) say('The new key has signed no policy: run "muster policy apply".');
-    if (code !== ExitCode.ok) {
-      say(
-        'The old key is retired. Give the new key to the CI jobs that had it.',
-        reviewed === undefined
-          ? 'Keep the old key in policy.keys, and run this command again when all clusters can confirm.'
-          : 'Remove the stolen key from policy.keys of each cluster, and then run this command again.',
-      );
+    // A stolen key goes also if some clusters are away.
+    if (code !== ExitCode.ok && reviewed === undefined) {
+      if (old.trusted.length > 0) say('The old key is retired: give the new one to the CI jobs that had it.');
+      say('Keep the old key in policy.keys, and run this command again when all clusters can confirm.');
       return code;
     }
     if (flags.key === undefined) await replaceKeyFile(way.folder ?? '.');
     else if (old.files.length > 0) say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
-    const when = reviewed === undefined || hasOwnPolicy ? 'Now' : 'Then';
-    say(`${when} remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(way.key)}`);
+    const first = reviewed === undefined || hasOwnPolicy ? 'Now' : 'Now run "muster policy apply". Then';
+    say(`${first} remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(way.key)}`);
     return code;
   });
 }
 
-async function oldKeys({ folder, key, directives }: WayIn, named: readonly string[]): Promise<OldKeys> {
+async function oldKeys({ folder, key, directives }: WayIn, named: readonly string[], isStolen: boolean): Promise<OldKeys> {
   const own = publicKeyOf(key);
   const read = async (name: string) => (folder === undefined ? undefined : keyIn(join(folder, name)));
   const [current, next] = await Promise.all([read(POLICY_KEY), read(NEXT_POLICY_KEY)]);
@@ -95,8 +91,9 @@ async function oldKeys({ folder, key, directives }: WayIn, named: readonly strin
     .filter((each) => each !== undefined)
     .filter((each) => publicKeyOf(each) !== own);
   const given = [...files.map(publicKeyOf), ...named];
-  // The user has named these in an earlier rotation.
-  const earlier = held.filter(({ kind, signer }) => kind === RETIREMENT && [own, ...given].includes(signer));
+  // The user has named these in an earlier rotation, unless a thief has signed the retirement.
+  const authors = isStolen ? [own] : [own, ...given];
+  const earlier = held.filter(({ kind, signer }) => kind === RETIREMENT && authors.includes(signer));
   const trusted = [...given, ...earlier.flatMap(({ name }) => (parsePublicKey(name).ok ? [name] : []))];
   return { files, trusted: [...new Set(trusted)].filter((each) => each !== own) };
 }
@@ -148,8 +145,7 @@ function refuseUnreviewed(held: Directives, trusted: readonly string[], server: 
         `${server} has directives of the key ${shortKey(signer)}, which is not in the folder; nothing was sent. If it is yours, copy it from policy.keys of a cluster to --from`,
       );
     }
-    const retirement = retirementOf(held, signer);
-    if (retirement?.isStolen === true) {
+    if (retirementOf(held, signer)?.isStolen === true) {
       throw new ExplainedError(
         `the key ${shortKey(signer)} was retired as stolen, so its directives may be the thief's; nothing was sent. Use --reviewed, as in docs/guides/stolen-key.md`,
       );
