@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { unixMillis } from '../../src/base/brands.ts';
-import { codeBlock } from '../cluster/lab/manual.ts';
+import { codeBlock, codeBlocks } from '../cluster/lab/manual.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { FakeCluster } from '../helpers/fake-cluster.ts';
@@ -143,7 +143,7 @@ test('access as code: the commands of the guide, from the first policy to a new 
   expect((await sh(`muster policy status --show policy --server localhost:${eu.authPort}`)).stdout).toBe(changed);
 
   const [oldKey = '', newKey = ''] = (await sh(documented('Rotate the key', 'init'))).stdout.match(PUBLIC_KEY) ?? [];
-  const rotate = `${documented('Rotate the key', 'rotate')} --yes`;
+  const rotate = `${codeBlocks(GUIDE, 'Rotate the key', 'sh').find((code) => code.includes('rotate'))?.trim()} --yes`;
   expect(await sh(rotate)).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('eu, us: it does not obey this key'),

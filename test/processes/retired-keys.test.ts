@@ -50,11 +50,15 @@ async function startRotation(absent: readonly string[] = []) {
   const path = (name: string): string => join(folder, name);
   const dates = { notBefore: '2030-01-01T00:00:00Z', notAfter: '2031-01-01T00:00:00Z' };
   const list = async (ids: readonly string[]) =>
-    writeFile(path('clusters.yaml'), stringify({ mesh: MESH, clusters: ids.map((id) => ({ id, outbound: true, ...dates })) }));
+    writeFile(
+      path('clusters.yaml'),
+      stringify({ mesh: MESH, clusters: ids.map((id) => ({ id, outbound: true, ...dates })) }),
+    );
   await list(absent);
   const files = { 'policy.key': A.pem, 'policy.next.key': B.pem, a: A.pem, b: B.pem, c: C.pem, policy: POLICY };
   for (const [name, text] of Object.entries(files)) await writeFile(path(name), text, { mode: 0o600 });
-  const run = async (...args: readonly string[]) => runInProcess([...args, `--dir=${folder}`, `--http=${agent.address}`]);
+  const run = async (...args: readonly string[]) =>
+    runInProcess([...args, `--dir=${folder}`, `--http=${agent.address}`]);
   await agent.node.addDirectives([block(A, 'mallory', { subjects: ['id-7'], since: 5 }, 1_000)]);
   return {
     agent,
@@ -142,7 +146,8 @@ test('policy rotate: after exit 3 the folder signs with the next key, and a repe
 
 test('policy rotate: a second rotation keeps both old keys retired, and one back leaves only the first in use', async () => {
   const { agent, path, rotate, blockWith } = await startRotation();
-  const codes = async (user: string) => Promise.all(['a', 'b', 'c'].map(async (key) => (await blockWith(key, user)).code));
+  const codes = async (user: string) =>
+    Promise.all(['a', 'b', 'c'].map(async (key) => (await blockWith(key, user)).code));
   await rotate();
   await writeFile(path('policy.next.key'), C.pem);
   expect(await rotate()).toMatchObject({ code: 0 });
@@ -215,8 +220,16 @@ test('policy rotate --reviewed: signs the file whole and nothing of the thief, w
 
 test.for<[string, (lists: Record<string, object[]>) => unknown, RegExp]>([
   ['a missing list', (lists) => delete lists['readmissions'], /readmissions: .*status -o yaml/],
-  ['a misspelt key', (lists) => Object.assign(lists['blocks']?.[0] ?? {}, { subject: 'x' }), /line \d+: blocks.0: .*subject/],
-  ['an entry in two lists', (lists) => lists['unblocks']?.push({ ...lists['blocks']?.[0] }), /"mallory" has two entries/],
+  [
+    'a misspelt key',
+    (lists) => Object.assign(lists['blocks']?.[0] ?? {}, { subject: 'x' }),
+    /line \d+: blocks.0: .*subject/,
+  ],
+  [
+    'an entry in two lists',
+    (lists) => lists['unblocks']?.push({ ...lists['blocks']?.[0] }),
+    /"mallory" has two entries/,
+  ],
   ['a readmission without a time', (lists) => lists['readmissions']?.push({ id: 'lab' }), /readmissions.0.from/],
   ['another mesh', (lists) => Object.assign(lists, { mesh: 'other' }), /of the mesh "other"/],
 ])('policy rotate --reviewed: sends nothing of a file with %s', async ([, change, message]) => {

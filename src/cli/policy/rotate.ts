@@ -80,7 +80,11 @@ export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
   });
 }
 
-async function oldKeys({ folder, key, directives }: WayIn, named: readonly string[], isStolen: boolean): Promise<OldKeys> {
+async function oldKeys(
+  { folder, key, directives }: WayIn,
+  named: readonly string[],
+  isStolen: boolean,
+): Promise<OldKeys> {
   const own = publicKeyOf(key);
   const read = async (name: string) => (folder === undefined ? undefined : keyIn(join(folder, name)));
   const [current, next] = await Promise.all([read(POLICY_KEY), read(NEXT_POLICY_KEY)]);
