@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { type PolicyState, shortKey } from '../base/metadata.ts';
+import { type ClusterSettings, type PolicyState, shortKey } from '../base/metadata.ts';
 import { ok, type Result } from '../base/result.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import { given } from '../config/read.ts';
@@ -27,6 +27,8 @@ interface AgentPolicyOptions extends ReportTrust {
   readonly config: EffectiveConfig;
   /** `policy.keys` of the last valid configuration. */
   readonly keys: () => readonly string[];
+  /** `cluster.labels` of the last valid configuration. Default: those at the start. */
+  readonly labels?: () => ClusterSettings['labels'];
   readonly metrics: Pick<Metrics, 'directives' | 'policyLagging'>;
   readonly logger: Logger;
 }
@@ -42,7 +44,7 @@ export class AgentPolicy {
   #isStopped = false;
 
   constructor(options: AgentPolicyOptions) {
-    const { node, config, keys } = options;
+    const { node, config, keys, labels = () => config.cluster.labels } = options;
     this.#options = options;
     this.#feed = new DirectiveFeed(keys());
     this.port = {
@@ -55,6 +57,7 @@ export class AgentPolicy {
       },
       checksum: () => node.directives.checksum,
       feed: this.#feed,
+      state: () => ({ labels: node.metadata.labels, configuredLabels: labels(), isRevoked: node.isRevokedByPeers }),
       report: async (text) => this.#take(text),
     };
     node.onDirectives(() => this.update());
@@ -118,6 +121,12 @@ export class AgentPolicy {
     // Users may reach any process, so one that lags decides.
     const enforced = (reports.find((report) => report.enforced !== held) ?? reports[0])?.enforced;
     const problem = reports.find((report) => report.problem !== undefined)?.problem;
-    return { keys: keys.map(shortKey), held, ...given({ enforced, problem }) };
+    const matchesAliases = enforced !== undefined && reports.every((report) => report.matchesAliases === true);
+    return {
+      keys: keys.map(shortKey),
+      held,
+      ...given({ enforced, problem }),
+      ...(matchesAliases && { matchesAliases }),
+    };
   }
 }

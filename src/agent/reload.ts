@@ -21,6 +21,8 @@ export interface Reload {
   warnings(): readonly string[];
   /** `cluster.apiEndpoint` of the last valid configuration. */
   readonly apiEndpoint: () => string;
+  /** `cluster.labels` of the last valid configuration. */
+  readonly labels: () => ClusterSettings['labels'];
   /** `gossip.tls.ca` of the last valid configuration. */
   readonly meshCa: () => string | undefined;
   /** `policy.keys` of the last valid configuration. */
@@ -72,6 +74,7 @@ export function createReload({ node, logger, metrics, started }: ReloadOptions):
   return {
     run,
     apiEndpoint: () => last.cluster.apiEndpoint,
+    labels: () => last.cluster.labels,
     meshCa: () => last.gossip.tls.ca,
     policyKeys: () => last.policy.keys,
     warnings: () => refused.slice(0, 1).map((problem) => `The changed configuration is not in use: ${problem}`),

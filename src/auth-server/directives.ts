@@ -1,8 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Operator } from '../auth/operator/operator.ts';
 import { AgentSync } from '../auth/policy/agent-sync.ts';
+import { AgentWatch } from '../auth/policy/agent-watch.ts';
+import type { EffectiveSources } from '../auth/policy/effective.ts';
 import type { HeldDirectives } from '../auth/policy/held.ts';
-import { DirectiveStorage, type FormerPolicy } from '../auth/policy/storage.ts';
-import { MAX_API_MESSAGE_BYTES } from '../base/metadata.ts';
+import { DirectiveStorage } from '../auth/policy/storage.ts';
+import { toApiMessage } from '../base/metadata.ts';
+import type { AuthConfig } from '../config/auth.ts';
 import { given } from '../config/read.ts';
 import { agentClient } from '../gateway/agent.ts';
 import { LeasedReport, type ReportOptions } from '../gateway/leased-report.ts';
@@ -13,16 +17,18 @@ import { FEED_WAIT_MS, POLICY_REPORT_PATH, type PolicyReport, signPolicyReport }
 
 /** How long the last write and the last report may take at a shutdown. */
 const STOP_MS = 1_000;
+const AGENT_TIMEOUT_MS = 5_000;
 
-type Enforcement = Pick<PolicyReport, 'enforced' | 'problem' | 'hasStopped'>;
+type Enforcement = Pick<PolicyReport, 'enforced' | 'problem' | 'matchesAliases' | 'hasStopped'>;
 
 interface DirectivesOptions extends ReportOptions {
+  readonly config: Pick<AuthConfig, 'agent' | 'nodeId'>;
   readonly held: HeldDirectives;
   readonly api: KubernetesApi;
   /** Signs the reports. Undefined in a mesh without certificates. */
   readonly certificate: () => Certificate | undefined;
-  /** With the reason if the latest policy is not in force. */
-  readonly policy: FormerPolicy & { readonly problem: string | undefined };
+  readonly policy: EffectiveSources;
+  readonly operator: Pick<Operator, 'enforcement' | 'onPass'>;
 }
 
 interface KeptDirectives {
@@ -36,9 +42,10 @@ interface KeptDirectives {
 
 /** Wires the directives of an auth server to its cluster and its agent, and reports what it enforces. */
 export function keepDirectives(options: DirectivesOptions): KeptDirectives {
-  const { held, config, certificate, policy, logger, ended } = options;
+  const { held, config, certificate, policy, operator, logger, ended } = options;
   const hasKeys = (): boolean => held.trust.keys.length > 0;
   let hasStopped = false;
+  let enforced: string | undefined;
   const report = new LeasedReport<Enforcement | undefined>(options, {
     path: POLICY_REPORT_PATH,
     subject: 'the policy',
@@ -50,15 +57,23 @@ export function keepDirectives(options: DirectivesOptions): KeptDirectives {
       return whole && (signer === undefined ? JSON.stringify(whole) : signPolicyReport(whole, signer));
     },
   });
-  const problems = (): readonly string[] =>
-    hasKeys() ? [storage.problem, sync.problem].filter((problem) => problem !== undefined) : [];
+  const problems = (): readonly string[] => {
+    const { undeleted } = operator.enforcement;
+    return [
+      undeleted && `access that has ended may still work, because a deletion fails: ${undeleted}`,
+      ...(hasKeys() ? [storage.problem, sync.problem, agent.problem] : []),
+    ].filter((problem) => problem !== undefined);
+  };
 
   const review = (): void => {
     // The agent and its peers are then the only source.
     if (storage.lacksRights && sync.hasAll) held.markLoaded();
-    const problem = (policy.problem ?? problems()[0])?.replaceAll(/[^\x20-\x7e]/g, '?');
-    const state = given({ enforced: storage.stored, problem: problem?.slice(0, MAX_API_MESSAGE_BYTES) });
-    report.set(hasKeys() ? { ...state, ...(hasStopped ? { hasStopped } : {}) } : undefined);
+    const { checksum, unread } = operator.enforcement;
+    // Commands say "In force" as soon as they see the checksum, so it waits until no problem can follow.
+    if (checksum === storage.stored && agent.difference === undefined) enforced = checksum;
+    const cause = policy.problem ?? problems()[0] ?? (unread && `no session can be ended: ${unread}`);
+    const state = given({ enforced, problem: cause && toApiMessage(cause) });
+    report.set(hasKeys() ? { ...state, matchesAliases: true, ...(hasStopped ? { hasStopped } : {}) } : undefined);
   };
   const storage = new DirectiveStorage({ ...options, former: policy, passed: review });
   const sync = new AgentSync({
@@ -66,9 +81,13 @@ export function keepDirectives(options: DirectivesOptions): KeptDirectives {
     send: agentClient(config.agent, ended, FEED_WAIT_MS + 5_000),
     polled: (isNewAgent) => {
       review();
-      if (isNewAgent) report.renew();
+      if (!isNewAgent) return;
+      report.renew();
+      void agent.look();
     },
   });
+  const send = agentClient(config.agent, ended, AGENT_TIMEOUT_MS);
+  const agent = new AgentWatch({ own: config.nodeId, send, policy, hasKeys, polled: review, logger, ended });
   const wake = (): void => {
     storage.wake();
     sync.wake();
@@ -79,10 +98,12 @@ export function keepDirectives(options: DirectivesOptions): KeptDirectives {
         logDirectives(logger, 'auth server', added, held.current.checksum);
         wake();
       });
+      operator.onPass(review);
       wake();
+      void agent.follow();
     },
     get warnings() {
-      return problems();
+      return [agent.revocation, ...problems()].filter((warning) => warning !== undefined);
     },
     stop: async () => {
       hasStopped = true;

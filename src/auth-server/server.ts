@@ -7,6 +7,7 @@ import { IdentitySources } from '../auth/identity/identity.ts';
 import { usersFileFor } from '../auth/identity/users-file.ts';
 import { ImpersonationHeaders } from '../auth/impersonation/headers.ts';
 import { checkAdmission } from '../auth/operator/admission.ts';
+import { CreationCheck } from '../auth/operator/creation-check.ts';
 import { Operator } from '../auth/operator/operator.ts';
 import { HEADLAMP_PATH } from '../auth/paths.ts';
 import { EffectiveSources } from '../auth/policy/effective.ts';
@@ -35,6 +36,7 @@ import type { ServerMetrics } from '../observability/server-metrics.ts';
 import { createAuthApp } from './app.ts';
 import { openDialBack } from './dial-back.ts';
 import { keepDirectives } from './directives.ts';
+import { MeshCaCheck } from './mesh-ca.ts';
 import { openPublicCertificate } from './public-certificate.ts';
 import { reportSignIn } from './sign-in-report.ts';
 
@@ -90,7 +92,9 @@ export class AuthServer {
     const blocks = new Blocks(held);
     const current = { ...config, revoked };
 
-    const store = new SessionStore(api);
+    const isReady = (): boolean => operator.isReady;
+    const creation = new CreationCheck({ api, settings: config, isReady, logger, ended: ended.signal });
+    const store = new SessionStore(creation.observedApi);
     const sessions: Sessions = new Sessions(
       store,
       () => operator.wake(),
@@ -107,6 +111,7 @@ export class AuthServer {
       settings: config,
       logger,
       admission: async () => checkAdmission(api, config),
+      directives: () => (held.isLoaded ? held.current.checksum : undefined),
     });
     const watch = new SessionWatch(store, sources);
     for (const rules of [effective, blocks]) {
@@ -127,12 +132,14 @@ export class AuthServer {
       api,
       certificate: () => (config.meshCa === undefined ? undefined : certificate?.current),
       policy: effective,
+      operator,
     });
     const paths = { config: current, fetchMemberlist, certificate: () => certificate?.current, relay: dialBack.relay };
     const allWarnings = (): readonly string[] => [
       ...[
-        operator,
+        creation,
         directives,
+        operator,
         users,
         effective,
         revoked,
@@ -196,6 +203,7 @@ export class AuthServer {
     const address = await listen(app, config.bind);
     certificate?.serve(app.server as never);
     operator.wake();
+    creation.start();
     dialBack.start();
     directives.start();
     reportSignIn({
@@ -206,10 +214,12 @@ export class AuthServer {
         operator.cause ??
         (held.isLoaded ? undefined : (directives.warnings[0] ?? 'it has not read the stored directives yet')) ??
         revoked.warnings[0] ??
+        creation.warnings[0] ??
         dialBack.links?.warnings[0] ??
         effective.obstacle,
       warnings: allWarnings,
     });
+    const meshCa = new MeshCaCheck(config.meshCa, logger);
     return new AuthServer({
       address,
       stop: async () => {
@@ -217,6 +227,7 @@ export class AuthServer {
         await directives.stop();
         const stopped = operator.stop();
         users?.close();
+        meshCa.close();
         certificate?.close();
         publicCertificate?.source.close();
         ended.abort();
@@ -225,6 +236,7 @@ export class AuthServer {
       reload: (changed) => {
         Object.assign(current, changed);
         effective.setLabels(changed.labels);
+        meshCa.configure(changed.meshCa);
         held.setKeys(changed.policy.keys);
         if (changed.tls !== undefined) void certificate?.configure(changed.tls);
         if (changed.publicTls !== undefined) void publicCertificate?.source.configure(changed.publicTls);

@@ -7,6 +7,7 @@ import { DIRECTIVE_JSON } from './json.ts';
 /** With `?after=CURSOR` it waits for a change. */
 export const FEED_PATH = '/api/v1alpha1/local/directives';
 export const POLICY_REPORT_PATH = '/api/v1alpha1/local/policy';
+export const AGENT_STATE_PATH = '/api/v1alpha1/local/state';
 
 /** The longest wait for a change. */
 export const FEED_WAIT_MS = 20_000;
@@ -23,9 +24,24 @@ export const FEED_PAGE = z.object({
   keys: z.array(z.string()),
 });
 
+const LABELS = z.record(z.string(), z.string());
+
+/** Only `labels` is required, so that the metadata of an agent of ae4f214 fit too. */
+export const AGENT_STATE = z.object({
+  /** Those in the memberlist, which may have been changed over HTTP. */
+  labels: LABELS,
+  configuredLabels: LABELS.optional(),
+  /** Whether peers refuse the agent as revoked. */
+  isRevoked: z.boolean().optional(),
+});
+
+export type AgentState = z.infer<typeof AGENT_STATE>;
+
 export const POLICY_REPORT = z.object({
   enforced: z.string().regex(CHECKSUM).optional(),
   problem: z.string().refine(isApiMessage).optional(),
+  /** Whether blocks match keys and claims too. Absent from ae4f214. */
+  matchesAliases: z.boolean().optional(),
   /** The last report of a process, which ends its lease. */
   hasStopped: z.boolean().optional(),
   /** As in a report on tunnels. */

@@ -36,7 +36,9 @@ export class FakeCluster implements KubernetesApi {
   /** It has the manifest of a release without directives. */
   lacksDirectiveSets = false;
   /** Refuses any request, also a dry run. */
-  refuse: ((request: Pick<Request, 'path'> & { readonly body: unknown }) => KubernetesProblem | undefined) | undefined;
+  refuse:
+    | ((request: Pick<Request, 'method' | 'path'> & { readonly body: unknown }) => KubernetesProblem | undefined)
+    | undefined;
   #changes = 0;
   #requests = 0;
 
@@ -72,11 +74,11 @@ export class FakeCluster implements KubernetesApi {
     this.#requests += 1;
     for (let turn = 0; turn < (this.#requests * 31) % 7; turn += 1) await Promise.resolve();
     if (this.isDown) return err({ message: 'connection refused' });
-    const refusal = this.refuse?.({ path, body });
+    const refusal = this.refuse?.({ method, path, body });
     if (refusal !== undefined) return err(refusal);
     const [place = '', query = ''] = path.split('?', 2);
     if (query === 'dryRun=All') {
-      const isRefused = (body as Body).metadata['name'] === 'no-session';
+      const isRefused = (body as Partial<Body>).metadata?.['name'] === 'no-session';
       return isRefused ? err({ status: 403, message: `refused by ${this.policy}` }) : ok(body);
     }
     if (this.lacksDirectiveSets && place.includes('/directivesets')) return err({ status: 403, message: 'forbidden' });

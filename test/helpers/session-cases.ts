@@ -40,6 +40,7 @@ interface ReplicaOptions {
   readonly admission?: () => ReturnType<typeof checkAdmission>;
   /** Default: everything stays granted. */
   readonly sources?: Rules['sources'];
+  readonly directives?: () => string;
 }
 
 /** An auth server whose operator does nothing by itself. */
@@ -61,6 +62,7 @@ export class Replica {
       store: this.store,
       sources,
       settings,
+      directives: options.directives ?? (() => undefined),
       logger: createLogger({ level: 'silent', format: 'json' }, { write: () => undefined }),
       admission:
         options.admission ?? (async () => (options.settings === undefined ? checkAdmission(api) : ok(fitting))),

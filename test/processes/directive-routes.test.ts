@@ -142,7 +142,7 @@ describe('an auth server and its agent', () => {
     await send(auth, sign('a'));
     await send(agent, sign('b'));
     const both = checksumOf(sign('a'), sign('b'));
-    const published = { keys: [shortKey(publicKey)], held: both, enforced: both };
+    const published = { keys: [shortKey(publicKey)], held: both, enforced: both, matchesAliases: true };
     await soon(() => agent.node.observations.policy).toEqual(published);
     expect([agent.codes, auth.codes]).toEqual(Array(2).fill(expect.arrayContaining(['DIRECTIVE_ADDED'])));
     expect((await fetch(agent.url + DIRECTIVES_PATH)).status).toBe(401);
@@ -189,6 +189,40 @@ describe('an auth server and its agent', () => {
       held: checksumOf(sign('a')),
       problem,
     });
+  });
+
+  it('report a label that only the agent has as a problem', async () => {
+    const agent = await startAgent(KEYS, { label: ['env=prod'] });
+    const auth = await startAuthServer(KEYS, new FakeCluster(), agent.url);
+    const problem = expect.stringMatching(/^agent and auth server have different labels: .*see env/);
+    await soon(() => agent.node.observations.policy).toMatchObject({ problem });
+    expect(await readiness(auth)).toEqual({ status: 'ready', warnings: [problem] });
+    await auth.stop();
+    await startAuthServer(KEYS, new FakeCluster(), agent.url, { label: ['env=prod'] });
+    await soon(() => agent.node.observations.policy?.problem).toBeUndefined();
+  });
+
+  it('report a label that was set over HTTP once the policy selects by it', async () => {
+    const { agent } = await startCluster();
+    agent.node.setMetadata({ ...agent.node.metadata, labels: { env: 'prod' } });
+    const grants = [{ role: 'view', period: '1h', clusters: 'env!=prod' }];
+    const content = Buffer.from(JSON.stringify({ rules: [{ when: { groups: 'dev' }, grants }] }));
+    await send(agent, signDirective({ kind: 'policy', name: '', version: 1, content }, MESH, KEY));
+    await soon(() => agent.node.observations.policy?.problem).toContain('the policy would select differently');
+  });
+
+  it('report no directives as enforced while the sessions cannot be read', async () => {
+    const { agent, cluster } = await startCluster();
+    await soon(() => agent.node.observations.policy?.enforced).toBe(checksumOf());
+    cluster.refuse = ({ path }) => (path.includes('/signins') ? { status: 500, message: 'no storage' } : undefined);
+    await send(agent, sign('a'));
+    await soon(() => agent.node.observations.policy).toMatchObject({
+      held: checksumOf(sign('a')),
+      enforced: checksumOf(),
+      problem: 'no session can be ended: no storage',
+    });
+    cluster.refuse = undefined;
+    await soon(() => agent.node.observations.policy?.enforced).toBe(checksumOf(sign('a')));
   });
 
   it('fetch the directives of a key that a reload adds', async () => {

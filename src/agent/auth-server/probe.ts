@@ -14,8 +14,8 @@ const READINESS = z.object({
   warnings: z.array(z.string()).default([]),
 });
 
-/** A released auth server stays ready with these warnings, although nobody can sign in. */
-const OBSTACLE = /^(?:no link to a relay|this cluster is revoked|the identity provider )/i;
+/** An auth server stays ready with these warnings, although nobody can sign in. */
+const OBSTACLE = /^(?:no link to a relay|this cluster is revoked|the identity provider |no session can be created)/i;
 
 export type AuthFinding = Pick<AuthServerHealth, 'status' | 'message'>;
 

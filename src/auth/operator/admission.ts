@@ -20,16 +20,17 @@ const OLD_POLICY = `the admission policy ${POLICY} is that of an earlier release
 const OLD_DEFINITION =
   'the definition of SignIn is that of an earlier release, so a session has only one grant, and neither an elevation nor impersonation';
 
-const SPEC = {
+/** Of the `SignIn` in dry runs. */
+export const CHECK_SPEC = {
   source: 'check',
   subject: 'check',
   username: 'check',
   role: 'view',
   period: '10m',
   requestedAt: '1970-01-01T00:00:00Z',
-  // An earlier definition prunes this field, and all others that came with it.
-  reason: 'check',
 };
+/** An earlier definition prunes the reason, and all other fields that came with it. */
+const SPEC = { ...CHECK_SPEC, reason: 'check' };
 const WITH_REASON = z.object({ spec: z.object({ reason: z.string() }) });
 
 /** An admission policy that is in force. */

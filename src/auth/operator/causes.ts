@@ -1,4 +1,5 @@
-/** Turns the API server's refusal of a binding into a short cause with its remedy. */
+/** Turns the API server's refusals into short causes. */
+import type { KubernetesProblem } from '../../kubernetes/client.ts';
 import type { Binding } from '../sessions/bindings.ts';
 
 /** Clients show 240 characters of a message, and one that has a cause also names the role twice. */
@@ -20,6 +21,16 @@ export function causeOf(message: string, { namespace }: Pick<Binding, 'namespace
   }
   if (/is attempting to grant|the auth server grants (?:this role only|only the roles)/.test(message))
     return ROLE_REFUSED;
-  // The name differs between sessions.
+  return withoutNames(message);
+}
+
+/** For `/readyz` and the memberlist: it has no addresses, and stays the same while the failure lasts. The log has the whole message. */
+export function briefCause({ status, message }: KubernetesProblem): string {
+  if (status === undefined) return 'the API server does not respond, or waits for an admission webhook';
+  return /failed calling webhook "[^"]+"/.exec(message)?.[0] ?? withoutNames(message);
+}
+
+/** Removes the address of the API server, and the name that differs between sessions. */
+function withoutNames(message: string): string {
   return message.replace(/^\S+ answers \d+: /, '').replaceAll(/ "signin-[0-9a-f]{32}"/g, '');
 }

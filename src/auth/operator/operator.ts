@@ -1,20 +1,19 @@
 import type { Logger } from 'pino';
 import { type Answered, CONFLICT, isTemporary, type KubernetesProblem } from '../../kubernetes/client.ts';
 import type { SessionSettings } from '../sessions/draft.ts';
-import { isAccount, objectsOf, pathOf } from '../sessions/objects.ts';
 import type { SignIn } from '../sessions/sign-in.ts';
-import type { FoundObject, SessionStore } from '../sessions/store.ts';
+import type { SessionStore } from '../sessions/store.ts';
 import { type Admission, obstacleIn } from './admission.ts';
+import { briefCause } from './causes.ts';
 import { MarkerCleanup } from './marker-cleanup.ts';
 import { Provisioner } from './provisioner.ts';
-import { EXPIRED, judge, type Rules, type Verdict } from './verdicts.ts';
+import { Removal } from './removal.ts';
+import { EXPIRED, judge, LOST_ACCESS, type Rules } from './verdicts.ts';
 
 /** Time between two passes. */
 const LOOK_MS = 30_000;
 /** Least time between two passes that nobody has asked for. */
 const SOON_MS = 1_000;
-/** How long a pass may delete bindings without an account. */
-const REMOVAL_MS = 1_000;
 /** Time until the next pass after a problem. */
 const RETRY_MS = 5_000;
 
@@ -28,6 +27,18 @@ interface OperatorOptions {
    * up` would stop the agent too.
    */
   readonly admission: () => Answered<Admission>;
+  /** The checksum of the directives that the sources obey now; undefined until those are loaded. */
+  readonly directives?: () => string | undefined;
+}
+
+/** Whether the sessions in the cluster have only the access that the rules allow. Everybody may read the causes. */
+export interface Enforcement {
+  /** Of the last directives for which all deletions have succeeded. */
+  readonly checksum?: string | undefined;
+  /** Why a session, an account or a binding that should be gone is still there. */
+  readonly undeleted?: string | undefined;
+  /** Why the last pass could not look at the sessions. */
+  readonly unread?: string | undefined;
 }
 
 /**
@@ -41,6 +52,9 @@ export class Operator {
   readonly #markers: MarkerCleanup;
   readonly #logger: Logger;
   readonly #admission: OperatorOptions['admission'];
+  readonly #directives: () => string | undefined;
+  readonly #listeners = new Set<() => void>();
+  #enforcement: Enforcement = {};
   /** Undefined until the admission policy was found. */
   #admitted: Admission | undefined;
   /** Whether the last pass could read the sessions. */
@@ -52,12 +66,13 @@ export class Operator {
   #reported = '';
   #obstacle: string | undefined;
 
-  constructor({ store, sources, settings = {}, logger, admission }: OperatorOptions) {
+  constructor({ store, sources, settings = {}, logger, admission, directives = () => undefined }: OperatorOptions) {
     this.#store = store;
     this.#rules = { sources, settings };
     this.#markers = new MarkerCleanup(store);
     this.#logger = logger;
     this.#admission = admission;
+    this.#directives = directives;
   }
 
   /** Whether the admission policy was found, so that people can sign in. */
@@ -83,6 +98,15 @@ export class Operator {
   /** False if the cluster is known to lack the rights or the admission policy for impersonation. */
   get canImpersonate(): boolean {
     return this.#admitted?.allowsImpersonation ?? true;
+  }
+
+  get enforcement(): Enforcement {
+    return this.#enforcement;
+  }
+
+  /** Calls a listener whenever a pass has renewed {@link enforcement}. */
+  onPass(listener: () => void): void {
+    this.#listeners.add(listener);
   }
 
   /** Starts a pass now, or after the present one. */
@@ -117,69 +141,82 @@ export class Operator {
    * @returns the time until the next pass is due, in milliseconds
    */
   async pass(): Promise<number> {
+    // Before the lists: a session that begins later is not in them.
+    const checksum = this.#directives();
     const refusal = await this.#checkAdmission();
-    if (refusal !== undefined) return this.#report(refusal);
+    if (refusal !== undefined) return this.#giveUp(refusal);
     // First the objects: whatever has no session in the later list has lost it, and is not about to get it.
     const objects = await this.#store.objects({ withRoles: this.#admitted?.allowsImpersonation === true });
     const listed = objects.ok ? await this.#store.signIns() : objects;
     this.#hasListed = listed.ok;
-    if (!objects.ok || !listed.ok) return this.#report(listed.ok ? undefined : listed.error);
+    if (!objects.ok) return this.#giveUp(objects.error);
+    if (!listed.ok) return this.#giveUp(listed.error);
 
+    const verdicts = judge(listed.value, { ...this.#rules, now: this.#store.now });
+    const live = verdicts.filter(({ reasonToEnd }) => reasonToEnd === undefined);
+    const removal = new Removal(this.#store, objects.value);
+    for (const { signIn, reasonToEnd } of verdicts) {
+      if (reasonToEnd === undefined) removal.keep(signIn);
+      else await this.#remove(signIn, reasonToEnd, removal);
+    }
+    await removal.removeAccounts();
+    const provisioner = new Provisioner(this.#store, this.#logger, objects.value, this.canImpersonate);
     let problem: KubernetesProblem | undefined;
     let next = LOOK_MS;
-    const live: Verdict[] = [];
-    const owned = new Set<string>();
-    for (const verdict of judge(listed.value, { ...this.#rules, now: this.#store.now })) {
-      const { signIn, reasonToEnd } = verdict;
-      if (reasonToEnd === undefined) live.push(verdict);
-      else {
-        // This comes before the deletion of the objects, because it decides the race with a renewal.
-        const ended = await this.#end(signIn, reasonToEnd);
-        if (ended.ok) continue;
-        if (ended.error.status !== CONFLICT) {
-          problem = ended.error;
-          continue;
-        }
-        next = SOON_MS;
-      }
-      for (const object of objectsOf(signIn)) owned.add(pathOf(object));
-    }
-
-    const unwanted = objects.value.filter(({ path }) => !owned.has(path));
-    const remove = async (object: FoundObject): Promise<void> => {
-      const deleted = await this.#store.delete(object);
-      if (!deleted.ok) problem = deleted.error;
-    };
-    // With their accounts, all tokens of a session end. Only auth servers can create accounts that look like these.
-    for (const object of unwanted.filter(isAccount)) await remove(object);
-    const provisioner = new Provisioner(this.#store, this.#logger, objects.value, this.canImpersonate);
     for (const verdict of live) {
       const withdrawn = await provisioner.withdraw(verdict);
-      if (withdrawn.ok) problem = (await provisioner.provide(verdict)) ?? problem;
-      else if (isTemporary(withdrawn.error) || withdrawn.error.status === CONFLICT) problem = withdrawn.error;
-      else {
-        // The binding would outlast its grant. Without the account it gives nobody a role.
-        await this.#end(verdict.signIn, 'a binding can not be deleted');
-        problem = withdrawn.error;
-        next = SOON_MS;
+      if (withdrawn.ok) {
+        problem = (await provisioner.provide(verdict)) ?? problem;
+        continue;
       }
+      removal.fail(withdrawn.error);
+      if (isTemporary(withdrawn.error) || withdrawn.error.status === CONFLICT) continue;
+      // The binding would outlast its grant. Without the account it gives nobody a role.
+      await this.#end(verdict.signIn, 'a binding can not be deleted');
+      next = SOON_MS;
     }
     // Somebody may have applied the manifest for other settings.
     if (provisioner.hasNewRoleRefusal && this.warnings.length === 0) await this.#admit();
-    // The bindings that are left give nobody a role. Administrators of a namespace can create any number that look like them.
-    const removesUntil = performance.now() + REMOVAL_MS;
-    for (const object of unwanted.filter((each) => !isAccount(each))) {
-      if (this.#isWoken || performance.now() > removesUntil) {
-        next = Math.min(next, RETRY_MS);
-        break;
-      }
-      await remove(object);
-    }
-    problem = (await this.#markers.sweep(() => this.#isWoken || this.#isStopped)) ?? problem;
+    await removal.removeRest(() => this.#isWoken);
+    this.#conclude(checksum, removal);
+    if (!removal.isFinished) next = Math.min(next, RETRY_MS);
+    if (removal.hasConflict) next = SOON_MS;
+    problem = (await this.#markers.sweep(() => this.#isWoken || this.#isStopped)) ?? removal.problem ?? problem;
     for (const { kept } of live) {
       for (const { endsAt } of kept) next = Math.min(next, Math.max(SOON_MS, endsAt - this.#store.now));
     }
     return Math.min(next, this.#report(problem));
+  }
+
+  async #remove(signIn: SignIn, reason: string, removal: Removal): Promise<void> {
+    // Only the `SignIn` names the user, so it stays while the tokens of somebody who has lost access work.
+    if (LOST_ACCESS.has(reason) && !(await removal.removeSession(signIn))) return;
+    // Otherwise this comes first, because it decides the race with a renewal.
+    const ended = await this.#end(signIn, reason);
+    if (ended.ok) return;
+    removal.fail(ended.error);
+    if (ended.error.status === CONFLICT) removal.keep(signIn);
+  }
+
+  #conclude(checksum: string | undefined, { failure, hasConflict, isFinished }: Removal): void {
+    const former = this.#enforcement;
+    // A pass that has not tried every deletion may have left out the one that fails.
+    const kept = hasConflict || !isFinished ? former.undeleted : undefined;
+    const undeleted = failure === undefined ? kept : briefCause(failure);
+    const isEnforced = undeleted === undefined && !hasConflict;
+    this.#enforcement = { checksum: isEnforced ? checksum : former.checksum, undeleted };
+    this.#notify();
+  }
+
+  /** For a pass that cannot look at the sessions. */
+  #giveUp(problem: KubernetesProblem): number {
+    this.#enforcement = { ...this.#enforcement, unread: this.#obstacle ?? briefCause(problem) };
+    this.#notify();
+    return this.#report(problem);
+  }
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener();
   }
 
   /** @returns a problem until the admission policy was found once */

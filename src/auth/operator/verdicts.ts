@@ -12,6 +12,10 @@ export const MAX_SESSIONS_OF_USER = 64;
 /** Counted apart, because a CI matrix has up to this many jobs with one key. */
 const MAX_KEY_SESSIONS_OF_USER = 256;
 export const EXPIRED = 'expired';
+const BLOCKED = 'blocked';
+const NOT_GRANTED = 'no longer granted';
+/** The reasons to end a session for which its user can neither renew nor use it. */
+export const LOST_ACCESS: ReadonlySet<string> = new Set([BLOCKED, NOT_GRANTED]);
 
 export interface Rules {
   readonly sources: Pick<IdentitySources, 'isGranted' | 'personOf'> & Partial<Pick<IdentitySources, 'isBlocked'>>;
@@ -53,12 +57,12 @@ function verdictOn(signIn: SignIn, rules: Rules): Verdict {
   const { sources, settings, now } = rules;
   const { metadata, spec } = signIn;
   if (metadata.deletionTimestamp !== undefined) return ended(signIn, 'deleted');
-  if (sources.isBlocked?.(signIn) === true) return ended(signIn, 'blocked');
+  if (sources.isBlocked?.(signIn) === true) return ended(signIn, BLOCKED);
   if (endOf(spec) <= now) return ended(signIn, EXPIRED);
   // Each question goes through all rules, so the usual case asks only one.
   const hasAll = sources.isGranted(withOnly(signIn, runningBindings(spec, now)));
   // Without claims, the sources can only say that somebody has a grant.
-  if (!hasAll && loginOf(signIn).claims === undefined) return ended(signIn, 'no longer granted');
+  if (!hasAll && loginOf(signIn).claims === undefined) return ended(signIn, NOT_GRANTED);
   const causeOf = (binding: Binding): string | undefined => {
     const { role, namespace, endsAt } = binding;
     if (endsAt <= now) return ENDED;
@@ -73,7 +77,7 @@ function verdictOn(signIn: SignIn, rules: Rules): Verdict {
     if (cause === undefined) kept.push(binding);
     else withdrawn.set(binding, cause);
   }
-  if (kept.length === 0) return ended(signIn, 'no longer granted');
+  if (kept.length === 0) return ended(signIn, NOT_GRANTED);
   return mayImpersonate(signIn, rules)
     ? { signIn, reasonToEnd: undefined, kept, withdrawn }
     : ended(signIn, 'impersonation has changed');

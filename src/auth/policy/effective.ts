@@ -15,6 +15,7 @@ import { type Access, UsersFileSource } from '../identity/users-file.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { accessAt, NO_ACCESS, withUsersFile } from './effective-access.ts';
 import { type Held, PolicyInForce } from './effective-policy.ts';
+import { isInScope } from './file-scope.ts';
 import { claimWarning } from './file-warnings.ts';
 
 type Settings = Pick<AuthConfig, 'mesh' | 'nodeId' | 'oidc' | 'tailscale' | 'grantableRoles'> & {
@@ -128,6 +129,20 @@ export class EffectiveSources {
   /** Calls a listener when sessions may have lost a grant. */
   onChange(listener: () => void): void {
     this.#listeners.add(listener);
+  }
+
+  /** Those by which the policy selects this cluster. */
+  get labels(): Settings['labels'] {
+    return this.#labels;
+  }
+
+  /** Whether the same rules and grants of the policy would hold here with other labels. */
+  selectsAlike(labels: Settings['labels']): boolean {
+    const { users = [], rules = [] } = this.#policy.policy ?? {};
+    const id = this.#options.config.nodeId;
+    return [...rules, ...[...rules, ...users].flatMap(({ grants }) => grants)].every(
+      (scope) => isInScope(scope, { id, labels }) === isInScope(scope, { id, labels: this.#labels }),
+    );
   }
 
   /** Applies the labels of a new configuration. */

@@ -6,6 +6,8 @@ const LISTED_SESSION = z.object({
   username: z.string(),
   source: z.string(),
   subject: z.string(),
+  /** The claims `email` and `sub`, or the public key, by which a block matches the user too. Absent if there are none, and from ae4f214. */
+  aliases: z.array(z.string()).readonly().optional(),
   /** Those in force. */
   grants: z.array(
     z.object({
@@ -21,7 +23,12 @@ const LISTED_SESSION = z.object({
   until: z.iso.datetime(),
 });
 
-/** The response to `GET /api/v1alpha1/sessions`. It has nothing of a login's credentials or claims. */
-export const SESSION_LIST = z.object({ cluster: z.string(), sessions: z.array(LISTED_SESSION) });
+/** The response to `GET /api/v1alpha1/sessions`. It has no secret of a login, and of its claims only the aliases. */
+export const SESSION_LIST = z.object({
+  cluster: z.string(),
+  sessions: z.array(LISTED_SESSION),
+  /** Present if tokens may work that belong to none of these sessions. */
+  problem: z.string().optional(),
+});
 
 export type ListedSession = z.infer<typeof LISTED_SESSION>;

@@ -9,7 +9,7 @@ import { type Binding, runningBindings, withOnly } from './bindings.ts';
 import { type Draft, draftSession, forReleasedDefinition, type SessionSettings, SIGN_IN_MS, specOf } from './draft.ts';
 import { LoginQuota } from './login-quota.ts';
 import { type Marker, markerName } from './markers.ts';
-import { accountOf } from './objects.ts';
+import { ACCOUNTS, accountOf, pathOf } from './objects.ts';
 import { endOf, isPresent, isShared, loginOf, nameFor, type SignIn, timestamp } from './sign-in.ts';
 import { isProvided } from './status.ts';
 import { type IssuedToken, isDefinitionOutdated, type SessionStore } from './store.ts';
@@ -117,9 +117,16 @@ export class Sessions {
     throw noLongerGranted();
   }
 
-  /** The present sessions of all users. */
-  async all(): Promise<readonly SignIn[]> {
-    return (await this.#answered(this.#store.signIns())).filter((session) => isPresent(session, this.#store.now));
+  /** The present sessions of all users, and the number of service accounts that have outlasted their sessions. */
+  async all(): Promise<{ readonly present: readonly SignIn[]; readonly leftAccounts: number }> {
+    // First the accounts, so that the session of a new one is in the later list.
+    const accounts = await this.#answered(this.#store.accounts());
+    const signIns = await this.#answered(this.#store.signIns());
+    const present = signIns.filter((session) => isPresent(session, this.#store.now));
+    const owned = new Set(present.map((session) => pathOf({ collection: ACCOUNTS, name: accountOf(session) })));
+    const leftAccounts = accounts.filter(({ path }) => !owned.has(path)).length;
+    if (leftAccounts > 0) this.#changed();
+    return { present, leftAccounts };
   }
 
   /** The present session that has stored the proof key of a login. */

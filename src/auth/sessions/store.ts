@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { ok } from '../../base/result.ts';
+import { err, ok } from '../../base/result.ts';
+import { quote } from '../../base/text.ts';
 import {
   type Answered,
   allowing,
@@ -37,6 +38,9 @@ const PAGE = 500;
 /** Otherwise the definition of an earlier release would silently drop the fields that it does not know. */
 const STRICT = '?fieldValidation=Strict';
 
+/** The API server accepts a deletion that a finalizer holds up. This status stands for that. */
+const LOCKED = 423;
+
 /** An object that belongs to a session, as it was found. */
 export interface FoundObject {
   readonly path: string;
@@ -49,6 +53,7 @@ const FOUND = z.object({
 const ANNOTATED = z.object({
   metadata: FOUND.shape.metadata.extend({ annotations: z.record(z.string(), z.string()).optional() }),
 });
+const FINALIZED = z.object({ metadata: z.object({ finalizers: z.array(z.string()) }) });
 const TOKEN = z.object({ status: z.object({ token: z.string(), expirationTimestamp: z.string() }) });
 
 export type IssuedToken = z.infer<typeof TOKEN>['status'];
@@ -104,8 +109,17 @@ export class SessionStore {
 
   /** The objects of all sessions, also of those that have ended. */
   async objects({ withRoles = false } = {}): Answered<readonly FoundObject[]> {
+    return this.#objectsIn(withRoles ? [...COLLECTIONS, CLUSTER_ROLES] : COLLECTIONS);
+  }
+
+  /** The service accounts among the {@link objects}. */
+  async accounts(): Answered<readonly FoundObject[]> {
+    return this.#objectsIn([ACCOUNTS]);
+  }
+
+  async #objectsIn(collections: readonly string[]): Answered<readonly FoundObject[]> {
     const found: FoundObject[] = [];
-    for (const collection of withRoles ? [...COLLECTIONS, CLUSTER_ROLES] : COLLECTIONS) {
+    for (const collection of collections) {
       const listed = await this.#list(collection, FOUND, `labelSelector=${encodeURIComponent(LABEL)}&`);
       if (!listed.ok) return listed;
       for (const { metadata } of listed.value.filter((each) => isName(each.metadata.name)))
@@ -119,8 +133,12 @@ export class SessionStore {
     return allowing(CONFLICT, await this.#api.send({ method: 'POST', path: collection, body }));
   }
 
+  /** Fails if a finalizer keeps the object, because Kubernetes goes on obeying it. */
   async delete({ path, uid }: FoundObject): Answered<unknown> {
-    return this.#delete(path, { uid });
+    const deleted = await this.#delete(path, { uid });
+    const [finalizer] = (deleted.ok && FINALIZED.safeParse(deleted.value).data?.metadata.finalizers) || [];
+    if (finalizer === undefined) return deleted;
+    return err({ status: LOCKED, message: `the finalizer ${quote(finalizer)} keeps an object of a session` });
   }
 
   async markers(kind: MarkerKind): Answered<readonly Marker[]> {

@@ -250,6 +250,7 @@ export class GrpcConnection {
           tls === undefined
             ? 'the mesh of the peer uses certificates, and this node has none: see --gossip-tls-cert'
             : refusedCertificate(String(reason), tls.id);
+        tls?.revocationNotices.noteRefusal(this.peer, String(reason));
         this.#socket.distrust('refused_by_peer', detail);
       } else if (String(reason) === PROXY_PROTOCOL) {
         this.abort(CAUSES.proxyProtocol);
@@ -269,6 +270,7 @@ export class GrpcConnection {
 
   #beginAll(): void {
     this.#socket.markUp();
+    this.#options.tls?.revocationNotices.noteAcceptance(this.peer);
     clearTimeout(this.#connecting);
     this.#options.up?.();
     for (const call of this.#calls) this.#begin(call);

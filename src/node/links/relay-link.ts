@@ -78,14 +78,17 @@ export class RelayLink {
       judgeFirstBytes(socket, greetingVerdict, (isAccepted, head) => {
         if (this.#isOver) return;
         clearTimeout(this.#deadline);
-        if (isAccepted) this.#options.opened(socket);
-        else this.#refused(refusalIn(head));
+        if (isAccepted) {
+          this.#options.tls.revocationNotices.noteAcceptance(this.peer?.id);
+          this.#options.opened(socket);
+        } else this.#refused(refusalIn(head));
       });
     }
   }
 
   #refused(reason: string | undefined): void {
     const cause = reason === undefined ? 'the relay does not speak HTTP/2' : LINK_REFUSALS.get(reason);
+    this.#options.tls.revocationNotices.noteRefusal(this.peer?.id, reason ?? '');
     if (cause !== undefined) this.#end(cause);
     else this.#socket.distrust('refused_by_peer', refusedCertificate(reason ?? '', this.#options.tls.id));
   }

@@ -174,6 +174,7 @@ export function setUp(options: Partial<HttpAppOptions> = {}) {
       held: () => new DirectiveSet(),
       add: async () => [],
       feed: { read: async () => ({}), end: () => undefined },
+      state: () => ({ labels: {} }),
       report: async () => undefined,
       checksum: () => new DirectiveSet().checksum,
     },

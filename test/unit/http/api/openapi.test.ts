@@ -136,6 +136,7 @@ describe('the OpenAPI document', () => {
     expect(undescribed.toSorted()).toEqual([
       'GET /',
       'GET /api/v1alpha1/local/directives',
+      'GET /api/v1alpha1/local/state',
       'GET /api/v1alpha1/try',
       'GET /login',
       'GET /members/*',
