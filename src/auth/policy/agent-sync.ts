@@ -3,10 +3,11 @@ import type { Logger } from 'pino';
 import type * as z from 'zod';
 import { type Answered, NOT_FOUND, parsed } from '../../kubernetes/client.ts';
 import type { JsonRequest } from '../../net/json-client.ts';
-import { DIRECTIVE_RESULTS, DIRECTIVES_PATH, portionsOf } from '../../policy/api.ts';
+import { DIRECTIVE_RESULTS, portionsOf } from '../../policy/api.ts';
 import { FEED_PAGE, FEED_PATH } from '../../policy/feed.ts';
 import { directiveJson } from '../../policy/json.ts';
 import { type Directive, slotOf, supersedes } from '../../store/directive.ts';
+import { handToAgent } from './handover.ts';
 import type { HeldDirectives } from './held.ts';
 
 /** Between two requests for changes, so that a burst of them leaves the agent's rate limit to the users. */
@@ -131,7 +132,7 @@ export class AgentSync {
     for (let next = this.#lacking(); next !== undefined && !ended.aborted; next = this.#lacking()) {
       const { agent, portion } = next;
       const body = { directives: portion.map(directiveJson) };
-      const sent = parsed(DIRECTIVE_RESULTS, await send({ method: 'POST', path: DIRECTIVES_PATH, body }));
+      const sent = parsed(DIRECTIVE_RESULTS, await handToAgent(send, body));
       if (sent.ok) for (const directive of portion) agent.has.set(slotOf(directive), directive);
       else await delay(RETRY_MS, undefined, { signal: ended }).catch(() => undefined);
       if (sent.ok && sent.value.results.some(({ outcome }) => outcome === 'ahead')) this.#repeatLater();

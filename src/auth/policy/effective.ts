@@ -102,12 +102,12 @@ export class EffectiveSources {
     return source === undefined || clientId === undefined ? undefined : { source, clientId };
   }
 
-  /** Why the latest policy is not in force. */
+  /** Why the latest policy is not in force, or is misread. */
   get problem(): string | undefined {
     return this.#policy.problem;
   }
 
-  /** The former policy while there is a {@link problem}. It is to be stored for {@link restore}. */
+  /** The former policy while the latest one is unusable. It is to be stored for {@link restore}. */
   get fallback(): Directive | undefined {
     return this.#policy.fallback;
   }
