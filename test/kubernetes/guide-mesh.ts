@@ -1,9 +1,10 @@
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
+import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { nodeId } from '../../src/base/brands.ts';
 import type { ListedMember } from '../../src/cli/client/agent-api.ts';
@@ -19,7 +20,9 @@ case "$1 $2" in block*|unblock*|revoke*|"policy apply"|"policy rotate") set -- "
 exec "${process.execPath}" "${PROGRAM}" "$@"
 `;
 
-export interface Ran {
+const invite = (id: string): string => `muster invite ${id} --host HOST --output ${id}.yaml`;
+
+interface Ran {
   readonly code: number | string;
   readonly stdout: string;
   readonly stderr: string;
@@ -112,7 +115,7 @@ export class GuideMesh {
   /** As {@link attempt}, for commands that must succeed. */
   async run(...args: Parameters<GuideMesh['attempt']>): Promise<Ran> {
     const ran = await this.attempt(...args);
-    expect(ran.code, `${args[0]}\n${ran.stdout}${ran.stderr}`).toBe(0);
+    assert.equal(ran.code, 0, `${args[0]}\nexits with ${ran.code}: ${ran.stdout}${ran.stderr}`);
     return ran;
   }
 
@@ -172,7 +175,10 @@ export class GuideMesh {
   async expectBlocked(who: string): Promise<void> {
     for (const { id } of this.running) {
       const login = await this.logIn(who, `--ca ${this.path(`${this.dir}/ca.crt`)}`, id);
-      expect(login, `${who} at ${id}`).toMatchObject({ code: 1, stderr: expect.stringContaining('has blocked you') });
+      assert.ok(
+        login.code === 1 && login.stderr.includes('has blocked you'),
+        `${who} at ${id}: ${JSON.stringify(login)}`,
+      );
     }
     await eventually({
       what: `kubectl fails for ${who}`,
@@ -194,10 +200,10 @@ export class GuideMesh {
       const validity = { notBefore: new Date(validFrom), notAfter: new Date(validTo) };
       const twin = await issueCertificate(authority.value, { mesh: 'acme', id: nodeId(id) }, validity);
       for (const cluster of this.running.filter((each) => each.id !== id && each.file.outbound !== true)) {
-        const where = `${id} at ${cluster.id}`;
-        expect(await cluster.gossipAs(id, gossip.tls, gossip.tls.ca), where).toMatch(/is revoked|unknown_issuer/);
+        const where = `${id} at ${cluster.id}:`;
+        assert.match(`${where} ${await cluster.gossipAs(id, gossip.tls, gossip.tls.ca)}`, /is revoked|unknown_issuer/);
         const credentials = { cert: twin.certificate, key: twin.key };
-        expect(await cluster.gossipAs(id, credentials, certificate), where).toContain('is revoked');
+        assert.match(`${where} ${await cluster.gossipAs(id, credentials, certificate)}`, /is revoked/);
       }
     }
   }
@@ -206,7 +212,6 @@ export class GuideMesh {
     this.#folder = await mkdtemp(join(tmpdir(), 'muster-guide-'));
     await Promise.all(['bin', 'clusters'].map(async (name) => mkdir(this.path('', name))));
     await writeFile(this.path('muster', 'bin'), MUSTER, { mode: 0o755 });
-    const invite = (id: string): string => `muster invite ${id} --host HOST --output ${id}.yaml`;
     await this.run(`muster init acme; ${invite('prod-eu')}`);
     const [users] = await Promise.all([
       Promise.all(names.map(async (name) => this.#newUser(name))),
