@@ -44,6 +44,11 @@ Examples:
       'write the keys to this file as a Kubernetes Secret; print Helm values without them',
     )
     .option('--secret-name <name>', 'name of that Secret; default muster-keys')
+    .option('--policy-key <key>', 'a public policy key to obey beside those in the folder; repeatable', collect)
+    .option(
+      '--drop-policy-keys',
+      'take away the other policy keys of the cluster; it discards all that they have signed',
+    )
     .addHelpText(
       'after',
       `
@@ -64,6 +69,9 @@ makes it reachable, and --relay "" allows any relay again. Invite the first
 cluster again after the other reachable ones: until then its only bootstrap peer
 is itself. If the file of --output exists, the settings that you have added to it
 stay.
+
+The command refuses to take a policy key away from a cluster, unless a key of
+"muster policy init" has replaced it as policy.key, or you give --drop-policy-keys.
 
 Examples:
   muster invite prod-eu --host muster.eu.example.com --output prod-eu.yaml

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Document, isMap, isNode, isSeq, visit } from 'yaml';
+import { type Document, isMap, isNode, isSeq, visit, type YAMLMap } from 'yaml';
 import * as z from 'zod';
 import { type NodeId, nodeId } from '../../base/brands.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -11,6 +11,7 @@ import { SETTINGS } from '../../config/settings.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml, parseYamlWithProblems } from '../../config/yaml.ts';
 import { formatHostPort, parseTarget } from '../../net/address.ts';
+import { parsePublicKey } from '../../security/user-key.ts';
 import { stringifyYaml } from '../terminal/document.ts';
 import { parseMeshName } from './flags.ts';
 
@@ -52,6 +53,8 @@ export interface InvitedCluster {
   readonly secretName?: string;
   /** Set by `muster revoke`, until `--undo`. No command sends to it, and no other cluster gets its address. */
   readonly revoked?: true;
+  /** The policy keys of its last invitation, and those that `muster policy init` has created since. No cluster gets a key from here. */
+  readonly policyKeys?: readonly string[];
 }
 
 function textShape(rule: string, isValid: (text: string) => boolean): z.ZodString {
@@ -74,7 +77,7 @@ const idShape = textShape(
 );
 
 /** False is the same as absent. */
-const switchShape = textShape('must be true or false', (text) => /^(?:true|false)$/i.test(text))
+export const switchShape = textShape('must be true or false', (text) => /^(?:true|false)$/i.test(text))
   .nullish()
   .transform((text) => (text?.toLowerCase() === 'true' ? (true as const) : undefined));
 
@@ -86,6 +89,8 @@ const relaysShape = z
   )
   .transform((ids) => [...new Set(ids)].filter((id) => id !== null).map(nodeId))
   .transform((ids) => (ids.length > 0 ? ids : undefined));
+
+export const policyKeysShape = z.array(z.string().refine((text) => parsePublicKey(text).ok));
 
 const clusterKeys = {
   id: idShape,
@@ -117,9 +122,10 @@ const clusterShape = z
     }
     const { id, address, authHost, gossipBindPort, authBindPort, noRelay, outbound, relays } = cluster;
     const { authPort = 8_443, notBefore, notAfter, secretName } = cluster;
-    // Any other value is a note of the user.
+    // ae4f214 takes other values as notes of the user, so they get only a warning (list-warnings.ts).
     const revoked = switchShape.safeParse(cluster['revoked']).data;
-    const common = { id, notBefore, notAfter, ...given({ secretName, revoked }) };
+    const policyKeys = policyKeysShape.safeParse(cluster['policyKeys']).data;
+    const common = { id, notBefore, notAfter, ...given({ secretName, revoked, policyKeys }) };
     if (outbound) {
       const misplaced = (['address', ...REACHABLE_KEYS] as const).find((key) => cluster[key] !== undefined);
       if (misplaced !== undefined) complain(misplaced, 'must not be set for an outbound cluster');
@@ -183,11 +189,12 @@ export function formatClusterList(list: ClusterList): string {
 }
 
 /**
- * Writes an invitation into the text of a list. The comments and keys that the user has added stay.
+ * Writes changed or new clusters into the text of a list. The comments and keys that the user has added stay.
  *
- * @param wanted the list with this invitation
+ * @param wanted the list with these changes
+ * @param changed the id of the cluster; default: all
  */
-export function editClusterList(text: string, wanted: ClusterList, id: string): string {
+export function editClusterList(text: string, wanted: ClusterList, changed?: string): string {
   const parsed = parseYaml(withPlainSpaces(text));
   if (!parsed.ok) return formatClusterList(wanted);
   const document: Document = parsed.value;
@@ -197,21 +204,13 @@ export function editClusterList(text: string, wanted: ClusterList, id: string): 
       if (typeof scalar.value === 'number' && String(scalar.value) !== scalar.source) scalar.value = scalar.source;
     },
   });
-  const at = wanted.clusters.findIndex((cluster) => cluster.id === id);
-  const invited = wanted.clusters[at];
   const clusters = document.get('clusters', true);
   if (isSeq(clusters)) {
-    const former = clusters.items[at];
-    if (isMap(former)) {
-      for (const key of ['address', ...OPTIONAL_KEYS] as const) if (invited?.[key] === undefined) former.delete(key);
-      if (invited?.revoked === undefined && /^true$/i.test(String(former.get('revoked')))) former.delete('revoked');
-      for (const [key, value] of Object.entries(invited ?? {})) {
-        // A new list would lose the comments of the old one.
-        const old = former.get(key);
-        if (!(isSeq(old) && isDeepStrictEqual(old.toJSON(), value))) former.set(key, value);
-      }
-    } else {
-      clusters.set(at, document.createNode(invited));
+    for (const [at, cluster] of wanted.clusters.entries()) {
+      if (changed !== undefined && cluster.id !== changed) continue;
+      const former = clusters.items[at];
+      if (isMap(former)) editCluster(former, cluster);
+      else clusters.set(at, document.createNode(cluster));
     }
     clusters.flow = false;
   } else {
@@ -221,6 +220,16 @@ export function editClusterList(text: string, wanted: ClusterList, id: string): 
   const edited = document.toString({ lineWidth: 0, verifyAliasOrder: false });
   // Through a YAML anchor, the edit could change other clusters too.
   return isDeepStrictEqual(parseClusterList(edited), ok(wanted)) ? edited : formatClusterList(wanted);
+}
+
+function editCluster(former: YAMLMap, cluster: InvitedCluster): void {
+  for (const key of ['address', ...OPTIONAL_KEYS] as const) if (cluster[key] === undefined) former.delete(key);
+  if (cluster.revoked === undefined && /^true$/i.test(String(former.get('revoked')))) former.delete('revoked');
+  for (const [key, value] of Object.entries(cluster)) {
+    // A new list would lose the comments of the old one.
+    const old = former.get(key);
+    if (!(isSeq(old) && isDeepStrictEqual(old.toJSON(), value))) former.set(key, value);
+  }
 }
 
 /** The list as one cluster may see it: without the others that are revoked. */

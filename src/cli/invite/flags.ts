@@ -8,7 +8,8 @@ import { isPlaceholder } from '../../config/place-kinds.ts';
 import { formatProblem } from '../../config/problem.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { formatHostPort, isUnspecified, parseHostPort } from '../../net/address.ts';
-import { allValid } from '../terminal/flags.ts';
+import { parsePublicKey } from '../../security/user-key.ts';
+import { allValid, eachValid } from '../terminal/flags.ts';
 
 /** The unparsed flags of `muster invite`. */
 export interface InviteFlags {
@@ -26,6 +27,8 @@ export interface InviteFlags {
   readonly days?: string;
   readonly secretFile?: string;
   readonly secretName?: string;
+  readonly policyKey?: readonly string[];
+  readonly dropPolicyKeys?: boolean;
 }
 
 export const DEFAULT_SECRET_NAME = 'muster-keys';
@@ -89,6 +92,9 @@ export interface InviteArguments extends GivenInvitation {
   /** The file that gets the configuration, in place of standard output. */
   readonly output: string | undefined;
   readonly secret: SecretTarget | undefined;
+  /** The public keys that the cluster obeys beside those of the folder. */
+  readonly furtherKeys: readonly string[];
+  readonly mayDropKeys: boolean;
 }
 
 /** A value, or one line per problem, safe to print. */
@@ -132,6 +138,11 @@ export function parseInviteFlags(id: string, flags: InviteFlags): Parsed<InviteA
     dir: ok(flags.dir),
     output: readIfGiven(FILE, '--output', flags.output === '-' ? undefined : flags.output),
     secret: readSecretTarget(flags),
+    furtherKeys: eachValid(flags.policyKey ?? [], (text) => {
+      const key = parsePublicKey(text);
+      return key.ok ? key : err(`--policy-key: ${key.error}`);
+    }),
+    mayDropKeys: ok(flags.dropPolicyKeys === true),
   });
 }
 

@@ -69,22 +69,25 @@ export async function findFolder(within: string): Promise<Result<string, string>
   return err(`must name the folder of the mesh, because several here have a ${CA_KEY}: ${names}`);
 }
 
-/**
- * The public keys of the policy keys in the folder. A folder without any is that of a mesh without a policy.
- *
- * @returns them, or an error message, safe to print
- */
-export async function readPolicyKeys(folder: string): Promise<Result<readonly string[], string>> {
-  const keys = new Set<string>();
-  for (const path of [POLICY_KEY, NEXT_POLICY_KEY].map((name) => join(folder, name))) {
+/** The public keys of `policy.key` and `policy.next.key`. A folder without either is that of a mesh without a policy. */
+export interface FolderKeys {
+  readonly present: string | undefined;
+  readonly next: string | undefined;
+}
+
+/** @returns the keys, or an error message, safe to print */
+export async function readPolicyKeys(folder: string): Promise<Result<FolderKeys, string>> {
+  const keys = new Map<string, string>();
+  for (const name of [POLICY_KEY, NEXT_POLICY_KEY]) {
+    const path = join(folder, name);
     const text = await readIfExists(path, MAX_BYTES.credentials);
     if (!text.ok) return text;
     if (text.value === undefined) continue;
     const key = parsePrivateKey(text.value);
     if (!key.ok) return err(`${printable(path)} is invalid: ${key.error}`);
-    keys.add(publicKeyOf(key.value));
+    keys.set(name, publicKeyOf(key.value));
   }
-  return ok([...keys]);
+  return ok({ present: keys.get(POLICY_KEY), next: keys.get(NEXT_POLICY_KEY) });
 }
 
 async function exists(path: string): Promise<boolean> {

@@ -14,11 +14,13 @@ import { standardOutput } from '../terminal/standard-output.ts';
 import { bootstrapNotice, keysInValuesProblem, meshNotice } from './advice.ts';
 import { editClusterList, type InvitedCluster, parseClusterList, withCluster, withoutRevoked } from './cluster-list.ts';
 import { type InviteArguments, type InviteFlags, parseInviteFlags } from './flags.ts';
-import { CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, findFolder, readPolicyKeys } from './folder.ts';
+import { CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, type FolderKeys, findFolder, readPolicyKeys } from './folder.ts';
 import { completed, listedReach, portNotices } from './invitation.ts';
+import { warnOfSlips } from './list-warnings.ts';
 import { type Membership, renderMemberConfig, renderValues } from './member-config.ts';
 import { nobodyToDialProblem, outboundNotices } from './outbound-advice.ts';
 import { withOwnSettings } from './own-settings.ts';
+import { changeOfKeys, offeredKeys } from './policy-keys.ts';
 import { renderSecret } from './secret.ts';
 import { targetProblem } from './targets.ts';
 
@@ -85,7 +87,7 @@ export async function inviteCluster(
   return whileLocked(listPath, async () => {
     const problem = await targetProblem(given, folder);
     return problem === undefined
-      ? addCluster(listPath, given, now, { ...authority.value, authorities, policyKeys: policyKeys.value })
+      ? addCluster(listPath, given, now, { ...authority.value, authorities, folderKeys: policyKeys.value })
       : err(problem);
   });
 }
@@ -95,10 +97,11 @@ async function addCluster(
   listPath: string,
   given: InviteArguments,
   now: Date,
-  authority: Authority & Pick<Membership, 'authorities' | 'policyKeys'>,
+  authority: Authority & Pick<Membership, 'authorities'> & { readonly folderKeys: FolderKeys },
 ): Promise<Result<Invited, string>> {
   const listText = await readRequired(listPath, MAX_BYTES.clusterList);
   if (!listText.ok) return listText;
+  warnOfSlips(listPath, listText.value);
   const list = parseClusterList(listText.value);
   if (!list.ok) return err(`${printable(listPath)} ${list.error}`);
 
@@ -118,32 +121,38 @@ async function addCluster(
   const issued = await issueCertificate(authority, { mesh, id }, validity);
   const host = invitation.outbound ? OWN_MACHINE : invitation.authHost;
   const auth = await issueCertificate(authority, { mesh, id, identity: AUTH_IDENTITY, host }, validity);
-  const extended = withCluster(list.value, {
+  const entry = {
     id,
     ...listedReach(invitation),
     notBefore: validity.notBefore.toISOString(),
     notAfter: validity.notAfter.toISOString(),
     ...(given.secret && { secretName: given.secret.name }),
-    ...(former?.revoked && { revoked: true }),
-  });
+    ...(former?.revoked && { revoked: former.revoked }),
+  };
+  const after = withoutRevoked(withCluster(list.value, entry), id);
+  const peers = [...new Set(after.clusters.flatMap(({ address }) => address ?? []))];
+  const { authorities, folderKeys } = authority;
+  const policyKeys = offeredKeys(folderKeys, given);
+  const membership = { mesh, peers, issued, auth, notAfter: validity.notAfter, authorities, policyKeys };
+  const { secret, output, mayDropKeys } = given;
+  const fresh = secret ? renderValues(invitation, secret, membership) : renderMemberConfig(invitation, membership);
+  const replaced = mayDropKeys ? ['policy.keys'] : [];
+  const own = output === undefined ? undefined : await withOwnSettings(fresh, output, former, replaced);
+  const config = own?.config ?? fresh;
+  const keys = changeOfKeys(folderKeys, given, { listed: former?.policyKeys, inFile: own?.policyKeys ?? [] });
+  if (!keys.ok) return keys;
+  const extended = withCluster(list.value, { ...entry, ...keys.value.listed });
   const extendedText = editClusterList(listText.value, extended, id);
   const written = await replaceLocked(listPath, listText.value, extendedText);
   if (!written.ok) return written;
-  const after = withoutRevoked(extended, id);
-  const peers = [...new Set(after.clusters.flatMap(({ address }) => address ?? []))];
-  const { authorities, policyKeys } = authority;
-  const membership = { mesh, peers, issued, auth, notAfter: validity.notAfter, authorities, policyKeys };
   const notices = [
     meshNotice(mesh, authority),
     ...(invitation.outbound ? [] : [...portNotices(invitation), bootstrapNotice(before, given)]),
     ...outboundNotices(before, after, invitation),
     former?.revoked && `${id} is revoked. To readmit it with these keys, run "muster revoke --undo ${id}"`,
+    keys.value.notice,
+    own?.notice,
   ];
-  const { secret, output } = given;
-  const fresh = secret ? renderValues(invitation, secret, membership) : renderMemberConfig(invitation, membership);
-  const own = output === undefined ? undefined : await withOwnSettings(fresh, output, former);
-  const config = own?.config ?? fresh;
-  notices.push(...(own?.notices ?? []));
   // The file with the keys comes last because only the list can be restored: the former file may be the only copy of its keys.
   let saved = output === undefined ? ok(undefined) : await writePrivateFile(output, config);
   if (saved.ok && secret) saved = await writePrivateFile(secret.file, renderSecret(id, secret, membership));

@@ -1,12 +1,13 @@
 /** Carries the settings that a user has added to a cluster's file over to the file that replaces it. */
 import { stat } from 'node:fs/promises';
 import { type Document, isMap, isScalar, isSeq, visit, type YAMLMap } from 'yaml';
-import { shortKey } from '../../base/metadata.ts';
 import { printable, short } from '../../base/text.ts';
+import { splitAtCommas } from '../../config/layer.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, parseYaml } from '../../config/yaml.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readIfExists } from '../../files/read.ts';
+import { parsePublicKey } from '../../security/user-key.ts';
 import type { InvitedCluster } from './cluster-list.ts';
 
 const KEYS = ['gossip.tls.cert', 'gossip.tls.key', 'gossip.tls.ca', 'auth.tls.cert', 'auth.tls.key'];
@@ -14,36 +15,34 @@ const ADDRESSES = ['cluster.apiPort', 'gossip.bind', 'gossip.advertise', 'auth.b
 
 interface Merged {
   readonly config: string;
+  /** Those of the existing file. */
+  readonly policyKeys: readonly string[];
   /** Safe to print. */
-  readonly notices: readonly string[];
+  readonly notice?: string;
 }
 
 /**
  * Adds to a new configuration the settings that only the existing file has, if that is a file of the same cluster.
  *
  * @param former the last invitation, which says what `muster invite` itself has written there
+ * @param replaced further settings that must go
  */
 export async function withOwnSettings(
   config: string,
   path: string,
   former: InvitedCluster | undefined,
+  replaced: readonly string[],
 ): Promise<Merged> {
   const [fresh, old] = [documentOf(config), await readDocument(path)];
   const isSameCluster = ['nodeId', 'mesh'].every((key) => String(old?.get(key)) === fresh?.get(key));
-  if (!(isSameCluster && isMap(fresh?.contents) && isMap(old?.contents))) return { config, notices: [] };
-  const name = printable(path);
-  const retired = policyKeysOf(old).filter((key) => !policyKeysOf(fresh).includes(key));
-  const notices =
-    fresh.has('policy') && retired.length > 0
-      ? [
-          `${name} no longer has the policy key ${short(retired.map(shortKey).join(', '))}, so the cluster will discard all that it has signed`,
-        ]
-      : [];
-  const kept = copyMissing(old.contents, fresh.contents, writtenBy(former), '');
-  if (kept.length === 0) return { config, notices };
+  if (!(isSameCluster && isMap(fresh?.contents) && isMap(old?.contents))) return { config, policyKeys: [] };
+  const policyKeys = policyKeysOf(old);
+  const kept = copyMissing(old.contents, fresh.contents, [...writtenBy(former), ...replaced], '');
+  if (kept.length === 0) return { config, policyKeys };
   return {
     config: fresh.toString({ lineWidth: 0 }),
-    notices: [...notices, `kept your settings in ${name}: ${kept.map((key) => short(key)).join(', ')}`],
+    policyKeys,
+    notice: `kept your settings in ${printable(path)}: ${kept.map((key) => short(key)).join(', ')}`,
   };
 }
 
@@ -81,8 +80,8 @@ function copyMissing(from: YAMLMap, to: YAMLMap, skipped: readonly string[], pre
 
 function policyKeysOf(document: Document): readonly string[] {
   const keys = document.getIn(['policy', 'keys']);
-  if (isSeq(keys)) return keys.items.map(String);
-  return typeof keys === 'string' ? [keys] : [];
+  const texts = isSeq(keys) ? keys.items.map(String) : splitAtCommas(typeof keys === 'string' ? keys : '');
+  return texts.map(parsePublicKey).flatMap((key) => (key.ok ? [key.value] : []));
 }
 
 async function readDocument(path: string): Promise<Document | undefined> {

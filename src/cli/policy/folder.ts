@@ -9,6 +9,7 @@ import { readSmallFile } from '../../files/read.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { type ClusterList, parseClusterList } from '../invite/cluster-list.ts';
 import { CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
+import { warnOfSlips } from '../invite/list-warnings.ts';
 import { readKeyFile } from '../login/key-file.ts';
 
 /**
@@ -40,7 +41,9 @@ export function noFolder(dir: string | undefined, otherwise: string): ExplainedE
 /** @throws {Error} */
 export async function readClusterList(folder: string): Promise<ClusterList> {
   const path = join(folder, CLUSTER_LIST);
-  const list = parseClusterList(await readSmallFile(path, 'cluster list', path, MAX_BYTES.clusterList));
+  const text = await readSmallFile(path, 'cluster list', path, MAX_BYTES.clusterList);
+  warnOfSlips(path, text);
+  const list = parseClusterList(text);
   if (!list.ok) throw new ExplainedError(`${path} ${list.error}`);
   return list.value;
 }

@@ -138,12 +138,12 @@ describe('an invitation into an existing file', () => {
     expect((await renewed(withRoles, {}, 'relay')).text).not.toContain('grantableRoles');
   });
 
-  it('keeps policy keys if the folder has none, and else names those that it removes', async () => {
+  it('keeps policy keys if the folder has none, and names those that --drop-policy-keys removes', async () => {
     const [{ publicKey }, { pem }] = [newUserKey(), newUserKey()];
     const { settings } = await renewed((old) => `${old}policy: { keys: [${publicKey}] }\n`);
     expect(settings['policy']).toEqual({ keys: [publicKey] });
     await writeFile(join(folder, 'policy.key'), pem);
-    const { config, notices } = await printed('a', { output: join(parent, 'a.yaml') });
+    const { config, notices } = await printed('a', { output: join(parent, 'a.yaml'), dropPolicyKeys: true });
     expect(config).not.toContain(publicKey);
     expect(notices.join()).toContain(`no longer has the policy key ${publicKey.slice(16, 24)}`);
   });

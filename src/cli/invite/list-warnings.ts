@@ -1,0 +1,61 @@
+/** Slips in clusters.yaml that have no effect. They are no errors, because ae4f214 accepts them as notes of the user. */
+import * as z from 'zod';
+import { nearest, printable, quote, short } from '../../base/text.ts';
+import { withPlainSpaces } from '../../config/typography.ts';
+import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
+import { warn } from '../terminal/complain.ts';
+import { policyKeysShape, switchShape } from './cluster-list.ts';
+
+const MAX_WARNINGS = 10;
+/** A misspelling of any other key makes the list invalid. */
+const KEYS = ['revoked', 'secretName', 'policyKeys'];
+const OUTLINE = z.looseObject({ clusters: z.array(z.looseObject({}).catch({})).catch([]) });
+
+interface Slip {
+  readonly path: readonly PropertyKey[];
+  readonly message: string;
+}
+
+/** Prints the warnings of a list, also of one that is invalid for another reason. */
+export function warnOfSlips(path: string, text: string): void {
+  const document = parseYaml(withPlainSpaces(text));
+  const content = document.ok ? contentOf(document.value, { asText: true }) : document;
+  const list = content.ok ? OUTLINE.safeParse(content.value).data : undefined;
+  if (!document.ok || list === undefined) return;
+  const slips = [
+    ...list.clusters.flatMap(slipsOf),
+    ...Object.keys(list)
+      .filter((key) => meantKey(key) !== undefined)
+      .map((key) => ({ path: [key], message: `${short(key)} has no effect here: indent it below a cluster` })),
+  ];
+  for (const slip of slips.slice(0, MAX_WARNINGS)) {
+    warn('muster', `${printable(path)}: line ${lineOf(text, document.value, slip.path)}: ${slip.message}`);
+  }
+  if (slips.length > MAX_WARNINGS) warn('muster', `${printable(path)}: and ${slips.length - MAX_WARNINGS} more`);
+}
+
+function slipsOf(cluster: Readonly<Record<string, unknown>>, at: number): readonly Slip[] {
+  return Object.entries(cluster).flatMap(([key, value]) => {
+    const message = problemOf(key, value, cluster);
+    return message === undefined ? [] : [{ path: ['clusters', at, key], message }];
+  });
+}
+
+function problemOf(key: string, value: unknown, cluster: Readonly<Record<string, unknown>>): string | undefined {
+  if (key === 'revoked' && (value === null || !switchShape.safeParse(value).success)) {
+    const got = typeof value === 'string' ? `, got ${quote(value)}` : '';
+    return `revoked must be true or false${got}, so this cluster does not count as revoked`;
+  }
+  if (key === 'policyKeys' && !policyKeysShape.safeParse(value).success) {
+    return 'policyKeys is ignored, because it is not a list of public keys';
+  }
+  const meant = meantKey(key);
+  if (meant === undefined || Object.hasOwn(cluster, meant)) return undefined;
+  return `${short(key)} is ignored; did you mean ${meant}?`;
+}
+
+function meantKey(written: string): string | undefined {
+  const lower = written.toLowerCase();
+  // In braces, YAML reads `revoked:true` as one key.
+  return KEYS.find((key) => lower.startsWith(key.toLowerCase()) || nearest(lower, [key.toLowerCase()]) !== undefined);
+}
