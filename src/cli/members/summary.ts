@@ -1,5 +1,6 @@
 import { countText } from '../../http/api/model/fleet.ts';
 import { causeText, linkSentences } from '../../http/api/model/links.ts';
+import { DUPLICATE_PROBLEM } from '../../http/api/model/problems.ts';
 import { firstOf } from '../../http/api/model/relays.ts';
 import type { BrokenLink } from '../../http/api/model/verdict.ts';
 import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
@@ -35,8 +36,10 @@ interface Group {
 export function detailLines(members: readonly JudgedListedMember[]): readonly Line[] {
   const groups = new Map<string, Group>();
   for (const { id, verdict, lastError } of members) {
-    for (const { kind, severity, message } of verdict.problems) {
-      if (kind === 'link') continue;
+    for (const problem of verdict.problems) {
+      const { kind, severity, message } = problem;
+      // The sentences of the broken links follow.
+      if (kind === 'link' && problem !== DUPLICATE_PROBLEM) continue;
       const group = groups.get(`${severity} ${message}`) ?? { severity, message, ids: [], causes: new Set() };
       group.ids.push(id);
       if (lastError !== undefined && (kind === 'failed' || kind === 'suspected')) group.causes.add(lastError);

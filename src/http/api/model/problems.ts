@@ -20,11 +20,16 @@ export function agentProblem({ id, peerState, left, since }: MemberFacts, relays
   return { ...grade, summary: 'relays down', message: `${reason}; it may well be running`, since };
 }
 
+export const DUPLICATE_PROBLEM: Problem = Object.freeze({
+  kind: 'link',
+  severity: 'error',
+  summary: 'duplicate id',
+  message:
+    'two live agents use its id, as after a VM was cloned, and the list shows them in turn: give one of them its own file of "muster invite"',
+});
+
 export function duplicateProblem({ peerState, state }: MemberFacts): Problem | undefined {
-  if (peerState === 'DEAD' || state.hasDuplicate !== true) return undefined;
-  const message =
-    'two live agents use its id, as after a VM was cloned, and the list shows them in turn: give one of them its own file of "muster invite"';
-  return { kind: 'link', severity: 'error', summary: 'duplicate id', message };
+  return peerState !== 'DEAD' && state.hasDuplicate === true ? DUPLICATE_PROBLEM : undefined;
 }
 
 export function apiServerProblem({ apiServer: { status, since, message } }: MemberFacts): Problem | undefined {
