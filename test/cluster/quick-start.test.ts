@@ -108,6 +108,13 @@ test('muster doctor and helm test pass in an outbound cluster', async () => {
   expect(await adminOf(store17).run(check)).toMatch(/^hq [^]*^store-18 [^]*Phase: +Succeeded/m);
 });
 
+test('quick start: hq has no API endpoint, is checked at its inner address, and passes muster doctor', async () => {
+  const muster = 'kubectl exec --namespace muster deployment/muster -- muster';
+  const listed = await adminOf(hq).until(`${muster} members hq --output json`, /"kubernetesVersion": "v1\./);
+  expect(JSON.parse(listed)).toMatchObject([{ state: { apiEndpoint: '' }, apiServer: { status: 'READY' } }]);
+  expect(await adminOf(hq).run(`${muster} doctor`)).toMatch(/^ok +API server +is ready inside the cluster$/m);
+});
+
 test('quick start: a grant in a namespace of the values holds in the cluster that the policy names', async () => {
   await expect(laptop.run(`${KUBECTL} exec web -- hostname`)).rejects.toThrow(/forbidden/);
   const grant = codeBlock(PAGE, 'Give more rights', 'yaml');

@@ -1,7 +1,7 @@
 import dns from 'node:dns';
 import { createServer as createProxy } from 'node:http';
 import { createServer } from 'node:https';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ApiServerAccess } from '../../src/auth/cluster-access.ts';
 import { unixMillis } from '../../src/base/brands.ts';
@@ -165,5 +165,62 @@ describe('the entry of muster login', () => {
     const routed = await routeTo(cluster, { url, tunnel: { url } }, gateway, session, ended);
     expect(routed).toMatchObject({ value: { server: url, proxy: gateway.proxy, isPublic: true } });
     expect(routed).not.toHaveProperty('value.authority');
+  });
+});
+
+/** Without a status, it closes the connection. */
+const serverWith = (status: number | undefined, requests: string[] = []) =>
+  createServer(tls, ({ url, headers, socket }, response) => {
+    requests.push(`${url} ${headers.authorization}`);
+    if (status === undefined) socket.destroy();
+    else response.writeHead(status).end();
+  });
+
+describe('the entry of muster login for an endpoint with a valid certificate', () => {
+  async function routeWith(atFront: number | undefined, inside: number | 'no gateway', changes = {}) {
+    const requests: string[] = [];
+    const url = `https://${(await listen(serverWith(atFront, requests))).replace('127.0.0.1', 'localhost')}/k8s/`;
+    const proxy = createServer(tls).on('connect', (_request, client: Socket) => {
+      client.on('error', () => undefined);
+      client.write('HTTP/1.1 200 OK\r\n\r\n', () => serverWith(Number(inside)).emit('connection', client));
+    });
+    const gateway = {
+      proxy: `https://eu:ticket@${(await listen(proxy)).replace('127.0.0.1', 'localhost')}/`,
+      ca: ca.cert,
+    };
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    const tunnel = { url: 'https://kubernetes:50000', certificateAuthority: ca.cert };
+    const routed = await routeTo(
+      { id: 'eu', mesh: 'acme' },
+      { url, certificateAuthority: ca.cert, tunnel },
+      inside === 'no gateway' ? undefined : gateway,
+      { token: async () => 'of-session', hadTunnel: async () => false, ...changes },
+      ended,
+    );
+    return { isTunnelled: routed.ok && 'proxy' in routed.value, warning: write.mock.calls.join(), requests };
+  }
+
+  it.each([
+    [200, 200, false, /^$/],
+    [503, 200, false, /^$/],
+    [401, 200, true, /answers 401 .*kubectl uses a tunnel/],
+    [403, 403, false, /answers 403 .*also through a tunnel, so kubectl will fail/],
+    [401, 'no gateway', false, /answers 401 .*there is no tunnel, so kubectl will fail/],
+  ] as const)(
+    'that answers %i to the token, and %s inside, has a tunnel: %s',
+    async (front, inside, isTunnelled, why) => {
+      expect(await routeWith(front, inside)).toEqual({
+        isTunnelled,
+        warning: expect.stringMatching(why),
+        requests: ['/k8s/api Bearer of-session'],
+      });
+    },
+  );
+
+  it.each([false, true])('keeps the route of the last login if the check has no result (tunnel: %s)', async (had) => {
+    const hadTunnel = async () => had;
+    expect((await routeWith(undefined, 200, { hadTunnel })).isTunnelled).toBe(had);
+    expect((await routeWith(200, 200, { hadTunnel, token: async () => undefined })).isTunnelled).toBe(had);
   });
 });

@@ -69,6 +69,11 @@ beforeAll(async () => {
   const { host } = new URL(api.url);
   const proxy = [
     'mode http',
+    ...[401, 403].map(
+      (status) =>
+        `http-request deny deny_status ${status} if { path_beg /${status}/ } { req.hdr(authorization) -m beg Bearer\\ ey }`,
+    ),
+    'http-request replace-path ^/40[13](/.*) \\1',
     `http-request deny deny_status 404 unless { path_beg ${PREFIX}/ }`,
     `http-request replace-path ${PREFIX}(/.*) \\1`,
     `server api ${host} ssl verify none`,
@@ -278,6 +283,30 @@ describe('an API server', () => {
     );
     expect(await whoami('fronted')).toContain(SIGNED_IN);
   });
+});
+
+describe('an API server behind a front that refuses the tokens of service accounts', () => {
+  test.for([401, 403])(
+    'with %i: each muster login takes the tunnel and says why, and kubectl works',
+    async (status) => {
+      const endpoint = fronted.endpoint.replace(PREFIX, `/${status}${PREFIX}`);
+      const server = await start(['--config', fronted.file, '--api-endpoint', endpoint]);
+      const { login, muster, whoami, entry } = await newPerson();
+      const why = new RegExp(
+        `answers ${status} to the token of your session.*service accounts; kubectl uses a tunnel\\n`,
+      );
+      for (const args of [[`https://${server.address}`, ...WITH_CA], []]) {
+        expect(await login(...args)).toMatchObject({ code: 0, stderr: expect.stringMatching(why) });
+        expect(await entry('fronted')).toHaveProperty('proxy-url');
+        expect(await whoami('fronted')).toContain(SIGNED_IN);
+      }
+      const { stdout } = await muster('credential', 'fronted', '--mesh', 'acme');
+      const { token } = (JSON.parse(stdout) as { status: { token: string } }).status;
+      const statusFor = async (bearer: string) =>
+        (await browse(`${endpoint}/api`, { headers: { authorization: `Bearer ${bearer}` } })).status;
+      expect([await statusFor(token), await statusFor('secret')]).toEqual([status, 200]);
+    },
+  );
 });
 
 describe('an auth server with a public certificate', () => {
