@@ -92,7 +92,7 @@ async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Se
   const settings = createReload({ node, logger, metrics, started: config });
   const reported = { node, config, meshCa: settings.meshCa, now: () => systemClock().wall };
   const tunnels = new TunnelLeases(reported);
-  const policy = new AgentPolicy({ ...reported, keys: settings.policyKeys, metrics, logger });
+  const policy = new AgentPolicy({ ...reported, keys: settings.policyKeys, labels: settings.labels, metrics, logger });
   const authServer = new AuthServerMonitor({ ...reported, logger });
   const http: HttpServer = await HttpServer.open(config, {
     port: membershipPort(node, config, () => [...settings.warnings(), ...node.warnings(), ...http.warnings()]),
