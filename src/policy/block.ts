@@ -110,8 +110,3 @@ export class BlockIndex {
     return [...this.matching(user).values()].some(({ blocked }) => blocked);
   }
 }
-
-/** For a single question. Keep a {@link BlockIndex} for many. */
-export function isBlocked(directives: Pick<Directives, 'values'>, user: NamedUser): boolean {
-  return new BlockIndex(directives).isBlocked(user);
-}

@@ -25,6 +25,10 @@ export function importPublicKey(publicKey: string): KeyObject {
   return createPublicKey({ key: Buffer.from(publicKey, 'base64'), type: 'spki', format: 'der' });
 }
 
+export function hasPrivateKey(text: string): boolean {
+  return text.includes('PRIVATE KEY') || text.includes(PRIVATE_START);
+}
+
 /**
  * Reads a public key, with or without the lines of PEM around it.
  *
@@ -33,7 +37,7 @@ export function importPublicKey(publicKey: string): KeyObject {
 export function parsePublicKey(text: string): Result<string, string> {
   const bare = text.replaceAll(/-----(?:BEGIN|END) PUBLIC KEY-----/g, '').trim();
   if (PUBLIC_KEY.test(bare)) return ok(bare);
-  if (text.includes('PRIVATE KEY') || text.includes(PRIVATE_START)) {
+  if (hasPrivateKey(text)) {
     return err('is a private key, which must stay with its user: "muster key show FILE" prints the public one');
   }
   if (OPENSSH.test(text)) return err(`is an SSH key, which Muster does not use: ${MAKE_ONE}`);

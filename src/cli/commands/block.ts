@@ -6,14 +6,15 @@ import { PUBLISHING_HELP, withPublishing } from './policy-options.ts';
 export function registerBlock(program: Command): void {
   withPublishing(program.command('block'))
     .description("end a user's sessions in all clusters, and refuse new ones")
-    .argument('<user>', 'name of the user, in any letter case')
-    .option('--subject <subject>', 'a stable id of the user at the provider; repeatable', collect)
+    .argument('<user>', 'name, e-mail address or subject of the user, in any letter case')
+    .option('--subject <subject>', 'a stable id of the user at the provider, or a public key; repeatable', collect)
     .addHelpText(
       'after',
       `
 A block wins over every grant, and applying a policy never undoes it. It also
-matches the subjects of the user's sessions, so a new name does not escape it. It
-does not end a stream that goes straight to an API server.
+matches the user's public keys and the subjects of the user's sessions, so a new
+name does not escape it. It does not end a stream that goes straight to an API
+server.
 
 ${PUBLISHING_HELP}
 
@@ -44,7 +45,7 @@ function registerSessions(program: Command): void {
   program
     .command('sessions')
     .description('list who is signed in to which cluster')
-    .option('--user <user>', 'only this name, in any letter case, or subject')
+    .option('--user <user>', 'only this name, e-mail address or subject, in any letter case')
     .option('--cluster <id>', 'only this cluster; repeatable', collect)
     .option('-l, --selector <selector>', 'only clusters with these labels')
     .option('-o, --output <table|wide|json|yaml>', 'output format; default table')

@@ -2,10 +2,10 @@
 import pLimit from 'p-limit';
 import * as z from 'zod';
 import { err, type Result } from '../../base/result.ts';
-import { authUrlOf, hasAuthServer } from '../../gateway/tunnel/auth-url.ts';
+import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import { proxyTo } from '../login/tunnel.ts';
-import type { Member } from './member.ts';
+import { type Member, signsUsersIn } from './member.ts';
 import { PolicyServer } from './server.ts';
 import type { WayIn } from './way-in.ts';
 
@@ -25,7 +25,7 @@ export async function askAll<Value>(
   const { place, mesh, key, ended } = way;
   const others = way.members
     .filter(({ id }) => !isRevoked(way.directives, id))
-    .filter((member) => member.id !== way.id && member.left !== true && hasAuthServer(member));
+    .filter((member) => member.id !== way.id && member.left !== true && signsUsersIn(member));
   const issued =
     place && others.length > 0 ? await way.server.send({ method: 'POST', path: '/ticket' }, TICKET) : undefined;
   const ticket = issued?.ok === true ? issued.value.ticket : undefined;

@@ -2,15 +2,27 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExitCode } from '../../agent/exit-code.ts';
-import { parsePolicy } from '../../auth/policy/file.ts';
 import type { ListedSession } from '../../auth/sessions/listing.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { ExplainedError, nearest, printable, quote } from '../../base/text.ts';
-import { BLOCK_KIND, type Block, blockContent, blockName, readBlock, subjectForms } from '../../policy/block.ts';
+import { ExplainedError, invisibleCharacterIn, nearest, printable, quote } from '../../base/text.ts';
+import {
+  BLOCK_KIND,
+  type Block,
+  BlockIndex,
+  blockContent,
+  blockName,
+  comparableName,
+  idsOfUser,
+  namesOfUser,
+  readBlock,
+  subjectForms,
+} from '../../policy/block.ts';
+import { hasPrivateKey, parsePublicKey } from '../../security/user-key.ts';
 import { misused, warn } from '../terminal/complain.ts';
 import { allValid, eachValid } from '../terminal/flags.ts';
 import { counted } from '../terminal/text.ts';
 import { askAll } from './ask-all.ts';
+import { type Mentions, mentionsOf } from './named-users.ts';
 import { askToSend, publish, report, say } from './publish.ts';
 import { sessionsAt } from './session-lists.ts';
 import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
@@ -33,22 +45,23 @@ interface Found {
 }
 
 export async function runBlock(user: string, flags: BlockFlags): Promise<ExitCode> {
-  const parsed = allValid({ name: parseName(user), given: eachValid(flags.subject ?? [], parseSubject) });
+  const parsed = allValid({ name: parseVisibleName(user), given: eachValid(flags.subject ?? [], parseSubject) });
   if (!parsed.ok) return misused(parsed.error);
   const { name, given } = parsed.value;
   return withWayIn('muster block', flags, async (way) => {
     const former = blockOf(way, name);
     // An unblock is the way to get rid of a wrong subject.
     const kept = former?.blocked === true ? former.subjects : [];
-    const named = new Set([...kept, ...given]);
+    const mentions = mentionsOf(way.directives, name);
+    const named = new Set([...kept, ...given, ...mentions.subjects]);
     const found = await findSessions(way, name, named);
     const subjects = [...new Set([...named, ...subjectsOf(found, name)])];
     if (former?.blocked === true && subjects.length === kept.length) {
       say(`${printable(name)} is blocked already.`, ...subjectLines(subjects));
       return report(way, { kind: BLOCK_KIND, name });
     }
-    if (found.sessions.length === 0 && former === undefined && !isInPolicy(way, name)) {
-      warn(way.command, unknownUser(name, found, subjects));
+    if (found.sessions.length === 0 && former?.blocked !== true && !mentions.isMatched) {
+      warn(way.command, unknownUser(name, found, mentions, subjects));
     }
     say(`${printable(name)} has ${counted(found.sessions.length, 'session')}${inWhich(found)}.`);
     if (subjects.length > 0) say(...subjectLines(subjects));
@@ -62,10 +75,13 @@ export async function runBlock(user: string, flags: BlockFlags): Promise<ExitCod
 export async function runUnblock(user: string, flags: PolicyFlags): Promise<ExitCode> {
   const parsed = parseName(user);
   if (!parsed.ok) return misused([parsed.error]);
-  const name = parsed.value;
   return withWayIn('muster unblock', flags, async (way) => {
+    const { standing } = new BlockIndex(way.directives);
+    // ae4f214 has signed names with characters that nobody can type.
+    const alike = [...standing.keys()].find((each) => comparableName(each) === comparableName(parsed.value));
+    const name = standing.has(parsed.value) ? parsed.value : (alike ?? parsed.value);
     const former = blockOf(way, name);
-    const others = blocksInForce(way).filter(([other]) => other !== name);
+    const others = [...standing].filter(([other]) => other !== name);
     if (former === undefined) {
       const meant = nearest(name, new Map(others).keys());
       const advice =
@@ -73,7 +89,9 @@ export async function runUnblock(user: string, flags: PolicyFlags): Promise<Exit
       throw new ExplainedError(`${quote(name)} is not blocked; ${advice}`);
     }
     const own = new Set(former.subjects.flatMap(subjectForms));
-    for (const [other] of others.filter(([, { subjects }]) => subjects.some((subject) => own.has(subject)))) {
+    const isOfSameUser = ([other, { subjects }]: (typeof others)[number]): boolean =>
+      comparableName(other) === comparableName(name) || subjects.some((subject) => own.has(subject));
+    for (const [other] of others.filter(isOfSameUser)) {
       warn(
         way.command,
         `the block of ${quote(other)} has the same subject, and keeps this user out until you unblock it too`,
@@ -93,11 +111,24 @@ function parseName(given: string): Result<string, string> {
   return NAME.test(name) ? ok(name) : err(`the user must be 1 to 253 printable characters, got ${quote(given)}`);
 }
 
+function parseVisibleName(given: string): Result<string, string> {
+  const problem = invisibleProblem(given.trim());
+  return problem === undefined ? parseName(given) : err(`the user ${problem}`);
+}
+
 function parseSubject(given: string): Result<string, string> {
   const subject = given.trim();
-  return SUBJECT.test(subject)
-    ? ok(subject)
-    : err(`--subject: must be 1 to 1024 printable characters, got ${quote(given)}`);
+  // All members can read a block.
+  if (hasPrivateKey(subject)) return err('--subject: is a private key; "muster key show FILE" prints the public one');
+  const problem = SUBJECT.test(subject)
+    ? invisibleProblem(subject)
+    : `must be 1 to 1024 printable characters, got ${quote(given)}`;
+  return problem === undefined ? ok(subject) : err(`--subject: ${problem}`);
+}
+
+function invisibleProblem(text: string): string | undefined {
+  const character = invisibleCharacterIn(text);
+  return character && `has the invisible character ${character}: ${quote(text)}. Type it instead of pasting it`;
 }
 
 function blockOf({ directives }: WayIn, name: string): Block | undefined {
@@ -105,24 +136,17 @@ function blockOf({ directives }: WayIn, name: string): Block | undefined {
   return directive && readBlock(directive);
 }
 
-function blocksInForce({ directives }: WayIn): readonly (readonly [name: string, block: Block])[] {
-  return [...directives.values()]
-    .filter(({ kind }) => kind === BLOCK_KIND)
-    .map((directive) => [directive.name, readBlock(directive)] as const)
-    .filter(([, { blocked }]) => blocked);
-}
-
 /** The sessions with a name or one of the subjects, in the clusters that respond soon. */
 async function findSessions(way: WayIn, name: string, subjects: ReadonlySet<string>): Promise<Found> {
-  const matches = ({ username, subject }: ListedSession): boolean =>
-    blockName(username) === name || subjectForms(subject).some((form) => subjects.has(form));
+  const matches = (session: ListedSession): boolean =>
+    namesOfUser(session).includes(name) || idsOfUser(session).some((id) => subjects.has(id));
   const sessions: ListedSession[] = [];
   const enough = new AbortController();
   const ended = AbortSignal.any([way.ended, enough.signal]);
   setMaxListeners(0, ended);
   const asking = askAll({ ...way, ended }, async (server) => {
     const listed = await sessionsAt(server);
-    if (listed.ok) sessions.push(...listed.value.filter(matches));
+    if (listed.ok) sessions.push(...listed.value.sessions.filter(matches));
     return listed;
   });
   const all = await Promise.race([asking, delay(LOOKUP_MS, undefined, { signal: ended }).catch(() => undefined)]);
@@ -130,29 +154,31 @@ async function findSessions(way: WayIn, name: string, subjects: ReadonlySet<stri
   return { sessions: [...sessions], isComplete: all !== undefined && [...all.values()].every((each) => each.ok) };
 }
 
-/** Listed users and those of Tailscale have their name as subject, which the block matches anyway. */
+/**
+ * The subjects and public keys of the sessions. An address is not taken, because it may be given to somebody else. Listed users and those of
+ * Tailscale have their name as subject, which the block matches anyway.
+ */
 function subjectsOf({ sessions }: Found, name: string): readonly string[] {
-  const subjects = new Set(sessions.map(({ subject }) => subject));
-  return [...subjects]
-    .filter((subject) => blockName(subject) !== name && SUBJECT.test(subject))
-    .slice(0, MAX_FOUND_SUBJECTS);
+  const ids = sessions.flatMap(({ source, subject, aliases = [] }) =>
+    source === 'file' ? [subject, ...aliases.filter(isPublicKey)] : [subject],
+  );
+  return [...new Set(ids)].filter((id) => blockName(id) !== name && SUBJECT.test(id)).slice(0, MAX_FOUND_SUBJECTS);
 }
 
-/** As a user, or as the value of a claim in a rule. */
-function isInPolicy({ directives }: WayIn, name: string): boolean {
-  const policy = parsePolicy(Buffer.from(directives.get('policy', '')?.content ?? []).toString());
-  if (!policy.ok) return false;
-  const { users, rules } = policy.value;
-  const claims = rules.flatMap(({ when }) => when.filter((claim) => claim.name !== 'groups'));
-  const names = [...users.map((user) => user.name), ...claims.flatMap(({ values }) => Array.from(values))];
-  return names.some((each) => blockName(each) === name);
-}
-
-function unknownUser(name: string, found: Found, subjects: readonly string[]): string {
-  const unknown = `nobody with the name ${quote(name)} has a session${inWhich(found)}, or is in the policy: check the spelling`;
+function unknownUser(name: string, found: Found, { otherClaims }: Mentions, subjects: readonly string[]): string {
+  const nobody = `nobody with the name ${quote(name)} has a session${inWhich(found)}`;
+  const [claim] = otherClaims;
+  if (claim !== undefined) {
+    return `${nobody}. The policy has it only as a value of ${quote(claim)}, which a block does not match: give the user's name, e-mail address or subject`;
+  }
+  const unknown = `${nobody}, or is in the policy: check the spelling`;
   return subjects.length > 0
     ? unknown
-    : `${unknown}. The block matches only the name; add --subject so that it also holds after a change of the name`;
+    : `${unknown}. The block has no subject; add --subject so that it also holds after a change of the name`;
+}
+
+function isPublicKey(text: string): boolean {
+  return parsePublicKey(text).ok;
 }
 
 function inWhich({ isComplete }: Found): string {
@@ -160,5 +186,5 @@ function inWhich({ isComplete }: Found): string {
 }
 
 function subjectLines(subjects: readonly string[]): readonly string[] {
-  return subjects.map((subject) => `  subject ${printable(subject)}`);
+  return subjects.map((subject) => `  ${isPublicKey(subject) ? 'key' : 'subject'} ${printable(subject)}`);
 }

@@ -1,19 +1,24 @@
 /** Which clusters enforce the directives, judged by what they publish. */
 import { shortKey } from '../../base/metadata.ts';
 import { short, shortMessage } from '../../base/text.ts';
-import { hasAuthServer } from '../../gateway/tunnel/auth-url.ts';
-import { isRevoked } from '../../policy/revocation.ts';
+import { BlockIndex } from '../../policy/block.ts';
+import { isRevoked, revocationsOf } from '../../policy/revocation.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { counted } from '../terminal/text.ts';
-import type { Member } from './member.ts';
-import { byCause } from './names.ts';
+import { type Member, signsUsersIn } from './member.ts';
+import { blocksByAlias } from './named-users.ts';
+import { byCause, namesOf } from './names.ts';
 
 export interface ClusterCoverage {
   readonly id: string;
   readonly state: 'current' | 'lagging' | 'problem' | 'down' | 'left' | 'absent' | 'other-key' | 'unsupported';
   /** For people, safe to print. Absent for `current`. */
   readonly cause?: string;
+  /** Present if its auth server enforces directives, but does not report that it matches blocks by keys and claims. */
+  readonly matchesAliases?: false;
 }
+
+const IGNORES_ALIASES = 'does not report that it matches blocks by keys and claims';
 
 interface Expectation {
   readonly directives: Directives;
@@ -25,16 +30,28 @@ interface Expectation {
   readonly invited: readonly string[];
 }
 
-/** All members and invited clusters by id, except revoked ones, and those that have left and are no longer in the list. */
+/** All members and invited clusters by id, except revoked ones. Another copy of clusters.yaml may have a member that this one lacks. */
 export function coverageOf(members: readonly Member[], expected: Expectation): readonly ClusterCoverage[] {
   const { directives, checksums, key } = expected;
   const signers = [...new Set([key, ...Array.from(directives.values(), ({ signer }) => signer)])].map(shortKey);
   const byId = new Map(members.map((member) => [member.id, member]));
-  const staying = members.filter(({ left }) => left !== true).map(({ id }) => id);
-  return [...new Set([...staying, ...expected.invited])]
+  const missed = members.some(ignoresAliases) ? blocksByAlias(directives) : [];
+  const coverage = (id: string): ClusterCoverage => {
+    const member = byId.get(id);
+    const judged = { id, ...judge(member, signers, checksums) };
+    if (member === undefined || !ignoresAliases(member)) return judged;
+    if (judged.state !== 'current' || missed.length === 0) return { ...judged, matchesAliases: false };
+    const cause = `${IGNORES_ALIASES}, and may still admit ${namesOf(missed)}; upgrade it, or remove the user from the policy`;
+    return { id, state: 'unsupported', cause, matchesAliases: false };
+  };
+  return [...new Set([...byId.keys(), ...expected.invited])]
     .filter((id) => !isRevoked(directives, id))
     .toSorted()
-    .map((id) => Object.assign({ id }, judge(byId.get(id), signers, checksums)));
+    .map(coverage);
+}
+
+function ignoresAliases({ state: { policy } }: Member): boolean {
+  return policy?.enforced !== undefined && policy.matchesAliases !== true;
 }
 
 /** @param signers the key of the command first */
@@ -43,9 +60,11 @@ function judge(
   signers: readonly string[],
   checksums: ReadonlySet<string>,
 ): Omit<ClusterCoverage, 'id'> {
-  const forGood = 'if that is for good, delete it from clusters.yaml';
-  if (member === undefined) return { state: 'absent', cause: `not started yet, or down for long; ${forGood}` };
-  if (member.left === true) return { state: 'left', cause: `stopped, and catches up when it returns; ${forGood}` };
+  const forGood = 'if that is for good,';
+  if (member === undefined)
+    return { state: 'absent', cause: `not started yet, or down for long; ${forGood} delete it from clusters.yaml` };
+  if (member.left === true)
+    return { state: 'left', cause: `stopped, and catches up when it returns; ${forGood} run "muster revoke ID"` };
   const down = { state: 'down', cause: 'down or cut off, and catches up when it returns' } as const;
   if (member.peerState === 'DEAD') return down;
   const { policy } = member.state;
@@ -63,7 +82,7 @@ function judge(
       ? { state: 'lagging', cause: 'lags behind, or has just gone down' }
       : { ...down, state: 'lagging' };
   }
-  const isEnforced = policy.enforced === undefined ? !hasAuthServer(member) : checksums.has(policy.enforced);
+  const isEnforced = policy.enforced === undefined ? !signsUsersIn(member) : checksums.has(policy.enforced);
   return isEnforced
     ? { state: 'current' }
     : { state: 'lagging', cause: 'its agent is up to date, but its auth server lags behind or is down' };
@@ -79,4 +98,21 @@ export function coverageLines(clusters: readonly ClusterCoverage[], lead = 'In f
   const summary = `${lead} ${clusters.length - causes.length} of ${counted(clusters.length, 'cluster')}`;
   if (causes.length === 0) return [`${summary}.`];
   return [`${summary}. Not confirmed by:`, ...byCause(causes).map(({ names, cause }) => `  ${names}: ${cause}`)];
+}
+
+/** Names the clusters in which a blocked user may still sign in, although they do not count against {@link isComplete}. */
+export function coverageNotes(clusters: readonly ClusterCoverage[], directives: Directives): readonly string[] {
+  const { revoked } = revocationsOf(directives);
+  const older = clusters.filter(({ state, matchesAliases }) => state === 'current' && matchesAliases === false);
+  const notes = [];
+  if (older.length > 0 && new BlockIndex(directives).standing.size > 0) {
+    const ids = older.map(({ id }) => id);
+    notes.push(`Blocks may match only names and subjects, and not keys and claims, in: ${namesOf(ids)}. Upgrade them.`);
+  }
+  if (revoked.length > 0) {
+    notes.push(
+      `Revoked, and not counted: ${namesOf(revoked)}. They get no later policy or block, so stop their auth servers.`,
+    );
+  }
+  return notes;
 }

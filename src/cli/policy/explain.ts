@@ -1,4 +1,5 @@
 import { ExitCode } from '../../agent/exit-code.ts';
+import { aliasesIn } from '../../auth/identity/aliases.ts';
 import { parseSignedPolicy } from '../../auth/policy/effective-policy.ts';
 import { type ExplainedGrant, type Explanation, explain, type Person } from '../../auth/policy/explain.ts';
 import type { Policy } from '../../auth/policy/file.ts';
@@ -7,8 +8,7 @@ import { needsGrantableRoles } from '../../auth/policy/file-warnings.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { ExplainedError, quote } from '../../base/text.ts';
 import { LABELS } from '../../config/cluster-kinds.ts';
-import { hasAuthServer } from '../../gateway/tunnel/auth-url.ts';
-import { isBlocked } from '../../policy/block.ts';
+import { BlockIndex } from '../../policy/block.ts';
 import { attempt, misused } from '../terminal/complain.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
 import { renderTable } from '../terminal/table.ts';
@@ -17,7 +17,7 @@ import { readPolicyFile } from './check.ts';
 import { policyIn } from './contents.ts';
 import { type PersonFlags, personProblem, readPerson } from './explain-person.ts';
 import { findMeshFolder } from './folder.ts';
-import type { Member } from './member.ts';
+import { type Member, signsUsersIn } from './member.ts';
 import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 const COMMAND = 'muster policy explain';
@@ -80,7 +80,7 @@ function membersOf({ members }: WayIn, only: string | undefined): readonly Clust
 
 function obstacleAt(member: Member): string | undefined {
   const { policy } = member.state;
-  if (policy?.enforced === undefined && !hasAuthServer(member)) return 'no auth server';
+  if (!signsUsersIn(member)) return 'no auth server';
   return (policy?.keys.length ?? 0) === 0 ? 'it obeys no policy key' : undefined;
 }
 
@@ -94,7 +94,13 @@ function show(policy: Policy, person: Person, clusters: readonly Cluster[], way:
   if (first === undefined) return ExitCode.ok;
   const rows = explanations.flatMap(({ cluster, grants }) => rowsOf(cluster, grants));
   const cells = rows.map((row) => row.map((text) => ({ text })));
-  const blocked = way !== undefined && isBlocked(way.directives, first);
+  const blocks = new BlockIndex(way?.directives ?? []);
+  const keys = 'user' in person ? (policy.users.find(({ name }) => name === person.user)?.keys ?? []) : [];
+  const blockedKeys = keys.filter((key) => blocks.isBlocked({ ...first, aliases: [key] }));
+  const blocked =
+    blocks.isBlocked({ ...first, aliases: aliasesIn(first.basis) }) ||
+    (keys.length > 0 && blockedKeys.length === keys.length);
+  const keyNotes = blocked ? [] : blockedKeys.map((key) => `The key ${key} is BLOCKED.`);
   const unknown = [
     'the users file, provider settings and auth.grantableRoles of each cluster',
     way === undefined
@@ -106,7 +112,7 @@ function show(policy: Policy, person: Person, clusters: readonly Cluster[], way:
       visible(`${first.username} ${blocked ? 'is BLOCKED and gets nothing. After "muster unblock":' : 'gets:'}`),
       ...renderTable(COLUMNS, cells, { color: false }),
       '',
-      ...[...notesOn(explanations), ...notesOnPerson(policy, person, first)].map(visible),
+      ...[...keyNotes, ...notesOn(explanations), ...notesOnPerson(policy, person, first)].map(visible),
       `This command can not see ${unknown.join(', nor ')}.`,
     ]),
   );

@@ -1,10 +1,10 @@
 /** Asks the auth servers of a mesh for their sessions, with the policy key or with the login of an auditor. */
 import pLimit from 'p-limit';
 import * as z from 'zod';
-import { type ListedSession, SESSION_LIST } from '../../auth/sessions/listing.ts';
+import { SESSION_LIST } from '../../auth/sessions/listing.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
-import { authUrlOf, hasAuthServer } from '../../gateway/tunnel/auth-url.ts';
+import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
 import type { JsonProblem } from '../../net/json-client.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import { AuthApi } from '../login/auth-api.ts';
@@ -15,7 +15,7 @@ import type { Profile } from '../login/profile.ts';
 import { type Gateway, placeOf } from '../login/sign-in.ts';
 import { isForAllClusters } from '../login/user.ts';
 import { askAll } from './ask-all.ts';
-import { MEMBERLIST, type Member } from './member.ts';
+import { MEMBERLIST, type Member, signsUsersIn } from './member.ts';
 import type { PolicyServer } from './server.ts';
 import type { WayIn } from './way-in.ts';
 
@@ -27,7 +27,7 @@ const TICKET = z.object({ ticket: z.string().optional() });
 const REFUSAL = /^.*? answers (\d+): (.*)$/s;
 
 /** The sessions of a cluster, whose strings are untrusted, or why they are not known, safe to print. */
-type Listed = Result<readonly ListedSession[], string>;
+type Listed = Result<z.infer<typeof SESSION_LIST>, string>;
 
 /** By the id of the cluster. */
 export type SessionLists = ReadonlyMap<string, Listed>;
@@ -37,7 +37,7 @@ export type ClusterFilter = (id: string, labels: Readonly<Record<string, string>
 
 export async function sessionsAt(server: PolicyServer): Promise<Listed> {
   const listed = await server.send(REQUEST, SESSION_LIST);
-  return listed.ok ? ok(listed.value.sessions) : err(causeOf(listed.error));
+  return listed.ok ? listed : err(causeOf(listed.error));
 }
 
 export async function listWithKey(way: WayIn, isWanted: ClusterFilter): Promise<SessionLists> {
@@ -45,7 +45,7 @@ export async function listWithKey(way: WayIn, isWanted: ClusterFilter): Promise<
   const wants = (id: string): boolean => isWanted(id, byId.get(id)?.state.labels);
   const lists = await askAll({ ...way, members: way.members.filter(({ id }) => wants(id)) }, sessionsAt);
   // Tokens of their sessions still work.
-  const missing = way.invited
+  const missing = [...way.invited, ...way.members.filter(signsUsersIn)]
     .filter(({ id }) => (byId.get(id) ?? { left: true }).left === true && !isRevoked(way.directives, id))
     .map(({ id }) => [id, err('it is stopped, or has not started yet')] as const);
   return new Map([...missing, ...lists].filter(([id]) => wants(id)));
@@ -74,10 +74,10 @@ export async function listWithLogin(
     if (!response.ok)
       return err(causeOf(response.error) + (response.error.status === 401 ? ' Run "muster login".' : ''));
     const listed = SESSION_LIST.safeParse(response.value.body);
-    return listed.success ? ok(listed.data.sessions) : err('its list of sessions is invalid');
+    return listed.success ? ok(listed.data) : err('its list of sessions is invalid');
   };
   const wanted = members.filter(
-    (member) => (member.id === gateway.id || hasAuthServer(member)) && isWanted(member.id, member.state.labels),
+    (member) => (member.id === gateway.id || signsUsersIn(member)) && isWanted(member.id, member.state.labels),
   );
   return new Map(await pLimit(AT_ONCE).map(wanted, async (member) => [member.id, await ask(member)] as const));
 }

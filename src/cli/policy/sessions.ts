@@ -7,8 +7,8 @@ import { ExitCode } from '../../agent/exit-code.ts';
 import type { ListedSession } from '../../auth/sessions/listing.ts';
 import { selects } from '../../base/label-selector.ts';
 import { err, ok } from '../../base/result.ts';
-import { ExplainedError, quote } from '../../base/text.ts';
-import { blockName, subjectForms } from '../../policy/block.ts';
+import { ExplainedError, quote, shortMessage } from '../../base/text.ts';
+import { blockName, comparableName, namesOfUser } from '../../policy/block.ts';
 import { revocationsOf } from '../../policy/revocation.ts';
 import { POLICY_KEY } from '../invite/folder.ts';
 import { Profiles } from '../login/profile.ts';
@@ -79,18 +79,19 @@ function show(
   form: (typeof FORMS)[number],
 ): ExitCode {
   if (lists.size === 0 && ids.length === 0) throw new ExplainedError('no cluster with these labels has an auth server');
-  const isOfUser = ({ username, subject }: ListedSession): boolean =>
-    user === undefined || blockName(username) === blockName(user) || subjectForms(subject).includes(user);
+  const isOfUser = (session: ListedSession): boolean =>
+    user === undefined || namesOfUser(session).includes(comparableName(user));
   const rowsOf = (cluster: string, listed: readonly ListedSession[]): Row[] =>
     listed.filter(isOfUser).map((each) => Object.assign({ cluster }, each));
   const sessions = [...lists]
-    .flatMap(([cluster, list]) => (list.ok ? rowsOf(cluster, list.value) : []))
+    .flatMap(([cluster, list]) => (list.ok ? rowsOf(cluster, list.value.sessions) : []))
     .toSorted((one, other) => (orderOf(one) < orderOf(other) ? -1 : 1));
   const missing = [...new Set([...lists.keys(), ...ids])].toSorted().flatMap((cluster) => {
     const list =
       lists.get(cluster) ??
       err(revoked.includes(cluster) ? 'it is revoked' : 'no selected cluster with an auth server has this id');
-    return list.ok ? [] : [{ cluster, cause: list.error }];
+    const cause = list.ok ? list.value.problem && shortMessage(list.value.problem) : list.error;
+    return cause === undefined ? [] : [{ cluster, cause }];
   });
   const output = standardOutput();
   if (form === 'json' || form === 'yaml') output.write(documentText({ sessions, missing }, form));
@@ -105,8 +106,14 @@ function show(
     );
   } else if (missing.length === 0)
     warn(COMMAND, `${user === undefined ? 'nobody is' : `${quote(user)} is not`} signed in`);
-  for (const { names, cause } of byCause(missing.map((each) => [each.cluster, each.cause]))) {
-    warn(COMMAND, `no list from ${names}: ${cause}`);
+  for (const [isListed, lack] of [
+    [false, 'no list'],
+    [true, 'an incomplete list'],
+  ] as const) {
+    const causes = missing.filter(({ cluster }) => (lists.get(cluster)?.ok ?? false) === isListed);
+    for (const { names, cause } of byCause(causes.map((each) => [each.cluster, each.cause]))) {
+      warn(COMMAND, `${lack} from ${names}: ${cause}`);
+    }
   }
   const unasked = revoked.filter((id) => ids.length === 0 || ids.includes(id));
   if (unasked.length > 0) {

@@ -1,7 +1,9 @@
 import type { FastifyRequest } from 'fastify';
 import { describe, expect, it, vi } from 'vitest';
+import { CLAIM_RULE } from '../../../../src/auth/identity/claim-rules.ts';
 import { GRANT } from '../../../../src/auth/identity/grants.ts';
 import { type Identity, type IdentitySource, IdentitySources } from '../../../../src/auth/identity/identity.ts';
+import { OidcSource } from '../../../../src/auth/identity/oidc.ts';
 import { HeldDirectives } from '../../../../src/auth/policy/held.ts';
 import { Blocks } from '../../../../src/auth/sessions/blocks.ts';
 import { nameFor } from '../../../../src/auth/sessions/sign-in.ts';
@@ -77,6 +79,51 @@ describe('a block', () => {
 
   it('blocks the name if its content can not be read', () => {
     expect(readBlock({ content: Buffer.from('{') })).toMatchObject({ blocked: true, subjects: [] });
+  });
+});
+
+describe('a block of an alias', () => {
+  const ISSUER = 'https://login.example.com';
+  const rules = [CLAIM_RULE.parse({ when: { email: 'alice@example.com' }, grants: [{ role: 'edit', period: '1h' }] })];
+  const settings = { issuer: ISSUER, clientId: 'muster', nameClaim: 'upn', subjectClaim: 'oid' };
+  const provider = new OidcSource({ ...settings, server: '', rules: () => rules, now: Date.now });
+  const claims = { iss: ISSUER, sub: 'Sub-1', oid: 'Oid-1', upn: 'asmith', email: 'Alice@example.com' };
+  const unverified = provider.identityOf(claims);
+
+  it.each([
+    ['alice@example.com', []],
+    ['sub-1', []],
+    ['oid-1', []],
+    [`${ISSUER}#Oid-1`, []],
+    ['other', ['Sub-1']],
+    // As ae4f214 has signed it.
+    ['asmith\u200b', []],
+  ])('%j with the subjects %j refuses the user and ends the session', async (name, subjects) => {
+    const { held, sources, replica } = serverFor({ ...unverified, grants, provenAt: unixMillis(Date.now()) });
+    await replica.signIn(await sources.identify(REQUEST));
+    await block(held, 'bob@example.com');
+    await replica.operator.pass();
+    expect(await replica.present()).toHaveLength(1);
+    await block(held, name, { subjects });
+    await expect(sources.identify(REQUEST)).rejects.toMatchObject({ code: 'BLOCKED' });
+    await replica.operator.pass();
+    expect(await replica.present()).toEqual([]);
+  });
+
+  it('gives no grant to a stored address that was not verified', () => {
+    const grantsOf = ({ basis = {}, ...user }: Identity) => provider.grantsOf({ ...user, basis });
+    expect(grantsOf(unverified)).toEqual([]);
+    expect(grantsOf(provider.identityOf({ ...claims, email_verified: true }))).toMatchObject([{ role: 'edit' }]);
+  });
+
+  it.each([
+    ['the address that ae4f214 has stored for a rule', { email: ['alice@example.com'] }],
+    ['a public key', { publicKey: 'MCowKey' }],
+  ])('matches %s', async (_, basis) => {
+    const { held, sources } = serverFor(ALICE);
+    await block(held, 'alice@example.com', { subjects: ['MCowKey'] });
+    const user = { username: 'renamed', subject: 'renamed' };
+    expect([sources.blocks.has(user), sources.blocks.has({ ...user, basis })]).toEqual([false, true]);
   });
 });
 

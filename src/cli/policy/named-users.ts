@@ -1,0 +1,69 @@
+/** Compares blocks with the people whom the policy in force names. */
+import { PERSONAL_CLAIMS } from '../../auth/identity/aliases.ts';
+import { parseSignedPolicy } from '../../auth/policy/effective-policy.ts';
+import type { Policy } from '../../auth/policy/file.ts';
+import { BlockIndex, comparableName } from '../../policy/block.ts';
+import type { Directives } from '../../store/directive-set.ts';
+import { policyIn } from './contents.ts';
+
+const NOBODY: Policy = { oidc: undefined, users: [], rules: [] };
+
+/** What the policy says about a name. */
+export interface Mentions {
+  /** Whether the name is that of a user, or the value of a claim that a block matches. */
+  readonly isMatched: boolean;
+  /** The public keys of the user, and the name in the exact spelling of a rule that has it as a subject. */
+  readonly subjects: readonly string[];
+  /** The claims that have the name as a value in a rule, but which a block does not match. */
+  readonly otherClaims: readonly string[];
+}
+
+export function mentionsOf(directives: Directives, name: string): Mentions {
+  const policy = usablePolicy(directives);
+  const { nameClaim, subjectClaim = 'sub' } = policy.oidc ?? {};
+  const isName = (text: string): boolean => comparableName(text) === comparableName(name);
+  const users = policy.users.filter((user) => isName(user.name));
+  const conditions = conditionsOf(policy).filter(({ value }) => isName(value));
+  const matched = new Set([...PERSONAL_CLAIMS, nameClaim, subjectClaim]);
+  return {
+    isMatched: users.length > 0 || conditions.some(({ claim }) => matched.has(claim)),
+    subjects: [
+      ...users.flatMap(({ keys }) => keys),
+      ...conditions.filter(({ claim }) => claim === subjectClaim).map(({ value }) => value),
+    ],
+    otherClaims: [...new Set(conditions.map(({ claim }) => claim))].filter((claim) => !matched.has(claim)),
+  };
+}
+
+/**
+ * The names of the blocks that an auth server of ae4f214 is known to miss. It compares only usernames and subjects, and the policy admits the
+ * user by a key or a claim under another name.
+ */
+export function blocksByAlias(directives: Directives): readonly string[] {
+  const index = new BlockIndex(directives);
+  if (index.standing.size === 0) return [];
+  const policy = usablePolicy(directives);
+  const { nameClaim = 'email', subjectClaim = 'sub' } = policy.oidc ?? {};
+  const blocksOf = (username: string, aliases: readonly string[]) =>
+    [...index.matching({ username, subject: username, aliases })].filter(([, { blocked }]) => blocked);
+  const renamed = policy.users
+    .filter(({ name }) => blocksOf(name, []).length === 0)
+    .flatMap(({ name, keys }) => blocksOf(name, keys));
+  const withoutSubject = conditionsOf(policy)
+    .filter(({ claim }) => claim !== nameClaim && [...PERSONAL_CLAIMS, subjectClaim].includes(claim))
+    .flatMap(({ value }) => blocksOf(value, []))
+    .filter(([, { subjects }]) => subjects.length === 0);
+  return [...new Set([...renamed, ...withoutSubject].map(([name]) => name))].toSorted();
+}
+
+function usablePolicy(directives: Directives): Policy {
+  const directive = policyIn(directives);
+  const policy = directive && parseSignedPolicy(directive);
+  return policy?.ok === true ? policy.value : NOBODY;
+}
+
+function conditionsOf({ rules }: Policy): readonly { readonly claim: string; readonly value: string }[] {
+  return rules.flatMap(({ when }) =>
+    when.flatMap(({ name: claim, values }) => Array.from(values, (value) => ({ claim, value }))),
+  );
+}
