@@ -9,6 +9,7 @@ import { judged } from '../model/fleet.ts';
 import { parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
 import { judgedJson } from '../model/memberlist-json.ts';
 import { MEMBERLIST_SCHEMA } from '../model/memberlist-schema.ts';
+import { nearMisses, warnOfNearMisses } from '../model/near-misses.ts';
 import { MEMBERLIST_PATH } from '../model/paths.ts';
 import { listWarning } from '../model/readiness.ts';
 import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
@@ -25,7 +26,7 @@ interface MemberlistOptions extends RouteContext {
 export function registerMemberlist(app: FastifyInstance, options: MemberlistOptions): void {
   const { port, now, version, etagNonce: nonce, watch, answers } = options;
 
-  app.get(MEMBERLIST_PATH, { schema: MEMBERLIST_SCHEMA }, (request, reply) => {
+  app.get(MEMBERLIST_PATH, { schema: MEMBERLIST_SCHEMA, onSend: warnOfNearMisses }, (request, reply) => {
     addVary(reply, 'Accept');
     if (asksToWatch(request.query)) return watch(request, reply);
     const representation = preferredRepresentation(request);
@@ -40,12 +41,13 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
     };
     if (representation === 'html') {
       const query = parsePageQuery(request.query);
-      const name = pageHref(query);
+      const misses = nearMisses(request.query);
+      const name = [pageHref(query), ...misses.map(({ written }) => written)].join(' ');
       // The page also depends on the node status and the session, which do not change the revision.
       const surroundings = JSON.stringify([port.status(), request.principal?.id]);
       if (isCurrent(`${name} ${surroundings}`)) return reply.code(304).send();
       const page = answers.get(request, `page ${name}`, async () =>
-        makePage(app, 'memberlist', memberlistPage(port, query, now(), version)),
+        makePage(app, 'memberlist', memberlistPage(port, query, now(), version, misses)),
       );
       return sendMadePage(reply, page);
     }

@@ -1,6 +1,7 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { judged } from '../../api/model/fleet.ts';
 import { isUnfiltered } from '../../api/model/member-query.ts';
+import type { NearMiss } from '../../api/model/near-misses.ts';
 import type { MembershipPort } from '../../api/model/port.ts';
 import { Relays } from '../../api/model/relays.ts';
 import { attention } from './attention.ts';
@@ -25,16 +26,29 @@ const SMALL_MESH = 100;
  *
  * @param now wall time; ages are relative to it
  * @param version of Muster
+ * @param misses in the address of the page
  */
-export function memberlistPage(port: MembershipPort, query: PageQuery, now: UnixMillis, version: string) {
+export function memberlistPage(
+  port: MembershipPort,
+  query: PageQuery,
+  now: UnixMillis,
+  version: string,
+  misses: readonly NearMiss[] = [],
+) {
   const members = judged(port.members(), now);
   const relays = Relays.of(members);
   const shown = found(members, relays, query);
   const keys = groupKeys(members);
   const local = members.find(({ isLocal }) => isLocal);
   const history = port.history();
+  const shared = frame(port, now, version);
+  const ignored = misses.map(({ written, meant }) => ({
+    what: `The parameter ${written} in the address is ignored.`,
+    advice: `Did you mean ${meant}?`,
+  }));
   return {
-    ...frame(port, now, version),
+    ...shared,
+    notices: [...shared.notices, ...ignored],
     ...headline(members, port.status(), query),
     // Nobody can join an outbound member.
     alone: members.length === 1 && local?.outbound !== true,
