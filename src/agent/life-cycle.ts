@@ -26,11 +26,18 @@ export interface Service<Config> {
   stop(): Promise<void>;
 }
 
+interface ServiceConfig {
+  readonly log: { readonly level: string };
+  readonly warnings?: readonly ConfigProblem[];
+}
+
 export interface ServiceOptions<Config> {
   /** As typed: `muster agent`. */
   readonly command: string;
   readonly source: ConfigInput;
   readonly load: (source: ConfigInput) => Result<Config, readonly ConfigProblem[]>;
+  /** Those of the configuration with which the service starts. */
+  readonly warnings?: readonly ConfigProblem[] | undefined;
   readonly logger: Logger;
   readonly open: () => Promise<Service<Config>>;
   /** Why the service has failed, in one line. Default: the message of the error. */
@@ -46,7 +53,11 @@ export function misconfigured(problems: readonly ConfigProblem[]): ExitCode {
 
 /** For a command that ends without a log. */
 export function printUnknownVariables(): void {
-  for (const warning of unknownVariables(process.env)) process.stderr.write(`warning: ${formatProblem(warning)}\n`);
+  printWarnings(unknownVariables(process.env));
+}
+
+export function printWarnings(warnings: readonly ConfigProblem[] = []): void {
+  for (const warning of warnings) process.stderr.write(`warning: ${formatProblem(warning)}\n`);
 }
 
 /**
@@ -54,9 +65,7 @@ export function printUnknownVariables(): void {
  *
  * @returns the exit code, after everything has been closed
  */
-export async function runService<Config extends { readonly log: { readonly level: string } }>(
-  options: ServiceOptions<Config>,
-): Promise<ExitCode> {
+export async function runService<Config extends ServiceConfig>(options: ServiceOptions<Config>): Promise<ExitCode> {
   const { command, source, load, logger } = options;
   const signal = nextSignal();
   boundLookups();
@@ -67,6 +76,10 @@ export async function runService<Config extends { readonly log: { readonly level
   for (const warning of unknownVariables(source.env)) {
     logger.warn({ code: warning.code, variable: warning.source }, formatProblem(warning));
   }
+  const logWarnings = (warnings: readonly ConfigProblem[] = []): void => {
+    for (const warning of warnings) logger.warn({ code: warning.code }, formatProblem(warning));
+  };
+  logWarnings(options.warnings);
   const opened = options.open();
 
   const reload = async (): Promise<void> => {
@@ -74,6 +87,7 @@ export async function runService<Config extends { readonly log: { readonly level
     const loaded = load(source);
     if (loaded.ok) {
       logger.level = loaded.value.log.level;
+      logWarnings(loaded.value.warnings);
       service?.reload(loaded);
       return;
     }

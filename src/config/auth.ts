@@ -13,6 +13,7 @@ import { deepFreeze, type EffectiveConfig } from './effective.ts';
 import { mayRelay, outboundAuthProblems } from './outbound.ts';
 import type { ConfigProblem } from './problem.ts';
 import { type ConfigInput, given, readSettings } from './read.ts';
+import { blankRolesProblems, emptyRolesProblems } from './warnings.ts';
 
 const PORT = 8443;
 /** Nobody dials the auth server of an outbound cluster, so it needs no port that another one on the machine may want. */
@@ -66,6 +67,8 @@ export interface AuthConfig {
   readonly impersonation?: { readonly prefix: string };
   /** The only ClusterRoles that may be granted, also cluster-wide. Absent if the installation does not list them. */
   readonly grantableRoles?: readonly string[];
+  /** Present if the settings have slips with which the server still starts. */
+  readonly warnings?: readonly ConfigProblem[];
   /** The folder with the frontend of Headlamp. */
   readonly headlamp?: string;
   /** Clusters whose auth servers may pass on requests of browsers. */
@@ -132,6 +135,7 @@ function assemble(draft: Draft): AuthConfig {
   );
   const { socket, capability } = draft.group('auth.tailscale.');
   const tls = keyPairOf(draft.group('auth.tls.'));
+  const warnings = [...draft.slips.negations, ...emptyRolesProblems(draft), ...blankRolesProblems(draft)];
   const [outbound, meshCa] = [draft.get('outbound'), draft.find('gossip.tls.ca')];
   return {
     ...own,
@@ -142,7 +146,8 @@ function assemble(draft: Draft): AuthConfig {
       publicTls: keyPairOf(draft.group('auth.publicTls.')),
       meshCa,
       meshProxy: outbound ? draft.find('gossip.proxy') : undefined,
-      // Helm can not tell an empty list from none.
+      warnings: warnings.length > 0 ? warnings : undefined,
+      // As in ae4f214, with a warning.
       grantableRoles: grantableRoles?.length === 0 ? undefined : grantableRoles,
       impersonation: impersonate ? { prefix } : undefined,
       tailscale: socket === undefined ? undefined : { socket, capability },
@@ -238,6 +243,7 @@ const RELOADABLE: ReadonlySet<string> = new Set<keyof AuthConfig>([
   'tls',
   'trustedGateways',
   'urls',
+  'warnings',
 ]);
 
 /** Whether a running auth server needs a restart to apply all changes. */

@@ -2,7 +2,7 @@ import { invariant } from '../base/invariant.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { quote } from '../base/text.ts';
 import type { ALL_SETTINGS, AnySettingKey } from './auth-settings.ts';
-import type { Layer } from './layer.ts';
+import type { FileSlips, Layer } from './layer.ts';
 import type { ConfigProblem, ConfigProblemCode } from './problem.ts';
 import type { Host, Setting, ValueOf } from './setting.ts';
 import { placeOf, type Source } from './source.ts';
@@ -31,9 +31,11 @@ export type Group<Prefix extends string> = { readonly [Key in KeyWithDefault as 
 /** The settings that are valid so far, with typed values. */
 export class Draft {
   readonly #settled: ReadonlyMap<string, Settled>;
+  readonly slips: FileSlips;
 
-  constructor(settled: ReadonlyMap<string, Settled>) {
+  constructor(settled: ReadonlyMap<string, Settled>, slips: FileSlips = { blank: new Map(), negations: [] }) {
     this.#settled = settled;
+    this.slips = slips;
   }
 
   /** The value of a setting, or undefined when it has none or an invalid one. */

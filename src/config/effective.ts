@@ -3,6 +3,7 @@ import type { ClusterObservations } from '../base/metadata.ts';
 import { DEFAULT_GOSSIP_CONFIG, type GossipConfig } from '../gossip/config.ts';
 import type { Advertised } from './advertise.ts';
 import type { Group } from './draft.ts';
+import type { ConfigProblem } from './problem.ts';
 import type { SettingKey } from './settings.ts';
 import type { Source } from './source.ts';
 
@@ -31,6 +32,8 @@ export interface EffectiveConfig extends Group<''> {
   readonly policy: Group<'policy.'>;
   readonly log: Group<'log.'>;
   readonly sources: Readonly<Record<SettingKey, Source>>;
+  /** Present if the file has a slip with which the agent still starts. */
+  readonly warnings?: readonly ConfigProblem[];
 }
 
 /** Certificate, key and CAs: each in PEM, or the path of its file. All are present or all are absent. */

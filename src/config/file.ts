@@ -5,7 +5,8 @@ import type { GivenText } from './kind.ts';
 import { type Given, type Layer, splitAtCommas } from './layer.ts';
 import type { ConfigProblem, ConfigProblemCode } from './problem.ts';
 import type { Setting } from './setting.ts';
-import { lineIn, parseYamlWithProblems, type YamlProblem } from './yaml.ts';
+import type { Source } from './source.ts';
+import { lineIn, NEGATION_DROPPED, negationLine, parseYamlWithProblems, type YamlProblem } from './yaml.ts';
 
 /** Maximum length of the file, in characters: ten times the length of a file with every setting at its longest. */
 const MAX_LENGTH = 1 << 18;
@@ -52,6 +53,7 @@ interface Entry {
 
 class FileReader {
   readonly #given = new Map<string, Given>();
+  readonly #blank = new Map<string, Source>();
   readonly #problems: ConfigProblem[] = [];
   readonly #settings: ReadonlyMap<string, Setting>;
   readonly #groups: ReadonlySet<string>;
@@ -75,7 +77,12 @@ class FileReader {
       const line = this.#lineOf(contents, 1);
       this.#complain('MUSTER_CONFIG_TYPE', line, '', `must be a map of settings, got ${describeStray(contents)}`);
     }
-    return { given: this.#given, problems: this.#problems };
+    const line = negationLine(this.#document);
+    const negations: ConfigProblem[] =
+      line === undefined
+        ? []
+        : [{ code: 'MUSTER_CONFIG_MISREAD', source: this.#place(line, ''), message: NEGATION_DROPPED }];
+    return { given: this.#given, problems: this.#problems, slips: { blank: this.#blank, negations } };
   }
 
   /** Reads a map of settings and nested groups. `prefix` is empty at the top level and otherwise ends with a dot. */
@@ -102,10 +109,14 @@ class FileReader {
   }
 
   #setting(setting: Setting, value: unknown, line: number): void {
-    if (isNothing(value)) return;
+    const source = { kind: 'file', path: this.#path, line } as const;
+    if (isNothing(value)) {
+      // A written `null` is no slip.
+      if (!isScalar(value) || value.source === '') this.#blank.set(setting.key, source);
+      return;
+    }
     const problemsBefore = this.#problems.length;
     const texts = this.#texts(setting, value, line);
-    const source = { kind: 'file', path: this.#path, line } as const;
     this.#given.set(setting.key, this.#problems.length > problemsBefore ? { source } : { source, texts });
   }
 

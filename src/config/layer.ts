@@ -18,6 +18,16 @@ export interface Given {
 export interface Layer {
   readonly given: ReadonlyMap<string, Given>;
   readonly problems: readonly ConfigProblem[];
+  /** Only a file has them. */
+  readonly slips?: FileSlips;
+}
+
+/** What a valid file may not mean. */
+export interface FileSlips {
+  /** The settings with nothing after their colon, by key. They count as not set. */
+  readonly blank: ReadonlyMap<string, Source>;
+  /** The first `!` that YAML has dropped, if any. */
+  readonly negations: readonly ConfigProblem[];
 }
 
 /** Flags by their names in camel case, as returned by commander's `opts()`: `{gossipFactor: '4', join: ['a:1', 'b:1']}`. */

@@ -62,6 +62,7 @@ function assemble(draft: Draft, advertise: Advertised, env: Environment): Effect
     policy: draft.group('policy.'),
     log: draft.group('log.'),
     sources: Object.fromEntries(sources) as Record<SettingKey, Source>,
+    ...(draft.slips.negations.length > 0 ? { warnings: draft.slips.negations } : {}),
   };
 }
 

@@ -30,7 +30,8 @@ export function readSettings(
   isUsed: (key: string, draft: Draft) => boolean = () => true,
 ): { readonly draft: Draft; readonly problems: ConfigProblem[] } {
   const environment = readEnvironment(ALL_SETTING_LIST, input.env);
-  const layers = [readFlags(settings, input.flags), environment, readFile(input)];
+  const file = readFile(input);
+  const layers = [readFlags(settings, input.flags), environment, file];
   const problems = layers.flatMap((layer) => layer.problems);
   const settled = new Map<string, Settled>();
   const invalid = new Map<string, readonly ConfigProblem[]>();
@@ -39,7 +40,7 @@ export function readSettings(
     if (outcome.ok) settled.set(setting.key, outcome.value);
     else if (settings.some(({ key }) => key === setting.key)) invalid.set(setting.key, outcome.error);
   }
-  const draft = new Draft(settled);
+  const draft = new Draft(settled, file.slips);
   for (const [key, errors] of invalid) if (isUsed(key, draft)) problems.push(...errors);
   return { draft, problems };
 }

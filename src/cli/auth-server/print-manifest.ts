@@ -1,9 +1,10 @@
 import { ExitCode } from '../../agent/exit-code.ts';
-import { misconfigured } from '../../agent/life-cycle.ts';
+import { misconfigured, printWarnings } from '../../agent/life-cycle.ts';
 import { renderManifest } from '../../auth/operator/manifest.ts';
 import { prefixProblems } from '../../config/auth-conflicts.ts';
 import { AUTH_SETTING_LIST } from '../../config/auth-settings.ts';
 import { type ConfigInput, readSettings } from '../../config/read.ts';
+import { blankRolesProblems, emptyRolesProblems } from '../../config/warnings.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
 
 /** The other settings may be missing or invalid: an administrator applies the manifest first, and often on another machine. */
@@ -12,8 +13,9 @@ const USED: ReadonlySet<string> = new Set(['auth.grantableRoles', 'auth.imperson
 /** `muster auth-server --print-manifest`: prints deploy/auth-server.yaml for the settings. */
 export async function printManifest(input: ConfigInput): Promise<ExitCode> {
   const { draft, problems } = readSettings(input, AUTH_SETTING_LIST, (key) => USED.has(key));
-  problems.push(...prefixProblems(draft));
+  problems.push(...prefixProblems(draft), ...emptyRolesProblems(draft), ...draft.slips.negations);
   if (problems.length > 0) return misconfigured(problems);
+  printWarnings(blankRolesProblems(draft));
   const impersonation = draft.get('auth.impersonate') ? { prefix: draft.get('auth.impersonationPrefix') } : undefined;
   standardOutput().write(await renderManifest({ impersonation, grantableRoles: draft.find('auth.grantableRoles') }));
   return ExitCode.ok;

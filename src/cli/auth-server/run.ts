@@ -16,6 +16,8 @@ import { printManifest } from './print-manifest.ts';
 const STOP_MS = 4_000;
 const RELOAD_WARNING =
   'the changed configuration is refused, and the former one stays in use: see RELOAD_REFUSED in the log';
+const MISREAD_WARNING =
+  'it has started with a setting that does not mean what it seems to: see MUSTER_CONFIG_MISREAD in the log';
 
 /** `muster auth-server`: lets people sign in to this cluster, until a signal. */
 export async function runAuthServer(flags: FlagValues): Promise<ExitCode> {
@@ -25,12 +27,22 @@ export async function runAuthServer(flags: FlagValues): Promise<ExitCode> {
   if (!loaded.ok) return misconfigured(loaded.error);
   const logger = createLogger(loaded.value.log);
   const open = async (): Promise<Service<AuthConfig>> => openAuthServer(loaded.value, logger);
-  return runService({ command: 'muster auth-server', source, load: loadAuthConfig, logger, open });
+  return runService({
+    command: 'muster auth-server',
+    source,
+    load: loadAuthConfig,
+    warnings: loaded.value.warnings,
+    logger,
+    open,
+  });
 }
 
 async function openAuthServer(config: AuthConfig, logger: Logger): Promise<Service<AuthConfig>> {
   let isReloadRefused = false;
-  const warnings = (): readonly string[] => (isReloadRefused ? [RELOAD_WARNING] : []);
+  const warnings = (): readonly string[] => [
+    ...(isReloadRefused ? [RELOAD_WARNING] : []),
+    ...(config.warnings === undefined ? [] : [MISREAD_WARNING]),
+  ];
   const { kubeconfig, nodeId } = config;
   const access = await findAccess(kubeconfig === undefined ? {} : { kubeconfig }, process.env);
   for (const problem of access.warnings ?? []) logger.warn({ code: 'KUBECONFIG_IGNORED', problem }, problem);

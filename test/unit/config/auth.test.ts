@@ -19,6 +19,30 @@ const load = (given: Given): unknown => {
 
 const announced = (file: string) => configOf({ file }).cluster.authUrl;
 
+const warningsOf = (given: Given): unknown => {
+  const loaded = loadAuthConfig(inputOf(given));
+  return loaded.ok ? loaded.value.warnings?.map(formatProblem) : loaded.error;
+};
+
+describe('a slip in the configuration', () => {
+  it.each(['[]', '""', '', '\n    -'])('is a warning if auth.grantableRoles is %j', (value) => {
+    expect(warningsOf({ file: `${FILE}  grantableRoles: ${value}\n` })).toEqual([
+      expect.stringMatching(/:7 auth\.grantableRoles: is empty, .*list a role, or remove the key$/),
+    ]);
+  });
+
+  it.each(['[view]', 'null'])('is not found if auth.grantableRoles is %s', (value) => {
+    expect(warningsOf({ file: `${FILE}  grantableRoles: ${value}\n` })).toBeUndefined();
+  });
+
+  it('is a warning of the agent and the auth server if YAML drops a "!"', () => {
+    const file = `${FILE.replace('0.0.0.0', '127.0.0.1')}cluster: { labels: { env: ! prod } }\n`;
+    const expected = [expect.stringContaining(':7: YAML drops a "!"')];
+    expect(warningsOf({ file })).toEqual(expected);
+    expect(configOf({ file }).warnings?.map(formatProblem)).toEqual(expected);
+  });
+});
+
 describe('the configuration of the auth server', () => {
   it('comes from the file of the agent, whose other settings do not matter', () => {
     expect(load({ file: FILE, env: { MUSTER_HTTP_BIND: '0.0.0.0:8080' } })).toMatchObject({

@@ -1,0 +1,22 @@
+/** Slips in a configuration that ae4f214 accepted. A server still starts with them, and warns. */
+import type { Draft } from './draft.ts';
+import type { ConfigProblem } from './problem.ts';
+import { placeOf } from './source.ts';
+
+const ROLES = 'auth.grantableRoles';
+
+/** What is wrong with an empty `auth.grantableRoles`, in words that continue its name. */
+const NO_ROLE_LISTED =
+  'is empty, which counts as not set and allows edit and admin in namespaces: list a role, or remove the key';
+
+/** For `grantableRoles: []`, which looks like the strictest setting. */
+export function emptyRolesProblems(draft: Draft): ConfigProblem[] {
+  return draft.find(ROLES)?.length === 0 ? draft.problem('MUSTER_CONFIG_MISREAD', ROLES, NO_ROLE_LISTED) : [];
+}
+
+/** For `grantableRoles:` without a value, which remains when the last role is deleted. */
+export function blankRolesProblems(draft: Draft): ConfigProblem[] {
+  const source = draft.source(ROLES)?.kind === 'default' ? draft.slips.blank.get(ROLES) : undefined;
+  if (source === undefined) return [];
+  return [{ code: 'MUSTER_CONFIG_MISREAD', source: placeOf(source, ROLES), message: NO_ROLE_LISTED }];
+}
