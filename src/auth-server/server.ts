@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { sharedSecret } from '../auth/browser/cookie-secret.ts';
@@ -67,6 +68,8 @@ export class AuthServer {
   /** @throws {Error} with the reason in one line, if a file can not be used or the address is in use */
   static async start({ config, access, logger, metrics, warnings }: AuthServerOptions): Promise<AuthServer> {
     const ended = new AbortController();
+    // More parts listen to it than Node.js allows without a warning.
+    setMaxListeners(0, ended.signal);
     const api = new KubernetesClient(access, ended.signal);
     const users =
       config.usersFile === undefined
