@@ -176,6 +176,13 @@ it('muster revoke: the commands of the guide shut a cluster out of agents, auth 
   );
   expect(String(metrics.body)).toContain('muster_revoked_refusals_total{use="ticket"} 1');
 
+  await eventually({
+    what: 'its own auth server stays ready, and says that it is revoked',
+    read: async () =>
+      sendRequest(new URL('/readyz', stolen.url), { maxBytes: 10_000, timeoutMs: HANG_MS }, { tls: { ca } }),
+    until: ({ status, body }) => status === 200 && /this cluster is revoked, .*: stop it/.test(String(body)),
+  });
+
   const moved = await login();
   expect(moved.stderr).toMatch(/eu reports that the certificate of store-17 is revoked; using eu at/);
   expect(signedIn(moved)).toEqual(['eu', 'kiosk']);

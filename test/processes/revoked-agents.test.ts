@@ -55,6 +55,7 @@ it('revocation: a cluster cannot rejoin, also after a restart from the snapshot 
   expect(idsAt(first)).toBe('eu');
   await untilRefusing(first);
   await untilWarning(thief, /refuses the certificate of this node, because it is revoked: .*--undo stolen/);
+  expect([thief.node.isRevokedByPeers, first.node.isRevokedByPeers]).toEqual([true, false]);
 
   await first.node.stop();
   const eu = await startNode('eu', { keys, ca, dataDir });
@@ -81,6 +82,19 @@ it('revocation: the link of an outbound member closes, and the member says that 
   await untilRefusing(eu);
   expect(idsAt(eu)).toBe('eu');
 });
+
+it.each([false, true])(
+  'revocation: a node knows it from its peers until they accept it again; outbound: %s',
+  async (outbound) => {
+    const ca = await makeCa();
+    const eu = await startNode('eu', { keys, ca });
+    await publish(eu, 'store', { revoked: true });
+    const { node } = await startNode('store', { keys: [], ca, ...(outbound && { outbound }), join: eu.node.address });
+    await eventually({ what: 'it knows', read: () => node.isRevokedByPeers, until: Boolean });
+    await publish(eu, 'store', { revoked: false, from: 0 });
+    await eventually({ what: 'it is accepted', read: () => node.isRevokedByPeers, until: (isRevoked) => !isRevoked });
+  },
+);
 
 it('revocation: a node that gets only the readmission drops the record with the old certificate, and refuses it from others', async () => {
   const ca = await makeCa();
