@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ListedMember } from '../../src/cli/client/agent-api.ts';
 import { codeBlock } from '../cluster/lab/manual.ts';
@@ -12,6 +12,8 @@ import { eventually } from '../helpers/eventually.ts';
 import { startIdentityProvider } from '../helpers/identity-provider.ts';
 import { outputOf } from '../helpers/invited-mesh.ts';
 import { reservePorts } from '../helpers/ports.ts';
+import type { ProgramOptions } from '../helpers/program.ts';
+import { buildRelease, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
 import { startKubelet } from './kubelet.ts';
@@ -24,7 +26,11 @@ const PODS = 'kubectl --context store get pods --namespace shop';
 const documented = (heading: string): string => codeBlock('guides/offboarding.md', heading, 'sh');
 
 /** Who is at the provider. */
-const account = { id: 'alice', groups: ['developers'], claims: {} as Record<string, string> };
+const account = {
+  id: 'alice',
+  groups: ['developers'],
+  claims: { upn: 'asmith@corp.example.com' } as Record<string, string>,
+};
 const cleanUps: (() => unknown)[] = [];
 let folder: string;
 let gateway: string;
@@ -60,7 +66,13 @@ async function succeed(who: string, script: string): Promise<string> {
   return stdout;
 }
 
-async function startMember(id: string, flags: readonly string[], api: ApiServer, cluster: object) {
+async function startMember(
+  id: string,
+  flags: readonly string[],
+  api: ApiServer,
+  cluster: object,
+  program: ProgramOptions = {},
+) {
   await prepareForAuthServer(api, path(`${id}.kubeconfig`));
   const [http] = await reservePorts(1);
   const config = parse(await outputOf(['invite', id, '--dir', path('admin/acme'), ...flags])) as Record<string, object>;
@@ -71,7 +83,7 @@ async function startMember(id: string, flags: readonly string[], api: ApiServer,
     auth: { ...config['auth'], kubeconfig: path(`${id}.kubeconfig`), trustedGateways: ['eu'] },
   };
   await writeFile(path(`${id}.yaml`), JSON.stringify(settings));
-  const up = new AuthProcess([path(`${id}.yaml`)], ['up']);
+  const up = new AuthProcess([path(`${id}.yaml`)], ['up'], program);
   cleanUps.push(async () => {
     up.kill('SIGTERM');
     await up.exited;
@@ -98,7 +110,7 @@ async function untilStoreHasNoSessionOf(subject: string): Promise<void> {
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'muster-block-'));
   cleanUps.push(async () => rm(folder, { recursive: true, force: true, maxRetries: 5 }));
-  await Promise.all(['bin', 'admin', 'alice', 'bot'].map(async (name) => mkdir(path(name))));
+  await Promise.all(['bin', 'admin', 'alice', 'bot', 'job'].map(async (name) => mkdir(path(name))));
   const script = async (name: string, line: string) =>
     writeFile(path('bin', name), `#!/bin/sh\nexec ${line}\n`, { mode: 0o755 });
   await script('muster', `"${process.execPath}" "${resolve('dist/src/cli/main.js')}" "$@"`);
@@ -164,7 +176,7 @@ test('muster sessions lists an outbound cluster with the policy key, and for aud
   expect(JSON.parse(json)).toEqual({
     sessions: [
       { ...common, grants, username: 'alice@example.com', source: 'oidc', subject: `${issuer}#alice` },
-      { ...common, grants, username: 'bot', source: 'file', subject: 'bot' },
+      { ...common, grants, aliases: [expect.stringMatching(/^MCow/)], username: 'bot', source: 'file', subject: 'bot' },
     ],
     missing: [],
   });
@@ -261,4 +273,104 @@ test('a cluster that is cut off is named, and enforces the block when it returns
   expect(listed).toMatchObject({ code: 3, stderr: expect.stringContaining('no list from store') });
   await succeed('admin', 'muster policy status --wait 60s');
   await untilStoreHasNoSessionOf('bot');
+});
+
+const VIEW = [{ role: 'view', period: '1h' }];
+const pods = (context: string): string => `kubectl --context ${context} get pods --namespace shop`;
+let jobKey: object;
+
+/** The provider's users are named by `upn`, one rule names Alice's address, and the key of `job` has this name. */
+async function applyNamingPolicy(nameOfJob: string) {
+  jobKey ??= parse(await succeed('job', 'muster key new key')) as object;
+  const policy = {
+    oidc: { issuer, clientId: 'muster', pageClientId: 'page', nameClaim: 'upn' },
+    users: [{ name: nameOfJob, ...jobKey, grants: VIEW }],
+    rules: [{ when: { email: 'new@example.com' }, grants: VIEW }],
+  };
+  await writeFile(path('admin/policy.yaml'), JSON.stringify(policy));
+  return shell('admin', 'muster policy apply policy.yaml --yes');
+}
+
+async function untilKubectlFails(who: string, context: string): Promise<void> {
+  await eventually({
+    what: `kubectl of ${who} fails in ${context}`,
+    read: async () => shell(who, pods(context)),
+    until: ({ code }) => code === 1,
+  });
+}
+
+test('with nameClaim, a block of the e-mail address ends kubectl, logins and browsers, and policy explain agrees', async () => {
+  expect(await applyNamingPolicy('job')).toMatchObject({ code: 0 });
+  expect(await succeed('alice', `${logIn()} && ${PODS}`)).toMatch(/asmith@corp.example.com.*\bweb /s);
+  const browser = new PageClient();
+  expect(await browser.open(gateway)).toBe(200);
+  expect(await succeed('admin', 'muster sessions --user New@example.com')).toMatch(/^asmith@\S+ +store /m);
+
+  const blocked = await shell('admin', 'muster block new@example.com --yes');
+  expect(blocked).toMatchObject({ code: 0, stderr: '', stdout: expect.stringContaining(`subject ${issuer}#alice\n`) });
+  await untilKubectlFails('alice', 'store');
+  expect(await shell('alice', logIn())).toMatchObject({ code: 1, stderr: expect.stringContaining(BLOCKED) });
+  expect(await browser.fetch(`${gateway}/api/v1alpha1/memberlist`)).toMatchObject({ status: 403 });
+  const explain = 'muster policy explain --claim upn=other --claim email=';
+  expect(await succeed('admin', `${explain}new@example.com`)).toContain('other is BLOCKED');
+  expect(await succeed('admin', `${explain}bob@example.com`)).toContain('other gets:');
+  await succeed('admin', 'muster unblock new@example.com --yes');
+});
+
+test('a key stays blocked when a former policy gives its user the former name', async () => {
+  expect(await applyNamingPolicy('renamed')).toMatchObject({ code: 0 });
+  expect(await succeed('admin', 'muster block renamed --yes')).toMatch(/has 0 sessions.\n {2}key MCow/);
+  expect(await applyNamingPolicy('job')).toMatchObject({ code: 0 });
+  expect(await shell('job', logIn('--key key'))).toMatchObject({ code: 1, stderr: expect.stringContaining(BLOCKED) });
+  expect(await succeed('admin', 'muster policy explain --user job')).toContain('job is BLOCKED');
+  await succeed('admin', 'muster unblock renamed --yes');
+  await succeed('job', `${logIn('--key key')} && ${PODS}`);
+});
+
+describe('with an auth server of ae4f214', () => {
+  let old: string;
+  const logInAtOld = (flags = ''): string => logIn(flags).replace(gateway, old);
+
+  beforeAll(async () => {
+    const [release, api, [gossip, auth]] = await Promise.all([
+      buildRelease('ae4f214'),
+      ApiServer.start(),
+      reservePorts(2),
+    ]);
+    cleanUps.push(async () => api.stop());
+    await api.startControllers();
+    old = `https://127.0.0.1:${auth}`;
+    const flags = ['--host=127.0.0.1', `--gossip-port=${gossip}`, `--auth-port=${auth}`];
+    await (await startMember('old', flags, api, { apiEndpoint: api.url }, programIn(release))).up.ready();
+    await succeed('admin', 'muster policy status --wait 60s');
+  }, RELEASE_BUILD_MS);
+
+  test('a block of an address without a session names that cluster, which still admits the user', async () => {
+    expect(await shell('admin', 'muster block new@example.com --yes')).toMatchObject({
+      code: 3,
+      stdout: expect.stringMatching(/In force in 2 of 3 .*\n {2}old: .* may still admit new@example.com; upgrade it/),
+    });
+    expect(await shell('alice', logIn())).toMatchObject({ code: 1, stderr: expect.stringContaining(BLOCKED) });
+    await shell('alice', logInAtOld());
+    await succeed('alice', pods('old'));
+    await succeed('admin', 'muster unblock new@example.com --yes');
+  });
+
+  test('a block of an address holds there by the subject of a session, and status names the cluster', async () => {
+    await succeed('alice', `${logIn()} && ${pods('old')}`);
+    await succeed('admin', 'muster block new@example.com --yes');
+    await untilKubectlFails('alice', 'old');
+    expect(await shell('alice', logInAtOld())).toMatchObject({ code: 1, stderr: expect.stringContaining(BLOCKED) });
+    expect(await succeed('admin', 'muster policy status')).toMatch(
+      /3 of 3 clusters.\n.*not keys and claims, in: old\./,
+    );
+  });
+
+  test('a policy that gives a blocked key another name is not confirmed by that cluster', async () => {
+    await succeed('admin', 'muster block job --yes');
+    expect(await applyNamingPolicy('renamed')).toMatchObject({
+      code: 3,
+      stdout: expect.stringMatching(/\n {2}old: .* may still admit job;/),
+    });
+  });
 });
