@@ -18,7 +18,7 @@ import { monitorApiServer } from './api-server/open.ts';
 import { AuthServerMonitor } from './auth-server/monitor.ts';
 import { configInput } from './config-input.ts';
 import { ExitCode } from './exit-code.ts';
-import { misconfigured, printUnknownVariables, runService, type Service } from './life-cycle.ts';
+import { misconfigured, printUnknownVariables, printWarnings, runService, type Service } from './life-cycle.ts';
 import { controlPort, membershipPort } from './membership-port.ts';
 import { AgentPolicy } from './policy.ts';
 import { leaveOnUncaughtException } from './process.ts';
@@ -55,6 +55,7 @@ export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: (
   const config = loaded.value;
   if (flags['printConfig'] === true) {
     printUnknownVariables();
+    printWarnings(config.warnings);
     process.stdout.write(renderEffectiveConfig(config));
     return ExitCode.ok;
   }
@@ -70,7 +71,15 @@ export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: (
     logger.debug({ code: 'AGENT_FAILED', err: error }, 'the agent failed');
     return startProblem(error, config);
   };
-  return runService({ command: 'muster agent', source, load: loadConfig, logger, open, explain });
+  return runService({
+    command: 'muster agent',
+    source,
+    load: loadConfig,
+    warnings: config.warnings,
+    logger,
+    open,
+    explain,
+  });
 }
 
 interface AgentParts {
