@@ -63,6 +63,20 @@ export class GuideCluster {
     return `http://127.0.0.1:${this.ports.http}`;
   }
 
+  /** The settings that keep the cluster on loopback, and lead it to its API server. */
+  get env(): Readonly<Record<string, string>> {
+    const { api, ports } = this;
+    return {
+      MUSTER_LOG_FORMAT: 'json',
+      MUSTER_HTTP_BIND: `127.0.0.1:${ports.http}`,
+      MUSTER_HTTP_ALLOW_WRITES: 'true',
+      MUSTER_AUTH_BIND: `127.0.0.1:${ports.auth}`,
+      MUSTER_AUTH_KUBECONFIG: `${this.#stem}.kubeconfig`,
+      ...(this.file.outbound === true ? {} : { MUSTER_GOSSIP_BIND: `127.0.0.1:${ports.gossip}` }),
+      ...(api && { MUSTER_API_ENDPOINT: api.url, MUSTER_API_CA_FILE: api.authority }),
+    };
+  }
+
   /** Call it before the first start. */
   async useRealApiServer(): Promise<void> {
     const api = await ApiServer.start();
@@ -125,17 +139,7 @@ export class GuideCluster {
 
   async #start(): Promise<void> {
     if (this.#stopApi === undefined) await this.#useFakeApiServer();
-    const { api, ports } = this;
-    const env = {
-      MUSTER_LOG_FORMAT: 'json',
-      MUSTER_HTTP_BIND: `127.0.0.1:${ports.http}`,
-      MUSTER_HTTP_ALLOW_WRITES: 'true',
-      MUSTER_AUTH_BIND: `127.0.0.1:${ports.auth}`,
-      MUSTER_AUTH_KUBECONFIG: `${this.#stem}.kubeconfig`,
-      ...(this.file.outbound === true ? {} : { MUSTER_GOSSIP_BIND: `127.0.0.1:${ports.gossip}` }),
-      ...(api && { MUSTER_API_ENDPOINT: api.url, MUSTER_API_CA_FILE: api.authority }),
-    };
-    this.up = new AuthProcess([`${this.#stem}.yaml`], ['up'], { env });
+    this.up = new AuthProcess([`${this.#stem}.yaml`], ['up'], { env: this.env });
     await this.up.ready();
   }
 

@@ -104,7 +104,9 @@ export class GuideMesh {
     });
     const cwd = this.path('', who);
     await mkdir(cwd, { recursive: true });
-    const env = { HOME: cwd, PATH: `${this.path('', 'bin')}:${process.env['PATH']}`, ...variables };
+    const PATH = `${this.path('', 'bin')}:${process.env['PATH']}`;
+    // Without it, a command would ask whatever listens on the default port of this machine.
+    const env = { HOME: cwd, PATH, MUSTER_HTTP: this.cluster('prod-eu').agentUrl, ...variables };
     return new Promise((done) => {
       execFile('bash', ['-eo', 'pipefail', '-c', local], { cwd, env, timeout: 4 * HANG_MS }, (error, stdout, stderr) =>
         done({ code: error === null ? 0 : (error.code ?? 'killed'), stdout, stderr }),

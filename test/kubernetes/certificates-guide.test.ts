@@ -1,0 +1,181 @@
+import { X509Certificate } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { eventually } from '../helpers/eventually.ts';
+import type { ClusterFile } from './guide-cluster.ts';
+import { GuideMesh } from './guide-mesh.ts';
+import { GuidePage } from './guide-page.ts';
+
+const LONG_MS = 300_000;
+const page = new GuidePage('certificates.md');
+const mesh = GuideMesh.forAllTests();
+
+/** Runs a command that the page gives for `prod-eu` for each running cluster, and replaces their files one after the other. */
+async function forEveryCluster(command = page.block('Renew a certificate')): Promise<void> {
+  await mesh.run(mesh.running.map(({ id }) => command.replaceAll('prod-eu', id)).join(''));
+  for (const { id } of mesh.running) await mesh.install(id);
+}
+
+async function giveOutCa(heading: string): Promise<void> {
+  const login = page.inline(heading, 'muster login URL').replace('URL', mesh.cluster('prod-eu').authUrl);
+  await mesh.untilWhole();
+  await mesh.run(`cp ${mesh.path('acme/ca.crt')} .; ${login} --key key`, 'carol');
+}
+
+/** All clusters have certificates of the CA in the folder, and trust no other. */
+async function expectOnlyCaOfFolder(previous: string): Promise<void> {
+  const ca = await mesh.read('acme/ca.crt');
+  expect(ca).not.toContain(previous.trim());
+  for (const { file } of mesh.running) {
+    expect(file.gossip.tls.ca.trim()).toBe(ca.trim());
+    expect(new X509Certificate(file.gossip.tls.cert).checkIssued(new X509Certificate(ca))).toBe(true);
+  }
+}
+
+/** Starts the cluster of a `muster up` command, with the API server of the test. */
+async function up(command: string): Promise<void> {
+  await mesh.install(/^(?:MUSTER_API_ENDPOINT=\S+ )?muster up (\S+)\.yaml\n$/.exec(command)?.[1] ?? command);
+}
+
+async function memberIds(): Promise<readonly string[]> {
+  const members = await (await fetch(`${mesh.cluster('prod-eu').agentUrl}/api/v1alpha1/memberlist`)).json();
+  return (members as readonly { readonly id: string }[]).map(({ id }) => id);
+}
+
+test('certificates.md, "Renew a certificate": the cluster uses the new one without a restart', async () => {
+  const eu = mesh.cluster('prod-eu');
+  const { tls } = eu.file.gossip;
+  await mesh.run(page.block('Renew a certificate'));
+  await mesh.install('prod-eu');
+  await eventually({
+    what: 'a peer refuses the older certificate',
+    read: async () => mesh.cluster('prod-us').gossipAs('prod-eu', tls, tls.ca),
+    until: (refusal) => refusal.includes('certificate_replaced'),
+  });
+  await mesh.expectIntact();
+});
+
+test('certificates.md, "Replace the CA": keeps the policy, the block and the revocations at each step', {
+  timeout: LONG_MS,
+}, async () => {
+  const heading = 'Replace the CA';
+  const previous = await mesh.read('acme/ca.crt');
+  await mesh.run(page.block(heading, 'muster init'));
+  await forEveryCluster();
+  await giveOutCa(heading);
+  await mesh.expectIntact();
+
+  await mesh.run(page.block(heading, 'mv acme/new.key'));
+  await forEveryCluster();
+  await mesh.expectIntact();
+
+  await mesh.run(page.block(heading, 'rm acme/old.crt'));
+  await forEveryCluster();
+  await giveOutCa(heading);
+  await expectOnlyCaOfFolder(previous);
+
+  // An administrator overlooks that it is revoked.
+  await mesh.run(page.block('Renew a certificate').replaceAll('prod-eu', 'lab'));
+  mesh.stolen.set('lab', parse(await mesh.read('lab.yaml')) as ClusterFile);
+  await mesh.expectIntact();
+});
+
+test('certificates.md, "Recover from a lost folder": keeps the policy, the block and the revocations', {
+  timeout: LONG_MS,
+}, async () => {
+  const heading = 'Recover from a lost folder';
+  const previous = await mesh.read('acme/ca.crt');
+  await mesh.run('rm -r acme ./*.yaml');
+  const eu = mesh.cluster('prod-eu');
+  const variables = { OLD_KEY: String(eu.file.policy?.keys) };
+  const members = await mesh.run(page.inline(heading, 'muster members'));
+  expect(members.stdout).toContain(`127.0.0.1:${mesh.cluster('prod-us').ports.gossip}`);
+  expect(members.stdout).not.toMatch(/^lab /m);
+
+  await mesh.run(page.block(heading, 'muster init'), 'admin', variables);
+  for (const { id } of mesh.running) await mesh.install(id);
+  await giveOutCa(heading);
+  await mesh.expectIntact();
+
+  await mesh.run(page.block(heading, 'rotate'), 'admin', variables);
+  await forEveryCluster(page.block(heading, '--drop-policy-keys'));
+  expect(mesh.running.flatMap(({ file }) => file.policy?.keys)).not.toContain(variables.OLD_KEY);
+  await expectOnlyCaOfFolder(previous);
+  await mesh.run('muster policy status --wait 60s');
+  await mesh.expectIntact();
+});
+
+test('certificates.md, "Secure a mesh of three clusters": makes a mesh that obeys its policy key', {
+  timeout: LONG_MS,
+}, async () => {
+  const heading = 'Secure a mesh of three clusters';
+  await mesh.run('muster policy status --show policy > policy.txt; rm -r acme ./*.yaml');
+  await Promise.all(mesh.running.map(async (cluster) => cluster.stop()));
+  await mesh.run(page.block(heading, 'muster init'));
+  const start = page.block(heading, 'muster up');
+  await Promise.all(['staging', 'prod-us', 'prod-eu'].map(async (id) => up(start.replace('prod-eu', id))));
+  await mesh.untilWhole();
+  const { stdout } = await mesh.run(page.block(heading, 'muster doctor'), 'admin', mesh.cluster('prod-eu').env);
+  expect(stdout).toMatch(/^staging .*HEALTHY/m);
+
+  await mesh.run('muster invite lab --outbound --output lab.yaml; muster revoke lab');
+  await mesh.run('muster policy apply policy.txt; muster block mallory');
+  mesh.stolen.clear();
+  mesh.stolen.set('lab', parse(await mesh.read('lab.yaml')) as ClusterFile);
+  await giveOutCa('Replace the CA');
+  await mesh.expectIntact();
+});
+
+test('certificates.md, "Invite a cluster that only dials out": it joins, and follows each row of the table', {
+  timeout: LONG_MS,
+}, async () => {
+  const heading = 'Invite a cluster that only dials out';
+  const [invite = '', start = ''] = page.block(heading).split(/(?<=\n)/);
+  await mesh.run(invite);
+  await up(start);
+  await mesh.expectIntact();
+
+  const change = async (id: string, flags: string): Promise<void> => {
+    await mesh.run(`muster invite ${id} ${page.inline(heading, flags)} --output ${id}.yaml`);
+    await mesh.cluster(id).restart(await mesh.read(`${id}.yaml`));
+  };
+  await Promise.all([change('store-17', '--relay prod-eu'), change('staging', '--outbound')]);
+  await mesh.untilWhole();
+  expect(mesh.cluster('store-17').file).toMatchObject({ relays: ['prod-eu', 'prod-us'] });
+  expect(mesh.cluster('staging').file).toMatchObject({ outbound: true });
+  await Promise.all([
+    change('store-17', '--relay ""'),
+    change('staging', '--host HOST'),
+    change('prod-us', '--no-relay'),
+  ]);
+  expect(mesh.cluster('store-17').file).not.toHaveProperty('relays');
+  expect(mesh.cluster('staging').file).not.toHaveProperty('outbound');
+  expect(mesh.cluster('prod-us').file).toMatchObject({ noRelay: true });
+  await mesh.expectIntact();
+});
+
+test('certificates.md, "Remove a cluster for good": a revoked or forgotten cluster is neither listed nor awaited', async () => {
+  const heading = 'Remove a cluster for good';
+  const [staging, store] = [mesh.cluster('staging'), mesh.cluster('store-17')];
+  await staging.stop();
+  await mesh.run(page.block(heading));
+  mesh.stolen.set('staging', staging.file);
+  await mesh.run(page.block('Renew a certificate'));
+  expect(await mesh.read('prod-eu.yaml')).not.toContain(`:${staging.ports.gossip}"`);
+
+  await mesh.untilWhole();
+  await store.stop();
+  const list = parse(await mesh.read('acme/clusters.yaml')) as { readonly clusters: readonly { id: string }[] };
+  await mesh.write(
+    'acme/clusters.yaml',
+    stringify({ ...list, clusters: list.clusters.filter(({ id }) => id !== store.id) }),
+  );
+  await mesh.run(page.inline(heading, 'muster forget').replace('ID', store.id));
+  expect(await memberIds()).toEqual(['prod-eu', 'prod-us']);
+  await mesh.run('muster policy status --wait 60s');
+  await mesh.expectIntact();
+});
+
+test('certificates.md has no shell block that these tests do not run', () => {
+  expect(page.untested()).toEqual([]);
+});
