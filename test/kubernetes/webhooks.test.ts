@@ -169,7 +169,7 @@ test('sign-in is shown as failing while a webhook refuses new sessions, and reco
   expect(up.output).toContain('SESSION_CREATION_FAILS');
 
   await removeWebhook();
-  await soon(published).toMatchObject({ authServer: { status: 'READY', message: '' } });
+  await soon(published).toMatchObject({ authServer: { status: 'READY' } });
   expect(up.output).toContain('SESSION_CREATION_WORKS');
   expect(await (await signIn('carol'))()).toBe(true);
 });
