@@ -1,0 +1,49 @@
+import { createPrivateKey } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { parseDocument } from 'yaml';
+import { PolicyServer } from '../../src/cli/policy/server.ts';
+import { FEED_PATH } from '../../src/policy/feed.ts';
+import { directiveJson } from '../../src/policy/json.ts';
+import { signDirective, type UnsignedDirective } from '../../src/policy/signature.ts';
+import { publicKeyOf } from '../../src/security/user-key.ts';
+import { eventually } from '../helpers/eventually.ts';
+import type { GuideMesh } from './guide-mesh.ts';
+
+export const publicKeyIn = (pem: string): string => publicKeyOf(createPrivateKey(pem));
+
+/** Edits `policy.keys` of all running clusters, and waits until their auth servers obey these keys, which are private keys in PEM. */
+export async function obey(mesh: GuideMesh, pem: string, ...others: readonly string[]): Promise<void> {
+  const keys = [...others, pem].map(publicKeyIn);
+  const ca = await mesh.read('acme/ca.crt');
+  const ended = new AbortController();
+  const configure = mesh.running.map(async (cluster) => {
+    const file = parseDocument(cluster.text);
+    file.setIn(['policy', 'keys'], keys);
+    await cluster.install(String(file));
+    const place = { url: cluster.authUrl, mesh: 'acme', id: cluster.id, ca };
+    const server = PolicyServer.ofAuthServer(place, createPrivateKey(pem), ended.signal);
+    await eventually({
+      what: `the auth server of ${cluster.id} has the keys`,
+      read: async () => server.held(),
+      until: (held) => held.ok && isDeepStrictEqual(held.value.keys, keys),
+    });
+  });
+  await Promise.all(configure).finally(() => ended.abort());
+}
+
+/** Gets a directive of a retired key into the mesh, as an auth server does that has accepted it while it was cut off. */
+export async function arriveLate(mesh: GuideMesh, pem: string, draft: Omit<UnsignedDirective, 'version'>): Promise<void> {
+  const directive = signDirective({ ...draft, version: Date.now() + 1_000 }, 'acme', createPrivateKey(pem));
+  const response = await fetch(mesh.cluster('prod-eu').agentUrl + FEED_PATH, {
+    method: 'PUT',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ directives: [directiveJson(directive)] }),
+  });
+  const result = await response.text();
+  if (!result.includes('"added"')) throw new Error(`the agent has not added the directive: ${result}`);
+  await eventually({
+    what: 'all clusters enforce the late directive',
+    read: async () => (await mesh.attempt('muster policy status')).stdout,
+    until: (status) => status.includes('Signed only by the retired key') && !status.includes('Not confirmed'),
+  });
+}

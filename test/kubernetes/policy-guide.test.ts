@@ -1,0 +1,117 @@
+import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { blockContent } from '../../src/policy/block.ts';
+import { codeBlock } from '../cluster/lab/manual.ts';
+import { arriveLate, obey, publicKeyIn } from './guide-keys.ts';
+import { GuideMesh } from './guide-mesh.ts';
+import { GuidePage } from './guide-page.ts';
+
+const ROTATE = 'Rotate the key';
+const page = new GuidePage('policy.md');
+const mesh = GuideMesh.forAllTests(['dave']);
+
+type PolicyFile = Record<'users' | 'rules', object[]>;
+
+/** Runs the commands of a CI job, whose checkout has no keys. */
+async function runJob(script: string, key: string) {
+  await mesh.run('mkdir -p acme; cp ../admin/acme/{ca.crt,clusters.yaml} acme; cp ../admin/policy.yaml .', 'job');
+  return mesh.attempt(script, 'job', { POLICY_KEY: key });
+}
+
+/** Steps 1 and 2 of a rotation. Returns the new key. */
+async function addNextKey(old: string): Promise<string> {
+  await mesh.run(page.block(ROTATE, 'init'));
+  const next = await mesh.read('acme/policy.next.key');
+  await obey(mesh, next, old);
+  await mesh.run(page.block(ROTATE, 'status --key'));
+  return next;
+}
+
+/** Step 4. */
+async function keepOnly(key: string): Promise<void> {
+  await mesh.run(page.block(ROTATE, 'status --wait'));
+  await obey(mesh, key);
+}
+
+// test/processes/policy.test.ts begins with a mesh that has no key.
+test('policy.md, "Give the clusters a policy key": never replaces the key of a mesh that has one', async () => {
+  const key = await mesh.read('acme/policy.key');
+  expect(await mesh.attempt(page.block('Give the clusters a policy key'))).toMatchObject({ code: 1 });
+  expect(await mesh.read('acme/policy.key')).toBe(key);
+  await mesh.expectIntact();
+});
+
+test('policy.md, "Apply the first policy": the user of the example signs in', async () => {
+  const heading = 'Apply the first policy';
+  const created = await mesh.run(`${page.inline(heading, 'muster key new')}; mv deploy.key key`, 'deploy-bot');
+  const example = parse(codeBlock('guides/policy.md', heading, 'yaml')) as PolicyFile;
+  const { users, rules } = parse(await mesh.read('policy.yaml')) as PolicyFile;
+  users.push({ ...example.users[0], ...(parse(created.stdout) as object) });
+  await mesh.write('policy.yaml', stringify({ users, rules: [...rules, ...example.rules] }));
+  await mesh.run(page.block(heading));
+  await mesh.expectAdmitted('deploy-bot', `--ca ${mesh.path('acme/ca.crt')}`);
+  await mesh.expectIntact();
+});
+
+test('policy.md, "See who enforces it" and "Choose the server": each server shows all that is in force', async () => {
+  const readmissions = page.inline('See who enforces it', '--show readmissions');
+  const { stdout } = await mesh.run(`${page.block('See who enforces it')}muster policy status ${readmissions}`);
+  expect(stdout).toMatch(/In force in 3 of 3 .*name: carol.*^mallory .*^lab .*CERTIFICATES FROM\nprod-us /ms);
+  const { ports } = mesh.cluster('store-17');
+  const chosen = [
+    ['prod-us', page.inline('Choose the server', '--server prod-us')],
+    ['store-17', page.inline('Choose the server', '--server localhost').replace('8443', String(ports.auth))],
+    ['store-17', page.inline('Choose the server', '--http').replace('8080', String(ports.http))],
+  ];
+  for (const [id, flag] of chosen) {
+    expect((await mesh.run(`muster policy status ${flag}`)).stdout).toContain(`as ${id} sees it`);
+  }
+  await mesh.expectIntact();
+});
+
+test('policy.md, "Apply from Git and CI": a job without key files changes the policy', async () => {
+  await mesh.write('policy.yaml', (await mesh.read('policy.yaml')).replace('groups: ci', 'groups: nobody'));
+  const steps = ['check', 'apply'].map((step) => page.block('Apply from Git and CI', step)).join('');
+  expect(await runJob(steps, await mesh.read('acme/policy.key'))).toMatchObject({ code: 0 });
+  expect(await mesh.logIn('deploy-bot')).toMatchObject({ code: 1 });
+  await mesh.expectIntact();
+});
+
+test('policy.md, "Rotate the key": a job with the old key fails, and a late block outlasts that key', async () => {
+  const old = await mesh.read('acme/policy.key');
+  const next = await addNextKey(old);
+  await mesh.run(page.block(ROTATE, 'rotate'));
+  await mesh.write('policy.yaml', `${await mesh.read('policy.yaml')}# changed\n`);
+  const job = await runJob(page.block('Apply from Git and CI', 'apply'), old);
+  expect(job).toMatchObject({ code: 1, stderr: expect.stringContaining('was retired') });
+
+  const content = blockContent({ blocked: true, subjects: [], since: Date.now() });
+  await arriveLate(mesh, old, { kind: 'block', name: 'dave', content });
+  expect(await mesh.attempt(page.block(ROTATE, 'status --wait'))).toMatchObject({ code: 3 });
+  await mesh.run(page.block('A late change by the old key'));
+  await keepOnly(next);
+  await mesh.expectBlocked('dave');
+  await mesh.expectIntact();
+});
+
+test('policy.md, "Go back to the old key": the first key signs again', async () => {
+  const first = (await mesh.run('cat acme/policy.retired-*.key')).stdout;
+  await obey(mesh, first, await mesh.read('acme/policy.key'));
+  await mesh.run(page.block('Go back to the old key'));
+  await keepOnly(first);
+  expect(await runJob(page.block('Apply from Git and CI', 'apply'), first)).toMatchObject({ code: 0 });
+  await mesh.expectIntact();
+});
+
+test('policy.md, "A lost key": its public key is enough', async () => {
+  const lost = await mesh.read('acme/policy.key');
+  await mesh.run('rm acme/policy*.key');
+  const next = await addNextKey(lost);
+  await mesh.run(page.block('A lost key'), 'admin', { OLD_PUBLIC_KEY: publicKeyIn(lost) });
+  await keepOnly(next);
+  await mesh.expectIntact();
+});
+
+test('policy.md has no shell block that these tests do not run', () => {
+  expect(page.untested()).toEqual([]);
+});
