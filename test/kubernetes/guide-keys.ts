@@ -32,7 +32,11 @@ export async function obey(mesh: GuideMesh, pem: string, ...others: readonly str
 }
 
 /** Gets a directive of a retired key into the mesh, as an auth server does that has accepted it while it was cut off. */
-export async function arriveLate(mesh: GuideMesh, pem: string, draft: Omit<UnsignedDirective, 'version'>): Promise<void> {
+export async function arriveLate(
+  mesh: GuideMesh,
+  pem: string,
+  draft: Omit<UnsignedDirective, 'version'>,
+): Promise<void> {
   const directive = signDirective({ ...draft, version: Date.now() + 1_000 }, 'acme', createPrivateKey(pem));
   const response = await fetch(mesh.cluster('prod-eu').agentUrl + FEED_PATH, {
     method: 'PUT',

@@ -38,7 +38,9 @@ async function beginReplacement(): Promise<readonly [string, string]> {
   return [stolen, next];
 }
 
-test('stolen-key.md, "The key of a cluster": all refuse the cluster, and its auth server says that it is revoked', async ({ signal }) => {
+test('stolen-key.md, "The key of a cluster": all refuse the cluster, and its auth server says that it is revoked', async ({
+  signal,
+}) => {
   const heading = 'The key of a cluster';
   const store = mesh.cluster('store-17');
   await mesh.run(page.block(heading, 'muster revoke'));
@@ -79,7 +81,9 @@ test('stolen-key.md, "The key of a user": the user returns with a new key, and t
   await mesh.run(page.block(heading, 'muster block'));
   await mesh.expectBlocked('deploy-bot');
   const created = await newKey('deploy-bot', page.inline(heading, 'muster key new'));
-  await editUsers('policy.yaml', (users) => Object.assign(users.find(({ name }) => name === 'deploy-bot') ?? {}, created));
+  await editUsers('policy.yaml', (users) =>
+    Object.assign(users.find(({ name }) => name === 'deploy-bot') ?? {}, created),
+  );
   await mesh.run(page.block(heading, 'unblock'));
   await mesh.expectAdmitted('deploy-bot');
   expect(await mesh.logIn('thief', caFlag())).toMatchObject({ code: 1 });

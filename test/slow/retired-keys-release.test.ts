@@ -53,7 +53,9 @@ test('retired key: a command of ae4f214 fails, and names the cause', async (cont
 });
 
 test('retired key: an agent of ae4f214 gets the retirement from its auth server, and the command refuses', async (context) => {
-  const agent = await agentsOf(context).add(new AgentProcess(CLUSTER, FLAGS, release)).ready();
+  const agent = await agentsOf(context)
+    .add(new AgentProcess(CLUSTER, FLAGS, release))
+    .ready();
   const url = `http://${agent.http}`;
   const held = async () => HELD_DIRECTIVES.parse(await (await fetch(url + DIRECTIVES_PATH)).json()).directives;
   await post((await startAuthServer(KEYS, new FakeCluster(), url)).url, RETIREMENTS);
