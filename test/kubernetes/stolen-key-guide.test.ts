@@ -13,6 +13,9 @@ const POLICY_KEY = 'The policy key';
 const page = new GuidePage('stolen-key.md');
 const mesh = GuideMesh.forAllTests(['deploy-bot']);
 
+/** A command for the only reachable cluster, which is prod-eu here. */
+const step = (containing: string): string =>
+  page.inline('The only reachable cluster', containing).replace(/ hq$/, ' prod-eu');
 const caFlag = (): string => `--ca ${mesh.path('acme/ca.crt')}`;
 const newKey = async (who: string, command = 'muster key new deploy.key') =>
   parse((await mesh.run(`${command}; mv deploy.key key`, who)).stdout) as object;
@@ -145,8 +148,6 @@ test('stolen-key.md, "The policy key" with step 5 first: blocks and readmissions
 });
 
 test('stolen-key.md, "The only reachable cluster": another relay takes over', async () => {
-  const step = (containing: string): string =>
-    page.inline('The only reachable cluster', containing).replace(/ hq$/, ' prod-eu');
   await mesh.run('muster revoke prod-us');
   mesh.stolen.set('prod-us', mesh.cluster('prod-us').file);
   await mesh.cluster('prod-us').stop();

@@ -178,7 +178,8 @@ test('policy status: it names each kind of cluster that does not enforce, briefl
   ];
   const { code, stdout } = await run('status', '--wait=1ms');
   expect(code).toBe(3);
-  expect(stdout).toMatch(/Up to date: +2 of 309 clusters.*problem: reports: no \[2Jstorage.* and 280 more: down/s);
+  expect(stdout).toMatch(/Up to date: +2 of 310 clusters.*problem: reports: no \[2Jstorage.* and 280 more: down/s);
+  expect(stdout).toContain('Revoked, and not counted: revoked.');
   expect(stdout.length).toBeLessThan(1_500);
   const { clusters } = JSON.parse((await run('status', '--wait=1ms', '-o', 'json')).stdout) as {
     clusters: readonly { id: string; state: string }[];
@@ -187,6 +188,7 @@ test('policy status: it names each kind of cluster that does not enforce, briefl
     'absent absent',
     'enforcing current',
     'eu current',
+    'gone left',
     'lagging lagging',
     'left left',
     'other-key other-key',

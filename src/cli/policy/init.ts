@@ -5,6 +5,7 @@ import { ExplainedError, printable } from '../../base/text.ts';
 import { codeOf, fileErrorReason } from '../../files/read.ts';
 import { newUserKey } from '../../security/user-key.ts';
 import { NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
+import { listNewPolicyKey } from '../invite/policy-keys.ts';
 import { createKeyFile } from '../login/key-commands.ts';
 import { attempt } from '../terminal/complain.ts';
 import { findMeshFolder, keysInFolder, noFolder } from './folder.ts';
@@ -27,6 +28,7 @@ export async function runPolicyInit(flags: { readonly dir?: string; readonly nex
         `${path} exists, and is never overwritten; ${next}. "muster key show" prints its public key`,
       );
     });
+    await listNewPolicyKey(folder, publicKey, isNext);
     say(
       `Created ${printable(path)}. Keep it secret and off the clusters: whoever has it decides who may sign in.`,
       '',

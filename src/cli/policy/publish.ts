@@ -12,7 +12,7 @@ import type { Directives } from '../../store/directive-set.ts';
 import { confirm } from '../terminal/confirm.ts';
 import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
 import { asLines } from '../terminal/text.ts';
-import { coverageLines, isComplete } from './coverage.ts';
+import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { retiredKeyLines } from './retired-keys.ts';
 import { readDirectives, type View, watch } from './watch.ts';
 import type { WayIn } from './way-in.ts';
@@ -105,7 +105,7 @@ export async function report(way: WayIn, slot?: Slot): Promise<ExitCode> {
 }
 
 export function reportView({ clusters, directives }: View): ExitCode {
-  say(...coverageLines(clusters), ...retiredKeyLines(directives));
+  say(...coverageLines(clusters), ...coverageNotes(clusters, directives), ...retiredKeyLines(directives));
   return isComplete(clusters) ? ExitCode.ok : ExitCode.unmet;
 }
 

@@ -11,7 +11,7 @@ import { renderTable } from '../terminal/table.ts';
 import { counted } from '../terminal/text.ts';
 import { dateTime } from '../terminal/time.ts';
 import { contentsOf, policyIn, signedBy } from './contents.ts';
-import { coverageLines, isComplete } from './coverage.ts';
+import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { linesOf, shownLine } from './difference.ts';
 import { isSettled, say } from './publish.ts';
 import { retiredKeyLines, signedByRetiredKeys } from './retired-keys.ts';
@@ -54,6 +54,7 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
         `Mesh ${printable(way.mesh)}, as ${way.id} sees it`,
         ...summaryOf(directives, retiredKeys),
         ...coverage,
+        ...coverageNotes(clusters, directives),
         ...retiredKeyLines(directives),
       );
     } else {
