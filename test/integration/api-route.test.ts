@@ -176,31 +176,31 @@ const serverWith = (status: number | undefined, requests: string[] = []) =>
     else response.writeHead(status).end();
   });
 
-describe('the entry of muster login for an endpoint with a valid certificate', () => {
-  async function routeWith(atFront: number | undefined, inside: number | 'no gateway', changes = {}) {
-    const requests: string[] = [];
-    const url = `https://${(await listen(serverWith(atFront, requests))).replace('127.0.0.1', 'localhost')}/k8s/`;
-    const proxy = createServer(tls).on('connect', (_request, client: Socket) => {
-      client.on('error', () => undefined);
-      client.write('HTTP/1.1 200 OK\r\n\r\n', () => serverWith(Number(inside)).emit('connection', client));
-    });
-    const gateway = {
-      proxy: `https://eu:ticket@${(await listen(proxy)).replace('127.0.0.1', 'localhost')}/`,
-      ca: ca.cert,
-    };
-    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
-    const tunnel = { url: 'https://kubernetes:50000', certificateAuthority: ca.cert };
-    const routed = await routeTo(
-      { id: 'eu', mesh: 'acme' },
-      { url, certificateAuthority: ca.cert, tunnel },
-      inside === 'no gateway' ? undefined : gateway,
-      { token: async () => 'of-session', hadTunnel: async () => false, ...changes },
-      ended,
-    );
-    return { isTunnelled: routed.ok && 'proxy' in routed.value, warning: write.mock.calls.join(), requests };
-  }
+async function routeWith(atFront: number | undefined, inside: number | 'no gateway', changes = {}) {
+  const requests: string[] = [];
+  const url = `https://${(await listen(serverWith(atFront, requests))).replace('127.0.0.1', 'localhost')}/k8s/`;
+  const proxy = createServer(tls).on('connect', (_request, client: Socket) => {
+    client.on('error', () => undefined);
+    client.write('HTTP/1.1 200 OK\r\n\r\n', () => serverWith(Number(inside)).emit('connection', client));
+  });
+  const gateway = {
+    proxy: `https://eu:ticket@${(await listen(proxy)).replace('127.0.0.1', 'localhost')}/`,
+    ca: ca.cert,
+  };
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const tunnel = { url: 'https://kubernetes:50000', certificateAuthority: ca.cert };
+  const routed = await routeTo(
+    { id: 'eu', mesh: 'acme' },
+    { url, certificateAuthority: ca.cert, tunnel },
+    inside === 'no gateway' ? undefined : gateway,
+    { token: async () => 'of-session', hadTunnel: async () => false, ...changes },
+    ended,
+  );
+  return { isTunnelled: routed.ok && 'proxy' in routed.value, warning: write.mock.calls.join(), requests };
+}
 
+describe('the entry of muster login for an endpoint with a valid certificate', () => {
   it.each([
     [200, 200, false, /^$/],
     [503, 200, false, /^$/],
