@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { type Issued, makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
 import type { ClusterFile } from './guide-cluster.ts';
 import { GuideMesh } from './guide-mesh.ts';
@@ -102,6 +103,39 @@ test('certificates.md, "Recover from a lost folder": keeps the policy, the block
   expect(mesh.running.flatMap(({ file }) => file.policy?.keys)).not.toContain(variables.OLD_KEY);
   await expectOnlyCaOfFolder(previous);
   await mesh.run('muster policy status --wait 60s');
+  await mesh.expectIntact();
+});
+
+/** A certificate with the URI that a section of the page asks for. */
+async function issueAsDocumented(heading: string, id: string, issuer: Issued): Promise<Issued> {
+  const uri = page.inline(heading, 'spiffe://MESH').replace('MESH', 'acme').replace('NODE-ID', id);
+  const names = [
+    { type: 6, value: uri },
+    { type: 7, ip: '127.0.0.1' },
+  ] as const;
+  return makeCertificate({ issuer, names, from: new Date() });
+}
+
+test('certificates.md, "Use your own CA": add it, renew all certificates, and remove the old one', {
+  timeout: LONG_MS,
+}, async () => {
+  const [previous, own] = [await mesh.read('acme/ca.crt'), await makeCa()];
+  const replaceFiles = async (ca: string, issuer?: Issued): Promise<void> => {
+    for (const cluster of mesh.running) {
+      const { id, file } = cluster;
+      const gossip = issuer ? await issueAsDocumented('Use your own CA', id, issuer) : file.gossip.tls;
+      const auth = issuer ? await issueAsDocumented('Certificate of the auth server', id, issuer) : file.auth.tls;
+      await cluster.install(
+        stringify({ ...file, gossip: { ...file.gossip, tls: { ...gossip, ca } }, auth: { ...file.auth, tls: auth } }),
+      );
+    }
+  };
+  await replaceFiles(`${previous}${own.cert}`);
+  await replaceFiles(`${previous}${own.cert}`, own);
+  await replaceFiles(own.cert);
+  await Promise.all([mesh.write('acme/ca.crt', own.cert), mesh.write('acme/ca.key', own.key)]);
+  await giveOutCa('Replace the CA');
+  await expectOnlyCaOfFolder(previous);
   await mesh.expectIntact();
 });
 
