@@ -7,6 +7,7 @@ import { PLAIN_LABELS } from '../model/answer-shapes.ts';
 import { judged } from '../model/fleet.ts';
 import { ALL_MEMBERS, type MemberQuery, parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
 import { MEMBER_QUERY } from '../model/memberlist-schema.ts';
+import { warnOfNearMisses } from '../model/near-misses.ts';
 import type { MembershipPort, ShownMember } from '../model/port.ts';
 import { listProblem } from '../model/readiness.ts';
 import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
@@ -18,7 +19,7 @@ import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answe
 export function registerServiceDiscovery(app: FastifyInstance, { port, now, answers }: RouteContext): void {
   app.get(
     '/api/v1alpha1/sd/prometheus',
-    { config: { access: 'read' }, schema: TARGETS_SCHEMA },
+    { config: { access: 'read' }, schema: TARGETS_SCHEMA, onSend: warnOfNearMisses },
     async (request, reply) => {
       const query = parseMemberQuery(request.query);
       const problem = listProblem(port);
