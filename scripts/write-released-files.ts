@@ -6,6 +6,10 @@ import { AgentProcess, allHealthy } from '../test/helpers/agent-process.ts';
 import { HANG_MS } from '../test/helpers/patience.ts';
 import { runMuster } from '../test/helpers/program.ts';
 import { buildRelease, programIn } from '../test/helpers/release.ts';
+import { writeReleasedMesh } from './released-mesh.ts';
+
+/** These have no policy key, and test/slow/release-state.test.ts runs them to get their other files. */
+const WITHOUT_POLICY = ['eb0c813', 'deddb0c'];
 
 const [, , commit = ''] = process.argv;
 const release = await buildRelease(commit);
@@ -44,3 +48,4 @@ try {
   for (const agent of agents) agent.kill('SIGKILL');
   rmSync(work, { recursive: true });
 }
+if (!WITHOUT_POLICY.includes(commit)) await writeReleasedMesh(release, join(folder, 'throwaway-mesh'));
