@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import type { MemberJson } from '../helpers/agent-process.ts';
 import { makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { startIdentityProvider } from '../helpers/identity-provider.ts';
+import { hasPolicy, upgradedReleases } from '../helpers/release.ts';
 import { INSTALL_PAGE, Installation } from './lab/installation.ts';
 import { codeBlock, codeBlocks } from './lab/manual.ts';
 import { addToDns, LAB, LAPTOP_ADDRESS, Node } from './lab/node.ts';
@@ -205,16 +207,21 @@ test('uninstall: nothing is left but what the administrator has created, and the
   await us.shows('prod-eu', 'as left', ({ left }) => left === true);
 });
 
-test('upgrade: the chart and image of the last release are replaced, and people can sign in', async () => {
+/** Installs the chart and the image of a release in eu. */
+async function installRelease(release: string, values: readonly string[]): Promise<void> {
+  const chart = join(LAB, 'images', release, 'deploy/helm/muster');
+  await eu.install([...values, `kubernetes: { image: { tag: "${release}" } }`], chart);
+}
+
+const imageOfEu = async () => eu.kubectl('get pods --output jsonpath={..spec.containers[0].image}');
+
+test('upgrade: the chart and image of deddb0c are replaced, and people can sign in', async () => {
   // A mesh of that release has no policy key, and its chart has no mounts for the auth server alone.
-  await admin.run('rm acme/policy.key prod-eu.yaml && muster invite prod-eu --output prod-eu.yaml');
-  const users = eu.documented('Let people sign in', 'yaml', 'usersSecret');
-  await eu.install(
-    [users, 'kubernetes: { image: { tag: released } }'],
-    join(LAB, 'images/released/deploy/helm/muster'),
-  );
+  const invited = parse(await admin.run('muster invite prod-eu')) as object;
+  admin.write('prod-eu.yaml', stringify({ ...invited, policy: undefined }));
+  await installRelease('deddb0c', [eu.documented('Let people sign in', 'yaml', 'usersSecret')]);
   await us.shows('prod-eu', 'healthy', isHealthy);
-  expect(await eu.kubectl('get pods --output jsonpath={..spec.containers[0].image}')).toMatch(/:released$/);
+  expect(await imageOfEu()).toMatch(/:deddb0c$/);
 
   await eu.install(signInValues());
   await eu.rolledOut();
@@ -222,3 +229,21 @@ test('upgrade: the chart and image of the last release are replaced, and people 
   expect(await signIn()).toMatch(/^prod-eu +alice@example.com +edit /m);
   expect(await alice.run('kubectl --context prod-eu --namespace store exec web -- hostname')).toBe('web\n');
 });
+
+test.for(upgradedReleases().filter(hasPolicy))(
+  'upgrade: people sign in after a rollback to the chart and image of %s, and their sessions outlast the upgrade',
+  async (release) => {
+    const exec = 'kubectl --context prod-eu --namespace store exec web -- hostname';
+    await admin.run('rm prod-eu.yaml && muster invite prod-eu --output prod-eu.yaml');
+    await installRelease(release, signInValues());
+    await eu.rolledOut();
+    expect(await imageOfEu()).toMatch(new RegExp(`:${release}$`));
+    await us.shows('prod-eu', 'healthy', hasAuthServer);
+    expect(await signIn()).toMatch(/^prod-eu +alice@example.com +edit /m);
+
+    await eu.install(signInValues());
+    await eu.rolledOut();
+    await us.shows('prod-eu', 'healthy', hasAuthServer);
+    expect(await alice.until(exec, /web/)).toBe('web\n');
+  },
+);

@@ -11,8 +11,28 @@ const run = promisify(execFile);
 /** The timeout for a hook that calls {@link buildRelease}. */
 export const RELEASE_BUILD_MS = 600_000;
 
-export function lastReleaseCommit(): string {
+function lastReleaseCommit(): string {
   return readFileSync('.ci/last-release', 'utf8').trim();
+}
+
+/** The releases from which today's build is upgraded in tests, oldest first. eb0c813 has no certificates, and tests of its own. */
+export function upgradedReleases(): readonly string[] {
+  return [...new Set(['deddb0c', 'ae4f214', lastReleaseCommit().slice(0, 7)])];
+}
+
+/** Whether a build knows `policy.keys`. Without it, it refuses a configuration with that key. */
+export function hasPolicy(build: string): boolean {
+  return build !== 'deddb0c';
+}
+
+/** Each of {@link upgradedReleases} with `today`, in both orders. */
+export function mixedBuilds(): readonly (readonly [string, string])[] {
+  return upgradedReleases().flatMap((release) => [[release, 'today'] as const, ['today', release] as const]);
+}
+
+/** The options that start a release, or `today`. The test needs the time of {@link RELEASE_BUILD_MS}. */
+export async function programOf(build: string): Promise<ProgramOptions> {
+  return build === 'today' ? {} : programIn(await buildRelease(build));
 }
 
 /**

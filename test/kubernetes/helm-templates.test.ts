@@ -9,7 +9,7 @@ import { ALL_SETTING_LIST } from '../../src/config/auth-settings.ts';
 import { RELOADABLE } from '../../src/config/changes.ts';
 import type { Shape } from '../../src/config/kind.ts';
 import { runMuster } from '../helpers/program.ts';
-import { lastReleaseCommit } from '../helpers/release.ts';
+import { upgradedReleases } from '../helpers/release.ts';
 
 const CHART = 'deploy/helm/muster';
 const EVERY_OPTION = `${CHART}/ci/every-option-values.yaml`;
@@ -436,14 +436,16 @@ describe('the options of the Helm chart', () => {
     );
   });
 
-  it.each([[[SIGN_IN]], [[SIGN_IN, HEADLAMP]]])(
-    'work with the defaults of the last release, which helm upgrade --reuse-values brings: %j',
-    async (values) => {
+  it.each(
+    upgradedReleases().flatMap((release) => [[SIGN_IN], [SIGN_IN, HEADLAMP]].map((values) => ({ release, values }))),
+  )(
+    'work with the defaults of $release, which helm upgrade --reuse-values brings: $values',
+    async ({ release, values }) => {
       const chart = join(folder, 'reused');
       await cp(CHART, chart, { recursive: true });
       await writeFile(
         join(chart, 'values.yaml'),
-        (await run('git', ['show', `${lastReleaseCommit()}:${CHART}/values.yaml`])).stdout,
+        (await run('git', ['show', `${release}:${CHART}/values.yaml`])).stdout,
       );
       const { stdout } = await run('helm', ['template', 'muster', chart, '--values', invited, ...set(...values)]);
       const reused = manifestsIn(stdout);
@@ -508,9 +510,14 @@ describe('Headlamp in the Helm chart', () => {
 });
 
 describe('the rights of the auth server in the Helm chart', () => {
+  it('refuses an empty auth.grantableRoles, which would allow more than [view]', async () => {
+    await expect(render(invited, ...set(SIGN_IN), '--set-json=auth.grantableRoles=[]')).rejects.toThrow(
+      'list a role, or remove the key',
+    );
+  });
+
   it.each([
     {},
-    { grantableRoles: [] },
     { impersonate: false, impersonationPrefix: 'oidc:' },
     { impersonate: true },
     { grantableRoles: ['true', '1e3', 'system:monitoring', 'true'] },

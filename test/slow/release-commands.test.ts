@@ -1,34 +1,45 @@
 import { rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { listen } from '../helpers/auth-servers.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { FakeHub, HUB_TOKEN } from '../helpers/fake-hub.ts';
 import { InvitedMesh, outputOf } from '../helpers/invited-mesh.ts';
-import { type ProgramOptions, startMuster } from '../helpers/program.ts';
-import { buildRelease, lastReleaseCommit, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
+import { startMuster } from '../helpers/program.ts';
+import { hasPolicy, mixedBuilds, programOf } from '../helpers/release.ts';
 import { kubeconfigFor } from '../helpers/server-process.ts';
 import { releasedSurface } from '../surface/surface.ts';
 
-const builds: Record<'the last release' | 'today', ProgramOptions> = { 'the last release': {}, today: {} };
+/** deddb0c has none of these. */
+const POLICY_COMMAND = /^muster (?:policy|block|unblock|revoke)\b/;
+const POLICY = 'rules: [{ when: { groups: ci }, grants: [{ role: view, period: 1h }] }]';
 
-beforeAll(async () => {
-  builds['the last release'] = programIn(await buildRelease(lastReleaseCommit()));
-}, RELEASE_BUILD_MS);
+/** Each command exits with 0 only if both agents have confirmed. */
+async function expectDirectivesToWork(run: (line: string) => Promise<string>, policy: string): Promise<void> {
+  await run(`policy apply ${policy} --yes`);
+  for (const line of ['block bob', 'block carol', 'unblock carol', 'revoke ap --force', 'policy rotate']) {
+    await run(`${line} --yes`);
+  }
+  expect(await run('policy status --show policy')).toContain(POLICY);
+  expect(await run('policy status --show blocks')).toMatch(/\bbob\b/);
+  expect(await run('policy status --show revocations')).toMatch(/\bap\b/);
+  expect(await run('policy explain --claim groups=ci --label env=prod')).toContain('view');
+}
 
-test.for([
-  ['the last release', 'today'],
-  ['today', 'the last release'],
-] as const)('upgrade: each command of %s works with an agent of %s', async ([ofCommands, ofAgent]) => {
+test.for(mixedBuilds())('upgrade: each command of %s works with an agent of %s', async ([ofCommands, ofAgent]) => {
   const apiServer = `http://${await listen(createServer((_, response) => void response.end('ok')))}`;
-  const mesh = await InvitedMesh.init(builds[ofAgent]);
-  // A mesh of the release has no policy key, and its doctor refuses a file with one.
-  await rm(mesh.path('acme/policy.key'), { force: true });
-  const config = await mesh.invite('eu', builds[ofAgent]);
-  await mesh.invite('us', builds[ofAgent]);
-  const eu = await mesh.start('eu', builds[ofAgent], '--api-endpoint', apiServer, '--label', 'env=prod');
-  const us = await mesh.start('us', builds[ofAgent]);
-  const program = { ...builds[ofCommands], env: { MUSTER_HTTP: eu.http } };
+  const agentBuild = await programOf(ofAgent);
+  const mesh = await InvitedMesh.init(agentBuild);
+  const dir = mesh.path('acme');
+  const withPolicy = hasPolicy(ofCommands) && hasPolicy(ofAgent);
+  // The doctor of deddb0c refuses a file with a policy key.
+  if (withPolicy) await outputOf(['policy', 'init', '--next', '--dir', dir], agentBuild);
+  else await rm(mesh.path('acme/policy.key'), { force: true });
+  const config = await mesh.invite('eu', agentBuild);
+  await mesh.invite('us', agentBuild);
+  const eu = await mesh.start('eu', agentBuild, '--api-endpoint', apiServer, '--label', 'env=prod');
+  const us = await mesh.start('us', agentBuild);
+  const program = { ...(await programOf(ofCommands)), env: { MUSTER_HTTP: eu.http } };
   const tried: string[] = [];
   const run = async (line: string): Promise<string> => {
     tried.push(`muster ${line}`);
@@ -71,6 +82,9 @@ test.for([
   expect(JSON.parse(await run('label list -o json'))).toEqual({ tier: 'edge' });
   await Promise.all([watch(/tier/), events(/tier/)]);
 
+  const signed = async (line: string): Promise<string> => run(`${line} --dir ${dir} --http ${eu.http}`);
+  if (withPolicy) await expectDirectivesToWork(signed, await mesh.write('policy.yaml', POLICY));
+
   us.kill('SIGTERM');
   await run('wait --for member=us --state DEAD');
   await run('forget us');
@@ -81,5 +95,6 @@ test.for([
   expect(await (await eu.get('/readyz')).json()).toMatchObject({ reason: 'leaving' });
 
   const commands = releasedSurface().flatMap((line) => /^flag (.*) --http$/.exec(line)?.[1] ?? []);
-  expect(commands.filter((command) => !tried.some((line) => line.startsWith(command)))).toEqual([]);
+  const known = commands.filter((command) => withPolicy || !POLICY_COMMAND.test(command));
+  expect(known.filter((command) => !tried.some((line) => line.startsWith(command)))).toEqual([]);
 });

@@ -2,21 +2,21 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { unixMillis } from '../../src/base/brands.ts';
 import { cookiesOf, PASSWORD, type Sent } from '../helpers/cluster-mesh.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { FakeCluster } from '../helpers/fake-cluster.ts';
 import { addOutbound, type Cluster, openTunnel, startPair } from '../helpers/gateway-pair.ts';
-import type { ProgramOptions } from '../helpers/program.ts';
-import { buildRelease, lastReleaseCommit, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
+import { mixedBuilds, programOf, upgradedReleases } from '../helpers/release.ts';
 
 const users = [{ name: 'alice', token: PASSWORD, grants: [{ role: 'view', period: '1h' }] }];
-const builds: Record<'the last release' | 'today', ProgramOptions> = { 'the last release': {}, today: {} };
 
-beforeAll(async () => {
-  builds['the last release'] = programIn(await buildRelease(lastReleaseCommit()));
-}, RELEASE_BUILD_MS);
+/** deddb0c can neither ask for the roles of a person nor name them before a sign-in. */
+function accessThrough(gateway: string, target: string): object {
+  if (gateway === 'deddb0c') return { reason: 'UNAUTHENTICATED' };
+  return target === 'deddb0c' ? { reason: 'EARLIER_RELEASE' } : { grants: [{ role: 'view' }] };
+}
 
 async function ask({ port }: Cluster, path: string, { method = 'POST', headers = {}, body = '' }: Sent = {}) {
   const asked = request({ host: '127.0.0.1', port, path, method, headers, rejectUnauthorized: false, agent: false });
@@ -24,10 +24,16 @@ async function ask({ port }: Cluster, path: string, { method = 'POST', headers =
   return { status: response.statusCode, headers: response.headers, text: await text(response) };
 }
 
-test.for([
-  ['the last release', 'today'],
-  ['today', 'the last release'],
-] as const)(
+async function expectTunnels(gateways: readonly Cluster[], store: Cluster, apiServer: string): Promise<void> {
+  const signedIn = await ask(store, '/api/v1alpha1/login', { headers: { authorization: `Bearer ${PASSWORD}` } });
+  const { ticket } = JSON.parse(signedIn.text) as { readonly ticket: string };
+  for (const gateway of gateways) {
+    const tunnel = openTunnel([gateway, store], new URL(apiServer).host, onTestFinished, ticket);
+    expect(String(await once(tunnel, 'data'))).toMatch(/^HTTP\/1\.1 200 /);
+  }
+}
+
+test.for(mixedBuilds())(
   'upgrade: a gateway of %s leads browsers and tunnels to an auth server of %s',
   async ([ofGateway, ofTarget]) => {
     const target = new FakeCluster();
@@ -35,8 +41,8 @@ test.for([
     target.serverTime = unixMillis(Date.now());
     const apiServer = await target.listen();
     const pair = await startPair(
-      { apiServer: await new FakeCluster().listen(), users, build: builds[ofGateway] },
-      { apiServer, users, build: builds[ofTarget] },
+      { apiServer: await new FakeCluster().listen(), users, build: await programOf(ofGateway) },
+      { apiServer, users, build: await programOf(ofTarget) },
       onTestFinished,
     );
     const [eu, us] = pair;
@@ -44,9 +50,7 @@ test.for([
     const form = { 'content-type': 'application/x-www-form-urlencoded' };
     let cookie = cookiesOf(await ask(eu, '/login', { headers: form, body: `token=${PASSWORD}` }));
     const access = await ask(eu, '/clusters/us/access', { method: 'GET', headers: { cookie } });
-    expect(JSON.parse(access.text)).toMatchObject({
-      reason: ofGateway === 'today' ? 'EARLIER_RELEASE' : 'UNAUTHENTICATED',
-    });
+    expect(JSON.parse(access.text)).toMatchObject(accessThrough(ofGateway, ofTarget));
     await eventually({
       what: 'the browser has a token for us',
       read: async () => {
@@ -69,17 +73,28 @@ test.for([
   },
 );
 
-test('upgrade: certificates of the last release serve a relay and a gateway of an outbound cluster', async () => {
-  const target = new FakeCluster();
-  target.serverTime = unixMillis(Date.now());
-  const apiServer = await target.listen();
-  const reachable = { apiServer: await new FakeCluster().listen(), invitedBy: builds['the last release'] };
-  const pair = await startPair(reachable, reachable, onTestFinished);
-  const store = await addOutbound(pair, { apiServer, users }, onTestFinished);
-  const signedIn = await ask(store, '/api/v1alpha1/login', { headers: { authorization: `Bearer ${PASSWORD}` } });
-  const { ticket } = JSON.parse(signedIn.text) as { readonly ticket: string };
-  for (const gateway of pair) {
-    const tunnel = openTunnel([gateway, store], new URL(apiServer).host, onTestFinished, ticket);
-    expect(String(await once(tunnel, 'data'))).toMatch(/^HTTP\/1\.1 200 /);
-  }
-});
+test.for(upgradedReleases())(
+  'upgrade: certificates of %s serve a relay and a gateway of an outbound cluster',
+  async (release) => {
+    const target = new FakeCluster();
+    target.serverTime = unixMillis(Date.now());
+    const apiServer = await target.listen();
+    const reachable = { apiServer: await new FakeCluster().listen(), invitedBy: await programOf(release) };
+    const pair = await startPair(reachable, reachable, onTestFinished);
+    const store = await addOutbound(pair, { apiServer, users }, onTestFinished);
+    await expectTunnels(pair, store, apiServer);
+  },
+);
+
+test.for(mixedBuilds().filter((builds) => !builds.includes('deddb0c')))(
+  'upgrade: a relay of %s leads tunnels to an outbound cluster of %s',
+  async ([ofRelay, ofOutbound]) => {
+    const target = new FakeCluster();
+    target.serverTime = unixMillis(Date.now());
+    const apiServer = await target.listen();
+    const reachable = { apiServer: await new FakeCluster().listen() };
+    const pair = await startPair({ ...reachable, build: await programOf(ofRelay) }, reachable, onTestFinished);
+    const store = await addOutbound(pair, { apiServer, users, build: await programOf(ofOutbound) }, onTestFinished);
+    await expectTunnels(pair, store, apiServer);
+  },
+);

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { type AgentProcess, allHealthy, type LogLine } from '../helpers/agent-process.ts';
 import { InvitedMesh } from '../helpers/invited-mesh.ts';
 import type { ProgramOptions } from '../helpers/program.ts';
-import { buildRelease, lastReleaseCommit, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
+import { programOf, upgradedReleases } from '../helpers/release.ts';
 
 const SEEN_MS = 10_000;
 /** Longer than it takes to suspect a member. */
@@ -11,55 +11,53 @@ const SUSPICION_MS = 7_000;
 const METADATA = '/api/v1alpha1/local/metadata';
 const IDS = ['a', 'b', 'c'];
 
-let lastRelease: ProgramOptions;
-
-beforeAll(async () => {
-  lastRelease = programIn(await buildRelease(lastReleaseCommit()));
-}, RELEASE_BUILD_MS);
-
 /** Whether a line says that a member which did not leave is dead or unknown, or that agents refuse what others send. */
 function isWrong({ code, to, left }: LogLine): boolean {
   if (code === 'MEMBER_CHANGED') return to !== 'HEALTHY' && left !== true;
   return ['ACCUSED', 'MESSAGE_REFUSED', 'PROOF_CHANGED', 'RECORD_REFUSED'].includes(code ?? '');
 }
 
-test('upgrade: agents of the last release are replaced one by one, one is rolled back, and none is suspected or loses its labels', async () => {
-  const mesh = await InvitedMesh.init(lastRelease);
-  for (const id of IDS) await mesh.invite(id, lastRelease);
-  const running = new Map<string, AgentProcess>();
-  const start = async (id: string, program: ProgramOptions): Promise<void> => {
-    running.set(id, await mesh.start(id, program, '--label', `home=${id}`));
-  };
+test.for(upgradedReleases())(
+  'upgrade: agents of %s are replaced one by one, one is rolled back, and none is suspected or loses its labels',
+  async (release) => {
+    const released = await programOf(release);
+    const mesh = await InvitedMesh.init(released);
+    for (const id of IDS) await mesh.invite(id, released);
+    const running = new Map<string, AgentProcess>();
+    const start = async (id: string, program: ProgramOptions): Promise<void> => {
+      running.set(id, await mesh.start(id, program, '--label', `home=${id}`));
+    };
 
-  const showLabels = async (step: string): Promise<void> => {
-    for (const agent of running.values()) {
-      await agent.waitFor(
-        (members) =>
-          allHealthy(...IDS)(members) &&
-          members.every(({ id, state: { labels } }) => labels['home'] === id && labels['step'] === step),
-        SEEN_MS,
-        `all labels of the step "${step}"`,
-      );
+    const showLabels = async (step: string): Promise<void> => {
+      for (const agent of running.values()) {
+        await agent.waitFor(
+          (members) =>
+            allHealthy(...IDS)(members) &&
+            members.every(({ id, state: { labels } }) => labels['home'] === id && labels['step'] === step),
+          SEEN_MS,
+          `all labels of the step "${step}"`,
+        );
+      }
+    };
+    const changeLabels = async (step: string): Promise<void> => {
+      for (const agent of running.values()) await agent.send('PATCH', METADATA, { labels: { step } });
+      await showLabels(step);
+    };
+
+    for (const id of IDS) await start(id, released);
+    await changeLabels('none');
+    let latest = 'none';
+    for (const [id, program] of [...IDS.map((one) => [one, {}] as const), ['a', released] as const]) {
+      const agent = running.get(id);
+      agent?.kill('SIGTERM');
+      expect(await agent?.exited).toMatchObject({ code: 0 });
+      await start(id, program);
+      await showLabels(latest);
+      latest = `${latest}-${id}`;
+      await changeLabels(latest);
     }
-  };
-  const changeLabels = async (step: string): Promise<void> => {
-    for (const agent of running.values()) await agent.send('PATCH', METADATA, { labels: { step } });
-    await showLabels(step);
-  };
-
-  for (const id of IDS) await start(id, lastRelease);
-  await changeLabels('none');
-  let latest = 'none';
-  for (const [id, program] of [...IDS.map((one) => [one, {}] as const), ['a', lastRelease] as const]) {
-    const agent = running.get(id);
-    agent?.kill('SIGTERM');
-    expect(await agent?.exited).toMatchObject({ code: 0 });
-    await start(id, program);
+    await delay(SUSPICION_MS);
     await showLabels(latest);
-    latest = `${latest}-${id}`;
-    await changeLabels(latest);
-  }
-  await delay(SUSPICION_MS);
-  await showLabels(latest);
-  expect(mesh.started.flatMap(({ log }) => log.filter(isWrong))).toEqual([]);
-});
+    expect(mesh.started.flatMap(({ log }) => log.filter(isWrong))).toEqual([]);
+  },
+);
