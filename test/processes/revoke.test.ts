@@ -154,7 +154,7 @@ it('muster revoke: the commands of the guide shut a cluster out of agents, auth 
   expect(await uses.statement()).not.toContain('revoked');
   expect(await muster(...revoke, '--yes')).toMatchObject({
     code: 0,
-    stdout: 'Sent to eu.\nIn force in 2 of 2 clusters.\n',
+    stdout: expect.stringMatching(/^Sent to eu.\nIn force in 2 of 2 clusters.\nRevoked, and not counted: /),
   });
   await eventually({
     what: 'its connections close',
