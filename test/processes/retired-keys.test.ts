@@ -209,6 +209,7 @@ test('policy rotate --reviewed: signs the file whole and nothing of the thief, w
 
   const again = `--key=${path('policy.key')}`;
   expect(await rotate(again)).toMatchObject({ code: 1, stderr: expect.stringContaining('retired as stolen') });
+  expect((await rotate(`--key=${path('a')}`)).stderr).toContain('retired as stolen; nothing was sent. Rotate to a new');
   await run('unblock', 'mallory', '--yes');
   await agent.node.addDirectives([block(A, 'returned', { blocked: false }, Date.now() + 60_000)]);
   expect((await rotate(reviewed, again)).stdout).toContain('Not signed: block mallory (id-7), because the new key');

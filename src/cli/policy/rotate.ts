@@ -108,7 +108,7 @@ async function rotate(way: WayIn, old: OldKeys, reviewed: Reviewed | undefined) 
     throw new ExplainedError(`the file of --reviewed is of the mesh ${quote(reviewed.mesh)}; nothing was sent`);
   }
   const { merged, isWhole } = await merge(way, [own, ...old.trusted]);
-  if (reviewed === undefined) refuseUnreviewed(merged, [own, ...old.trusted], way.id);
+  if (reviewed === undefined) refuseUnreviewed(merged, own, old, way.id);
   const replace = (draft: Draft) => replacing(draft, merged.get(draft.kind, draft.name), versionTime(way));
   const reinstater = reinstaterOf(own, merged, old);
   const reinstated = reinstater && signDirective(replace(reinstatement(own)), way.mesh, reinstater);
@@ -141,10 +141,13 @@ async function rotate(way: WayIn, old: OldKeys, reviewed: Reviewed | undefined) 
   return { code, hasOwnPolicy: policyIn(view.directives)?.signer === own };
 }
 
-/** @throws {ExplainedError} if a key that is not the user's, or a stolen one, has signed a directive */
-function refuseUnreviewed(held: Directives, trusted: readonly string[], server: string): void {
+/** @throws {ExplainedError} if a key that is not the user's, or a stolen one, has signed a directive, or if the new key is stolen */
+function refuseUnreviewed(held: Directives, own: string, { trusted }: OldKeys, server: string): void {
+  if (retirementOf(held, own)?.isStolen === true) {
+    throw new ExplainedError(`the key ${shortKey(own)} was retired as stolen; nothing was sent. Rotate to a new key`);
+  }
   for (const signer of new Set(Array.from(held.values(), (each) => each.signer))) {
-    if (!trusted.includes(signer)) {
+    if (signer !== own && !trusted.includes(signer)) {
       throw new ExplainedError(
         `${server} has directives of the key ${shortKey(signer)}, which is not in the folder; nothing was sent. If it is yours, copy it from policy.keys of a cluster to --from`,
       );
