@@ -93,7 +93,7 @@ test('stolen-key.md, "The key of a user": the user returns with a new key, and t
   await mesh.expectIntact();
 });
 
-test('stolen-key.md, "The policy key": no block or revocation lapses at any step, and the thief keeps nothing', async () => {
+test('stolen-key.md, "The policy key": no step lifts a block or a revocation, and the thief keeps nothing', async () => {
   const local = { name: 'local', ...(await newKey('local')), grants: [{ role: 'view', period: '1h' }] };
   await mesh.write('users.yaml', stringify({ users: [local] }));
   const file = parseDocument(mesh.cluster('prod-us').text);

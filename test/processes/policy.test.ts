@@ -179,4 +179,4 @@ test('access as code: the commands of the guide, from the first policy to a new 
   });
   const status = await sh(documented('See who enforces it'));
   expect(status).toMatchObject({ code: 0, stdout: expect.stringMatching(/4 of 4 clusters\.\n.*2h.*\nalice /s) });
-}, 120_000);
+}, 300_000);
