@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { shortKey } from '../base/metadata.ts';
-import type { Directive } from '../store/directive.ts';
+import { type Directive, supersedes } from '../store/directive.ts';
 import type { Directives } from '../store/directive-set.ts';
 
 /** The kind of the directive by which one policy key retires another. Its name is the public key that is retired. */
@@ -39,6 +39,12 @@ export function retirementNotice(directives: Pick<Directives, 'get'>, key: strin
   return (
     by && `the policy key ${shortKey(key)} was retired by "muster policy rotate": sign with the key ${shortKey(by)}`
   );
+}
+
+/** Whether a retired key has signed a directive that would change what is held. */
+export function isLateSubmission(held: Pick<Directives, 'get'>, directive: Directive): boolean {
+  const { signer, kind, name } = directive;
+  return retirementOf(held, signer) !== undefined && supersedes(directive, held.get(kind, name));
 }
 
 function parse({ content }: Directive): Retirement | undefined {

@@ -143,7 +143,9 @@ test('access as code: the commands of the guide, from the first policy to a new 
   expect((await sh(`muster policy status --show policy --server localhost:${eu.authPort}`)).stdout).toBe(changed);
 
   const [oldKey = '', newKey = ''] = (await sh(documented('Rotate the key', 'init'))).stdout.match(PUBLIC_KEY) ?? [];
-  const rotate = `${codeBlocks(GUIDE, 'Rotate the key', 'sh').find((code) => code.includes('rotate'))?.trim()} --yes`;
+  const rotate = `${codeBlocks(GUIDE, 'Rotate the key', 'sh')
+    .find((code) => code.includes('rotate'))
+    ?.trim()} --yes`;
   expect(await sh(rotate)).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('eu, us: it does not obey this key'),

@@ -13,10 +13,8 @@ import {
 import { FEED_PATH } from '../../policy/feed.ts';
 import { DIRECTIVE_JSON, directiveJson } from '../../policy/json.ts';
 import { POLICY_PROOF_HEADER } from '../../policy/proof.ts';
-import { retirementNotice } from '../../policy/retirement.ts';
+import { isLateSubmission, retirementNotice } from '../../policy/retirement.ts';
 import type { PolicyTrust } from '../../policy/signature.ts';
-import { type Directive, supersedes } from '../../store/directive.ts';
-import type { Directives } from '../../store/directive-set.ts';
 import { HttpError } from './errors.ts';
 import { FairJobQueue } from './fair-job-queue.ts';
 import { hasPolicyProof, policyKeyOf, requirePolicyKeys } from './policy-proof.ts';
@@ -29,12 +27,20 @@ const SMALL_BYTES = 16 << 10;
 const MAX_LARGE_EACH = 4;
 const MAX_LARGE = 32;
 
+type Directive = z.infer<typeof DIRECTIVE_JSON>;
+
+interface Held {
+  readonly checksum: string;
+  values(): Iterable<Directive>;
+  get(kind: string, name: string): Directive | undefined;
+}
+
 /** The directives of an agent or an auth server. */
 export interface DirectivesPort {
   /** The id of this cluster. */
   readonly cluster: string;
   readonly trust: () => PolicyTrust;
-  readonly held: () => Directives;
+  readonly held: () => Held;
   /** @throws {HttpError} while {@link held} may lack some */
   readonly requireAll?: () => void;
   /** Verifies them. */
@@ -112,9 +118,7 @@ export function registerDirectives(app: FastifyInstance, port: DirectivesPort, o
 async function submit(port: DirectivesPort, directives: readonly Directive[]): Promise<readonly DirectiveOutcome[]> {
   const held = port.held();
   const notices = directives.map(({ signer }) => retirementNotice(held, signer));
-  const isRefused = directives.map(
-    (each, at) => notices[at] !== undefined && supersedes(each, held.get(each.kind, each.name)),
-  );
+  const isRefused = directives.map((each) => isLateSubmission(held, each));
   if (isRefused.includes(true) && !notices.includes(undefined)) {
     throw new HttpError('FORBIDDEN', `Refused, because ${notices[0]}.`);
   }
