@@ -129,12 +129,21 @@ export class GuideCluster {
    */
   async gossipAs(id: string, credentials: Issued, ca: string): Promise<string> {
     const tls = await openMeshTls({ id, credentials, ca: { cert: `${ca}\n${this.file.gossip.tls.ca}`, key: '' } });
-    const pool = new ClientPool(millis(HANG_MS), { proxy: undefined, tls });
     const request = { source: nodeId(id), mesh: 'acme', target: nodeId(this.id) };
-    const outcome = await pool.call(SERVICE.probe, `127.0.0.1:${this.ports.gossip}`, 'fresh', request);
-    pool.close();
-    tls.close();
-    return outcome.ok ? 'accepted' : outcome.detail;
+    let verdict = '';
+    // On a busy machine, a refused connection may close before its cause is read.
+    await eventually({
+      what: `${this.id} accepts ${id}, or says why not`,
+      read: async () => {
+        const pool = new ClientPool(millis(HANG_MS), { proxy: undefined, tls });
+        const outcome = await pool.call(SERVICE.probe, `127.0.0.1:${this.ports.gossip}`, 'fresh', request);
+        pool.close();
+        verdict = outcome.ok ? 'accepted' : outcome.detail;
+        return verdict;
+      },
+      until: (text) => text !== 'the connection was closed',
+    }).finally(() => tls.close());
+    return verdict;
   }
 
   async #start(): Promise<void> {
