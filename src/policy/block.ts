@@ -106,7 +106,12 @@ export class BlockIndex {
     ]);
   }
 
+  /** The names of the blocks that keep a user out. */
+  blocking(user: NamedUser): readonly string[] {
+    return [...this.matching(user)].filter(([, { blocked }]) => blocked).map(([name]) => name);
+  }
+
   isBlocked(user: NamedUser): boolean {
-    return [...this.matching(user).values()].some(({ blocked }) => blocked);
+    return this.blocking(user).length > 0;
   }
 }

@@ -88,7 +88,8 @@ export async function readAuthority(pem: KeyedCertificate): Promise<Result<Autho
   try {
     const certificate = new ParsedCertificate(pem.certificate);
     const key = createPrivateKey(pem.key);
-    if (!certificate.checkPrivateKey(key)) return err('ca.key is not the key of ca.crt');
+    if (!certificate.checkPrivateKey(key))
+      return err('ca.key is not the key of ca.crt, or not of its first certificate');
     const der = key.export({ type: 'pkcs8', format: 'der' });
     const signingKey = await webcrypto.subtle.importKey('pkcs8', der, P256, false, ['sign']);
     return ok({ certificate: new X509Certificate(certificate.raw), key: signingKey });

@@ -322,7 +322,11 @@ test('a key stays blocked when a former policy gives its user the former name', 
   expect(await succeed('admin', 'muster block renamed --yes')).toMatch(/has 0 sessions.\n {2}key MCow/);
   expect(await applyNamingPolicy('job')).toMatchObject({ code: 0 });
   expect(await shell('job', logIn('--key key'))).toMatchObject({ code: 1, stderr: expect.stringContaining(BLOCKED) });
-  expect(await succeed('admin', 'muster policy explain --user job')).toContain('job is BLOCKED');
+  expect(await succeed('admin', 'muster policy explain --user job')).toMatch(/^job is BLOCKED .* of renamed:/);
+  expect(await shell('admin', 'muster unblock job --yes')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('the block of "renamed" has the key'),
+  });
   await succeed('admin', 'muster unblock renamed --yes');
   await succeed('job', `${logIn('--key key')} && ${PODS}`);
 });

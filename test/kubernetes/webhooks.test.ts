@@ -134,7 +134,10 @@ test('a block is not in force while a webhook keeps the account, also after a re
   await start();
   await soon(problem).toContain(WEBHOOK);
   expect(await admin('policy', 'status')).toMatchObject({ code: 3, stdout: expect.stringContaining(WEBHOOK) });
-  expect((await admin('sessions')).stdout).toMatch(/^alice +eu /m);
+  expect(await admin('sessions')).toMatchObject({
+    stdout: expect.stringMatching(/^alice +eu /m),
+    stderr: expect.stringContaining('blocked, but still signed in to eu: alice'),
+  });
   expect(await works()).toBe(true);
 
   await removeWebhook();

@@ -117,6 +117,8 @@ test('policy rotate: commands refuse the old key, and status names a late block 
   expect(await blockWith('a', 'alice')).toMatchObject(refused);
   expect(await blockWith('a', 'mallory')).toMatchObject(refused);
   expect(await run('policy', 'apply', path('policy'), '--yes', `--key=${path('a')}`)).toMatchObject(refused);
+  const dryRun = await run('policy', 'apply', path('policy'), '--dry-run', `--key=${path('a')}`);
+  expect(dryRun).toMatchObject({ code: 0, stderr: RETIRED.stderr });
   expect(held('block', 'alice')).toBeUndefined();
 
   await agent.node.addDirectives([block(A, 'late')]);

@@ -3,6 +3,7 @@ import type { Policy } from '../../auth/policy/file.ts';
 import { policyWarnings } from '../../auth/policy/file-warnings.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { printable } from '../../base/text.ts';
+import { retirementNotice } from '../../policy/retirement.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { attempt, misused, warn } from '../terminal/complain.ts';
 import { readPolicyFile } from './check.ts';
@@ -28,6 +29,8 @@ export async function runApply(file: string, flags: ApplyFlags): Promise<ExitCod
 }
 
 async function apply(way: WayIn, policy: Policy, text: string, isDryRun: boolean): Promise<ExitCode> {
+  const retirement = retirementNotice(way.directives, publicKeyOf(way.key));
+  if (isDryRun && retirement !== undefined) warn(COMMAND, `warning: ${retirement}`);
   const inForce = policyIn(way.directives);
   const signer = inForce?.signer ?? publicKeyOf(way.key);
   const isOwn = way.ownKeys.includes(signer);

@@ -76,12 +76,20 @@ export async function runUnblock(user: string, flags: PolicyFlags): Promise<Exit
   const parsed = parseName(user);
   if (!parsed.ok) return misused([parsed.error]);
   return withWayIn('muster unblock', flags, async (way) => {
-    const { standing } = new BlockIndex(way.directives);
+    const index = new BlockIndex(way.directives);
+    const { standing } = index;
     // ae4f214 has signed names with characters that nobody can type.
     const alike = [...standing.keys()].find((each) => comparableName(each) === comparableName(parsed.value));
     const name = standing.has(parsed.value) ? parsed.value : (alike ?? parsed.value);
     const former = blockOf(way, name);
     const others = [...standing].filter(([other]) => other !== name);
+    const aliases = mentionsOf(way.directives, name).subjects;
+    const [byAlias] = index.blocking({ username: name, subject: name, aliases });
+    if (former?.blocked !== true && byAlias !== undefined) {
+      throw new ExplainedError(
+        `the block of ${quote(byAlias)} has the key or subject of ${quote(name)}: unblock that name`,
+      );
+    }
     if (former === undefined) {
       const meant = nearest(name, new Map(others).keys());
       const advice =
@@ -171,7 +179,7 @@ function unknownUser(name: string, found: Found, { otherClaims }: Mentions, subj
   if (claim !== undefined) {
     return `${nobody}. The policy has it only as a value of ${quote(claim)}, which a block does not match: give the user's name, e-mail address or subject`;
   }
-  const unknown = `${nobody}, or is in the policy: check the spelling`;
+  const unknown = `${nobody}, or is in the policy: check the spelling, and whether the user has a new name`;
   return subjects.length > 0
     ? unknown
     : `${unknown}. The block has no subject; add --subject so that it also holds after a change of the name`;

@@ -18,6 +18,7 @@ import { policyIn } from './contents.ts';
 import { type PersonFlags, personProblem, readPerson } from './explain-person.ts';
 import { findMeshFolder } from './folder.ts';
 import { type Member, signsUsersIn } from './member.ts';
+import { namesOf } from './names.ts';
 import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 const COMMAND = 'muster policy explain';
@@ -94,13 +95,8 @@ function show(policy: Policy, person: Person, clusters: readonly Cluster[], way:
   if (first === undefined) return ExitCode.ok;
   const rows = explanations.flatMap(({ cluster, grants }) => rowsOf(cluster, grants));
   const cells = rows.map((row) => row.map((text) => ({ text })));
-  const blocks = new BlockIndex(way?.directives ?? []);
-  const keys = 'user' in person ? (policy.users.find(({ name }) => name === person.user)?.keys ?? []) : [];
-  const blockedKeys = keys.filter((key) => blocks.isBlocked({ ...first, aliases: [key] }));
-  const blocked =
-    blocks.isBlocked({ ...first, aliases: aliasesIn(first.basis) }) ||
-    (keys.length > 0 && blockedKeys.length === keys.length);
-  const keyNotes = blocked ? [] : blockedKeys.map((key) => `The key ${key} is BLOCKED.`);
+  const { blocking, keyNotes } = blocksOf(policy, person, first, new BlockIndex(way?.directives ?? []));
+  const verdict = `is BLOCKED and gets nothing. After "muster unblock" of ${namesOf(blocking)}:`;
   const unknown = [
     'the users file, provider settings and auth.grantableRoles of each cluster',
     way === undefined
@@ -109,7 +105,7 @@ function show(policy: Policy, person: Person, clusters: readonly Cluster[], way:
   ];
   standardOutput().write(
     asLines([
-      visible(`${first.username} ${blocked ? 'is BLOCKED and gets nothing. After "muster unblock":' : 'gets:'}`),
+      visible(`${first.username} ${blocking.length > 0 ? verdict : 'gets:'}`),
       ...renderTable(COLUMNS, cells, { color: false }),
       '',
       ...[...keyNotes, ...notesOn(explanations), ...notesOnPerson(policy, person, first)].map(visible),
@@ -117,6 +113,16 @@ function show(policy: Policy, person: Person, clusters: readonly Cluster[], way:
     ]),
   );
   return ExitCode.ok;
+}
+
+/** The blocks that keep the person out. A user with several keys still gets in with one that no block has. */
+function blocksOf(policy: Policy, person: Person, user: Explanation, blocks: BlockIndex) {
+  const keys = 'user' in person ? (policy.users.find(({ name }) => name === person.user)?.keys ?? []) : [];
+  const isBlocked = (key: string): boolean => blocks.isBlocked({ ...user, aliases: [key] });
+  if (!keys.every(isBlocked)) {
+    return { blocking: [], keyNotes: keys.filter(isBlocked).map((key) => `The key ${key} is BLOCKED.`) };
+  }
+  return { blocking: blocks.blocking({ ...user, aliases: [...keys, ...aliasesIn(user.basis)] }), keyNotes: [] };
 }
 
 function rowsOf({ id, labels, obstacle }: Cluster, grants: readonly ExplainedGrant[]): readonly (readonly string[])[] {

@@ -39,7 +39,8 @@ export async function runPolicyInit(flags: { readonly dir?: string; readonly nex
       '',
     );
     if (!isNext) say('Then run: muster policy apply policy.yaml');
-    else if (hasFormer) say('Then run: muster policy rotate');
+    else if (hasFormer)
+      say('If the old key was stolen, follow docs/guides/stolen-key.md. Otherwise run: muster policy rotate');
     else say('Keep the former key in that list. Then run: muster policy rotate --from FORMER_PUBLIC_KEY');
     return ExitCode.ok;
   });

@@ -44,16 +44,16 @@ export function blocksByAlias(directives: Directives): readonly string[] {
   if (index.standing.size === 0) return [];
   const policy = usablePolicy(directives);
   const { nameClaim = 'email', subjectClaim = 'sub' } = policy.oidc ?? {};
-  const blocksOf = (username: string, aliases: readonly string[]) =>
-    [...index.matching({ username, subject: username, aliases })].filter(([, { blocked }]) => blocked);
+  const blocksOf = (username: string, aliases: readonly string[] = []): readonly string[] =>
+    index.blocking({ username, subject: username, aliases });
   const renamed = policy.users
-    .filter(({ name }) => blocksOf(name, []).length === 0)
+    .filter(({ name }) => blocksOf(name).length === 0)
     .flatMap(({ name, keys }) => blocksOf(name, keys));
   const withoutSubject = conditionsOf(policy)
     .filter(({ claim }) => claim !== nameClaim && [...PERSONAL_CLAIMS, subjectClaim].includes(claim))
-    .flatMap(({ value }) => blocksOf(value, []))
-    .filter(([, { subjects }]) => subjects.length === 0);
-  return [...new Set([...renamed, ...withoutSubject].map(([name]) => name))].toSorted();
+    .flatMap(({ value }) => blocksOf(value))
+    .filter((name) => index.standing.get(name)?.subjects.length === 0);
+  return [...new Set([...renamed, ...withoutSubject])].toSorted();
 }
 
 function usablePolicy(directives: Directives): Policy {

@@ -100,7 +100,7 @@ export async function openAuthServer(
   const before = found === undefined ? candidates.length : candidates.findIndex(({ id }) => id === found.id);
   for (const { names, cause } of byCause([...causes].slice(0, before))) warn(command, `passed over ${names}: ${cause}`);
   if (found !== undefined) return found;
-  const remedy = `a cluster must run an auth server and have this key in policy.keys ("muster key show FILE" prints it)`;
+  const remedy = `a cluster must run an auth server that ${CA_CERTIFICATE} verifies, and have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key`;
   throw new ExplainedError(`no auth server can be used: ${remedy}${named === undefined ? `. Or ${advice}` : ''}`);
 }
 

@@ -1,6 +1,6 @@
 /** What the commands say about keys that `muster policy rotate` has retired. */
 import { shortKey } from '../../base/metadata.ts';
-import { retirementOf } from '../../policy/retirement.ts';
+import { RETIREMENT, retirementOf } from '../../policy/retirement.ts';
 import { type Directive, slotOf } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { visible } from '../terminal/text.ts';
@@ -17,7 +17,9 @@ export function signedByRetiredKeys(directives: Directives): readonly Directive[
 export function retiredKeyLines(directives: Directives): readonly string[] {
   const all = signedByRetiredKeys(directives);
   return [...new Set(all.map(({ signer }) => signer))].map((key) => {
-    const slots = all.filter(({ signer }) => signer === key).map(({ kind, name }) => visible(`${kind} ${name}`.trim()));
+    const slots = all
+      .filter(({ signer }) => signer === key)
+      .map(({ kind, name }) => visible(`${kind} ${kind === RETIREMENT ? shortKey(name) : name}`.trim()));
     const remedy =
       retirementOf(directives, key)?.isStolen === true
         ? 'The key was stolen: sign again only what is yours'

@@ -74,6 +74,7 @@ export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
     }
     if (flags.key === undefined) await replaceKeyFile(way.folder ?? '.');
     else if (old.files.length > 0) say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
+    if (way.keys.length === 1) return code;
     const first = reviewed === undefined || hasOwnPolicy ? 'Now' : 'Now run "muster policy apply". Then';
     say(`${first} remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(way.key)}`);
     return code;

@@ -8,7 +8,7 @@ import type { ListedSession } from '../../auth/sessions/listing.ts';
 import { selects } from '../../base/label-selector.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExplainedError, quote, shortMessage } from '../../base/text.ts';
-import { blockName, comparableName, namesOfUser } from '../../policy/block.ts';
+import { BlockIndex, blockName, comparableName, namesOfUser } from '../../policy/block.ts';
 import { revocationsOf } from '../../policy/revocation.ts';
 import { POLICY_KEY } from '../invite/folder.ts';
 import { Profiles } from '../login/profile.ts';
@@ -51,9 +51,12 @@ export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
   return attempt(COMMAND, async (ended) => {
     setMaxListeners(0, ended);
     if (namesKey || (mesh === undefined && (await hasKeyHere()))) {
-      return withWayIn(COMMAND, flags, async (way) =>
-        show(await listWithKey(way, isWanted), revocationsOf(way.directives).revoked, flags, form),
-      );
+      return withWayIn(COMMAND, flags, async (way) => {
+        const lists = await listWithKey(way, isWanted);
+        const code = show(lists, revocationsOf(way.directives).revoked, flags, form);
+        warnOfBlocked(lists, new BlockIndex(way.directives));
+        return code;
+      });
     }
     const profile = (await new Profiles().all()).find((each) => mesh === undefined || each.mesh === mesh);
     if (profile !== undefined) {
@@ -123,6 +126,16 @@ function show(
     );
   }
   return missing.length === 0 ? ExitCode.ok : ExitCode.unmet;
+}
+
+function warnOfBlocked(lists: SessionLists, blocks: BlockIndex): void {
+  const causes = [...lists].flatMap(([cluster, list]) => {
+    const names = new Set(list.ok ? list.value.sessions.flatMap((session) => blocks.blocking(session)) : []);
+    return names.size === 0 ? [] : [[cluster, namesOf([...names].toSorted())] as const];
+  });
+  for (const { names, cause } of byCause(causes)) {
+    warn(COMMAND, `blocked, but still signed in to ${names}: ${cause}. "muster policy status" says why`);
+  }
 }
 
 function orderOf({ username, cluster, since }: Row): string {

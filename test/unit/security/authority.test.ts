@@ -48,7 +48,10 @@ describe('the CA of a mesh', () => {
 
   it('is refused with the key of another CA', async () => {
     const { key } = await createAuthority('acme', NOW);
-    expect(await readAuthority({ ...ca, key })).toEqual({ ok: false, error: 'ca.key is not the key of ca.crt' });
+    expect(await readAuthority({ ...ca, key })).toEqual({
+      ok: false,
+      error: 'ca.key is not the key of ca.crt, or not of its first certificate',
+    });
   });
 
   it('is refused when a file is damaged', async () => {
