@@ -20,7 +20,8 @@ async function forEveryCluster(command = page.block('Renew a certificate')): Pro
 async function giveOutCa(heading: string): Promise<void> {
   const login = page.inline(heading, 'muster login URL').replace('URL', mesh.cluster('prod-eu').authUrl);
   await mesh.untilWhole();
-  await mesh.run(`cp ${mesh.path('acme/ca.crt')} .; ${login} --key key`, 'carol');
+  const { stderr } = await mesh.run(`cp ${mesh.path('acme/ca.crt')} .; ${login} --key key`, 'carol');
+  expect(stderr).not.toContain('--ca FILE');
 }
 
 /** All clusters have certificates of the CA in the folder, and trust no other. */
@@ -94,7 +95,9 @@ test('certificates.md, "Recover from a lost folder": keeps the policy, the block
   expect(members.stdout).not.toMatch(/^lab /m);
 
   await mesh.run(page.block(heading, 'muster init'), 'admin', variables);
-  for (const { id } of mesh.running) await mesh.install(id);
+  await mesh.install('prod-eu');
+  expect((await mesh.run(page.inline(heading, 'muster policy status'))).stdout).toContain('name: carol');
+  await mesh.install();
   await giveOutCa(heading);
   await mesh.expectIntact();
 

@@ -197,3 +197,26 @@ test('policy status: it names each kind of cluster that does not enforce, briefl
     'unsupported unsupported',
   ]);
 });
+
+test('policy rotate: it fails if the clusters have discarded all that the old key had signed', async () => {
+  const { folder, sent, keys, run } = await startAgent();
+  const lost = newUserKey().publicKey;
+  const rotate = async () => run('rotate', `--key=${join(folder, 'policy.key')}`, `--from=${lost}`, '--yes');
+  expect(await rotate()).toMatchObject({ code: 1, stderr: expect.stringContaining('eu does not obey the old key') });
+  expect(sent).toEqual([]);
+  keys.push(lost);
+  expect(await rotate()).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('hold no policy, block or revocation'),
+  });
+});
+
+test('policy explain: it warns of a cluster whose auth server reports a problem, such as other labels', async () => {
+  const { held, hooks, member, run, sign } = await startAgent();
+  held.add(sign(policy('developers')));
+  hooks.others = () => [member('us', { policy: { enforced: held.checksum, problem: 'different labels' } })];
+  expect(await run('explain', '--claim=groups=developers')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('this may be wrong for us: different labels'),
+  });
+});

@@ -115,7 +115,9 @@ async function endReplaced({ profile, leftOut }: NewLogin, former: Profile, isSa
   // The former gateway may be down. Only with a CA does the server at a new address prove that it is the same.
   const reached = profile.ca === undefined || former.ca === undefined ? [] : profile.clusters;
   const clusters = replaced.filter(({ id }) => !unreached.has(id)).map((cluster) => withRoute(cluster, reached));
-  await endSessions(NOT_ENDED, { ...former, clusters });
+  // The mesh may have a new CA. The same user has just signed in to these clusters with it.
+  const ca = isSame && reached.length > 0 ? profile.ca : former.ca;
+  await endSessions(NOT_ENDED, { ...former, ca, clusters });
 }
 
 /** The session of a login accepts only the key of that login. */

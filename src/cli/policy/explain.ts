@@ -6,10 +6,10 @@ import type { Policy } from '../../auth/policy/file.ts';
 import type { Place } from '../../auth/policy/file-scope.ts';
 import { needsGrantableRoles } from '../../auth/policy/file-warnings.ts';
 import { formatDuration } from '../../base/duration.ts';
-import { ExplainedError, quote } from '../../base/text.ts';
+import { ExplainedError, quote, shortMessage } from '../../base/text.ts';
 import { LABELS } from '../../config/cluster-kinds.ts';
 import { BlockIndex } from '../../policy/block.ts';
-import { attempt, misused } from '../terminal/complain.ts';
+import { attempt, misused, warn } from '../terminal/complain.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
 import { renderTable } from '../terminal/table.ts';
 import { asLines, visible } from '../terminal/text.ts';
@@ -18,7 +18,7 @@ import { policyIn } from './contents.ts';
 import { type PersonFlags, personProblem, readPerson } from './explain-person.ts';
 import { findMeshFolder } from './folder.ts';
 import { type Member, signsUsersIn } from './member.ts';
-import { namesOf } from './names.ts';
+import { byCause, namesOf } from './names.ts';
 import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 const COMMAND = 'muster policy explain';
@@ -38,6 +38,8 @@ interface ExplainFlags extends PolicyFlags, PersonFlags {
 interface Cluster extends Place {
   /** Why the policy gives nothing there. */
   readonly obstacle?: string | undefined;
+  /** What its auth server reports, such as other labels. It may then decide otherwise than this command. */
+  readonly problem?: string | undefined;
 }
 
 /** `muster policy explain`: says what a file, or else the policy in force, gives to somebody in each cluster. */
@@ -76,7 +78,12 @@ function policyInForce({ directives }: WayIn): Policy {
 function membersOf({ members }: WayIn, only: string | undefined): readonly Cluster[] {
   const chosen = members.filter(({ id }) => id === (only ?? id));
   if (chosen.length === 0) throw new ExplainedError('--cluster: no member has this id; give its labels with --label');
-  return chosen.map((member) => ({ id: member.id, labels: member.state.labels, obstacle: obstacleAt(member) }));
+  return chosen.map((member) => ({
+    id: member.id,
+    labels: member.state.labels,
+    obstacle: obstacleAt(member),
+    problem: member.state.policy?.problem,
+  }));
 }
 
 function obstacleAt(member: Member): string | undefined {
@@ -112,6 +119,10 @@ function show(policy: Policy, person: Person, clusters: readonly Cluster[], way:
       `This command can not see ${unknown.join(', nor ')}.`,
     ]),
   );
+  const problems = clusters.flatMap(({ id, problem }) =>
+    problem === undefined ? [] : [[id, shortMessage(problem)] as const],
+  );
+  for (const { names, cause } of byCause(problems)) warn(COMMAND, `warning: this may be wrong for ${names}: ${cause}`);
   return ExitCode.ok;
 }
 

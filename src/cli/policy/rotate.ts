@@ -19,7 +19,7 @@ import { askAll } from './ask-all.ts';
 import { POLICY_SLOT, policyIn, signedBy, summaryOfDirective, textOf } from './contents.ts';
 import { linesOf, shownLine } from './difference.ts';
 import { findMeshFolder, keyIn } from './folder.ts';
-import { byCause } from './names.ts';
+import { byCause, namesOf } from './names.ts';
 import { askToSend, type Draft, deliver, hasContent, reportView, say, send, versionTime } from './publish.ts';
 import { bySlot } from './retired-keys.ts';
 import { type Reviewed, readReviewed } from './reviewed.ts';
@@ -74,9 +74,9 @@ export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
     }
     if (flags.key === undefined) await replaceKeyFile(way.folder ?? '.');
     else if (old.files.length > 0) say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
-    if (way.keys.length === 1) return code;
-    const first = reviewed === undefined || hasOwnPolicy ? 'Now' : 'Now run "muster policy apply". Then';
-    say(`${first} remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(way.key)}`);
+    if (reviewed !== undefined && !hasOwnPolicy) say('First run "muster policy apply".');
+    if (way.keys.length > 1)
+      say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(way.key)}`);
     return code;
   });
 }
@@ -109,7 +109,10 @@ async function rotate(way: WayIn, old: OldKeys, reviewed: Reviewed | undefined) 
     throw new ExplainedError(`the file of --reviewed is of the mesh ${quote(reviewed.mesh)}; nothing was sent`);
   }
   const { merged, isWhole } = await merge(way, [own, ...old.trusted]);
-  if (reviewed === undefined) refuseUnreviewed(merged, own, old, way.id);
+  if (reviewed === undefined) {
+    refuseUnreviewed(merged, own, old, way.id);
+    checkNotEmptied(way, merged, old);
+  }
   const replace = (draft: Draft) => replacing(draft, merged.get(draft.kind, draft.name), versionTime(way));
   const reinstater = reinstaterOf(own, merged, old);
   const reinstated = reinstater && signDirective(replace(reinstatement(own)), way.mesh, reinstater);
@@ -173,6 +176,23 @@ function reinstaterOf(own: string, held: Directives, { files }: OldKeys): KeyObj
   if (found !== undefined) return found;
   throw new ExplainedError(
     `the key ${shortKey(retirement.by)} has retired the key ${shortKey(own)}, and the folder has no key that is in use; nothing was sent. Rotate to a new key or, if ${shortKey(retirement.by)} was stolen, first remove it from policy.keys`,
+  );
+}
+
+/**
+ * A cluster that has lost the old key has discarded its directives. A rotation must not present that as a success.
+ *
+ * @throws {ExplainedError}
+ */
+function checkNotEmptied({ id, keys }: WayIn, held: Directives, { trusted }: OldKeys): void {
+  if (trusted.length === 0 || [...held.values()].some(({ kind }) => kind !== RETIREMENT)) return;
+  const found = 'the clusters hold no policy, block or revocation';
+  if (trusted.some((key) => keys.includes(key))) {
+    warn(COMMAND, `warning: ${found}`);
+    return;
+  }
+  throw new ExplainedError(
+    `${found}, and ${id} does not obey the old key ${namesOf(trusted.map(shortKey))}; nothing was sent. If that key has signed any, they are discarded: repeat each "muster block" and "muster revoke" first, and then apply the policy`,
   );
 }
 
