@@ -7,7 +7,7 @@ import { kubectlTls } from '../../security/api-server-tls.ts';
 
 const TIMEOUT_MS = 3_000;
 
-/** Rancher takes a token that it does not know for none, and so responds with 403. */
+/** A front that takes an unknown token for none responds with 403. */
 export const REFUSALS: ReadonlySet<unknown> = new Set([401, 403]);
 
 /**
