@@ -64,7 +64,7 @@ Examples:
 function registerStatus(policy: Command): void {
   withPolicyKey(policy.command('status'))
     .description('show what is in force, and name the clusters that do not enforce it')
-    .option('--show <part>', 'print only the policy, blocks, unblocks, revocations or readmissions')
+    .option('--show <policy|blocks|revocations>', 'print only this; or unblocks, readmissions')
     .option('--wait <duration>', 'wait this long at most until all clusters enforce it')
     .option('-o, --output <text|json|yaml>', 'output format; default text')
     .addHelpText(
