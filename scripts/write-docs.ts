@@ -1,9 +1,9 @@
 import { execFileSync, execSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { version } from '../src/agent/version.ts';
 import { CONFIG_PROBLEMS } from '../src/config/problem.ts';
 import { settingsSchema } from '../src/config/schema.ts';
 import { createMetrics } from '../src/observability/metrics.ts';
+import { version } from '../src/process/version.ts';
 import { settingsTables } from './settings-tables.ts';
 import { VERSION_PLACES } from './version-places.ts';
 

@@ -14,18 +14,24 @@ import { createRecording, Recorder } from '../node/snapshot/recorder.ts';
 import { createLogger } from '../observability/logger.ts';
 import { createMetrics } from '../observability/metrics.ts';
 import type { Tracing } from '../observability/tracing.ts';
+import { configInput } from '../process/config-input.ts';
+import { ExitCode } from '../process/exit-code.ts';
+import {
+  misconfigured,
+  printUnknownVariables,
+  printWarnings,
+  runService,
+  type Service,
+} from '../process/life-cycle.ts';
+import { leaveOnUncaughtException } from '../process/process.ts';
+import { createReload } from '../process/reload.ts';
+import { version } from '../process/version.ts';
 import { monitorApiServer } from './api-server/open.ts';
 import { AuthServerMonitor } from './auth-server/monitor.ts';
-import { configInput } from './config-input.ts';
-import { ExitCode } from './exit-code.ts';
-import { misconfigured, printUnknownVariables, printWarnings, runService, type Service } from './life-cycle.ts';
 import { controlPort, membershipPort } from './membership-port.ts';
 import { AgentPolicy } from './policy.ts';
-import { leaveOnUncaughtException } from './process.ts';
-import { createReload } from './reload.ts';
 import { shutDown } from './shutdown.ts';
 import { TunnelLeases } from './tunnel-leases.ts';
-import { version } from './version.ts';
 
 /**
  * After a burst, V8's young generation stays as large as it has grown, up to 128 MiB on Node.js 24. This flag keeps it at the size that it

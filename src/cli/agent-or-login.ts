@@ -1,9 +1,9 @@
 import { err, ok, type Result } from '../base/result.ts';
 import { errorMessage, printable, quote } from '../base/text.ts';
-import { fetchInfo } from './client/agent-api.ts';
-import type { NodeAccess, NodeFlags } from './client/node-access.ts';
-import { Profiles } from './login/profile.ts';
-import { SignedInNode } from './login/signed-in-node.ts';
+import { Profiles } from '../login/profile/profile.ts';
+import { SignedInNode } from '../login/signed-in-node.ts';
+import { fetchInfo } from '../remote/agent/agent-api.ts';
+import type { NodeAccess, NodeFlags } from '../remote/agent/node-access.ts';
 
 /** For the agent on loopback. */
 const LOCAL_MS = 1_000;

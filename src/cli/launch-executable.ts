@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:f
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { getAsset } from 'node:sea';
+import { answerFromFile } from '../login/profile/credential-file.ts';
 import { compileProgram, runProgram } from './compile-program.ts';
-import { answerFromFile } from './login/credential-file.ts';
 
 const { digest, files } = JSON.parse(getAsset('index', 'utf8')) as { digest: string; files: readonly string[] };
 const caches = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');

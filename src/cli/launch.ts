@@ -2,9 +2,9 @@
 // The entry point of `muster` in a build, where it is `main.js`. The bundled program is in the same folder.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { answerFromFile } from '../login/profile/credential-file.ts';
+import { wantsStack } from '../terminal/unexpected.ts';
 import { compileProgram, runProgram } from './compile-program.ts';
-import { answerFromFile } from './login/credential-file.ts';
-import { wantsStack } from './terminal/unexpected.ts';
 
 const PROGRAM = join(import.meta.dirname, 'program.cjs');
 

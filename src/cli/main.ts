@@ -1,7 +1,7 @@
 import { CommanderError } from 'commander';
-import { ExitCode } from '../agent/exit-code.ts';
+import { ExitCode } from '../process/exit-code.ts';
+import { reportUnexpected } from '../terminal/unexpected.ts';
 import { buildProgram } from './program.ts';
-import { reportUnexpected } from './terminal/unexpected.ts';
 
 process.on('uncaughtException', (error) => {
   reportUnexpected(error);

@@ -1,6 +1,7 @@
 import { Command } from 'commander';
-import { version } from '../agent/version.ts';
 import { inputWithoutSecrets } from '../base/secrets.ts';
+import { version } from '../process/version.ts';
+import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
 import { registerCompletion, registerManual, registerVersion } from './commands/about.ts';
 import { registerAgent, registerAuthServer, registerDemo, registerDoctor, registerUp } from './commands/agent.ts';
 import { registerBlock } from './commands/block.ts';
@@ -13,7 +14,6 @@ import { registerLogin, registerProxy } from './commands/login.ts';
 import { registerPolicy } from './commands/policy.ts';
 import { registerRevoke } from './commands/revoke.ts';
 import { registerSim } from './commands/sim.ts';
-import { type StandardOutput, standardOutput } from './terminal/standard-output.ts';
 import { warnOfUnknownVariables } from './unknown-variables.ts';
 
 /** The command `muster`. Each subcommand loads its modules when it runs. */

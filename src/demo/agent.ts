@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import * as z from 'zod';
 import { err, ok, type Result } from '../base/result.ts';
-import { visible } from '../cli/terminal/text.ts';
+import { visible } from '../terminal/text.ts';
 import { DEMO_MESH } from './certificates.ts';
 import type { DemoCluster } from './clusters.ts';
 

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
-import { ExitCode } from '../agent/exit-code.ts';
 import { formatDuration } from '../base/duration.ts';
-import { failed, misused } from '../cli/terminal/complain.ts';
-import { endSignal, pause } from '../cli/terminal/poll.ts';
-import { type StandardOutput, standardOutput } from '../cli/terminal/standard-output.ts';
-import { asLines, counted } from '../cli/terminal/text.ts';
+import { ExitCode } from '../process/exit-code.ts';
+import { failed, misused } from '../terminal/complain.ts';
+import { endSignal, pause } from '../terminal/poll.ts';
+import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
+import { asLines, counted } from '../terminal/text.ts';
 import { demoClusters, startApiServers } from './clusters.ts';
 import { type DemoDisplay, linesDisplay } from './display.ts';
 import { type DemoFlags, type DemoRequest, parseDemoFlags } from './flags.ts';

@@ -1,6 +1,6 @@
-import type { StandardOutput } from '../cli/terminal/standard-output.ts';
-import { visible } from '../cli/terminal/text.ts';
-import { timeOfDay } from '../cli/terminal/time.ts';
+import type { StandardOutput } from '../terminal/standard-output.ts';
+import { visible } from '../terminal/text.ts';
+import { timeOfDay } from '../terminal/time.ts';
 import { relaysText, type View, viewText } from './view.ts';
 
 /** The output of a demo. */

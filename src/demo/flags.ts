@@ -1,7 +1,7 @@
 import type { Millis } from '../base/brands.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { quote } from '../base/text.ts';
-import { allValid, parseTimeLimit } from '../cli/terminal/flags.ts';
+import { allValid, parseTimeLimit } from '../terminal/flags.ts';
 
 const MAX_NODES = 50;
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import { fetchMemberlist, type ListedMember } from '../cli/client/agent-api.ts';
-import { pause } from '../cli/terminal/poll.ts';
+import { fetchMemberlist, type ListedMember } from '../remote/agent/agent-api.ts';
+import { pause } from '../terminal/poll.ts';
 import type { DemoNode } from './node.ts';
 import type { View } from './view.ts';
 

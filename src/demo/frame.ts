@@ -1,6 +1,6 @@
-import { type ShownState, stateStyle } from '../cli/terminal/member-state.ts';
-import { styled, truncated } from '../cli/terminal/table.ts';
-import { counted, visible } from '../cli/terminal/text.ts';
+import { type ShownState, stateStyle } from '../terminal/member-state.ts';
+import { styled, truncated } from '../terminal/table.ts';
+import { counted, visible } from '../terminal/text.ts';
 import { demoTable, OUTBOUND_MARK, relaysText, type View } from './view.ts';
 
 /** The content of the demo's screen. */

@@ -1,5 +1,5 @@
-import { FullScreen } from '../cli/terminal/full-screen.ts';
-import type { StandardOutput } from '../cli/terminal/standard-output.ts';
+import { FullScreen } from '../terminal/full-screen.ts';
+import type { StandardOutput } from '../terminal/standard-output.ts';
 import { type DemoDisplay, stamped } from './display.ts';
 import { frameLines, type Scene } from './frame.ts';
 import { DemoStory } from './story.ts';

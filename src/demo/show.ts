@@ -1,4 +1,4 @@
-import { patchLabels } from '../cli/client/agent-api.ts';
+import { patchLabels } from '../remote/agent/agent-api.ts';
 import type { Fleet } from './fleet.ts';
 import type { Scene } from './frame.ts';
 import { Choice, type DemoCommand, type DemoDeed } from './keys.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { nodeId, unixMillis } from '../../src/base/brands.ts';
 import { demoClusters } from '../../src/demo/clusters.ts';
-import type { ShownMember } from '../../src/http/api/model/port.ts';
+import type { ShownMember } from '../../src/fleet/port.ts';
 import { VISITOR_HEADER } from '../../src/http/middleware/access.ts';
 import type { JournalEntry, JournalKind } from '../../src/observability/journal.ts';
 import { type FakePort, member, nodeStatus, outboundMember, relayMember, setUp } from '../unit/http/fixture.ts';

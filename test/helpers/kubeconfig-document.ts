@@ -1,7 +1,7 @@
-import { addLogins } from '../../src/cli/login/contexts.ts';
 import { type Entry, KubeconfigDocument } from '../../src/kubernetes/kubeconfig/document.ts';
 import { KubeconfigFile } from '../../src/kubernetes/kubeconfig/file.ts';
 import { parseKubeconfigText } from '../../src/kubernetes/kubeconfig/parse.ts';
+import { addLogins } from '../../src/login/profile/contexts.ts';
 
 /** A kubeconfig of one file with this text. */
 export function documentOf(text: string): KubeconfigDocument {

@@ -1,9 +1,9 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { ListedMember } from '../../src/cli/client/agent-api.ts';
 import { meshSource } from '../../src/cli/sync/run.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { ProfileStore } from '../../src/kubernetes/cluster-profiles/profile-store.ts';
 import { ProfileSync } from '../../src/kubernetes/cluster-profiles/profile-sync.ts';
+import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { FakeAgent } from '../helpers/fake-agent.ts';
 import { FakeHub, HUB_TOKEN } from '../helpers/fake-hub.ts';
 import { listed, NOON } from '../unit/cli/fixture.ts';

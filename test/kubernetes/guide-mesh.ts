@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { nodeId } from '../../src/base/brands.ts';
-import type { ListedMember } from '../../src/cli/client/agent-api.ts';
+import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { issueCertificate, readAuthority } from '../../src/security/authority.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { HANG_MS } from '../helpers/patience.ts';

@@ -9,7 +9,7 @@ import { connect, createServer, type Server } from 'node:tls';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
-import type { ListedMember } from '../../src/cli/client/agent-api.ts';
+import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { TestBrowser } from '../helpers/browser.ts';
 import { eventually } from '../helpers/eventually.ts';

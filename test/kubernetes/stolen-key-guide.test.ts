@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { parse, parseDocument, stringify } from 'yaml';
-import { identityOf } from '../../src/cli/login/auth-api.ts';
 import { JsonClient } from '../../src/net/json-client.ts';
 import { blockContent } from '../../src/policy/block.ts';
+import { identityOf } from '../../src/remote/auth-server/auth-api.ts';
 import { tlsTo } from '../../src/security/certificate.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { arriveLate, obey } from './guide-keys.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { ListedMember } from '../../src/cli/client/agent-api.ts';
+import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { outputOf } from '../helpers/invited-mesh.ts';
 import { closedAddress, reservePorts } from '../helpers/ports.ts';

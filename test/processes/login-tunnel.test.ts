@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { AUTH_SERVER } from '../../src/auth/paths.ts';
-import { proxyTo } from '../../src/cli/login/tunnel.ts';
 import { signTicket } from '../../src/gateway/tunnel/ticket.ts';
+import { proxyTo } from '../../src/login/routes/tunnel.ts';
 import { JsonClient } from '../../src/net/json-client.ts';
 import { startGateways } from '../helpers/gateway-pair.ts';
 import { closedAddress } from '../helpers/ports.ts';

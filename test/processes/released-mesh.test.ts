@@ -3,7 +3,7 @@ import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { Profiles } from '../../src/cli/login/profile.ts';
+import { Profiles } from '../../src/login/profile/profile.ts';
 import { AgentProcess, allHealthy } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { makeCertificate, tlsSettings } from '../helpers/certificates.ts';

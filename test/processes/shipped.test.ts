@@ -37,7 +37,7 @@ describe('the build', () => {
     const failing = run(process.execPath, [join(copy, 'dist/src/cli/main.js'), 'version'], {
       env: { ...process.env, MUSTER_LOG_LEVEL: 'debug' },
     });
-    await expect(failing).rejects.toMatchObject({ stderr: expect.stringContaining('src/agent/version.ts:3') });
+    await expect(failing).rejects.toMatchObject({ stderr: expect.stringContaining('src/process/version.ts:3') });
   });
 
   test('has the licences of the bundled packages', async () => {

@@ -8,8 +8,8 @@ import { systemClock } from '../../node/clock.ts';
 import type { MusterNode } from '../../node/muster-node.ts';
 import { withoutEndpoint } from '../../node/own-metadata.ts';
 import type { Metrics } from '../../observability/metrics.ts';
+import { version } from '../../process/version.ts';
 import { parseCertificates } from '../../security/credentials.ts';
-import { version } from '../version.ts';
 import { ApiServerMonitor } from './monitor.ts';
 
 /** Kubernetes mounts the cluster's certificate authority here in every pod. */

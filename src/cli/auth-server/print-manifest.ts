@@ -1,11 +1,11 @@
-import { ExitCode } from '../../agent/exit-code.ts';
-import { misconfigured, printWarnings } from '../../agent/life-cycle.ts';
 import { renderManifest } from '../../auth/operator/manifest.ts';
 import { prefixProblems } from '../../config/auth-conflicts.ts';
 import { AUTH_SETTING_LIST } from '../../config/auth-settings.ts';
 import { type ConfigInput, readSettings } from '../../config/read.ts';
 import { blankRolesProblems, emptyRolesProblems } from '../../config/warnings.ts';
-import { standardOutput } from '../terminal/standard-output.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { misconfigured, printWarnings } from '../../process/life-cycle.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
 
 /** The other settings may be missing or invalid: an administrator applies the manifest first, and often on another machine. */
 const USED: ReadonlySet<string> = new Set(['auth.grantableRoles', 'auth.impersonate', 'auth.impersonationPrefix']);

@@ -1,15 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { configInput } from '../../agent/config-input.ts';
-import type { ExitCode } from '../../agent/exit-code.ts';
-import { misconfigured, runService, type Service } from '../../agent/life-cycle.ts';
-import { version } from '../../agent/version.ts';
 import { AuthServer } from '../../auth-server/server.ts';
 import { type AuthConfig, loadAuthConfig, needsRestart } from '../../config/auth.ts';
 import type { FlagValues } from '../../config/layer.ts';
 import { findAccess } from '../../kubernetes/find-access.ts';
 import { createLogger } from '../../observability/logger.ts';
 import { createServerMetrics } from '../../observability/server-metrics.ts';
+import { configInput } from '../../process/config-input.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
+import { misconfigured, runService, type Service } from '../../process/life-cycle.ts';
+import { version } from '../../process/version.ts';
 import { printManifest } from './print-manifest.ts';
 
 /** How long the requests in progress may take after a signal. */

@@ -1,4 +1,3 @@
-import { ExitCode } from '../../agent/exit-code.ts';
 import { shownPath } from '../../base/secrets.ts';
 import { printable } from '../../base/text.ts';
 import { readFileLayer } from '../../config/file.ts';
@@ -6,9 +5,10 @@ import { readEnvironment } from '../../config/layer.ts';
 import { SETTING_LIST } from '../../config/settings.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readIfExists } from '../../files/read.ts';
-import { failed } from '../terminal/complain.ts';
-import { standardOutput } from '../terminal/standard-output.ts';
-import { visible } from '../terminal/text.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { failed } from '../../terminal/complain.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
+import { visible } from '../../terminal/text.ts';
 import { certificatesIn, inspect, ownerIn } from './inspect.ts';
 
 const COMMAND = 'muster cert inspect';

@@ -1,11 +1,11 @@
 import { type Command, Help } from 'commander';
-import { version } from '../../agent/version.ts';
 import { AUTH_SETTING_LIST } from '../../config/auth-settings.ts';
 import { flagSpecs } from '../../config/describe.ts';
 import type { FlagValues } from '../../config/layer.ts';
 import type { DemoFlags } from '../../demo/flags.ts';
 import type { Tracing } from '../../observability/tracing.ts';
 import { wantsTracing } from '../../observability/tracing-wanted.ts';
+import { version } from '../../process/version.ts';
 import { collect, ENTRY_FILE, lazily, plainOption } from './options.ts';
 
 /** The widest column of flags in the help. */

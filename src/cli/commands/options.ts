@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Command, Option } from 'commander';
-import type { ExitCode } from '../../agent/exit-code.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
 
 /** Adds the flag that selects the node, for commands that send requests to one. */
 export function withNode(command: Command): Command {

@@ -1,14 +1,14 @@
-import type { ExitCode } from '../../agent/exit-code.ts';
 import { labelKeyProblem, labelValueProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote, short } from '../../base/text.ts';
-import { fetchLabels, patchLabels } from '../client/agent-api.ts';
-import type { NodeFlags } from '../client/node-access.ts';
-import type { RequestProblem } from '../client/problem.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
+import { fetchLabels, patchLabels } from '../../remote/agent/agent-api.ts';
+import type { NodeFlags } from '../../remote/agent/node-access.ts';
+import type { RequestProblem } from '../../remote/problem.ts';
+import { documentText } from '../../terminal/document.ts';
+import { eachValid, parseOutput } from '../../terminal/flags.ts';
+import { asLines, visible } from '../../terminal/text.ts';
 import { type OutputFlags, type Printed, runOnNode } from '../node-command.ts';
-import { documentText } from '../terminal/document.ts';
-import { eachValid, parseOutput } from '../terminal/flags.ts';
-import { asLines, visible } from '../terminal/text.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,18 +1,18 @@
 import { X509Certificate } from 'node:crypto';
-import { linkSentences, pathText } from '../../http/api/model/links.ts';
-import { policyStatusOf } from '../../http/api/model/policy-status.ts';
-import { timeLeftText } from '../../http/api/model/problems.ts';
-import { firstOf, type Relays, shownAddress } from '../../http/api/model/relays.ts';
-import type { ListedEvent, ListedMember } from '../client/agent-api.ts';
-import type { JudgedListedMember } from '../client/judged-list.ts';
+import { linkSentences, pathText } from '../../fleet/links.ts';
+import { policyStatusOf } from '../../fleet/policy-status.ts';
+import { timeLeftText } from '../../fleet/problems.ts';
+import { firstOf, type Relays, shownAddress } from '../../fleet/relays.ts';
+import type { ListedEvent, ListedMember } from '../../remote/agent/agent-api.ts';
+import type { JudgedListedMember } from '../../remote/agent/judged-list.ts';
+import { shownState, stateStyle } from '../../terminal/member-state.ts';
+import { type Style, styled } from '../../terminal/table.ts';
+import { counted, visible } from '../../terminal/text.ts';
+import { dateTime, pastTime } from '../../terminal/time.ts';
 import { newest } from '../events/tail.ts';
 import { eventLine } from '../events/text.ts';
 import type { Person } from '../members/roles.ts';
 import { HEALTH_STYLES } from '../members/table.ts';
-import { shownState, stateStyle } from '../terminal/member-state.ts';
-import { type Style, styled } from '../terminal/table.ts';
-import { counted, visible } from '../terminal/text.ts';
-import { dateTime, pastTime } from '../terminal/time.ts';
 
 const MAX_EVENTS = 20;
 /** Outbound members that the description of their relay names. */

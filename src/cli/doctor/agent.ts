@@ -1,7 +1,7 @@
 import { formatHostPort, type HostPort, isUnspecified } from '../../net/address.ts';
+import { fetchInfo, fetchMemberlist, type ListedMember, type NodeInfo } from '../../remote/agent/agent-api.ts';
+import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
-import { fetchInfo, fetchMemberlist, type ListedMember, type NodeInfo } from '../client/agent-api.ts';
-import type { NodeAccess } from '../client/node-access.ts';
 import { troubles } from '../info/text.ts';
 import { type Finding, problem, warning } from './finding.ts';
 

@@ -8,8 +8,8 @@ import { gossipService } from '../../node/grpc/service.ts';
 import { endpointOf, parsePeerAddress } from '../../node/peer-address.ts';
 import { resolveTarget } from '../../node/resolver.ts';
 import type { MeshTls } from '../../node/tls/mesh-tls.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
-import type { ListedMember } from '../client/agent-api.ts';
 import { type Finding, problem } from './finding.ts';
 
 export const TIMEOUT = millis(5_000);

@@ -1,7 +1,7 @@
 import { shortKey } from '../../base/metadata.ts';
-import { policyStatusOf } from '../../http/api/model/policy-status.ts';
-import { firstOf } from '../../http/api/model/relays.ts';
-import type { ListedMember } from '../client/agent-api.ts';
+import { policyStatusOf } from '../../fleet/policy-status.ts';
+import { firstOf } from '../../fleet/relays.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { type Finding, problem, warning } from './finding.ts';
 
 const WHAT = 'policy';

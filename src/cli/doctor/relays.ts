@@ -1,6 +1,6 @@
 import { MAX_RELAYS } from '../../base/metadata.ts';
 import type { EffectiveConfig } from '../../config/effective.ts';
-import { firstOf, type RelayFacts, Relays } from '../../http/api/model/relays.ts';
+import { firstOf, type RelayFacts, Relays } from '../../fleet/relays.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import { type Finding, problem, warning } from './finding.ts';
 

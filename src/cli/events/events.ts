@@ -1,17 +1,17 @@
-import { ExitCode } from '../../agent/exit-code.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printable, quote } from '../../base/text.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { fetchEvents, type ReceivedEvent } from '../../remote/agent/agent-api.ts';
+import { type NodeAccess, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
+import type { RequestProblem } from '../../remote/problem.ts';
+import { placeOf } from '../../remote/request.ts';
+import { failed, misused } from '../../terminal/complain.ts';
+import { allValid, parseOutput } from '../../terminal/flags.ts';
+import { endSignal, note, poll } from '../../terminal/poll.ts';
+import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
+import { asLines, escapedJson } from '../../terminal/text.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
-import { fetchEvents, type ReceivedEvent } from '../client/agent-api.ts';
-import { type NodeAccess, type NodeVariables, nodeAccess } from '../client/node-access.ts';
-import type { RequestProblem } from '../client/problem.ts';
-import { placeOf } from '../client/request.ts';
 import type { OutputFlags } from '../node-command.ts';
-import { failed, misused } from '../terminal/complain.ts';
-import { allValid, parseOutput } from '../terminal/flags.ts';
-import { endSignal, note, poll } from '../terminal/poll.ts';
-import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
-import { asLines, escapedJson } from '../terminal/text.ts';
 import { EventTail, newest } from './tail.ts';
 import { eventLine } from './text.ts';
 

@@ -1,4 +1,4 @@
-import type { ReceivedEvent } from '../client/agent-api.ts';
+import type { ReceivedEvent } from '../../remote/agent/agent-api.ts';
 
 /** The events that were added since the last request. */
 interface Fresh {

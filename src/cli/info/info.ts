@@ -1,12 +1,12 @@
-import type { ExitCode } from '../../agent/exit-code.ts';
 import { ok } from '../../base/result.ts';
-import { Relays } from '../../http/api/model/relays.ts';
+import { Relays } from '../../fleet/relays.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
+import { fetchInfo, fetchMemberlist } from '../../remote/agent/agent-api.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
-import { fetchInfo, fetchMemberlist } from '../client/agent-api.ts';
+import { documentText } from '../../terminal/document.ts';
+import { parseOutput } from '../../terminal/flags.ts';
+import { asLines } from '../../terminal/text.ts';
 import { type OutputFlags, runOnNode } from '../node-command.ts';
-import { documentText } from '../terminal/document.ts';
-import { parseOutput } from '../terminal/flags.ts';
-import { asLines } from '../terminal/text.ts';
 import { infoLines } from './text.ts';
 
 /** `muster info`: prints what a node reports about itself. */

@@ -1,11 +1,11 @@
-import { policyStatusOf } from '../../http/api/model/policy-status.ts';
-import { Relays, shownAddress } from '../../http/api/model/relays.ts';
+import { policyStatusOf } from '../../fleet/policy-status.ts';
+import { Relays, shownAddress } from '../../fleet/relays.ts';
+import type { NodeInfo } from '../../remote/agent/agent-api.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
-import type { NodeInfo } from '../client/agent-api.ts';
+import { type Style, styled } from '../../terminal/table.ts';
+import { counted, visible } from '../../terminal/text.ts';
+import { pastTime } from '../../terminal/time.ts';
 import { labelsText } from '../members/table.ts';
-import { type Style, styled } from '../terminal/table.ts';
-import { counted, visible } from '../terminal/text.ts';
-import { pastTime } from '../terminal/time.ts';
 
 interface InfoTextOptions {
   /** Reference time for ages, in milliseconds since 1970. */

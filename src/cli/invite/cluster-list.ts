@@ -12,7 +12,7 @@ import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml, parseYamlWithProblems } from '../../config/yaml.ts';
 import { formatHostPort, parseTarget } from '../../net/address.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
-import { stringifyYaml } from '../terminal/document.ts';
+import { stringifyYaml } from '../../terminal/document.ts';
 import { parseMeshName } from './flags.ts';
 
 const HEADER = `# The clusters that were invited to this mesh. "muster invite" gives their addresses to each further cluster.

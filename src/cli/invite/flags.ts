@@ -9,7 +9,7 @@ import { formatProblem } from '../../config/problem.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { formatHostPort, isUnspecified, parseHostPort } from '../../net/address.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
-import { allValid, eachValid } from '../terminal/flags.ts';
+import { allValid, eachValid } from '../../terminal/flags.ts';
 
 /** The unparsed flags of `muster invite`. */
 export interface InviteFlags {

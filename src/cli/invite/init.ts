@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { ExitCode } from '../../agent/exit-code.ts';
 import { ok } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
+import { ExitCode } from '../../process/exit-code.ts';
 import { createAuthority } from '../../security/authority.ts';
 import { newUserKey } from '../../security/user-key.ts';
-import { failed, misused } from '../terminal/complain.ts';
-import { allValid } from '../terminal/flags.ts';
-import { standardOutput } from '../terminal/standard-output.ts';
+import { failed, misused } from '../../terminal/complain.ts';
+import { allValid } from '../../terminal/flags.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
 import { shellWord } from './advice.ts';
 import { firstUserFiles } from './first-user.ts';
 import { parseMeshName } from './flags.ts';

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { nearest, printable, quote, short } from '../../base/text.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
-import { warn } from '../terminal/complain.ts';
+import { warn } from '../../terminal/complain.ts';
 import { policyKeysShape, switchShape } from './cluster-list.ts';
 
 const MAX_WARNINGS = 10;

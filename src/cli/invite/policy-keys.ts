@@ -7,7 +7,7 @@ import { MAX_BYTES } from '../../files/limits.ts';
 import { whileLocked } from '../../files/lock.ts';
 import { readIfExists } from '../../files/read.ts';
 import { replaceLocked } from '../../files/write.ts';
-import { warn } from '../terminal/complain.ts';
+import { warn } from '../../terminal/complain.ts';
 import { editClusterList, type InvitedCluster, parseClusterList } from './cluster-list.ts';
 import type { InviteArguments } from './flags.ts';
 import { CLUSTER_LIST, type FolderKeys, POLICY_KEY } from './folder.ts';

@@ -2,11 +2,11 @@ import { endpointProblem, isServerName } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { short, shortMessage } from '../../base/text.ts';
 import { given } from '../../config/read.ts';
-import { isServing } from '../../http/api/model/api-server.ts';
+import { isServing } from '../../fleet/api-server.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
-import type { ListedMember } from '../client/agent-api.ts';
-import type { Mesh } from '../client/mesh.ts';
-import { isUnsafe } from '../terminal/text.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
+import type { Mesh } from '../../remote/agent/mesh.ts';
+import { isUnsafe } from '../../terminal/text.ts';
 
 /** The kubeconfig entries for some members, and warnings about members without one or with a failing API server. */
 export interface Entries {

@@ -1,6 +1,6 @@
 import type { KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
-import { fetchRemoved, isConclusive, type Mesh } from '../client/mesh.ts';
-import type { NodeAccess } from '../client/node-access.ts';
+import { fetchRemoved, isConclusive, type Mesh } from '../../remote/agent/mesh.ts';
+import type { NodeAccess } from '../../remote/agent/node-access.ts';
 
 /** An agent that has been running this long lists all members of its mesh that were not removed. */
 const SETTLED_MS = 600_000;

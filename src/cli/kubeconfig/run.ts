@@ -1,10 +1,10 @@
-import { ExitCode } from '../../agent/exit-code.ts';
 import { formatSelector, selects } from '../../base/label-selector.ts';
 import { freshDocument } from '../../kubernetes/kubeconfig/merge.ts';
 import { thisSystem } from '../../kubernetes/kubeconfig/paths.ts';
-import { fetchMesh } from '../client/mesh.ts';
-import { failed, misused, warn } from '../terminal/complain.ts';
-import { standardOutput } from '../terminal/standard-output.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { fetchMesh } from '../../remote/agent/mesh.ts';
+import { failed, misused, warn } from '../../terminal/complain.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
 import { entriesOf } from './entries.ts';
 import { type KubeconfigFlags, parseKubeconfigFlags } from './flags.ts';
 import { COMMAND, mergeInto, replaceWhole } from './write.ts';

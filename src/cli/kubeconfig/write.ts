@@ -13,11 +13,11 @@ import {
   type Replacement,
   removeMembers,
 } from '../../kubernetes/kubeconfig/merge.ts';
-import type { Mesh } from '../client/mesh.ts';
+import type { Mesh } from '../../remote/agent/mesh.ts';
+import { warn } from '../../terminal/complain.ts';
+import { confirm } from '../../terminal/confirm.ts';
+import { counted, visible } from '../../terminal/text.ts';
 import { certificateTexts } from '../describe/text.ts';
-import { warn } from '../terminal/complain.ts';
-import { confirm } from '../terminal/confirm.ts';
-import { counted, visible } from '../terminal/text.ts';
 import type { KubeconfigRequest } from './flags.ts';
 import { findMissing } from './prune.ts';
 

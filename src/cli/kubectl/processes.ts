@@ -4,8 +4,8 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { ExplainedError, errorMessage } from '../../base/text.ts';
 import { formatLimit } from '../../files/limits.ts';
-import type { KubectlPlace } from '../proxy/for-kubectl.ts';
-import type { StandardOutput } from '../terminal/standard-output.ts';
+import type { KubectlPlace } from '../../login/proxy/for-kubectl.ts';
+import type { StandardOutput } from '../../terminal/standard-output.ts';
 
 /** Of standard input, and of the collected output of one kubectl. */
 const MAX_BYTES = 64 << 20;

@@ -1,11 +1,11 @@
 import { type LabelSelector, selects } from '../../base/label-selector.ts';
 import { short } from '../../base/text.ts';
 import { hasAuthServer } from '../../gateway/tunnel/auth-url.ts';
-import { fetchMemberlist, type ListedMember } from '../client/agent-api.ts';
-import { loginCommand } from '../login/last-key.ts';
-import type { Profile } from '../login/profile.ts';
-import { SignedInNode } from '../login/signed-in-node.ts';
-import { isForAllClusters } from '../login/user.ts';
+import { isForAllClusters } from '../../login/credentials/user.ts';
+import { loginCommand } from '../../login/profile/last-key.ts';
+import type { Profile } from '../../login/profile/profile.ts';
+import { SignedInNode } from '../../login/signed-in-node.ts';
+import { fetchMemberlist, type ListedMember } from '../../remote/agent/agent-api.ts';
 
 /** A cluster whose labels match. */
 export interface Selected {

@@ -1,10 +1,10 @@
-import { ExitCode } from '../../agent/exit-code.ts';
 import { ExplainedError } from '../../base/text.ts';
+import { Profiles } from '../../login/profile/profile.ts';
+import { ExitCode } from '../../process/exit-code.ts';
 import { GROUP_OVERAGE, hasGroupOverage } from '../../security/group-overage.ts';
-import { attempt, warn } from '../terminal/complain.ts';
-import { standardOutput } from '../terminal/standard-output.ts';
-import { escapedJson } from '../terminal/text.ts';
-import { Profiles } from './profile.ts';
+import { attempt, warn } from '../../terminal/complain.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
+import { escapedJson } from '../../terminal/text.ts';
 
 const COMMAND = 'muster whoami';
 

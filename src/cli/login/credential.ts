@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { ExitCode } from '../../agent/exit-code.ts';
 import { BLOCKED_MESSAGE } from '../../auth/paths.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
-import { attempt, warn } from '../terminal/complain.ts';
-import { type Caller, callerOf } from './caller.ts';
+import { requestToken } from '../../login/credentials/token.ts';
+import { type Caller, callerOf } from '../../login/profile/caller.ts';
 import {
   credentialFile,
   isRepeated,
@@ -14,15 +13,16 @@ import {
   type Stored,
   storedCredential,
   storedText,
-} from './credential-file.ts';
-import { checkTunnel, type Failover } from './failover.ts';
-import { loginCommand } from './last-key.ts';
+} from '../../login/profile/credential-file.ts';
+import { loginCommand } from '../../login/profile/last-key.ts';
+import { type Profile, Profiles, type SignedInCluster } from '../../login/profile/profile.ts';
+import { checkTunnel, type Failover } from '../../login/routes/failover.ts';
+import { avoidsTunnel, readEntry, type StoredEntry } from '../../login/routes/stored-routes.ts';
+import { gatewayOf, whyProxyIsNeeded } from '../../login/routes/tunnel.ts';
+import { whyRevoked } from '../../login/trust/revoked.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { attempt, warn } from '../../terminal/complain.ts';
 import { loginAgain } from './login-again.ts';
-import { type Profile, Profiles, type SignedInCluster } from './profile.ts';
-import { whyRevoked } from './revoked.ts';
-import { avoidsTunnel, readEntry, type StoredEntry } from './stored-routes.ts';
-import { requestToken } from './token.ts';
-import { gatewayOf, whyProxyIsNeeded } from './tunnel.ts';
 
 const COMMAND = 'muster credential';
 const AGAIN = 'run the command again';

@@ -1,11 +1,11 @@
 import { open, rm } from 'node:fs/promises';
-import { ExitCode } from '../../agent/exit-code.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { codeOf, fileErrorReason } from '../../files/read.ts';
+import { readKeyFile } from '../../login/credentials/key-file.ts';
+import { ExitCode } from '../../process/exit-code.ts';
 import { newUserKey, publicKeyOf } from '../../security/user-key.ts';
-import { attempt } from '../terminal/complain.ts';
-import { standardOutput } from '../terminal/standard-output.ts';
-import { readKeyFile } from './key-file.ts';
+import { attempt } from '../../terminal/complain.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
 
 /** `muster key new`: writes a private key, and prints the line for the policy or a users file. */
 export async function runKeyNew(path: string): Promise<ExitCode> {

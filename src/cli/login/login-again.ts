@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
 import { errorMessage } from '../../base/text.ts';
 import { whileLocked } from '../../files/lock.ts';
+import { credentialFolder, profileFolder } from '../../login/profile/credential-file.ts';
+import { type Profile, Profiles } from '../../login/profile/profile.ts';
+import { warn } from '../../terminal/complain.ts';
 import { ENTRY_FILE } from '../commands/options.ts';
-import { warn } from '../terminal/complain.ts';
-import { credentialFolder, profileFolder } from './credential-file.ts';
-import { type Profile, Profiles } from './profile.ts';
 
 const COMMAND = 'muster credential';
 /** A person has five minutes at the provider. */

@@ -1,5 +1,5 @@
 import { printable } from '../../base/text.ts';
-import { warn } from '../terminal/complain.ts';
+import { warn } from '../../terminal/complain.ts';
 
 const CLEAR_LINE = '\r\u001B[K';
 const MAX_NAMES = 5;

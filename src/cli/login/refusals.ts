@@ -1,8 +1,8 @@
 import { printable } from '../../base/text.ts';
-import { warn } from '../terminal/complain.ts';
-import { escapedJson } from '../terminal/text.ts';
-import type { LeftOut } from './sign-in.ts';
-import type { User } from './user.ts';
+import type { User } from '../../login/credentials/user.ts';
+import type { LeftOut } from '../../login/sign-in.ts';
+import { warn } from '../../terminal/complain.ts';
+import { escapedJson } from '../../terminal/text.ts';
 
 /** Claims that describe the id token, not the person. */
 const OF_TOKEN = new Set(['at_hash', 'auth_time', 'c_hash', 'exp', 'iat', 'jti', 'nbf', 'nonce', 'sid']);

@@ -1,9 +1,9 @@
 import { ExplainedError } from '../../base/text.ts';
-import { parseSelector } from '../terminal/flags.ts';
-import { lastKeyOf } from './last-key.ts';
+import { lastKeyOf } from '../../login/profile/last-key.ts';
+import { Profiles } from '../../login/profile/profile.ts';
+import { wishOf } from '../../login/wish.ts';
+import { parseSelector } from '../../terminal/flags.ts';
 import { logIn } from './login.ts';
-import { Profiles } from './profile.ts';
-import { wishOf } from './wish.ts';
 
 /**
  * Repeats the last login to a mesh that was no elevation, with the same kind of credentials, and prints nothing on standard output. It also

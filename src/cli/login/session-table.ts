@@ -2,8 +2,8 @@ import stringWidth from 'string-width';
 import * as z from 'zod';
 import { short, shortMessage } from '../../base/text.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
-import type { StandardOutput } from '../terminal/standard-output.ts';
-import { type Cell, renderTable } from '../terminal/table.ts';
+import type { StandardOutput } from '../../terminal/standard-output.ts';
+import { type Cell, renderTable } from '../../terminal/table.ts';
 
 /** The role column is not wrapped to less, and the user column not shortened to less. */
 const [LEAST_ROLE, LEAST_USER] = [24, 8];

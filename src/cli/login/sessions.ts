@@ -1,17 +1,17 @@
 import { setMaxListeners } from 'node:events';
 import pLimit from 'p-limit';
 import * as z from 'zod';
-import { ExitCode } from '../../agent/exit-code.ts';
 import { BLOCKED_MESSAGE, OWN_SESSION } from '../../auth/paths.ts';
 import { ExplainedError } from '../../base/text.ts';
+import { readContextNames } from '../../login/profile/contexts.ts';
+import { loginCommand } from '../../login/profile/last-key.ts';
+import { type Profile, Profiles, type SignedInCluster } from '../../login/profile/profile.ts';
+import { ensureGateways } from '../../login/routes/failover.ts';
 import type { JsonRequest } from '../../net/json-client.ts';
-import { attempt, failed, warn } from '../terminal/complain.ts';
-import { standardOutput } from '../terminal/standard-output.ts';
-import { AuthApi } from './auth-api.ts';
-import { readContextNames } from './contexts.ts';
-import { ensureGateways } from './failover.ts';
-import { loginCommand } from './last-key.ts';
-import { type Profile, Profiles, type SignedInCluster } from './profile.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { AuthApi } from '../../remote/auth-server/auth-api.ts';
+import { attempt, failed, warn } from '../../terminal/complain.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
 import { SESSION, sessionTable } from './session-table.ts';
 
 /** Answers for somebody without a session: unauthenticated and not found, or from a gateway whose ticket has expired. */

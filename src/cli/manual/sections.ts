@@ -1,4 +1,4 @@
-import { ExitCode } from '../../agent/exit-code.ts';
+import { ExitCode } from '../../process/exit-code.ts';
 import type { ManualSection } from './page.ts';
 
 /** The sections of the manual page that are not generated from the commands. */

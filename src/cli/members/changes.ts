@@ -1,8 +1,8 @@
-import { shownAddress } from '../../http/api/model/relays.ts';
-import type { Problem } from '../../http/api/model/verdict.ts';
-import type { JudgedListedMember } from '../client/judged-list.ts';
-import { shownState } from '../terminal/member-state.ts';
-import { visible } from '../terminal/text.ts';
+import { shownAddress } from '../../fleet/relays.ts';
+import type { Problem } from '../../fleet/verdict.ts';
+import type { JudgedListedMember } from '../../remote/agent/judged-list.ts';
+import { shownState } from '../../terminal/member-state.ts';
+import { visible } from '../../terminal/text.ts';
 import { labelsText } from './table.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import { FILTER_NAMES, type FilterName, type Filters, parseFilters } from '../../http/api/model/member-filters.ts';
-import { type NodeAccess, type NodeVariables, nodeAccess } from '../client/node-access.ts';
+import { FILTER_NAMES, type FilterName, type Filters, parseFilters } from '../../fleet/member-filters.ts';
+import { type NodeAccess, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
+import { allValid, parseOutput, parseStates } from '../../terminal/flags.ts';
+import type { ShownState } from '../../terminal/member-state.ts';
 import type { OutputFlags } from '../node-command.ts';
-import { allValid, parseOutput, parseStates } from '../terminal/flags.ts';
-import type { ShownState } from '../terminal/member-state.ts';
 import { type MemberOrder, parseOrder } from './sort.ts';
 
 const OUTPUTS = ['table', 'wide', 'json', 'yaml', 'name'] as const;

@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events';
 import pLimit from 'p-limit';
-import type { ListedMember } from '../client/agent-api.ts';
-import type { NodeAccess } from '../client/node-access.ts';
-import { AuthApi } from '../login/auth-api.ts';
-import { ensureGateways } from '../login/failover.ts';
-import { type Profile, Profiles, type SignedInCluster } from '../login/profile.ts';
+import { type Profile, Profiles, type SignedInCluster } from '../../login/profile/profile.ts';
+import { ensureGateways } from '../../login/routes/failover.ts';
+import { gatewayOf } from '../../login/routes/tunnel.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
+import type { NodeAccess } from '../../remote/agent/node-access.ts';
+import { AuthApi } from '../../remote/auth-server/auth-api.ts';
 import { SESSION } from '../login/session-table.ts';
-import { gatewayOf } from '../login/tunnel.ts';
 
 /** For all clusters together. The memberlist matters most while some of them do not respond. */
 const WAIT_MS = 3_000;

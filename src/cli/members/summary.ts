@@ -1,11 +1,11 @@
-import { countText } from '../../http/api/model/fleet.ts';
-import { causeText, linkSentences } from '../../http/api/model/links.ts';
-import { DUPLICATE_PROBLEM } from '../../http/api/model/problems.ts';
-import { firstOf } from '../../http/api/model/relays.ts';
-import type { BrokenLink } from '../../http/api/model/verdict.ts';
-import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
-import type { Style } from '../terminal/table.ts';
-import { visible } from '../terminal/text.ts';
+import { countText } from '../../fleet/fleet.ts';
+import { causeText, linkSentences } from '../../fleet/links.ts';
+import { DUPLICATE_PROBLEM } from '../../fleet/problems.ts';
+import { firstOf } from '../../fleet/relays.ts';
+import type { BrokenLink } from '../../fleet/verdict.ts';
+import type { JudgedList, JudgedListedMember } from '../../remote/agent/judged-list.ts';
+import type { Style } from '../../terminal/table.ts';
+import { visible } from '../../terminal/text.ts';
 import type { Person } from './roles.ts';
 
 /** Members that a line names. */

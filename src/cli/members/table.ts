@@ -1,13 +1,13 @@
-import { pathText } from '../../http/api/model/links.ts';
-import { timeLeftText } from '../../http/api/model/problems.ts';
-import { type Relays, shownAddress } from '../../http/api/model/relays.ts';
-import type { Health } from '../../http/api/model/verdict.ts';
-import { POLICY_WORDS, type SignInWord, signInWord } from '../../http/api/model/words.ts';
-import type { ListedMember } from '../client/agent-api.ts';
-import type { JudgedList, JudgedListedMember } from '../client/judged-list.ts';
-import { shownState, stateStyle } from '../terminal/member-state.ts';
-import { type Cell, type Column, renderTable, type Style } from '../terminal/table.ts';
-import { age } from '../terminal/time.ts';
+import { pathText } from '../../fleet/links.ts';
+import { timeLeftText } from '../../fleet/problems.ts';
+import { type Relays, shownAddress } from '../../fleet/relays.ts';
+import type { Health } from '../../fleet/verdict.ts';
+import { POLICY_WORDS, type SignInWord, signInWord } from '../../fleet/words.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
+import type { JudgedList, JudgedListedMember } from '../../remote/agent/judged-list.ts';
+import { shownState, stateStyle } from '../../terminal/member-state.ts';
+import { type Cell, type Column, renderTable, type Style } from '../../terminal/table.ts';
+import { age } from '../../terminal/time.ts';
 import type { Person } from './roles.ts';
 import { SEVERITY_STYLES } from './summary.ts';
 

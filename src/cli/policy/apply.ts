@@ -1,11 +1,11 @@
-import { ExitCode } from '../../agent/exit-code.ts';
 import type { Policy } from '../../auth/policy/file.ts';
 import { policyWarnings } from '../../auth/policy/file-warnings.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { printable } from '../../base/text.ts';
 import { retirementNotice } from '../../policy/retirement.ts';
+import { ExitCode } from '../../process/exit-code.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
-import { attempt, misused, warn } from '../terminal/complain.ts';
+import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { readPolicyFile } from './check.ts';
 import { POLICY_SLOT, policyIn, textOf } from './contents.ts';
 import { difference } from './difference.ts';

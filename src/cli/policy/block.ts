@@ -1,7 +1,6 @@
 /** `muster block` and `muster unblock`. */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ExitCode } from '../../agent/exit-code.ts';
 import type { ListedSession } from '../../auth/sessions/listing.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, invisibleCharacterIn, nearest, printable, quote } from '../../base/text.ts';
@@ -17,10 +16,11 @@ import {
   readBlock,
   subjectForms,
 } from '../../policy/block.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
 import { hasPrivateKey, parsePublicKey } from '../../security/user-key.ts';
-import { misused, warn } from '../terminal/complain.ts';
-import { allValid, eachValid } from '../terminal/flags.ts';
-import { counted } from '../terminal/text.ts';
+import { misused, warn } from '../../terminal/complain.ts';
+import { allValid, eachValid } from '../../terminal/flags.ts';
+import { counted } from '../../terminal/text.ts';
 import { askAll } from './ask-all.ts';
 import { type Mentions, mentionsOf } from './named-users.ts';
 import { askToSend, publish, report, say } from './publish.ts';

@@ -5,8 +5,8 @@ import { RETIREMENT } from '../../policy/retirement.ts';
 import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
 import type { Directive } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { visible } from '../terminal/text.ts';
-import { dateTime } from '../terminal/time.ts';
+import { visible } from '../../terminal/text.ts';
+import { dateTime } from '../../terminal/time.ts';
 
 export const POLICY_SLOT = { kind: 'policy', name: '' } as const;
 

@@ -4,7 +4,7 @@ import { short, shortMessage } from '../../base/text.ts';
 import { BlockIndex } from '../../policy/block.ts';
 import { isRevoked, revocationsOf } from '../../policy/revocation.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { counted } from '../terminal/text.ts';
+import { counted } from '../../terminal/text.ts';
 import { type Member, signsUsersIn } from './member.ts';
 import { blocksByAlias } from './named-users.ts';
 import { byCause, namesOf } from './names.ts';

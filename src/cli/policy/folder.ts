@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { ExplainedError, short } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readSmallFile } from '../../files/read.ts';
+import { readKeyFile } from '../../login/credentials/key-file.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { type ClusterList, parseClusterList } from '../invite/cluster-list.ts';
 import { CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import { warnOfSlips } from '../invite/list-warnings.ts';
-import { readKeyFile } from '../login/key-file.ts';
 
 /**
  * The folder of `--dir`, or else the only one of a mesh here.

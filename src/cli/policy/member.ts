@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { hasAuthServer } from '../../gateway/tunnel/auth-url.ts';
-import { RECEIVED_MEMBER } from '../client/shapes.ts';
+import { RECEIVED_MEMBER } from '../../remote/agent/shapes.ts';
 
 export const MEMBERLIST = z.array(RECEIVED_MEMBER);
 

@@ -1,17 +1,17 @@
 /** Signs directives, sends them, and reports who has them. */
 
-import { ExitCode } from '../../agent/exit-code.ts';
 import { ExplainedError, errorMessage, quote } from '../../base/text.ts';
 import { DIRECTIVE_RESULTS, portionsOf } from '../../policy/api.ts';
 import { directiveJson } from '../../policy/json.ts';
 import { retirementNotice } from '../../policy/retirement.ts';
 import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
+import { ExitCode } from '../../process/exit-code.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { type Directive, hashOf, MAX_DIRECTIVES } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { confirm } from '../terminal/confirm.ts';
-import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
-import { asLines } from '../terminal/text.ts';
+import { confirm } from '../../terminal/confirm.ts';
+import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
+import { asLines } from '../../terminal/text.ts';
 import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { retiredKeyLines } from './retired-keys.ts';
 import { readDirectives, type View, watch } from './watch.ts';

@@ -10,14 +10,14 @@ import { type JsonAnswer, JsonClient, type JsonProblem, type JsonRequest } from 
 import { HELD_DIRECTIVES } from '../../policy/api.ts';
 import { policyProofHeaders } from '../../policy/proof.ts';
 import { isRevoked } from '../../policy/revocation.ts';
+import type { NodeAccess } from '../../remote/agent/node-access.ts';
+import { type AuthServerPlace, identityOf } from '../../remote/auth-server/auth-api.ts';
+import { tunnelTurn } from '../../remote/auth-server/paced-api.ts';
 import { tlsTo } from '../../security/certificate.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
 import { MAX_DIRECTIVES } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import type { NodeAccess } from '../client/node-access.ts';
-import { type AuthServerPlace, identityOf } from '../login/auth-api.ts';
-import { tunnelTurn } from '../login/paced-api.ts';
-import { pause } from '../terminal/poll.ts';
+import { pause } from '../../terminal/poll.ts';
 
 const API = '/api/v1alpha1';
 const MAX_ANSWER_BYTES = 32 << 20;

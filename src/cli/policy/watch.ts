@@ -2,7 +2,7 @@
 import { ExplainedError } from '../../base/text.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { pause } from '../terminal/poll.ts';
+import { pause } from '../../terminal/poll.ts';
 import { type ClusterCoverage, coverageOf } from './coverage.ts';
 import { MEMBERLIST } from './member.ts';
 import { verified } from './verified.ts';

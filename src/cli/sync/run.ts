@@ -1,4 +1,3 @@
-import { ExitCode } from '../../agent/exit-code.ts';
 import { err, ok } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
@@ -6,11 +5,12 @@ import type { Pass } from '../../kubernetes/cluster-profiles/pass.ts';
 import { ProfileStore } from '../../kubernetes/cluster-profiles/profile-store.ts';
 import { type MeshSource, ProfileSync } from '../../kubernetes/cluster-profiles/profile-sync.ts';
 import { findAccess, type KubernetesFlags } from '../../kubernetes/find-access.ts';
-import { fetchMesh, fetchRemoved, isConclusive } from '../client/mesh.ts';
-import { type NodeAccess, type NodeFlags, nodeAccess } from '../client/node-access.ts';
-import { placeOf } from '../client/request.ts';
-import { failed, misused, warn } from '../terminal/complain.ts';
-import { endSignal, note, pause } from '../terminal/poll.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { fetchMesh, fetchRemoved, isConclusive } from '../../remote/agent/mesh.ts';
+import { type NodeAccess, type NodeFlags, nodeAccess } from '../../remote/agent/node-access.ts';
+import { placeOf } from '../../remote/request.ts';
+import { failed, misused, warn } from '../../terminal/complain.ts';
+import { endSignal, note, pause } from '../../terminal/poll.ts';
 
 const COMMAND = 'muster sync cluster-profiles';
 /** Time between two passes. It doubles with each failure. */

@@ -1,7 +1,4 @@
 import { runAgent } from '../../agent/agent.ts';
-import { configInput } from '../../agent/config-input.ts';
-import type { ExitCode } from '../../agent/exit-code.ts';
-import { misconfigured } from '../../agent/life-cycle.ts';
 import { hasAuthServer, loadAuthConfig } from '../../config/auth.ts';
 import type { Draft } from '../../config/draft.ts';
 import { loadConfig } from '../../config/load.ts';
@@ -9,6 +6,9 @@ import { readSettings } from '../../config/read.ts';
 import { findAccess } from '../../kubernetes/find-access.ts';
 import { createLogger } from '../../observability/logger.ts';
 import type { Tracing } from '../../observability/tracing.ts';
+import { configInput } from '../../process/config-input.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
+import { misconfigured } from '../../process/life-cycle.ts';
 import { AuthServerProcess } from './auth-server.ts';
 
 /**

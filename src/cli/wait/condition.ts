@@ -1,9 +1,9 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import { isHealthy } from '../../http/api/model/api-server.ts';
-import type { ListedMember, NodeInfo } from '../client/agent-api.ts';
-import { isInState, type ShownState, shownState } from '../terminal/member-state.ts';
-import { counted, visible } from '../terminal/text.ts';
+import { isHealthy } from '../../fleet/api-server.ts';
+import type { ListedMember, NodeInfo } from '../../remote/agent/agent-api.ts';
+import { isInState, type ShownState, shownState } from '../../terminal/member-state.ts';
+import { counted, visible } from '../../terminal/text.ts';
 
 /** The state of a node at one poll. It contains only what the conditions need. */
 export interface Seen {

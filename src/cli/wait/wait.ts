@@ -1,14 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { ExitCode } from '../../agent/exit-code.ts';
 import type { Millis } from '../../base/brands.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { fetchInfo, fetchMemberlist } from '../client/agent-api.ts';
-import { type NodeAccess, type NodeFlags, type NodeVariables, nodeAccess } from '../client/node-access.ts';
-import type { RequestProblem } from '../client/problem.ts';
-import { failed, misused, warn } from '../terminal/complain.ts';
-import { allValid, eachValid, parseStates, parseTimeLimit } from '../terminal/flags.ts';
-import { standardOutput } from '../terminal/standard-output.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { fetchInfo, fetchMemberlist } from '../../remote/agent/agent-api.ts';
+import { type NodeAccess, type NodeFlags, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
+import type { RequestProblem } from '../../remote/problem.ts';
+import { failed, misused, warn } from '../../terminal/complain.ts';
+import { allValid, eachValid, parseStates, parseTimeLimit } from '../../terminal/flags.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
 import { type Condition, parseCondition, type Seen } from './condition.ts';
 
 const COMMAND = 'muster wait';

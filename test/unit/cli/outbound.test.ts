@@ -1,11 +1,11 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
-import { RECEIVED_MEMBER } from '../../../src/cli/client/shapes.ts';
 import { checkRelays } from '../../../src/cli/doctor/relays.ts';
 import { eventLine } from '../../../src/cli/events/text.ts';
 import { memberChanges } from '../../../src/cli/members/changes.ts';
-import { memberJson } from '../../../src/http/api/model/memberlist-json.ts';
-import type { ShownMember } from '../../../src/http/api/model/port.ts';
+import { memberJson } from '../../../src/fleet/memberlist-json.ts';
+import type { ShownMember } from '../../../src/fleet/port.ts';
+import { RECEIVED_MEMBER } from '../../../src/remote/agent/shapes.ts';
 import { runInProcess } from '../../helpers/in-process.ts';
 import { member, outboundMember, relayMember, setUp } from '../http/fixture.ts';
 import { changed, listOf } from './fixture.ts';

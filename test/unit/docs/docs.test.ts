@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { settingsTables } from '../../../scripts/settings-tables.ts';
 import { VERSION_PLACES } from '../../../scripts/version-places.ts';
-import { version } from '../../../src/agent/version.ts';
 import { parseDuration } from '../../../src/base/duration.ts';
 import { ALL_SETTING_LIST } from '../../../src/config/auth-settings.ts';
 import { CONFIG_PROBLEMS } from '../../../src/config/problem.ts';
@@ -11,6 +10,7 @@ import { DEFAULT_GOSSIP_CONFIG } from '../../../src/gossip/config.ts';
 import { HTTP_ERRORS } from '../../../src/http/middleware/errors.ts';
 import { GOSSIP_LOG_CODES } from '../../../src/observability/log-events.ts';
 import { createMetrics } from '../../../src/observability/metrics.ts';
+import { version } from '../../../src/process/version.ts';
 import { WIRE_STATUS } from '../../../src/wire/refusal.ts';
 import { sourceFiles } from '../../helpers/source-files.ts';
 

@@ -1,10 +1,10 @@
 import { type DestinationStream, pino } from 'pino';
 import { type NodeId, nodeId, type UnixMillis, unixMillis, type Version } from '../../../src/base/brands.ts';
 import type { NodeMetadata } from '../../../src/base/metadata.ts';
+import type { MembershipPort, ShownMember } from '../../../src/fleet/port.ts';
 import type { BootstrapTarget } from '../../../src/gossip/input.ts';
 import type { NodeStatus } from '../../../src/gossip/view.ts';
 import type { ControlPort } from '../../../src/http/api/control/control-port.ts';
-import type { MembershipPort, ShownMember } from '../../../src/http/api/model/port.ts';
 import { createHttpApp, type HttpAppOptions } from '../../../src/http/app.ts';
 import type { JournalEntry } from '../../../src/observability/journal.ts';
 import { createMetrics } from '../../../src/observability/metrics.ts';

@@ -1,14 +1,14 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
+import { EVENT } from '../../../fleet/answer-shapes.ts';
+import { EVENTS_PATH } from '../../../fleet/paths.ts';
 import { JOURNAL_CAPACITY, type JournalEntry } from '../../../observability/journal.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { addVary, preferredRepresentation } from '../../middleware/negotiation.ts';
 import { makePage, sendMadePage } from '../../ui/page.ts';
 import { changeLines } from '../../ui/pages/change-description.ts';
 import { frame } from '../../ui/pages/frame.ts';
-import { EVENT } from '../model/answer-shapes.ts';
-import { EVENTS_PATH } from '../model/paths.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
+import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
 
 /** Serves the latest membership changes: as a JSON array with the oldest first, and as a page with the newest first. */
 export function registerEvents(app: FastifyInstance, { port, now, version, answers }: RouteContext): void {

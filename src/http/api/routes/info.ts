@@ -1,11 +1,11 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
+import { INFO } from '../../../fleet/answer-shapes.ts';
+import { localMemberJson } from '../../../fleet/memberlist-json.ts';
+import { LOCAL_INFO_PATH } from '../../../fleet/paths.ts';
+import type { ShownMember } from '../../../fleet/port.ts';
+import { readinessOf } from '../../../fleet/readiness.ts';
 import { formatHostPort } from '../../../net/address.ts';
-import { INFO } from '../model/answer-shapes.ts';
-import { localMemberJson } from '../model/memberlist-json.ts';
-import { LOCAL_INFO_PATH } from '../model/paths.ts';
-import type { ShownMember } from '../model/port.ts';
-import { readinessOf } from '../model/readiness.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
+import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
 
 /** Serves the status of this node and a summary of the memberlist. */
 export function registerInfo(app: FastifyInstance, { port, now, version, answers }: RouteContext): void {

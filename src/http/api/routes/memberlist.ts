@@ -1,18 +1,18 @@
 import type { FastifyInstance } from 'fastify';
+import { judged } from '../../../fleet/fleet.ts';
+import { parseMemberQuery, queryKey, selected } from '../../../fleet/member-query.ts';
+import { judgedJson } from '../../../fleet/memberlist-json.ts';
+import { MEMBERLIST_PATH } from '../../../fleet/paths.ts';
+import { listWarning } from '../../../fleet/readiness.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { addVary, preferredRepresentation } from '../../middleware/negotiation.ts';
 import { makePage, sendMadePage } from '../../ui/page.ts';
 import { memberlistPage } from '../../ui/pages/memberlist-page.ts';
 import { pageHref, parsePageQuery } from '../../ui/pages/page-query.ts';
-import { entityTag, namesTag } from '../model/etag.ts';
-import { judged } from '../model/fleet.ts';
-import { parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
-import { judgedJson } from '../model/memberlist-json.ts';
-import { MEMBERLIST_SCHEMA } from '../model/memberlist-schema.ts';
-import { nearMisses, warnOfNearMisses } from '../model/near-misses.ts';
-import { MEMBERLIST_PATH } from '../model/paths.ts';
-import { listWarning } from '../model/readiness.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
+import { entityTag, namesTag } from '../etag.ts';
+import { MEMBERLIST_SCHEMA } from '../memberlist-schema.ts';
+import { nearMisses, warnOfNearMisses } from '../near-misses.ts';
+import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
 import { type AnswerWatch, asksToWatch } from '../watch/sse.ts';
 
 interface MemberlistOptions extends RouteContext {

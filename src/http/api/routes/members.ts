@@ -1,10 +1,10 @@
 import type { FastifyInstance } from 'fastify';
+import { MEMBERS_PATH } from '../../../fleet/paths.ts';
 import { VISITOR_HEADER } from '../../middleware/access.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { makePage, sendMadePage } from '../../ui/page.ts';
 import { memberPage } from '../../ui/pages/member-page.ts';
-import { MEMBERS_PATH } from '../model/paths.ts';
-import type { RouteContext } from '../model/shared-answers.ts';
+import type { RouteContext } from '../shared-answers.ts';
 
 /** Serves a page for each member. The whole rest of the path is the id, including slashes. */
 export function registerMembers(app: FastifyInstance, options: RouteContext): void {

@@ -1,15 +1,15 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
 import { endpointProblem } from '../../../base/metadata.ts';
+import { PLAIN_LABELS } from '../../../fleet/answer-shapes.ts';
+import { judged } from '../../../fleet/fleet.ts';
+import { SELECTOR_PATTERN } from '../../../fleet/label-patterns.ts';
+import { parseMemberQuery, queryKey, selected } from '../../../fleet/member-query.ts';
+import type { ShownMember } from '../../../fleet/port.ts';
+import { listProblem } from '../../../fleet/readiness.ts';
 import { objectName } from '../../../kubernetes/object-name.ts';
 import { HttpError } from '../../middleware/errors.ts';
-import { PLAIN_LABELS } from '../model/answer-shapes.ts';
-import { judged } from '../model/fleet.ts';
-import { SELECTOR_PATTERN } from '../model/label-patterns.ts';
-import { parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
-import type { ShownMember } from '../model/port.ts';
-import { listProblem } from '../model/readiness.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
+import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
 
 /** An agent without a snapshot needs some cycles until it knows all members. */
 const SETTLED_MS = 30_000;

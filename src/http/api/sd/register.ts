@@ -2,15 +2,15 @@ import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
 import type { UnixMillis } from '../../../base/brands.ts';
 import { endpointProblem } from '../../../base/metadata.ts';
+import { PLAIN_LABELS } from '../../../fleet/answer-shapes.ts';
+import { judged } from '../../../fleet/fleet.ts';
+import { ALL_MEMBERS, type MemberQuery, parseMemberQuery, queryKey, selected } from '../../../fleet/member-query.ts';
+import type { MembershipPort, ShownMember } from '../../../fleet/port.ts';
+import { listProblem } from '../../../fleet/readiness.ts';
 import { HttpError } from '../../middleware/errors.ts';
-import { PLAIN_LABELS } from '../model/answer-shapes.ts';
-import { judged } from '../model/fleet.ts';
-import { ALL_MEMBERS, type MemberQuery, parseMemberQuery, queryKey, selected } from '../model/member-query.ts';
-import { MEMBER_QUERY } from '../model/memberlist-schema.ts';
-import { warnOfNearMisses } from '../model/near-misses.ts';
-import type { MembershipPort, ShownMember } from '../model/port.ts';
-import { listProblem } from '../model/readiness.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../model/shared-answers.ts';
+import { MEMBER_QUERY } from '../memberlist-schema.ts';
+import { warnOfNearMisses } from '../near-misses.ts';
+import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
 
 /**
  * Serves the members as scrape targets in Prometheus' http_sd format. Dead ones too, so that their metric `up` is 0 and not absent.

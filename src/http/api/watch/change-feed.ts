@@ -1,10 +1,10 @@
 import type { NodeId, UnixMillis } from '../../../base/brands.ts';
-import { RESOLUTION_MS } from '../model/etag.ts';
-import { Fleet, type JudgedMember } from '../model/fleet.ts';
-import { factsOf } from '../model/member-facts.ts';
-import type { MembershipPort, ShownMember } from '../model/port.ts';
-import { HOUR_MS } from '../model/problems.ts';
-import type { Verdict } from '../model/verdict.ts';
+import { Fleet, type JudgedMember } from '../../../fleet/fleet.ts';
+import { factsOf } from '../../../fleet/member-facts.ts';
+import type { MembershipPort, ShownMember } from '../../../fleet/port.ts';
+import { HOUR_MS } from '../../../fleet/problems.ts';
+import type { Verdict } from '../../../fleet/verdict.ts';
+import { RESOLUTION_MS } from '../etag.ts';
 
 /** A change of one member in the memberlist. */
 export interface MemberChange {

@@ -1,4 +1,4 @@
-import type { JudgedMember } from '../model/fleet.ts';
+import type { JudgedMember } from '../../../fleet/fleet.ts';
 import type { MemberChange } from './change-feed.ts';
 import type { ChangeType, EncodeEvent } from './watch-event.ts';
 

@@ -1,5 +1,5 @@
-import type { JudgedMember } from '../model/fleet.ts';
-import { judgedJson } from '../model/memberlist-json.ts';
+import type { JudgedMember } from '../../../fleet/fleet.ts';
+import { judgedJson } from '../../../fleet/memberlist-json.ts';
 
 /** The change from the watcher's point of view: a member that begins to match the query is ADDED, one that ceases to match is DELETED. */
 export type ChangeType = 'ADDED' | 'MODIFIED' | 'DELETED';

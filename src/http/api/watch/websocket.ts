@@ -1,6 +1,7 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../../base/brands.ts';
+import { parseMemberQuery } from '../../../fleet/member-query.ts';
 import { subscriberOf } from '../../../net/client-network.ts';
 import { MEMBER_WATCH, parsePart } from '../../middleware/channel-messages.ts';
 import {
@@ -12,7 +13,6 @@ import {
 } from '../../middleware/channel-socket.ts';
 import { ERROR_SCHEMA, HttpError } from '../../middleware/errors.ts';
 import { isUpgrade } from '../../middleware/upgrades.ts';
-import { parseMemberQuery } from '../model/member-query.ts';
 import type { Watcher, WatchHub } from './hub.ts';
 import { SharedFrames } from './shared-frames.ts';
 import { type EncodeEvent, type EndReason, eventJson } from './watch-event.ts';

@@ -1,6 +1,6 @@
 import type { UnixMillis } from '../../../base/brands.ts';
-import type { JudgedMember } from '../../api/model/fleet.ts';
-import { linkSentences } from '../../api/model/links.ts';
+import type { JudgedMember } from '../../../fleet/fleet.ts';
+import { linkSentences } from '../../../fleet/links.ts';
 import { memberHref } from './frame.ts';
 import { byHealth, causesOf, shownState, stateSince } from './member-state.ts';
 import { filterLink, type PageQuery } from './page-query.ts';

@@ -1,6 +1,6 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import { shownAddress } from '../../../fleet/relays.ts';
 import type { JournalEntry, JournalKind } from '../../../observability/journal.ts';
-import { shownAddress } from '../../api/model/relays.ts';
 import { changeSentence } from './change-sentences.ts';
 import { memberHref } from './frame.ts';
 import { shownTime } from './time.ts';

@@ -1,7 +1,7 @@
 import { PLAIN_NAME } from '../../../base/brands.ts';
 import { endpointProblem } from '../../../base/metadata.ts';
-import { MEMBERLIST_PATH } from '../../api/model/paths.ts';
-import type { ShownMember } from '../../api/model/port.ts';
+import { MEMBERLIST_PATH } from '../../../fleet/paths.ts';
+import type { ShownMember } from '../../../fleet/port.ts';
 
 /** A shell command and its purpose. */
 export interface Command {

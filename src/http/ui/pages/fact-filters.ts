@@ -1,7 +1,7 @@
-import type { JudgedMember } from '../../api/model/fleet.ts';
-import type { FilterName, Filters } from '../../api/model/member-filters.ts';
-import { PATH_KINDS } from '../../api/model/verdict.ts';
-import { POLICY_WORDS, signInWord } from '../../api/model/words.ts';
+import type { JudgedMember } from '../../../fleet/fleet.ts';
+import type { FilterName, Filters } from '../../../fleet/member-filters.ts';
+import { PATH_KINDS } from '../../../fleet/verdict.ts';
+import { POLICY_WORDS, signInWord } from '../../../fleet/words.ts';
 
 interface FactFilter {
   readonly name: FilterName;

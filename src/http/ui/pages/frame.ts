@@ -1,6 +1,6 @@
 import type { UnixMillis } from '../../../base/brands.ts';
-import { MEMBERS_PATH } from '../../api/model/paths.ts';
-import type { MembershipPort } from '../../api/model/port.ts';
+import { MEMBERS_PATH } from '../../../fleet/paths.ts';
+import type { MembershipPort } from '../../../fleet/port.ts';
 import { notices } from './notices.ts';
 import { shownTime } from './time.ts';
 

@@ -1,5 +1,5 @@
 import { labelKeyProblem } from '../../../base/metadata.ts';
-import type { JudgedMember } from '../../api/model/fleet.ts';
+import type { JudgedMember } from '../../../fleet/fleet.ts';
 
 /** Label keys offered for grouping. */
 const MAX_KEYS = 20;

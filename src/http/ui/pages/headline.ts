@@ -1,6 +1,6 @@
+import { countHealth, type JudgedMember } from '../../../fleet/fleet.ts';
+import { HEALTH_NAMES, HEALTHS } from '../../../fleet/verdict.ts';
 import type { NodeStatus } from '../../../gossip/view.ts';
-import { countHealth, type JudgedMember } from '../../api/model/fleet.ts';
-import { HEALTH_NAMES, HEALTHS } from '../../api/model/verdict.ts';
 import { SHOWN_STATES } from './member-state.ts';
 import { filterLink, type PageQuery } from './page-query.ts';
 

@@ -1,9 +1,9 @@
 import { PLAIN_NAME, type UnixMillis } from '../../../base/brands.ts';
-import { judged } from '../../api/model/fleet.ts';
-import { linkSentences } from '../../api/model/links.ts';
-import { memberJson } from '../../api/model/memberlist-json.ts';
-import type { MembershipPort, ShownMember } from '../../api/model/port.ts';
-import { Relays } from '../../api/model/relays.ts';
+import { judged } from '../../../fleet/fleet.ts';
+import { linkSentences } from '../../../fleet/links.ts';
+import { memberJson } from '../../../fleet/memberlist-json.ts';
+import type { MembershipPort, ShownMember } from '../../../fleet/port.ts';
+import { Relays } from '../../../fleet/relays.ts';
 import { changeLines } from './change-description.ts';
 import { commandsFor } from './commands.ts';
 import { FACTS, pathFact } from './facts.ts';

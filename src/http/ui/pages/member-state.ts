@@ -1,6 +1,6 @@
 import { type UnixMillis, unixMillis } from '../../../base/brands.ts';
-import { countHealth, type JudgedMember } from '../../api/model/fleet.ts';
-import { HEALTH_NAMES, HEALTHS, type Health } from '../../api/model/verdict.ts';
+import { countHealth, type JudgedMember } from '../../../fleet/fleet.ts';
+import { HEALTH_NAMES, HEALTHS, type Health } from '../../../fleet/verdict.ts';
 
 /** A state for display. `kind` selects the style and the icon. */
 export interface ShownState {

@@ -1,9 +1,9 @@
 import type { UnixMillis } from '../../../base/brands.ts';
-import { judged } from '../../api/model/fleet.ts';
-import { isUnfiltered } from '../../api/model/member-query.ts';
-import type { NearMiss } from '../../api/model/near-misses.ts';
-import type { MembershipPort } from '../../api/model/port.ts';
-import { Relays } from '../../api/model/relays.ts';
+import { judged } from '../../../fleet/fleet.ts';
+import { isUnfiltered } from '../../../fleet/member-query.ts';
+import type { MembershipPort } from '../../../fleet/port.ts';
+import { Relays } from '../../../fleet/relays.ts';
+import type { NearMiss } from '../../api/near-misses.ts';
 import { attention } from './attention.ts';
 import { changeLines } from './change-description.ts';
 import { activeFilters, finder, sortLink } from './filters.ts';

@@ -1,5 +1,5 @@
-import type { MembershipPort } from '../../api/model/port.ts';
-import { shownAddress } from '../../api/model/relays.ts';
+import type { MembershipPort } from '../../../fleet/port.ts';
+import { shownAddress } from '../../../fleet/relays.ts';
 
 /** A problem that affects the whole memberlist, and what to do about it. */
 export interface Notice {

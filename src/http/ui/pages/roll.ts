@@ -1,11 +1,11 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { LabelSelector } from '../../../base/label-selector.ts';
 import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
-import type { JudgedMember } from '../../api/model/fleet.ts';
-import { selected } from '../../api/model/member-query.ts';
-import type { ShownMember } from '../../api/model/port.ts';
-import type { Relays, Traffic } from '../../api/model/relays.ts';
-import type { Problem } from '../../api/model/verdict.ts';
+import type { JudgedMember } from '../../../fleet/fleet.ts';
+import { selected } from '../../../fleet/member-query.ts';
+import type { ShownMember } from '../../../fleet/port.ts';
+import type { Relays, Traffic } from '../../../fleet/relays.ts';
+import type { Problem } from '../../../fleet/verdict.ts';
 import { FACTS, factColumns, pathFact } from './facts.ts';
 import { memberHref } from './frame.ts';
 import { grouped, order } from './groups.ts';

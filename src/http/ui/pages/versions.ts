@@ -1,5 +1,5 @@
-import type { JudgedMember } from '../../api/model/fleet.ts';
-import { numericOrder } from '../../api/model/numeric-order.ts';
+import type { JudgedMember } from '../../../fleet/fleet.ts';
+import { numericOrder } from '../../../fleet/numeric-order.ts';
 import { filterLink, type PageQuery } from './page-query.ts';
 
 /** Versions of one product that have a count of their own. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { entryFieldsOf, SESSION, sessionTable } from '../../../../src/cli/login/session-table.ts';
-import type { StandardOutput } from '../../../../src/cli/terminal/standard-output.ts';
+import type { StandardOutput } from '../../../../src/terminal/standard-output.ts';
 
 const [LATE, SOON] = ['2030-01-01T17:00:00Z', '2030-01-01T09:30:00Z'];
 const VIEW = { role: 'view', until: LATE };

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { RECEIVED_MEMBER } from '../../../../src/cli/client/shapes.ts';
 import { descriptionLines } from '../../../../src/cli/describe/text.ts';
 import { parseMembersFlags } from '../../../../src/cli/members/flags.ts';
 import { parseOrder, sortedMembers } from '../../../../src/cli/members/sort.ts';
 import { countLine, detailLines } from '../../../../src/cli/members/summary.ts';
 import { membersTable } from '../../../../src/cli/members/table.ts';
-import { judged } from '../../../../src/http/api/model/fleet.ts';
-import { judgedJson } from '../../../../src/http/api/model/memberlist-json.ts';
+import { judged } from '../../../../src/fleet/fleet.ts';
+import { judgedJson } from '../../../../src/fleet/memberlist-json.ts';
+import { RECEIVED_MEMBER } from '../../../../src/remote/agent/shapes.ts';
 import { FakeAgent } from '../../../helpers/fake-agent.ts';
 import { runInProcess } from '../../../helpers/in-process.ts';
 import { TROUBLED_FLEET } from '../../http/troubled-fleet.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { type AnswerKey, entityTag, namesTag } from '../../../../src/http/api/model/etag.ts';
+import { type AnswerKey, entityTag, namesTag } from '../../../../src/http/api/etag.ts';
 
 const KEY: AnswerKey = { nonce: 'life1', revision: 5, now: unixMillis(60_000), representation: 'json', variant: '' };
 

@@ -1,7 +1,7 @@
 import { AjvCompiler } from '@fastify/ajv-compiler';
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import { EVENTS_PATH as EVENTS, LOCAL_INFO_PATH as INFO } from '../../../../src/http/api/model/paths.ts';
+import { EVENTS_PATH as EVENTS, LOCAL_INFO_PATH as INFO } from '../../../../src/fleet/paths.ts';
 import { MEMBERLIST, member, NOON, nodeStatus, setUp } from '../fixture.ts';
 import { setUpSecured, WRITE_PATH } from '../secured.ts';
 

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { jsonAnswer, SharedAnswers } from '../../../../src/http/api/model/shared-answers.ts';
+import { jsonAnswer, SharedAnswers } from '../../../../src/http/api/shared-answers.ts';
 import { FairJobQueue } from '../../../../src/http/middleware/fair-job-queue.ts';
 import { FakePort, NOON } from '../fixture.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { BASE_PATH } from '../../../../src/config/http-kinds.ts';
-import { MEMBERS_PATH } from '../../../../src/http/api/model/paths.ts';
-import type { ShownMember } from '../../../../src/http/api/model/port.ts';
+import { MEMBERS_PATH } from '../../../../src/fleet/paths.ts';
+import type { ShownMember } from '../../../../src/fleet/port.ts';
 import { member, NOON, setUp } from '../fixture.ts';
 import { READ_TOKEN, setUpSecured, WRITE_PATH } from '../secured.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import type { ShownMember } from '../../../../src/http/api/model/port.ts';
+import type { ShownMember } from '../../../../src/fleet/port.ts';
 import { VISITOR_HEADER } from '../../../../src/http/middleware/access.ts';
 import type { FieldChange } from '../../../../src/observability/field-changes.ts';
 import { MEMBERLIST, member, NOON, outboundMember, setUp } from '../fixture.ts';

@@ -3,11 +3,11 @@ import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ok } from '../../../../src/base/result.ts';
-import { writeContexts } from '../../../../src/cli/login/contexts.ts';
 import type { Entry } from '../../../../src/kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../../../src/kubernetes/kubeconfig/files.ts';
 import { removeMembers } from '../../../../src/kubernetes/kubeconfig/merge.ts';
 import { usualKubeconfigs, windowsHome } from '../../../../src/kubernetes/kubeconfig/paths.ts';
+import { writeContexts } from '../../../../src/login/profile/contexts.ts';
 import { afterLogin, documentOf } from '../../../helpers/kubeconfig-document.ts';
 import { asOrdinaryUser } from '../../../helpers/ordinary-user.ts';
 

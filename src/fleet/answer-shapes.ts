@@ -1,0 +1,257 @@
+import * as z from 'zod';
+import { MAX_ID_BYTES } from '../base/brands.ts';
+import { isCertificates, MAX_ENDPOINT_BYTES, MAX_LABELS } from '../base/metadata.ts';
+import { API_STATUSES } from './api-server.ts';
+import { STATES } from './member-query.ts';
+import { TRAFFICS } from './relays.ts';
+import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS } from './verdict.ts';
+
+/*
+ * Answers of the API. The OpenAPI document describes them by these shapes, and the commands check by them what they receive
+ * (src/remote/agent/shapes.ts). Later versions may add fields.
+ */
+
+const text = z.string().max(512);
+const texts = z.array(text).max(1_000);
+const count = z.int().min(0);
+/** Zod's pattern of a time would make the OpenAPI document hard to read. */
+const time = z.iso.datetime({ offset: true }).meta({ pattern: undefined });
+const id = z.string().min(1).max(MAX_ID_BYTES);
+const ids = z.array(id).max(64);
+
+const POLICY = z
+  .object({
+    keys: texts.describe('8 characters of each of its policy.keys, from the 17th on.'),
+    held: text.describe('The checksum of the directives that its agent holds.'),
+    enforced: text
+      .describe('The checksum of those that its auth server has in force and has stored; absent while it reports none.')
+      .optional(),
+    problem: text.describe('What its auth server can not do.').optional(),
+    matchesAliases: z.boolean().describe('True if its auth server also matches blocks by keys and claims.').optional(),
+  })
+  .describe('Which directives the member holds and enforces; absent if it has no policy.keys.');
+
+/** The metadata of a cluster. */
+export const CLUSTER = z.object({
+  apiEndpoint: z
+    .string()
+    .max(MAX_ENDPOINT_BYTES)
+    .describe("URL of the cluster's API server; empty if none is configured."),
+  apiPort: z.int().min(0).max(65_535).describe("Port of the cluster's auth server."),
+  authUrl: z
+    .string()
+    .max(MAX_ENDPOINT_BYTES)
+    .describe("URL of the cluster's auth server; absent if none is configured.")
+    .optional(),
+  authPublicUrl: z
+    .string()
+    .max(MAX_ENDPOINT_BYTES)
+    .describe('URL at which the auth server has a public certificate, for browsers; absent if there is none.')
+    .optional(),
+  hasAuthServer: z
+    .boolean()
+    .describe('Only of an outbound member, which has no authUrl: whether it is configured with an auth server.')
+    .optional(),
+  labels: z
+    .record(text, text)
+    .refine((labels) => Object.keys(labels).length <= MAX_LABELS, { error: `more than ${MAX_LABELS} labels` }),
+  certificateAuthority: z
+    .string()
+    .refine(isCertificates, { error: 'no certificates in PEM' })
+    .describe('Certificates in PEM that clients need to verify the API server; absent if they need none.')
+    .optional(),
+  hasDuplicate: z.boolean().describe('True while another live agent has the same id and address.').optional(),
+  musterVersion: text.describe('The version of Muster that the member runs.').optional(),
+  kubernetesVersion: text
+    .describe('gitVersion of its API server, such as v1.31.1; the last known one while that is down.')
+    .optional(),
+  tlsServerName: text
+    .describe('The name in the certificate of the API server; absent if it is the host of apiEndpoint.')
+    .optional(),
+  relaysGossip: z
+    .boolean()
+    .describe(
+      'Whether the member relays gossip for outbound members; absent if it is outbound, has no certificate or is too old.',
+    )
+    .optional(),
+  relaysTunnels: z.boolean().describe('True if its auth server relays tunnels to outbound members.').optional(),
+  relays: ids.describe('The relays that gossip with this outbound member and detect its failure.').optional(),
+  tunnelRelays: ids
+    .describe('The relays to which the auth server of this outbound member has a control link.')
+    .optional(),
+  policy: POLICY.optional(),
+});
+
+const API_SERVER = z
+  .object({
+    status: z
+      .enum(API_STATUSES)
+      .describe(
+        'UNKNOWN if the member is DEAD, has no address to check or has not checked it yet, or if the API server refuses the check.',
+      ),
+    since: time.describe('When the status last changed, in UTC; absent for UNKNOWN.').optional(),
+    message: text
+      .describe('Why it is not READY. UNKNOWN has one only if the check is refused, READY if its CA is not published.')
+      .optional(),
+  })
+  .describe("The cluster's API server, as its own agent has found it in the last 20 s.");
+
+const AUTH_SERVER = z
+  .object({
+    status: z
+      .enum(AUTH_STATUSES)
+      .describe('NONE if the cluster has no auth server. UNKNOWN if the member is DEAD, or does not check it.'),
+    since: time.describe('When the status last changed, in UTC.').optional(),
+    message: text.describe('Why it is not READY. With READY it is a warning.').optional(),
+  })
+  .describe('Whether people can sign in to the cluster, as its own agent has found it.');
+
+const certificateExpiresAt = time
+  .describe('When its certificate for gossip expires, or its CA if that is earlier. Absent without certificates.')
+  .optional();
+
+/** What the responding node concludes about a member. */
+const VERDICT = z.object({
+  authServer: AUTH_SERVER,
+  policy: z
+    .object({
+      status: z.enum(POLICY_STATUSES).describe('NONE without policy.keys or directives. UNKNOWN if it is DEAD.'),
+      checksum: text.describe('Of the directives that it enforces.').optional(),
+      message: text.describe('Why the policy is not in force.').optional(),
+    })
+    .describe('Whether the member enforces the directives that the responding node holds.'),
+  path: z
+    .object({ kind: z.enum(PATH_KINDS), via: ids.describe('The members in between, as far as known.').optional() })
+    .describe('How gossip gets from the responding node to the member.'),
+  health: z.enum(HEALTHS).describe('The state of the whole cluster. HEALTHY if it has no problems.'),
+  problems: z
+    .array(
+      z.object({
+        kind: z.enum(PROBLEM_KINDS),
+        severity: z.enum(['error', 'warning']),
+        summary: text.describe('A few words, for people to read.'),
+        message: z.string().describe('A sentence, for people to read.'),
+        since: time.optional(),
+      }),
+    )
+    .describe('The worst first.'),
+  brokenLinks: z
+    .array(
+      z.object({
+        from: id,
+        to: id.describe('Absent if a link to any relay would do.').optional(),
+        traffic: z.enum(TRAFFICS),
+        via: ids.describe('The members through which the traffic goes instead.'),
+        reason: text.optional(),
+        severity: z.enum(['error', 'warning', 'info']).describe('info is no problem: others carry the traffic.'),
+      }),
+    )
+    .describe('From the responding node to the member, or from an outbound member to relays. Absent if there are none.')
+    .optional(),
+});
+
+/** A member in the memberlist. */
+export const MEMBER = z.object({
+  id: id.describe('Unique in the mesh.'),
+  address: text.describe('Address of its gossip server, host:port. That of an outbound member is a placeholder.'),
+  lastSeen: time.describe('When the member was last known to be alive, in UTC.'),
+  version: count.describe('Increases with every change that the member makes to its record.'),
+  state: CLUSTER,
+  peerState: z.enum(STATES),
+  since: time.describe('When `peerState` last changed, as far as the answering node knows, in UTC.'),
+  apiServer: API_SERVER,
+  isLocal: z.boolean().describe('True for the node that answers.'),
+  reachability: z
+    .enum(['direct', 'indirect'])
+    .describe('Whether the node that answers reaches it by its own handshakes, or knows of it through others only.')
+    .optional(),
+  lastError: text
+    .describe(
+      'Why the node that answers does not reach it, for people to read. Only if it is indirect, suspected or dead.',
+    )
+    .optional(),
+  verified: z
+    .boolean()
+    .describe('True if the member has signed its record. Always false in a mesh without certificates.')
+    .optional(),
+  left: z.boolean().describe('True if the member has left gracefully.').optional(),
+  outbound: z.boolean().describe('True if the member only dials out, and is reached through its relays.').optional(),
+  orphaned: z
+    .boolean()
+    .describe('True if the member is not HEALTHY only because no relay leads to it. It may still be running.')
+    .optional(),
+  certificateIssuedAt: time.describe('When its certificate for gossip became valid.').optional(),
+  certificateExpiresAt,
+  ...VERDICT.shape,
+});
+
+/** The answer of `/readyz`. */
+export const READINESS = z.object({
+  status: z.enum(['ready', 'not_ready']),
+  reason: text.describe('Why it is not ready.').optional(),
+  isolated: z
+    .boolean()
+    .describe('An isolated node stays ready: its last known state is still the best that it can serve.')
+    .optional(),
+  waitingFor: texts.describe('Bootstrap targets that have not answered yet.').optional(),
+  duplicateIds: z
+    .array(z.object({ id: z.string(), addresses: texts }))
+    .describe('Ids that two live nodes use.')
+    .optional(),
+  duplicateAddresses: texts
+    .meta({
+      description: 'Addresses of other live nodes with the id of this node. Use duplicateIds.',
+      deprecated: true,
+    })
+    .optional(),
+  warnings: texts.optional(),
+});
+
+/** The status of a node. */
+export const INFO = z.object({
+  id,
+  mesh: text,
+  gossipAddress: text.describe(
+    'Advertised address of the gossip server, host:port. That of an outbound member is a placeholder.',
+  ),
+  httpAddress: text.describe('Bound address of the HTTP server, host:port.').optional(),
+  version: count.describe('Version of the record of this node.'),
+  state: CLUSTER,
+  apiServer: API_SERVER,
+  authServer: AUTH_SERVER,
+  certificateExpiresAt,
+  readiness: READINESS,
+  members: z.object({
+    total: count.describe('All members in the memberlist, including this node.'),
+    healthy: count,
+    suspected: count,
+    dead: count.describe('Without members that left gracefully.'),
+    left: count,
+    indirect: count.describe('Live members that other nodes reach and this node does not, without outbound members.'),
+  }),
+  startedAt: time.describe('When the process started, in UTC.'),
+  software: z.object({ muster: text, node: text }).describe('The versions of Muster and Node.js.'),
+});
+
+const value = z.string().max(4_096).optional();
+
+/** A change that a node noticed. */
+export const EVENT = z.object({
+  seq: z.int().min(1).describe('Sequence number, from 1 in each process.'),
+  at: time.describe('When this node noticed the change, in UTC.'),
+  kind: text,
+  id,
+  from: z.enum(STATES).describe('State before the change; absent for a new member.').optional(),
+  to: z.enum(STATES).describe('State after the change; absent for a removed member.').optional(),
+  orphaned: z
+    .boolean()
+    .describe('True if the member is suspected or dead only because no relay leads to it.')
+    .optional(),
+  version: count.describe('Version of the record; absent if the change is about this node itself.').optional(),
+  changes: z
+    .array(z.object({ field: text, key: value, from: value, to: value }))
+    .describe('Changes of the address and the metadata.'),
+});
+
+/** Labels for other programs, whose formats have no limits. */
+export const PLAIN_LABELS = z.record(z.string(), z.string()).meta({ propertyNames: undefined });

@@ -1,0 +1,129 @@
+import { formatSelector, type LabelSelector, selects } from '../base/label-selector.ts';
+import { parseLabelSelector } from '../base/label-selector-parser.ts';
+import type { MemberView } from '../gossip/view.ts';
+import { HttpError, type HttpErrorCode } from '../http/middleware/errors.ts';
+import { API_STATUSES, apiStatusOf, type ShownApiStatus } from './api-server.ts';
+import type { JudgedMember } from './fleet.ts';
+import { type Filters, filterEntries, parseFilters, passes } from './member-filters.ts';
+
+export type PeerState = MemberView['state'];
+
+/** All member states, in display order. */
+export const STATES = Object.keys({
+  HEALTHY: true,
+  SUSPECTED_DEAD: true,
+  DEAD: true,
+} satisfies Record<PeerState, true>) as readonly PeerState[];
+
+/** Filter of a memberlist request. */
+export interface MemberQuery {
+  readonly selector: LabelSelector;
+  /** Empty for all. */
+  readonly ids: ReadonlySet<string>;
+  /** Empty for all states. */
+  readonly states: readonly PeerState[];
+  /** Empty for all. */
+  readonly apiStatuses: readonly ShownApiStatus[];
+  readonly filters?: Filters;
+}
+
+export const ALL_MEMBERS: MemberQuery = { selector: [], ids: new Set(), states: [], apiStatuses: [], filters: {} };
+
+/**
+ * Reads `labelSelector`, `id`, `peerState`, `apiServer` and the {@link Filters} from a decoded query string. All but the first are
+ * repeatable. Other parameters are ignored.
+ *
+ * @throws {HttpError} BAD_LABEL_SELECTOR, BAD_PEER_STATE, BAD_API_SERVER or BAD_FILTER, with the place of the problem
+ */
+export function parseMemberQuery(query: unknown): MemberQuery {
+  return {
+    selector: selectorOf(parameter(query, 'labelSelector')),
+    ids: new Set(parameter(query, 'id').filter((id) => id !== '')),
+    states: choicesOf(query, 'peerState', STATES, 'BAD_PEER_STATE'),
+    apiStatuses: choicesOf(query, 'apiServer', API_STATUSES, 'BAD_API_SERVER'),
+    filters: filtersOf(query),
+  };
+}
+
+/** The inverse of {@link parseMemberQuery}. */
+export function queryParameters({ selector, ids, states, apiStatuses, filters }: MemberQuery): [string, string][] {
+  const entries = [
+    ...(selector.length > 0 ? [['labelSelector', formatSelector(selector)] as const] : []),
+    ...[...ids].map((id) => ['id', id] as const),
+    ...states.map((state) => ['peerState', state] as const),
+    ...apiStatuses.map((status) => ['apiServer', status] as const),
+    ...filterEntries(filters),
+  ];
+  return entries.map(([name, value]) => [name, value]);
+}
+
+export function isUnfiltered(query: MemberQuery): boolean {
+  return queryParameters(query).length === 0;
+}
+
+/**
+ * A cache key: the same for queries with the same meaning, unless the order of their conditions differs. Empty for a query without filters.
+ */
+export function queryKey(query: MemberQuery): string {
+  const parameters = queryParameters(query);
+  return parameters.length === 0 ? '' : JSON.stringify(parameters);
+}
+
+/** The members that match a query, in the same order. */
+export function selected(members: readonly JudgedMember[], query: MemberQuery): readonly JudgedMember[] {
+  return isUnfiltered(query) ? members : members.filter((member) => matches(member, query));
+}
+
+export function matches(
+  member: JudgedMember,
+  { selector, ids, states, apiStatuses, filters = {} }: MemberQuery,
+): boolean {
+  return (
+    (ids.size === 0 || ids.has(member.id)) &&
+    (states.length === 0 || states.includes(member.state)) &&
+    (apiStatuses.length === 0 || apiStatuses.includes(apiStatusOf(member))) &&
+    selects(selector, member.decoded.labels) &&
+    passes(filters, member.verdict, member.decoded)
+  );
+}
+
+function filtersOf(query: unknown): Filters {
+  const parsed = parseFilters((name) => parameter(query, name));
+  if (parsed.ok) return parsed.value;
+  throw new HttpError(
+    'BAD_FILTER',
+    [...new Set(parsed.error.map(({ name, message }) => `${name}: ${message}`))].join('; '),
+  );
+}
+
+function selectorOf(values: readonly string[]): LabelSelector {
+  if (values.length > 1) throw new HttpError('BAD_LABEL_SELECTOR', 'labelSelector: may be given only once');
+  const parsed = parseLabelSelector(values[0] ?? '');
+  if (parsed.ok) return parsed.value;
+  const { at, message } = parsed.error;
+  throw new HttpError('BAD_LABEL_SELECTOR', `labelSelector: at character ${at}: ${message}`);
+}
+
+/** The values of a repeatable parameter that has a fixed set of them, in the order of that set. */
+function choicesOf<Value extends string>(
+  query: unknown,
+  name: string,
+  all: readonly Value[],
+  code: HttpErrorCode,
+): readonly Value[] {
+  const values = parameter(query, name);
+  for (const [index, value] of values.entries()) {
+    if (!all.some((known) => known === value)) {
+      const which = values.length > 1 ? ` number ${index + 1}` : '';
+      throw new HttpError(code, `${name}${which}: must be one of ${all.join(', ')}`);
+    }
+  }
+  return all.filter((known) => values.includes(known));
+}
+
+/** All values of a parameter in a decoded query string, in the order given. */
+export function parameter(query: unknown, name: string): readonly string[] {
+  if (typeof query !== 'object' || query === null) return [];
+  const values: unknown = Reflect.get(query, name);
+  return values === undefined ? [] : [values].flat().filter((value) => typeof value === 'string');
+}

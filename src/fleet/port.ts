@@ -1,0 +1,41 @@
+import type { NodeId, UnixMillis } from '../base/brands.ts';
+import type { NodeMetadata } from '../base/metadata.ts';
+import type { MemberView, NodeStatus } from '../gossip/view.ts';
+import type { JournalEntry } from '../observability/journal.ts';
+
+/** A member with decoded metadata. */
+export interface ShownMember extends MemberView {
+  readonly decoded: NodeMetadata;
+  /** Why the last call of this node has failed, if the member is indirect, suspected or dead. */
+  readonly lastError?: string | undefined;
+  readonly via?: NodeId | undefined;
+  /** When its certificate for gossip became valid. */
+  readonly certificateIssuedAt?: UnixMillis | undefined;
+  /** When that expires, or its CA if that is earlier. Absent in a mesh without certificates. */
+  readonly certificateExpiresAt?: UnixMillis | undefined;
+}
+
+/** What the HTTP server reads from a node. */
+export interface MembershipPort {
+  /** Id of the local node. */
+  readonly nodeId: string;
+  readonly mesh: string;
+  /** The memberlist, sorted by id. */
+  members(): readonly ShownMember[];
+  /**
+   * Calls a listener when anything displayed of a member changes, except `lastSeen` and `lastError`, with the new state, or with undefined when the member
+   * leaves the memberlist. The listener may get the same state more than once.
+   *
+   * @returns a function that ends the subscription
+   */
+  subscribe(listener: (id: NodeId, member: ShownMember | undefined) => void): () => void;
+  /** Increases when anything displayed of a member changes, except `lastSeen` and `lastError`. */
+  revision(): number;
+  status(): NodeStatus;
+  /** The latest changes, the oldest first. */
+  history(): readonly JournalEntry[];
+  /** True while the gossip server listens. */
+  listening(): boolean;
+  /** Problems that keep the node from working, or will do so if nobody acts, each in a sentence with text from peers. */
+  warnings(): readonly string[];
+}

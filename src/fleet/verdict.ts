@@ -1,0 +1,80 @@
+import { API_SERVER_STATUSES } from '../base/metadata.ts';
+import type { ServerFacts } from './member-facts.ts';
+import type { Traffic } from './relays.ts';
+
+/** The categories of members, the worst first (docs/reference/http.md, "Health and problems"). Each member is in one. */
+export const HEALTHS = ['FAILED', 'DEGRADED', 'SUSPECTED', 'WARNING', 'STOPPED', 'HEALTHY'] as const;
+export type Health = (typeof HEALTHS)[number];
+
+/** Each follows a number. */
+export const HEALTH_NAMES: Readonly<Record<Health, string>> = {
+  FAILED: 'failed',
+  DEGRADED: 'degraded',
+  SUSPECTED: 'suspected',
+  WARNING: 'with warnings',
+  STOPPED: 'stopped',
+  HEALTHY: 'healthy',
+};
+
+export const PROBLEM_KINDS = [
+  'failed',
+  'suspected',
+  'stopped',
+  'api-server',
+  'sign-in',
+  'certificate',
+  'policy',
+  'link',
+] as const;
+
+export const AUTH_STATUSES = [...API_SERVER_STATUSES, 'NONE', 'UNKNOWN'] as const;
+export const POLICY_STATUSES = ['IN_FORCE', 'BEHIND', 'NONE', 'UNKNOWN'] as const;
+export const PATH_KINDS = ['local', 'direct', 'indirect', 'relay', 'none'] as const;
+
+export interface Problem {
+  readonly kind: (typeof PROBLEM_KINDS)[number];
+  readonly severity: 'error' | 'warning';
+  /** A few words, without text of the member. */
+  readonly summary: string;
+  /** A sentence without the member's name and a full stop. It may contain text of the member. */
+  readonly message: string;
+  /** In milliseconds since 1970; absent if nobody knows. */
+  readonly since?: number | undefined;
+}
+
+export interface BrokenLink {
+  readonly from: string;
+  /** Absent if a link to any relay would do. */
+  readonly to?: string | undefined;
+  readonly traffic: Traffic;
+  /** The members through which the traffic goes instead. */
+  readonly via: readonly string[];
+  readonly reason?: string | undefined;
+  /** `info` is no problem: other members carry the traffic, as a hub does for its spokes. */
+  readonly severity: Problem['severity'] | 'info';
+}
+
+export interface Path {
+  readonly kind: (typeof PATH_KINDS)[number];
+  readonly via?: readonly string[];
+}
+
+export interface PolicyVerdict {
+  readonly status: (typeof POLICY_STATUSES)[number];
+  /** Of the directives that the member enforces. */
+  readonly checksum?: string | undefined;
+  readonly message?: string | undefined;
+}
+
+/** What one node concludes about a member at one time. JSON, pages and commands show it, and filters select by it. */
+export interface Verdict {
+  readonly health: Health;
+  /** The worst first. Empty exactly if the member is HEALTHY. */
+  readonly problems: readonly Problem[];
+  readonly authServer: ServerFacts<(typeof AUTH_STATUSES)[number]>;
+  readonly policy: PolicyVerdict;
+  readonly path: Path;
+  readonly brokenLinks: readonly BrokenLink[];
+  /** Milliseconds until its certificate expires; negative afterwards. */
+  readonly certificateLeftMs: number | undefined;
+}

@@ -1,0 +1,103 @@
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { LRUCache } from 'lru-cache';
+import type { UnixMillis } from '../../base/brands.ts';
+import type { MembershipPort } from '../../fleet/port.ts';
+import { subscriberOf } from '../../net/client-network.ts';
+import { CompressibleBody, compressed } from '../middleware/compression.ts';
+import { HttpError } from '../middleware/errors.ts';
+import type { FairJobQueue } from '../middleware/fair-job-queue.ts';
+import { RESOLUTION_MS } from './etag.ts';
+
+/** Limit of all cached answers together. The latest answer is always cached. */
+const MAX_KEPT_BYTES = 4 << 20;
+/** Memory that a cached answer takes besides its body and its key. */
+const ENTRY_BYTES = 1_024;
+
+/** An answer that all clients with the same request can share. */
+export interface SharedAnswer {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: CompressibleBody;
+}
+
+/** What the routes that show members need. */
+export interface RouteContext {
+  readonly port: MembershipPort;
+  readonly now: () => UnixMillis;
+  /** Version of Muster. */
+  readonly version: string;
+  readonly basePath: string;
+  readonly answers: SharedAnswers;
+}
+
+export function jsonAnswer(value: unknown): SharedAnswer {
+  return {
+    headers: { 'content-type': 'application/json; charset=utf-8' },
+    body: new CompressibleBody(Buffer.from(JSON.stringify(value))),
+  };
+}
+
+/**
+ * Caches answers whose cost grows with the number of members. They are made one at a time, and each once per revision and second for all
+ * clients.
+ */
+export class SharedAnswers {
+  readonly #port: MembershipPort;
+  readonly #now: () => UnixMillis;
+  readonly #turns: FairJobQueue;
+  readonly #kept = new LRUCache<string, SharedAnswer>({ maxSize: MAX_KEPT_BYTES, sizeCalculation: sizeOf });
+
+  constructor(port: MembershipPort, now: () => UnixMillis, turns: FairJobQueue) {
+    this.#port = port;
+    this.#now = now;
+    this.#turns = turns;
+  }
+
+  /**
+   * Returns a cached answer, or makes it when the client's turn comes.
+   *
+   * @param name everything that the answer depends on except the state of the node
+   * @returns a promise only if the answer is not cached
+   * @throws {HttpError} TOO_BUSY if too many requests wait for their answers
+   */
+  get(
+    request: FastifyRequest,
+    name: string,
+    make: () => SharedAnswer | Promise<SharedAnswer>,
+  ): SharedAnswer | Promise<SharedAnswer> {
+    // Each request waits in the queue of its own client, even if another client waits for the same answer: that client's earlier requests
+    // must not delay it. The cache key is computed when the turn comes, so the answer is current and may be cached by then.
+    const takeTurn = async (): Promise<SharedAnswer> =>
+      this.#turns.run(subscriberOf(request.ip), async () => {
+        if (request.socket.destroyed) throw new HttpError('REQUEST_TIMEOUT', 'The client did not wait for its answer.');
+        const key = this.#keyOf(name);
+        const answer = this.#kept.get(key) ?? (await make());
+        this.#kept.set(key, answer);
+        return answer;
+      });
+    return this.#kept.get(this.#keyOf(name)) ?? takeTurn();
+  }
+
+  #keyOf(name: string): string {
+    const second = Math.floor(this.#now() / RESOLUTION_MS);
+    const state = [this.#port.revision(), second, this.#port.status(), this.#port.listening()];
+    return `${JSON.stringify(state)} ${name}`;
+  }
+}
+
+/** The key counts too: it contains the query, and a client can send any number of long queries that match no member. */
+function sizeOf({ body }: SharedAnswer, key: string): number {
+  return Math.min(MAX_KEPT_BYTES, ENTRY_BYTES + key.length + body.plain.length);
+}
+
+/** Sends a shared answer in the encoding that the client prefers. */
+export function sendShared(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  answer: SharedAnswer | Promise<SharedAnswer>,
+): FastifyReply | Promise<FastifyReply> {
+  // Most answers are cached and need no promise.
+  if (answer instanceof Promise) return answer.then(async (made) => sendShared(request, reply, made));
+  reply.headers(answer.headers);
+  const sent = compressed(request, reply, answer.body);
+  return Buffer.isBuffer(sent) ? reply.send(sent) : sent.then((encoded) => reply.send(encoded));
+}

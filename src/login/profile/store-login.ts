@@ -1,0 +1,137 @@
+/** Stores a login beside the sessions of earlier ones, writes its contexts, and ends the sessions that it replaces. */
+import { ExplainedError, printable, shortMessage } from '../../base/text.ts';
+import { endSessions } from '../../cli/login/sessions.ts';
+import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
+import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
+import { warn } from '../../terminal/complain.ts';
+import { nameOf, type User } from '../credentials/user.ts';
+import type { Outcomes } from '../sign-in-all.ts';
+import type { Wish } from '../wish.ts';
+import { type LoginContext, writeContexts } from './contexts.ts';
+import { type Profile, Profiles, type SignedInCluster } from './profile.ts';
+
+const COMMAND = 'muster login';
+const NOT_ENDED = `${COMMAND}: a former session is not ended`;
+
+interface Answers extends Outcomes {
+  readonly wish: Wish;
+  /** Ids of all clusters in the mesh; undefined if they are not known. */
+  readonly members: ReadonlySet<string> | undefined;
+}
+
+interface NewLogin extends Answers {
+  /** With only the sessions of this login. */
+  readonly profile: Profile;
+  readonly entries: readonly Entry[];
+  /** The person's. */
+  readonly kubeconfig: KubeconfigFiles;
+  /** The command line that starts `muster`. */
+  readonly command: readonly string[];
+}
+
+/**
+ * @returns the person's contexts, by the id of their cluster
+ * @throws {Error} after it has ended the new sessions. The former ones go on.
+ */
+export async function storeLogin(login: NewLogin): Promise<ReadonlyMap<string, LoginContext>> {
+  const { profile, entries, kubeconfig, command } = login;
+  const { mesh } = profile;
+  const profiles = new Profiles();
+  // Of several logins at once, each replaces the one that was stored before it.
+  const store = async (former: Profile | undefined) => {
+    const isSame = former !== undefined && (await nameOf(former.user)) === (await nameOf(profile.user));
+    const signedInAt = Math.max(profile.signedInAt, (former?.signedInAt ?? 0) + 1);
+    const restore = await profiles.backUp(mesh);
+    try {
+      const whole = merged(login, isSame ? former : undefined);
+      const kept = whole.clusters.filter((cluster) => !profile.clusters.includes(cluster));
+      await profiles.save({ ...whole, signedInAt }, kept);
+      const own = await writeContexts(new KubeconfigFiles([profiles.kubeconfigOf(mesh)]), entries, command);
+      const written = own.ok ? await writeContexts(kubeconfig, entries, command) : own;
+      if (!written.ok) throw new ExplainedError(written.error);
+      return { former, isSame, contexts: written.value };
+    } catch (error) {
+      await restore().catch((other: unknown) => warn(COMMAND, shortMessage(String(other))));
+      throw error;
+    }
+  };
+  const { former, isSame, contexts } = await profiles.whileLocked(mesh, store).catch(async (error: unknown) => {
+    const fresh = login.signedIn.filter(({ isNew }) => isNew).map(({ cluster }) => cluster);
+    await endSessions(COMMAND, { ...profile, clusters: fresh });
+    throw error;
+  });
+  if (former !== undefined) await endReplaced(login, former, isSame);
+  return contexts;
+}
+
+/** Notes which clusters have refused a login that has begun no session, if the same user is signed in elsewhere. */
+export async function storeRefusals(mesh: string, user: User, answers: Answers): Promise<void> {
+  const profiles = new Profiles();
+  await profiles.whileLocked(mesh, async (present) => {
+    if (present === undefined || (await nameOf(present.user)) !== (await nameOf(user))) return;
+    await profiles.update({ ...present, refusedBy: refusedBy(answers, present, present.clusters) });
+  });
+}
+
+/** @param former the stored sign-in, if it is of the same user */
+function merged(login: NewLogin, former: Profile | undefined): Profile {
+  const { profile, wish, members, leftOut } = login;
+  const [renewed, asked] = [new Set(profile.clusters.map(({ id }) => id)), new Set(leftOut.map(({ id }) => id))];
+  // Sessions go on in clusters that were not asked now, did not answer, or refused the wish.
+  const goesOn = ({ id, until = Number.POSITIVE_INFINITY }: SignedInCluster): boolean =>
+    !renewed.has(id) && (members?.has(id) ?? true) && (!asked.has(id) || until > Date.now());
+  const kept = former?.clusters.filter(goesOn).map((cluster) => withUser(cluster, former.user)) ?? [];
+  const clusters = [...profile.clusters, ...kept];
+  const request = isElevation(wish) ? former?.request && { ...former.request, ...credentialsIn(profile) } : undefined;
+  return { ...profile, clusters, refusedBy: refusedBy(login, former, clusters), request: request ?? profile.request };
+}
+
+/** The clusters without a session whose last word was a refusal. That of an elevation says nothing about the ordinary grants. */
+function refusedBy(
+  { wish, members, leftOut }: Answers,
+  former: Profile | undefined,
+  sessions: readonly SignedInCluster[],
+): string[] {
+  const ids = new Set(former?.refusedBy?.filter((id) => members?.has(id) ?? true));
+  for (const { id, kind } of leftOut) {
+    if (kind === 'unreached' || kind === 'failed') ids.delete(id);
+    else if (kind === 'refused' && !isElevation(wish)) ids.add(id);
+  }
+  for (const { id } of sessions) ids.delete(id);
+  return [...ids];
+}
+
+function credentialsIn({ request }: Profile): Pick<NonNullable<Profile['request']>, 'browser' | 'key'> {
+  return { browser: request?.browser ?? true, key: request?.key };
+}
+
+async function endReplaced({ profile, leftOut }: NewLogin, former: Profile, isSame: boolean): Promise<void> {
+  const renewed = new Set(profile.clusters.map(({ id }) => id));
+  // A shared session may be in use on another machine, or be the one that was just extended.
+  const replaced = former.clusters.filter(({ id, login }) => !isSame || (login !== undefined && renewed.has(id)));
+  // To ask these again would cost a second timeout.
+  const unreached = new Set(leftOut.filter(({ kind }) => kind === 'unreached').map(({ id }) => id));
+  for (const { id } of replaced) if (unreached.has(id)) warn(NOT_ENDED, `${printable(id)}: it was not reached`);
+  // The former gateway may be down. Only with a CA does the server at a new address prove that it is the same.
+  const reached = profile.ca === undefined || former.ca === undefined ? [] : profile.clusters;
+  const clusters = replaced.filter(({ id }) => !unreached.has(id)).map((cluster) => withRoute(cluster, reached));
+  // The mesh may have a new CA. The same user has just signed in to these clusters with it.
+  const ca = isSame && reached.length > 0 ? profile.ca : former.ca;
+  await endSessions(NOT_ENDED, { ...former, ca, clusters });
+}
+
+/** The session of a login accepts only the key of that login. */
+function withUser(cluster: SignedInCluster, user: User): SignedInCluster {
+  return cluster.login === undefined ? cluster : { ...cluster, user: cluster.user ?? user };
+}
+
+/** A cluster with the route by which it was just reached, if it was. */
+function withRoute(cluster: SignedInCluster, reached: readonly SignedInCluster[]): SignedInCluster {
+  const { url, proxy } = reached.find(({ id }) => id === cluster.id) ?? cluster;
+  return { ...cluster, url, proxy };
+}
+
+/** Only an elevation needs a reason. */
+export function isElevation({ reason }: Wish): boolean {
+  return reason !== undefined;
+}

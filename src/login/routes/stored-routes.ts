@@ -1,0 +1,150 @@
+import { resolve } from 'node:path';
+import { ok } from '../../base/result.ts';
+import { ExplainedError } from '../../base/text.ts';
+import type { KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
+import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
+import { isFields } from '../../kubernetes/kubeconfig/yaml-edit.ts';
+import type { Profile, Profiles, SignedInCluster } from '../profile/profile.ts';
+import { keyOf, loginContextsOf, readKubeconfigs } from '../proxy/login-contexts.ts';
+import { personalKubeconfigs } from '../proxy/paths.ts';
+import { knownGateways } from './gateways.ts';
+import { gatewayOf, withGateway } from './tunnel.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** A change of gateway. */
+interface Move {
+  /** Origins. */
+  readonly from: string;
+  readonly to: string;
+  /** Whether a cluster behind `from` takes part. */
+  readonly includes: (cluster: SignedInCluster) => boolean;
+}
+
+/** The tunnels of `muster login` in a kubeconfig. A user may have copied an entry. */
+function tunnelsIn(document: KubeconfigDocument, mesh: string) {
+  const { clusters } = document;
+  return clusters.names.flatMap((name) => {
+    const origin = clusters.originOf(name);
+    if (origin?.mesh !== mesh || !document.hasTunnel(name)) return [];
+    return [{ name, origin, proxy: clusters.textOf(name, 'proxy-url') ?? '' }];
+  });
+}
+
+/**
+ * The URLs of the tunnels to the API servers of a mesh, by the id of the cluster.
+ *
+ * @throws {Error} if a file is no kubeconfig
+ */
+export async function readTunnels(paths: readonly string[], mesh: string): Promise<ReadonlyMap<string, string>> {
+  return new Map(tunnelsIn(await readKubeconfigs(paths), mesh).map(({ origin, proxy }) => [origin.member, proxy]));
+}
+
+/** Whether the person's kubeconfig has a cluster without its tunnel, because they have set a proxy of their own. */
+export async function avoidsTunnel(mesh: string, member: string, env: Environment): Promise<boolean> {
+  const document = await readKubeconfigs(personalKubeconfigs(env)).catch(() => undefined);
+  const names = document?.clusters.names.filter((name) => document.clusters.isFor(name, { mesh, member })) ?? [];
+  return names.length > 0 && !names.some((name) => document?.hasTunnel(name));
+}
+
+/** What kubectl reads for a cluster, as the last login has written it. */
+export interface StoredEntry {
+  readonly tunnel: string | undefined;
+  /** The fields of its cluster, to compare. */
+  readonly route: unknown;
+  /** As whom and in which namespace it acts, to compare. */
+  readonly identity: unknown;
+}
+
+/** @throws {Error} if the kubeconfig of the sign-in is damaged */
+export async function readEntry(profiles: Profiles, mesh: string, id: string): Promise<StoredEntry> {
+  const document = await readKubeconfigs([profiles.kubeconfigOf(mesh)]);
+  const tunnel = tunnelsIn(document, mesh).find(({ origin }) => origin.member === id)?.proxy;
+  const {
+    name = '',
+    cluster = '',
+    user = '',
+  } = loginContextsOf(document).find(({ key }) => key === keyOf(mesh, id)) ?? {};
+  const { as, 'as-groups': groups } = document.users.fieldsOf(user);
+  const identity = [as, groups, document.contexts.textOf(name, 'namespace')];
+  return { tunnel, route: document.clusters.fieldsOf(cluster), identity };
+}
+
+/**
+ * Replaces a gateway in a sign-in, its kubeconfig and the person's. Tickets stay. Routes that have another gateway stay too, so several
+ * processes may do this at once.
+ *
+ * @returns why a kubeconfig of the person was not changed, safe to print
+ * @throws {Error} if the sign-in can not be changed
+ */
+export async function moveRoutes(
+  profiles: Profiles,
+  mesh: string,
+  move: Move,
+  env: Environment,
+): Promise<string | undefined> {
+  return profiles.whileLocked(mesh, async (profile) => {
+    if (profile === undefined) return undefined;
+    const ids = new Set(profile.clusters.filter(move.includes).map(({ id }) => id));
+    const edit = (document: KubeconfigDocument) => ok(moveTunnels(document, mesh, ids, move));
+    const own = await new KubeconfigFiles([profiles.kubeconfigOf(mesh)]).change(edit);
+    if (!own.ok) throw new ExplainedError(own.error);
+    const tunnels = own.value.value;
+    const clusters = profile.clusters.map((each) =>
+      ids.has(each.id) ? moved(each, tunnels.get(each.id), move) : each,
+    );
+    if (clusters.some((each, at) => each !== profile.clusters[at])) {
+      // Without this list, a cluster with a tunnel is no gateway any more.
+      const gateways = profile.gateways ?? knownGateways(profile).map(({ id, url }) => ({ id, url }));
+      await profiles.update({ ...profile, clusters, gateways });
+    }
+    let problem: string | undefined;
+    for (const files of kubeconfigsOf(profile, env)) {
+      // A change would create the folder of a file that does not exist.
+      const found = await files.read();
+      if (found.ok && tunnelsIn(found.value, mesh).length === 0) continue;
+      const written = await files.change(edit);
+      if (!written.ok) problem ??= written.error;
+    }
+    return problem;
+  });
+}
+
+/** The files of this shell, and those of the login if they are others: `kubectl --kubeconfig` does not pass its file on. */
+function kubeconfigsOf({ kubeconfigs }: Profile, env: Environment): readonly KubeconfigFiles[] {
+  const present = personalKubeconfigs(env);
+  const isSame = kubeconfigs === undefined || kubeconfigs.join() === present.map((path) => resolve(path)).join();
+  return [new KubeconfigFiles(present), ...(isSame ? [] : [new KubeconfigFiles(kubeconfigs)])];
+}
+
+/** @param tunnel to the API server, if that has just moved */
+function moved(cluster: SignedInCluster, tunnel: string | undefined, { from, to }: Move): SignedInCluster {
+  const { url, proxy } = cluster;
+  if (proxy !== undefined) return gatewayOf(proxy) === from ? { ...cluster, proxy: withGateway(proxy, to) } : cluster;
+  // Its own auth server was its gateway.
+  return tunnel !== undefined && gatewayOf(url) === from ? { ...cluster, proxy: tunnel } : cluster;
+}
+
+/** @returns the new URLs, by the id of the cluster */
+function moveTunnels(
+  document: KubeconfigDocument,
+  mesh: string,
+  ids: ReadonlySet<string>,
+  { from, to }: Move,
+): ReadonlyMap<string, string> {
+  const changed = new Map<string, string>();
+  for (const { name, origin, proxy } of tunnelsIn(document, mesh)) {
+    if (!ids.has(origin.member) || gatewayOf(proxy) !== from) continue;
+    const url = withGateway(proxy, to);
+    document.clusters.write(name, { 'proxy-url': url }, origin).hasSecret = true;
+    changed.set(origin.member, url);
+  }
+  const { users } = document;
+  for (const name of users.names) {
+    const [origin, { exec }] = [users.originOf(name), users.fieldsOf(name)];
+    if (origin?.mesh !== mesh || !changed.has(origin.member) || !isFields(exec)) continue;
+    // Released versions do not write it.
+    users.write(name, { exec: { ...exec, provideClusterInfo: true } }, origin);
+  }
+  return changed;
+}

@@ -1,0 +1,64 @@
+import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import pLimit from 'p-limit';
+import { Progress, warnOfLogin } from '../cli/login/progress.ts';
+import { isThere } from '../remote/auth-server/contact.ts';
+import { type FoundCluster, leftOut } from './clusters.ts';
+import type { User } from './credentials/user.ts';
+import { type Gateway, type LeftOut, placeOf, type SignedIn, signIn } from './sign-in.ts';
+import type { Wish } from './wish.ts';
+
+/** Clusters that are asked at the same time. Each may need one of the 100 tunnels that a gateway grants a user. */
+const AT_ONCE = 64;
+/** The least time that an auth server gets to answer, if the record of its cluster does not announce it. */
+const UNANNOUNCED_MS = 1_000;
+
+export interface Outcomes {
+  /** By id. */
+  readonly signedIn: readonly SignedIn[];
+  readonly leftOut: readonly LeftOut[];
+}
+
+/** Signs in to clusters at the same time, and warns of each that fails. */
+export async function signInToAll(
+  clusters: readonly FoundCluster[],
+  gateway: Gateway,
+  user: User,
+  wish: Wish,
+  ended: AbortSignal,
+): Promise<Outcomes> {
+  const limit = pLimit(AT_ONCE);
+  const announced = clusters.filter(({ isUnannounced }) => isUnannounced !== true);
+  const unannounced = clusters.filter(({ isUnannounced }) => isUnannounced === true);
+  const progress = new Progress(announced.map(({ id }) => id));
+  const signInTo = async (cluster: FoundCluster): Promise<SignedIn | LeftOut> => {
+    const outcome = await signIn(cluster, gateway, user, wish, ended);
+    progress.done(cluster.id);
+    if (outcome.kind === 'unreached' || outcome.kind === 'failed') warnOfLogin(leftOut(outcome.id, outcome.why));
+    return outcome;
+  };
+  const enough = new AbortController();
+  const searching = AbortSignal.any([ended, enough.signal]);
+  setMaxListeners(0, searching);
+  // An auth server with a configuration of its own is unknown to its agent. Nobody waits for one, but one that answers is used.
+  const searchFor = async (cluster: FoundCluster) =>
+    !searching.aborted && (await isThere(placeOf(cluster, gateway), user, searching)) ? signInTo(cluster) : undefined;
+  try {
+    const expected = limit.map(announced, signInTo);
+    const others = limit.map(unannounced, searchFor);
+    const patience = delay(UNANNOUNCED_MS, undefined, { signal: searching }).catch(() => undefined);
+    await Promise.all([expected, Promise.race([others, patience])]);
+    enough.abort();
+    const outcomes = [...(await expected), ...(await others)].filter((outcome) => outcome !== undefined);
+    return {
+      signedIn: outcomes.filter((each) => each.kind === 'signed_in').toSorted((a, b) => byId(a.cluster, b.cluster)),
+      leftOut: outcomes.filter((each) => each.kind !== 'signed_in').toSorted(byId),
+    };
+  } finally {
+    progress.end();
+  }
+}
+
+function byId(one: { readonly id: string }, other: { readonly id: string }): number {
+  return one.id < other.id ? -1 : 1;
+}

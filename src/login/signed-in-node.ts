@@ -1,0 +1,96 @@
+import { API, BLOCKED_MESSAGE } from '../auth/paths.ts';
+import { err, ok, type Result } from '../base/result.ts';
+import type { JsonProblem } from '../net/json-client.ts';
+import { staggered } from '../net/staggered.ts';
+import type { NodeAccess, RawAnswer } from '../remote/agent/node-access.ts';
+import { AuthApi, type AuthServerPlace } from '../remote/auth-server/auth-api.ts';
+import type { RequestProblem } from '../remote/problem.ts';
+import { isForAllClusters, type User } from './credentials/user.ts';
+import { loginCommand } from './profile/last-key.ts';
+import type { Profile } from './profile/profile.ts';
+import { knownGateways } from './routes/gateways.ts';
+
+/** A silent auth server delays the next one by this time. */
+const NEXT_SERVER_MS = 1_000;
+/** Of each kind. A machine without a network should not try hundreds. */
+const MAX_SERVERS = 4;
+const BAD_REQUEST = 400;
+const LOGIN_IS_OVER: ReadonlySet<number | undefined> = new Set([401, 403, 407]);
+
+interface Server extends AuthServerPlace {
+  readonly user: User;
+}
+
+/** Reads from an agent through the auth servers of a login. It stays with the one that has responded last. */
+export class SignedInNode implements NodeAccess {
+  readonly #profile: Profile;
+  #servers: readonly Server[];
+
+  constructor(profile: Profile) {
+    this.#profile = profile;
+    this.#servers = serversOf(profile);
+  }
+
+  get url(): URL {
+    const [server] = this.#servers;
+    return new URL(new URL(server?.proxy ?? server?.url ?? this.#profile.url).origin);
+  }
+
+  get cluster(): string | undefined {
+    return this.#servers[0]?.id;
+  }
+
+  readonly read = async (path: string, signal?: AbortSignal): Promise<Result<RawAnswer, RequestProblem>> => {
+    const servers = this.#servers;
+    const problems = new Map<Server, JsonProblem>();
+    const attempts = servers.map((server) => async (ended: AbortSignal) => {
+      const api = new AuthApi(server, server.user, ended);
+      const answer = await api.send({ method: 'GET', path: path.slice(API.length) });
+      if (answer.ok) {
+        const { body: raw, warning } = answer.value;
+        return { server, outcome: ok({ raw, warning, asOf: api.serverTime }) };
+      }
+      const { status, message } = answer.error;
+      if (status === BAD_REQUEST) return { server, outcome: err({ kind: 'refused', message } as const) };
+      problems.set(server, answer.error);
+      throw new Error(message);
+    });
+    try {
+      const { server, outcome } = await staggered(attempts, NEXT_SERVER_MS, signal);
+      this.#servers = [server, ...servers.filter((other) => other !== server)];
+      return outcome;
+    } catch {
+      return err(this.#problemOf(servers.flatMap((server) => problems.get(server) ?? [])));
+    }
+  };
+
+  #problemOf(problems: readonly JsonProblem[]): RequestProblem {
+    if (problems.some(({ message }) => message.includes(BLOCKED_MESSAGE)))
+      return { kind: 'refused', message: BLOCKED_MESSAGE };
+    const other = problems.find(({ status }) => !LOGIN_IS_OVER.has(status));
+    if (other === undefined)
+      return {
+        kind: 'refused',
+        message: `your login to ${this.#profile.mesh} has ended; run ${loginCommand(this.#profile)}`,
+      };
+    const rest = problems.length === 1 ? '' : '; nor does another auth server of your login respond';
+    return { kind: 'unreachable', message: other.message.replace(/\.$/, '') + rest };
+  }
+}
+
+/** First those with a session, which accept the login for as long as that lasts. */
+function serversOf(profile: Profile): readonly Server[] {
+  const { mesh, ca, revoked, user, clusters } = profile;
+  const gateways = knownGateways(profile);
+  const sessions = new Map(
+    clusters.map((cluster) => [cluster.id, { ...cluster, mesh, ca, revoked, user: cluster.user ?? user }]),
+  );
+  const direct = gateways.flatMap((gateway) => {
+    const session = sessions.get(gateway.id);
+    return session === undefined ? [] : [{ ...session, ...gateway, proxy: undefined }];
+  });
+  const tunnelled = [...sessions.values()].filter(({ proxy }) => proxy !== undefined);
+  const others = isForAllClusters(user) ? gateways.filter(({ id }) => !sessions.has(id)) : [];
+  const kinds = [direct, tunnelled, others.map(({ id, url }) => ({ id, url, mesh, ca, revoked, user }))];
+  return kinds.flatMap((servers: readonly Server[]) => servers.slice(0, MAX_SERVERS));
+}

@@ -1,0 +1,218 @@
+import { createHash } from 'node:crypto';
+import { ExplainedError, short } from '../../base/text.ts';
+import { readSmallFile } from '../../files/read.ts';
+import {
+  type AuthServerPlace,
+  askWho,
+  identityOf,
+  isOtherAuthority,
+  type SignInInfo,
+  withRemedy,
+} from '../../remote/auth-server/auth-api.ts';
+import { tlsTo } from '../../security/certificate.ts';
+import { parseCertificates } from '../../security/credentials.ts';
+import { confirm } from '../../terminal/confirm.ts';
+import type { KnownMesh } from '../profile/profile.ts';
+
+const LOOPBACK = new Set(['127.0.0.1', '[::1]', 'localhost']);
+/** Enough for the longest DNS name. */
+const MAX_ORIGIN = 300;
+
+export interface FoundServer {
+  readonly place: AuthServerPlace;
+  readonly info: SignInInfo;
+}
+
+/**
+ * Finds the auth server at an address, and the CA with which it proves who it is: that of a file, the one that is trusted for its mesh, or the
+ * one that the server names if the person or a public certificate vouches for it.
+ *
+ * @param given its address in the mesh or its public one; default: that of the last sign-in
+ * @param fromFile the certificates of `--ca`
+ * @param known the last one first
+ * @throws {Error}
+ */
+export async function findServer(
+  given: string | undefined,
+  fromFile: string | undefined,
+  known: readonly KnownMesh[],
+  ended: AbortSignal,
+): Promise<FoundServer> {
+  const text = given ?? known[0]?.named?.url ?? known[0]?.url;
+  if (text === undefined)
+    throw new ExplainedError('give the address of an auth server, such as https://muster.example.com:8443');
+  const url = originOf(text);
+  if (url === undefined)
+    throw new ExplainedError(`the address must begin with https:// and have no path, got ${short(text)}`);
+  if (fromFile !== undefined || url.startsWith('http:')) return examine(url, { fromFile, known }, ended);
+
+  // At the address of a sign-in, only --ca changes the CA.
+  const former =
+    given === undefined ? known[0] : known.find((each) => each.user !== undefined && originOf(each.url) === url);
+  const others = known.filter((each) => each !== former);
+  const ofKnownMesh = given === undefined ? undefined : await inKnownMesh(url, others, ended);
+  if (ofKnownMesh !== undefined) return ofKnownMesh;
+  const server = await examine(url, { pinned: former?.ca, known }, ended);
+  if (former?.ca === undefined || isAuthServerOf(former.mesh, server.info)) return server;
+  // The CA of one mesh does not vouch for another.
+  if (given !== undefined && server.place.mesh !== former.mesh) return examine(url, { known }, ended);
+  throw new ExplainedError(`${url} is not an auth server of the mesh ${former.mesh}; give the address that you mean`);
+}
+
+/** The server at an address, if it proves to be an auth server of the mesh that it names, by the CA that is trusted for that mesh. */
+async function inKnownMesh(url: string, known: readonly KnownMesh[], ended: AbortSignal) {
+  if (known.every(({ ca }) => ca === undefined)) return undefined;
+  const claimed = await askWho(url, 'anybody', ended);
+  if (!claimed.ok && !isOtherAuthority(claimed.error)) throw new ExplainedError(claimed.error);
+  const { mesh = '', ca } = known.find((each) => claimed.ok && each.mesh === claimed.value.mesh) ?? {};
+  const asked = ca === undefined ? undefined : await askWho(url, { ca }, ended);
+  return asked?.ok === true && isAuthServerOf(mesh, asked.value) ? found(url, ca, asked.value) : undefined;
+}
+
+/** Whether a verified server has the identity of the auth server that it claims to be. An agent has a certificate of the same CA. */
+export function isAuthServerOf(mesh: string, { mesh: claimed, cluster, certificate }: SignInInfo): boolean {
+  if (claimed !== mesh || certificate === undefined) return false;
+  return tlsTo(identityOf(mesh, cluster), '').checkServerIdentity?.('', certificate) === undefined;
+}
+
+/** @throws {Error} if the file of `--ca` has no certificate */
+export async function authoritiesOfFile(path: string | undefined): Promise<string | undefined> {
+  if (path === undefined) return undefined;
+  const authorities = onlyAuthorities(await readSmallFile(path, 'certificate authority'));
+  if (authorities === '') throw new ExplainedError(`${short(path)} has no certificate`);
+  return authorities;
+}
+
+/** The one spelling of the address of an auth server; undefined if the text is none. */
+export function originOf(text: string): string | undefined {
+  return isAddress(text) ? new URL(text).origin : undefined;
+}
+
+interface Trust {
+  readonly fromFile?: string | undefined;
+  /** The only CA that counts. Default: `fromFile`. */
+  readonly pinned?: string | undefined;
+  readonly known: readonly KnownMesh[];
+}
+
+async function examine(
+  url: string,
+  { fromFile, pinned = fromFile, known }: Trust,
+  ended: AbortSignal,
+): Promise<FoundServer> {
+  const asked = await askWho(url, pinned === undefined ? 'anybody' : { ca: pinned }, ended);
+  if (asked.ok && fromFile !== undefined && isOutsideMesh(asked.value)) {
+    throw new ExplainedError(
+      `--ca is for the CA of the mesh, but it verifies a certificate at ${url} that is not of a mesh. A company's CA belongs in the system's store or in NODE_EXTRA_CA_CERTS: put it there, and leave out --ca`,
+    );
+  }
+  if (asked.ok && (url.startsWith('http:') || pinned !== undefined)) return found(url, pinned, asked.value);
+  if (!asked.ok && !isOtherAuthority(asked.error)) throw new ExplainedError(asked.error);
+  const publicly = await askWho(url, 'public', ended);
+  if (publicly.ok) return followPublicAddress(url, publicly.value, { pinned, known }, ended);
+  if (!asked.ok) throw new ExplainedError(withRemedy(asked.error));
+
+  const named = authoritiesIn(asked.value, url);
+  const verified = await askWho(url, { ca: named }, ended);
+  if (!verified.ok)
+    throw new ExplainedError(
+      isOtherAuthority(verified.error) ? publicly.error + alternativeTo(url, asked.value) : verified.error,
+    );
+  const { mesh } = verified.value;
+  await confirmTrust(
+    mesh,
+    named,
+    known.some((profile) => profile.mesh === mesh && profile.ca !== named),
+  );
+  return found(url, named, verified.value);
+}
+
+/** Whether the server has a certificate without an identity, such as a public one. */
+function isOutsideMesh({ certificate }: SignInInfo): boolean {
+  return certificate !== undefined && !certificate.subjectaltname?.includes('URI:spiffe://');
+}
+
+function found(url: string, ca: string | undefined, info: SignInInfo): FoundServer {
+  return { place: { url, mesh: info.mesh, id: info.cluster, ca }, info };
+}
+
+/**
+ * Goes from an address with a public certificate to that with the certificate of the mesh. The public one vouches for the CA that the server
+ * names, but never overrules one that the person has trusted.
+ */
+async function followPublicAddress(
+  publicUrl: string,
+  info: SignInInfo,
+  { pinned, known }: { readonly pinned: string | undefined; readonly known: readonly KnownMesh[] },
+  ended: AbortSignal,
+): Promise<FoundServer> {
+  const named = authoritiesIn(info, publicUrl);
+  // A machine may trust the CA of the mesh like a public one.
+  const isMeshAddress = (await askWho(publicUrl, { ca: named }, ended)).ok;
+  const url = isMeshAddress ? publicUrl : meshAddressIn(info, publicUrl);
+  if (url === undefined) {
+    throw new ExplainedError(
+      `${publicUrl} has a public certificate, and names no other address with that of its mesh: ask its operator for that one, or to set it as --auth-url`,
+    );
+  }
+  const ask = async (ca: string): Promise<SignInInfo> => {
+    const answer = await askWho(url, { ca }, ended);
+    if (answer.ok && answer.value.mesh === info.mesh) return answer.value;
+    const problem = answer.ok ? `${url} is of the mesh ${answer.value.mesh}` : answer.error;
+    const remedy = isOtherAuthority(problem) && ca === named ? '; its load balancer must pass TLS through' : '';
+    throw new ExplainedError(
+      `${publicUrl} leads to the mesh ${info.mesh}, but ${remedy === '' ? withRemedy(problem) : problem}${remedy}`,
+    );
+  };
+  if (pinned !== undefined) return found(url, pinned, await ask(pinned));
+  const verified = await ask(named);
+  const formerCa = known.find(({ mesh }) => mesh === info.mesh)?.ca ?? named;
+  if (formerCa === named) return found(url, named, verified);
+  // While a mesh replaces its CA, it names both.
+  const asBefore = await askWho(url, { ca: formerCa }, ended);
+  if (asBefore.ok) return found(url, formerCa, asBefore.value);
+  await confirmTrust(info.mesh, named, true);
+  return found(url, named, verified);
+}
+
+/** @throws {Error} if the server names none */
+function authoritiesIn({ certificateAuthority = '' }: SignInInfo, url: string): string {
+  const named = onlyAuthorities(certificateAuthority);
+  if (named === '') throw new ExplainedError(`${url} names no CA of its mesh; give the file with --ca`);
+  return named;
+}
+
+/** The address with the certificate of the mesh, if the server names a valid one beside that at which it was asked. */
+function meshAddressIn({ urls = [] }: SignInInfo, asked: string): string | undefined {
+  const origins = urls.filter((url) => url.startsWith('https:') && isAddress(url)).map((url) => new URL(url).origin);
+  return origins.find((origin) => origin !== new URL(asked).origin && origin.length <= MAX_ORIGIN);
+}
+
+function alternativeTo(url: string, info: SignInInfo): string {
+  const other = meshAddressIn(info, url);
+  return other === undefined ? '' : `; or log in at ${short(other)}, which it names as its address in the mesh`;
+}
+
+/** Plain HTTP is for trying it out on this machine. */
+function isAddress(text: string): boolean {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const isSafe = url?.protocol === 'https:' || (url?.protocol === 'http:' && LOOPBACK.has(url.hostname));
+  return url !== undefined && isSafe && url.pathname === '/' && url.username === '' && url.search === '';
+}
+
+/** The certificates in a text, and nothing else: OpenSSL would also trust blocks with other titles, whose fingerprints nobody has seen. */
+function onlyAuthorities(pem: string): string {
+  return (parseCertificates(pem) ?? []).join('');
+}
+
+/** Asks whether to trust the CAs that an auth server names, as ssh does with the key of a host. */
+async function confirmTrust(mesh: string, authorities: string, isOther: boolean): Promise<void> {
+  if (isOther) process.stderr.write(`The mesh ${mesh} had another CA at your last sign-in.\n`);
+  for (const { raw } of parseCertificates(authorities) ?? []) {
+    const fingerprint = createHash('sha256').update(raw).digest('base64');
+    process.stderr.write(`The CA of the mesh ${mesh} has the fingerprint SHA256:${fingerprint}.\n`);
+  }
+  if ((await confirm('Do you trust it?')) !== 'yes') {
+    throw new ExplainedError('the CA of the mesh is not trusted; give its file with --ca');
+  }
+}

@@ -1,0 +1,81 @@
+import { API_SERVER_STATUSES } from '../../base/metadata.ts';
+import { ok, type Result } from '../../base/result.ts';
+import { Fleet } from '../../fleet/fleet.ts';
+import type { MemberFacts } from '../../fleet/member-facts.ts';
+import { type Filters, passes } from '../../fleet/member-filters.ts';
+import type { Relays } from '../../fleet/relays.ts';
+import type { Verdict } from '../../fleet/verdict.ts';
+import { isInState, type ShownState } from '../../terminal/member-state.ts';
+import type { RequestProblem } from '../problem.ts';
+import type { RequestOptions } from '../request.ts';
+import { fetchMemberlist, type ListedMember, type Memberlist, type MemberlistQuery } from './agent-api.ts';
+import type { NodeAccess } from './node-access.ts';
+
+export interface JudgedListedMember extends ListedMember {
+  readonly verdict: Verdict;
+}
+
+/** Selected members, and the whole list in which they were judged. */
+export interface JudgedList extends Memberlist {
+  readonly members: readonly JudgedListedMember[];
+  readonly all: readonly JudgedListedMember[];
+  readonly relays: Relays;
+}
+
+interface JudgedQuery extends Omit<MemberlistQuery, 'states'> {
+  readonly states?: readonly ShownState[];
+  readonly filters?: Filters;
+}
+
+/** Fetches and judges members. The command applies the filters itself, because released agents ignore those that they do not know. */
+export async function fetchJudged(
+  node: NodeAccess,
+  { selector, states: shown = [], ids = [], filters = {} }: JudgedQuery,
+  options?: RequestOptions,
+): Promise<Result<JudgedList, RequestProblem>> {
+  const states = shown.map((state) => (state === 'LEFT' ? 'DEAD' : state));
+  const list = await fetchMemberlist(node, { selector, states }, options);
+  if (!list.ok) return list;
+  const whole = selector === undefined && states.length === 0 ? list : await fetchMemberlist(node, {}, options);
+  if (!whole.ok) return whole;
+  const { members, ...judged } = judgedList(list.value, whole.value.members);
+  const wanted = members.map(
+    (member) =>
+      (ids.length === 0 || ids.includes(member.id)) &&
+      isInState(member, shown) &&
+      passes(filters, member.verdict, member.state),
+  );
+  const isWanted = (_: unknown, at: number): boolean => wanted[at] === true;
+  return ok({ ...judged, members: members.filter(isWanted), raw: judged.raw.filter(isWanted) });
+}
+
+/** @param whole the memberlist without filters */
+export function judgedList(list: Memberlist, whole = list.members): JudgedList {
+  const fleet = new Fleet(whole.map(factsOf));
+  const judge = (member: ListedMember): JudgedListedMember => ({
+    ...member,
+    verdict: fleet.judge(factsOf(member), list.asOf),
+  });
+  const all = whole.map(judge);
+  return { ...list, members: whole === list.members ? all : list.members.map(judge), all, relays: fleet.relays };
+}
+
+function factsOf(member: ListedMember): MemberFacts {
+  const { apiServer, authServer, path, state } = member;
+  const status = API_SERVER_STATUSES.find((published) => published === authServer?.status);
+  return {
+    ...member,
+    since: timeOf(member.since),
+    via: path?.kind === 'indirect' ? path.via?.[0] : undefined,
+    apiServer: { ...apiServer, since: timeOf(apiServer.since) },
+    authServer: status && { status, since: timeOf(authServer?.since), message: authServer?.message },
+    // Only the status shows that a dead member has an auth server on loopback.
+    state: authServer?.status === 'UNKNOWN' && member.outbound !== true ? { ...state, hasAuthServer: true } : state,
+    certificateIssuedAt: timeOf(member.certificateIssuedAt),
+    certificateExpiresAt: timeOf(member.certificateExpiresAt),
+  };
+}
+
+function timeOf(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : Date.parse(text);
+}

@@ -1,0 +1,53 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Result } from '../base/result.ts';
+import { nextSignal } from '../process/process.ts';
+import type { RequestProblem } from '../remote/problem.ts';
+import { timeOfDay } from './time.ts';
+
+const POLL_MS = 1_000;
+
+/** Shows responses and failures. `wasAway` is whether the request before has failed. */
+export interface PollDisplay<Value> {
+  show(value: Value, wasAway: boolean): void;
+  away(problem: RequestProblem, wasAway: boolean): void;
+}
+
+/** Aborted by SIGTERM, SIGINT or another reason to end the command. */
+export function endSignal(other: AbortSignal): AbortSignal {
+  const stop = new AbortController();
+  void nextSignal().then(() => stop.abort());
+  return AbortSignal.any([stop.signal, other]);
+}
+
+/** Waits, but not beyond the signal. */
+export async function pause(millis: number, signal: AbortSignal): Promise<void> {
+  await delay(millis, undefined, { signal }).catch(() => undefined);
+}
+
+/**
+ * Repeats a request every second until the signal, also while the node is unreachable.
+ *
+ * @returns the problem, if it has ended because the node refuses the request
+ */
+export async function poll<Value>(
+  ended: AbortSignal,
+  request: () => Promise<Result<Value, RequestProblem>>,
+  display: PollDisplay<Value>,
+): Promise<RequestProblem | undefined> {
+  let wasAway = false;
+  while (!ended.aborted) {
+    const fetched = await request();
+    if (ended.aborted) break;
+    if (fetched.ok) display.show(fetched.value, wasAway);
+    else if (fetched.error.kind === 'refused') return fetched.error;
+    else display.away(fetched.error, wasAway);
+    wasAway = !fetched.ok;
+    await pause(POLL_MS, ended);
+  }
+  return undefined;
+}
+
+/** Writes a line with the time of day to standard error. It must be safe to print. */
+export function note(line: string): void {
+  process.stderr.write(`${timeOfDay()} ${line}\n`);
+}
