@@ -1,0 +1,53 @@
+import { createInterface } from 'node:readline';
+import type { Invocation } from '../../login/invocation.ts';
+import { warn } from '../../terminal/complain.ts';
+import { confirm } from '../../terminal/confirm.ts';
+
+const CLEAR_LINE = '\r\u001B[K';
+
+/**
+ * Connects the client to standard error and standard input. Only a terminal gets the progress, and warnings appear above it.
+ *
+ * @param command as typed: `muster login`
+ */
+export function onTerminal(command: string, ended: AbortSignal): Invocation {
+  let shown = '';
+  const draw = (line: string): void => {
+    if (line !== shown) process.stderr.write(CLEAR_LINE + line);
+    shown = line;
+  };
+  return {
+    ended,
+    confirm,
+    openPrompt,
+    inform: (text) => process.stderr.write(`${text}\n`),
+    warn: (message) => {
+      const line = shown;
+      draw('');
+      warn(command, message);
+      draw(line);
+    },
+    showProgress: (line) => {
+      const { stderr, env } = process;
+      // If the line wrapped, only its end would be cleared.
+      if (stderr.isTTY && env['TERM'] !== 'dumb') draw(line.slice(0, (stderr.columns || 80) - 1));
+    },
+  };
+}
+
+function openPrompt(prompt: string): ReturnType<Invocation['openPrompt']> {
+  const terminal = createInterface({ input: process.stdin, output: process.stderr, prompt });
+  const lines = terminal[Symbol.asyncIterator]();
+  let isClosed = false;
+  terminal.once('close', () => {
+    isClosed = true;
+  });
+  return {
+    close: () => terminal.close(),
+    read: async () => {
+      if (!isClosed) terminal.prompt();
+      const line = await lines.next();
+      return line.done === true ? undefined : line.value;
+    },
+  };
+}

@@ -1,0 +1,18 @@
+/**
+ * One run of a command, as the client sees it. The client prints nothing: whatever the person should see or decide goes through here.
+ * All texts must be safe to print. The members are plain functions, so `{ ...invocation, ended }` gives a step a signal of its own.
+ */
+export interface Invocation {
+  /** Aborted at the end of the command, which closes the connections that are still open. */
+  readonly ended: AbortSignal;
+  /** Reports a problem that does not make the command fail. The name of the command is put before it. */
+  readonly warn: (message: string) => void;
+  /** Shows a text as it is, such as an instruction. */
+  readonly inform: (text: string) => void;
+  /** Replaces the line that says what the command waits for. The empty text removes it. */
+  readonly showProgress: (line: string) => void;
+  /** Asks a question. The result is `unasked` if nobody is there to ask. */
+  readonly confirm: (question: string) => Promise<'yes' | 'no' | 'unasked'>;
+  /** Begins to read lines that the person types or pipes in. `read` returns undefined at the end of the input. */
+  readonly openPrompt: (label: string) => { read(): Promise<string | undefined>; close(): void };
+}
