@@ -1,5 +1,5 @@
-import { type ShownState, stateStyle } from '../terminal/member-state.ts';
-import { styled, truncated } from '../terminal/table.ts';
+import type { ShownState } from '../fleet/member-state.ts';
+import { stateStyle, styled, truncated } from '../terminal/table.ts';
 import { counted, visible } from '../terminal/text.ts';
 import { demoTable, OUTBOUND_MARK, relaysText, type View } from './view.ts';
 

@@ -1,6 +1,6 @@
+import { type ShownState, shownState } from '../fleet/member-state.ts';
 import type { ListedMember } from '../remote/agent/agent-api.ts';
-import { type ShownState, shownState, stateStyle } from '../terminal/member-state.ts';
-import { type Cell, type Column, renderTable, type Style } from '../terminal/table.ts';
+import { type Cell, type Column, renderTable, type Style, stateStyle } from '../terminal/table.ts';
 import type { DemoCluster } from './clusters.ts';
 import type { ProcessState } from './node.ts';
 

@@ -1,6 +1,7 @@
+import { authServerPresence } from './auth-server.ts';
 import { indirectLink, linkProblem, missingLinks, pathOf } from './links.ts';
 import { factsOf, type MemberFacts } from './member-facts.ts';
-import { policyProblem, policyVerdict } from './policy-verdict.ts';
+import { policyProblem, policyVerdict } from './policy.ts';
 import type { ShownMember } from './port.ts';
 import { agentProblem, apiServerProblem, certificateProblem, duplicateProblem, signInProblem } from './problems.ts';
 import { Relays, TRAFFICS } from './relays.ts';
@@ -46,15 +47,15 @@ export class Fleet {
   /** @param now in milliseconds since 1970 */
   judge(member: MemberFacts, now: number): Verdict {
     const [{ relays }, local] = [this, this.#local];
-    const { peerState, left, outbound, orphaned, state, certificateExpiresAt: expiry } = member;
-    const authServer = authServerOf(member);
-    const policy = policyVerdict(member, local, authServer.status !== 'NONE');
+    const { peerState, left, outbound, orphaned, certificateExpiresAt: expiry } = member;
+    const presence = authServerPresence(member);
+    const authServer = checkedAuthServer(member) ?? { status: presence === 'none' ? 'NONE' : 'UNKNOWN' };
+    const policy = policyVerdict(member, local, presence !== 'none');
     const path = pathOf(member, local, relays);
 
     const isLinked = outbound === true && peerState === 'HEALTHY';
     const gossip = isLinked || (outbound === true && orphaned === true) ? missingLinks(member, relays, 'gossip') : [];
-    // An earlier release does not say whether it has an auth server.
-    const needsTunnels = state.hasAuthServer === true || (state.tunnelRelays ?? member.authServer) !== undefined;
+    const needsTunnels = presence === 'announced' || presence === 'unannounced';
     const tunnels = isLinked && needsTunnels ? missingLinks(member, relays, 'tunnels') : [];
     const indirect = path.kind === 'indirect' ? [indirectLink(member, local?.id ?? 'this node', path)] : [];
 
@@ -105,11 +106,9 @@ export function countText(members: readonly Judged[]): string {
 }
 
 /** Nobody checks the auth server of a dead agent. */
-function authServerOf({ authServer, peerState, outbound, state }: MemberFacts): Verdict['authServer'] {
-  if (authServer !== undefined && peerState !== 'DEAD')
-    return { ...authServer, message: authServer.message || undefined };
-  const hasSign = (authServer ?? state.authUrl ?? state.tunnelRelays ?? state.policy?.enforced) !== undefined;
-  return { status: hasSign || (state.hasAuthServer ?? outbound === true) ? 'UNKNOWN' : 'NONE' };
+function checkedAuthServer({ authServer, peerState }: MemberFacts): Verdict['authServer'] | undefined {
+  if (authServer === undefined || peerState === 'DEAD') return undefined;
+  return { ...authServer, message: authServer.message || undefined };
 }
 
 function bySeverity(a: Problem, b: Problem): number {

@@ -1,5 +1,5 @@
 import { apiRefusalOf, apiServerOf, type ShownApiStatus } from './api-server.ts';
-import type { Published } from './policy-status.ts';
+import type { Published } from './policy.ts';
 import type { ShownMember } from './port.ts';
 import type { RelayFacts } from './relays.ts';
 

@@ -1,8 +1,15 @@
 import { durationSpelling, parseDuration } from '../base/duration.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Versions } from './member-facts.ts';
-import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS, type Verdict } from './verdict.ts';
-import { signInWord } from './words.ts';
+import {
+  AUTH_STATUSES,
+  HEALTHS,
+  PATH_KINDS,
+  POLICY_STATUSES,
+  PROBLEM_KINDS,
+  signInWord,
+  type Verdict,
+} from './verdict.ts';
 
 /** Different values of one filter. Each is compared with each member. */
 const MAX_VALUES = 32;

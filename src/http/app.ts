@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import type { UnixMillis } from '../base/brands.ts';
-import { READINESS } from '../fleet/answer-shapes.ts';
 import { LOCAL_TUNNELS_PATH, MEMBERLIST_PATH } from '../fleet/paths.ts';
 import type { MembershipPort } from '../fleet/port.ts';
 import { readinessOf } from '../fleet/readiness.ts';
+import { READINESS } from '../fleet/response-shapes.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import { SIGN_IN_REPORT_PATH } from '../security/sign-in-report.ts';
 import { type AccessOptions, registerGuard } from './access/guard.ts';

@@ -4,8 +4,7 @@ import type { LabelSelector } from '../base/label-selector.ts';
 import { parseLabelSelector } from '../base/label-selector-parser.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { quote } from '../base/text.ts';
-import { STATES } from '../fleet/member-query.ts';
-import type { ShownState } from './member-state.ts';
+import { type ShownState, STATES } from '../fleet/member-state.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -1,15 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Result } from '../base/result.ts';
 import { nextSignal } from '../process/process.ts';
-import type { RequestProblem } from '../remote/problem.ts';
 import { timeOfDay } from './time.ts';
 
 const POLL_MS = 1_000;
 
-/** Shows responses and failures. `wasAway` is whether the request before has failed. */
-export interface PollDisplay<Value> {
+/** Shows responses and failures. `wasAway` is true if the previous request has failed. */
+export interface PollDisplay<Value, Problem> {
   show(value: Value, wasAway: boolean): void;
-  away(problem: RequestProblem, wasAway: boolean): void;
+  away(problem: Problem, wasAway: boolean): void;
 }
 
 /** Aborted by SIGTERM, SIGINT or another reason to end the command. */
@@ -29,11 +28,11 @@ export async function pause(millis: number, signal: AbortSignal): Promise<void> 
  *
  * @returns the problem, if it has ended because the node refuses the request
  */
-export async function poll<Value>(
+export async function poll<Value, Problem extends { readonly kind: string }>(
   ended: AbortSignal,
-  request: () => Promise<Result<Value, RequestProblem>>,
-  display: PollDisplay<Value>,
-): Promise<RequestProblem | undefined> {
+  request: () => Promise<Result<Value, Problem>>,
+  display: PollDisplay<Value, Problem>,
+): Promise<Problem | undefined> {
   let wasAway = false;
   while (!ended.aborted) {
     const fetched = await request();

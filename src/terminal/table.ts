@@ -1,10 +1,22 @@
 import stringWidth from 'string-width';
+import type { ShownState } from '../fleet/member-state.ts';
 import { visible } from './text.ts';
 
 /** The style of a cell, if colours are enabled. */
 export type Style = 'good' | 'warning' | 'bad' | 'faint' | 'title';
 
 const CODES: Readonly<Record<Style, string>> = { good: '32', warning: '33', bad: '31', faint: '2', title: '1' };
+
+const STATE_STYLES: Readonly<Record<ShownState, Style>> = {
+  HEALTHY: 'good',
+  SUSPECTED_DEAD: 'warning',
+  DEAD: 'bad',
+  LEFT: 'faint',
+};
+
+export function stateStyle(state: ShownState): Style {
+  return STATE_STYLES[state];
+}
 
 export interface Column {
   readonly title: string;

@@ -1,12 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import { linkSentences, pathText } from '../../fleet/links.ts';
-import { policyStatusOf } from '../../fleet/policy-status.ts';
+import { shownState } from '../../fleet/member-state.ts';
+import { policyStatusOf } from '../../fleet/policy.ts';
 import { timeLeftText } from '../../fleet/problems.ts';
 import { firstOf, type Relays, shownAddress } from '../../fleet/relays.ts';
 import type { ListedEvent, ListedMember } from '../../remote/agent/agent-api.ts';
 import type { JudgedListedMember } from '../../remote/agent/judged-list.ts';
-import { shownState, stateStyle } from '../../terminal/member-state.ts';
-import { type Style, styled } from '../../terminal/table.ts';
+import { type Style, stateStyle, styled } from '../../terminal/table.ts';
 import { counted, visible } from '../../terminal/text.ts';
 import { dateTime, pastTime } from '../../terminal/time.ts';
 import { newest } from '../events/tail.ts';

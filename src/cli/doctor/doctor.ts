@@ -3,6 +3,7 @@ import { unknownVariables } from '../../config/layer.ts';
 import { loadConfig } from '../../config/load.ts';
 import { formatProblem } from '../../config/problem.ts';
 import { readSettings } from '../../config/read.ts';
+import { authServerPresence } from '../../fleet/auth-server.ts';
 import { configInput } from '../../process/config-input.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { nodeAccess } from '../../remote/agent/node-access.ts';
@@ -72,8 +73,7 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
     return ExitCode.unmet;
   }
   const own = members.find(({ isLocal }) => isLocal)?.state;
-  const isAnnounced = (own?.authUrl ?? own?.policy?.enforced) !== undefined || own?.hasAuthServer === true;
-  const hasAuthServer = isAuthServerConfigured(draft) ?? isAnnounced;
+  const hasAuthServer = isAuthServerConfigured(draft) ?? authServerPresence({ state: own ?? {} }) !== 'none';
   if (hasAuthServer) show(await checkAuthServer(input));
   const hasDirectives = /[^0]/.test(own?.policy?.held ?? '');
   if (config.outbound) show(await checkOutboundSignIn(draft, hasAuthServer, hasDirectives));

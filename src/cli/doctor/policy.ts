@@ -1,5 +1,5 @@
 import { shortKey } from '../../base/metadata.ts';
-import { policyStatusOf } from '../../fleet/policy-status.ts';
+import { policyStatusOf } from '../../fleet/policy.ts';
 import { firstOf } from '../../fleet/relays.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { type Finding, problem, warning } from './finding.ts';

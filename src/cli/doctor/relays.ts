@@ -1,5 +1,6 @@
 import { MAX_RELAYS } from '../../base/metadata.ts';
 import type { EffectiveConfig } from '../../config/effective.ts';
+import { authServerPresence, offersSignIn } from '../../fleet/auth-server.ts';
 import { firstOf, type RelayFacts, Relays } from '../../fleet/relays.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import { type Finding, problem, warning } from './finding.ts';
@@ -135,12 +136,12 @@ function aboutTunnels(outbound: readonly KnownMember[], relays: Relays, host: Ho
     return host.hasAuthServer ? [(isOwn ? problem : warning)(what, text)] : [];
   }
   const living = outbound.filter(
-    ({ peerState, isLocal, state }) => peerState === 'HEALTHY' && !isLocal && state.hasAuthServer !== false,
+    (member) => member.peerState === 'HEALTHY' && !member.isLocal && offersSignIn({ ...member, outbound: true }),
   );
   const unlinked = living.filter(({ id }) => relays.working(id, 'tunnels').length === 0);
   const halved = living.filter((member) => !unlinked.includes(member) && relays.lacksRelay(member.id, 'tunnels'));
   const own = isOwn && host.isRunning ? outbound.filter(({ isLocal }) => isLocal) : [];
-  const broken = unlinked.filter(({ state }) => state.hasAuthServer === true);
+  const broken = unlinked.filter((member) => authServerPresence({ ...member, outbound: true }) === 'announced');
   const unclear = unlinked.filter((member) => !broken.includes(member));
   const lostLink = `its auth server has no control link to a relay, so no sign-in and no kubectl; ${ASK_THERE}`;
   const noLink = `no auth server with a control link to a relay, so no sign-in and no kubectl; if it has one, ${ASK_THERE}`;

@@ -1,4 +1,4 @@
-import { policyStatusOf } from '../../fleet/policy-status.ts';
+import { policyStatusOf } from '../../fleet/policy.ts';
 import { Relays, shownAddress } from '../../fleet/relays.ts';
 import type { NodeInfo } from '../../remote/agent/agent-api.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';

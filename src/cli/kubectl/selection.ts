@@ -1,6 +1,6 @@
 import { type LabelSelector, selects } from '../../base/label-selector.ts';
 import { short } from '../../base/text.ts';
-import { hasAuthServer } from '../../gateway/tunnel/auth-url.ts';
+import { offersSignIn } from '../../fleet/auth-server.ts';
 import { isForAllClusters } from '../../login/credentials/user.ts';
 import { loginCommand } from '../../login/profile/last-key.ts';
 import type { Profile } from '../../login/profile/profile.ts';
@@ -66,7 +66,7 @@ export async function selectClusters(profiles: readonly Profile[], selector: Lab
 }
 
 function leftOutOf(member: ListedMember, { refusedBy = [], user, request }: Profile): LeftOut {
-  if (!hasAuthServer(member)) return { why: 'it has no auth server', isFailure: false };
+  if (!offersSignIn(member)) return { why: 'it has no auth server', isFailure: false };
   if (!isForAllClusters(user)) {
     const why = 'a token signs in to one cluster only; a key reaches all (see "muster key new --help")';
     return { why, isFailure: false };

@@ -1,7 +1,7 @@
+import { shownState } from '../../fleet/member-state.ts';
 import { shownAddress } from '../../fleet/relays.ts';
 import type { Problem } from '../../fleet/verdict.ts';
 import type { JudgedListedMember } from '../../remote/agent/judged-list.ts';
-import { shownState } from '../../terminal/member-state.ts';
 import { visible } from '../../terminal/text.ts';
 import { labelsText } from './table.ts';
 

@@ -1,9 +1,9 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { FILTER_NAMES, type FilterName, type Filters, parseFilters } from '../../fleet/member-filters.ts';
+import type { ShownState } from '../../fleet/member-state.ts';
 import { type NodeAccess, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
 import { allValid, parseOutput, parseStates } from '../../terminal/flags.ts';
-import type { ShownState } from '../../terminal/member-state.ts';
 import type { OutputFlags } from '../node-command.ts';
 import { type MemberOrder, parseOrder } from './sort.ts';
 

@@ -1,10 +1,10 @@
 import { labelKeyProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
+import { type ShownState, shownState } from '../../fleet/member-state.ts';
 import { numericOrder } from '../../fleet/numeric-order.ts';
 import { HEALTHS } from '../../fleet/verdict.ts';
 import type { JudgedList, JudgedListedMember } from '../../remote/agent/judged-list.ts';
-import { type ShownState, shownState } from '../../terminal/member-state.ts';
 
 /** A comparator for `sort`. */
 export type MemberOrder = (a: JudgedListedMember, b: JudgedListedMember) => number;

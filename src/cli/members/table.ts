@@ -1,12 +1,11 @@
 import { pathText } from '../../fleet/links.ts';
+import { shownState } from '../../fleet/member-state.ts';
 import { timeLeftText } from '../../fleet/problems.ts';
 import { type Relays, shownAddress } from '../../fleet/relays.ts';
-import type { Health } from '../../fleet/verdict.ts';
-import { POLICY_WORDS, type SignInWord, signInWord } from '../../fleet/words.ts';
+import { type Health, POLICY_WORDS, type SignInWord, signInWord } from '../../fleet/verdict.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { JudgedList, JudgedListedMember } from '../../remote/agent/judged-list.ts';
-import { shownState, stateStyle } from '../../terminal/member-state.ts';
-import { type Cell, type Column, renderTable, type Style } from '../../terminal/table.ts';
+import { type Cell, type Column, renderTable, type Style, stateStyle } from '../../terminal/table.ts';
 import { age } from '../../terminal/time.ts';
 import type { Person } from './roles.ts';
 import { SEVERITY_STYLES } from './summary.ts';

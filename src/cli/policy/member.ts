@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { hasAuthServer } from '../../gateway/tunnel/auth-url.ts';
+import { authServerPresence } from '../../fleet/auth-server.ts';
 import { RECEIVED_MEMBER } from '../../remote/agent/shapes.ts';
 
 export const MEMBERLIST = z.array(RECEIVED_MEMBER);
@@ -7,8 +7,7 @@ export const MEMBERLIST = z.array(RECEIVED_MEMBER);
 /** Its strings are untrusted. */
 export type Member = z.infer<typeof RECEIVED_MEMBER>;
 
-/** Whether people may sign in at a member. An auth server without a certificate has no `authUrl`, but its agent checks it. */
+/** Whether people may sign in at a member, also if only from its own host. */
 export function signsUsersIn(member: Member): boolean {
-  const status = member.authServer?.status ?? 'NONE';
-  return hasAuthServer(member) || member.state.policy?.enforced !== undefined || !['NONE', 'UNKNOWN'].includes(status);
+  return authServerPresence(member) !== 'none';
 }

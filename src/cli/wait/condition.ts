@@ -1,8 +1,8 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { isHealthy } from '../../fleet/api-server.ts';
+import { isInState, type ShownState, shownState } from '../../fleet/member-state.ts';
 import type { ListedMember, NodeInfo } from '../../remote/agent/agent-api.ts';
-import { isInState, type ShownState, shownState } from '../../terminal/member-state.ts';
 import { counted, visible } from '../../terminal/text.ts';
 
 /** The state of a node at one poll. It contains only what the conditions need. */

@@ -1,10 +1,10 @@
 import type { FastifySchema } from 'fastify';
 import * as z from 'zod';
-import { MEMBER } from '../../fleet/answer-shapes.ts';
 import { API_STATUSES } from '../../fleet/api-server.ts';
-import { SELECTOR_PATTERN } from '../../fleet/label-patterns.ts';
 import { FILTERS, type FilterName, VERSION_PATTERN } from '../../fleet/member-filters.ts';
-import { STATES } from '../../fleet/member-query.ts';
+import { STATES } from '../../fleet/member-state.ts';
+import { MEMBER } from '../../fleet/response-shapes.ts';
+import { SELECTOR_PATTERN } from './label-patterns.ts';
 
 function filter(name: FilterName, description: string) {
   const [{ choices }, pattern] = [FILTERS[name], VERSION_PATTERN.source];

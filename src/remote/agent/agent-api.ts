@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import { ok, type Result } from '../../base/result.ts';
-import { CLUSTER, EVENT } from '../../fleet/answer-shapes.ts';
-import type { PeerState } from '../../fleet/member-query.ts';
+import type { PeerState } from '../../fleet/member-state.ts';
 import {
   EVENTS_PATH,
   LOCAL_INFO_PATH,
@@ -11,6 +10,7 @@ import {
   MEMBERLIST_PATH,
   MEMBERS_API_PATH,
 } from '../../fleet/paths.ts';
+import { CLUSTER, EVENT } from '../../fleet/response-shapes.ts';
 import type { RequestProblem } from '../problem.ts';
 import { type Answer, type RequestOptions, requestJson, send } from '../request.ts';
 import type { NodeAccess } from './node-access.ts';

@@ -9,8 +9,8 @@ import {
 import { quote } from '../../../base/text.ts';
 import { metadataSizeProblem } from '../../../config/conflicts.ts';
 import { TARGETS } from '../../../config/place-kinds.ts';
-import { LABEL_KEY_PATTERN, LABEL_VALUE_PATTERN } from '../../../fleet/label-patterns.ts';
 import type { BootstrapTarget } from '../../../gossip/input.ts';
+import { LABEL_KEY_PATTERN, LABEL_VALUE_PATTERN } from '../label-patterns.ts';
 
 const MAX_TARGETS = 64;
 /** Syntax of a target for the OpenAPI document. It does not limit the port number to 65535. */

@@ -1,6 +1,6 @@
 import type { FastifySchema } from 'fastify';
 import * as z from 'zod';
-import { CLUSTER, MEMBER } from '../../../fleet/answer-shapes.ts';
+import { CLUSTER, MEMBER } from '../../../fleet/response-shapes.ts';
 import { joinBody, metadataBody, metadataPatch } from './bodies.ts';
 
 /** Media type of a JSON merge patch (RFC 7396). */

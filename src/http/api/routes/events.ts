@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
-import { EVENT } from '../../../fleet/answer-shapes.ts';
 import { EVENTS_PATH } from '../../../fleet/paths.ts';
+import { EVENT } from '../../../fleet/response-shapes.ts';
 import { JOURNAL_CAPACITY, type JournalEntry } from '../../../observability/journal.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { addVary, preferredRepresentation } from '../../middleware/negotiation.ts';

@@ -1,9 +1,9 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
-import { INFO } from '../../../fleet/answer-shapes.ts';
 import { localMemberJson } from '../../../fleet/memberlist-json.ts';
 import { LOCAL_INFO_PATH } from '../../../fleet/paths.ts';
 import type { ShownMember } from '../../../fleet/port.ts';
 import { readinessOf } from '../../../fleet/readiness.ts';
+import { INFO } from '../../../fleet/response-shapes.ts';
 import { formatHostPort } from '../../../net/address.ts';
 import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
 

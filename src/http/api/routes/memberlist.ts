@@ -1,6 +1,5 @@
 import type { FastifyInstance } from 'fastify';
 import { judged } from '../../../fleet/fleet.ts';
-import { parseMemberQuery, queryKey, selected } from '../../../fleet/member-query.ts';
 import { judgedJson } from '../../../fleet/memberlist-json.ts';
 import { MEMBERLIST_PATH } from '../../../fleet/paths.ts';
 import { listWarning } from '../../../fleet/readiness.ts';
@@ -10,6 +9,7 @@ import { makePage, sendMadePage } from '../../ui/page.ts';
 import { memberlistPage } from '../../ui/pages/memberlist-page.ts';
 import { pageHref, parsePageQuery } from '../../ui/pages/page-query.ts';
 import { entityTag, namesTag } from '../etag.ts';
+import { parseMemberQuery, queryKey, selected } from '../member-query.ts';
 import { MEMBERLIST_SCHEMA } from '../memberlist-schema.ts';
 import { nearMisses, warnOfNearMisses } from '../near-misses.ts';
 import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';

@@ -1,14 +1,14 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
 import { endpointProblem } from '../../../base/metadata.ts';
-import { PLAIN_LABELS } from '../../../fleet/answer-shapes.ts';
 import { judged } from '../../../fleet/fleet.ts';
-import { SELECTOR_PATTERN } from '../../../fleet/label-patterns.ts';
-import { parseMemberQuery, queryKey, selected } from '../../../fleet/member-query.ts';
 import type { ShownMember } from '../../../fleet/port.ts';
 import { listProblem } from '../../../fleet/readiness.ts';
+import { PLAIN_LABELS } from '../../../fleet/response-shapes.ts';
 import { objectName } from '../../../kubernetes/object-name.ts';
 import { HttpError } from '../../middleware/errors.ts';
+import { SELECTOR_PATTERN } from '../label-patterns.ts';
+import { parseMemberQuery, queryKey, selected } from '../member-query.ts';
 import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
 
 /** An agent without a snapshot needs some cycles until it knows all members. */

@@ -1,5 +1,5 @@
 import type { JudgedMember } from '../../../fleet/fleet.ts';
-import { type MemberQuery, matches } from '../../../fleet/member-query.ts';
+import { type MemberQuery, matches } from '../member-query.ts';
 import type { ChangeFeed, MemberChange } from './change-feed.ts';
 import type { SharedFrames } from './shared-frames.ts';
 import type { ChangeType, EndReason } from './watch-event.ts';

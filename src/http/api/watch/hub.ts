@@ -1,6 +1,6 @@
-import type { MemberQuery } from '../../../fleet/member-query.ts';
 import type { Metrics } from '../../../observability/metrics.ts';
 import { FairPlaces } from '../../middleware/fair-places.ts';
+import type { MemberQuery } from '../member-query.ts';
 import type { ChangeFeed } from './change-feed.ts';
 import { WatchCursor } from './cursor.ts';
 import type { SharedFrames } from './shared-frames.ts';

@@ -1,8 +1,8 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { parameter, parseMemberQuery } from '../../../fleet/member-query.ts';
 import { subscriberOf } from '../../../net/client-network.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { acceptedType } from '../../middleware/negotiation.ts';
+import { parameter, parseMemberQuery } from '../member-query.ts';
 import { EventStream } from './event-stream.ts';
 import type { WatchHub } from './hub.ts';
 import { SharedFrames } from './shared-frames.ts';

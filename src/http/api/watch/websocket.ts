@@ -1,7 +1,6 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../../base/brands.ts';
-import { parseMemberQuery } from '../../../fleet/member-query.ts';
 import { subscriberOf } from '../../../net/client-network.ts';
 import { MEMBER_WATCH, parsePart } from '../../middleware/channel-messages.ts';
 import {
@@ -13,6 +12,7 @@ import {
 } from '../../middleware/channel-socket.ts';
 import { ERROR_SCHEMA, HttpError } from '../../middleware/errors.ts';
 import { isUpgrade } from '../../middleware/upgrades.ts';
+import { parseMemberQuery } from '../member-query.ts';
 import type { Watcher, WatchHub } from './hub.ts';
 import { SharedFrames } from './shared-frames.ts';
 import { type EncodeEvent, type EndReason, eventJson } from './watch-event.ts';

@@ -1,7 +1,6 @@
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import type { FilterName, Filters } from '../../../fleet/member-filters.ts';
-import { PATH_KINDS } from '../../../fleet/verdict.ts';
-import { POLICY_WORDS, signInWord } from '../../../fleet/words.ts';
+import { PATH_KINDS, POLICY_WORDS, signInWord } from '../../../fleet/verdict.ts';
 
 interface FactFilter {
   readonly name: FilterName;

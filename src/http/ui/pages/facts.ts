@@ -1,7 +1,7 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { timeLeftText } from '../../../fleet/problems.ts';
-import { signInWord } from '../../../fleet/words.ts';
+import { signInWord } from '../../../fleet/verdict.ts';
 
 /** Data for the template `fact`. */
 interface Fact {

@@ -1,7 +1,7 @@
 import { formatSelector } from '../../../base/label-selector.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { FILTERS, filterEntries } from '../../../fleet/member-filters.ts';
-import type { PeerState } from '../../../fleet/member-query.ts';
+import type { PeerState } from '../../../fleet/member-state.ts';
 import { FACT_FILTER_NAMES, factFilters } from './fact-filters.ts';
 import { type PageQuery, pageHref, SORTS, type Sort } from './page-query.ts';
 

@@ -1,8 +1,8 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { judged } from '../../../fleet/fleet.ts';
-import { isUnfiltered } from '../../../fleet/member-query.ts';
 import type { MembershipPort } from '../../../fleet/port.ts';
 import { Relays } from '../../../fleet/relays.ts';
+import { isUnfiltered } from '../../api/member-query.ts';
 import type { NearMiss } from '../../api/near-misses.ts';
 import { attention } from './attention.ts';
 import { changeLines } from './change-description.ts';

@@ -1,12 +1,6 @@
 import { labelKeyProblem } from '../../../base/metadata.ts';
 import type { FilterName } from '../../../fleet/member-filters.ts';
-import {
-  ALL_MEMBERS,
-  type MemberQuery,
-  parameter,
-  parseMemberQuery,
-  queryParameters,
-} from '../../../fleet/member-query.ts';
+import { ALL_MEMBERS, type MemberQuery, parameter, parseMemberQuery, queryParameters } from '../../api/member-query.ts';
 import { HttpError } from '../../middleware/errors.ts';
 
 /** Sort orders of the list, with their names for display. */

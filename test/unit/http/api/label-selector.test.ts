@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatSelector, type LabelSelector, type Requirement, selects } from '../../../../src/base/label-selector.ts';
 import { parseLabelSelector } from '../../../../src/base/label-selector-parser.ts';
-import { SELECTOR_PATTERN } from '../../../../src/fleet/label-patterns.ts';
+import { SELECTOR_PATTERN } from '../../../../src/http/api/label-patterns.ts';
 
 function parsed(text: string): LabelSelector {
   const result = parseLabelSelector(text);

@@ -1,7 +1,7 @@
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { unixMillis } from '../../../../../src/base/brands.ts';
-import { parseMemberQuery } from '../../../../../src/fleet/member-query.ts';
+import { parseMemberQuery } from '../../../../../src/http/api/member-query.ts';
 import { ChangeFeed } from '../../../../../src/http/api/watch/change-feed.ts';
 import { WatchCursor } from '../../../../../src/http/api/watch/cursor.ts';
 import { EventStream } from '../../../../../src/http/api/watch/event-stream.ts';

@@ -1,19 +1,10 @@
-import { formatSelector, type LabelSelector, selects } from '../base/label-selector.ts';
-import { parseLabelSelector } from '../base/label-selector-parser.ts';
-import type { MemberView } from '../gossip/view.ts';
-import { HttpError, type HttpErrorCode } from '../http/middleware/errors.ts';
-import { API_STATUSES, apiStatusOf, type ShownApiStatus } from './api-server.ts';
-import type { JudgedMember } from './fleet.ts';
-import { type Filters, filterEntries, parseFilters, passes } from './member-filters.ts';
-
-export type PeerState = MemberView['state'];
-
-/** All member states, in display order. */
-export const STATES = Object.keys({
-  HEALTHY: true,
-  SUSPECTED_DEAD: true,
-  DEAD: true,
-} satisfies Record<PeerState, true>) as readonly PeerState[];
+import { formatSelector, type LabelSelector, selects } from '../../base/label-selector.ts';
+import { parseLabelSelector } from '../../base/label-selector-parser.ts';
+import { API_STATUSES, apiStatusOf, type ShownApiStatus } from '../../fleet/api-server.ts';
+import type { JudgedMember } from '../../fleet/fleet.ts';
+import { type Filters, filterEntries, parseFilters, passes } from '../../fleet/member-filters.ts';
+import { type PeerState, STATES } from '../../fleet/member-state.ts';
+import { HttpError, type HttpErrorCode } from '../middleware/errors.ts';
 
 /** Filter of a memberlist request. */
 export interface MemberQuery {

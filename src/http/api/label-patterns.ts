@@ -1,4 +1,4 @@
-import { DNS_SUBDOMAIN, LABEL_NAME } from '../base/metadata.ts';
+import { DNS_SUBDOMAIN, LABEL_NAME } from '../../base/metadata.ts';
 
 /** The source of a pattern without `^` and `$`. */
 const within = ({ source }: RegExp): string => source.slice(1, -1);

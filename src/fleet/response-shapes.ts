@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { MAX_ID_BYTES } from '../base/brands.ts';
 import { isCertificates, MAX_ENDPOINT_BYTES, MAX_LABELS } from '../base/metadata.ts';
 import { API_STATUSES } from './api-server.ts';
-import { STATES } from './member-query.ts';
+import { STATES } from './member-state.ts';
 import { TRAFFICS } from './relays.ts';
 import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS } from './verdict.ts';
 
