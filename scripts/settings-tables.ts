@@ -31,11 +31,11 @@ function formatOf({ kind: { expects } }: Setting): string {
 }
 
 function row(setting: Setting): string {
-  const { flag, variable, key, summary, advice, standardWords } = setting;
-  const standard = describeDefault(setting);
+  const { flag, variable, key, summary, advice, defaultWords } = setting;
+  const defaultText = describeDefault(setting);
   const cells = [
     `${code(flag)}${isRepeatable(setting) ? ' (repeatable)' : ''}, ${code(variable)}, ${code(key)}`,
-    standardWords ?? (standard === 'none' ? standard : code(standard)),
+    defaultWords ?? (defaultText === 'none' ? defaultText : code(defaultText)),
     formatOf(setting),
     advice === undefined ? summary : `${summary} ${advice}`,
   ];

@@ -35,10 +35,9 @@ import type { KubernetesAccess } from '../kubernetes/access.ts';
 import { KubernetesClient } from '../kubernetes/client.ts';
 import type { ServerMetrics } from '../observability/server-metrics.ts';
 import { createAuthApp } from './app.ts';
+import { MeshCaCheck, openPublicCertificate } from './certificates.ts';
 import { openDialBack } from './dial-back.ts';
 import { keepDirectives } from './directives.ts';
-import { MeshCaCheck } from './mesh-ca.ts';
-import { openPublicCertificate } from './public-certificate.ts';
 import { reportSignIn } from './sign-in-report.ts';
 
 interface AuthServerOptions {

@@ -36,8 +36,8 @@ export function defaultAdvertised(bind: HostPort, interfaces: HostInterfaces): A
   const ofFamily = (family: string) => routable.find((candidate) => candidate.family === family);
   const found = bind.host === '::' ? (ofFamily('IPv6') ?? ofFamily('IPv4')) : ofFamily('IPv4');
   // Parsing normalizes the address like a configured one.
-  const place = found === undefined ? undefined : parseHostPort(formatHostPort({ host: found.address, port: 0 }));
-  return place === undefined ? undefined : { host: place.host, port };
+  const address = found === undefined ? undefined : parseHostPort(formatHostPort({ host: found.address, port: 0 }));
+  return address === undefined ? undefined : { host: address.host, port };
 }
 
 /** Excludes loopback and link-local addresses (169.254.0.0/16, fe80::/10), which other networks cannot reach. */

@@ -1,9 +1,20 @@
 import { REDIRECT_HOSTS } from '../base/oauth.ts';
-import { CLIENT_SECRET, NAME_PREFIX, PORTS, ROLES, SCOPES } from './auth-kinds.ts';
-import { NODE_IDS, PATH, WEB_URL, WORD } from './http-kinds.ts';
 import { choice, YES_NO } from './kind.ts';
-import { CERTIFICATES, PRIVATE_KEY, SECRET_FILE } from './pem-kinds.ts';
-import { BIND } from './place-kinds.ts';
+import {
+  BIND,
+  CERTIFICATES,
+  CLIENT_SECRET,
+  NAME_PREFIX,
+  NODE_IDS,
+  PATH,
+  PORTS,
+  PRIVATE_KEY,
+  ROLES,
+  SCOPES,
+  SECRET_FILE,
+  WEB_URL,
+  WORD,
+} from './kinds.ts';
 import { type Setting, type SettingTable, withKeys } from './setting.ts';
 import { SETTINGS } from './settings.ts';
 
@@ -12,21 +23,25 @@ const OWN_SETTINGS = {
   'auth.bind': {
     flag: '--auth-bind',
     kind: BIND,
-    standardWords: '0.0.0.0:8443 with a certificate, else 127.0.0.1:8443; with --outbound 127.0.0.1:0',
+    defaultWords: '0.0.0.0:8443 with a certificate, else 127.0.0.1:8443; with --outbound 127.0.0.1:0',
     summary: 'Address that the auth server listens on. Port 0 means any free port.',
     advice: 'Another address than loopback needs a certificate.',
   },
   'auth.tls.cert': {
     flag: '--auth-tls-cert',
     kind: CERTIFICATES,
-    standardWords: 'none (plain HTTP)',
+    defaultWords: 'none (plain HTTP)',
     summary: 'Certificate chain for HTTPS, in PEM. Reloaded when it changes.',
     advice: 'Needs --auth-tls-key. `muster invite` issues it.',
+    reloadable: ['authServer'],
+    issuedFor: ['nodeId', 'mesh'],
   },
   'auth.tls.key': {
     flag: '--auth-tls-key',
     kind: PRIVATE_KEY,
     summary: 'Private key of the certificate, in PEM.',
+    reloadable: ['authServer'],
+    issuedFor: ['nodeId', 'mesh'],
   },
   'auth.publicTls.cert': {
     flag: '--auth-public-tls-cert',
@@ -34,23 +49,27 @@ const OWN_SETTINGS = {
     summary:
       'Certificate chain of a public authority for the name in --auth-public-url, in PEM. Reloaded when it changes.',
     advice: 'It is served on the same port, by SNI. Needs --auth-public-tls-key and --auth-tls-cert.',
+    reloadable: ['authServer'],
+    issuedFor: ['cluster.authPublicUrl'],
   },
   'auth.publicTls.key': {
     flag: '--auth-public-tls-key',
     kind: PRIVATE_KEY,
     summary: 'Private key of the public certificate, in PEM.',
+    reloadable: ['authServer'],
+    issuedFor: ['cluster.authPublicUrl'],
   },
   'auth.agent': {
     flag: '--auth-agent',
     kind: WEB_URL,
-    standardWords: 'the port of --http-bind on 127.0.0.1, by HTTPS if the agent has --http-tls-cert',
+    defaultWords: 'the port of --http-bind on 127.0.0.1, by HTTPS if the agent has --http-tls-cert',
     summary: "HTTP address of this cluster's agent.",
     advice: 'The auth server uses the first token of --http-token-file.',
   },
   'auth.kubeconfig': {
     flag: '--auth-kubeconfig',
     kind: SECRET_FILE,
-    standardWords: 'in a pod its service account, else that of kubectl',
+    defaultWords: 'in a pod its service account, else that of kubectl',
     summary: "Address and credentials of this cluster's API server.",
   },
   'auth.usersFile': {
@@ -80,13 +99,13 @@ const OWN_SETTINGS = {
   'auth.oidc.redirectHost': {
     flag: '--auth-oidc-redirect-host',
     kind: choice(REDIRECT_HOSTS),
-    standardWords: '127.0.0.1',
+    defaultWords: '127.0.0.1',
     summary: 'Host in the redirect address of muster login, http://HOST:PORT/callback/ISSUER-HOST.',
   },
   'auth.oidc.redirectPorts': {
     flag: '--auth-oidc-redirect-ports',
     kind: PORTS,
-    standardWords: 'any free port',
+    defaultWords: 'any free port',
     summary: 'Ports in the redirect address of muster login, comma-separated. It takes the first free one.',
     advice: 'For a provider that compares the port. Register an address for each.',
   },
@@ -106,13 +125,13 @@ const OWN_SETTINGS = {
   'auth.oidc.scopes': {
     flag: '--auth-oidc-scopes',
     kind: SCOPES,
-    standardWords: 'profile and email, and groups if the provider offers and accepts it',
+    defaultWords: 'profile and email, and groups if the provider offers and accepts it',
     summary: 'Scopes that a login asks for besides openid, comma-separated.',
   },
   'auth.oidc.caFile': {
     flag: '--auth-oidc-ca-file',
     kind: CERTIFICATES,
-    standardWords: 'the public authorities',
+    defaultWords: 'the public authorities',
     summary: "Certificate authority of the provider's HTTPS certificate, in PEM. Read for each connection.",
     advice: 'muster login gets it from the auth server, and uses it for this provider only.',
   },
@@ -120,7 +139,7 @@ const OWN_SETTINGS = {
     flag: '--auth-oidc-subject-claim',
     placeholder: 'claim',
     kind: WORD,
-    standardWords: 'sub',
+    defaultWords: 'sub',
     summary: 'Claim that identifies a user for good, such as oid at Entra ID.',
     advice: 'Users must not be able to change it. Set the same in all clusters.',
   },
@@ -128,7 +147,7 @@ const OWN_SETTINGS = {
     flag: '--auth-oidc-name-claim',
     placeholder: 'claim',
     kind: WORD,
-    standardWords: 'email, if it is verified',
+    defaultWords: 'email, if it is verified',
     summary: 'Claim with the name of a user, for sessions, logs and impersonation.',
     advice: 'Users must not be able to change it: with --auth-impersonate they get the rights of that name.',
   },
@@ -136,14 +155,14 @@ const OWN_SETTINGS = {
     flag: '--auth-oidc-groups-claim',
     placeholder: 'claim',
     kind: WORD,
-    standardWords: 'groups',
+    defaultWords: 'groups',
     summary: 'Claim with the groups of a user, such as roles or cognito:groups.',
     advice: 'Impersonation uses it, and rules can name it as groups.',
   },
   'auth.oidc.assumeEmailVerified': {
     flag: '--auth-oidc-assume-email-verified',
     kind: YES_NO,
-    standard: 'false',
+    defaultText: 'false',
     summary: 'Whether rules accept the email claim of an id token that has no email_verified claim.',
     advice: 'Only for a provider at which users cannot choose their address.',
   },
@@ -156,27 +175,27 @@ const OWN_SETTINGS = {
   'auth.tailscale.capability': {
     flag: '--auth-tailscale-capability',
     kind: WORD,
-    standard: 'muster.internal/cap/grants',
+    defaultText: 'muster.internal/cap/grants',
     summary: 'Capability in the policy file of the tailnet whose values are the grants.',
   },
   'auth.grantableRoles': {
     flag: '--auth-grantable-roles',
     kind: ROLES,
-    standardWords: 'the roles that the auth server may bind; edit, admin and cluster-admin only in namespaces',
+    defaultWords: 'the roles that the auth server may bind; edit, admin and cluster-admin only in namespaces',
     summary: 'The only ClusterRoles that this cluster grants, comma-separated.',
     advice: 'A listed role can be granted in all namespaces, also edit, admin and cluster-admin.',
   },
   'auth.impersonate': {
     flag: '--auth-impersonate',
     kind: YES_NO,
-    standard: 'false',
+    defaultText: 'false',
     summary: 'Whether Kubernetes sees the name and the groups of a user, so that its RBAC and audit log apply to them.',
     advice: 'The auth server then holds the rights of every name with the prefix.',
   },
   'auth.impersonationPrefix': {
     flag: '--auth-impersonation-prefix',
     kind: NAME_PREFIX,
-    standard: 'muster:',
+    defaultText: 'muster:',
     summary:
       'Prefix of the impersonated names of users and groups. Set it to that of existing bindings, such as oidc:.',
   },
@@ -190,9 +209,10 @@ const OWN_SETTINGS = {
     flag: '--auth-trusted-gateways',
     placeholder: 'id',
     kind: NODE_IDS,
-    standard: '',
+    defaultText: '',
     summary: 'Clusters whose auth servers may pass on requests of browsers to this cluster, comma-separated.',
     advice: 'They see the tokens of the users, and say who has signed in.',
+    reloadable: ['authServer'],
   },
 } satisfies SettingTable;
 

@@ -9,11 +9,11 @@ import { hasPolicyKeys, prefixProblems, providerProblems } from './auth-conflict
 import { ALL_SETTINGS, type AnySettingKey, AUTH_SETTING_LIST } from './auth-settings.ts';
 import { missing, openAddress } from './conflicts.ts';
 import type { Draft, Group } from './draft.ts';
+import { blankRolesProblems, emptyRolesProblems } from './earlier-releases.ts';
 import { deepFreeze, type EffectiveConfig } from './effective.ts';
 import { mayRelay, outboundAuthProblems } from './outbound.ts';
 import type { ConfigProblem } from './problem.ts';
 import { type ConfigInput, given, readSettings } from './read.ts';
-import { blankRolesProblems, emptyRolesProblems } from './warnings.ts';
 
 const PORT = 8443;
 /** Nobody dials the auth server of an outbound cluster, so it needs no port that another one on the machine may want. */
@@ -201,7 +201,7 @@ function keyPairOf({ cert, key }: { readonly cert?: string; readonly key?: strin
 }
 
 /** Members announce the auth server that runs beside their agent, if it has a certificate. Without one only its own host reaches it. */
-export function standardAuthUrl(draft: Draft, host: string | undefined): string | undefined {
+export function defaultAuthUrl(draft: Draft, host: string | undefined): string | undefined {
   const port = draft.find('cluster.apiPort');
   const isAnnounced = draft.find('auth.tls.cert') !== undefined && draft.find('outbound') !== true;
   return isAnnounced && host !== undefined && port !== undefined
@@ -211,10 +211,7 @@ export function standardAuthUrl(draft: Draft, host: string | undefined): string 
 
 /** The default stays in the list, because `--auth-url` may name a proxy that terminates TLS. */
 function meshUrlsOf(draft: Draft): readonly string[] {
-  const urls = [
-    draft.find('cluster.authUrl') ?? '',
-    standardAuthUrl(draft, draft.find('gossip.advertise')?.host) ?? '',
-  ];
+  const urls = [draft.find('cluster.authUrl') ?? '', defaultAuthUrl(draft, draft.find('gossip.advertise')?.host) ?? ''];
   return [
     ...new Set(urls.filter((url) => url.startsWith('https:') && URL.canParse(url)).map((url) => new URL(url).origin)),
   ];

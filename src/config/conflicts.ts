@@ -5,7 +5,7 @@ import { formatHostPort, isLoopback } from '../net/address.ts';
 import { ALL_SETTINGS, type AnySettingKey } from './auth-settings.ts';
 import type { Draft } from './draft.ts';
 import type { ConfigProblem } from './problem.ts';
-import { placeOf } from './source.ts';
+import { problemSource } from './problem.ts';
 
 /**
  * Maximum total size of the API endpoint and of all label keys and values, in bytes. The encoded metadata of a record may have 8,192 bytes;
@@ -92,8 +92,8 @@ function thresholdProblems(draft: Draft): ConfigProblem[] {
     const message = `must be less than the dead threshold (${dead}, the default), got "${staleness}"`;
     return draft.problem('MUSTER_CONFIG_CONFLICT', 'gossip.stalenessThreshold', message);
   }
-  const place = printable(placeOf(source, 'gossip.stalenessThreshold'));
-  const origin = source.kind === 'default' ? 'the default' : `from ${place}`;
+  const name = printable(problemSource(source, 'gossip.stalenessThreshold'));
+  const origin = source.kind === 'default' ? 'the default' : `from ${name}`;
   const message = `must be greater than the staleness threshold (${staleness}, ${origin}), got "${dead}"`;
   return draft.problem('MUSTER_CONFIG_CONFLICT', 'gossip.deadThreshold', message);
 }

@@ -4,8 +4,8 @@ import { quote } from '../base/text.ts';
 import type { ALL_SETTINGS, AnySettingKey } from './auth-settings.ts';
 import type { FileSlips, Layer } from './layer.ts';
 import type { ConfigProblem, ConfigProblemCode } from './problem.ts';
+import { problemSource, type Source } from './problem.ts';
 import type { Host, Setting, ValueOf } from './setting.ts';
-import { placeOf, type Source } from './source.ts';
 
 /** The effective value of a setting. */
 export interface Settled {
@@ -16,7 +16,9 @@ export interface Settled {
 
 type Table = typeof ALL_SETTINGS;
 type Value<Key extends AnySettingKey> = ValueOf<Table[Key]>;
-type KeyWithDefault = { [Key in AnySettingKey]: Table[Key] extends { standard: unknown } ? Key : never }[AnySettingKey];
+type KeyWithDefault = {
+  [Key in AnySettingKey]: Table[Key] extends { defaultText: unknown } ? Key : never;
+}[AnySettingKey];
 
 /** The last name of a key that is directly below the prefix. */
 type NameIn<Prefix extends string, Key> = Key extends `${Prefix}${infer Name}`
@@ -58,10 +60,10 @@ export class Draft {
     return Object.fromEntries(entries) as Group<Prefix>;
   }
 
-  /** A problem with a setting, at the place where it was given. None if the setting is invalid, which is reported already. */
+  /** A problem with a setting, at the source of its value. There is none if the setting is invalid, which is reported already. */
   problem(code: ConfigProblemCode, key: AnySettingKey, message: string): ConfigProblem[] {
     const source = this.source(key);
-    return source === undefined ? [] : [{ code, source: placeOf(source, key), message }];
+    return source === undefined ? [] : [{ code, source: problemSource(source, key), message }];
   }
 
   /** The source of a value, or undefined when the value is invalid. */
@@ -96,10 +98,10 @@ export function settle(
 
 function settleDefault(setting: Setting, host: Host): Result<Settled, readonly ConfigProblem[]> {
   const source: Source = { kind: 'default' };
-  const { standard, kind } = setting;
-  if (standard === undefined) return ok({ source });
-  const isEmptyCollection = standard === '' && (kind.shape === 'list' || kind.shape === 'map');
-  const text = typeof standard === 'string' ? { at: setting.flag, text: standard } : standard(host);
+  const { defaultText, kind } = setting;
+  if (defaultText === undefined) return ok({ source });
+  const isEmptyCollection = defaultText === '' && (kind.shape === 'list' || kind.shape === 'map');
+  const text = typeof defaultText === 'string' ? { at: setting.flag, text: defaultText } : defaultText(host);
   const read = kind.read(isEmptyCollection ? [] : [text], quote);
   if (read.ok) return ok({ source, value: read.value });
   return err(

@@ -3,9 +3,8 @@ import type { ClusterObservations } from '../base/metadata.ts';
 import { DEFAULT_GOSSIP_CONFIG, type GossipConfig } from '../gossip/config.ts';
 import type { Advertised } from './advertise.ts';
 import type { Group } from './draft.ts';
-import type { ConfigProblem } from './problem.ts';
+import type { ConfigProblem, Source } from './problem.ts';
 import type { SettingKey } from './settings.ts';
-import type { Source } from './source.ts';
 
 /**
  * The configuration that an agent runs with: validated, complete and deeply frozen. It has the same structure as the configuration file, so

@@ -3,9 +3,8 @@ import { isKeyName, NOT_SHOWN } from '../base/secrets.ts';
 import { nearest, quote, short } from '../base/text.ts';
 import type { GivenText } from './kind.ts';
 import { type Given, type Layer, splitAtCommas } from './layer.ts';
-import type { ConfigProblem, ConfigProblemCode } from './problem.ts';
+import type { ConfigProblem, ConfigProblemCode, Source } from './problem.ts';
 import type { Setting } from './setting.ts';
-import type { Source } from './source.ts';
 import { lineIn, NEGATION_DROPPED, negationLine, parseYamlWithProblems, type YamlProblem } from './yaml.ts';
 
 /** Maximum length of the file, in characters: ten times the length of a file with every setting at its longest. */
@@ -81,7 +80,7 @@ class FileReader {
     const negations: ConfigProblem[] =
       line === undefined
         ? []
-        : [{ code: 'MUSTER_CONFIG_MISREAD', source: this.#place(line, ''), message: NEGATION_DROPPED }];
+        : [{ code: 'MUSTER_CONFIG_MISREAD', source: this.#source(line, ''), message: NEGATION_DROPPED }];
     return { given: this.#given, problems: this.#problems, slips: { blank: this.#blank, negations } };
   }
 
@@ -127,14 +126,14 @@ class FileReader {
       case 'list': {
         // Without brackets or dashes it is read like the flag.
         const whole = textOf(value);
-        if (whole !== undefined) return splitAtCommas(whole).map((text) => ({ at: this.#place(line, key), text }));
+        if (whole !== undefined) return splitAtCommas(whole).map((text) => ({ at: this.#source(line, key), text }));
         if (isEmptyCollection(value)) return [];
         if (!isSeq(value)) break;
         return value.items.flatMap((item) => {
           const at = this.#lineOf(item, line);
           const text = textOf(item);
           if (text === undefined && !isNothing(item)) wrong(at, `must hold text only, got ${describe(item)}`);
-          return text === undefined ? [] : [{ at: this.#place(at, key), text }];
+          return text === undefined ? [] : [{ at: this.#source(at, key), text }];
         });
       }
       case 'map':
@@ -143,7 +142,7 @@ class FileReader {
         return this.#entries(value, key).flatMap(({ name, value: item, line: at }) => {
           const text = textOf(item);
           if (text === undefined) wrong(at, `the value of ${quote(name)} must be text, got ${describe(item)}`);
-          return text === undefined ? [] : [{ at: this.#place(at, key), text, name }];
+          return text === undefined ? [] : [{ at: this.#source(at, key), text, name }];
         });
       case 'text':
       case 'duration':
@@ -152,7 +151,7 @@ class FileReader {
         // YAML also has `True` and `TRUE`.
         const isBoolean = kind.shape === 'boolean' && isScalar(value) && typeof value.value === 'boolean';
         const text = isBoolean ? String(value.value) : textOf(value);
-        if (text !== undefined) return [{ at: this.#place(line, key), text }];
+        if (text !== undefined) return [{ at: this.#source(line, key), text }];
         break;
       }
     }
@@ -180,10 +179,10 @@ class FileReader {
   }
 
   #complain(code: ConfigProblemCode, line: number, key: string, message: string): void {
-    this.#problems.push({ code, source: this.#place(line, key), message });
+    this.#problems.push({ code, source: this.#source(line, key), message });
   }
 
-  #place(line: number, key: string): string {
+  #source(line: number, key: string): string {
     return `${this.#path}:${line}${key === '' ? '' : ` ${short(key)}`}`;
   }
 

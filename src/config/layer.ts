@@ -2,10 +2,10 @@ import { nearest, printable } from '../base/text.ts';
 import { ALL_SETTING_LIST } from './auth-settings.ts';
 import type { GivenText } from './kind.ts';
 import type { ConfigProblem } from './problem.ts';
+import { problemSource, type Source } from './problem.ts';
 import type { Setting } from './setting.ts';
 import { isRepeatable } from './setting.ts';
 import { CONFIG_FILE } from './settings.ts';
-import { placeOf, type Source } from './source.ts';
 
 /** The value that one source has for one setting. */
 export interface Given {
@@ -96,7 +96,7 @@ function isServiceLink(name: string, value: string): boolean {
 
 function give(setting: Setting, source: Source, values: readonly string[]): Given {
   const pieces = isRepeatable(setting) ? values.flatMap(splitAtCommas) : values;
-  const at = placeOf(source, setting.key);
+  const at = problemSource(source, setting.key);
   return { source, texts: pieces.map((text) => ({ at, text })) };
 }
 

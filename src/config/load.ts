@@ -3,17 +3,16 @@ import { quote } from '../base/text.ts';
 import { callTimeout } from '../gossip/config.ts';
 import { formatHostPort, type HostPort } from '../net/address.ts';
 import { type Advertised, defaultAdvertised } from './advertise.ts';
-import { hasIdentitySource, localAuthUrl, standardAuthUrl } from './auth.ts';
+import { defaultAuthUrl, hasIdentitySource, localAuthUrl } from './auth.ts';
 import { agentProblems, allowsRemoteClients } from './conflicts.ts';
 import type { Draft } from './draft.ts';
 import { deepFreeze, type EffectiveConfig } from './effective.ts';
 import { CONTAINER_VARIABLE, type Environment } from './layer.ts';
 import { mayRelay, outboundAgentProblems, placeholderOf } from './outbound.ts';
-import type { ConfigProblem } from './problem.ts';
+import type { ConfigProblem, Source } from './problem.ts';
 import { type ConfigInput, given, readSettings } from './read.ts';
 import type { Host } from './setting.ts';
 import { SETTING_LIST, SETTINGS, type SettingKey } from './settings.ts';
-import type { Source } from './source.ts';
 
 /**
  * Loads the configuration from flags, environment and file, in that order of precedence.
@@ -35,7 +34,7 @@ function assemble(draft: Draft, advertise: Advertised, env: Environment): Effect
   const gossipTls = draft.group('gossip.tls.');
   const hasAuthServer = cluster.hasAuthServer ?? hasIdentitySource(draft);
   const isOutbound = draft.get('outbound');
-  const authUrl = standardAuthUrl(draft, advertise.host);
+  const authUrl = defaultAuthUrl(draft, advertise.host);
   const isOpen = cluster.hasAuthServer === undefined && !hasAuthServer && cluster.authUrl === undefined;
   const isUndecided = isOpen && (isOutbound || authUrl !== undefined);
   return {

@@ -16,9 +16,9 @@ const THROUGH_GATEWAY = 'people reach an outbound cluster through the auth serve
 
 /** The address that an outbound member advertises. */
 export function placeholderOf(id: NodeId): HostPort {
-  const place = parseHostPort(outboundAddress(id));
-  invariant(place !== undefined, 'a placeholder is HOST:PORT');
-  return place;
+  const address = parseHostPort(outboundAddress(id));
+  invariant(address !== undefined, 'a placeholder is HOST:PORT');
+  return address;
 }
 
 /** Whether a member relays if it has certificates. A link ends in one process, so replicas do not. */

@@ -1,3 +1,4 @@
+/** Where the value of a setting comes from, and what can be wrong with it. */
 import { printable } from '../base/text.ts';
 
 /** The codes of all configuration problems. They are stable. */
@@ -35,4 +36,37 @@ export interface ConfigProblem {
 /** One line of text: `--gossip-factor: must be a whole number from 1 to 100, got "0"`. */
 export function formatProblem(problem: ConfigProblem): string {
   return `${printable(problem.source)}: ${problem.message}`;
+}
+
+export type Source =
+  | { readonly kind: 'flag'; readonly name: string }
+  | { readonly kind: 'environment'; readonly name: string }
+  /** `path` is as the user wrote it; `line` counts from 1. */
+  | { readonly kind: 'file'; readonly path: string; readonly line: number }
+  | { readonly kind: 'default' };
+
+/** The source in words, printable and on one line: `flag --mesh`, `environment MUSTER_MESH`, `file muster.yaml:3`, `default`. */
+export function describeSource(source: Source): string {
+  switch (source.kind) {
+    case 'flag':
+    case 'environment':
+      return `${source.kind} ${source.name}`;
+    case 'file':
+      return `file ${printable(source.path)}:${source.line}`;
+    case 'default':
+      return 'default';
+  }
+}
+
+/** The source of a problem with the value of `key`, as the user wrote it. */
+export function problemSource(source: Source, key: string): string {
+  switch (source.kind) {
+    case 'flag':
+    case 'environment':
+      return source.name;
+    case 'file':
+      return `${source.path}:${source.line} ${key}`;
+    case 'default':
+      return `default of ${key}`;
+  }
 }

@@ -1,8 +1,8 @@
 import { Document, isScalar } from 'yaml';
 import { invariant } from '../base/invariant.ts';
 import type { EffectiveConfig } from './effective.ts';
+import { describeSource } from './problem.ts';
 import { SETTING_LIST, type SettingKey } from './settings.ts';
-import { describeSource } from './source.ts';
 import { typographyProblem } from './typography.ts';
 
 /**

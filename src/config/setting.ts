@@ -9,6 +9,9 @@ export interface Host {
   readonly terminal: boolean;
 }
 
+/** The programs that read the configuration file. */
+export type Server = 'agent' | 'authServer';
+
 /** The definition of a setting. The parser, the help, the documentation and `--print-config` are derived from it. */
 interface SettingSpec<Value> {
   readonly flag: `--${string}`;
@@ -21,13 +24,20 @@ interface SettingSpec<Value> {
    * The default as text, which is parsed and validated like a given value. Absent when there is no default, or when it depends on another
    * setting.
    */
-  readonly standard?: string | ((host: Host) => GivenText);
-  /** The default in words, for the help, where `standard` is not suitable. */
-  readonly standardWords?: string;
+  readonly defaultText?: string | ((host: Host) => GivenText);
+  /** The default in words, for the help, where `defaultText` is not suitable. */
+  readonly defaultWords?: string;
   /** What the setting is, with its unit, in one sentence. */
   readonly summary: string;
   /** Sensible values, and the effect of a higher one. */
   readonly advice?: string;
+  /** The servers that apply a change of the setting while they run. All others need a restart. */
+  readonly reloadable?: readonly Server[];
+  /**
+   * For a certificate or its key: the settings whose values it is issued for. A reload does not replace it while a change of one of them
+   * waits for a restart. A reload never adds or removes it.
+   */
+  readonly issuedFor?: readonly string[];
 }
 
 /** A setting with its key in the file: names joined by dots. */
@@ -57,6 +67,6 @@ export function isRepeatable(setting: Setting): boolean {
 }
 
 /** The default in words, for the help and the documentation. */
-export function describeDefault({ standard, standardWords }: Setting): string {
-  return standardWords ?? (typeof standard === 'string' && standard !== '' ? standard : 'none');
+export function describeDefault({ defaultText, defaultWords }: Setting): string {
+  return defaultWords ?? (typeof defaultText === 'string' && defaultText !== '' ? defaultText : 'none');
 }

@@ -3,7 +3,7 @@ import { formatSelector, type LabelSelector, selects } from '../../base/label-se
 import { parseLabelSelector } from '../../base/label-selector-parser.ts';
 import { withoutSecrets } from '../../base/secrets.ts';
 import { quote } from '../../base/text.ts';
-import { NODE_IDS } from '../../config/http-kinds.ts';
+import { NODE_IDS } from '../../config/kinds.ts';
 
 const SELECTOR_RULE =
   'must be a label selector such as env=prod or env in (dev,test); leave the key out to select all clusters';

@@ -1,8 +1,8 @@
 import { renderManifest } from '../../auth/operator/manifest.ts';
 import { prefixProblems } from '../../config/auth-conflicts.ts';
 import { AUTH_SETTING_LIST } from '../../config/auth-settings.ts';
+import { blankRolesProblems, emptyRolesProblems } from '../../config/earlier-releases.ts';
 import { type ConfigInput, readSettings } from '../../config/read.ts';
-import { blankRolesProblems, emptyRolesProblems } from '../../config/warnings.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { misconfigured, printWarnings } from '../../process/life-cycle.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';

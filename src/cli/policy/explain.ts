@@ -6,7 +6,7 @@ import type { Place } from '../../auth/policy/file-scope.ts';
 import { needsGrantableRoles } from '../../auth/policy/file-warnings.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { ExplainedError, quote, shortMessage } from '../../base/text.ts';
-import { LABELS } from '../../config/cluster-kinds.ts';
+import { LABELS } from '../../config/kinds.ts';
 import { BlockIndex } from '../../policy/block.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';

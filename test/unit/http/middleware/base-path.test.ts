@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { BASE_PATH } from '../../../../src/config/http-kinds.ts';
+import { BASE_PATH } from '../../../../src/config/kinds.ts';
 import { MEMBERS_PATH } from '../../../../src/fleet/paths.ts';
 import type { ShownMember } from '../../../../src/fleet/port.ts';
 import { member, NOON, setUp } from '../fixture.ts';

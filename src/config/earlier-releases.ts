@@ -1,7 +1,7 @@
 /** Slips in a configuration that ae4f214 accepted. A server still starts with them, and warns. */
 import type { Draft } from './draft.ts';
 import type { ConfigProblem } from './problem.ts';
-import { placeOf } from './source.ts';
+import { problemSource } from './problem.ts';
 
 const ROLES = 'auth.grantableRoles';
 
@@ -18,5 +18,5 @@ export function emptyRolesProblems(draft: Draft): ConfigProblem[] {
 export function blankRolesProblems(draft: Draft): ConfigProblem[] {
   const source = draft.source(ROLES)?.kind === 'default' ? draft.slips.blank.get(ROLES) : undefined;
   if (source === undefined) return [];
-  return [{ code: 'MUSTER_CONFIG_MISREAD', source: placeOf(source, ROLES), message: NO_ROLE_LISTED }];
+  return [{ code: 'MUSTER_CONFIG_MISREAD', source: problemSource(source, ROLES), message: NO_ROLE_LISTED }];
 }
