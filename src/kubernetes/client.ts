@@ -3,7 +3,7 @@ import type * as z from 'zod';
 import type { UnixMillis } from '../base/brands.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { shortMessage } from '../base/text.ts';
-import { JsonClient, type JsonProblem, type JsonRequest } from '../net/json-client.ts';
+import { JsonClient, type JsonRequest, type RequestError } from '../net/json-client.ts';
 import { type ClientCertificate, type Credentials, isSameCertificate, type KubernetesAccess } from './access.ts';
 
 interface KubernetesRequest extends Omit<JsonRequest, 'headers'> {
@@ -11,7 +11,7 @@ interface KubernetesRequest extends Omit<JsonRequest, 'headers'> {
   readonly type?: string;
 }
 
-export type KubernetesProblem = JsonProblem;
+export type KubernetesProblem = RequestError;
 
 type Answer<Value> = Result<Value, KubernetesProblem>;
 export type Answered<Value> = Promise<Answer<Value>>;
@@ -110,7 +110,7 @@ export class KubernetesClient {
       return ok(await this.#access.credentials(this.#ended));
     } catch (error) {
       const reason = shortMessage(error instanceof Error ? error.message : '');
-      return err({ message: `no credentials for ${this.#client.place}: ${reason}` });
+      return err({ message: `no credentials for ${this.#client.name}: ${reason}` });
     }
   }
 
@@ -132,6 +132,6 @@ export class KubernetesClient {
     const reason = isAnonymous
       ? 'it needs credentials, and got none'
       : 'the credentials were refused; they may have expired';
-    return err({ status: UNAUTHORIZED, message: `${this.#client.place} answers ${UNAUTHORIZED}: ${reason}` });
+    return err({ status: UNAUTHORIZED, message: `${this.#client.name} answers ${UNAUTHORIZED}: ${reason}` });
   }
 }

@@ -46,6 +46,22 @@ export function inTlsHandshake(error: Error, proxy: HttpProxy | undefined): Erro
   return Object.assign(error, { isInHandshake: true, through: proxy && proxyName(proxy) });
 }
 
+/** `other_authority`: the certificate is not from the client's own authority. `not_http`: the response is of another protocol. */
+export type ConnectionFailure = 'other_authority' | 'not_http';
+
+/** The code of the cause that {@link failureReason} describes; undefined if that has none. */
+export function connectionFailure(error: unknown, hasCa: boolean): ConnectionFailure | undefined {
+  const { code, through }: Readonly<Record<string, unknown>> = Object(causeOf(error));
+  if (String(code).startsWith('HPE_')) return 'not_http';
+  // A self-signed certificate has a reason of its own, unless a proxy may have made it.
+  const isOther = UNKNOWN_AUTHORITY.has(code) && (typeof through === 'string' || !REASONS.has(code));
+  return hasCa && isOther ? 'other_authority' : undefined;
+}
+
+function causeOf(error: unknown): unknown {
+  return error instanceof Error && error.cause !== undefined ? error.cause : error;
+}
+
 /**
  * Why a connection or a request has failed, from its error or the `cause` of that. Safe to print.
  *
@@ -53,7 +69,7 @@ export function inTlsHandshake(error: Error, proxy: HttpProxy | undefined): Erro
  * @param hasCa whether the client has its own certificate authority, in place of those of the system
  */
 export function failureReason(error: unknown, place: string, hasCa = false): string {
-  const cause: unknown = error instanceof Error && error.cause !== undefined ? error.cause : error;
+  const cause = causeOf(error);
   if (cause instanceof ProxyError) return cause.message;
   const { code, bytesRead, isInHandshake, through }: Readonly<Record<string, unknown>> = Object(cause);
   if (typeof through === 'string' && UNKNOWN_AUTHORITY.has(code)) {

@@ -4,8 +4,8 @@ import { invariant } from '../base/invariant.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { short, shortMessage } from '../base/text.ts';
 import { dialUrl, proxyOn, type Route, type TlsOptions, withinLimits } from './dial.ts';
-import { failureReason } from './failure-reason.ts';
-import { forwarderOf, type HttpRequest, sendRequest } from './http-client.ts';
+import { type ConnectionFailure, connectionFailure, failureReason } from './failure-reason.ts';
+import { forwarderOf, type HttpRequest, type HttpResponse, sendRequest } from './http-client.ts';
 import { type HttpProxy, ProxyError, parseProxyUrl, proxyFor } from './proxy.ts';
 import { ProxyRefusal } from './proxy-handshake.ts';
 import { ConnectionPool } from './raw-http.ts';
@@ -33,14 +33,30 @@ export interface JsonAnswer {
   readonly warning?: string;
 }
 
-export interface JsonProblem {
-  /** The HTTP status, also that of a gateway, but of no other proxy; undefined if there was no answer. */
-  readonly status?: number;
+/** Why a request has failed. Decide by `respondent`, `status`, `code` and `failure`: the texts are for people, and may be reworded. */
+export interface RequestError {
   /** One line, safe to print. */
   readonly message: string;
+  /** The cause alone, without the address and the status. Safe to print. */
+  readonly detail?: string | undefined;
+  /** Absent if there was no response. A `gateway` of the mesh has refused the tunnel, so the request has not reached the server. */
+  readonly respondent?: 'server' | 'gateway' | undefined;
+  /** The HTTP status of the respondent. */
+  readonly status?: number | undefined;
+  /** The respondent's code of the error, such as `BLOCKED` (docs/reference/http.md, "Errors"). */
+  readonly code?: string | undefined;
+  /** The `error` parameter of `WWW-Authenticate`, which tells apart some causes of `UNAUTHENTICATED`. */
+  readonly challengeError?: string | undefined;
+  /** What this client has found wrong with the connection or the response, if callers act on that. */
+  readonly failure?: ConnectionFailure | 'too_large' | 'not_json' | 'invalid_response' | undefined;
   /** The value of `Retry-After`. */
-  readonly retryAfter?: string;
+  readonly retryAfter?: string | undefined;
 }
+
+/** The outcome of a request. The promise never rejects. */
+export type Requested<Value> = Promise<Result<Value, RequestError>>;
+
+export type JsonProblem = RequestError;
 
 /**
  * With `target`, a gateway of the mesh and the name by which it knows the server; the proxy of the environment leads to it. Without, the
@@ -51,18 +67,34 @@ interface ProxyUrl {
   readonly target?: string;
 }
 
-interface JsonServer extends Pick<Route, 'tls' | 'socketPath' | 'isDirect'> {
+/** A response with an error. */
+export interface Refusal {
+  readonly status: number;
+  readonly statusText: string;
+  readonly code: string | undefined;
+  /** The message in the body, safe to print. */
+  readonly message: string | undefined;
+}
+
+export interface JsonServer extends Pick<Route, 'tls' | 'socketPath' | 'isDirect'> {
   /** A path in it is prepended to those of the requests. */
   readonly server: URL;
   /** Default: that of the environment, unless `isDirect` is set. */
   readonly proxy?: HttpProxy | ProxyUrl | undefined;
   /** Longer answers are refused. Default: 64 MiB. */
   readonly maxAnswerBytes?: number;
+  /** What messages call the server. Default: its origin. */
+  readonly name?: string | undefined;
+  /** Words the message for a response with an error. */
+  readonly describe?: (name: string, refusal: Refusal) => string;
 }
 
 /** Sends requests to an API over a few connections that it keeps open. */
 export class JsonClient {
+  /** What messages call the server. */
+  readonly name: string;
   readonly #server: URL;
+  readonly #describe: JsonServer['describe'];
   readonly #ended: AbortSignal;
   readonly #timeout: number;
   readonly #route: () => Route;
@@ -79,11 +111,13 @@ export class JsonClient {
    * @param timeout for a whole answer, in milliseconds
    */
   constructor(
-    { server, tls, proxy, socketPath, isDirect, maxAnswerBytes = MAX_ANSWER_BYTES }: JsonServer,
+    { server, tls, proxy, socketPath, isDirect, name, describe, maxAnswerBytes = MAX_ANSWER_BYTES }: JsonServer,
     ended: AbortSignal,
     timeout = TIMEOUT_MS,
   ) {
+    this.name = name ?? short(server.origin);
     this.#server = server;
+    this.#describe = describe;
     this.#hasCa = tls?.ca !== undefined;
     this.#maxAnswerBytes = maxAnswerBytes;
     this.#timeout = timeout;
@@ -111,9 +145,9 @@ export class JsonClient {
     this.#pool = this.#newPool();
   }
 
-  /** For messages. */
-  get place(): string {
-    return short(this.#server.origin);
+  /** How far the server's clock is ahead of this one, in milliseconds. It is 0 until a response has had a `Date`. */
+  get clockLead(): number {
+    return this.#clockOffset === undefined ? 0 : this.serverTime - Date.now();
   }
 
   /**
@@ -127,7 +161,7 @@ export class JsonClient {
   }
 
   /** Sends a request and parses the JSON answer. Never rejects. */
-  async send({ method, path, body: content, headers }: JsonRequest): Promise<Result<JsonAnswer, JsonProblem>> {
+  async send({ method, path, body: content, headers }: JsonRequest): Requested<JsonAnswer> {
     try {
       const url = new URL(this.#server.pathname.replace(/\/+$/, '') + path, this.#server);
       const request = { method, ...asJson(content, headers), maxBytes: this.#maxAnswerBytes, timeoutMs: this.#timeout };
@@ -141,21 +175,49 @@ export class JsonClient {
       );
       const date = Date.parse(response.headers.date ?? '');
       if (!Number.isNaN(date)) this.#clockOffset = date - performance.now();
-      if (response.body === undefined) throw new Error(`its answer has more than ${this.#maxAnswerBytes >> 20} MiB`);
-      const { status } = response;
-      const body = jsonIn(response.body);
-      const { warning } = response.headers;
-      if (status >= 200 && status < 300 && body !== undefined)
-        return ok({ status, body, ...(warning === undefined ? {} : { warning }) });
-      const message = `${this.place} answers ${status}: ${messageIn(body) ?? meaningOf(status)}`;
-      const retryAfter = response.headers['retry-after'];
-      return err({ status, message, ...(retryAfter === undefined ? {} : { retryAfter }) });
+      return this.#parse(response);
     } catch (error) {
-      const reason = failureReason(error, this.place, this.#hasCa);
-      const status = error instanceof ProxyRefusal && error.isFromGateway ? { status: error.status } : {};
-      return err({ ...status, message: `${this.place} can not be reached: ${reason}` });
+      return err(unreachable(error, this.#server, this.#hasCa, this.name));
     }
   }
+
+  #parse({ status, statusText, headers, body: content }: HttpResponse): Result<JsonAnswer, RequestError> {
+    if (content === undefined) {
+      const tooLarge = new Error(`its answer has more than ${this.#maxAnswerBytes >> 20} MiB`);
+      return err({ ...unreachable(tooLarge, this.#server, false, this.name), failure: 'too_large' });
+    }
+    const body = jsonIn(content);
+    const isSuccess = status >= 200 && status < 300;
+    const { warning } = headers;
+    if (isSuccess && body !== undefined) return ok({ status, body, ...(warning === undefined ? {} : { warning }) });
+    const said = errorIn(body);
+    const detail = said.message ?? meaningOf(status);
+    return err({
+      message:
+        this.#describe?.(this.name, { status, statusText, ...said }) ?? `${this.name} answers ${status}: ${detail}`,
+      detail,
+      respondent: 'server',
+      status,
+      code: said.code,
+      challengeError: /\berror="(\w+)"/.exec(headers['www-authenticate'] ?? '')?.[1],
+      failure: isSuccess ? 'not_json' : undefined,
+      retryAfter: headers['retry-after'],
+    });
+  }
+}
+
+/**
+ * Converts what the dialer or the HTTP client has thrown.
+ *
+ * @param hasCa whether the client has its own certificate authority
+ * @param name what the message calls the server
+ */
+export function unreachable(error: unknown, { origin }: URL, hasCa: boolean, name = short(origin)): RequestError {
+  const detail = failureReason(error, origin, hasCa);
+  const message = `${name} can not be reached: ${detail}`;
+  return error instanceof ProxyRefusal && error.isFromGateway
+    ? { message, detail, respondent: 'gateway', status: error.status, code: errorIn(jsonIn(error.body)).code }
+    : { message, detail, failure: connectionFailure(error, hasCa) };
 }
 
 function namedProxy({ url, target }: ProxyUrl, serverTls: Route['tls']): HttpProxy {
@@ -192,9 +254,11 @@ function meaningOf(status: number): string {
     : 'not the expected API';
 }
 
-/** The message in an error of Muster, or in a `Status` of Kubernetes. */
-function messageIn(body: unknown): string | undefined {
-  return typeof body === 'object' && body !== null && 'message' in body
-    ? shortMessage(String(body.message))
-    : undefined;
+/** Reads an error of Muster, or a `Status` of Kubernetes, whose code is only the HTTP status. */
+function errorIn(body: unknown): Pick<Refusal, 'code' | 'message'> {
+  const { message, code }: Readonly<Record<string, unknown>> = Object(body);
+  return {
+    message: message === undefined ? undefined : shortMessage(String(message)),
+    code: typeof code === 'string' ? code : undefined,
+  };
 }

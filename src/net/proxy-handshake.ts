@@ -11,11 +11,14 @@ import { type HttpProxy, ProxyError, proxyName } from './proxy.ts';
 export class ProxyRefusal extends ProxyError {
   readonly status: number;
   readonly isFromGateway: boolean;
+  /** The body of a gateway's response, which has the code of the error. */
+  readonly body: Buffer | undefined;
 
   constructor(
     proxy: HttpProxy,
     server: HostPort,
     { statusCode = 0, statusMessage = '' }: Pick<IncomingMessage, 'statusCode' | 'statusMessage'>,
+    body?: Buffer,
   ) {
     const status = short(`${statusCode} ${statusMessage}`.trimEnd());
     const refusal = `the proxy ${proxyName(proxy)} answers ${status} for ${formatHostPort(server)}`;
@@ -24,6 +27,7 @@ export class ProxyRefusal extends ProxyError {
     );
     this.status = statusCode;
     this.isFromGateway = proxy.target !== undefined;
+    this.body = body;
   }
 }
 
@@ -86,7 +90,11 @@ export async function connectHandshake(
   }
   const [, status, statusMessage = ''] = /^HTTP\/1\.\d (\d{3}) ?(.*)/.exec(head) ?? [];
   if (status === undefined) throw new Error(NOT_HTTP);
-  if (!status.startsWith('2')) throw new ProxyRefusal(proxy, server, { statusCode: Number(status), statusMessage });
+  if (status.startsWith('2')) return;
+  // An error of Muster has a few hundred bytes. A body whose length has more than four digits is not read.
+  const length = proxy.target && /^content-length: *([1-9]\d{0,3})\r?$/im.exec(head)?.[1];
+  const body = length ? await receive(socket, Number(length), signal).catch(() => undefined) : undefined;
+  throw new ProxyRefusal(proxy, server, { statusCode: Number(status), statusMessage }, body);
 }
 
 const SOCKS = { version: 5, noCredentials: 0, password: 2, connect: 1, ipv4: 1, name: 3, ipv6: 4 } as const;

@@ -1,10 +1,10 @@
 import { createPrivateKey } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
-import { PolicyServer } from '../../src/cli/policy/server.ts';
 import { FEED_PATH } from '../../src/policy/feed.ts';
 import { directiveJson } from '../../src/policy/json.ts';
 import { signDirective, type UnsignedDirective } from '../../src/policy/signature.ts';
+import { PolicyServer } from '../../src/remote/auth-server/policy-server.ts';
 import { publicKeyOf } from '../../src/security/user-key.ts';
 import { eventually } from '../helpers/eventually.ts';
 import type { GuideMesh } from './guide-mesh.ts';

@@ -1,16 +1,14 @@
 /** Reaches the auth servers of all clusters, through tunnels of the way in. */
 import pLimit from 'p-limit';
-import * as z from 'zod';
 import { err, type Result } from '../../base/result.ts';
 import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
 import { proxyTo } from '../../login/routes/tunnel.ts';
 import { isRevoked } from '../../policy/revocation.ts';
+import { PolicyServer } from '../../remote/auth-server/policy-server.ts';
 import { type Member, signsUsersIn } from './member.ts';
-import { PolicyServer } from './server.ts';
 import type { WayIn } from './way-in.ts';
 
 const AT_ONCE = 32;
-const TICKET = z.object({ ticket: z.string().max(8_192).optional() });
 
 /**
  * Asks the way in and each member with an auth server, except those that have left or are revoked.
@@ -26,9 +24,8 @@ export async function askAll<Value>(
   const others = way.members
     .filter(({ id }) => !isRevoked(way.directives, id))
     .filter((member) => member.id !== way.id && member.left !== true && signsUsersIn(member));
-  const issued =
-    place && others.length > 0 ? await way.server.send({ method: 'POST', path: '/ticket' }, TICKET) : undefined;
-  const ticket = issued?.ok === true ? issued.value.ticket : undefined;
+  const issued = place && others.length > 0 ? await way.server.ticket() : undefined;
+  const ticket = issued?.ok === true ? issued.value : undefined;
   const askMember = async (member: Member): Promise<Result<Value, string>> => {
     const { id, outbound, peerState } = member;
     const url = authUrlOf(member);

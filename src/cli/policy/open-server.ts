@@ -8,15 +8,15 @@ import { authoritiesOfFile, isAuthServerOf, originOf } from '../../login/trust/t
 import { formatHostPort, parseHostPort } from '../../net/address.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
-import { askWho } from '../../remote/auth-server/auth-api.ts';
+import { fetchSignInInfo } from '../../remote/auth-server/auth-api.ts';
+import { NOT_OBEYED, PolicyServer } from '../../remote/auth-server/policy-server.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import { warn } from '../../terminal/complain.ts';
 import type { ClusterList, InvitedCluster } from '../invite/cluster-list.ts';
 import { CA_CERTIFICATE, CLUSTER_LIST } from '../invite/folder.ts';
-import { MEMBERLIST, type Member } from './member.ts';
+import type { Member } from './member.ts';
 import { byCause, namesOf } from './names.ts';
-import { NOT_OBEYED, PolicyServer } from './server.ts';
 import { verified } from './verified.ts';
 
 /** How long the search goes on for a server that reaches more of the mesh. */
@@ -149,8 +149,8 @@ async function namedServer(named: string, list: ClusterList, ca: string, ended: 
       `--server must be an id in ${CLUSTER_LIST}, an https:// URL or HOST:PORT, got ${quote(named)}`,
     );
   }
-  const info = await askWho(url, { ca }, ended);
-  if (!info.ok) throw new ExplainedError(`--server: ${info.error.replace('a login needs', 'it needs')}`);
+  const info = await fetchSignInInfo(url, { ca }, ended, 'it');
+  if (!info.ok) throw new ExplainedError(`--server: ${info.error.message}`);
   if (isAuthServerOf(list.mesh, info.value)) return { id: info.value.cluster, url };
   throw new ExplainedError(`--server: ${url} has no certificate of an auth server of the mesh ${list.mesh}`);
 }
@@ -187,7 +187,7 @@ async function open(
     return err('it has sent directives whose signature is invalid');
   }
   if (isRevoked(directives, id)) return err('it is revoked');
-  const members = await server.send({ method: 'GET', path: '/memberlist' }, MEMBERLIST);
+  const members = await server.members();
   if (!members.ok) return err(members.error.message);
   return ok({ server, mesh, id: expected.id ?? short(id), keys, directives, members: members.value });
 }

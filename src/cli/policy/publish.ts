@@ -1,8 +1,7 @@
 /** Signs directives, sends them, and reports who has them. */
 
 import { ExplainedError, errorMessage, quote } from '../../base/text.ts';
-import { DIRECTIVE_RESULTS, portionsOf } from '../../policy/api.ts';
-import { directiveJson } from '../../policy/json.ts';
+import { portionsOf } from '../../policy/api.ts';
 import { retirementNotice } from '../../policy/retirement.ts';
 import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
 import { ExitCode } from '../../process/exit-code.ts';
@@ -157,8 +156,7 @@ function concurrent({ kind, name }: Slot): string {
 
 /** @throws {ExplainedError} */
 export async function send(way: WayIn, directives: readonly Directive[]): Promise<void> {
-  const body = { directives: directives.map(directiveJson) };
-  const sent = await way.server.send({ method: 'POST', path: '/directives', body }, DIRECTIVE_RESULTS);
+  const sent = await way.server.sendDirectives(directives);
   if (!sent.ok) {
     throw new ExplainedError(`${way.id} has not confirmed it: ${sent.error.message}. Run this command again`);
   }

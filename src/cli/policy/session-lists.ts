@@ -1,8 +1,8 @@
 /** Asks the auth servers of a mesh for their sessions, with the policy key or with the login of an auditor. */
 import pLimit from 'p-limit';
-import * as z from 'zod';
-import { SESSION_LIST } from '../../auth/sessions/listing.ts';
-import { err, ok, type Result } from '../../base/result.ts';
+import type * as z from 'zod';
+import type { SESSION_LIST } from '../../auth/sessions/listing.ts';
+import { err, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
 import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
 import { isForAllClusters } from '../../login/credentials/user.ts';
@@ -10,21 +10,18 @@ import type { Profile } from '../../login/profile/profile.ts';
 import { firstServing } from '../../login/routes/first-serving.ts';
 import { knownGateways } from '../../login/routes/gateways.ts';
 import { type Gateway, placeOf } from '../../login/sign-in.ts';
-import type { JsonProblem } from '../../net/json-client.ts';
+import type { RequestError } from '../../net/json-client.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import { AuthApi } from '../../remote/auth-server/auth-api.ts';
-import { contact, isUnreached } from '../../remote/auth-server/contact.ts';
+import { contact } from '../../remote/auth-server/contact.ts';
+import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
 import { askAll } from './ask-all.ts';
-import { MEMBERLIST, type Member, signsUsersIn } from './member.ts';
-import type { PolicyServer } from './server.ts';
+import { type Member, signsUsersIn } from './member.ts';
 import type { WayIn } from './way-in.ts';
 
 const AT_ONCE = 16;
-const REQUEST = { method: 'GET', path: '/sessions' } as const;
-const TICKET = z.object({ ticket: z.string().optional() });
-
-/** Without its address, so that clusters with the same cause share a line. */
-const REFUSAL = /^.*? answers (\d+): (.*)$/s;
+const UNAUTHENTICATED = 401;
+const NOT_FOUND = 404;
 
 /** The sessions of a cluster, whose strings are untrusted, or why they are not known, safe to print. */
 type Listed = Result<z.infer<typeof SESSION_LIST>, string>;
@@ -36,7 +33,7 @@ export type SessionLists = ReadonlyMap<string, Listed>;
 export type ClusterFilter = (id: string, labels: Readonly<Record<string, string>> | undefined) => boolean;
 
 export async function sessionsAt(server: PolicyServer): Promise<Listed> {
-  const listed = await server.send(REQUEST, SESSION_LIST);
+  const listed = await server.sessions();
   return listed.ok ? listed : err(causeOf(listed.error));
 }
 
@@ -70,11 +67,10 @@ export async function listWithLogin(
     const place = placeOf({ id, url, labels: state.labels }, { ...gateway, login: signedIn?.login });
     if (outbound && id !== gateway.id && place.proxy === undefined) return err(`${gateway.id} opens no tunnel to it`);
     const { server, before } = await contact(place, user, outbound, ended);
-    const response = isUnreached(before) ? before : await server.send(REQUEST);
-    if (!response.ok)
-      return err(causeOf(response.error) + (response.error.status === 401 ? ' Run "muster login".' : ''));
-    const listed = SESSION_LIST.safeParse(response.value.body);
-    return listed.success ? ok(listed.data) : err('its list of sessions is invalid');
+    const listed = !before.ok && before.error.respondent !== 'server' ? before : await server.sessions();
+    if (listed.ok) return listed;
+    if (listed.error.failure === 'invalid_response') return err('its list of sessions is invalid');
+    return err(causeOf(listed.error) + (listed.error.status === UNAUTHENTICATED ? ' Run "muster login".' : ''));
   };
   const wanted = members.filter(
     (member) => (member.id === gateway.id || signsUsersIn(member)) && isWanted(member.id, member.state.labels),
@@ -92,12 +88,13 @@ async function findGateway(profile: Profile, ended: AbortSignal) {
   const open = async ({ id, url }: { readonly id: string; readonly url: string }, signal: AbortSignal) => {
     const place: Gateway = { id, url, mesh, ca, revoked, login: signedIn.get(id)?.login };
     const server = new AuthApi(place, signedIn.get(id)?.user ?? user, signal);
-    const listed = await server.send({ method: 'GET', path: '/memberlist' });
-    if (!listed.ok) problems.set(id, listed.error.message);
-    const members = MEMBERLIST.safeParse(listed.ok && listed.value.body).data;
-    if (members === undefined) return undefined;
-    const issued = await server.send({ method: 'POST', path: '/ticket' });
-    return { gateway: { ...place, ticket: TICKET.safeParse(issued.ok && issued.value.body).data?.ticket }, members };
+    const members = await server.members();
+    if (!members.ok) {
+      problems.set(id, members.error.message);
+      return undefined;
+    }
+    const issued = await server.ticket();
+    return { gateway: { ...place, ticket: issued.ok ? issued.value : undefined }, members: members.value };
   };
   const found = await firstServing(candidates, open, ended);
   if (found !== undefined) return found;
@@ -105,7 +102,8 @@ async function findGateway(profile: Profile, ended: AbortSignal) {
   throw new ExplainedError(`no auth server of your login lists the clusters: ${problem}`);
 }
 
-function causeOf({ message }: JsonProblem): string {
-  const [, status, said] = REFUSAL.exec(message) ?? [];
-  return status === '404' ? 'it runs an earlier release, which lists no sessions' : (said ?? message);
+/** A server's refusal comes without its address, so that clusters with the same cause share a line. */
+function causeOf({ respondent, status, message, detail = message }: RequestError): string {
+  if (respondent !== 'server') return message;
+  return status === NOT_FOUND ? 'it runs an earlier release, which lists no sessions' : detail;
 }

@@ -4,7 +4,6 @@ import { publicKeyOf } from '../../security/user-key.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { pause } from '../../terminal/poll.ts';
 import { type ClusterCoverage, coverageOf } from './coverage.ts';
-import { MEMBERLIST } from './member.ts';
 import { verified } from './verified.ts';
 import type { WayIn } from './way-in.ts';
 
@@ -39,7 +38,7 @@ export async function watch(
   const expected = { checksums, key: publicKeyOf(way.key), invited: way.invited.map(({ id }) => id) };
   let directives = first;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
-    const members = await way.server.send({ method: 'GET', path: '/memberlist' }, MEMBERLIST);
+    const members = await way.server.members();
     const left = deadline - performance.now();
     if (members.ok) {
       const own = members.value.find(({ id }) => id === way.id)?.state.policy?.held;

@@ -6,6 +6,7 @@ import { HttpError } from './errors.ts';
 const REFUSALS: Readonly<Record<PolicyProofProblem, string>> = {
   missing: 'This needs a proof by a policy key, as "muster policy status" sends it.',
   invalid: 'The proof by the policy key is not for this request, cluster and mesh.',
+  // The commands of ae4f214 look for "policy.keys" in this sentence.
   untrusted: 'The key is not in policy.keys of this cluster.',
   clock: 'The proof by the policy key is too old or too new: compare the clocks.',
 };
@@ -30,5 +31,6 @@ export async function policyKeyOf(request: FastifyRequest, server: string, trust
   const { headers, method, url: path } = request;
   const key = await verifyPolicyProof(headers, { server, method, path }, trust, Date.now());
   if (key.ok) return key.value;
-  throw new HttpError('UNAUTHENTICATED', REFUSALS[key.error], { 'www-authenticate': 'MusterPolicy realm="muster"' });
+  const challenge = `MusterPolicy realm="muster", error="${key.error}"`;
+  throw new HttpError('UNAUTHENTICATED', REFUSALS[key.error], { 'www-authenticate': challenge });
 }

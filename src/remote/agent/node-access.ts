@@ -60,6 +60,11 @@ export function nodeAccess(
   return ok({ url: url.value, ...(token ? { token } : {}) });
 }
 
+/** The `Authorization` header, if there is a token. */
+export function bearerHeader({ token }: NodeAccess): Record<string, string> {
+  return token === undefined ? {} : { authorization: `Bearer ${token}` };
+}
+
 function parseUrl(text: string): Result<URL, string> {
   const full = /^[^/?#]+:\d+\/?$/.test(text) ? `http://${text}` : text;
   const url = URL.canParse(full) ? new URL(full) : undefined;

@@ -1,0 +1,187 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import * as z from 'zod';
+import { API, AUTH_SERVER, OWN_SESSION } from '../../auth/paths.ts';
+import { SESSION_LIST } from '../../auth/sessions/listing.ts';
+import { nodeId } from '../../base/brands.ts';
+import { AUTH_IDENTITY, nodeIdentity } from '../../base/node-identity.ts';
+import { err, ok } from '../../base/result.ts';
+import { short } from '../../base/text.ts';
+import type {
+  JsonAnswer,
+  JsonClient,
+  JsonRequest,
+  JsonServer,
+  RequestError,
+  Requested,
+} from '../../net/json-client.ts';
+import { DIRECTIVE_RESULTS } from '../../policy/api.ts';
+import { directiveJson } from '../../policy/json.ts';
+import { tlsTo } from '../../security/certificate.ts';
+import type { Directive } from '../../store/directive.ts';
+import { RECEIVED_MEMBER } from '../agent/shapes.ts';
+import {
+  ENDED_SESSIONS,
+  EXEC_CREDENTIAL,
+  type ExecCredential,
+  HELD,
+  NEW_SESSION,
+  SESSION,
+  SIGN_IN_INFO,
+  TICKET,
+} from './responses.ts';
+
+const OK = 200;
+
+/** For each tunnel a gateway asks its agent, which by default serves it 200 requests at once and 100 a second. */
+const TUNNEL_BURST = 120;
+const TUNNEL_INTERVAL_MS = 12.5;
+
+/** The monotonic time from which the last tunnel may open. */
+let lastTurn = Number.NEGATIVE_INFINITY;
+
+/**
+ * The routes of an auth server. The subclasses add the credentials: `AuthApi` those of a user, and `PolicyServer` the proof by a policy
+ * key. No method rejects.
+ */
+export abstract class AuthServerClient {
+  protected readonly client: JsonClient;
+
+  protected constructor(client: JsonClient) {
+    this.client = client;
+  }
+
+  /** @param request with the whole path */
+  protected abstract sendWithCredentials(request: JsonRequest): Requested<JsonAnswer>;
+
+  /** How far the server's clock is ahead of this one, in milliseconds. It is 0 until a response has had a `Date`. */
+  get clockLead(): number {
+    return this.client.clockLead;
+  }
+
+  async signInInfo() {
+    return this.#request({ method: 'GET', path: '/sign-in' }, SIGN_IN_INFO);
+  }
+
+  async members() {
+    return this.#request({ method: 'GET', path: '/memberlist' }, z.array(RECEIVED_MEMBER));
+  }
+
+  /** Gets a ticket for tunnels to the auth servers of other clusters; undefined if the server gives none. */
+  async ticket(): Requested<string | undefined> {
+    const response = await this.send({ method: 'POST', path: '/ticket' });
+    return response.ok ? ok(TICKET.safeParse(response.value.body).data?.ticket) : response;
+  }
+
+  async session() {
+    return this.#request({ method: 'GET', path: '/login' }, SESSION);
+  }
+
+  /** @param access the roles and the time that the user asks for */
+  async beginSession(access: object) {
+    return this.#request({ method: 'POST', path: '/login', body: access }, NEW_SESSION);
+  }
+
+  /**
+   * Gets a token for the API server; undefined while the account of the session is not ready.
+   *
+   * @param isOwn whether the login has a session of its own, and not the shared one of the user
+   */
+  async credential(isOwn: boolean): Requested<ExecCredential | undefined> {
+    const path = isOwn ? OWN_SESSION.credential : '/credential';
+    const response = await this.send({ method: 'POST', path });
+    if (!response.ok) return response;
+    return response.value.status === OK ? checked(path, response.value, EXEC_CREDENTIAL) : ok(undefined);
+  }
+
+  /**
+   * Ends the session of this login, the shared session of the user, or all sessions of the user.
+   *
+   * @returns how many have ended; undefined from an auth server of deddb0c, which has only the shared session
+   */
+  async endSessions(which: 'own' | 'shared' | 'all'): Requested<number | undefined> {
+    const path = which === 'own' ? OWN_SESSION.end : '/logout';
+    const response = await this.send({ method: 'POST', path, ...(which === 'all' && { body: { all: true } }) });
+    return response.ok ? ok(ENDED_SESSIONS.safeParse(response.value.body).data?.ended) : response;
+  }
+
+  /** Lists the sessions of all users. */
+  async sessions() {
+    return this.#request({ method: 'GET', path: '/sessions' }, SESSION_LIST);
+  }
+
+  async directives() {
+    return this.#request({ method: 'GET', path: '/directives' }, HELD);
+  }
+
+  async sendDirectives(directives: readonly Directive[]) {
+    const body = { directives: directives.map(directiveJson) };
+    return this.#request({ method: 'POST', path: '/directives', body }, DIRECTIVE_RESULTS);
+  }
+
+  /** Gets a path of the agent's API, which the auth server forwards. */
+  async readFromAgent(path: string): Requested<JsonAnswer> {
+    return this.sendWithCredentials({ method: 'GET', path });
+  }
+
+  /** @param request with the path below that of the API */
+  async send(request: JsonRequest): Requested<JsonAnswer> {
+    return this.sendWithCredentials({ ...request, path: API + request.path });
+  }
+
+  async #request<Value>(request: JsonRequest, shape: z.ZodType<Value>): Requested<Value> {
+    const response = await this.send(request);
+    return response.ok ? checked(request.path, response.value, shape) : response;
+  }
+}
+
+function checked<Value>(path: string, { body }: JsonAnswer, shape: z.ZodType<Value>): Awaited<Requested<Value>> {
+  const parsed = shape.safeParse(body);
+  if (parsed.success) return ok(parsed.data);
+  const where = short(parsed.error.issues[0]?.path.join('.') ?? '');
+  const message = `its response to ${path} is invalid${where === '' ? '' : ` at ${where}`}`;
+  return err({ message, respondent: 'server', failure: 'invalid_response' });
+}
+
+/** Whether an auth server or a gateway has refused a user whom an administrator has blocked. */
+export function isBlocked({ code }: RequestError): boolean {
+  return code === 'BLOCKED';
+}
+
+/** An auth server, and the proof that it is the one of its cluster. */
+export interface AuthServerAddress {
+  readonly url: string;
+  readonly mesh: string;
+  readonly id: string;
+  /** In PEM; absent for an auth server on loopback without a certificate. */
+  readonly ca?: string | undefined;
+  /** The gateway that leads to it, with the ticket. Absent if this machine reaches it directly. */
+  readonly proxy?: string | undefined;
+}
+
+/** The identity in the certificate of a cluster's auth server. */
+export function identityOf(mesh: string, id: string): string {
+  return nodeIdentity(AUTH_IDENTITY, mesh, nodeId(id));
+}
+
+/**
+ * The route to an auth server. Whatever the address, the certificate must be that of the cluster's auth server.
+ *
+ * @param whyRevoked gives the cause if a certificate with this validity is refused
+ */
+export function routeToAuthServer(
+  { url, mesh, id, ca, proxy }: AuthServerAddress,
+  whyRevoked: (validity: { readonly from: number }) => string | undefined,
+): JsonServer {
+  return {
+    server: new URL(url),
+    tls: ca === undefined ? {} : tlsTo(identityOf(mesh, id), ca, whyRevoked),
+    proxy: proxy === undefined ? undefined : { url: proxy, target: AUTH_SERVER },
+  };
+}
+
+/** Waits until this process may open the next tunnel, so that a command that asks all clusters stays below a gateway's rate limit. */
+export async function tunnelTurn(ended: AbortSignal): Promise<void> {
+  const now = performance.now();
+  lastTurn = Math.max(lastTurn + TUNNEL_INTERVAL_MS, now - TUNNEL_BURST * TUNNEL_INTERVAL_MS);
+  if (lastTurn > now) await delay(lastTurn - now, undefined, { signal: ended }).catch(() => undefined);
+}

@@ -1,0 +1,103 @@
+/** What the commands accept from an auth server of any release. All strings in it are untrusted. */
+import type { PeerCertificate } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import { MAX_POLICY_KEYS } from '../../base/metadata.ts';
+import { ok } from '../../base/result.ts';
+import { HELD_DIRECTIVES } from '../../policy/api.ts';
+import { parsePublicKey } from '../../security/user-key.ts';
+import { MAX_DIRECTIVES } from '../../store/directive.ts';
+
+const NAME = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$/;
+const MAX_SPARE_PORTS = 16;
+/** The most characters of the certificates that verify an API server. */
+const MAX_AUTHORITY = 65_536;
+
+export const REPORTED_REVOCATION = z.object({
+  id: z.string().regex(NAME),
+  from: z.number().optional(),
+  version: z.number(),
+});
+
+/** What an auth server says of itself. */
+export const SIGN_IN_INFO = z.object({
+  mesh: z.string().regex(NAME),
+  cluster: z.string().regex(NAME),
+  /** Where it may have the certificate of the mesh, the most likely one first. */
+  urls: z.array(z.string()).optional(),
+  certificateAuthority: z.string().optional(),
+  /** Absent if it obeys no policy key. */
+  revoked: z.array(REPORTED_REVOCATION).optional().catch(undefined),
+  sources: z.array(
+    z.union([
+      // `readProvider` checks the rest, when a sign-in needs it.
+      z.looseObject({ type: z.literal('oidc'), issuer: z.url(), clientId: z.string() }),
+      z.object({ type: z.literal('key') }),
+      z.object({ type: z.literal('tailscale') }),
+      z.object({ type: z.string() }).transform(() => ({ type: 'other' }) as const),
+    ]),
+  ),
+});
+
+export interface SignInInfo extends z.infer<typeof SIGN_IN_INFO> {
+  /** That of the server, if a given CA has verified it. */
+  readonly certificate?: PeerCertificate | undefined;
+}
+
+const RIGHTS = z.object({ role: z.string().optional(), namespaces: z.array(z.string()).optional() });
+const GRANT = RIGHTS.extend({ until: z.string(), isElevated: z.boolean().optional() });
+
+/** The session of a user. An auth server of deddb0c has only one grant, in `role`, `namespaces` and `until`. */
+export const SESSION = RIGHTS.extend({
+  username: z.string(),
+  until: z.string(),
+  /** Whether the account of the session exists. */
+  ready: z.boolean().optional(),
+  /** The grants in force. */
+  grants: z.array(GRANT).optional(),
+  /** What the cluster refuses: a grant or, without a role, the impersonation. */
+  refused: z.array(RIGHTS.extend({ message: z.string() })).optional(),
+  reason: z.string().optional(),
+  impersonation: z.object({ user: z.string(), groups: z.array(z.string()) }).optional(),
+});
+
+export type Session = z.infer<typeof SESSION>;
+
+const ENDPOINT = z.object({ url: z.string(), certificateAuthority: z.string().max(MAX_AUTHORITY).optional() });
+
+export const NEW_SESSION = SESSION.extend({
+  /** An auth server of deddb0c gives only the URL and the authority. */
+  apiServer: ENDPOINT.extend({
+    tlsServerName: z.string().optional(),
+    isPublic: z.boolean().optional(),
+    tunnel: ENDPOINT.extend({
+      sparePorts: z.array(z.int().min(1).max(65_535)).max(MAX_SPARE_PORTS).optional(),
+    }).optional(),
+    isTunnelOnly: z.boolean().optional(),
+  }),
+  ticket: z.string().optional(),
+  /** An auth server of deddb0c has only shared sessions. */
+  shared: z.boolean().default(true),
+});
+
+export type NewSession = z.infer<typeof NEW_SESSION>;
+
+export const EXEC_CREDENTIAL = z.object({
+  apiVersion: z.literal('client.authentication.k8s.io/v1'),
+  kind: z.literal('ExecCredential'),
+  status: z.object({ token: z.string(), expirationTimestamp: z.string() }),
+});
+
+export type ExecCredential = z.infer<typeof EXEC_CREDENTIAL>;
+
+export const TICKET = z.object({ ticket: z.string().max(8_192).optional() });
+
+export const ENDED_SESSIONS = z.object({ ended: z.number() });
+
+export const HELD = HELD_DIRECTIVES.extend({
+  keys: z.array(z.string().refine((key) => isDeepStrictEqual(parsePublicKey(key), ok(key)))).max(MAX_POLICY_KEYS),
+  directives: HELD_DIRECTIVES.shape.directives.max(MAX_DIRECTIVES),
+});
+
+/** The keys and directives that a server says it holds. Nothing of it is verified. */
+export type Held = z.infer<typeof HELD>;
