@@ -15,6 +15,22 @@ export function printable(text: string): string {
   return text.replaceAll(UNPRINTABLE, escapeOf);
 }
 
+/**
+ * Escapes unsafe characters in JSON text, so that it can be printed on a terminal and still has the same meaning. Line breaks between
+ * tokens are kept.
+ */
+export function escapedJson(json: string): string {
+  return json.replaceAll(UNPRINTABLE, (character) => (character === '\n' ? character : jsonEscapeOf(character)));
+}
+
+/** Escapes a character for JSON, one escape per UTF-16 code unit. */
+function jsonEscapeOf(character: string): string {
+  return Array.from(
+    { length: character.length },
+    (_, at) => `\\u${character.charCodeAt(at).toString(16).padStart(4, '0')}`,
+  ).join('');
+}
+
 /** The first character that a reader cannot see, or cannot tell from a space, as `U+200B`; undefined if there is none. */
 export function invisibleCharacterIn(text: string): string | undefined {
   const [found] = INVISIBLE.exec(text) ?? [];

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:f
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { getAsset } from 'node:sea';
-import { answerFromFile } from '../login/profile/credential-file.ts';
 import { compileProgram, runProgram } from './compile-program.ts';
+import { printFromFile } from './login/print-credential.ts';
 
 const { digest, files } = JSON.parse(getAsset('index', 'utf8')) as { digest: string; files: readonly string[] };
 const caches = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
@@ -15,7 +15,7 @@ const program = join(folder, 'dist/src/cli/program.cjs');
 if (!existsSync(folder)) unpack();
 // `muster demo` starts its agents with the path of the program as the first argument, as Node.js expects it.
 if (process.argv[2] === join(folder, 'dist/src/cli/main.js')) process.argv.splice(1, 1);
-if (!answerFromFile(process.argv, process.env)) runProgram(compileProgram(program), program);
+if (!printFromFile(process)) runProgram(compileProgram(program), program);
 
 /** Another process may do the same at this time. */
 function unpack(): void {

@@ -2,9 +2,9 @@
 // The entry point of `muster` in a build, where it is `main.js`. The bundled program is in the same folder.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { answerFromFile } from '../login/profile/credential-file.ts';
 import { wantsStack } from '../terminal/unexpected.ts';
 import { compileProgram, runProgram } from './compile-program.ts';
+import { printFromFile } from './login/print-credential.ts';
 
 const PROGRAM = join(import.meta.dirname, 'program.cjs');
 
@@ -12,6 +12,6 @@ if (wantsStack(process.argv, process.env)) {
   // For stack traces with source positions. Node.js reads source maps only for modules that it loads itself.
   process.setSourceMapsEnabled(true);
   createRequire(import.meta.url)(PROGRAM);
-} else if (!answerFromFile(process.argv, process.env)) {
+} else if (!printFromFile(process)) {
   runProgram(compileProgram(PROGRAM), PROGRAM);
 }

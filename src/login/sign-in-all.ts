@@ -1,10 +1,11 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import pLimit from 'p-limit';
-import { Progress, warnOfLogin } from '../cli/login/progress.ts';
+import { printable } from '../base/text.ts';
 import { isThere } from '../remote/auth-server/contact.ts';
 import { type FoundCluster, leftOut } from './clusters.ts';
 import type { User } from './credentials/user.ts';
+import type { Invocation } from './invocation.ts';
 import { type Gateway, type LeftOut, placeOf, type SignedIn, signIn } from './sign-in.ts';
 import type { Wish } from './wish.ts';
 
@@ -12,6 +13,8 @@ import type { Wish } from './wish.ts';
 const AT_ONCE = 64;
 /** The least time that an auth server gets to answer, if the record of its cluster does not announce it. */
 const UNANNOUNCED_MS = 1_000;
+/** The most clusters that the progress names. */
+const MAX_NAMES = 5;
 
 export interface Outcomes {
   /** By id. */
@@ -25,16 +28,19 @@ export async function signInToAll(
   gateway: Gateway,
   user: User,
   wish: Wish,
-  ended: AbortSignal,
+  invocation: Invocation,
 ): Promise<Outcomes> {
+  const { ended, warn, showProgress } = invocation;
   const limit = pLimit(AT_ONCE);
   const announced = clusters.filter(({ isUnannounced }) => isUnannounced !== true);
   const unannounced = clusters.filter(({ isUnannounced }) => isUnannounced === true);
-  const progress = new Progress(announced.map(({ id }) => id));
+  const waiting = new Set(announced.map(({ id }) => id));
+  const count = waiting.size;
+  showProgress(progressLine(count, waiting));
   const signInTo = async (cluster: FoundCluster): Promise<SignedIn | LeftOut> => {
-    const outcome = await signIn(cluster, gateway, user, wish, ended);
-    progress.done(cluster.id);
-    if (outcome.kind === 'unreached' || outcome.kind === 'failed') warnOfLogin(leftOut(outcome.id, outcome.why));
+    const outcome = await signIn(cluster, gateway, user, wish, invocation);
+    if (waiting.delete(cluster.id)) showProgress(progressLine(count, waiting));
+    if (outcome.kind === 'unreached' || outcome.kind === 'failed') warn(leftOut(outcome.id, outcome.why));
     return outcome;
   };
   const enough = new AbortController();
@@ -55,8 +61,14 @@ export async function signInToAll(
       leftOut: outcomes.filter((each) => each.kind !== 'signed_in').toSorted(byId),
     };
   } finally {
-    progress.end();
+    showProgress('');
   }
+}
+
+function progressLine(count: number, waiting: ReadonlySet<string>): string {
+  const { size } = waiting;
+  const names = size > 0 && size <= MAX_NAMES ? `, waiting for ${printable([...waiting].join(', '))}` : '';
+  return count < 2 ? '' : `Signing in: ${count - size} of ${count} clusters${names}`;
 }
 
 function byId(one: { readonly id: string }, other: { readonly id: string }): number {

@@ -3,15 +3,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { OWN_SESSION } from '../auth/paths.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { short, shortMessage } from '../base/text.ts';
-import { entryFieldsOf, SESSION } from '../cli/login/session-table.ts';
 import type { Entry } from '../kubernetes/kubeconfig/document.ts';
 import type { JsonProblem } from '../net/json-client.ts';
 import { AuthApi, type AuthServerPlace, SIGN_IN_INFO } from '../remote/auth-server/auth-api.ts';
 import { contact, isUnreached } from '../remote/auth-server/contact.ts';
+import { grantsOf, SESSION, type Session } from '../remote/auth-server/session.ts';
 import type { FoundCluster } from './clusters.ts';
-import { keyProblem } from './credentials/authenticate.ts';
-import type { User } from './credentials/user.ts';
+import { credentialsOf, type User } from './credentials/user.ts';
+import type { Invocation } from './invocation.ts';
 import { Profiles, type SignedInCluster } from './profile/profile.ts';
 import { API_SERVER, routeTo } from './routes/api-route.ts';
 import { readEntry } from './routes/stored-routes.ts';
@@ -41,12 +40,12 @@ const BEGUN = SESSION.extend({
   shared: z.boolean().default(true),
 });
 
-type Session = z.infer<typeof BEGUN>;
+type BegunSession = z.infer<typeof BEGUN>;
 
 export interface SignedIn {
   readonly kind: 'signed_in';
   readonly cluster: SignedInCluster;
-  readonly session: Session;
+  readonly session: BegunSession;
   readonly entry: Entry;
   /** False for a shared session that another machine may have begun. */
   readonly isNew: boolean;
@@ -83,8 +82,9 @@ export async function signIn(
   gateway: Gateway,
   user: User,
   wish: Wish,
-  cancelled: AbortSignal,
+  invocation: Invocation,
 ): Promise<SignedIn | LeftOut> {
+  const cancelled = invocation.ended;
   const ended = AbortSignal.any([cancelled, AbortSignal.timeout(CLUSTER_MS)]);
   const { id, url, labels, outbound = false, hasPlaceholder = false } = found;
   const { mesh, ca, login } = gateway;
@@ -139,7 +139,13 @@ export async function signIn(
   return { kind: 'signed_in', cluster, session, isNew, entry: { ...entry.value, ...entryFieldsOf(session) } };
 }
 
-/** Undefined if the account is not ready. */
+/** What a session adds to its entries in a kubeconfig. */
+export function entryFieldsOf(session: Session): Pick<Entry, 'namespace' | 'impersonation'> {
+  const [namespace, other] = new Set(grantsOf(session).flatMap(({ namespaces = [] }) => namespaces));
+  return { namespace: other === undefined ? namespace : undefined, impersonation: session.impersonation };
+}
+
+/** Returns undefined if the account is not ready. */
 async function issuedToken(server: AuthApi, isShared: boolean): Promise<string | undefined> {
   const answer = await server.send({ method: 'POST', path: isShared ? '/credential' : OWN_SESSION.credential });
   return ISSUED.safeParse(answer.ok && answer.value.body).data?.status.token;
@@ -187,19 +193,11 @@ async function undo(place: AuthServerPlace, user: User, cancelled: AbortSignal):
 
 /** Says so if an auth server refuses a user because it does not have their provider, or accepts no keys. */
 async function sourceProblem(server: AuthApi, user: User): Promise<string | undefined> {
-  if (user.type !== 'oidc' && user.type !== 'key') return undefined;
+  const credentials = credentialsOf(user);
+  if (credentials.whyNotAccepted === undefined) return undefined;
   const answer = await server.send({ method: 'GET', path: '/sign-in' });
   const info = SIGN_IN_INFO.safeParse(answer.ok && answer.value.body);
-  if (!info.success) return undefined;
-  if (user.type === 'key') return keyProblem(info.data);
-  const { decodeJwt } = await import('jose');
-  const { iss = '', aud = [] } = decodeJwt(user.idToken);
-  const provider = info.data.sources.find((source) => source.type === 'oidc');
-  const remedy = `ask its operator to set --auth-oidc-issuer and --auth-oidc-client-id as at the cluster where you log in`;
-  if (provider === undefined) return `it has no identity provider; ${remedy}`;
-  const { issuer, clientId } = provider;
-  if (issuer === iss && [aud].flat().includes(clientId)) return undefined;
-  return `it has another identity provider or client (${shortMessage(issuer)}, ${short(clientId)}); ${remedy}`;
+  return info.success ? credentials.whyNotAccepted(info.data) : undefined;
 }
 
 /**
@@ -207,7 +205,7 @@ async function sourceProblem(server: AuthApi, user: User): Promise<string | unde
  *
  * @returns the session as it is then, or why the cluster refuses it
  */
-async function awaitAccount(api: AuthApi, begun: Session): Promise<Result<Session, string>> {
+async function awaitAccount(api: AuthApi, begun: BegunSession): Promise<Result<BegunSession, string>> {
   for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
     const answer = await api.send({ method: 'GET', path: '/login' });
     if (!answer.ok) return err(answer.error.message);

@@ -9,8 +9,8 @@ const ROLE = /^[A-Za-z0-9](?:[A-Za-z0-9:._-]{0,250}[A-Za-z0-9])?$/;
 
 /** The flags of `muster login` that choose among the grants. */
 export interface WishFlags {
-  readonly role?: readonly string[];
-  readonly for?: string;
+  readonly role?: readonly string[] | undefined;
+  readonly for?: string | undefined;
   readonly reason?: string;
 }
 
@@ -90,4 +90,9 @@ export function unknownWish(
   ];
   if (flags.length === 0) return undefined;
   return `its auth server is of an earlier release, which does not take ${flags.join(' or ')}; have it upgraded, or log in without that`;
+}
+
+/** Only an elevation needs a reason. */
+export function isElevation({ reason }: Wish): boolean {
+  return reason !== undefined;
 }

@@ -1,5 +1,6 @@
 import { Document, isScalar, Scalar, visit } from 'yaml';
-import { escapedJson, isUnsafe } from './text.ts';
+import { escapedJson } from '../base/text.ts';
+import { isUnsafe } from './text.ts';
 
 /** Machine-readable formats, which contain the whole answer. */
 export type DocumentForm = 'json' | 'yaml';

@@ -11,14 +11,6 @@ export function visible(text: string): string {
   return text.replaceAll(UNSAFE, '\uFFFD');
 }
 
-/**
- * Escapes unsafe characters in JSON text, so that it can be printed on a terminal and still has the same meaning. Line breaks between
- * tokens are kept.
- */
-export function escapedJson(json: string): string {
-  return json.replaceAll(UNSAFE, (character) => (character === '\n' ? character : escaped(character)));
-}
-
 /** Whether a text contains characters that are not safe to print on a terminal. */
 export function isUnsafe(text: string): boolean {
   return text.search(UNSAFE) >= 0;
@@ -32,12 +24,4 @@ export function asLines(lines: readonly string[]): string {
 /** A number with its noun: `1 member`, `2 members`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
-/** Escapes a character for JSON, one escape per UTF-16 code unit. */
-function escaped(character: string): string {
-  return Array.from(
-    { length: character.length },
-    (_, at) => `\\u${character.charCodeAt(at).toString(16).padStart(4, '0')}`,
-  ).join('');
 }

@@ -2,13 +2,14 @@ import { readFile, rm } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { unixMillis } from '../../src/base/brands.ts';
-import { repeatLogin } from '../../src/cli/login/repeat.ts';
+import { repeatLogin } from '../../src/login/login.ts';
 import { Profiles } from '../../src/login/profile/profile.ts';
 import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { FakeCluster } from '../helpers/fake-cluster.ts';
 import { InvitedMesh, outputOf } from '../helpers/invited-mesh.ts';
+import { recordedInvocation } from '../helpers/invocation.ts';
 import { closedAddress } from '../helpers/ports.ts';
 import { runMuster } from '../helpers/program.ts';
 
@@ -96,10 +97,10 @@ it('muster login: an elevation, its repetition and a dead gateway leave the othe
 
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const warnings = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  await repeatLogin('acme', import.meta.filename, 'dev')
-    .catch((cause: unknown) => Promise.reject(new Error(warnings.mock.calls.map(([text]) => text).join(''), { cause })))
-    .finally(() => warnings.mockRestore());
+  const invocation = recordedInvocation();
+  await repeatLogin('acme', import.meta.filename, 'dev', invocation).catch((cause: unknown) =>
+    Promise.reject(new Error(invocation.shown.join('\n'), { cause })),
+  );
   expect(sessions().map((name, at) => name === elevated[at])).toEqual([true, false, false]);
   expect((await profiles.of('acme')).clusters.filter(({ elevatedUntil }) => elevatedUntil)).toMatchObject([
     { id: 'eu' },

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { LoginFlags } from '../login/login.ts';
+import type { LoginFlags } from '../../login/login.ts';
 import type { ProxyFlags } from '../proxy/run.ts';
 import { collect, ENTRY_FILE, lazily } from './options.ts';
 
@@ -54,12 +54,7 @@ Examples:
     .description('list the clusters that you are signed in to, with your roles')
     .option('--claims', 'print the claims that your identity provider has sent, as JSON')
     .addHelpText('after', '\nExamples:\n  muster whoami\n  muster whoami --claims')
-    .action(async ({ claims = false }: { readonly claims?: boolean }) => {
-      const run = claims
-        ? (await import('../login/claims.ts')).runClaims
-        : (await import('../login/sessions.ts')).runWhoami;
-      process.exitCode = await run();
-    });
+    .action(lazily(async () => (await import('../login/sessions.ts')).runWhoami));
   program
     .command('credential', { hidden: true })
     .description('print a token for a cluster; kubectl runs this')

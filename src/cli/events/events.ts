@@ -1,5 +1,5 @@
 import { err, ok, type Result } from '../../base/result.ts';
-import { printable, quote } from '../../base/text.ts';
+import { escapedJson, printable, quote } from '../../base/text.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { fetchEvents, type ReceivedEvent } from '../../remote/agent/agent-api.ts';
 import { type NodeAccess, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
@@ -9,7 +9,7 @@ import { failed, misused } from '../../terminal/complain.ts';
 import { allValid, parseOutput } from '../../terminal/flags.ts';
 import { endSignal, note, poll } from '../../terminal/poll.ts';
 import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
-import { asLines, escapedJson } from '../../terminal/text.ts';
+import { asLines } from '../../terminal/text.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
 import type { OutputFlags } from '../node-command.ts';
 import { EventTail, newest } from './tail.ts';

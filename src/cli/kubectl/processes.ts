@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { ExplainedError, errorMessage } from '../../base/text.ts';
 import { formatLimit } from '../../files/limits.ts';
-import type { KubectlPlace } from '../../login/proxy/for-kubectl.ts';
+import type { KubectlContext } from '../../login/proxy/for-kubectl.ts';
 import type { StandardOutput } from '../../terminal/standard-output.ts';
 
 /** Of standard input, and of the collected output of one kubectl. */
@@ -28,7 +28,7 @@ interface Streams {
 
 /** Runs kubectl for one cluster. Never rejects. */
 export async function runIn(
-  { kubeconfig, context, label }: KubectlPlace & { readonly label: string },
+  { kubeconfig, context, label }: KubectlContext & { readonly label: string },
   args: readonly string[],
   { input, output }: Streams,
 ): Promise<Outcome> {

@@ -1,5 +1,5 @@
 import pLimit from 'p-limit';
-import { printable, quote, short } from '../../base/text.ts';
+import { escapedJson, printable, quote, short } from '../../base/text.ts';
 import { type Profile, Profiles } from '../../login/profile/profile.ts';
 import { withUsableTunnels } from '../../login/proxy/for-kubectl.ts';
 import { ensureGateways } from '../../login/routes/failover.ts';
@@ -9,7 +9,6 @@ import { attempt, failed, misused, warn } from '../../terminal/complain.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { parseSelector } from '../../terminal/flags.ts';
 import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
-import { escapedJson } from '../../terminal/text.ts';
 import { analyse } from './arguments.ts';
 import { type Outcome, readAll, runIn } from './processes.ts';
 import { type Selected, selectClusters } from './selection.ts';
@@ -90,18 +89,18 @@ async function runInAll(
   const idsIn = (mesh: string) => clusters.filter((cluster) => cluster.mesh === mesh).map(({ id }) => id);
   await Promise.all(profiles.map(async (profile) => ensureGateways(profile, idsIn(profile.mesh), ended)));
   const files = new Profiles();
-  const places = clusters.map((cluster) => ({
+  const contexts = clusters.map((cluster) => ({
     ...cluster,
     cluster,
     kubeconfig: files.kubeconfigOf(cluster.mesh),
     context: cluster.id,
   }));
   const limit = pLimit(isEndless ? Number.POSITIVE_INFINITY : AT_ONCE);
-  const run = async (place: (typeof places)[number]) =>
-    [place.cluster, await runIn(place, args, { input, output })] as const;
-  const runAll = async (usable: readonly (typeof places)[number][]) => new Map(await limit.map(usable, run));
+  const run = async (each: (typeof contexts)[number]) =>
+    [each.cluster, await runIn(each, args, { input, output })] as const;
+  const runAll = async (usable: readonly (typeof contexts)[number][]) => new Map(await limit.map(usable, run));
   // kubectl takes the last --kubeconfig, and the person's file lacks the contexts of a temporary proxy.
-  return hasKubeconfig ? runAll(places) : withUsableTunnels(COMMAND, places, runAll);
+  return hasKubeconfig ? runAll(contexts) : withUsableTunnels((line) => warn(COMMAND, line), contexts, runAll);
 }
 
 /** Names the clusters that have failed, at the end, where a long output does not hide them. Returns whether there are any. */

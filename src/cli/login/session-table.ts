@@ -1,7 +1,7 @@
 import stringWidth from 'string-width';
-import * as z from 'zod';
 import { short, shortMessage } from '../../base/text.ts';
-import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
+import type { ShownSession } from '../../login/sessions.ts';
+import { grantsOf, type SessionGrant } from '../../remote/auth-server/session.ts';
 import type { StandardOutput } from '../../terminal/standard-output.ts';
 import { type Cell, renderTable } from '../../terminal/table.ts';
 
@@ -9,38 +9,6 @@ import { type Cell, renderTable } from '../../terminal/table.ts';
 const [LEAST_ROLE, LEAST_USER] = [24, 8];
 /** Between the columns of a table that is too wide. */
 const GAP = 2;
-
-const RIGHTS = z.object({ role: z.string().optional(), namespaces: z.array(z.string()).optional() });
-const GRANT = RIGHTS.extend({ until: z.string(), isElevated: z.boolean().optional() });
-
-/** A session as auth servers describe it. Those of an earlier release have only one grant, in `role`, `namespaces` and `until`. */
-export const SESSION = RIGHTS.extend({
-  username: z.string(),
-  until: z.string(),
-  /** Those in force. */
-  grants: z.array(GRANT).optional(),
-  /** What the cluster refuses: a grant or, without a role, the impersonation. */
-  refused: z.array(RIGHTS.extend({ message: z.string() })).optional(),
-  reason: z.string().optional(),
-  impersonation: z.object({ user: z.string(), groups: z.array(z.string()) }).optional(),
-});
-
-type Session = z.infer<typeof SESSION>;
-type Grant = z.infer<typeof GRANT>;
-
-/** A session of a person in a cluster. Its strings are untrusted. */
-interface ShownSession {
-  readonly cluster: { readonly id: string };
-  readonly session: Session;
-  /** The name of its context in the person's kubeconfig, if it has one. */
-  readonly context?: string | undefined;
-}
-
-/** What a session adds to its entries in a kubeconfig. */
-export function entryFieldsOf(session: Session): Pick<Entry, 'namespace' | 'impersonation'> {
-  const [namespace, other] = new Set(grantsOf(session).flatMap(({ namespaces = [] }) => namespaces));
-  return { namespace: other === undefined ? namespace : undefined, impersonation: session.impersonation };
-}
 
 /** A row for each grant, and below them what fits no column. The contexts have a column only if one is not named after its cluster. */
 export function sessionTable(sessions: readonly ShownSession[], output: StandardOutput): string {
@@ -56,7 +24,7 @@ export function sessionTable(sessions: readonly ShownSession[], output: Standard
     { title: 'UNTIL' },
     ...(hasContexts ? [{ title: 'CONTEXT' }] : []),
   ];
-  const rowsFor = (roleCells: (grant: Grant) => readonly string[]): Cell[][] =>
+  const rowsFor = (roleCells: (grant: SessionGrant) => readonly string[]): Cell[][] =>
     sessions.flatMap(({ cluster: { id }, session, context = '' }) =>
       grantsOf(session).flatMap((grant) => {
         const style = grant.isElevated ? 'warning' : undefined;
@@ -82,17 +50,13 @@ export function sessionTable(sessions: readonly ShownSession[], output: Standard
   return `${lines.join('\n')}\n`;
 }
 
-function grantsOf({ grants = [], role, namespaces, until }: Session): readonly Grant[] {
-  return grants.length > 0 ? grants : [{ role, namespaces, until }];
-}
-
-function describe({ role, namespaces, isElevated }: Omit<Grant, 'until'>): string {
-  const place = namespaces === undefined ? '' : ` in ${namespaces.join(', ')}`;
-  return `${role ?? '(none)'}${place}${isElevated ? ' (elevated)' : ''}`;
+function describe({ role, namespaces, isElevated }: Omit<SessionGrant, 'until'>): string {
+  const scope = namespaces === undefined ? '' : ` in ${namespaces.join(', ')}`;
+  return `${role ?? '(none)'}${scope}${isElevated ? ' (elevated)' : ''}`;
 }
 
 /** Spreads the namespaces of a grant over rows, so that its end stays on the screen. */
-function wrapped(grant: Grant, room: number): readonly string[] {
+function wrapped(grant: SessionGrant, room: number): readonly string[] {
   const rows: string[][] = [];
   for (const namespace of grant.namespaces ?? []) {
     const last = rows.at(-1);

@@ -1,9 +1,21 @@
 import { createInterface } from 'node:readline';
 import type { Invocation } from '../../login/invocation.ts';
-import { warn } from '../../terminal/complain.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { attempt, warn } from '../../terminal/complain.ts';
 import { confirm } from '../../terminal/confirm.ts';
 
 const CLEAR_LINE = '\r\u001B[K';
+
+/** Runs a command of the client, which fails by throwing. */
+export async function runOnTerminal(
+  command: string,
+  action: (invocation: Invocation) => Promise<void>,
+): Promise<ExitCode> {
+  return attempt(command, async (ended) => {
+    await action(onTerminal(command, ended));
+    return ExitCode.ok;
+  });
+}
 
 /**
  * Connects the client to standard error and standard input. Only a terminal gets the progress, and warnings appear above it.

@@ -6,7 +6,7 @@ import { gatewayOf } from '../../login/routes/tunnel.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { AuthApi } from '../../remote/auth-server/auth-api.ts';
-import { SESSION } from '../login/session-table.ts';
+import { SESSION } from '../../remote/auth-server/session.ts';
 
 /** For all clusters together. The memberlist matters most while some of them do not respond. */
 const WAIT_MS = 3_000;

@@ -4,15 +4,22 @@ import { tokenIn } from '../../files/token.ts';
 import type { SignInInfo } from '../../remote/auth-server/auth-api.ts';
 import { signAssertion } from '../../security/key-assertion.ts';
 import { createProofKey } from '../../security/request-proof.ts';
+import type { Invocation } from '../invocation.ts';
+import { lastKeyOf } from '../profile/last-key.ts';
+import type { Profile } from '../profile/profile.ts';
 import { signInWithBrowser } from './browser-sign-in.ts';
 import { readKeyFile } from './key-file.ts';
-import type { User } from './user.ts';
+import { keyProblem, providerSource, type User } from './user.ts';
+
+export { keyProblem };
 
 /** The flags of `muster login` that choose the credentials. */
 export interface CredentialFlags {
   readonly browser: boolean;
-  readonly key?: string;
+  readonly key?: string | undefined;
   readonly tokenFile?: string;
+  /** The static token of the login that is repeated. No flag sets it. */
+  readonly storedToken?: User | undefined;
 }
 
 /**
@@ -20,7 +27,9 @@ export interface CredentialFlags {
  *
  * @throws {Error}
  */
-export async function authenticate(info: SignInInfo, { key, tokenFile, browser }: CredentialFlags): Promise<User> {
+export async function authenticate(info: SignInInfo, flags: CredentialFlags, invocation: Invocation): Promise<User> {
+  const { key, tokenFile, storedToken, browser } = flags;
+  if (storedToken !== undefined) return storedToken;
   if (key !== undefined && tokenFile !== undefined) throw new ExplainedError('give either --key or --token-file');
   if (key !== undefined) return signInWithKey(info, key);
   if (tokenFile !== undefined) {
@@ -28,8 +37,8 @@ export async function authenticate(info: SignInInfo, { key, tokenFile, browser }
     if (!token.ok) throw new ExplainedError(`the token file ${tokenFile} is invalid: ${token.error}`);
     return { type: 'token', token: token.value };
   }
-  const provider = info.sources.find((source) => source.type === 'oidc');
-  if (provider !== undefined) return signInWithBrowser(provider, browser);
+  const provider = providerSource(info);
+  if (provider !== undefined) return signInWithBrowser(provider, browser, invocation);
   if (info.sources.some(({ type }) => type === 'tailscale')) return { type: 'tailscale' };
   throw new ExplainedError(
     keyProblem(info) === undefined
@@ -43,10 +52,21 @@ export function needsFile(info: SignInInfo): boolean {
   return keyProblem(info) === undefined && !info.sources.some(({ type }) => type === 'oidc' || type === 'tailscale');
 }
 
-/** Why an auth server accepts nobody's key; undefined if it accepts keys. */
-export function keyProblem({ sources }: Pick<SignInInfo, 'sources'>): string | undefined {
-  if (sources.some(({ type }) => type === 'key')) return undefined;
-  return 'its auth server accepts no keys; ask its operator to add your key to the policy or a users file, and to upgrade an earlier release first';
+/**
+ * The flags that get the same kind of credentials as a login had.
+ *
+ * @throws {Error} if its key is gone
+ */
+export function flagsToRepeat(profile: Profile): CredentialFlags {
+  const { user, request: { browser = true, key } = {} } = profile;
+  if (user.type === 'key' && lastKeyOf(profile) === undefined)
+    throw new ExplainedError('your key can not be read again');
+  return { browser, key, storedToken: user.type === 'token' ? user : undefined };
+}
+
+/** Whether a login with these flags sends a static token. */
+export function sendsToken({ tokenFile, storedToken }: CredentialFlags): boolean {
+  return tokenFile !== undefined || storedToken !== undefined;
 }
 
 async function signInWithKey(info: SignInInfo, path: string): Promise<User> {

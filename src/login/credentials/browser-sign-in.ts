@@ -1,11 +1,11 @@
 import { randomInt } from 'node:crypto';
 import { EventEmitter, on } from 'node:events';
 import type { ServerResponse } from 'node:http';
-import { createInterface } from 'node:readline';
 import { finished } from 'node:stream/promises';
 import { ExplainedError, errorMessage } from '../../base/text.ts';
 import { type CodeFlow, isWrongGuess } from '../../security/code-flow.ts';
 import { createProofKey } from '../../security/request-proof.ts';
+import type { Invocation } from '../invocation.ts';
 import { serveLoopback } from './loopback.ts';
 import { openBrowser } from './open-browser.ts';
 import { flowAt, type Provider, readProvider } from './provider.ts';
@@ -21,15 +21,15 @@ const BACK = 'Close this window and return to the terminal.';
  * Signs in at an OpenID Connect provider, with a redirect to this machine (RFC 8252). The id token contains the thumbprint of a new key,
  * without which it is worthless.
  *
- * @param said the provider, as an auth server describes it
+ * @param source the provider, as an auth server describes it
  * @param hasBrowser whether to open a browser; otherwise the person opens the address elsewhere and pastes the one of the last page
  * @throws {Error}
  */
-export async function signInWithBrowser(said: object, hasBrowser: boolean): Promise<User> {
-  const provider = readProvider(said);
+export async function signInWithBrowser(source: object, hasBrowser: boolean, invocation: Invocation): Promise<User> {
+  const provider = readProvider(source);
   const flow = await flowAt(provider);
   const { key, thumbprint } = await createProofKey();
-  const idToken = await (hasBrowser ? browsed : pasted)(provider, flow, thumbprint);
+  const idToken = await (hasBrowser ? browsed : pasted)(provider, flow, thumbprint, invocation);
   return { type: 'oidc', idToken, key };
 }
 
@@ -39,7 +39,7 @@ function redirectOf({ redirectHost, issuer }: Provider, port: number): string {
 }
 
 /** Opens the browser, waits for its return, and shows the outcome there too. Returns the id token. */
-async function browsed(provider: Provider, flow: CodeFlow, nonce: string): Promise<string> {
+async function browsed(provider: Provider, flow: CodeFlow, nonce: string, { inform }: Invocation): Promise<string> {
   const browser = new EventEmitter<{ request: [url: string, response: ServerResponse] }>();
   const overdue = AbortSignal.timeout(PATIENCE_MS);
   const server = await serveLoopback(provider.redirectHost, provider.redirectPorts, ({ url = '' }, response) => {
@@ -49,7 +49,7 @@ async function browsed(provider: Provider, flow: CodeFlow, nonce: string): Promi
   const redirect = redirectOf(provider, server.port);
   try {
     let { address, pending } = await flow.begin(redirect, { nonce });
-    process.stderr.write(`Sign in with your browser. If none opens, open this address:\n${address.href}\n`);
+    inform(`Sign in with your browser. If none opens, open this address:\n${address.href}`);
     openBrowser(address.href);
     for await (const [url, response] of requests) {
       const returned = new URL(URL.canParse(url, redirect) ? url : '/', redirect);
@@ -91,28 +91,26 @@ async function withLastPage(response: ServerResponse, tokens: ReturnType<CodeFlo
 }
 
 /** Nothing listens, because the browser is on another machine. Returns the id token. */
-async function pasted(provider: Provider, flow: CodeFlow, nonce: string): Promise<string> {
+async function pasted(
+  provider: Provider,
+  flow: CodeFlow,
+  nonce: string,
+  { inform, openPrompt }: Invocation,
+): Promise<string> {
   const redirect = redirectOf(provider, provider.redirectPorts[0] ?? randomInt(...DYNAMIC_PORTS));
-  const terminal = createInterface({ input: process.stdin, output: process.stderr, prompt: 'Address: ' });
-  const lines = terminal[Symbol.asyncIterator]();
-  let isClosed = false;
-  terminal.once('close', () => {
-    isClosed = true;
-  });
+  const prompt = openPrompt('Address: ');
   try {
     for (let mayGuess = true; ; mayGuess = false) {
       const { address, pending } = await flow.begin(redirect, { nonce, mayGuess });
-      process.stderr.write(`Open this address in a browser, and sign in there:\n${address.href}\n`);
-      process.stderr.write('The last page can not be displayed. Paste its address here.\n');
-      if (!isClosed) terminal.prompt();
-      const line = await lines.next();
-      if (line.done === true) throw new ExplainedError('no address was given');
-      const text = line.value.trim();
+      inform(`Open this address in a browser, and sign in there:\n${address.href}`);
+      inform('The last page can not be displayed. Paste its address here.');
+      const text = (await prompt.read())?.trim();
+      if (text === undefined) throw new ExplainedError('no address was given');
       if (!text.startsWith(redirect)) throw new ExplainedError(`the address must begin with ${redirect}`);
       if (!isWrongGuess(new URL(text), pending)) return (await flow.finish(new URL(text), pending)).idToken;
-      process.stderr.write('The provider refuses the scope groups, so sign in once more without it.\n');
+      inform('The provider refuses the scope groups, so sign in once more without it.');
     }
   } finally {
-    terminal.close();
+    prompt.close();
   }
 }

@@ -7,8 +7,8 @@ import {
   SCOPE_PATTERN,
 } from '../../base/oauth.ts';
 import { ExplainedError, short } from '../../base/text.ts';
-import { WEB_URL, WORD } from '../../config/http-kinds.ts';
 import type { Kind } from '../../config/kind.ts';
+import { WEB_URL, WORD } from '../../config/kinds.ts';
 import { CodeFlow } from '../../security/code-flow.ts';
 import { parseCertificates } from '../../security/credentials.ts';
 import { ProviderUnusable } from '../../security/provider-metadata.ts';

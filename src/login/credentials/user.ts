@@ -1,4 +1,7 @@
+import type { JWTPayload } from 'jose';
 import * as z from 'zod';
+import { short, shortMessage } from '../../base/text.ts';
+import type { SignInInfo } from '../../remote/auth-server/auth-api.ts';
 import { KEY_SCHEME } from '../../security/key-assertion.ts';
 import { createProof, type ProofKey, type ProvenRequest } from '../../security/request-proof.ts';
 
@@ -18,28 +21,105 @@ export const USER = z.discriminatedUnion('type', [
 
 export type User = z.infer<typeof USER>;
 
-/** Tells the users of a mesh apart. */
-export async function nameOf(user: User): Promise<string> {
-  if (user.type === 'tailscale') return user.type;
-  if (user.type === 'token') return user.token;
-  const { decodeJwt } = await import('jose');
-  if (user.type === 'key') return `key ${decodeJwt(user.assertion).iss}`;
-  const { iss, sub } = decodeJwt(user.idToken);
-  return `${iss}#${sub}`;
+/**
+ * What the client can do with the credentials of a login, whatever their type. It is the counterpart of the auth server's `IdentitySource`.
+ * Only this folder knows the types.
+ */
+interface UserCredentials {
+  /** Whether they may go to every auth server of the mesh. The one that gets a static token could use it at the others. */
+  readonly isForAllClusters: boolean;
+  /** Explains the response of an auth server for which the headers are too large. */
+  readonly tooLarge?: string;
+  /** The header fields that identify the user in one request. */
+  headers(request: Omit<ProvenRequest, 'token'>): Promise<Record<string, string>>;
+  /** Tells the users of a mesh apart. It may be a secret. */
+  userId(): Promise<string>;
+  /** What the identity provider says of the user. Absent if the login was not made at a provider. */
+  claims?(): Promise<JWTPayload>;
+  /** Why an auth server can not accept them; undefined if it can. Absent if its `SignInInfo` would not tell. */
+  whyNotAccepted?(info: Sources): Promise<string | undefined>;
 }
 
-/** Whether credentials may go to every auth server of the mesh. The one that gets a static token could use it at the others. */
+type Sources = Pick<SignInInfo, 'sources'>;
+
+export function credentialsOf(user: User): UserCredentials;
+export function credentialsOf(user: User, request: Omit<ProvenRequest, 'token'>): Promise<Record<string, string>>;
+export function credentialsOf(user: User, request?: Omit<ProvenRequest, 'token'>) {
+  if (request !== undefined) return credentialsOf(user).headers(request);
+  return credentialsByType(user);
+}
+
+function credentialsByType(user: User): UserCredentials {
+  switch (user.type) {
+    case 'tailscale':
+      return { isForAllClusters: true, headers: async () => ({}), userId: async () => user.type };
+    case 'token':
+      return {
+        isForAllClusters: false,
+        headers: async () => ({ authorization: `Bearer ${user.token}` }),
+        userId: async () => user.token,
+      };
+    case 'key':
+      return {
+        isForAllClusters: true,
+        headers: headersWithProof(KEY_SCHEME, user.assertion, user.key),
+        userId: async () => `key ${(await payloadOf(user.assertion)).iss}`,
+        whyNotAccepted: async (info) => keyProblem(info),
+      };
+    case 'oidc':
+      return providerCredentials(user.idToken, user.key);
+  }
+}
+
+function providerCredentials(idToken: string, key: ProofKey): UserCredentials {
+  const size = `your id token has ${Math.ceil(idToken.length / 1_024)} KiB`;
+  return {
+    isForAllClusters: true,
+    tooLarge: `${size}, which is too much for the auth server; have the provider send fewer groups, or upgrade an auth server that allows only 16 KiB`,
+    headers: headersWithProof('DPoP', idToken, key),
+    userId: async () => {
+      const { iss, sub } = await payloadOf(idToken);
+      return `${iss}#${sub}`;
+    },
+    claims: async () => payloadOf(idToken),
+    whyNotAccepted: async (info) => {
+      const { iss = '', aud = [] } = await payloadOf(idToken);
+      const provider = providerSource(info);
+      const remedy = `ask its operator to set --auth-oidc-issuer and --auth-oidc-client-id as at the cluster where you log in`;
+      if (provider === undefined) return `it has no identity provider; ${remedy}`;
+      const { issuer, clientId } = provider;
+      if (issuer === iss && [aud].flat().includes(clientId)) return undefined;
+      return `it has another identity provider or client (${shortMessage(issuer)}, ${short(clientId)}); ${remedy}`;
+    },
+  };
+}
+
+function headersWithProof(scheme: string, token: string, key: ProofKey): UserCredentials['headers'] {
+  return async (request) => ({
+    authorization: `${scheme} ${token}`,
+    dpop: await createProof(key, { ...request, token }, Date.now()),
+  });
+}
+
+async function payloadOf(jwt: string): Promise<JWTPayload> {
+  return (await import('jose')).decodeJwt(jwt);
+}
+
+export async function isSameUser(one: User | undefined, other: User): Promise<boolean> {
+  return one !== undefined && (await credentialsOf(one).userId()) === (await credentialsOf(other).userId());
+}
+
 export function isForAllClusters(user: User): boolean {
-  return user.type !== 'token';
+  return credentialsOf(user).isForAllClusters;
 }
 
-/** The header fields that identify a user in one request. */
-export async function credentialsOf(
-  user: User,
-  request: Omit<ProvenRequest, 'token'>,
-): Promise<Record<string, string>> {
-  if (user.type === 'tailscale') return {};
-  if (user.type === 'token') return { authorization: `Bearer ${user.token}` };
-  const [scheme, token] = user.type === 'key' ? [KEY_SCHEME, user.assertion] : ['DPoP', user.idToken];
-  return { authorization: `${scheme} ${token}`, dpop: await createProof(user.key, { ...request, token }, Date.now()) };
+/** The identity provider of an auth server, as that describes it. */
+export function providerSource({ sources }: Sources) {
+  return sources.find((source) => source.type === 'oidc');
+}
+
+/** Why an auth server accepts nobody's key; undefined if it accepts keys. */
+export function keyProblem({ sources }: Sources): string | undefined {
+  if (sources.some(({ type }) => type === 'key')) return undefined;
+  return 'its auth server accepts no keys; ask its operator to add your key to the policy or a users file, and to upgrade an earlier release first';
 }

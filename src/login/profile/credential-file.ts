@@ -97,42 +97,29 @@ function textOf(file: string): string {
   return text.ok ? text.value : '';
 }
 
-/**
- * Answers kubectl from the file, unless it uses a tunnel.
- *
- * @returns false if a gateway or the auth server has to be asked
- */
-export function answerFromFile(argv: readonly string[], env: Environment): boolean {
-  const [command, flag, mesh, cluster, ...rest] = argv.slice(2);
-  const isCredential = command === CREDENTIAL_COMMAND[0] && flag === CREDENTIAL_COMMAND[1] && rest.length === 0;
-  if (!isCredential || mesh === undefined || cluster === undefined) return false;
-  const file = credentialFile(profileFolder(env), mesh, cluster);
+/** The stored credential, if kubectl can use it at once. Otherwise a gateway or the auth server has to be asked. */
+export function readyCredential(file: string, cluster: string, env: Environment): Stored | undefined {
   const stored = storedCredential(file);
-  if (stored?.notes === undefined) return false;
+  if (stored?.notes === undefined) return undefined;
   const caller = callerOf(env, cluster);
   const tunnel = caller.tunnel === undefined ? stored.notes.tunnel : caller.tunnel;
-  if (tunnel || lastRefusal(file, caller) !== undefined || isRepeated(file)) return false;
-  printCredential(file, cluster, stored);
-  return true;
+  return tunnel || lastRefusal(file, caller) !== undefined || isRepeated(file) ? undefined : stored;
 }
 
-/** Gives kubectl a credential, and warns if its session ends soon. */
-export function printCredential(file: string, cluster: string, { text, notes }: Stored): void {
-  process.stdout.write(text);
+/** Says that the session of a credential ends soon. Each warning is returned only once. */
+export function takeExpiryWarning(file: string, cluster: string, { notes }: Stored): string | undefined {
   const until = notes?.until ?? Number.POSITIVE_INFINITY;
   const minutes = Math.ceil((until - Date.now()) / MINUTE_MS);
   const stage = WARNING_MINUTES.findLast((most) => minutes <= most);
-  if (stage === undefined || minutes < 1) return;
+  if (stage === undefined || minutes < 1) return undefined;
   try {
     // One file for all clusters of a login, whose sessions mostly end together. No encoded id has an at sign.
     writeFileSync(join(dirname(file), `@warned-${Math.floor(until / MINUTE_MS)}-${stage}`), '', PRIVATE_AND_NEW);
   } catch {
-    return;
+    return undefined;
   }
   const rest = minutes === 1 ? 'a minute' : `${minutes} minutes`;
-  process.stderr.write(
-    `muster credential: your session at ${printable(cluster)} ends within ${rest}; run "muster login"\n`,
-  );
+  return `your session at ${printable(cluster)} ends within ${rest}; run "muster login"`;
 }
 
 /**

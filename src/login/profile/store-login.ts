@@ -1,17 +1,14 @@
 /** Stores a login beside the sessions of earlier ones, writes its contexts, and ends the sessions that it replaces. */
 import { ExplainedError, printable, shortMessage } from '../../base/text.ts';
-import { endSessions } from '../../cli/login/sessions.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
-import { warn } from '../../terminal/complain.ts';
-import { nameOf, type User } from '../credentials/user.ts';
+import { isSameUser, type User } from '../credentials/user.ts';
+import type { Invocation } from '../invocation.ts';
+import { endSessions } from '../sessions.ts';
 import type { Outcomes } from '../sign-in-all.ts';
-import type { Wish } from '../wish.ts';
+import { isElevation, type Wish } from '../wish.ts';
 import { type LoginContext, writeContexts } from './contexts.ts';
 import { type Profile, Profiles, type SignedInCluster } from './profile.ts';
-
-const COMMAND = 'muster login';
-const NOT_ENDED = `${COMMAND}: a former session is not ended`;
 
 interface Answers extends Outcomes {
   readonly wish: Wish;
@@ -33,13 +30,13 @@ interface NewLogin extends Answers {
  * @returns the person's contexts, by the id of their cluster
  * @throws {Error} after it has ended the new sessions. The former ones go on.
  */
-export async function storeLogin(login: NewLogin): Promise<ReadonlyMap<string, LoginContext>> {
+export async function storeLogin(login: NewLogin, { warn }: Invocation): Promise<ReadonlyMap<string, LoginContext>> {
   const { profile, entries, kubeconfig, command } = login;
   const { mesh } = profile;
   const profiles = new Profiles();
   // Of several logins at once, each replaces the one that was stored before it.
   const store = async (former: Profile | undefined) => {
-    const isSame = former !== undefined && (await nameOf(former.user)) === (await nameOf(profile.user));
+    const isSame = await isSameUser(former?.user, profile.user);
     const signedInAt = Math.max(profile.signedInAt, (former?.signedInAt ?? 0) + 1);
     const restore = await profiles.backUp(mesh);
     try {
@@ -51,16 +48,17 @@ export async function storeLogin(login: NewLogin): Promise<ReadonlyMap<string, L
       if (!written.ok) throw new ExplainedError(written.error);
       return { former, isSame, contexts: written.value };
     } catch (error) {
-      await restore().catch((other: unknown) => warn(COMMAND, shortMessage(String(other))));
+      await restore().catch((other: unknown) => warn(shortMessage(String(other))));
       throw error;
     }
   };
   const { former, isSame, contexts } = await profiles.whileLocked(mesh, store).catch(async (error: unknown) => {
     const fresh = login.signedIn.filter(({ isNew }) => isNew).map(({ cluster }) => cluster);
-    await endSessions(COMMAND, { ...profile, clusters: fresh });
+    await endSessions({ ...profile, clusters: fresh }, warn);
     throw error;
   });
-  if (former !== undefined) await endReplaced(login, former, isSame);
+  if (former !== undefined)
+    await endReplaced(login, former, isSame, (line) => warn(`a former session is not ended: ${line}`));
   return contexts;
 }
 
@@ -68,7 +66,7 @@ export async function storeLogin(login: NewLogin): Promise<ReadonlyMap<string, L
 export async function storeRefusals(mesh: string, user: User, answers: Answers): Promise<void> {
   const profiles = new Profiles();
   await profiles.whileLocked(mesh, async (present) => {
-    if (present === undefined || (await nameOf(present.user)) !== (await nameOf(user))) return;
+    if (present === undefined || !(await isSameUser(present.user, user))) return;
     await profiles.update({ ...present, refusedBy: refusedBy(answers, present, present.clusters) });
   });
 }
@@ -105,19 +103,24 @@ function credentialsIn({ request }: Profile): Pick<NonNullable<Profile['request'
   return { browser: request?.browser ?? true, key: request?.key };
 }
 
-async function endReplaced({ profile, leftOut }: NewLogin, former: Profile, isSame: boolean): Promise<void> {
+async function endReplaced(
+  { profile, leftOut }: NewLogin,
+  former: Profile,
+  isSame: boolean,
+  warn: Invocation['warn'],
+): Promise<void> {
   const renewed = new Set(profile.clusters.map(({ id }) => id));
   // A shared session may be in use on another machine, or be the one that was just extended.
   const replaced = former.clusters.filter(({ id, login }) => !isSame || (login !== undefined && renewed.has(id)));
   // To ask these again would cost a second timeout.
   const unreached = new Set(leftOut.filter(({ kind }) => kind === 'unreached').map(({ id }) => id));
-  for (const { id } of replaced) if (unreached.has(id)) warn(NOT_ENDED, `${printable(id)}: it was not reached`);
+  for (const { id } of replaced) if (unreached.has(id)) warn(`${printable(id)}: it was not reached`);
   // The former gateway may be down. Only with a CA does the server at a new address prove that it is the same.
   const reached = profile.ca === undefined || former.ca === undefined ? [] : profile.clusters;
   const clusters = replaced.filter(({ id }) => !unreached.has(id)).map((cluster) => withRoute(cluster, reached));
   // The mesh may have a new CA. The same user has just signed in to these clusters with it.
   const ca = isSame && reached.length > 0 ? profile.ca : former.ca;
-  await endSessions(NOT_ENDED, { ...former, ca, clusters });
+  await endSessions({ ...former, ca, clusters }, warn);
 }
 
 /** The session of a login accepts only the key of that login. */
@@ -129,9 +132,4 @@ function withUser(cluster: SignedInCluster, user: User): SignedInCluster {
 function withRoute(cluster: SignedInCluster, reached: readonly SignedInCluster[]): SignedInCluster {
   const { url, proxy } = reached.find(({ id }) => id === cluster.id) ?? cluster;
   return { ...cluster, url, proxy };
-}
-
-/** Only an elevation needs a reason. */
-export function isElevation({ reason }: Wish): boolean {
-  return reason !== undefined;
 }

@@ -12,6 +12,7 @@ import { type Profile, Profiles } from '../../../src/login/profile/profile.ts';
 import { signIn } from '../../../src/login/sign-in.ts';
 import { authoritiesOfFile, findServer } from '../../../src/login/trust/trust.ts';
 import { makeCa, makeCertificate, makeNodeCertificate, selfSigned } from '../../helpers/certificates.ts';
+import { recordedInvocation } from '../../helpers/invocation.ts';
 import { HANG_MS } from '../../helpers/patience.ts';
 import { listed } from '../cli/fixture.ts';
 
@@ -96,7 +97,13 @@ it('muster login gives up a cluster whose answers take more than 30 s in all', a
   const ended = new AbortController();
   onTestFinished(() => ended.abort());
   const place = { url, mesh: 'acme', id: 'eu' };
-  const outcome = await signIn({ id: 'eu', url, labels: {} }, place, { type: 'tailscale' }, wish, ended.signal);
+  const outcome = await signIn(
+    { id: 'eu', url, labels: {} },
+    place,
+    { type: 'tailscale' },
+    wish,
+    recordedInvocation({ ended: ended.signal }),
+  );
   expect(outcome).toMatchObject({ kind: 'unreached', why: expect.stringContaining('too late') });
 });
 

@@ -29,6 +29,7 @@ import type { ListedMember } from '../../../src/remote/agent/agent-api.ts';
 import { AuthApi } from '../../../src/remote/auth-server/auth-api.ts';
 import { outboundAddress } from '../../../src/store/outbound-address.ts';
 import { issueAuthCertificates, listen } from '../../helpers/auth-servers.ts';
+import { recordedInvocation } from '../../helpers/invocation.ts';
 import { afterLogin, documentOf } from '../../helpers/kubeconfig-document.ts';
 import { closedAddress } from '../../helpers/ports.ts';
 import { useProxyVariables } from '../../helpers/proxy-variables.ts';
@@ -83,7 +84,8 @@ async function startGateway(
   onTestFinished(() => ended.abort());
   const { clusters, gateway: found } = await findClusters(place, USER, { selector: [] }, undefined, ended.signal);
   const signInToFirst = async (changes = {}, user: User = USER) =>
-    clusters[0] && signIn(clusters[0], { ...found, ...changes }, user, WISH, ended.signal);
+    clusters[0] &&
+    signIn(clusters[0], { ...found, ...changes }, user, WISH, recordedInvocation({ ended: ended.signal }));
   const problemOfFirst = async (changes = {}, user: User = USER) => {
     const outcome = await signInToFirst(changes, user);
     return outcome?.kind === 'signed_in' ? undefined : outcome?.why;

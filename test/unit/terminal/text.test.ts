@@ -1,9 +1,10 @@
 import stringWidth from 'string-width';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { escapedJson } from '../../../src/base/text.ts';
 import { stringifyYaml } from '../../../src/terminal/document.ts';
 import { truncated } from '../../../src/terminal/table.ts';
-import { escapedJson, visible } from '../../../src/terminal/text.ts';
+import { visible } from '../../../src/terminal/text.ts';
 import { FORBIDDEN, HOSTILE } from '../cli/fixture.ts';
 
 describe('untrusted text on a terminal', () => {

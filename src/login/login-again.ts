@@ -1,14 +1,12 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { err, ok, type Result } from '../../base/result.ts';
-import { errorMessage } from '../../base/text.ts';
-import { whileLocked } from '../../files/lock.ts';
-import { credentialFolder, profileFolder } from '../../login/profile/credential-file.ts';
-import { type Profile, Profiles } from '../../login/profile/profile.ts';
-import { warn } from '../../terminal/complain.ts';
-import { ENTRY_FILE } from '../commands/options.ts';
+import { err, ok, type Result } from '../base/result.ts';
+import { errorMessage } from '../base/text.ts';
+import { whileLocked } from '../files/lock.ts';
+import type { Invocation } from './invocation.ts';
+import { credentialFolder, profileFolder } from './profile/credential-file.ts';
+import { type Profile, Profiles } from './profile/profile.ts';
 
-const COMMAND = 'muster credential';
 /** A person has five minutes at the provider. */
 const WAIT_MS = 6 * 60_000;
 const INTERRUPTED = 'the login was interrupted';
@@ -17,10 +15,13 @@ const INTERRUPTED = 'the login was interrupted';
  * Repeats the last login. Of the commands that find its session ended at the same time, one logs in, and the others get its result.
  *
  * @param profile with the session that has ended
- * @param cluster the id of the cluster of that session
  * @returns why there is no new login, safe to print
  */
-export async function loginAgain({ mesh, signedInAt }: Profile, cluster: string): Promise<Result<undefined, string>> {
+export async function loginAgain(
+  { mesh, signedInAt }: Profile,
+  repeatLogin: () => Promise<void>,
+  { warn }: Invocation,
+): Promise<Result<undefined, string>> {
   const folder = profileFolder(process.env);
   const failure = join(credentialFolder(folder, mesh), '@login-failed');
   let hasLock = false;
@@ -30,7 +31,7 @@ export async function loginAgain({ mesh, signedInAt }: Profile, cluster: string)
     const failedAt = (await stat(failure).catch(() => undefined))?.mtimeMs ?? 0;
     if (failedAt > performance.timeOrigin && failedAt <= Date.now() + 1_000)
       return err('the login of another command has failed');
-    const result = await untilInterrupted(mesh, cluster);
+    const result = await untilInterrupted(repeatLogin);
     if (!result.ok) await writeFile(failure, 'failed', { mode: 0o600 }).catch(() => undefined);
     return result;
   };
@@ -38,7 +39,7 @@ export async function loginAgain({ mesh, signedInAt }: Profile, cluster: string)
   const lock = join(folder, `${mesh}.login`);
   let result = await whileLocked(lock, once, 0);
   if (!hasLock) {
-    warn(COMMAND, 'waiting for the login of another command');
+    warn('waiting for the login of another command');
     result = await whileLocked(lock, once, WAIT_MS);
   }
   // The login may still wait for the browser.
@@ -47,12 +48,11 @@ export async function loginAgain({ mesh, signedInAt }: Profile, cluster: string)
 }
 
 /** After Ctrl-C the lock must not stay: the next command would wait for it. */
-async function untilInterrupted(mesh: string, cluster: string): Promise<Result<undefined, string>> {
-  const { repeatLogin } = await import('./repeat.ts');
+async function untilInterrupted(repeatLogin: () => Promise<void>): Promise<Result<undefined, string>> {
   return new Promise((resolve) => {
     const interrupt = (): void => resolve(err(INTERRUPTED));
     process.once('SIGINT', interrupt);
-    void repeatLogin(mesh, ENTRY_FILE, cluster)
+    void repeatLogin()
       .then(
         () => resolve(ok(undefined)),
         (error: unknown) => resolve(err(errorMessage(error))),

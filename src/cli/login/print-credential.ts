@@ -1,0 +1,27 @@
+// This module is loaded without the rest of the program, like the one that it imports.
+import {
+  CREDENTIAL_COMMAND,
+  credentialFile,
+  profileFolder,
+  readyCredential,
+  type Stored,
+  takeExpiryWarning,
+} from '../../login/profile/credential-file.ts';
+
+/** Runs `muster credential` if the file has a credential that is ready. Returns false if the whole program is needed. */
+export function printFromFile({ argv, env }: NodeJS.Process): boolean {
+  const [command, flag, mesh, cluster, ...rest] = argv.slice(2);
+  const isCredential = command === CREDENTIAL_COMMAND[0] && flag === CREDENTIAL_COMMAND[1] && rest.length === 0;
+  if (!isCredential || mesh === undefined || cluster === undefined) return false;
+  const file = credentialFile(profileFolder(env), mesh, cluster);
+  const stored = readyCredential(file, cluster, env);
+  if (stored !== undefined) printCredential(file, cluster, stored);
+  return stored !== undefined;
+}
+
+/** Gives kubectl a credential, and warns if its session ends soon. */
+export function printCredential(file: string, cluster: string, stored: Stored): void {
+  process.stdout.write(stored.text);
+  const warning = takeExpiryWarning(file, cluster, stored);
+  if (warning !== undefined) process.stderr.write(`muster credential: ${warning}\n`);
+}

@@ -1,0 +1,213 @@
+import { isDeepStrictEqual } from 'node:util';
+import { BLOCKED_MESSAGE } from '../auth/paths.ts';
+import { ExplainedError, printable } from '../base/text.ts';
+import { requestToken } from './credentials/token.ts';
+import type { Invocation } from './invocation.ts';
+import { loginAgain } from './login-again.ts';
+import { type Caller, callerOf } from './profile/caller.ts';
+import {
+  credentialFile,
+  isRepeated,
+  lastRefusal,
+  profileFolder,
+  rememberRefusal,
+  type Stored,
+  storedCredential,
+  storedText,
+} from './profile/credential-file.ts';
+import { loginCommand } from './profile/last-key.ts';
+import { type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
+import { checkTunnel, type Failover } from './routes/failover.ts';
+import { avoidsTunnel, readEntry, type StoredEntry } from './routes/stored-routes.ts';
+import { gatewayOf, whyProxyIsNeeded } from './routes/tunnel.ts';
+import { whyRevoked } from './trust/revoked.ts';
+
+const AGAIN = 'run the command again';
+/** Each further one follows a new login or a change of gateway. */
+const ATTEMPTS = 5;
+/** Unauthenticated, not found, and from a gateway whose ticket has expired. */
+const OVER: ReadonlySet<number | undefined> = new Set([401, 404, 407]);
+
+/** Why a request has no token, if another attempt may get one. */
+type Setback = 'ended' | 'changed';
+
+/** One request of kubectl for a token. It fails on purpose if the kubeconfig that kubectl has read would not work. */
+export class CredentialRequest {
+  readonly file: string;
+  readonly #mesh: string;
+  readonly #id: string;
+  readonly #invocation: Invocation;
+  readonly #repeatLogin: () => Promise<void>;
+  readonly #caller: Caller;
+  readonly #profiles = new Profiles();
+  /** URLs of the tunnels that have been checked. */
+  readonly #working = new Set<string>();
+  /** The URL of the tunnel that the caller has read. */
+  #tunnel: string | undefined;
+
+  /** @param repeatLogin is called if the session has ended. Its code is large, and should be loaded only then. */
+  constructor(mesh: string, id: string, invocation: Invocation, repeatLogin: () => Promise<void>) {
+    this.file = credentialFile(profileFolder(process.env), mesh, id);
+    this.#mesh = mesh;
+    this.#id = id;
+    this.#invocation = invocation;
+    this.#repeatLogin = repeatLogin;
+    this.#caller = callerOf(process.env, id);
+  }
+
+  /** @throws {Error} with a message for the user */
+  async credential(): Promise<Stored> {
+    const refusal = lastRefusal(this.file, this.#caller);
+    if (refusal !== undefined) throw new ExplainedError(refusal);
+    const profile = await this.#profiles.of(this.#mesh);
+    this.#clusterIn(profile);
+    return this.#obtain(profile).catch((error: unknown) => {
+      // The caller may reach the API server although nothing leads to the auth server.
+      const mayUseStored = error instanceof Unreached && !error.message.includes(BLOCKED_MESSAGE);
+      const stored = mayUseStored ? storedCredential(this.file) : undefined;
+      if (stored === undefined) throw error;
+      return stored;
+    });
+  }
+
+  async #obtain(first: Profile): Promise<Stored> {
+    let profile = first;
+    const stored = storedCredential(this.file);
+    const isUsable = !isRepeated(this.file) && stored?.notes !== undefined;
+    let before = isUsable ? undefined : await this.#entry();
+    const { tunnel = (before ?? stored?.notes)?.tunnel } = this.#caller;
+    this.#tunnel = tunnel ?? undefined;
+    // A stored token may have been requested during a login, so only the kubeconfig of the sign-in decides.
+    if (this.#hasOtherTicket(stored?.notes)) before ??= await this.#entry();
+    const isOutdated = before !== undefined && this.#hasOtherTicket(before);
+    // The former ticket of a shared session lasts until it expires.
+    const isReplaced = isOutdated && this.#clusterIn(profile).login !== undefined;
+    let setback = isReplaced ? 'ended' : await this.#checkGateway(profile, this.#tunnel);
+    if (isOutdated && setback === 'ended') {
+      throw this.#refusal(`this program has read the kubeconfig of an earlier login; ${AGAIN}, or else "muster login"`);
+    }
+    if (isUsable && setback === undefined) return stored;
+
+    before ??= await this.#entry();
+    let mayLogIn = this.#caller.hasTerminal;
+    for (let attempts = 1; attempts <= ATTEMPTS; attempts += 1) {
+      const { signedInAt } = profile;
+      profile = await this.#profiles.of(this.#mesh);
+      if (setback === 'ended' && profile.signedInAt === signedInAt) {
+        await this.#logIn(profile, mayLogIn);
+        mayLogIn = false;
+        profile = await this.#profiles.of(this.#mesh);
+      }
+      const entry = setback === undefined && profile.signedInAt === signedInAt ? before : await this.#entry();
+      if (profile.signedInAt !== signedInAt) this.#compare(before, entry);
+      const outcome = await this.#renew(profile, entry);
+      if (typeof outcome === 'object') return outcome;
+      setback = outcome;
+    }
+    throw new ExplainedError(`your login or its gateways keep changing; ${AGAIN}`);
+  }
+
+  async #entry(): Promise<StoredEntry> {
+    return readEntry(this.#profiles, this.#mesh, this.#id);
+  }
+
+  #hasOtherTicket(stored: { readonly tunnel?: string | undefined } | undefined): boolean {
+    const { tunnel } = this.#caller;
+    return typeof tunnel === 'string' && new URL(tunnel).password !== URL.parse(stored?.tunnel ?? '')?.password;
+  }
+
+  #clusterIn(profile: Profile): SignedInCluster {
+    const { clusters, revoked } = profile;
+    const why = whyRevoked(revoked, this.#id);
+    if (why !== undefined) throw new ExplainedError(`${why}; if it was readmitted since, run ${loginCommand(profile)}`);
+    const cluster = clusters.find(({ id }) => id === this.#id);
+    if (cluster !== undefined) return cluster;
+    throw new ExplainedError(`you are not signed in to ${printable(this.#id)}; run ${loginCommand(profile)}`);
+  }
+
+  /** Asks the auth server, and saves the token. */
+  async #renew(profile: Profile, { tunnel }: StoredEntry): Promise<Stored | Setback> {
+    const cluster = this.#clusterIn(profile);
+    const { id, proxy } = cluster;
+    const setback = await this.#checkGateway(profile, proxy);
+    if (setback !== undefined) return setback;
+    const answer = await requestToken(profile, cluster, this.#invocation.ended);
+    if (answer.ok) {
+      const { credential, until } = answer.value;
+      const notes = { until, tunnel };
+      // Without the file, such as on a full disk, the next command asks again.
+      await this.#profiles.saveCredential(profile, id, storedText(credential, notes)).catch(() => undefined);
+      return { text: JSON.stringify(credential), notes };
+    }
+    const { status, message } = answer.error;
+    if ((await this.#profiles.of(this.#mesh)).signedInAt !== profile.signedInAt) return 'changed';
+    if (OVER.has(status)) return 'ended';
+    throw new Unreached(message.includes(BLOCKED_MESSAGE) ? BLOCKED_MESSAGE : message);
+  }
+
+  /** @returns undefined if there is no tunnel, or it works */
+  async #checkGateway(profile: Profile, proxy: string | undefined): Promise<Setback | undefined> {
+    if (proxy === undefined || profile.ca === undefined || this.#working.has(proxy)) return undefined;
+    const outcome = await checkTunnel(profile, { id: this.#id, proxy }, this.#invocation.ended);
+    const { change, problem, isExpired = false, notRepaired } = outcome;
+    if (change === undefined && problem === undefined) {
+      this.#working.add(proxy);
+      return undefined;
+    }
+    const isStuck = await this.#dependsOn(proxy);
+    if (isStuck && problem === undefined) throw this.#refusal(adviceAfter(outcome));
+    for (const line of [change, notRepaired]) if (line !== undefined) this.#invocation.warn(line);
+    if (isExpired) return 'ended';
+    if (problem === undefined) return 'changed';
+    if (isStuck) throw this.#refusal(problem);
+    throw new Unreached(problem);
+  }
+
+  /** Whether the caller is a Kubernetes client that has read the gateway of this tunnel. */
+  async #dependsOn(proxy: string): Promise<boolean> {
+    const { info, tunnel } = this.#caller;
+    if (info === undefined || this.#tunnel === undefined || gatewayOf(this.#tunnel) !== gatewayOf(proxy)) return false;
+    return tunnel !== undefined || !(await avoidsTunnel(this.#mesh, this.#id, process.env));
+  }
+
+  async #logIn(profile: Profile, mayLogIn: boolean): Promise<void> {
+    const ended = `your session at ${printable(this.#id)} has ended`;
+    if (!mayLogIn) {
+      const message = `${ended}; run ${loginCommand(profile)}`;
+      throw this.#caller.hasTerminal ? this.#refusal(message) : new ExplainedError(message);
+    }
+    this.#invocation.warn(`${ended}; logging in again`);
+    const result = await loginAgain(profile, this.#repeatLogin, this.#invocation);
+    if (!result.ok)
+      throw this.#refusal(`${ended}, and there is no new one: ${result.error}; run ${loginCommand(profile)}`);
+  }
+
+  /** Fails if a login has changed what the caller has read. */
+  #compare(before: StoredEntry, after: StoredEntry): void {
+    const { info, tunnel } = this.#caller;
+    // `muster proxy` adds the new ticket itself.
+    const [former, present] = [before, after].map((entry) =>
+      tunnel === null ? entry.identity : [entry.identity, entry.route],
+    );
+    if (info !== undefined && !isDeepStrictEqual(former, present)) {
+      throw this.#refusal(`you are signed in again, and your kubeconfig has changed; ${AGAIN}`);
+    }
+  }
+
+  #refusal(message: string): Error {
+    rememberRefusal(this.file, this.#caller, message);
+    return new ExplainedError(message);
+  }
+}
+
+/** The auth server has not said whether the session goes on. */
+class Unreached extends ExplainedError {}
+
+function adviceAfter({ gateway, change, notRepaired }: Failover): string {
+  if (notRepaired !== undefined)
+    return `${change}, but ${notRepaired}; correct that and ${AGAIN}, or use "muster proxy"`;
+  const reason = whyProxyIsNeeded(gateway, '');
+  return reason === undefined
+    ? `${change} in your kubeconfig; ${AGAIN}`
+    : `${change}; ${AGAIN} with "muster proxy": ${reason}`;
+}

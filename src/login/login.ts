@@ -1,0 +1,224 @@
+/** The flow of a login: choose an auth server, get credentials, begin a session in each cluster, and store them. */
+import { randomUUID } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import { resolve } from 'node:path';
+import type { LabelSelector } from '../base/label-selector.ts';
+import { parseLabelSelector } from '../base/label-selector-parser.ts';
+import { ExplainedError, escapedJson, printable } from '../base/text.ts';
+import { KubeconfigFiles } from '../kubernetes/kubeconfig/files.ts';
+import { findClusters, type Scope } from './clusters.ts';
+import {
+  authenticate,
+  type CredentialFlags,
+  flagsToRepeat,
+  needsFile,
+  sendsToken,
+} from './credentials/authenticate.ts';
+import { credentialsOf, isSameUser, type User } from './credentials/user.ts';
+import type { Invocation } from './invocation.ts';
+import { type LoginContext, loginKubeconfigs } from './profile/contexts.ts';
+import { lastKeyOf } from './profile/last-key.ts';
+import { type KnownMesh, type Profile, Profiles } from './profile/profile.ts';
+import { programOf, thisInstallation } from './profile/program.ts';
+import { storeLogin, storeRefusals } from './profile/store-login.ts';
+import { usesOnlyProxy } from './proxy/paths.ts';
+import { withUniqueUrls } from './routes/api-route.ts';
+import { chooseServer } from './routes/choose-server.ts';
+import { adviseProxy } from './routes/tunnel.ts';
+import type { ShownSession } from './sessions.ts';
+import { type Outcomes, signInToAll } from './sign-in-all.ts';
+import { checkGateway, checkHost } from './trust/host-check.ts';
+import { pinnedProvider, providerIn } from './trust/provider-pin.ts';
+import { isElevation, missingRoles, notGranted, type Wish, type WishFlags, wishOf } from './wish.ts';
+
+/** Claims that describe the id token, not the person. */
+const TOKEN_CLAIMS = new Set(['at_hash', 'auth_time', 'c_hash', 'exp', 'iat', 'jti', 'nbf', 'nonce', 'sid']);
+
+export interface LoginFlags extends CredentialFlags, WishFlags {
+  readonly ca?: string;
+  readonly selector?: string | undefined;
+}
+
+/** A login whose flags are valid. */
+interface LoginRequest {
+  /** The address of an auth server; default: that of the last sign-in. */
+  readonly given?: string | undefined;
+  /** The entry point of the command `muster`. */
+  readonly program: string;
+  readonly flags: LoginFlags;
+  readonly wish: Wish;
+  /** Gets the new sessions: that of the cluster where the login has begun first, then the others by name. */
+  readonly show?: (sessions: readonly ShownSession[]) => void;
+}
+
+interface LoginTask extends LoginRequest {
+  readonly known: readonly KnownMesh[];
+  readonly scope: Scope;
+  /** Default: those of the environment. */
+  readonly kubeconfigs?: Profile['kubeconfigs'];
+}
+
+/**
+ * Signs in to all selected clusters that grant something, and adds a context for each to the kubeconfig.
+ *
+ * @throws {Error} if it has begun no session, or none with one of the requested roles
+ */
+export async function logIn(request: LoginRequest, selector: LabelSelector, invocation: Invocation): Promise<void> {
+  const { given, flags, wish } = request;
+  const known = await new Profiles().known();
+  // With an address or --no-browser, the user of a key can change to the provider.
+  const withKey = given === undefined && flags.browser ? withLastKey(flags, known[0], invocation) : flags;
+  const sessions = await beginSessions({ ...request, known, flags: withKey, scope: { selector } }, invocation);
+  const missing = missingRoles(wish, sessions).join(' or ');
+  if (missing !== '')
+    throw new ExplainedError(`no cluster has granted ${missing}; you are signed in with the roles in the table`);
+}
+
+/**
+ * Repeats the last login to a mesh that was no elevation, with the same kind of credentials. It also renews the sessions that have ended in
+ * other clusters, and leaves running elevations alone.
+ *
+ * @param program the entry point of the command `muster`
+ * @param cluster the id of a cluster whose session has ended, perhaps before its time
+ * @throws {Error} if it has begun no session
+ */
+export async function repeatLogin(
+  mesh: string,
+  program: string,
+  cluster: string,
+  invocation: Invocation,
+): Promise<void> {
+  const profile = await new Profiles().of(mesh);
+  const { clusters, kubeconfigs, request } = profile;
+  const flags: LoginFlags = { role: [], ...request, ...flagsToRepeat(profile) };
+  const [selector, wish] = [parseLabelSelector(flags.selector ?? ''), wishOf(flags)];
+  if (!selector.ok || !wish.ok) throw new ExplainedError('your last login can not be repeated; run "muster login"');
+  const now = Date.now();
+  const over = clusters.filter(({ id, until = 0 }) => id === cluster || until <= now);
+  const elevated = clusters.filter(({ id, elevatedUntil = 0 }) => id !== cluster && elevatedUntil > now);
+  const scope = {
+    // Released versions have stored neither a selector nor the ends of sessions, so all their clusters are included.
+    selector: request === undefined ? undefined : selector.value,
+    including: new Set(over.map(({ id }) => id)),
+    excluding: new Set(elevated.map(({ id }) => id)),
+  };
+  const done = new AbortController();
+  const task = { known: [profile], program, flags, scope, wish: wish.value, kubeconfigs };
+  await beginSessions(task, { ...invocation, ended: done.signal }).finally(() => done.abort());
+}
+
+/** @throws {Error} if it has begun none */
+async function beginSessions(task: LoginTask, invocation: Invocation): Promise<readonly ShownSession['session'][]> {
+  const { ended } = invocation;
+  setMaxListeners(0, ended);
+  const { given, known, wish } = task;
+  const hasToken = sendsToken(task.flags);
+  const server = await chooseServer({ given, flags: task.flags, hasToken, known }, ended);
+  const { place, info, named, former } = server;
+  const { mesh, ca, revoked } = place;
+  const kubeconfigs = task.kubeconfigs ?? loginKubeconfigs((former ?? known[0])?.kubeconfigs);
+  const kubeconfig = new KubeconfigFiles(kubeconfigs);
+  const readable = await kubeconfig.read();
+  if (!readable.ok) throw new ExplainedError(readable.error);
+  await checkHost(server, hasToken);
+  // Another CA means another mesh of the same name.
+  const flags =
+    !hasToken && needsFile(info) && former?.ca === ca ? withLastKey(task.flags, former, invocation) : task.flags;
+  const user = await authenticate(info, flags, invocation);
+
+  const { gateway, clusters, members, gateways, hasMatch } = await findClusters(place, user, task.scope, former, ended);
+  if (!hasMatch) throw new ExplainedError(`no cluster of ${mesh} has these labels`);
+  const outcomes = await signInToAll(clusters, { ...gateway, login: randomUUID() }, user, wish, invocation);
+  if (outcomes.signedIn.length === 0 && former?.user !== undefined)
+    await storeRefusals(mesh, user, { ...outcomes, wish, members });
+  await checkOutcomes(outcomes, { mesh, user, wish }, former, invocation);
+
+  const signedIn = outcomes.signedIn.toSorted(
+    (one, other) => Number(other.cluster.id === place.id) - Number(one.cluster.id === place.id),
+  );
+  const routes = signedIn.map(({ entry, session: { apiServer } }) => ({ entry, apiServer }));
+  const entries = withUniqueUrls(routes, readable.value);
+  const profile: Profile = {
+    mesh,
+    url: gateway.url,
+    named,
+    ca,
+    revoked,
+    user,
+    kubeconfigs,
+    provider: credentialsOf(user).claims === undefined ? await pinnedProvider(former ?? {}) : providerIn(info),
+    gateways: gateways ?? former?.gateways,
+    clusters: signedIn.map(({ cluster }) => cluster),
+    request: requestOf(flags, wish),
+    signedInAt: Date.now(),
+  };
+  const command = await programOf(thisInstallation(task.program));
+  const contexts = await storeLogin({ ...outcomes, profile, wish, members, entries, kubeconfig, command }, invocation);
+  adviseContexts(contexts, kubeconfigs, invocation);
+  task.show?.(signedIn.map(({ cluster, session }) => ({ cluster, session, context: contexts.get(cluster.id)?.name })));
+  adviseProxy(entries);
+  checkGateway(server, entries);
+  return signedIn.map(({ session }) => session);
+}
+
+/** Adds the key of the last login to flags that name no credentials, and says so. */
+function withLastKey(flags: LoginFlags, last: KnownMesh | undefined, { warn }: Invocation): LoginFlags {
+  const key = flags.key === undefined && flags.tokenFile === undefined ? lastKeyOf(last) : undefined;
+  if (key === undefined) return flags;
+  warn(`using the key of your last login, ${printable(key)}`);
+  return { ...flags, key };
+}
+
+/**
+ * Names the clusters that refuse a role, in one line for each cause. A cluster that grants nothing is normal, and named only if all do so.
+ *
+ * @throws {Error} if no session has begun
+ */
+async function checkOutcomes(
+  { signedIn, leftOut }: Outcomes,
+  { mesh, user, wish }: { readonly mesh: string; readonly user: User; readonly wish: Wish },
+  former: KnownMesh | undefined,
+  { warn }: Invocation,
+): Promise<void> {
+  const hasRoles = wish.role !== undefined || wish.roles !== undefined;
+  const namesAll = hasRoles || signedIn.length === 0;
+  const refusals = leftOut.filter(({ kind }) => kind === 'declined' || (kind === 'refused' && namesAll));
+  const earlier = (await isSameUser(former?.user, user)) && hasRoles ? (former?.clusters ?? []) : [];
+  const running = new Set(earlier.filter(({ until = 0 }) => until > Date.now()).map(({ id }) => id));
+  const idsByCause = new Map<string, string[]>();
+  for (const { id, why } of refusals) {
+    const cause = running.has(id) ? `${why} (your earlier session there goes on)` : why;
+    idsByCause.set(cause, [...(idsByCause.get(cause) ?? []), id]);
+  }
+  for (const [cause, ids] of idsByCause) warn(`refused by ${printable(ids.join(', '))}: ${cause}`);
+  if (signedIn.length > 0) return;
+  if (leftOut.length === 0)
+    throw new ExplainedError(`no cluster of ${mesh} with these labels is up and has an auth server`);
+  // The rules of the clusters go by the claims. A refused login is not stored, so `muster whoami --claims` can not show them.
+  const claims = leftOut.some(({ kind }) => kind === 'refused') ? await credentialsOf(user).claims?.() : undefined;
+  if (claims !== undefined) {
+    const ofPerson = Object.fromEntries(Object.entries(claims).filter(([name]) => !TOKEN_CLAIMS.has(name)));
+    warn(`your provider has sent the claims ${escapedJson(JSON.stringify(ofPerson))}`);
+  }
+  throw new ExplainedError(notGranted(mesh, wish));
+}
+
+/** What `muster credential` needs to repeat a login. It never repeats an elevation. */
+function requestOf({ selector, role, for: period, browser, key }: LoginFlags, wish: Wish): Profile['request'] {
+  const rights = isElevation(wish) ? {} : { role: role && [...role], for: period };
+  return { selector, ...rights, browser, key: key && resolve(key) };
+}
+
+function adviseContexts(
+  contexts: ReadonlyMap<string, LoginContext>,
+  kubeconfigs: readonly string[],
+  { warn }: Invocation,
+): void {
+  if (usesOnlyProxy(process.env)) {
+    const where = printable(kubeconfigs.join(', '));
+    warn(`the contexts are written to ${where}, because KUBECONFIG names only the file of "muster proxy"`);
+  }
+  for (const [id, { name, isRenamed }] of contexts) {
+    if (isRenamed) warn(printable(`the name ${id} is taken in your kubeconfig, so its context is ${name}`));
+  }
+}

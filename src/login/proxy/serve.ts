@@ -1,0 +1,75 @@
+import { randomUUID } from 'node:crypto';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { ExplainedError } from '../../base/text.ts';
+import { readSmallFile } from '../../files/read.ts';
+import type { Invocation } from '../invocation.ts';
+import { LoopbackKubeconfig } from './loopback-kubeconfig.ts';
+import { LoopbackProxy } from './loopback-proxy.ts';
+import { proxyFolder } from './paths.ts';
+
+interface ServeOptions {
+  /** The user's kubeconfigs, whose contexts are copied. Default: none. */
+  readonly personal?: readonly string[];
+  readonly context?: string | undefined;
+  readonly port?: number | undefined;
+}
+
+/** Serves the tunnels while `use` runs, with a kubeconfig that is deleted afterwards. */
+export async function withTemporaryProxy<Value>(
+  warn: Invocation['warn'],
+  { personal = [], context, port }: ServeOptions,
+  use: (kubeconfig: LoopbackKubeconfig) => Promise<Value>,
+): Promise<Value> {
+  const kubeconfig = new LoopbackKubeconfig(join(proxyFolder(process.env), randomUUID()), personal, context);
+  const proxy = await LoopbackProxy.start(kubeconfig, { port, report: warn });
+  try {
+    return await use(kubeconfig);
+  } finally {
+    await proxy.close();
+    await rm(kubeconfig.path, { force: true });
+  }
+}
+
+/**
+ * Serves the tunnels while `use` runs, with the kubeconfig that other terminals use. That file stays afterwards: without it, kubectl would
+ * turn to localhost:8080.
+ */
+export async function withSharedProxy(
+  warn: Invocation['warn'],
+  { personal = [], context, port }: ServeOptions,
+  use: (proxy: LoopbackProxy, kubeconfig: LoopbackKubeconfig) => Promise<void>,
+): Promise<void> {
+  const kubeconfig = new LoopbackKubeconfig(join(proxyFolder(process.env), 'kubeconfig'), personal, context);
+  const release = await claim(kubeconfig.path);
+  try {
+    const proxy = await LoopbackProxy.start(kubeconfig, { port, report: warn });
+    await use(proxy, kubeconfig).finally(async () => proxy.close());
+  } finally {
+    await release();
+  }
+}
+
+/**
+ * Keeps a second `muster proxy` from replacing the kubeconfig of this one.
+ *
+ * @returns a function that ends the claim
+ */
+async function claim(kubeconfig: string): Promise<() => Promise<void>> {
+  const file = `${kubeconfig}.pid`;
+  const other = Number(await readSmallFile(file, 'process id').catch(() => ''));
+  if (other > 0 && other !== process.pid && isRunning(other)) {
+    throw new ExplainedError(`it runs already, as process ${other}; if that is another program, delete ${file}`);
+  }
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+  await writeFile(file, String(process.pid), { mode: 0o600 });
+  return async () => rm(file, { force: true });
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,190 @@
+/** Lists and ends the sessions of the stored logins. */
+import { setMaxListeners } from 'node:events';
+import type { JWTPayload } from 'jose';
+import pLimit from 'p-limit';
+import * as z from 'zod';
+import { BLOCKED_MESSAGE, OWN_SESSION } from '../auth/paths.ts';
+import { ExplainedError } from '../base/text.ts';
+import type { JsonRequest } from '../net/json-client.ts';
+import { AuthApi } from '../remote/auth-server/auth-api.ts';
+import { SESSION, type Session } from '../remote/auth-server/session.ts';
+import { credentialsOf } from './credentials/user.ts';
+import type { Invocation } from './invocation.ts';
+import { readContextNames } from './profile/contexts.ts';
+import { loginCommand } from './profile/last-key.ts';
+import { type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
+import { ensureGateways } from './routes/failover.ts';
+
+/** Answers for somebody without a session: unauthenticated and not found, or from a gateway whose ticket has expired. */
+const OVER: ReadonlySet<number | undefined> = new Set([401, 404, 407]);
+
+/** A gateway grants a user 100 tunnels, of which kubectl may have some. */
+const TUNNELS_AT_ONCE = 32;
+
+const ENDED = z.object({ ended: z.number() });
+const EARLIER_RELEASE =
+  'its auth server is of an earlier release, which cannot end the sessions of single logins. An administrator can, with "kubectl delete signin"';
+
+interface SessionRequest extends JsonRequest {
+  /** Whether it ends sessions of single logins. An earlier release responds to that with 404, or without their number. */
+  readonly endsOwnSessions?: boolean;
+  /** Statuses that say that nothing is left to do. Default: {@link OVER}. */
+  readonly over?: ReadonlySet<number | undefined>;
+}
+
+type RequestFor = (cluster: SignedInCluster) => SessionRequest;
+
+const logout: RequestFor = ({ login }) =>
+  login === undefined
+    ? { method: 'POST', path: '/logout' }
+    : { method: 'POST', path: OWN_SESSION.end, over: new Set([401, 407]), endsOwnSessions: true };
+
+/**
+ * A login that is refused has not ended the other ones. Released auth servers ignore the body and end the shared session, which is the only
+ * one there, except after a rollback.
+ */
+const logoutAll: RequestFor = ({ login }) => ({
+  method: 'POST',
+  path: '/logout',
+  body: { all: true },
+  over: new Set([404]),
+  endsOwnSessions: login !== undefined,
+});
+
+/** A session of a person in a cluster. Its strings are untrusted. */
+export interface ShownSession {
+  readonly cluster: { readonly id: string };
+  readonly session: Session;
+  /** The name of its context in the person's kubeconfig, if it has one. */
+  readonly context?: string | undefined;
+}
+
+/**
+ * Asks all clusters for the sessions of this person.
+ *
+ * @returns also the ids of the clusters that do not respond
+ * @throws {Error} if no session is known to go on
+ */
+export async function listSessions(
+  invocation: Invocation,
+): Promise<{ readonly sessions: readonly ShownSession[]; readonly unknown: readonly string[] }> {
+  const profiles = await profilesWithGateways(invocation);
+  const results = await Promise.all(
+    profiles.map(async (profile) => sendToAll(profile, () => ({ method: 'GET', path: '/login' }))),
+  );
+  const contextOf = await readContextNames();
+  const sessions = results
+    .flatMap((result) => result.sessions)
+    .map(({ mesh, cluster, session }) => ({ cluster, session, context: contextOf(mesh, cluster.id) }));
+  if (sessions.length === 0 && results.every(({ isBlocked }) => isBlocked)) throw new ExplainedError(BLOCKED_MESSAGE);
+  for (const line of results.flatMap(({ problems }) => problems)) invocation.warn(line);
+  const unknown = results.flatMap(({ silent }) => silent.map(({ id }) => id)).toSorted();
+  if (sessions.length > 0) return { sessions, unknown };
+  if (unknown.length > 0) throw new ExplainedError('no auth server says whether your sessions go on');
+  throw new ExplainedError(`all your sessions have ended; run ${loginCommand(profiles[0] ?? {})}`);
+}
+
+/**
+ * The claims of the last login at an identity provider. No server is asked.
+ *
+ * @throws {Error} if there is no such login
+ */
+export async function storedClaims(): Promise<JWTPayload> {
+  for (const { user } of await signedInProfiles()) {
+    const claims = await credentialsOf(user).claims?.();
+    if (claims !== undefined) return claims;
+  }
+  throw new ExplainedError('your login has no claims, because it was not made at an identity provider');
+}
+
+/**
+ * Ends the sessions of this machine, and forgets them here.
+ *
+ * @param all also those of the person's other machines and browsers
+ * @throws {Error} if a cluster does not respond. The logout can then be repeated.
+ */
+export async function logOut(all: boolean, invocation: Invocation): Promise<void> {
+  const left: string[] = [];
+  for (const profile of await profilesWithGateways(invocation)) {
+    const silent = await signOut(profile, all ? logoutAll : logout, invocation);
+    left.push(...silent.map(({ id }) => id));
+  }
+  const remedy = all ? 'run "muster login", and then this command again' : 'run it again later';
+  if (left.length > 0) throw new ExplainedError(`${remedy}: your sessions go on at ${left.join(', ')}`);
+}
+
+/** Ends the sessions of a sign-in, and forgets it unless they go on somewhere. Returns the clusters where they do. */
+async function signOut(
+  profile: Profile,
+  request: RequestFor,
+  { warn }: Invocation,
+): Promise<readonly SignedInCluster[]> {
+  const { silent, problems } = await sendToAll(profile, request);
+  for (const line of problems) warn(line);
+  const profiles = new Profiles();
+  await profiles.whileLocked(profile.mesh, async (present) => {
+    // A login that has ended meanwhile has new sessions.
+    if (present?.signedInAt !== profile.signedInAt) return;
+    await (silent.length === 0 ? profiles.remove(profile.mesh) : profiles.save({ ...profile, clusters: [...silent] }));
+  });
+  return silent;
+}
+
+/** Ends the sessions of a sign-in, and warns of the clusters that do not answer. */
+export async function endSessions(profile: Profile, warn: Invocation['warn']): Promise<void> {
+  for (const line of (await sendToAll(profile, logout)).problems) warn(line);
+}
+
+/** @throws {Error} if there are none */
+async function signedInProfiles(): Promise<readonly Profile[]> {
+  const profiles = await new Profiles().all();
+  if (profiles.length === 0) throw new ExplainedError(await new Profiles().notSignedIn());
+  return profiles;
+}
+
+/** All sign-ins, after their gateways that are down have been replaced. */
+async function profilesWithGateways(invocation: Invocation): Promise<readonly Profile[]> {
+  await Promise.all(
+    (await signedInProfiles()).map(async (profile) => {
+      const tunnelled = profile.clusters.filter(({ proxy }) => proxy !== undefined).map(({ id }) => id);
+      await ensureGateways(profile, tunnelled, invocation.ended);
+    }),
+  );
+  return new Profiles().all();
+}
+
+/** Sends a request to all clusters of a sign-in. Returns the sessions that they answer with, the clusters that do not answer, and why. */
+async function sendToAll({ mesh, ca, revoked, user, clusters }: Profile, requestFor: RequestFor) {
+  const silent: SignedInCluster[] = [];
+  const problems: string[] = [];
+  const blocking: string[] = [];
+  const ended = new AbortController();
+  setMaxListeners(0, ended.signal);
+  const inTurn = pLimit(TUNNELS_AT_ONCE);
+  const answers = await Promise.all(
+    clusters.map(async (cluster) => {
+      const { id } = cluster;
+      const { over = OVER, endsOwnSessions = false, ...request } = requestFor(cluster);
+      const send = async () =>
+        new AuthApi({ ...cluster, mesh, ca, revoked }, cluster.user ?? user, ended.signal).send(request);
+      const answer = await (cluster.proxy === undefined ? send() : inTurn(send));
+      const session = SESSION.safeParse(answer.ok ? answer.value.body : undefined);
+      const isEarlierRelease = answer.ok ? !ENDED.safeParse(answer.value.body).success : answer.error.status === 404;
+      if (endsOwnSessions && isEarlierRelease) {
+        problems.push(`${id}: ${EARLIER_RELEASE}`);
+        silent.push(cluster);
+      } else if (!answer.ok && answer.error.message.includes(BLOCKED_MESSAGE)) {
+        // A block has ended the session.
+        blocking.push(id);
+      } else if (!answer.ok && !over.has(answer.error.status)) {
+        problems.push(`${id}: ${answer.error.message}`);
+        silent.push(cluster);
+      }
+      return session.success ? [{ mesh, cluster: { id }, session: session.data }] : [];
+    }),
+  );
+  ended.abort();
+  const isBlocked = blocking.length > 0;
+  if (isBlocked) problems.push(`${blocking.toSorted().join(', ')}: ${BLOCKED_MESSAGE}`);
+  return { sessions: answers.flat(), silent, problems, isBlocked };
+}
