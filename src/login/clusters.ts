@@ -9,13 +9,13 @@ import { authUrlOf, hasAuthServer } from '../gateway/tunnel/auth-url.ts';
 import type { JsonProblem } from '../net/json-client.ts';
 import { RECEIVED_MEMBER } from '../remote/agent/shapes.ts';
 import { AuthApi, type AuthServerPlace } from '../remote/auth-server/auth-api.ts';
+import { whyRevoked } from '../remote/auth-server/revocations.ts';
 import { isOutboundAddress } from '../store/outbound-address.ts';
 import { isForAllClusters, type User } from './credentials/user.ts';
 import type { KnownMesh, Profile, SignedInCluster } from './profile/profile.ts';
 import { instead } from './routes/choose-server.ts';
 import { firstServing } from './routes/first-serving.ts';
 import { knownGateways } from './routes/gateways.ts';
-import { whyRevoked } from './trust/revoked.ts';
 import { originOf } from './trust/trust.ts';
 
 const UNAUTHENTICATED = 401;

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { BLOCKED_MESSAGE } from '../auth/paths.ts';
 import { ExplainedError, printable } from '../base/text.ts';
+import { whyRevoked } from '../remote/auth-server/revocations.ts';
 import { requestToken } from './credentials/token.ts';
 import type { Invocation } from './invocation.ts';
 import { loginAgain } from './login-again.ts';
@@ -20,7 +21,6 @@ import { type Profile, Profiles, type SignedInCluster } from './profile/profile.
 import { checkTunnel, type Failover } from './routes/failover.ts';
 import { avoidsTunnel, readEntry, type StoredEntry } from './routes/stored-routes.ts';
 import { gatewayOf, whyProxyIsNeeded } from './routes/tunnel.ts';
-import { whyRevoked } from './trust/revoked.ts';
 
 const AGAIN = 'run the command again';
 /** Each further one follows a new login or a change of gateway. */

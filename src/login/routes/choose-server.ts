@@ -1,13 +1,13 @@
 /** Chooses the auth server at which a login begins: the one that the person means or, if that is down, another known one. */
 import { ExplainedError, printable } from '../../base/text.ts';
 import { askWho, isOtherAuthority } from '../../remote/auth-server/auth-api.ts';
+import { whyRevoked } from '../../remote/auth-server/revocations.ts';
 import { parseCertificates } from '../../security/credentials.ts';
 import { warn } from '../../terminal/complain.ts';
 import { type CredentialFlags, keyProblem } from '../credentials/authenticate.ts';
 import type { KnownMesh, NamedServer } from '../profile/profile.ts';
 import { askWitnesses, storeRevocations, whyServerRevoked, withReportOf } from '../trust/learn-revocations.ts';
 import { checkProvider, pinnedProvider, providerChange } from '../trust/provider-pin.ts';
-import { whyRevoked } from '../trust/revoked.ts';
 import { authoritiesOfFile, type FoundServer, findServer, isAuthServerOf, originOf } from '../trust/trust.ts';
 import { firstServing } from './first-serving.ts';
 import { knownGateways } from './gateways.ts';

@@ -8,9 +8,9 @@ import { sendRequest } from '../../net/http-client.ts';
 import { proxyFor } from '../../net/proxy.ts';
 import { connectHandshake, ProxyRefusal } from '../../net/proxy-handshake.ts';
 import { identityOf } from '../../remote/auth-server/auth-api.ts';
+import { type Revocations, whyRevoked } from '../../remote/auth-server/revocations.ts';
 import { tlsTo } from '../../security/certificate.ts';
 import type { Profile } from '../profile/profile.ts';
-import { type Revocations, whyRevoked } from '../trust/revoked.ts';
 import { knownGateways } from './gateways.ts';
 import { gatewayOf, gatewayTo } from './tunnel.ts';
 

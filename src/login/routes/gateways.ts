@@ -1,6 +1,6 @@
 import type { AuthServerPlace } from '../../remote/auth-server/auth-api.ts';
+import { whyRevoked } from '../../remote/auth-server/revocations.ts';
 import type { Profile } from '../profile/profile.ts';
-import { whyRevoked } from '../trust/revoked.ts';
 
 /** The auth servers that a login may ask about the mesh or use as a gateway, the most likely one first. */
 export function knownGateways({

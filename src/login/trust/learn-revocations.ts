@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { warnOfLogin } from '../../cli/login/progress.ts';
 import { askWho, type SignInInfo } from '../../remote/auth-server/auth-api.ts';
+import { byCredibility, type Revocations, whyRevoked, withReport } from '../../remote/auth-server/revocations.ts';
 import { type KnownMesh, Profiles } from '../profile/profile.ts';
 import { knownGateways } from '../routes/gateways.ts';
 import { gatewayOf } from '../routes/tunnel.ts';
-import { byCredibility, type Revocations, whyRevoked, withReport } from './revoked.ts';
 import { isAuthServerOf } from './trust.ts';
 
 /** A revoked gateway would not say so, so others are asked too. */

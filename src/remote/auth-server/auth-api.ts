@@ -3,7 +3,6 @@ import { API, LOGIN_HEADER } from '../../auth/paths.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
 import { credentialsOf, type User } from '../../login/credentials/user.ts';
-import { type Revocations, whyRevoked } from '../../login/trust/revoked.ts';
 import { OTHER_AUTHORITY } from '../../net/failure-reason.ts';
 import {
   type JsonAnswer,
@@ -15,6 +14,7 @@ import {
 import type { ProvenRequest } from '../../security/request-proof.ts';
 import { type AuthServerAddress, AuthServerClient, identityOf, routeToAuthServer, tunnelTurn } from './client.ts';
 import { SIGN_IN_INFO, type SignInInfo } from './responses.ts';
+import { type Revocations, whyRevoked } from './revocations.ts';
 
 /** Enough for the memberlist of 1,000 clusters with the longest certificate authorities. Parsing a hostile response takes 50 times its memory. */
 const MAX_RESPONSE_BYTES = 8 << 20;
