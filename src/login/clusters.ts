@@ -142,19 +142,16 @@ async function listAnywhere(
   const others = (former === undefined ? [] : knownGateways(former))
     .filter(({ id, url }) => id !== place.id && url.startsWith('https:'))
     .map(({ id, url }) => ({ id, url: originOf(url) ?? url, mesh: place.mesh, ca: place.ca, revoked: place.revoked }));
-  const first: { listing: Result<Listing, JsonProblem> } = {
-    listing: err({ message: `${place.id} does not list the members of the mesh in time` }),
-  };
-  const attempt = async (candidate: AuthServerPlace, signal: AbortSignal): Promise<Listing | undefined> => {
+  const attempt = async (candidate: AuthServerPlace, signal: AbortSignal) => {
     const listing = await list(candidate, user, signal);
-    if (candidate === place && !signal.aborted) first.listing = listing;
-    return listing.ok && listing.value.problem === undefined ? listing.value : undefined;
+    return listing.ok && listing.value.problem === undefined ? listing : err(listing);
   };
-  const served = await firstServing([place, ...others], attempt, ended);
-  const { listing } = first;
-  if (served === undefined || served.gateway.id === place.id) return listing;
-  warnOfLogin(instead(listing.ok ? (listing.value.problem ?? '') : listing.error.message, served.gateway));
-  return ok(served);
+  const { winner, failures } = await firstServing([place, ...others], attempt, ended);
+  if (winner?.candidate === place) return ok(winner.value);
+  const first = failures.get(place) ?? err({ message: `${place.id} does not list the members of the mesh in time` });
+  if (winner === undefined) return first;
+  warnOfLogin(instead(first.ok ? (first.value.problem ?? '') : first.error.message, winner.candidate));
+  return ok(winner.value);
 }
 
 async function list(place: AuthServerPlace, user: User, ended: AbortSignal): Promise<Result<Listing, JsonProblem>> {

@@ -4,7 +4,7 @@ import type { JsonProblem } from '../net/json-client.ts';
 import { staggered } from '../net/staggered.ts';
 import type { NodeAccess, RawAnswer } from '../remote/agent/node-access.ts';
 import { AuthApi, type AuthServerPlace } from '../remote/auth-server/auth-api.ts';
-import type { RequestProblem } from '../remote/problem.ts';
+import { type RequestProblem, unreachable } from '../remote/problem.ts';
 import { isForAllClusters, type User } from './credentials/user.ts';
 import { loginCommand } from './profile/last-key.ts';
 import type { Profile } from './profile/profile.ts';
@@ -16,6 +16,8 @@ const NEXT_SERVER_MS = 1_000;
 const MAX_SERVERS = 4;
 const BAD_REQUEST = 400;
 const LOGIN_IS_OVER: ReadonlySet<number | undefined> = new Set([401, 403, 407]);
+
+type ReadResult = Result<RawAnswer, RequestProblem>;
 
 interface Server extends AuthServerPlace {
   readonly user: User;
@@ -40,28 +42,26 @@ export class SignedInNode implements NodeAccess {
     return this.#servers[0]?.id;
   }
 
-  readonly read = async (path: string, signal?: AbortSignal): Promise<Result<RawAnswer, RequestProblem>> => {
+  readonly read = async (path: string, signal?: AbortSignal): Promise<ReadResult> => {
     const servers = this.#servers;
-    const problems = new Map<Server, JsonProblem>();
-    const attempts = servers.map((server) => async (ended: AbortSignal) => {
+    const attempt = async (server: Server, ended: AbortSignal): Promise<Result<ReadResult, JsonProblem>> => {
       const api = new AuthApi(server, server.user, ended);
       const answer = await api.send({ method: 'GET', path: path.slice(API.length) });
-      if (answer.ok) {
-        const { body: raw, warning } = answer.value;
-        return { server, outcome: ok({ raw, warning, asOf: api.serverTime }) };
-      }
+      if (answer.ok) return ok(ok({ raw: answer.value.body, warning: answer.value.warning, asOf: api.serverTime }));
       const { status, message } = answer.error;
-      if (status === BAD_REQUEST) return { server, outcome: err({ kind: 'refused', message } as const) };
-      problems.set(server, answer.error);
-      throw new Error(message);
-    });
-    try {
-      const { server, outcome } = await staggered(attempts, NEXT_SERVER_MS, signal);
-      this.#servers = [server, ...servers.filter((other) => other !== server)];
-      return outcome;
-    } catch {
-      return err(this.#problemOf(servers.flatMap((server) => problems.get(server) ?? [])));
+      return status === BAD_REQUEST ? ok(err({ kind: 'refused', message })) : answer;
+    };
+    const { winner, failures } = await staggered(
+      servers,
+      async (server, ended) => attempt(server, ended).catch(() => err(undefined)),
+      { headStartMs: NEXT_SERVER_MS, signal },
+    );
+    if (winner !== undefined) {
+      this.#servers = [winner.candidate, ...servers.filter((other) => other !== winner.candidate)];
+      return winner.value;
     }
+    if (signal?.aborted === true) return err(unreachable(this.url.origin, signal.reason));
+    return err(this.#problemOf(servers.flatMap((server) => failures.get(server) ?? [])));
   };
 
   #problemOf(problems: readonly JsonProblem[]): RequestProblem {

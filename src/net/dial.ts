@@ -55,8 +55,7 @@ export interface DialOptions extends Route {
  */
 export async function dial(address: HostPort, options: DialOptions = {}): Promise<Socket> {
   const run = async (proxy: HttpProxy | undefined, signal: AbortSignal) => open(address, { ...options, proxy }, signal);
-  const attempt = { run, discard: (socket: Socket) => void socket.destroy() };
-  return withinLimits(options, async (signal) => withDirectFallback(options.proxy, address, attempt, signal));
+  return withinLimits(options, async (signal) => withDirectFallback(options.proxy, address, run, signal));
 }
 
 /** Connects to the server of an `http:` or `https:` URL, as {@link dial} does. `tls` is ignored for `http:`. */

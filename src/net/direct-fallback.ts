@@ -2,10 +2,12 @@
  * A direct connection in place of one through a proxy that was probably not meant for this program: admission webhooks and service managers
  * give `HTTPS_PROXY` to every server, and kubectl ignores `ALL_PROXY` (docs/guides/proxies.md).
  */
+import { err, ok } from '../base/result.ts';
 import { formatHostPort, type HostPort } from './address.ts';
 import { failureReason } from './failure-reason.ts';
 import { withinLimits } from './limits.ts';
 import { type HttpProxy, ProxyError, proxyFor, proxyName } from './proxy.ts';
+import { staggered } from './staggered.ts';
 
 /** How long the proxy is tried alone, and how long the direct attempt may take. Both together are below the time limits of all callers. */
 export const FALLBACK_MS = 1_500;
@@ -62,55 +64,35 @@ export function usableProxyFor(url: URL, server: HostPort): HttpProxy | undefine
   }
 }
 
-export interface Attempt<Value> {
-  /** @param proxy undefined for the direct attempt */
-  readonly run: (proxy: HttpProxy | undefined, signal: AbortSignal) => Promise<Value>;
-  /** Closes the result of the attempt that has come second. */
-  readonly discard?: (value: Value) => void;
-}
-
 /**
  * Runs an attempt through the proxy and, where a fallback applies, a direct one as soon as the first has failed or is slow.
  *
+ * @param run gets no proxy for the direct attempt
  * @throws {Error} that of the attempt through the proxy, if both fail
  */
 export async function withDirectFallback<Value>(
   proxy: HttpProxy | undefined,
   server: HostPort,
-  { run, discard }: Attempt<Value>,
+  run: (proxy: HttpProxy | undefined, signal: AbortSignal) => Promise<Value>,
   signal: AbortSignal,
 ): Promise<Value> {
   const applies = proxy?.variable !== undefined && (listener !== undefined || /^all_proxy$/i.test(proxy.variable));
   if (!applies) return run(proxy, signal);
-  const decided = new AbortController();
-  // The callers' signals live as long as one request, so Node.js 20 keeps no references here.
-  const either = AbortSignal.any([signal, decided.signal]);
-  let reason = `the proxy ${proxyName(proxy)} does not connect within ${FALLBACK_MS / 1_000} s`;
-  const proxied = run(proxy, either);
-  let timer: NodeJS.Timeout | undefined;
-  const isDue = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, FALLBACK_MS);
-    proxied.catch((error: unknown) => {
-      reason = failureReason(error, '');
-      resolve();
-    });
-  });
-  const direct = isDue.then(async () =>
-    withinLimits({ timeoutMs: FALLBACK_MS, signal: either }, async (limit) => run(undefined, limit)),
-  );
-  const attempts = [proxied, direct];
-  try {
-    const [value, first] = await Promise.any(attempts.map(async (attempt) => [await attempt, attempt] as const));
-    if (first === direct) note(server, reason, true);
-    for (const attempt of attempts) if (attempt !== first) attempt.then(discard, () => undefined);
-    return value;
-  } catch {
-    return await proxied.catch((error: unknown) => {
-      if (error instanceof ProxyError && !signal.aborted) note(server, reason, false);
-      throw error;
-    });
-  } finally {
-    clearTimeout(timer);
-    decided.abort();
+  const attempt = async (by: HttpProxy | undefined, cancelled: AbortSignal) => {
+    const limits = { timeoutMs: by === undefined ? FALLBACK_MS : undefined, signal: cancelled };
+    return withinLimits(limits, async (limit) => run(by, limit)).then(ok, err<unknown>);
+  };
+  const { winner, failures } = await staggered([proxy, undefined], attempt, { headStartMs: FALLBACK_MS, signal });
+  if (winner?.candidate === proxy) return winner.value;
+  const error = failures.get(proxy);
+  const reason = failures.has(proxy)
+    ? failureReason(error, '')
+    : `the proxy ${proxyName(proxy)} does not connect within ${FALLBACK_MS / 1_000} s`;
+  if (winner !== undefined) {
+    note(server, reason, true);
+    return winner.value;
   }
+  signal.throwIfAborted();
+  if (error instanceof ProxyError) note(server, reason, false);
+  throw error;
 }

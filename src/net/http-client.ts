@@ -63,7 +63,7 @@ export async function sendRequest(
     if (forwarderOf(url, proxy) === undefined) return tunnelled(proxy, signal);
     // The proxy may have passed the request on, so only one that changes nothing can be repeated.
     const isSafe = ['GET', 'HEAD'].includes(request.method ?? 'GET');
-    return isSafe ? withDirectFallback(proxy, server, { run: forwarded }, signal) : forwarded(proxy, signal);
+    return isSafe ? withDirectFallback(proxy, server, forwarded, signal) : forwarded(proxy, signal);
   });
 }
 

@@ -1,43 +1,78 @@
-import type { Socket } from 'node:net';
+import { setMaxListeners } from 'node:events';
 import { Duplex } from 'node:stream';
+import type { Result } from '../base/result.ts';
 
-/** Ends soon after its signal. */
-export type Attempt<Value = Socket> = (signal: AbortSignal) => Promise<Value>;
+interface Schedule {
+  /** How long the first candidate is tried alone. */
+  readonly headStartMs: number;
+  /** The time between the starts of the other candidates. Default: `headStartMs`. */
+  readonly stepMs?: number;
+  /** The time limit for all candidates together. */
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface StaggeredOutcome<Candidate, Value, Failure> {
+  /** The first success. It is absent if all attempts have failed, or if the time limit or the signal has ended the search. */
+  readonly winner?: { readonly candidate: Candidate; readonly value: Value };
+  /** The failures in the order in which they have happened. An attempt that was cancelled has no entry. */
+  readonly failures: ReadonlyMap<Candidate, Failure>;
+}
 
 /**
- * Returns the first connection or response, as in Happy Eyeballs (RFC 8305): the next attempt begins when the one before has failed, or has
- * run for `delayMs`. The others are cancelled.
+ * Tries candidates in their order until one succeeds, as Happy Eyeballs does (RFC 8305). The next attempt begins when the previous one
+ * has failed or has used up its head start, so a silent candidate delays the others only by that time. An earlier attempt goes on and can
+ * still win.
  *
- * @throws {AggregateError} with the errors of all attempts, in their order
+ * The signal of all attempts is aborted when the search ends, also that of the winner. A connection that succeeds after that is closed.
+ *
+ * @throws the error of an attempt that rejects, which ends the search at once
  */
-export async function staggered<Value>(
-  attempts: readonly Attempt<Value>[],
-  delayMs: number,
-  signal?: AbortSignal,
-): Promise<Value> {
-  const decided = new AbortController();
-  const cancel = (): void => decided.abort();
-  signal?.addEventListener('abort', cancel);
-  if (signal?.aborted === true) cancel();
-  const run = async (attempt: Attempt<Value>): Promise<Value> => {
-    const value = await attempt(decided.signal);
-    if (decided.signal.aborted && value instanceof Duplex) value.destroy();
-    decided.signal.throwIfAborted();
-    decided.abort();
-    return value;
-  };
-  const running: Promise<Value>[] = [];
-  for (const attempt of attempts) {
-    if (decided.signal.aborted) break;
-    const current = run(attempt);
-    running.push(current);
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise<unknown>((resolve) => {
-      timer = setTimeout(resolve, delayMs);
-      current.then(resolve, resolve);
-      decided.signal.addEventListener('abort', resolve);
+export async function staggered<Candidate, Value, Failure>(
+  candidates: readonly Candidate[],
+  attempt: (candidate: Candidate, signal: AbortSignal) => Promise<Result<Value, Failure>>,
+  { headStartMs, stepMs = headStartMs, timeoutMs, signal }: Schedule,
+): Promise<StaggeredOutcome<Candidate, Value, Failure>> {
+  const failures = new Map<Candidate, Failure>();
+  if (candidates.length === 0 || signal?.aborted === true) return { failures };
+  const over = new AbortController();
+  const end = (): void => over.abort(signal?.reason);
+  setMaxListeners(0, over.signal, ...(signal === undefined ? [] : [signal]));
+  signal?.addEventListener('abort', end);
+  const limit = timeoutMs === undefined ? undefined : setTimeout(end, timeoutMs);
+  const waiting = candidates.values();
+  let unfinished = candidates.length;
+  let nextStart: NodeJS.Timeout | undefined;
+  return new Promise((resolve, reject) => {
+    over.signal.addEventListener('abort', () => {
+      signal?.removeEventListener('abort', end);
+      clearTimeout(limit);
+      clearTimeout(nextStart);
+      resolve({ failures });
     });
-    clearTimeout(timer);
-  }
-  return Promise.any(running).finally(() => signal?.removeEventListener('abort', cancel));
+    const run = async (candidate: Candidate, aloneMs: number): Promise<void> => {
+      const ownTimer = setTimeout(startNext, aloneMs, stepMs);
+      nextStart = ownTimer;
+      const result = await attempt(candidate, over.signal);
+      if (over.signal.aborted) {
+        if (result.ok && result.value instanceof Duplex) result.value.destroy();
+        return;
+      }
+      unfinished -= 1;
+      if (result.ok) resolve({ winner: { candidate, value: result.value }, failures });
+      else failures.set(candidate, result.error);
+      if (result.ok || unfinished === 0) end();
+      else if (nextStart === ownTimer) startNext(stepMs);
+    };
+    const startNext = (aloneMs: number): void => {
+      clearTimeout(nextStart);
+      const next = waiting.next();
+      if (next.done === true) return;
+      run(next.value, aloneMs).catch((error: Error) => {
+        reject(error);
+        end();
+      });
+    };
+    startNext(headStartMs);
+  });
 }

@@ -76,29 +76,29 @@ export async function openAuthServer(
   if (candidates.length === 0) {
     throw new ExplainedError(asOnlyReachable(list, wish) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`);
   }
-  const causes = new Map<string, string>();
+  let tried = 0;
   const cutOff: Opened[] = [];
   const enough = new AbortController();
-  const tryOne = async ({ id, url }: Candidate, signal: AbortSignal): Promise<Opened | undefined> => {
-    causes.set(id, 'it does not respond in time');
-    // The signal ends with the search, and the server that is found must outlive it.
-    const over = new Promise<undefined>((resolve) => signal.addEventListener('abort', () => resolve(undefined)));
+  const tryOne = async ({ id, url }: Candidate): Promise<Result<Opened, string>> => {
+    tried += 1;
+    // The server that is found must outlive the search, so it gets the signal of the command.
     const serverFor = (key: KeyObject) => PolicyServer.ofAuthServer({ url, mesh, id, ca }, key, ended);
-    const opened = await Promise.race([openWithAnyKey(serverFor, { mesh, id }, wish), over]);
-    if (opened?.ok === false) causes.set(id, opened.error);
-    if (opened?.ok !== true) return undefined;
+    const opened = await openWithAnyKey(serverFor, { mesh, id }, wish);
+    if (!opened.ok) return opened;
     const usable = { ...opened.value, place: { url, ca } };
-    if (2 * reachOf(usable) > sizeOf(usable, list)) return usable;
+    if (2 * reachOf(usable) > sizeOf(usable, list)) return ok(usable);
     // What a cut-off cluster gets would stay there.
-    causes.set(id, 'it reaches no more than half of the clusters');
     if (cutOff.push(usable) === 1) setTimeout(() => enough.abort(), SECOND_OPINION_MS).unref();
-    return undefined;
+    return err('it reaches no more than half of the clusters');
   };
-  const served = await firstServing(candidates, tryOne, AbortSignal.any([ended, enough.signal]));
+  const { winner, failures } = await firstServing(candidates, tryOne, AbortSignal.any([ended, enough.signal]));
   const isTrusted = (one: Opened): boolean => !cutOff.some(({ directives }) => isRevoked(directives, one.id));
-  const found = served ?? cutOff.filter(isTrusted).toSorted((a, b) => reachOf(b) - reachOf(a))[0];
-  const before = found === undefined ? candidates.length : candidates.findIndex(({ id }) => id === found.id);
-  for (const { names, cause } of byCause([...causes].slice(0, before))) warn(command, `passed over ${names}: ${cause}`);
+  const found = winner?.value ?? cutOff.filter(isTrusted).toSorted((a, b) => reachOf(b) - reachOf(a))[0];
+  const before = found === undefined ? tried : candidates.findIndex(({ id }) => id === found.id);
+  const causes = candidates
+    .slice(0, before)
+    .map((each) => [each.id, failures.get(each) ?? 'it does not respond in time'] as const);
+  for (const { names, cause } of byCause(causes)) warn(command, `passed over ${names}: ${cause}`);
   if (found !== undefined) return found;
   const remedy = `a cluster must run an auth server that ${CA_CERTIFICATE} verifies, and have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key`;
   throw new ExplainedError(`no auth server can be used: ${remedy}${named === undefined ? `. Or ${advice}` : ''}`);

@@ -2,7 +2,7 @@
 import pLimit from 'p-limit';
 import type * as z from 'zod';
 import type { SESSION_LIST } from '../../auth/sessions/listing.ts';
-import { err, type Result } from '../../base/result.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
 import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
 import { isForAllClusters } from '../../login/credentials/user.ts';
@@ -84,21 +84,17 @@ async function findGateway(profile: Profile, ended: AbortSignal) {
   const direct = clusters.filter(({ proxy }) => proxy === undefined);
   const others = isForAllClusters(user) ? knownGateways(profile) : [];
   const candidates = [...direct, ...others.filter(({ id }) => !direct.some((cluster) => cluster.id === id))];
-  const problems = new Map<string, string>();
   const open = async ({ id, url }: { readonly id: string; readonly url: string }, signal: AbortSignal) => {
     const place: Gateway = { id, url, mesh, ca, revoked, login: signedIn.get(id)?.login };
     const server = new AuthApi(place, signedIn.get(id)?.user ?? user, signal);
     const members = await server.members();
-    if (!members.ok) {
-      problems.set(id, members.error.message);
-      return undefined;
-    }
+    if (!members.ok) return err(members.error.message);
     const issued = await server.ticket();
-    return { gateway: { ...place, ticket: issued.ok ? issued.value : undefined }, members: members.value };
+    return ok({ gateway: { ...place, ticket: issued.ok ? issued.value : undefined }, members: members.value });
   };
-  const found = await firstServing(candidates, open, ended);
-  if (found !== undefined) return found;
-  const [problem = 'none responds in time'] = problems.values();
+  const { winner, failures } = await firstServing(candidates, open, ended);
+  if (winner !== undefined) return winner.value;
+  const [problem = 'none responds in time'] = failures.values();
   throw new ExplainedError(`no auth server of your login lists the clusters: ${problem}`);
 }
 

@@ -1,11 +1,12 @@
 /** How a gateway reaches an outbound cluster: over its own link to it, or through one of the relays in its record. */
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
+import { err, ok } from '../../base/result.ts';
 import type { Certificate } from '../../http/middleware/certificate.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { Overdue, startTls, type TlsOptions, withinLimits } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
-import { type Attempt, staggered } from '../../net/staggered.ts';
+import { staggered } from '../../net/staggered.ts';
 import type { FetchMemberlist } from '../agent.ts';
 import { type Member, relaysTunnels, verifiedMembers } from '../tunnel/members.ts';
 import { connectWithTls, type Origin, type OwnCluster } from '../tunnel/remote.ts';
@@ -17,6 +18,8 @@ import { askRelay } from './request.ts';
 const NEXT_PATH_MS = 1_000;
 /** For one path, up to the end of the TLS handshake inside it. Longer than a relay waits, so that its reason arrives. */
 const PATH_MS = DIAL_BACK_MS + 2_000;
+
+type Attempt = (signal: AbortSignal) => Promise<Socket>;
 
 export interface PathOptions {
   /** Read for each connection, because it may change. */
@@ -52,14 +55,22 @@ export async function connectByDialBack(member: Member, origin: Origin, options:
       return askRelay(record, { kind: 'path', member: id }, { ...origin, certificate, signal });
     });
   const throughOthers: Attempt = async (signal) =>
-    staggered((await liveRelays(others, fetchMemberlist)).map(pathOf), NEXT_PATH_MS, signal);
+    firstPath((await liveRelays(others, fetchMemberlist)).map(pathOf), signal);
   const attempts = [
     ...(own === undefined ? [] : [through(config.nodeId, async (signal) => own.dialBack(id, signal))]),
     ...(others.length === 0 ? [] : [throughOthers]),
   ];
-  return staggered(attempts, NEXT_PATH_MS).catch((error: unknown) => {
+  return firstPath(attempts).catch((error: unknown) => {
     throw summaryOf(id, error);
   });
+}
+
+/** @throws {AggregateError} with the errors of all paths, in their order */
+async function firstPath(paths: readonly Attempt[], signal?: AbortSignal): Promise<Socket> {
+  const attempt = async (open: Attempt, cancelled: AbortSignal) => open(cancelled).then(ok, err<unknown>);
+  const { winner, failures } = await staggered(paths, attempt, { headStartMs: NEXT_PATH_MS, signal });
+  if (winner === undefined) throw new AggregateError(paths.map((path) => failures.get(path)));
+  return winner.value;
 }
 
 /** @returns the healthy ones first */

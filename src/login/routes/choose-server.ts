@@ -1,4 +1,5 @@
 /** Chooses the auth server at which a login begins: the one that the person means or, if that is down, another known one. */
+import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { askWho, isOtherAuthority } from '../../remote/auth-server/auth-api.ts';
 import { whyRevoked } from '../../remote/auth-server/revocations.ts';
@@ -119,47 +120,52 @@ async function amongGateways(
   const ca = fromFile ?? former.ca;
   if (ca === undefined || !meant.url.startsWith('https:') || others.length === 0) return undefined;
   const pinned = await pinnedProvider(former);
-  const first = { problem: `${meant.url} does not answer`, hasAnswered: false };
 
-  const askMeant = async (signal: AbortSignal): Promise<FoundServer | 'unexpected' | undefined> => {
+  const askMeant = async (signal: AbortSignal): Promise<Result<FoundServer | undefined, Rejection>> => {
     const asked = await askWho(meant.url, { ca }, signal);
-    if (signal.aborted) return undefined;
-    first.hasAnswered = asked.ok || isOtherAuthority(asked.error);
-    if (asked.ok && isAuthServerOf(mesh, asked.value)) {
-      const info = asked.value;
-      const why = whyServerRevoked(former.revoked, info);
-      if (why !== undefined) {
-        first.problem = why;
-        return undefined;
-      }
-      const change = usesProvider && given === undefined && pinned !== undefined && providerChange(info, pinned);
-      if (!change) return { place: { url: meant.url, mesh, id: info.cluster, ca }, info };
-      first.problem = `${info.cluster} ${change}`;
-    } else first.problem = asked.ok ? `${meant.url} is not an auth server of ${mesh}` : asked.error;
+    const hasResponded = asked.ok || isOtherAuthority(asked.error);
     // The person may mean another mesh, which has that address now.
-    return first.hasAnswered && given !== undefined ? 'unexpected' : undefined;
+    const unexpected = (problem: string) =>
+      hasResponded && given !== undefined ? ok(undefined) : err({ problem, hasResponded });
+    if (!asked.ok) return unexpected(asked.error);
+    const info = asked.value;
+    if (!isAuthServerOf(mesh, info)) return unexpected(`${meant.url} is not an auth server of ${mesh}`);
+    const change = usesProvider && given === undefined && pinned !== undefined && providerChange(info, pinned);
+    const problem = whyServerRevoked(former.revoked, info) ?? (change ? `${info.cluster} ${change}` : undefined);
+    if (problem !== undefined) return err({ problem, hasResponded });
+    return ok({ place: { url: meant.url, mesh, id: info.cluster, ca }, info });
   };
   const askOther = async ({ id, url }: (typeof others)[number], signal: AbortSignal) => {
     const asked = await askWho(url, { ca }, signal);
-    if (!asked.ok || asked.value.cluster !== id || !isAuthServerOf(mesh, asked.value)) return undefined;
-    if (whyServerRevoked(former.revoked, asked.value) !== undefined) return undefined;
+    if (!asked.ok || asked.value.cluster !== id || !isAuthServerOf(mesh, asked.value)) return err(undefined);
+    if (whyServerRevoked(former.revoked, asked.value) !== undefined) return err(undefined);
     // Without a provider and a token, the login has a key.
-    if (!usesProvider && keyProblem(asked.value) !== undefined) return undefined;
+    if (!usesProvider && keyProblem(asked.value) !== undefined) return err(undefined);
     const change = usesProvider ? providerChange(asked.value, pinned) : undefined;
-    if (change === undefined) return { place: { url: originOf(url) ?? url, mesh, id, ca }, info: asked.value };
+    if (change === undefined) return ok({ place: { url: originOf(url) ?? url, mesh, id, ca }, info: asked.value });
     warn(COMMAND, `${id} is skipped as a gateway: it ${change}`);
-    return undefined;
+    return err(undefined);
   };
-  const attempts = [askMeant, ...others.map((other) => async (signal: AbortSignal) => askOther(other, signal))];
-  const server = await firstServing(attempts, async (attempt, signal) => attempt(signal), ended);
-  if (server === 'unexpected') return undefined;
-  if (server === undefined) {
+  const attempt = async (
+    other: (typeof others)[number] | undefined,
+    signal: AbortSignal,
+  ): Promise<Result<FoundServer | undefined, Rejection | undefined>> =>
+    other === undefined ? askMeant(signal) : askOther(other, signal);
+  const { winner, failures } = await firstServing([undefined, ...others], attempt, ended);
+  const first = failures.get(undefined) ?? { problem: `${meant.url} does not answer`, hasResponded: false };
+  if (winner === undefined) {
     const isPublic = given !== undefined && originOf(given) !== meant.url;
-    if (first.hasAnswered || isPublic) return undefined;
+    if (first.hasResponded || isPublic) return undefined;
     throw new ExplainedError(`${first.problem}; no other known auth server of ${mesh} serves either`);
   }
-  if (server.place.url !== meant.url) warn(COMMAND, instead(first.problem, server.place));
+  const server = winner.value;
+  if (server !== undefined && server.place.url !== meant.url) warn(COMMAND, instead(first.problem, server.place));
   return server;
+}
+
+interface Rejection {
+  readonly problem: string;
+  readonly hasResponded: boolean;
 }
 
 /** Says that another gateway is used. */

@@ -1,12 +1,14 @@
 import { checkServerIdentity } from 'node:tls';
 import pLimit from 'p-limit';
 import { AUTH_SERVER, BLOCKED_MESSAGE } from '../../auth/paths.ts';
+import { err, ok } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
 import { addressOf, dialUrl, Overdue, withinLimits } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
 import { sendRequest } from '../../net/http-client.ts';
 import { proxyFor } from '../../net/proxy.ts';
 import { connectHandshake, ProxyRefusal } from '../../net/proxy-handshake.ts';
+import { staggered } from '../../net/staggered.ts';
 import { identityOf } from '../../remote/auth-server/auth-api.ts';
 import { type Revocations, whyRevoked } from '../../remote/auth-server/revocations.ts';
 import { tlsTo } from '../../security/certificate.ts';
@@ -76,31 +78,22 @@ export async function searchGateways(
     }));
   const isOwn = clusters.some((cluster) => cluster.id === id && gatewayOf(cluster.url) === url);
 
-  const done = new AbortController();
-  const signal = AbortSignal.any([ended, done.signal]);
   let isUp = false;
-  let timer: NodeJS.Timeout | undefined;
-  const asking = isOwn
-    ? askOwn(present, signal)
-    : ask(present, proxy, signal, () => {
-        isUp = true;
-      });
-  try {
-    const headStart = new Promise<undefined>((resolve) => {
-      timer = setTimeout(resolve, HEAD_START_MS, undefined);
-    });
-    const early = await Promise.race([asking, headStart]);
-    if (early !== undefined && isLeading(early)) return [early];
-    const searching = askOthers(others, proxy, signal);
-    const found = await Promise.race([searching, asking.then(async (tried) => (isLeading(tried) ? [] : searching))]);
-    const silent = { url, id: present.id, isUp: false, problem: new Overdue(HEAD_START_MS).message };
-    const first = await (isUp || !found.some(isLeading) ? asking : Promise.race([asking, Promise.resolve(silent)]));
-    ended.throwIfAborted();
-    return isLeading(first) ? [first] : [first, ...found];
-  } finally {
-    clearTimeout(timer);
-    done.abort();
-  }
+  const askPresent = async (signal: AbortSignal) => {
+    const tried = await (isOwn ? askOwn(present, signal) : ask(present, proxy, signal, () => (isUp = true)));
+    return isLeading(tried) ? ok([tried]) : err([tried]);
+  };
+  const askRest = async (signal: AbortSignal) => {
+    const tried = await askOthers(others, proxy, signal);
+    return !isUp && tried.some(isLeading) ? ok(tried) : err(tried);
+  };
+  const schedule = { headStartMs: HEAD_START_MS, signal: ended };
+  const { winner, failures } = await staggered([askPresent, askRest], async (step, signal) => step(signal), schedule);
+  ended.throwIfAborted();
+  const triedBy = (step: typeof askRest) => (winner?.candidate === step ? winner.value : (failures.get(step) ?? []));
+  const silent = { url, id: present.id, isUp: false, problem: new Overdue(HEAD_START_MS).message };
+  const [first = silent] = triedBy(askPresent);
+  return isLeading(first) ? [first] : [first, ...triedBy(askRest)];
 }
 
 function isLeading({ problem }: Tried): boolean {
