@@ -3,6 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { unixMillis } from '../../src/base/brands.ts';
 import { repeatLogin } from '../../src/login/login.ts';
+import { credentialFile, profileFolder, storedCredential } from '../../src/login/profile/credential-file.ts';
 import { Profiles } from '../../src/login/profile/profile.ts';
 import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
@@ -126,7 +127,9 @@ it('muster login: an elevation, its repetition and a dead gateway leave the othe
   });
   const without = await runMuster(['login'], { env });
   expect(without.stderr).toContain(`using the key of your last login, ${mesh.path('bob.key')}`);
-  expect(['eu', 'us'].filter((id) => profiles.credential('acme', id) !== undefined)).toEqual(['eu']);
+  expect(
+    ['eu', 'us'].filter((id) => storedCredential(credentialFile(profileFolder(env), 'acme', id)) !== undefined),
+  ).toEqual(['eu']);
   expect(without.stderr).toMatch(/; using (?:dev|us) at https:\S+ as the gateway instead/);
   expect(without.stdout.match(/^\w+(?= +bob)/gm)?.toSorted()).toEqual(['dev', 'us']);
 

@@ -1,7 +1,6 @@
-import { open, rm } from 'node:fs/promises';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { codeOf, fileErrorReason } from '../../files/read.ts';
-import { readKeyFile } from '../../login/credentials/key-file.ts';
+import { createKeyFile, readKeyFile } from '../../login/credentials/key-file.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { newUserKey, publicKeyOf } from '../../security/user-key.ts';
 import { attempt } from '../../terminal/complain.ts';
@@ -35,19 +34,4 @@ export async function runKeyShow(path: string): Promise<ExitCode> {
 function printLine(publicKey: string): ExitCode {
   standardOutput().write(`publicKey: ${publicKey}\n`);
   return ExitCode.ok;
-}
-
-/** Never overwrites a file. */
-export async function createKeyFile(path: string, text: string): Promise<void> {
-  const file = await open(path, 'wx', 0o600);
-  try {
-    await file.writeFile(text);
-    await file.sync();
-  } catch (error) {
-    // Half of a key would be in the way of the next attempt.
-    await rm(path, { force: true });
-    throw error;
-  } finally {
-    await file.close();
-  }
 }

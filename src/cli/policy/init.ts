@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { codeOf, fileErrorReason } from '../../files/read.ts';
+import { createKeyFile } from '../../login/credentials/key-file.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { newUserKey } from '../../security/user-key.ts';
 import { attempt } from '../../terminal/complain.ts';
 import { NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import { listNewPolicyKey } from '../invite/policy-keys.ts';
-import { createKeyFile } from '../login/key-commands.ts';
 import { findMeshFolder, keysInFolder, noFolder } from './folder.ts';
 import { say } from './publish.ts';
 

@@ -1,8 +1,8 @@
 import { isPort } from '../../base/metadata.ts';
 import { printable, quote } from '../../base/text.ts';
-import { assignments, variablesFor } from '../../login/proxy/environment.ts';
 import { LOOPBACK } from '../../login/proxy/forwarder.ts';
 import type { LoopbackKubeconfig } from '../../login/proxy/loopback-kubeconfig.ts';
+import { assignments, variablesFor } from '../../login/proxy/loopback-kubeconfig.ts';
 import type { LoopbackProxy } from '../../login/proxy/loopback-proxy.ts';
 import { personalKubeconfigs } from '../../login/proxy/paths.ts';
 import { withSharedProxy, withTemporaryProxy } from '../../login/proxy/serve.ts';

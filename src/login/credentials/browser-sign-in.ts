@@ -1,13 +1,14 @@
+import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { EventEmitter, on } from 'node:events';
 import type { ServerResponse } from 'node:http';
+import { win32 } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { ExplainedError, errorMessage } from '../../base/text.ts';
 import { type CodeFlow, isWrongGuess } from '../../security/code-flow.ts';
 import { createProofKey } from '../../security/request-proof.ts';
 import type { Invocation } from '../invocation.ts';
 import { serveLoopback } from './loopback.ts';
-import { openBrowser } from './open-browser.ts';
 import { flowAt, type Provider, readProvider } from './provider.ts';
 import type { User } from './user.ts';
 
@@ -112,5 +113,31 @@ async function pasted(
     }
   } finally {
     prompt.close();
+  }
+}
+
+/** The command line that opens an address. It needs no shell, which would end the address at its first `&`. */
+export function browserCommand(
+  address: string,
+  { BROWSER, SystemRoot = 'C:\\Windows' }: Readonly<Record<string, string | undefined>>,
+  platform: NodeJS.Platform,
+): readonly [string, ...string[]] {
+  if (BROWSER) return [BROWSER, address];
+  // Without its path, Windows would look for the program in the working directory first.
+  if (platform === 'win32') {
+    return [win32.join(SystemRoot, 'System32', 'rundll32.exe'), 'url.dll,FileProtocolHandler', address];
+  }
+  return [platform === 'darwin' ? 'open' : 'xdg-open', address];
+}
+
+/** Tries to open a browser. If that fails, the person opens the address that was shown. */
+function openBrowser(address: string): void {
+  const [command, ...args] = browserCommand(address, process.env, process.platform);
+  try {
+    spawn(command, args, { stdio: 'ignore', detached: true })
+      .on('error', () => undefined)
+      .unref();
+  } catch {
+    // Some failures are thrown, such as that for a batch file on Windows.
   }
 }

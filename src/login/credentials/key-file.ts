@@ -1,4 +1,5 @@
 import type { KeyObject } from 'node:crypto';
+import { open, rm } from 'node:fs/promises';
 import { NOT_SHOWN, shownPath } from '../../base/secrets.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
@@ -25,4 +26,19 @@ export async function readKeyFile(path: string): Promise<KeyObject> {
   const key = parsePrivateKey(text.value);
   if (!key.ok) throw new ExplainedError(`the key file ${shown} is invalid: ${key.error}`);
   return key.value;
+}
+
+/** Writes a private key. It never overwrites a file. */
+export async function createKeyFile(path: string, text: string): Promise<void> {
+  const file = await open(path, 'wx', 0o600);
+  try {
+    await file.writeFile(text);
+    await file.sync();
+  } catch (error) {
+    // Half of a key would be in the way of the next attempt.
+    await rm(path, { force: true });
+    throw error;
+  } finally {
+    await file.close();
+  }
 }

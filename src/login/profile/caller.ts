@@ -10,7 +10,7 @@ export interface Caller {
   /** What it says of itself, if it is a Kubernetes client. Such a client has read its kubeconfig, and will not read it again. */
   readonly info: string | undefined;
   readonly hasTerminal: boolean;
-  /** The URL of its tunnel, with the ticket; null if it has none. Undefined if it does not say, as with the entries of released versions. */
+  /** The URL of its tunnel, with the ticket; null if it has none. Undefined if it does not say, as with the entries that deddb0c wrote. */
   readonly tunnel: string | null | undefined;
 }
 

@@ -16,10 +16,10 @@ export interface LoginContext {
 /**
  * The absolute paths of the files that get the contexts of a login.
  *
- * @param former those of the last login, which serve in a shell whose KUBECONFIG is that of `muster proxy`
+ * @param previous those of the last login, which serve in a shell whose KUBECONFIG is that of `muster proxy`
  */
-export function loginKubeconfigs(former: readonly [string, ...string[]] | undefined): readonly [string, ...string[]] {
-  if (former !== undefined && usesOnlyProxy(process.env)) return former;
+export function loginKubeconfigs(previous: readonly [string, ...string[]] | undefined): readonly [string, ...string[]] {
+  if (previous !== undefined && usesOnlyProxy(process.env)) return previous;
   const [first, ...others] = personalKubeconfigs(process.env);
   return [resolve(first), ...others.map((path) => resolve(path))];
 }

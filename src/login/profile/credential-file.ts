@@ -6,17 +6,17 @@ import { MAX_BYTES } from '../../files/limits.ts';
 import { readTextSync } from '../../files/read.ts';
 import { type Caller, callerOf } from './caller.ts';
 
-// kubectl runs `muster credential` for each command, and most of the time a file has the answer. So this module is loaded without the rest of
+// kubectl runs `muster credential` for each command, and most of the time a file has the credential. So this module is loaded without the rest of
 // the program, and reads synchronously, which is faster at the start of a process.
 
 /** A token that ends sooner is not used any more. */
 const LEAST_MS = 10_000;
-/** Of `kubectl` that run at the same time. */
+/** The most parent processes that are remembered for a cluster. So many `kubectl` may run at the same time. */
 const MAX_STARTERS = 32;
 const MINUTE_MS = 60_000;
-/** One warning when so many minutes of a session are left. */
+/** The person gets one warning each time that only so many minutes of a session are left. */
 const WARNING_MINUTES = [10, 5, 2];
-/** Enough for the retries of kubectl. A program that runs on gets another chance afterwards. */
+/** How long a refusal is repeated. It covers the retries of kubectl, and a program that runs on gets another chance afterwards. */
 const REFUSAL_MS = 10_000;
 const MAX_REFUSALS = 251;
 const PRIVATE_AND_NEW = { mode: 0o600, flag: 'wx' };
@@ -47,7 +47,7 @@ function fileNameOf(name: string): string {
   );
 }
 
-/** What the file has beside the credential. Released versions do not store it. */
+/** What the file has beside the credential. Release deddb0c does not store it. */
 export interface Notes {
   /** When the session ends by the clock of this machine, in milliseconds since 1970. */
   readonly until?: number | undefined;
@@ -57,7 +57,7 @@ export interface Notes {
 
 /** A credential from its file. */
 export interface Stored {
-  /** For kubectl. */
+  /** The `ExecCredential` that kubectl gets. */
   readonly text: string;
   readonly notes: Notes | undefined;
 }
@@ -69,7 +69,7 @@ interface Refusal {
   readonly at: number;
 }
 
-/** The content of the file. kubectl ignores the further field if a released version prints it. */
+/** The content of the file. kubectl ignores the further field if release deddb0c prints it. */
 export function storedText(credential: object, notes: Notes): string {
   return JSON.stringify({ ...credential, muster: notes });
 }
@@ -86,12 +86,7 @@ export function storedCredential(file: string): Stored | undefined {
   }
 }
 
-/** The text of {@link storedCredential}. */
-export function freshCredential(file: string): string | undefined {
-  return storedCredential(file)?.text;
-}
-
-/** Empty if the file can not be read. */
+/** Returns the empty text if the file can not be read. */
 function textOf(file: string): string {
   const text = readTextSync(file, MAX_BYTES.credentials);
   return text.ok ? text.value : '';
@@ -164,10 +159,10 @@ export function isRepeated(file: string): boolean {
   // No encoded id has an at sign.
   const path = `${file}@starters`;
   const starter = String(process.ppid);
-  const former = textOf(path).split(' ');
-  if (former.includes(starter)) return true;
+  const previous = textOf(path).split(' ');
+  if (previous.includes(starter)) return true;
   try {
-    writeFileSync(path, [starter, ...former.slice(0, MAX_STARTERS - 1)].join(' '), { mode: 0o600 });
+    writeFileSync(path, [starter, ...previous.slice(0, MAX_STARTERS - 1)].join(' '), { mode: 0o600 });
   } catch {
     // Without the file, such as on a full disk, kubectl gets the same token again.
   }

@@ -11,7 +11,7 @@ import { jsonIn } from '../../net/json-client.ts';
 import { REPORTED_REVOCATION } from '../../remote/auth-server/auth-api.ts';
 import { USER } from '../credentials/user.ts';
 import { pinnedProvider } from '../trust/provider-pin.ts';
-import { credentialFile, credentialFolder, freshCredential, profileFolder } from './credential-file.ts';
+import { credentialFile, credentialFolder, profileFolder } from './credential-file.ts';
 import { loginCommand } from './last-key.ts';
 
 /** kubectl waits while its credential is saved. */
@@ -19,12 +19,12 @@ const CREDENTIAL_WAIT_MS = 1_000;
 /** `muster credential` may add a file to a folder while it is removed. */
 const WITH_CONTENT = { recursive: true, force: true, maxRetries: 3 };
 
-/** Released versions take every `.json` in the folder for a sign-in. */
+/** Release deddb0c takes every `.json` in the folder for a sign-in. */
 const TRUST = '.trust';
 
 const CLUSTER = z.object({
   id: z.string(),
-  /** Address of its auth server. */
+  /** The address of its auth server. */
   url: z.url(),
   /** The proxy that leads to it, with a ticket. Absent if this machine reaches it directly. */
   proxy: z.url().optional(),
@@ -33,9 +33,9 @@ const CLUSTER = z.object({
   login: z.string().optional(),
   /** The credentials of that login, if it is not the last one. */
   user: USER.optional(),
-  /** When the session ends by the clock of this machine, in milliseconds since 1970. Released versions do not store it. */
+  /** When the session ends by the clock of this machine, in milliseconds since 1970. Release deddb0c does not store it. */
   until: z.number().optional(),
-  /** Likewise for its elevation, if it has one. */
+  /** When its elevation ends, if it has one. */
   elevatedUntil: z.number().optional(),
 });
 
@@ -44,7 +44,7 @@ const PROFILE = z.object({
   mesh: z.string(),
   /** The auth server that is the gateway. */
   url: z.url(),
-  /** The auth server that the person has named. Released versions store it as `url`. */
+  /** The auth server that the person has named. Release deddb0c stores it as `url`. */
   named: z.object({ id: z.string().optional(), url: z.url() }).optional(),
   /** The CA of the mesh, in PEM. Absent if the auth server has no certificate, as on loopback. */
   ca: z.string().optional(),
@@ -56,13 +56,13 @@ const PROFILE = z.object({
   user: USER,
   /** The provider of the first login with a browser. No gateway can change it. */
   provider: z.object({ issuer: z.string(), clientId: z.string() }).optional(),
-  /** The auth servers with an address that the mesh had at the login. Released versions do not store them. */
+  /** The auth servers with an address that the mesh had at the login. Release deddb0c does not store them. */
   gateways: z.array(z.object({ id: z.string(), url: z.url(), publicUrl: z.url().optional() })).optional(),
   /** The clusters that the user is signed in to. */
   clusters: z.array(CLUSTER),
-  /** Ids of the clusters that granted nothing when they were last asked. Released versions do not store them. */
+  /** Ids of the clusters that granted nothing when they were last asked. Release deddb0c does not store them. */
   refusedBy: z.array(z.string()).optional(),
-  /** The absolute paths of the person's kubeconfig at the login. Released versions do not store them. */
+  /** The absolute paths of the person's kubeconfig at the login. Release deddb0c does not store them. */
   kubeconfigs: z.tuple([z.string()], z.string()).readonly().optional(),
   /** The flags with which `muster credential` repeats the login. `key` is an absolute path. */
   request: z
@@ -74,7 +74,7 @@ const PROFILE = z.object({
       key: z.string().optional(),
     })
     .optional(),
-  /** When, in milliseconds since 1970. */
+  /** The time of the login, in milliseconds since 1970. */
   signedInAt: z.number(),
 });
 
@@ -141,7 +141,7 @@ export class Profiles {
    * Runs an action while no other process changes the sign-in to a mesh. Every change needs this.
    *
    * @param action gets the sign-in as it is now
-   * @throws {Error} if the lock or the sign-in can not be had
+   * @throws {Error} if the lock can not be taken, or the sign-in can not be read
    */
   async whileLocked<Value>(
     mesh: string,
@@ -162,7 +162,7 @@ export class Profiles {
   }
 
   /**
-   * Also forgets the credentials of the former sign-in.
+   * Stores a sign-in, and forgets the credentials of the previous one.
    *
    * @param kept the clusters whose sessions go on. Their credentials stay, because their auth servers may be down.
    */
@@ -222,11 +222,6 @@ export class Profiles {
   /** The path of a kubeconfig with only the clusters of a mesh. In that of the person, a context of this name may lead elsewhere. */
   kubeconfigOf(mesh: string): string {
     return join(this.#folder, `${mesh}.kubeconfig`);
-  }
-
-  /** The last credential for a cluster, if kubectl can still use it. */
-  credential(mesh: string, cluster: string): string | undefined {
-    return freshCredential(credentialFile(this.#folder, mesh, cluster));
   }
 
   /** Saves a credential, unless another sign-in has replaced the one that it is for. */

@@ -10,17 +10,17 @@ import { isElevation, type Wish } from '../wish.ts';
 import { type LoginContext, writeContexts } from './contexts.ts';
 import { type Profile, Profiles, type SignedInCluster } from './profile.ts';
 
-interface Answers extends Outcomes {
+interface LoginOutcome extends Outcomes {
   readonly wish: Wish;
   /** Ids of all clusters in the mesh; undefined if they are not known. */
   readonly members: ReadonlySet<string> | undefined;
 }
 
-interface NewLogin extends Answers {
-  /** With only the sessions of this login. */
+interface NewLogin extends LoginOutcome {
+  /** It has only the sessions of this login. */
   readonly profile: Profile;
   readonly entries: readonly Entry[];
-  /** The person's. */
+  /** The kubeconfig of the person. */
   readonly kubeconfig: KubeconfigFiles;
   /** The command line that starts `muster`. */
   readonly command: readonly string[];
@@ -28,69 +28,71 @@ interface NewLogin extends Answers {
 
 /**
  * @returns the person's contexts, by the id of their cluster
- * @throws {Error} after it has ended the new sessions. The former ones go on.
+ * @throws {Error} after it has ended the new sessions. The previous ones go on.
  */
 export async function storeLogin(login: NewLogin, { warn }: Invocation): Promise<ReadonlyMap<string, LoginContext>> {
   const { profile, entries, kubeconfig, command } = login;
   const { mesh } = profile;
   const profiles = new Profiles();
   // Of several logins at once, each replaces the one that was stored before it.
-  const store = async (former: Profile | undefined) => {
-    const isSame = await isSameUser(former?.user, profile.user);
-    const signedInAt = Math.max(profile.signedInAt, (former?.signedInAt ?? 0) + 1);
+  const store = async (previous: Profile | undefined) => {
+    const isSame = await isSameUser(previous?.user, profile.user);
+    const signedInAt = Math.max(profile.signedInAt, (previous?.signedInAt ?? 0) + 1);
     const restore = await profiles.backUp(mesh);
     try {
-      const whole = merged(login, isSame ? former : undefined);
+      const whole = merged(login, isSame ? previous : undefined);
       const kept = whole.clusters.filter((cluster) => !profile.clusters.includes(cluster));
       await profiles.save({ ...whole, signedInAt }, kept);
       const own = await writeContexts(new KubeconfigFiles([profiles.kubeconfigOf(mesh)]), entries, command);
       const written = own.ok ? await writeContexts(kubeconfig, entries, command) : own;
       if (!written.ok) throw new ExplainedError(written.error);
-      return { former, isSame, contexts: written.value };
+      return { previous, isSame, contexts: written.value };
     } catch (error) {
       await restore().catch((other: unknown) => warn(shortMessage(String(other))));
       throw error;
     }
   };
-  const { former, isSame, contexts } = await profiles.whileLocked(mesh, store).catch(async (error: unknown) => {
+  const { previous, isSame, contexts } = await profiles.whileLocked(mesh, store).catch(async (error: unknown) => {
     const fresh = login.signedIn.filter(({ isNew }) => isNew).map(({ cluster }) => cluster);
     await endSessions({ ...profile, clusters: fresh }, warn);
     throw error;
   });
-  if (former !== undefined)
-    await endReplaced(login, former, isSame, (line) => warn(`a former session is not ended: ${line}`));
+  if (previous !== undefined)
+    await endReplaced(login, previous, isSame, (line) => warn(`a former session is not ended: ${line}`));
   return contexts;
 }
 
 /** Notes which clusters have refused a login that has begun no session, if the same user is signed in elsewhere. */
-export async function storeRefusals(mesh: string, user: User, answers: Answers): Promise<void> {
+export async function storeRefusals(mesh: string, user: User, outcome: LoginOutcome): Promise<void> {
   const profiles = new Profiles();
   await profiles.whileLocked(mesh, async (present) => {
     if (present === undefined || !(await isSameUser(present.user, user))) return;
-    await profiles.update({ ...present, refusedBy: refusedBy(answers, present, present.clusters) });
+    await profiles.update({ ...present, refusedBy: refusedBy(outcome, present, present.clusters) });
   });
 }
 
-/** @param former the stored sign-in, if it is of the same user */
-function merged(login: NewLogin, former: Profile | undefined): Profile {
+/** @param previous the stored sign-in, if it is of the same user */
+function merged(login: NewLogin, previous: Profile | undefined): Profile {
   const { profile, wish, members, leftOut } = login;
   const [renewed, asked] = [new Set(profile.clusters.map(({ id }) => id)), new Set(leftOut.map(({ id }) => id))];
-  // Sessions go on in clusters that were not asked now, did not answer, or refused the wish.
+  // Sessions go on in clusters that were not asked now, did not respond, or refused the wish.
   const goesOn = ({ id, until = Number.POSITIVE_INFINITY }: SignedInCluster): boolean =>
     !renewed.has(id) && (members?.has(id) ?? true) && (!asked.has(id) || until > Date.now());
-  const kept = former?.clusters.filter(goesOn).map((cluster) => withUser(cluster, former.user)) ?? [];
+  const kept = previous?.clusters.filter(goesOn).map((cluster) => withUser(cluster, previous.user)) ?? [];
   const clusters = [...profile.clusters, ...kept];
-  const request = isElevation(wish) ? former?.request && { ...former.request, ...credentialsIn(profile) } : undefined;
-  return { ...profile, clusters, refusedBy: refusedBy(login, former, clusters), request: request ?? profile.request };
+  const request = isElevation(wish)
+    ? previous?.request && { ...previous.request, ...credentialsIn(profile) }
+    : undefined;
+  return { ...profile, clusters, refusedBy: refusedBy(login, previous, clusters), request: request ?? profile.request };
 }
 
-/** The clusters without a session whose last word was a refusal. That of an elevation says nothing about the ordinary grants. */
+/** The clusters without a session that refused the user when they were last asked. The refusal of an elevation says nothing about the ordinary grants. */
 function refusedBy(
-  { wish, members, leftOut }: Answers,
-  former: Profile | undefined,
+  { wish, members, leftOut }: LoginOutcome,
+  previous: Profile | undefined,
   sessions: readonly SignedInCluster[],
 ): string[] {
-  const ids = new Set(former?.refusedBy?.filter((id) => members?.has(id) ?? true));
+  const ids = new Set(previous?.refusedBy?.filter((id) => members?.has(id) ?? true));
   for (const { id, kind } of leftOut) {
     if (kind === 'unreached' || kind === 'failed') ids.delete(id);
     else if (kind === 'refused' && !isElevation(wish)) ids.add(id);
@@ -105,22 +107,22 @@ function credentialsIn({ request }: Profile): Pick<NonNullable<Profile['request'
 
 async function endReplaced(
   { profile, leftOut }: NewLogin,
-  former: Profile,
+  previous: Profile,
   isSame: boolean,
   warn: Invocation['warn'],
 ): Promise<void> {
   const renewed = new Set(profile.clusters.map(({ id }) => id));
   // A shared session may be in use on another machine, or be the one that was just extended.
-  const replaced = former.clusters.filter(({ id, login }) => !isSame || (login !== undefined && renewed.has(id)));
+  const replaced = previous.clusters.filter(({ id, login }) => !isSame || (login !== undefined && renewed.has(id)));
   // To ask these again would cost a second timeout.
   const unreached = new Set(leftOut.filter(({ kind }) => kind === 'unreached').map(({ id }) => id));
   for (const { id } of replaced) if (unreached.has(id)) warn(`${printable(id)}: it was not reached`);
-  // The former gateway may be down. Only with a CA does the server at a new address prove that it is the same.
-  const reached = profile.ca === undefined || former.ca === undefined ? [] : profile.clusters;
+  // The previous gateway may be down. Only with a CA does the server at a new address prove that it is the same.
+  const reached = profile.ca === undefined || previous.ca === undefined ? [] : profile.clusters;
   const clusters = replaced.filter(({ id }) => !unreached.has(id)).map((cluster) => withRoute(cluster, reached));
   // The mesh may have a new CA. The same user has just signed in to these clusters with it.
-  const ca = isSame && reached.length > 0 ? profile.ca : former.ca;
-  await endSessions({ ...former, ca, clusters }, warn);
+  const ca = isSame && reached.length > 0 ? profile.ca : previous.ca;
+  await endSessions({ ...previous, ca, clusters }, warn);
 }
 
 /** The session of a login accepts only the key of that login. */

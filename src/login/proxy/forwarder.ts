@@ -5,9 +5,9 @@ import { codeOf } from '../../files/read.ts';
 import { LINGER_MS } from '../../gateway/forwarding.ts';
 
 export const LOOPBACK = '127.0.0.1';
-/** For all clusters together. A gateway grants a user 100 tunnels. */
+/** The most open connections, for all clusters together. A gateway grants a user 100 tunnels. */
 export const MAX_CONNECTIONS = 500;
-/** For the first byte of a client. */
+/** How long a client may take to send its first byte. */
 const HELLO_MS = 10_000;
 /** A client that retries gets the same line printed only this often. */
 const REPEAT_MS = 10_000;
@@ -24,7 +24,7 @@ export class Forwarder {
   readonly #report: (line: string) => void;
   readonly #servers: Server[] = [];
   readonly #clients = new Set<Socket>();
-  /** By the name of a port. */
+  /** The last problem that was reported, by the name of a port. */
   readonly #reported = new Map<string, { readonly line: string; readonly at: number }>();
 
   /** @param report gets why a connection has failed, safe to print */

@@ -71,8 +71,8 @@ export class LoopbackKubeconfig {
    */
   async write(served: readonly Served[]): Promise<void> {
     const personal = await readKubeconfigs(this.#personal);
-    const former = await readKubeconfigs(this.#currentContext === undefined ? [] : [this.path]);
-    const contexts = this.#withNewContexts(former, personal, served);
+    const previous = await readKubeconfigs(this.#currentContext === undefined ? [] : [this.path]);
+    const contexts = this.#withNewContexts(previous, personal, served);
     this.#followNamespaces(contexts, served);
     const direct = loginContextsOf(personal).filter(({ cluster }) => !personal.hasTunnel(cluster));
     const ownProxies = new Map(direct.map(({ key, cluster }) => [key, personal.clusters.textOf(cluster, 'proxy-url')]));
@@ -80,7 +80,7 @@ export class LoopbackKubeconfig {
       const cluster = clusterOf(each, ownProxies.get(each.key));
       this.#entries.set(this.nameOf(each), { cluster, user: each.user });
     }
-    const current = former.currentContext || this.#currentContext || this.#firstContext(contexts, personal, served);
+    const current = previous.currentContext || this.#currentContext || this.#firstContext(contexts, personal, served);
     const entries = [...this.#entries];
     const content = {
       apiVersion: 'v1',
@@ -99,11 +99,11 @@ export class LoopbackKubeconfig {
 
   /** Gives each cluster without a context those that the user has for it, or else one with its name. */
   #withNewContexts(
-    former: KubeconfigDocument,
+    previous: KubeconfigDocument,
     personal: KubeconfigDocument,
     served: readonly Served[],
   ): Map<string, Context> {
-    const contexts = new Map(former.contexts.names.map((name) => [name, contextIn(former, name)]));
+    const contexts = new Map(previous.contexts.names.map((name) => [name, contextIn(previous, name)]));
     const add = (name: string, target: Target, namespace?: string): void => {
       const cluster = this.nameOf(target);
       contexts.set(freeName(name, target.mesh, contexts), {
@@ -125,7 +125,7 @@ export class LoopbackKubeconfig {
     return contexts;
   }
 
-  /** A context with the default namespace of the former login gets that of the new one. */
+  /** A context with the default namespace of the previous login gets that of the new one. */
   #followNamespaces(contexts: Map<string, Context>, served: readonly Served[]): void {
     const present = new Map(served.map((each) => [this.nameOf(each), each.namespace]));
     for (const [name, context] of contexts) {
@@ -180,4 +180,31 @@ function clusterOf({ server, authority, tlsServerName, port }: Served, ownProxy:
     ...verification,
     'tls-server-name': tlsServerName ?? addressOf(url).host,
   };
+}
+
+type Variables = Readonly<Record<string, string | undefined>>;
+
+/**
+ * The variables with which a program uses the kubeconfig. Python's client sends even requests for loopback to a proxy of the environment,
+ * and prefers the names in lower case.
+ */
+export function variablesFor(kubeconfig: string, env: Variables): Readonly<Record<string, string>> {
+  const variables: Record<string, string> = { KUBECONFIG: kubeconfig };
+  if (!['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy'].some((name) => env[name])) return variables;
+  // Not by `env[name]`, which ignores the case on Windows.
+  const given = Object.keys(env).filter((name) => /^(?:NO_PROXY|no_proxy)$/.test(name) && env[name]);
+  for (const name of given.length === 0 ? ['NO_PROXY'] : given) {
+    const hosts = env[name] ? env[name].split(',').map((host) => host.trim()) : [];
+    if (!hosts.includes(LOOPBACK) && !hosts.includes('*')) variables[name] = [...hosts, LOOPBACK].join();
+  }
+  return variables;
+}
+
+/** The commands that set variables in the usual shell of a system: PowerShell, or a POSIX shell. */
+export function assignments(variables: Readonly<Record<string, string>>, platform: NodeJS.Platform): readonly string[] {
+  return Object.entries(variables).map(([name, value]) => {
+    // PowerShell also takes typographic quotes for quotes.
+    if (platform === 'win32') return `$env:${name} = '${value.replaceAll(/['‘-‛]/g, '$&$&')}'`;
+    return `export ${name}=${/^[\w./,:@-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`}`;
+  });
 }

@@ -11,7 +11,7 @@ import { Forwarder } from './forwarder.ts';
 import type { LoopbackKubeconfig, Served } from './loopback-kubeconfig.ts';
 import { readTargets, type Target } from './targets.ts';
 
-/** Below the ports that systems give to outgoing connections. */
+/** The usual ports are below those that systems give to outgoing connections. */
 const [FIRST_PORT, PORTS] = [12_000, 8_000];
 
 interface ProxyOptions {
@@ -35,7 +35,7 @@ export class LoopbackProxy {
   readonly #ports = new Map<string, number>();
   #targets: ReadonlyMap<string, Target> = new Map();
   #nextPort: number | undefined;
-  /** Of the files that were read last. */
+  /** The {@link stampOf} the files when they were last read. */
   #stamp = '';
   #problem: string | undefined;
   #refreshing: Promise<void> | undefined;
@@ -132,7 +132,7 @@ export class LoopbackProxy {
   }
 }
 
-/** The same in every run: kubectl caches the resources of a cluster by its URL, and running programs outlive a restart. */
+/** A cluster gets the same port in every run: kubectl caches the resources of a cluster by its URL, and running programs outlive a restart. */
 function usualPort(key: string): number {
   return FIRST_PORT + (createHash('sha256').update(key).digest().readUInt16BE() % PORTS);
 }

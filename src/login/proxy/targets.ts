@@ -10,7 +10,7 @@ import type { Profiles } from '../profile/profile.ts';
 import { gatewayTo, withoutMeshAuthority } from '../routes/tunnel.ts';
 import { keyOf, loginContextsOf, readKubeconfigs } from './login-contexts.ts';
 
-/** For all hops. Each gateway allows itself 5 s. */
+/** The time limit of a connection, for all hops together. Each gateway allows itself 5 s. */
 const CONNECT_MS = 20_000;
 
 /** A cluster that the user is signed in to. */
@@ -20,7 +20,7 @@ export interface Target {
   readonly mesh: string;
   readonly id: string;
   readonly server: string;
-  /** Of the API server alone, as Base64 of PEM. */
+  /** The CA of the API server, without that of the mesh, as Base64 of PEM. */
   readonly authority: string | undefined;
   readonly tlsServerName: string | undefined;
   /** The gateway, with a ticket in its URL, and the CA of the mesh. Absent if this machine needs none. */

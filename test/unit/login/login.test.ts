@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { findClusters } from '../../../src/login/clusters.ts';
-import { credentialFile } from '../../../src/login/profile/credential-file.ts';
+import { credentialFile, storedCredential } from '../../../src/login/profile/credential-file.ts';
 import { type Profile, Profiles } from '../../../src/login/profile/profile.ts';
 import { signIn } from '../../../src/login/sign-in.ts';
 import { authoritiesOfFile, findServer } from '../../../src/login/trust/trust.ts';
@@ -112,16 +112,16 @@ describe('the credentials of a person', () => {
     const { folder, profiles } = await openProfiles();
     await profiles.save(profileOf('acme'));
     await profiles.saveCredential(profileOf('acme'), 'a/../../../b', CREDENTIAL);
-    expect(profiles.credential('acme', 'a/../../../b')).toBe(CREDENTIAL);
+    expect(storedCredential(credentialFile(join(folder, 'muster'), 'acme', 'a/../../../b'))?.text).toBe(CREDENTIAL);
     expect(await readdir(join(folder, 'muster', 'acme.credentials'))).toHaveLength(1);
   });
 
   it('never come from the sign-in of another person, which ended while they were issued', async () => {
-    const { profiles } = await openProfiles();
+    const { folder, profiles } = await openProfiles();
     await profiles.save(profileOf('acme', 1));
     await profiles.save(profileOf('acme', 2));
     await profiles.saveCredential(profileOf('acme', 1), 'eu', CREDENTIAL);
-    expect(profiles.credential('acme', 'eu')).toBeUndefined();
+    expect(storedCredential(credentialFile(join(folder, 'muster'), 'acme', 'eu'))).toBeUndefined();
   });
 
   it('have file names that differ also on macOS and Windows, which ignore case', () => {

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { browserCommand } from '../../../src/login/credentials/open-browser.ts';
+import { browserCommand } from '../../../src/login/credentials/browser-sign-in.ts';
 import { programOf } from '../../../src/login/profile/program.ts';
 
 const SCRIPT = [expect.stringMatching(/\/muster\/run-muster$/)];

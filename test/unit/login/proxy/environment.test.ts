@@ -1,6 +1,6 @@
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { assignments, variablesFor } from '../../../../src/login/proxy/environment.ts';
+import { assignments, variablesFor } from '../../../../src/login/proxy/loopback-kubeconfig.ts';
 import { personalKubeconfigs } from '../../../../src/login/proxy/paths.ts';
 
 const PROXY = 'http://proxy.test:3128';
