@@ -1,8 +1,8 @@
 import type { NodeId, Now, UnixMillis } from '../base/brands.ts';
 import { invariant } from '../base/invariant.ts';
-import type { CoreSetup } from '../gossip/core.ts';
 import type { Effect } from '../gossip/effect.ts';
 import type { Input } from '../gossip/input.ts';
+import type { CoreSetup } from '../gossip/parts.ts';
 import { Fingerprint } from '../store/fingerprint.ts';
 import { type Claim, DigestEntry, MemberRecord } from '../store/record.ts';
 

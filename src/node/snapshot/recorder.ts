@@ -7,9 +7,9 @@ import type { Now } from '../../base/brands.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { codeOf } from '../../files/read.ts';
-import type { CoreSetup } from '../../gossip/core.ts';
 import type { Effect } from '../../gossip/effect.ts';
 import type { Input } from '../../gossip/input.ts';
+import type { CoreSetup } from '../../gossip/parts.ts';
 import { headerLine, type StepOutcome, stepLine } from '../../wire/recording.ts';
 
 /** Bytes that may wait in memory for the disk. In a mesh of 10,000 a line has about 10 MB. */

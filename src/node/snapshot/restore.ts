@@ -1,7 +1,8 @@
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../base/brands.ts';
 import type { EffectiveConfig } from '../../config/effective.ts';
-import type { CoreSetup, GossipCore } from '../../gossip/core.ts';
+import type { GossipCore } from '../../gossip/core.ts';
+import type { CoreSetup } from '../../gossip/parts.ts';
 import { rejoinAddresses } from '../../gossip/reconnect.ts';
 import type { NodeDirectives } from '../directives.ts';
 import type { KeptMetadata, OwnMetadata } from '../own-metadata.ts';

@@ -1,0 +1,138 @@
+import type { Now, Version } from '../base/brands.ts';
+import { invariant } from '../base/invariant.ts';
+import type { Random } from '../base/random.ts';
+import type { Directive } from '../store/directive.ts';
+import type { MemberRecord } from '../store/record.ts';
+import { BroadcastQueue } from './broadcast-queue.ts';
+import { Broadcasts } from './broadcasts.ts';
+import type { GossipConfig } from './config.ts';
+import { Contacts } from './contacts.ts';
+import { Context } from './context.ts';
+import { DirectiveGossip } from './directive-gossip.ts';
+import { DirectiveTable } from './directive-table.ts';
+import { EarlyVerdicts } from './early-verdicts.ts';
+import { Exchanges } from './exchanges.ts';
+import { FailureDetector } from './failure-detector.ts';
+import { GracefulLeave } from './graceful-leave.ts';
+import { Handshakes } from './handshakes.ts';
+import { IndirectProbes } from './indirect-probes.ts';
+import type { BootstrapTarget, Identity, Revocations } from './input.ts';
+import { Intake } from './intake.ts';
+import { Joiner } from './joiner.ts';
+import { LinkBroadcasts } from './link-broadcasts.ts';
+import { type LocalDeaths, MemberTable } from './member-table.ts';
+import { Membership } from './membership.ts';
+import { MessageBuilder } from './message-builder.ts';
+import { Orphans } from './orphans.ts';
+import { OwnRecord } from './own-record.ts';
+import { RelayLinks } from './relay-links.ts';
+import { RelayedMembers } from './relayed-members.ts';
+import { Remembered } from './remembered.ts';
+import { type MetadataRules, Replica } from './replica.ts';
+import type { Roster } from './roster.ts';
+import { NO_RELAYS, type RelayRules } from './routes.ts';
+import { SiblingSync } from './sibling-sync.ts';
+
+export interface CoreSetup {
+  readonly config: GossipConfig;
+  readonly identity: Identity;
+  readonly random: Random;
+  /** Required if the configuration has `replicated`. Without them the node knows no relays. */
+  readonly metadataRules?: MetadataRules & RelayRules;
+  readonly bootstrap: readonly BootstrapTarget[];
+  /** Version that the previous process of this node had, from the snapshot. */
+  readonly formerVersion?: Version;
+  /** The records of other members from the snapshot. */
+  readonly remembered?: readonly MemberRecord[];
+  /** When the members died that only this node had found dead, from the snapshot. */
+  readonly localDeaths?: LocalDeaths;
+  /** Members known from the start, including this node's own record as {@link firstRecord} makes it. Default: none. */
+  readonly known?: Roster;
+  /** `policy.keys`. Without any, the node holds no directives and sends nothing about them. */
+  readonly policyKeys?: readonly string[];
+  /** Verified directives from the snapshot. */
+  readonly directives?: readonly Directive[];
+  /** What follows from these directives. */
+  readonly revocations?: Revocations;
+  readonly now: Now;
+}
+
+/** Creates and connects the parts of the core. Each part uses only parts that were created before it. */
+export class CoreParts {
+  readonly context: Context;
+  readonly table: MemberTable;
+  readonly membership: Membership;
+  readonly detector: FailureDetector;
+  readonly early: EarlyVerdicts;
+  readonly contacts: Contacts;
+  readonly own: OwnRecord;
+  /** Undefined unless this node is one of several replicas, like {@link siblings}. */
+  readonly replica: Replica | undefined;
+  readonly siblings: SiblingSync | undefined;
+  readonly exchanges: Exchanges;
+  readonly broadcasts: Broadcasts;
+  readonly joiner: Joiner;
+  readonly gracefulLeave: GracefulLeave;
+  /** Undefined unless this node is outbound. */
+  readonly links: RelayLinks | undefined;
+  readonly relayed: RelayedMembers;
+  readonly linkBroadcasts: LinkBroadcasts;
+  readonly orphans: Orphans;
+  readonly held: DirectiveTable;
+  readonly directives: DirectiveGossip;
+  readonly handshakes: Handshakes;
+  readonly remembered: Remembered;
+
+  constructor(setup: CoreSetup) {
+    const { config, identity, random, bootstrap, formerVersion, known, now } = setup;
+    this.context = new Context(identity.id, config, random, now);
+    const queue = new BroadcastQueue(this.context);
+    const rules = setup.metadataRules ?? NO_RELAYS;
+    this.table = new MemberTable(this.context, identity, rules, known);
+    this.membership = new Membership(this.context, this.table, queue);
+    this.detector = new FailureDetector(this.context, this.table, this.membership);
+    this.early = new EarlyVerdicts(this.context, this.table, this.membership, this.detector);
+    this.contacts = new Contacts(this.context, this.table, this.detector);
+    this.own = new OwnRecord(this.context, identity, formerVersion);
+    if (config.replicated === true) {
+      invariant(setup.metadataRules !== undefined, 'a replica needs rules for metadata');
+      this.replica = new Replica(this.context, this.own, this.membership, setup.metadataRules);
+    }
+    const messages = new MessageBuilder(this.context, this.table, queue, this.replica);
+    this.exchanges = new Exchanges(this.context, this.table, messages);
+    this.siblings = this.replica && new SiblingSync(this.context, this.table, this.detector, this.exchanges);
+    this.broadcasts = new Broadcasts(this.context, this.table, queue, this.exchanges);
+    this.joiner = new Joiner(this.context, this.table, this.exchanges, bootstrap);
+    this.gracefulLeave = new GracefulLeave(this.context, this.table, this.membership, this.own, this.exchanges);
+    const parts = {
+      context: this.context,
+      table: this.table,
+      membership: this.membership,
+      own: this.own,
+      exchanges: this.exchanges,
+    };
+    this.links = this.table.routes.isOutbound ? new RelayLinks({ ...parts, rules }) : undefined;
+    this.relayed = new RelayedMembers(this.context, this.table, this.detector, this.exchanges);
+    this.linkBroadcasts = new LinkBroadcasts(this.context, this.table, this.exchanges);
+    this.orphans = new Orphans(this.context, this.table, this.membership, this.detector);
+    this.held = new DirectiveTable(setup.policyKeys ?? [], setup.directives ?? []);
+    this.directives = new DirectiveGossip({ ...parts, held: this.held });
+    this.handshakes = new Handshakes({
+      ...parts,
+      directives: this.directives,
+      detector: this.detector,
+      contacts: this.contacts,
+      replica: this.replica,
+      messages,
+      relayed: this.relayed,
+      linkBroadcasts: this.linkBroadcasts,
+      intake: new Intake({ ...parts, detector: this.detector, orphans: this.orphans, replica: this.replica }),
+      broadcasts: this.broadcasts,
+      joiner: this.joiner,
+      gracefulLeave: this.gracefulLeave,
+      prober: new IndirectProbes({ ...parts, detector: this.detector, early: this.early, contacts: this.contacts }),
+    });
+    if (setup.revocations !== undefined) this.membership.revoke(setup.revocations);
+    this.remembered = new Remembered(this.context, this.membership, this.detector, setup);
+  }
+}

@@ -1,0 +1,145 @@
+import { type Millis, millis } from '../base/brands.ts';
+import { unreachable } from '../base/invariant.ts';
+import type { CoreParts } from './parts.ts';
+import { chooseCandidate } from './reconnect.ts';
+import type { Task } from './task.ts';
+
+/**
+ * A cycle is late if it starts more than this many intervals after its time. Calls have a deadline of one interval, so failures seen by
+ * such a node say little about its peers.
+ */
+const LATE_BY = 0.5;
+
+/** Does what is due at a certain time: the gossip cycle, and the tasks that the other parts have put on the agenda. */
+export class Scheduler {
+  readonly #parts: CoreParts;
+  #cycleDueAt: Millis;
+
+  constructor(parts: CoreParts) {
+    const { now, config, random } = parts.context;
+    this.#parts = parts;
+    // A random start keeps nodes that start together from gossiping in step.
+    this.#cycleDueAt = millis(now.monotonic + config.gossipInterval * random.fraction());
+  }
+
+  get nextWakeAt(): Millis {
+    const planned = this.#parts.context.agenda.nextAt ?? Number.POSITIVE_INFINITY;
+    return millis(this.#parts.gracefulLeave.hasStarted ? planned : Math.min(planned, this.#cycleDueAt));
+  }
+
+  /**
+   * Runs before every input: after a late cycle, earlier failures must not count against peers (docs/protocol/failure-detection.md,
+   * "Isolation").
+   */
+  noticeLateness(): void {
+    const { context, detector, gracefulLeave, relayed } = this.#parts;
+    const late = context.now.monotonic - this.#cycleDueAt;
+    if (gracefulLeave.hasStarted || late <= LATE_BY * context.config.gossipInterval) return;
+    this.#beginCycle(context.now.monotonic);
+    context.report({ kind: 'lateCycle', late: millis(late) });
+    detector.discard();
+    relayed.noteLateness(late);
+    this.#contactPeers();
+  }
+
+  /** Starts the next cycle if it is due, and performs the due tasks. */
+  wake(): void {
+    const { now, agenda } = this.#parts.context;
+    if (!this.#parts.gracefulLeave.hasStarted && this.#cycleDueAt <= now.monotonic) this.#turnCycle();
+    for (let due = agenda.takeDue(now.monotonic); due !== undefined; due = agenda.takeDue(now.monotonic)) {
+      this.#perform(due.item);
+    }
+  }
+
+  #perform(task: Task): void {
+    const {
+      membership,
+      detector,
+      early,
+      broadcasts,
+      joiner,
+      gracefulLeave,
+      linkBroadcasts,
+      directives,
+      handshakes,
+      remembered,
+    } = this.#parts;
+    if (task.kind === 'leaveTimeout') {
+      gracefulLeave.timeout();
+      return;
+    }
+    if (gracefulLeave.hasStarted) return;
+    switch (task.kind) {
+      case 'join':
+        joiner.tryDue();
+        break;
+      case 'broadcast':
+        broadcasts.send();
+        break;
+      case 'linkBroadcast':
+        linkBroadcasts.send();
+        break;
+      case 'directives':
+        directives.broadcast();
+        break;
+      case 'link':
+        // The links are reviewed after each input.
+        break;
+      case 'suspicionTimeout':
+        detector.suspicionTimedOut(task.id, task.since);
+        break;
+      case 'checkSuspect':
+        if (early.watchSuspect(task.id, task.since)) handshakes.contact(task.id);
+        break;
+      case 'earlyVerdict':
+        early.review(task.id);
+        break;
+      case 'confirmDeath':
+        early.review(task.id);
+        // Must not wait, however many are due: it may be the only way for a live member to hear of a false report in time.
+        if (detector.suspicion(task.id, task.since) !== undefined) handshakes.contact(task.id);
+        break;
+      case 'recall':
+        remembered.recall();
+        break;
+      case 'retire':
+        membership.retire(task.id, task.since);
+        break;
+      default:
+        unreachable(task);
+    }
+  }
+
+  #turnCycle(): void {
+    this.#parts.detector.settle();
+    this.#beginCycle(this.#cycleDueAt);
+    this.#contactPeers();
+  }
+
+  #beginCycle(at: Millis): void {
+    const { context, membership, own, replica } = this.#parts;
+    context.beginCycle(context.now.monotonic - this.#cycleDueAt);
+    this.#cycleDueAt = millis(at + context.config.gossipInterval);
+    membership.expire();
+    replica?.review();
+    const renewed = own.renew();
+    if (renewed !== undefined) membership.setOwn(renewed);
+  }
+
+  /** All handshakes of a cycle start together, which costs less than one wake-up for each (docs/decisions/quiet-mesh.md). */
+  #contactPeers(): void {
+    const { context, table, contacts, siblings, exchanges, joiner, links, relayed, orphans, directives, handshakes } =
+      this.#parts;
+    for (const id of new Set([...contacts.choose(), ...relayed.turn()])) handshakes.contact(id);
+    orphans.turn();
+    links?.turn();
+    directives.turn();
+    joiner.tryDue();
+    siblings?.tryDue();
+    // Hundreds of outbound members must not all search for a dead one. Their relays do that.
+    if (links?.hasLink === true) return;
+    const candidate = chooseCandidate(context, table, joiner);
+    if (candidate?.kind === 'member') exchanges.contact(candidate.id, { kind: 'reconnect' }, 'fresh');
+    else if (candidate !== undefined) joiner.tryNow(candidate.name);
+  }
+}
