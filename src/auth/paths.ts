@@ -6,11 +6,11 @@ export const API = '/api/v1alpha1';
 export const AUTH_SERVER = 'auth.muster.internal:443';
 export const LOGIN_PATH = `${API}/login`;
 /**
- * For clients with a session of their own, below {@link API}. A released replica does not have these paths: at its own ones it would use or end
+ * For clients with a session of their own, below {@link API}. A replica of deddb0c does not have these paths: at its own ones it would use or end
  * the shared session instead.
  */
 export const OWN_SESSION = { credential: '/session/credential', end: '/session/end' } as const;
-/** Names the login of a request. It is no field of the body, in which released auth servers refuse unknown ones. */
+/** Names the login of a request. It is no field of the body, in which auth servers of deddb0c refuse unknown ones. */
 export const LOGIN_HEADER = 'muster-login';
 export const SESSIONS_PATH = `${API}/sessions`;
 /** Of the error `BLOCKED`. Clients recognise it by this text, because a refused tunnel gives them only its status line. */

@@ -119,7 +119,7 @@ function identityOf({ identity }: FastifyRequest): Identity {
 }
 
 function apiServerJson({ server, ca, tlsServerName, isPublic, tunnel, isTunnelOnly }: ClusterAccess): object {
-  // Released clients know no other authority for a tunnel.
+  // Clients of deddb0c know no other authority for a tunnel.
   const isNeeded = isPublic !== true || tunnel?.server === server;
   return {
     url: server,

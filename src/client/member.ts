@@ -7,7 +7,7 @@ interface Server<Status> {
 }
 
 /**
- * The main fields of a member in `/api/v1alpha1/memberlist` (docs/reference/http.md). Times are in ISO 8601. Agents of earlier releases lack
+ * The main fields of a member in `/api/v1alpha1/memberlist` (docs/reference/http.md). Times are in ISO 8601. Agents up to deddb0c lack
  * those from `certificateExpiresAt` on.
  */
 export interface Member {

@@ -28,7 +28,7 @@ export interface GossipConfig {
   readonly deadThreshold: number;
   /**
    * Confirmed failures lead to early verdicts, and recoveries postpone deaths (docs/protocol/failure-detection.md). Absent only in the
-   * recordings of releases without these rules, which so replay as they ran.
+   * recordings of eb0c813 and deddb0c, so that those replay as they ran.
    */
   readonly earlyVerdicts?: true;
   /** How long a member that was reported DEAD stays in the memberlist. Default 7 days. */

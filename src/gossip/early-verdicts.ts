@@ -7,20 +7,29 @@ import type { Membership } from './membership.ts';
 import type { Outage, Peer } from './peer.ts';
 import type { ProbeRound } from './purpose.ts';
 
-/** What a verdict needs: confirmed cycles, and time. The time is in cycles, plus so many round trips. */
+/**
+ * The evidence that a verdict needs. It is due `cycles × earlyCycle + roundTrips × round trip` after its start, if the indirect probes of
+ * `confirmed` cycles have failed too. Larger numbers delay the verdict by as much; smaller ones shorten the pause that a member survives.
+ */
 interface Need {
   readonly confirmed: number;
   readonly cycles: number;
   readonly roundTrips: number;
 }
 
-/** Since the first failed handshake. */
+/** A suspicion counts from the first failed handshake. The third handshake starts 2 cycles later, and fails after 0.9 more. */
 const SUSPICION: Need = { confirmed: 3, cycles: 2.8, roundTrips: 0 };
-/** Since the first failed handshake: a member that was paused for 5 s has time to respond, also over a new connection. */
+/**
+ * The death of a silent member counts from the first failed handshake. The member must survive a pause of 5 s, which is 5 cycles. After that it
+ * gets 0.4 cycles to catch up, one round trip for a new connection, and one for its response.
+ */
 const SILENCE: Need = { confirmed: 5, cycles: 5.4, roundTrips: 2 };
-/** Since the first refusal: a live member that nobody contacts calls peers within three cycles, and then spreads its refutation. */
+/**
+ * The death of a member that refuses connections counts from the first refusal. A live member that nobody contacts calls peers within three
+ * cycles, and then spreads its refutation.
+ */
 const REFUSALS: Need = { confirmed: 3, cycles: 3.1, roundTrips: 4 };
-/** Since the suspicion of a silent member, or of one whose death a peer has reported. */
+/** The time to refute counts from the suspicion. It applies to a silent member, and to one whose death a peer has reported. */
 const REFUTATION: Need = { confirmed: 1, cycles: 2.3, roundTrips: 2 };
 
 /** Cycles after its start for which a confirmed failure says something about the present. */

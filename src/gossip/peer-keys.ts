@@ -2,7 +2,7 @@ import type { NodeId, Version } from '../base/brands.ts';
 import type { MemberTable } from './member-table.ts';
 import type { Peer } from './peer.ts';
 
-/** The policy keys of peers, as far as their responses have shown them. An older node has none. */
+/** The policy keys of peers, as far as their responses have shown them. A node of eb0c813 or deddb0c has none. */
 export class PeerKeys {
   readonly #table: MemberTable;
   readonly #noted = new WeakMap<Peer, { readonly keys: readonly string[]; readonly version: Version | undefined }>();

@@ -210,7 +210,7 @@ export function compareClaims(a: HashedClaim, b: HashedClaim): number {
   );
 }
 
-/** False if a hash is missing: the digests of older agents have none, and so say nothing about metadata. */
+/** False if a hash is missing: the digests of eb0c813 have none, and so say nothing about metadata. */
 export function hasOtherMetadata({ metadataHash }: HashedClaim, other: Fingerprint): boolean {
   return !metadataHash.equals(other) && !Fingerprint.NONE.equals(metadataHash) && !Fingerprint.NONE.equals(other);
 }

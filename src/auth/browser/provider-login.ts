@@ -30,7 +30,7 @@ export function presentProvider(setting: PageProviderSetting): PageProvider | un
 
 interface PendingLogin extends PendingFlow {
   readonly page: string;
-  /** Absent if an earlier release has begun the login. */
+  /** Absent if an auth server of deddb0c has begun the login. */
   readonly issuer?: string;
 }
 

@@ -16,7 +16,7 @@ export interface Identity {
   /** What people call the user, such as `alice@example.com`. */
   readonly username: string;
   readonly grants: readonly Grant[];
-  /** The grants by the checks of earlier releases, if those differ. They count only for a session that such a release has begun. */
+  /** The grants by the checks of deddb0c, if those differ. They count only for a session that an auth server of deddb0c has begun. */
   readonly formerGrants?: readonly Grant[];
   /** Helps an administrator to see why no further rule fits. Only for the log. */
   readonly whyNotMore?: string;

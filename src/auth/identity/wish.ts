@@ -111,7 +111,7 @@ function distinctRefusals(refused: readonly RefusedGrant[]): readonly RefusedGra
   return refused.filter((one, at) => refused.findIndex((other) => isDeepStrictEqual(one, other)) === at);
 }
 
-/** Of equally long ones, the first is the one that serves best alone: an earlier release knows no other. */
+/** Among grants of equal length, the one that is most useful alone comes first, because deddb0c reads only the first. */
 function longestFirst(one: Grant, other: Grant): number {
   return other.period - one.period || rankOf(one) - rankOf(other);
 }

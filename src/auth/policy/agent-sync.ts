@@ -13,7 +13,7 @@ import type { HeldDirectives } from './held.ts';
 /** Between two requests for changes, so that a burst of them leaves the agent's rate limit to the users. */
 const PAUSE_MS = 25;
 const RETRY_MS = 500;
-/** Until a released agent is asked again, and a directive that was ahead of a clock is tried again. */
+/** The time after which an agent of deddb0c is asked again, and a directive that was ahead of a clock is tried again. */
 const LATER_MS = 10_000;
 /** Agent and auth server start in any order, and get a changed configuration at different times. */
 const PATIENCE_MS = 15_000;

@@ -87,7 +87,7 @@ export class DirectiveStorage {
     return this.#problem;
   }
 
-  /** Whether the cluster has the manifest of an earlier release. */
+  /** Whether the cluster has the manifest of deddb0c, which does not define `DirectiveSet`. */
   get lacksRights(): boolean {
     return this.#problem === NO_RIGHTS;
   }

@@ -14,7 +14,7 @@ interface GrantSummary {
 
 interface SessionSummary extends Pick<GrantSummary, 'namespaces' | 'until'> {
   readonly username: string;
-  /** With `namespaces`, the longest grant that has a role. Released clients know no other. */
+  /** With `namespaces`, the longest grant that has a role. Clients of deddb0c know no other. */
   readonly role: string;
   /** Those in force. */
   readonly grants: readonly GrantSummary[];

@@ -92,7 +92,7 @@ function bindingCount({ namespaces }: Grant): number {
 }
 
 /**
- * Reduces a draft to what the `SignIn` of an earlier release can hold: one ordinary grant.
+ * Reduces a draft to what the `SignIn` of deddb0c can hold: one ordinary grant.
  *
  * @throws {HttpError} GRANT_UNAVAILABLE for an elevation, whose reason would be lost, and without any role
  */

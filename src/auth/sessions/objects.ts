@@ -41,7 +41,7 @@ function rightsOf(spec: SignInSpec): readonly string[] {
   return [JSON.stringify([bindingsOf(spec).map(labelOf).toSorted(), spec.impersonation])];
 }
 
-/** A released auth server creates the same objects for such a session. */
+/** An auth server of deddb0c creates the same objects for such a session. */
 function hasReleasedNames({ grants, impersonation }: SignInSpec): boolean {
   return grants === undefined && impersonation === undefined;
 }

@@ -26,7 +26,7 @@ const STATUS = z.object({
 
 /**
  * The annotation with what a `SignIn` or a marker knows of its login, in JSON. Unlike a field of the specification, it survives the definition
- * of an earlier release, which prunes what it does not know.
+ * of deddb0c, which prunes what it does not know.
  */
 export const LOGIN_ANNOTATION = 'muster.internal/login';
 
@@ -41,7 +41,7 @@ const STORED_GRANT = RIGHTS.extend({ period: z.string(), isElevated: z.boolean()
 
 export type StoredGrant = z.infer<typeof STORED_GRANT>;
 
-/** Stands for the role of a grant without one, since released auth servers and clients require the field. No grant can name it. */
+/** Stands for the role of a grant without one, since the auth servers and clients of deddb0c require the field. No grant can name it. */
 export const NO_ROLE = '(none)';
 
 const STORED_LOGIN = z.object({
@@ -75,7 +75,7 @@ export const SIGN_IN = z.object({
     source: z.string(),
     subject: z.string(),
     username: z.string(),
-    /** With the next two fields, the longest grant. A released auth server knows only that one. */
+    /** With the next two fields, the longest grant. An auth server of deddb0c knows only that one. */
     role: z.string(),
     namespaces: z.array(z.string()).optional(),
     period: z.string(),
@@ -117,7 +117,7 @@ export function isPresent({ metadata, spec }: SignIn, now: UnixMillis): boolean 
   return metadata.deletionTimestamp === undefined && now < endOf(spec);
 }
 
-/** The login that has begun a session. Empty if an earlier release has written the session; without any claims if it is damaged. */
+/** The login that has begun a session. It is empty if deddb0c has written the session, and has no claims if it is damaged. */
 export function loginOf({ metadata: { annotations } }: SignIn): StoredLogin {
   if (annotations?.[LOGIN_ANNOTATION] === undefined) return {};
   return readAnnotation(STORED_LOGIN, annotations) ?? { claims: {} };

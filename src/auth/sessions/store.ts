@@ -35,7 +35,7 @@ export const API_VERSION = 'muster.internal/v1alpha1';
 export const SIGN_INS = `/apis/${API_VERSION}/signins`;
 /** Objects in one answer: parsing more would delay other requests. */
 const PAGE = 500;
-/** Otherwise the definition of an earlier release would silently drop the fields that it does not know. */
+/** Without strict validation, the definition of deddb0c would silently drop the fields that it does not know. */
 const STRICT = '?fieldValidation=Strict';
 
 /** The API server accepts a deletion that a finalizer holds up. This status stands for that. */
@@ -58,7 +58,7 @@ const TOKEN = z.object({ status: z.object({ token: z.string(), expirationTimesta
 
 export type IssuedToken = z.infer<typeof TOKEN>['status'];
 
-/** Whether a `SignIn` was not saved because the cluster has the definition of an earlier release. */
+/** Whether a `SignIn` was not saved because the cluster has the definition of deddb0c. */
 export function isDefinitionOutdated({ status, message }: KubernetesProblem): boolean {
   return status === 400 && message.includes('unknown field');
 }

@@ -31,7 +31,7 @@ const OPTIONAL_KEYS = [...REACHABLE_KEYS, 'outbound', 'relays'] as const;
 export interface InvitedCluster {
   readonly id: string;
   /**
-   * The address that the cluster advertises. An outbound cluster has none, so releases without outbound clusters refuse the list: they would
+   * The address that the cluster advertises. An outbound cluster has none, so deddb0c refuses the list. Otherwise it would
    * give a placeholder to others as a bootstrap address.
    */
   readonly address?: string;

@@ -168,7 +168,7 @@ export class KubeconfigDocument {
     return text.value;
   }
 
-  /** An earlier release rewrites the mark and leaves `as`, so the name and the group of a session also show that Muster has set it. */
+  /** A login of deddb0c rewrites the mark and leaves `as`, so the name and the group of a session also show that Muster has set it. */
   #hasOwnImpersonation(user: string, { impersonation }: Entry): boolean {
     const { as, 'as-groups': groups } = this.users.fieldsOf(user);
     const isOfSession = Array.isArray(groups) && groups.some((group) => SESSION_GROUP.test(String(group)));

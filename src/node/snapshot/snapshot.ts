@@ -23,7 +23,7 @@ import type { KeptMetadata } from '../own-metadata.ts';
 const SNAPSHOT_FILE = 'snapshot.json';
 /** It stays when a field is added: after a rollback, the older agent ignores that field and keeps its members. */
 const FORMAT = 2;
-/** The default of `cluster.apiPort` in the release that wrote format 1. */
+/** The default of `cluster.apiPort` in eb0c813, which wrote format 1. */
 const FORMAT_1_API_PORT = 443;
 const MAX_RECORDS = 10_000;
 /** The limits of a message protect against peers. The snapshot is the node's own. */
