@@ -12,7 +12,8 @@ COPY src ./src
 COPY sim ./sim
 COPY proto ./proto
 COPY deploy/helm/muster/files/auth-server.yaml ./deploy/helm/muster/files/
-RUN npm run build
+ARG REVISION=unknown
+RUN npm run build -- "$REVISION"
 
 FROM ${NODE_IMAGE} AS runtime
 ARG VERSION=0.1.0

@@ -1,11 +1,13 @@
 import { chmodSync, cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { buildSync } from 'esbuild';
+import { builtCommit } from './built-commit.mjs';
 import { bundleClient, bundleCommand } from './bundle.mjs';
 import { licencesOf, packagesOf, sbomOf } from './bundled-packages.mjs';
 import { warmCodeCache } from './warm-code-cache.mjs';
 
 // Puts all that ships into dist/: the command as a bundle with its code cache, and the files that it reads. It builds next to dist/ and then
-// takes its place, so that whoever runs the program meanwhile has the old one or the new one, never half of it.
+// takes its place, so that whoever runs the program meanwhile has the old one or the new one, never half of it. The optional argument
+// is the commit, for a build without the repository.
 const fresh = `dist.${process.pid}`;
 try {
   cpSync('src/http/ui/views', `${fresh}/src/http/ui/views`, { recursive: true });
@@ -25,7 +27,7 @@ try {
   cpSync('sim/scenarios', `${fresh}/sim/scenarios`, { recursive: true });
   const manifest = 'deploy/helm/muster/files/auth-server.yaml';
   cpSync(manifest, `${fresh}/${manifest}`);
-  const bundled = packagesOf(await bundleCommand(fresh));
+  const bundled = packagesOf(await bundleCommand(fresh, builtCommit('.', process.argv[2])));
   await bundleClient(fresh);
   writeFileSync(`${fresh}/THIRD-PARTY-LICENCES.txt`, licencesOf(bundled));
   writeFileSync(`${fresh}/muster.cdx.json`, sbomOf(bundled));

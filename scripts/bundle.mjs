@@ -90,9 +90,10 @@ const __placeOf = (place) => require('node:url').pathToFileURL(require('node:pat
  * apart, with source maps.
  *
  * @param folder where all go
+ * @param commit what `muster version` prints as the commit; undefined if it is not known
  * @returns the bundled files
  */
-export async function bundleCommand(folder) {
+export async function bundleCommand(folder, commit) {
   await build({ ...COMMON, entryPoints: { 'src/cli/main': 'src/cli/launch.ts' }, format: 'esm', outdir: folder });
   const apart = Object.entries(APART).map(([module, place]) => [place, module]);
   const { metafile } = await build({
@@ -108,6 +109,7 @@ export async function bundleCommand(folder) {
     // A script that comes out of a code cache can not import.
     supported: { 'dynamic-import': false },
     banner: { js: HELPER },
+    define: { BUILT_COMMIT: JSON.stringify(commit) ?? 'undefined' },
     plugins: [modulesApart, noProtoLoaderForGrpc, contractAsValues, ownPlaces],
     sourcemap: 'linked',
     sourcesContent: false,

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -110,11 +111,12 @@ describe.concurrent('muster agent', () => {
 });
 
 describe.concurrent('muster', () => {
-  test('version prints the versions of Muster and Node.js', async () => {
+  test('version prints the versions of Muster and Node.js, and the commit of the build', async () => {
+    const commit = execFileSync('git', ['rev-parse', '--short=12', 'HEAD'], { encoding: 'utf8' }).trim();
     const { code, stdout, stderr } = await runMuster(['version']);
-    expect({ code, stdout, stderr }).toStrictEqual({
+    expect({ code, stdout: stdout.replace('-dirty', ''), stderr }).toStrictEqual({
       code: 0,
-      stdout: `muster ${packageJson.version} (node ${process.version})\n`,
+      stdout: `muster ${packageJson.version} (node ${process.version}) commit ${commit}\n`,
       stderr: '',
     });
   });

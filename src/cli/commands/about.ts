@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander';
-import { version } from '../../process/version.ts';
+import { commit, version } from '../../process/version.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
 import { MEMBER_IDS_COMMAND, modelOf } from '../completion/command-model.ts';
 
@@ -51,9 +51,11 @@ Examples:
 export function registerVersion(program: Command): void {
   program
     .command('version')
-    .description('print the versions of Muster and Node.js')
+    .description('print the versions of Muster and Node.js, and the commit of the build')
     .addHelpText('after', '\nExamples:\n  muster version')
     .action(() => {
-      standardOutput().write(`muster ${version} (node ${process.version})\n`);
+      // The commit comes last, so that a script finds the versions in the same columns as with 0.1.0.
+      const built = commit === undefined ? '' : ` commit ${commit}`;
+      standardOutput().write(`muster ${version} (node ${process.version})${built}\n`);
     });
 }
