@@ -47,6 +47,8 @@ export default defineConfig({
           sequence: { groupOrder: 0 },
         },
       },
+      // What a Mac lacks, or has in another version: more addresses on loopback, bash 4, curl and OpenSSL.
+      { test: { name: 'linux', include: ['test/linux/*.test.ts'], ...quick, sequence: { groupOrder: 0 } } },
       // Several processes of the built program for each test. They wait a lot, so four files at a time.
       {
         test: {

@@ -123,9 +123,9 @@ async function rawPeer(
   return { address: await listening(server), streams: () => streams };
 }
 
-async function listening(server: Server, host = '127.0.0.1'): Promise<string> {
+async function listening(server: Server): Promise<string> {
   const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync(`${host}:0`, ServerCredentials.createInsecure(), (error, bound) =>
+    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>
       error === null ? resolve(bound) : reject(error),
     );
   });
@@ -603,15 +603,14 @@ test('a silent address gets the first frames of HTTP/2 and nothing else', async 
 
 test('the least recently used of 129 connections is closed', async () => {
   const streams: Stream[] = [];
-  const { server } = await peer((stream) => {
+  const serve = (stream: Stream): void => {
     streams.push(stream);
     answering(stream);
-  });
-  const port = (await listening(server, '0.0.0.0')).split(':').at(-1);
-  const places = Array.from({ length: 129 }, (_, index) => `127.0.1.${index}:${port}`);
-  const turns = [...places.slice(0, 2), ...places.slice(0, 1), ...places.slice(2)];
+  };
+  const addresses = await Promise.all(Array.from({ length: 129 }, async () => (await peer(serve)).address));
+  const turns = [...addresses.slice(0, 2), ...addresses.slice(0, 1), ...addresses.slice(2)];
   const pool = newPool();
-  for (const place of turns) expect(await sendHeartbeatTo(pool, place, 'a')).toBe('to-a');
+  for (const address of turns) expect(await sendHeartbeatTo(pool, address, 'a')).toBe('to-a');
   await eventually({
     what: 'a connection is closed',
     read: () => streams.map(({ cancelled }) => cancelled),

@@ -25,7 +25,7 @@ test('README: the commands of muster create a mesh, list its clusters and write 
   onTestFinished(async () => rm(folder, { recursive: true }));
   const [gossip, web] = await reservePorts(2);
   const env = { PATH: process.env['PATH'], HOME: folder, MUSTER_HTTP: `http://127.0.0.1:${web}` };
-  const shell = async (command: string) => run('bash', ['-c', `${MUSTER}\n${command}`], { cwd: folder, env });
+  const shell = async (command: string) => run('sh', ['-c', `${MUSTER}\n${command}`], { cwd: folder, env });
   const [init = '', invite = '', members = '', kubeconfig = '', ...others] = (await commands()).filter((command) =>
     command.startsWith('npx '),
   );

@@ -5,7 +5,7 @@ import { subscriberOf } from '../../net/client-network.ts';
 import { HttpError } from './errors.ts';
 import { bucketsOf } from './rate-limit.ts';
 
-/** Node.js makes a buffer for each chunk, however small, and 64 KB can be 10,000 chunks. */
+/** Node.js makes a buffer for each chunk, however small, and 64 KB can be 10,000 chunks. Node.js 26 joins those that arrive together. */
 const MAX_SMALL_CHUNKS = 1_024;
 /** The same for all requests of a client network together. */
 const SMALL_CHUNKS = { rate: MAX_SMALL_CHUNKS, burst: 8 * MAX_SMALL_CHUNKS };

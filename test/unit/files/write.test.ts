@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readIfExists } from '../../../src/files/read.ts';
-import { replaceFile } from '../../../src/files/write.ts';
+import { replaceFile, replaceLocked } from '../../../src/files/write.ts';
 import { asOrdinaryUser } from '../../helpers/ordinary-user.ts';
 
 let folder = '';
@@ -51,7 +51,10 @@ describe('a file that a command replaces', () => {
   });
 
   it('is not written if it is a device, such as /dev/null', async () => {
-    expect(await replaceFile('/dev/null', '', 'new')).toEqual({ ok: false, error: '/dev/null is not a regular file' });
+    expect(await replaceLocked('/dev/null', '', 'new')).toEqual({
+      ok: false,
+      error: '/dev/null is not a regular file',
+    });
   });
 
   it('is not written when another program has changed it', async () => {

@@ -1,11 +1,7 @@
-import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { expect, it, onTestFinished } from 'vitest';
-import { serveLoopback } from '../../../src/login/credentials/loopback.ts';
+import { expect, it } from 'vitest';
 import { flowAt, readProvider } from '../../../src/login/credentials/provider.ts';
 import { makeCa, makeCertificate } from '../../helpers/certificates.ts';
 import { describedProvider } from '../../helpers/described-provider.ts';
-import { reservePorts } from '../../helpers/ports.ts';
 
 it.each([
   { issuer: 'http://login.test' },
@@ -32,18 +28,4 @@ it("muster login takes a provider's CA from the auth server only if the browser 
   await expect(reach((issuer) => `${issuer}/auth`)).resolves.toBeDefined();
   await expect(reach(() => 'https://evil.test/auth')).rejects.toThrow('only the auth server vouches');
   await expect(reach((issuer) => `${issuer}/auth?nonce=other`)).rejects.toThrow('only the auth server vouches');
-});
-
-it('a redirect to localhost skips a port that another program has on ::1, and arrives at both addresses', async ({
-  skip,
-}) => {
-  const ports = await reservePorts(2);
-  const other = createServer().listen(ports[0], '::1');
-  await once(other, 'listening').catch(() => skip('this machine has no IPv6'));
-  onTestFinished(() => void other.close());
-  const server = await serveLoopback('localhost', ports, (_request, response) => response.end('here'));
-  onTestFinished(() => server.close());
-  expect(server.port).toBe(ports[1]);
-  for (const host of ['127.0.0.1', '[::1]'])
-    expect(await (await fetch(`http://${host}:${server.port}`)).text()).toBe('here');
 });

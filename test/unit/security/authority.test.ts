@@ -1,9 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../../src/base/node-identity.ts';
 import {
@@ -89,18 +85,6 @@ describe('the certificate of a node', () => {
     expect(new X509Certificate(other.certificate).serialNumber).not.toBe(certificate.serialNumber);
     // In hexadecimal digits, and without leading zeros.
     expect(certificate.serialNumber.length).toBeGreaterThan(24);
-  });
-
-  it('follows the strict rules of OpenSSL as server and as client', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'muster-authority-'));
-    onTestFinished(async () => rm(folder, { recursive: true }));
-    const [caFile, file] = [join(folder, 'ca.crt'), join(folder, 'node.crt')];
-    await Promise.all([writeFile(caFile, ca.certificate), writeFile(file, issued.certificate)]);
-    const at = ['-attime', String(Math.floor(NOW.getTime() / 1_000))];
-    for (const purpose of ['sslserver', 'sslclient']) {
-      const strict = ['verify', '-x509_strict', '-purpose', purpose, ...at, '-CAfile', caFile, file];
-      expect(execFileSync('openssl', strict, { encoding: 'utf8' })).toBe(`${file}: OK\n`);
-    }
   });
 });
 

@@ -1,53 +1,15 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import type { FastifyReply } from 'fastify';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { Connections } from '../../../../src/net/connections.ts';
-import type { Metrics } from '../../../../src/observability/metrics.ts';
 import { eventually } from '../../../helpers/eventually.ts';
 import { served, toldBy } from '../api/watch/served.ts';
-import { MEMBERLIST, member, setUp } from '../fixture.ts';
+import { MEMBERLIST, member } from '../fixture.ts';
+import { GET, sent } from './raw-requests.ts';
 
-const GET = (path: string, more = ''): string => `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\n${more}\r\n`;
 const UPGRADE = GET('/ws', 'Connection: Upgrade\r\nUpgrade: websocket\r\n');
-
-/** Sends requests in one packet. */
-async function sent(
-  text: string,
-  options: Parameters<typeof setUp>[0] = {},
-): Promise<{
-  readonly socket: Socket;
-  readonly answers: () => string;
-  readonly metrics: Metrics;
-  /** How many requests the app has received. */
-  readonly seen: () => number;
-  /** Requests that have not ended. */
-  readonly open: ReadonlySet<FastifyReply>;
-}> {
-  const { app, metrics } = setUp({ rateLimit: { rate: 1_000, burst: 1_000 }, ...options });
-  const open = new Set<FastifyReply>();
-  let seen = 0;
-  app.addHook('onRequest', async (_request, reply) => {
-    seen += 1;
-    open.add(reply);
-    reply.raw.once('close', () => open.delete(reply));
-  });
-  app.after(() => {
-    app.get('/never', async () => new Promise(() => undefined));
-  });
-  onTestFinished(async () => {
-    socket.destroy();
-    await app.close();
-  });
-  const { port } = new URL(await app.listen({ port: 0, host: '127.0.0.1' }));
-  const socket = connect({ port: Number(port), host: '127.0.0.1' });
-  let answers = '';
-  socket.on('error', () => undefined).on('data', (bytes) => (answers += bytes.toString()));
-  socket.write(text);
-  return { socket, answers: () => answers, metrics, open, seen: () => seen };
-}
 
 async function closed(socket: Socket): Promise<void> {
   await eventually({ what: 'it is closed', read: () => socket.destroyed, until: Boolean });
@@ -104,36 +66,6 @@ async function asked(address: string, path: string): Promise<Socket> {
 }
 
 describe('a client that floods many connections', () => {
-  it('loses its idle connections with the fourth and gets no new one, while other clients keep theirs', async () => {
-    const { socket: idle, answers } = await sent(GET('/livez'));
-    await eventually({ what: 'a response', read: answers, until: (text) => text.includes('}') });
-    const port = idle.remotePort ?? 0;
-    const open = async (localAddress: string): Promise<Socket> => {
-      const socket = connect({ port, host: '127.0.0.1', localAddress });
-      onTestFinished(() => void socket.destroy());
-      await once(socket.on('error', () => undefined).resume(), 'connect');
-      return socket;
-    };
-    const isServed = async (socket: Socket): Promise<boolean> =>
-      new Promise((resolve) => {
-        socket.once('data', () => resolve(true)).write(GET('/livez'), (error) => error && resolve(false));
-        socket.once('close', () => resolve(false));
-      });
-    const flood = async (): Promise<void> => {
-      const socket = await open('127.0.0.1');
-      await new Promise((resolve) => socket.once('close', resolve).write(GET('/never').repeat(9)));
-    };
-    // The refusal must not run out on a slow machine.
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
-    onTestFinished(() => clock.mockRestore());
-    const other = await open('127.0.0.2');
-    for (let floods = 1; floods < 4; floods += 1) await flood();
-    expect(await isServed(idle)).toBe(true);
-    await flood();
-    const late = await open('127.0.0.1');
-    expect([await isServed(late), await isServed(idle), await isServed(other)]).toEqual([false, false, true]);
-  });
-
   it('does not end the watches and WebSockets of its address, which a load balancer gives to all users', async () => {
     const { address, port, watch } = await served();
     const events = watch();
@@ -182,8 +114,6 @@ describe('a chunked request body', () => {
     ['in 1,024 chunks of a byte', head() + chunks(...JOIN.padEnd(1_024).split(''), ''), /^HTTP\S+ 202 /],
     ['of 64 KiB', head() + chunks(JOIN.padEnd(1 << 16), ''), /^HTTP\S+ 202 /],
     ['of more than 64 KiB, before its end', head() + chunks(JOIN.padEnd(1 << 16), ' '), /^HTTP\S+ 413 /],
-    ['in more small chunks', head() + chunks(...' '.repeat(1_025).split('')), /^HTTP\S+ 413 .*Too many chunks/s],
-    ['in more small chunks, without a route', head('chunked', '/x') + chunks('a').repeat(1_025), /^HTTP\S+ 413 /],
     ['with another coding', head('gzip, chunked') + chunks(JOIN, ''), /^HTTP\S+ 400 .*Transfer-Encoding/s],
   ])('%s gets its response, and the connection is closed', async (_what, request, response) => {
     const { socket, answers } = await sent(request);
@@ -191,16 +121,29 @@ describe('a chunked request body', () => {
     expect(answers()).toMatch(response);
   });
 
+  it.each([
+    ['with a route', head()],
+    ['without a route', head('chunked', '/x')],
+  ])('in more than 1,024 small chunks gets 413 %s, and the connection is closed', async (_what, request) => {
+    const { socket, answers, sendApart } = await sent(request);
+    const closing = new Promise((resolve) => socket.once('close', resolve));
+    await sendApart(socket, chunks(' ').repeat(1_025));
+    await closing;
+    expect(answers()).toMatch(/^HTTP\S+ 413 .*Too many chunks/s);
+  });
+
   it('shares a quota of small chunks with the other requests of its client, also behind a trusted proxy', async () => {
-    const { socket, answers } = await sent(GET('/livez'), { trustedProxies: ['127.0.0.1'] });
+    const { socket, answers, sendApart } = await sent(GET('/livez'), { trustedProxies: ['127.0.0.1'] });
     await eventually({ what: 'a response', read: answers, until: (text) => text.includes('}') });
     const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
     onTestFinished(() => clock.mockRestore());
     const statusFor = async (client: string): Promise<number> => {
       const request = head().replace('Host:', `X-Forwarded-For: ${client}\r\nHost:`);
       const own = connect({ port: socket.remotePort ?? 0, host: '127.0.0.1' }).on('error', () => undefined);
-      own.write(request + chunks(...JOIN.padEnd(1_000).split(''), ''));
-      const [response] = await once(own, 'data');
+      const responding = once(own, 'data');
+      own.write(request);
+      await sendApart(own, chunks(...JOIN.padEnd(1_000).split(''), ''));
+      const [response] = await responding;
       own.destroy();
       return Number(String(response).split(' ')[1]);
     };
@@ -213,8 +156,10 @@ describe('a chunked request body', () => {
   it('counts towards the memory of all connections until it is complete', async () => {
     const reasons: string[] = [];
     const connections = new Connections({ connections: 10, heldBytes: 100_000 }, (reason) => reasons.push(reason));
-    const { socket } = await sent(head() + chunks('a').repeat(1_000), { connections });
-    await closed(socket);
+    const { socket, sendApart } = await sent(head(), { connections });
+    const closing = new Promise((resolve) => socket.once('close', resolve));
+    await sendApart(socket, chunks('a').repeat(1_000));
+    await closing;
     expect(reasons).toEqual(['too_much_memory']);
   });
 });

@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { FastifyInstance } from 'fastify';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { IdentitySources } from '../../../../src/auth/identity/identity.ts';
-import { UsersFileSource } from '../../../../src/auth/identity/users-file.ts';
-import { startAuthApp, usersOf } from '../../../helpers/auth-app.ts';
-import { setUp } from '../fixture.ts';
+import { IdentitySources } from '../../src/auth/identity/identity.ts';
+import { UsersFileSource } from '../../src/auth/identity/users-file.ts';
+import { startAuthApp, usersOf } from '../helpers/auth-app.ts';
+import { setUp } from '../unit/http/fixture.ts';
 
 const TOKEN = 'alice-0123456789';
 const JSON_TYPE = ['-H', 'Content-Type: application/json'];

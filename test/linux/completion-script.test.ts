@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { Argument, Command, Option } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { allCommands, inShort, modelOf } from '../../../../src/cli/completion/command-model.ts';
-import { completionScript } from '../../../../src/cli/completion/script.ts';
+import { allCommands, inShort, modelOf } from '../../src/cli/completion/command-model.ts';
+import { completionScript } from '../../src/cli/completion/script.ts';
 
 /** A program with nested and hidden commands, choices of both kinds, files, folders, and texts that need escaping. */
 function program(): Command {

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Runs `npm test` in a copy of the checkout with no more than a laptop offers: a user who is not root, the address 127.0.0.1 alone, as on
+# macOS, and no programs but Node.js, sh and mkfifo. It needs root to take the rest away.
+#
+# Usage: scripts/test-as-laptop.sh [REPORT.json [ARGUMENT OF VITEST...]]
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+laptop=$(mktemp -d)
+trap 'rm -rf "$laptop"' EXIT
+mkdir "$laptop"/{bin,home,muster}
+git ls-files -z --cached --others --exclude-standard | tar --null --files-from - --ignore-failed-read -c | tar -xC "$laptop/muster"
+cp -a node_modules "$laptop/muster/"
+# The user may not be able to reach the folder that has Node.js.
+cp "$(command -v node)" "$laptop/bin/"
+cp -a "$(dirname "$(readlink -f "$(command -v npm)")")/.." "$laptop/npm"
+ln -s ../npm/bin/npm-cli.js "$laptop/bin/npm"
+ln -s ../npm/bin/npx-cli.js "$laptop/bin/npx"
+# Every Linux and macOS has these.
+for program in mkfifo sh; do ln -s "$(type -P "$program")" "$laptop/bin/"; done
+# On macOS the temporary folder has a long name, and lies behind a symbolic link.
+mkdir "$laptop/private"
+ln -s private "$laptop/a-temporary-folder-of-macOS"
+chown -hR nobody: "$laptop"
+
+status=0
+(cd "$laptop/muster" && unshare --net bash -es "$laptop" "${@:2}" <<'INSIDE') || status=$?
+ip link set lo up
+ip address flush dev lo
+ip address add 127.0.0.1/32 dev lo
+exec setpriv --reuid nobody --regid nogroup --clear-groups env -i PATH="$1/bin" HOME="$1/home" CI=true NO_COLOR=1 \
+  TMPDIR="$1/a-temporary-folder-of-macOS/" npm_config_update_notifier=false npm test -- --reporter=default --reporter=json --outputFile.json="$1/report.json" "${@:2}" </dev/null
+INSIDE
+[[ -z ${1:-} || ! -e $laptop/report.json ]] || cp "$laptop/report.json" "$1"
+exit "$status"
