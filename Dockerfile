@@ -16,7 +16,7 @@ ARG REVISION=unknown
 RUN npm run build -- "$REVISION"
 
 FROM ${NODE_IMAGE} AS runtime
-ARG VERSION=0.1.0
+ARG VERSION=0.2.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="muster" \
       org.opencontainers.image.description="Cluster membership by gossip: every cluster knows all the others." \
