@@ -35,3 +35,10 @@ export function offersSignIn(member: AuthServerSigns): boolean {
   const presence = authServerPresence(member);
   return presence === 'announced' || presence === 'unknown';
 }
+
+/** Why an outbound member names no relay for tunnels, as a part of a sentence. */
+export function whyNoTunnels(member: AuthServerSigns): string {
+  const presence = authServerPresence(member);
+  if (presence === 'none') return 'it has no auth server';
+  return `${presence === 'unknown' ? 'it has no auth server, or that has' : 'its auth server has'} no control link`;
+}

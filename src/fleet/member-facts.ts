@@ -1,4 +1,5 @@
 import { apiRefusalOf, apiServerOf, type ShownApiStatus } from './api-server.ts';
+import type { ListedValues } from './fields.ts';
 import type { Published } from './policy.ts';
 import type { ShownMember } from './port.ts';
 import type { RelayFacts } from './relays.ts';
@@ -10,17 +11,12 @@ export interface ServerFacts<Status = ShownApiStatus> {
   readonly message?: string | undefined;
 }
 
-export interface Versions {
-  readonly kubernetesVersion?: string | undefined;
-  readonly musterVersion?: string | undefined;
-}
-
 /**
  * What a verdict on a member rests on. An agent takes it from its node, and a command from the JSON of an agent of any release. Times are
  * milliseconds since 1970.
  */
 export interface MemberFacts extends RelayFacts {
-  readonly state: RelayFacts['state'] & Published & Versions & { readonly hasDuplicate?: boolean | undefined };
+  readonly state: RelayFacts['state'] & Published & ListedValues & { readonly hasDuplicate?: boolean | undefined };
   readonly since?: number | undefined;
   readonly reachability?: ShownMember['reachability'] | undefined;
   readonly via?: string | undefined;

@@ -1,6 +1,7 @@
 import { durationSpelling, parseDuration } from '../base/duration.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import type { Versions } from './member-facts.ts';
+import { type ListedValues, perListedField } from './fields.ts';
+import { choiceFilter, type Filter } from './filter.ts';
 import {
   AUTH_STATUSES,
   HEALTHS,
@@ -11,100 +12,81 @@ import {
   type Verdict,
 } from './verdict.ts';
 
-/** Different values of one filter. Each is compared with each member. */
+/** The most values that one filter may have, because each is compared with each member. */
 const MAX_VALUES = 32;
-const UNKNOWN_VERSION = 'unknown';
-export const VERSION_PATTERN = /^(?:unknown|v?[0-9][0-9A-Za-z._+-]{0,63})$/;
 
-/** In display order. They are parameters of the API and the page, and flags of `muster members`. */
-export const FILTER_NAMES = [
-  'health',
-  'problem',
-  'authServer',
-  'policy',
-  'path',
-  'kubernetesVersion',
-  'musterVersion',
-  'certificateExpiresWithin',
-] as const;
-export type FilterName = (typeof FILTER_NAMES)[number];
-
-/** A member must match one value of each filter that has any. */
-export type Filters = { readonly [Name in FilterName]?: readonly string[] };
-
-interface Filter {
-  readonly title: string;
-  readonly choices?: readonly string[];
-  /** The usual spelling of a value, or an error message that continues the name of the filter. */
-  readonly parse: (text: string) => Result<string, string>;
-  readonly matches: (value: string, verdict: Verdict, versions: Versions) => boolean;
+interface Subject {
+  readonly verdict: Verdict;
+  readonly state: ListedValues;
 }
 
-export const FILTERS: Readonly<Record<FilterName, Filter>> = {
-  health: choice('Health', HEALTHS, (value, { health }) => health === value),
-  problem: choice('Problem', ['any', ...PROBLEM_KINDS], (value, { problems }) =>
-    problems.some(({ kind }) => value === 'any' || kind === value),
-  ),
-  authServer: choice(
-    'Auth server',
-    ['works', 'down', ...AUTH_STATUSES],
-    (value, verdict) => value === signInWord(verdict) || value === verdict.authServer.status,
-    { ok: 'works' },
-  ),
-  policy: choice('Policy', POLICY_STATUSES, (value, { policy }) => policy.status === value),
-  path: choice('Path', PATH_KINDS, (value, { path }) => path.kind === value, { via: 'indirect' }),
-  kubernetesVersion: version('Kubernetes', 'kubernetesVersion', '1.30'),
-  musterVersion: version('Muster', 'musterVersion', '0.1'),
+/** All filters, in display order. */
+export const FILTERS = {
+  health: choiceFilter<Subject>({
+    title: 'Health',
+    description: 'Only members in these categories.',
+    help: 'only members in this category',
+    choices: HEALTHS,
+    matches: (value, { verdict }) => verdict.health === value,
+  }),
+  problem: choiceFilter<Subject>({
+    title: 'Problem',
+    description: 'Only members with a problem of these kinds.',
+    help: 'only members with a problem of this kind',
+    choices: ['any', ...PROBLEM_KINDS],
+    matches: (value, { verdict }) => verdict.problems.some(({ kind }) => value === 'any' || kind === value),
+  }),
+  authServer: choiceFilter<Subject>({
+    title: 'Auth server',
+    description: 'Only members where sign-in works or is down, or whose auth server has one of these statuses.',
+    help: 'only members where sign-in works or is down, or whose auth server has this status',
+    choices: ['works', 'down', ...AUTH_STATUSES],
+    synonyms: { ok: 'works' },
+    matches: (value, { verdict }) => value === signInWord(verdict) || value === verdict.authServer.status,
+  }),
+  policy: choiceFilter<Subject>({
+    title: 'Policy',
+    description: 'Only members whose policy has one of these statuses.',
+    help: 'only members whose policy has this status',
+    choices: POLICY_STATUSES,
+    matches: (value, { verdict }) => verdict.policy.status === value,
+  }),
+  path: choiceFilter<Subject>({
+    title: 'Path',
+    description: 'Only members that the responding node reaches in these ways.',
+    help: 'only members that the agent reaches in this way',
+    choices: PATH_KINDS,
+    synonyms: { via: 'indirect' },
+    matches: (value, { verdict }) => verdict.path.kind === value,
+  }),
+  ...perListedField<Filter<Subject>>(({ key, filter }) => ({
+    ...filter,
+    matches: (value, { state }) => filter.matches(value, state[key]),
+  })),
   certificateExpiresWithin: {
     title: 'Certificate expires within',
+    description: 'Only members whose certificate has expired, or expires within this time, such as 30d.',
+    help: 'only members whose certificate has expired, or expires within this time, such as 30d',
+    placeholder: 'duration',
+    schema: { type: 'string', pattern: '^(?:[0-9]{1,6}(?:d|h|m|s))+$' },
     parse(text) {
       if (parseDuration(text).ok) return ok(text);
       const spelling = durationSpelling(text);
       const form = spelling === undefined ? 'such as 30d or 12h' : `written as ${spelling}`;
       return err(`must be a duration with a unit (d, h, m or s), ${form}`);
     },
-    matches(value, { certificateLeftMs }) {
+    matches(value, { verdict: { certificateLeftMs } }) {
       const limit = parseDuration(value);
       return limit.ok && certificateLeftMs !== undefined && certificateLeftMs <= limit.value;
     },
   },
-};
+} satisfies Record<string, Filter<Subject>>;
 
-/** Case does not matter, and a blank or a hyphen may stand for `_`: tables show `IN_FORCE` as `in force`. */
-function plain(text: string): string {
-  return text.toLowerCase().replaceAll(/[ -]/g, '_');
-}
+export type FilterName = keyof typeof FILTERS;
+export const FILTER_NAMES = Object.keys(FILTERS) as readonly FilterName[];
 
-function choice(
-  title: string,
-  choices: readonly string[],
-  matches: Filter['matches'],
-  synonyms: Readonly<Record<string, string>> = {},
-): Filter {
-  const known = new Map([...choices.map((value) => [plain(value), value] as const), ...Object.entries(synonyms)]);
-  const parse = (text: string): Result<string, string> => {
-    const found = known.get(plain(text));
-    return found === undefined ? err(`must be one of ${choices.join(', ')}`) : ok(found);
-  };
-  return { title, choices, parse, matches };
-}
-
-function version(title: string, field: keyof Versions, example: string): Filter {
-  return {
-    title,
-    parse: (text) =>
-      VERSION_PATTERN.test(text)
-        ? ok(text)
-        : err(`must be a version or its beginning, such as ${example}, or ${UNKNOWN_VERSION}`),
-    matches: (value, _, versions) => beginsWith(versions[field] ?? UNKNOWN_VERSION, value),
-  };
-}
-
-/** By whole parts, with or without a `v`: `1.3` is the beginning of `v1.3.1`, but not of `v1.30.1`. As usual, `1.30.x` means `1.30`. */
-function beginsWith(whole: string, beginning: string): boolean {
-  const [text, prefix] = [whole.replace(/^v/, ''), beginning.replace(/^v|\.x?$/g, '')];
-  return text.startsWith(prefix) && !(/\d$/.test(prefix) && /\d/.test(text.charAt(prefix.length)));
-}
+/** A member must match one value of each filter that has any. */
+export type Filters = { readonly [Name in FilterName]?: readonly string[] };
 
 interface FilterProblem {
   readonly name: FilterName;
@@ -143,10 +125,10 @@ export function filterEntries(filters: Filters = {}): readonly (readonly [Filter
   return FILTER_NAMES.flatMap((name) => (filters[name] ?? []).map((value) => [name, value] as const));
 }
 
-export function passes(filters: Filters, verdict: Verdict, versions: Versions): boolean {
+export function passes(filters: Filters, verdict: Verdict, state: ListedValues): boolean {
   return FILTER_NAMES.every((name) => {
     const values = filters[name];
     if (values === undefined || values.length === 0) return true;
-    return values.some((value) => FILTERS[name].matches(value, verdict, versions));
+    return values.some((value) => FILTERS[name].matches(value, { verdict, state }));
   });
 }

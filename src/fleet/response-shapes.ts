@@ -1,13 +1,14 @@
 import * as z from 'zod';
 import { MAX_ID_BYTES } from '../base/brands.ts';
-import { isCertificates, MAX_ENDPOINT_BYTES, MAX_LABELS } from '../base/metadata.ts';
+import { type ClusterSettings, isCertificates, MAX_ENDPOINT_BYTES, MAX_LABELS } from '../base/metadata.ts';
 import { API_STATUSES } from './api-server.ts';
+import { FIELDS, type FieldKey } from './fields.ts';
 import { STATES } from './member-state.ts';
 import { TRAFFICS } from './relays.ts';
 import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS } from './verdict.ts';
 
 /*
- * Answers of the API. The OpenAPI document describes them by these shapes, and the commands check by them what they receive
+ * The responses of the API. The OpenAPI document describes them by these shapes, and the commands check by them what they receive
  * (src/remote/agent/shapes.ts). Later versions may add fields.
  */
 
@@ -19,8 +20,18 @@ const time = z.iso.datetime({ offset: true }).meta({ pattern: undefined });
 const id = z.string().min(1).max(MAX_ID_BYTES);
 const ids = z.array(id).max(64);
 
-const POLICY = z
-  .object({
+/** The shape of each `type` in the table of fields. */
+const FIELD_TYPES = {
+  text,
+  ids,
+  flag: z.boolean(),
+  url: z.string().max(MAX_ENDPOINT_BYTES),
+  port: z.int().min(0).max(65_535),
+  certificates: z.string().refine(isCertificates, { error: 'no certificates in PEM' }),
+  labels: z
+    .record(text, text)
+    .refine((labels) => Object.keys(labels).length <= MAX_LABELS, { error: `more than ${MAX_LABELS} labels` }),
+  policy: z.object({
     keys: texts.describe('8 characters of each of its policy.keys, from the 17th on.'),
     held: text.describe('The checksum of the directives that its agent holds.'),
     enforced: text
@@ -28,59 +39,26 @@ const POLICY = z
       .optional(),
     problem: text.describe('What its auth server can not do.').optional(),
     matchesAliases: z.boolean().describe('True if its auth server also matches blocks by keys and claims.').optional(),
-  })
-  .describe('Which directives the member holds and enforces; absent if it has no policy.keys.');
+  }),
+};
+
+type FieldShape<Key extends FieldKey> = (typeof FIELD_TYPES)[(typeof FIELDS)[Key]['type']];
+type ClusterShape = {
+  [Key in FieldKey]: Key extends keyof ClusterSettings ? FieldShape<Key> : z.ZodOptional<FieldShape<Key>>;
+};
+
+/** Every member has these fields. */
+const REQUIRED: Record<keyof ClusterSettings, true> = { apiEndpoint: true, apiPort: true, labels: true };
 
 /** The metadata of a cluster. */
-export const CLUSTER = z.object({
-  apiEndpoint: z
-    .string()
-    .max(MAX_ENDPOINT_BYTES)
-    .describe("URL of the cluster's API server; empty if none is configured."),
-  apiPort: z.int().min(0).max(65_535).describe("Port of the cluster's auth server."),
-  authUrl: z
-    .string()
-    .max(MAX_ENDPOINT_BYTES)
-    .describe("URL of the cluster's auth server; absent if none is configured.")
-    .optional(),
-  authPublicUrl: z
-    .string()
-    .max(MAX_ENDPOINT_BYTES)
-    .describe('URL at which the auth server has a public certificate, for browsers; absent if there is none.')
-    .optional(),
-  hasAuthServer: z
-    .boolean()
-    .describe('Only of an outbound member, which has no authUrl: whether it is configured with an auth server.')
-    .optional(),
-  labels: z
-    .record(text, text)
-    .refine((labels) => Object.keys(labels).length <= MAX_LABELS, { error: `more than ${MAX_LABELS} labels` }),
-  certificateAuthority: z
-    .string()
-    .refine(isCertificates, { error: 'no certificates in PEM' })
-    .describe('Certificates in PEM that clients need to verify the API server; absent if they need none.')
-    .optional(),
-  hasDuplicate: z.boolean().describe('True while another live agent has the same id and address.').optional(),
-  musterVersion: text.describe('The version of Muster that the member runs.').optional(),
-  kubernetesVersion: text
-    .describe('gitVersion of its API server, such as v1.31.1; the last known one while that is down.')
-    .optional(),
-  tlsServerName: text
-    .describe('The name in the certificate of the API server; absent if it is the host of apiEndpoint.')
-    .optional(),
-  relaysGossip: z
-    .boolean()
-    .describe(
-      'Whether the member relays gossip for outbound members; absent if it is outbound, has no certificate or is too old.',
-    )
-    .optional(),
-  relaysTunnels: z.boolean().describe('True if its auth server relays tunnels to outbound members.').optional(),
-  relays: ids.describe('The relays that gossip with this outbound member and detect its failure.').optional(),
-  tunnelRelays: ids
-    .describe('The relays to which the auth server of this outbound member has a control link.')
-    .optional(),
-  policy: POLICY.optional(),
-});
+export const CLUSTER = z.object(
+  Object.fromEntries(
+    Object.entries(FIELDS).map(([key, { type, description }]) => {
+      const shape = description === undefined ? FIELD_TYPES[type] : FIELD_TYPES[type].describe(description);
+      return [key, key in REQUIRED ? shape : shape.optional()];
+    }),
+  ) as ClusterShape,
+);
 
 const API_SERVER = z
   .object({
@@ -185,7 +163,7 @@ export const MEMBER = z.object({
   ...VERDICT.shape,
 });
 
-/** The answer of `/readyz`. */
+/** The response of `/readyz`. */
 export const READINESS = z.object({
   status: z.enum(['ready', 'not_ready']),
   reason: text.describe('Why it is not ready.').optional(),

@@ -12,7 +12,7 @@ import { metadataSizeProblem } from '../config/conflicts.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import { given } from '../config/read.ts';
 import { DEFAULT_WIRE_LIMITS } from '../wire/limits.ts';
-import { encodeMetadata } from '../wire/metadata.ts';
+import { encodeMetadata, keysFrom } from '../wire/metadata.ts';
 
 /** The most that the core adds to the metadata of an outbound member: the key `relays`, and each id with its length. */
 const RELAYS_BYTES = 8 + MAX_RELAYS * (MAX_ID_BYTES + 2);
@@ -44,14 +44,8 @@ export interface KeptMetadata {
 
 /** The observations without those that were made at the endpoint of the API server. */
 export function withoutEndpoint(observations: ClusterObservations): ClusterObservations {
-  const {
-    apiServer: _,
-    apiServerUnknown: __,
-    certificateAuthority: ___,
-    kubernetesVersion: ____,
-    ...others
-  } = observations;
-  return others;
+  const found: readonly string[] = keysFrom('endpoint');
+  return Object.fromEntries(Object.entries(observations).filter(([key]) => !found.includes(key)));
 }
 
 /**

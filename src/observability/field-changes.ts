@@ -8,33 +8,45 @@ export interface Facts {
   readonly certificateExpiresAt?: UnixMillis | undefined;
 }
 
+type Published = NodeMetadata & Omit<Facts, 'metadata'>;
+
+/** These fields are reported in parts or under another name, except `hasDuplicate`, which is shown as a problem of the member. */
+type ReportedOtherwise = 'labels' | 'policy' | 'apiServerUnknown' | 'hasDuplicate';
+
+type TextOf = (published: Published) => string | undefined;
+
+/** The text by which each field is compared and shown, in the order in which changes are reported. */
+const TEXTS = {
+  apiEndpoint: ({ apiEndpoint }) => apiEndpoint,
+  apiPort: ({ apiPort }) => String(apiPort),
+  apiServer: ({ apiServer }) => apiServer?.status ?? 'UNKNOWN',
+  apiServerMessage: ({ apiServer, apiServerUnknown }) => apiServer?.message ?? apiServerUnknown,
+  kubernetesVersion: ({ kubernetesVersion }) => kubernetesVersion,
+  authServer: ({ authServer }) => authServer?.status ?? 'UNKNOWN',
+  authServerMessage: ({ authServer }) => authServer?.message,
+  hasAuthServer: ({ hasAuthServer }) => hasAuthServer?.toString(),
+  authUrl: ({ authUrl }) => authUrl,
+  authPublicUrl: ({ authPublicUrl }) => authPublicUrl,
+  tlsServerName: ({ tlsServerName }) => tlsServerName,
+  certificateAuthority: ({ certificateAuthority }) => certificateAuthority,
+  musterVersion: ({ musterVersion }) => musterVersion,
+  certificateExpiresAt: ({ certificateExpiresAt: at }) => (at === undefined ? undefined : new Date(at).toISOString()),
+  policyKeys: ({ policy }) => policy?.keys.join(', '),
+  policyHeld: ({ policy }) => policy?.held,
+  policyEnforced: ({ policy }) => policy?.enforced,
+  policyProblem: ({ policy }) => policy?.problem,
+  address: ({ address }) => address,
+  relaysGossip: ({ relaysGossip }) => String(relaysGossip === true),
+  relaysTunnels: ({ relaysTunnels }) => String(relaysTunnels === true),
+  relays: ({ relays }) => relays?.join(', '),
+  tunnelRelays: ({ tunnelRelays }) => tunnelRelays?.join(', '),
+} satisfies Record<Exclude<keyof Published, ReportedOtherwise>, TextOf> & Record<string, TextOf>;
+
+const COMPARED = Object.entries(TEXTS) as [keyof typeof TEXTS, TextOf][];
+
 /** A value that has changed. `from` is absent for a new label, `to` for a removed one. */
 export interface FieldChange {
-  readonly field:
-    | 'apiEndpoint'
-    | 'apiPort'
-    | 'apiServer'
-    | 'apiServerMessage'
-    | 'kubernetesVersion'
-    | 'authServer'
-    | 'authServerMessage'
-    | 'hasAuthServer'
-    | 'authUrl'
-    | 'authPublicUrl'
-    | 'tlsServerName'
-    | 'certificateAuthority'
-    | 'musterVersion'
-    | 'certificateExpiresAt'
-    | 'policyKeys'
-    | 'policyHeld'
-    | 'policyEnforced'
-    | 'policyProblem'
-    | 'address'
-    | 'relaysGossip'
-    | 'relaysTunnels'
-    | 'relays'
-    | 'tunnelRelays'
-    | 'label';
+  readonly field: keyof typeof TEXTS | 'label';
   /** The key of a label; absent for other fields. */
   readonly key?: string;
   readonly from?: string;
@@ -43,48 +55,19 @@ export interface FieldChange {
 
 /** Compares two states of a member. Labels are sorted by key. */
 export function fieldChanges(before: Facts, now: Facts): readonly FieldChange[] {
-  const was = before.metadata;
-  const is = now.metadata;
-  return [
-    ...change('apiEndpoint', was.apiEndpoint, is.apiEndpoint),
-    ...change('apiPort', String(was.apiPort), String(is.apiPort)),
-    ...apiServerChanges(was, is),
-    ...change('kubernetesVersion', was.kubernetesVersion, is.kubernetesVersion),
-    ...change('authServer', was.authServer?.status ?? 'UNKNOWN', is.authServer?.status ?? 'UNKNOWN'),
-    ...change('authServerMessage', was.authServer?.message, is.authServer?.message),
-    ...change('hasAuthServer', was.hasAuthServer?.toString(), is.hasAuthServer?.toString()),
-    ...change('authUrl', was.authUrl ?? '', is.authUrl ?? ''),
-    ...change('authPublicUrl', was.authPublicUrl ?? '', is.authPublicUrl ?? ''),
-    ...change('tlsServerName', was.tlsServerName ?? '', is.tlsServerName ?? ''),
+  const [was, is] = [publishedOf(before), publishedOf(now)];
+  const changes = COMPARED.flatMap(([field, textOf]): FieldChange[] => {
+    const [from, to] = [textOf(was) ?? '', textOf(is) ?? ''];
+    // A change of the status implies one of the message.
+    if (from === to || (field === 'apiServerMessage' && TEXTS.apiServer(was) !== TEXTS.apiServer(is))) return [];
     // The certificates are too long to be shown.
-    ...(was.certificateAuthority === is.certificateAuthority ? [] : [{ field: 'certificateAuthority' as const }]),
-    ...change('musterVersion', was.musterVersion ?? '', is.musterVersion ?? ''),
-    ...change('certificateExpiresAt', timeOf(before.certificateExpiresAt), timeOf(now.certificateExpiresAt)),
-    ...change('policyKeys', was.policy?.keys.join(', '), is.policy?.keys.join(', ')),
-    ...change('policyHeld', was.policy?.held, is.policy?.held),
-    ...change('policyEnforced', was.policy?.enforced, is.policy?.enforced),
-    ...change('policyProblem', was.policy?.problem, is.policy?.problem),
-    ...change('address', before.address, now.address),
-    ...change('relaysGossip', String(was.relaysGossip === true), String(is.relaysGossip === true)),
-    ...change('relaysTunnels', String(was.relaysTunnels === true), String(is.relaysTunnels === true)),
-    ...change('relays', was.relays?.join(', ') ?? '', is.relays?.join(', ') ?? ''),
-    ...change('tunnelRelays', was.tunnelRelays?.join(', ') ?? '', is.tunnelRelays?.join(', ') ?? ''),
-    ...labelChanges(was.labels, is.labels),
-  ];
+    return [field === 'certificateAuthority' ? { field } : { field, from, to }];
+  });
+  return [...changes, ...labelChanges(was.labels, is.labels)];
 }
 
-function apiServerChanges(was: NodeMetadata, is: NodeMetadata): readonly FieldChange[] {
-  const status = change('apiServer', was.apiServer?.status ?? 'UNKNOWN', is.apiServer?.status ?? 'UNKNOWN');
-  const [from, to] = [was, is].map(({ apiServer, apiServerUnknown }) => apiServer?.message ?? apiServerUnknown);
-  return status.length > 0 ? status : change('apiServerMessage', from, to);
-}
-
-function timeOf(at: UnixMillis | undefined): string | undefined {
-  return at === undefined ? undefined : new Date(at).toISOString();
-}
-
-function change(field: FieldChange['field'], from = '', to = ''): readonly FieldChange[] {
-  return from === to ? [] : [{ field, from, to }];
+function publishedOf({ metadata, address, certificateExpiresAt }: Facts): Published {
+  return { ...metadata, address, certificateExpiresAt };
 }
 
 function labelChanges(was: NodeMetadata['labels'], is: NodeMetadata['labels']): readonly FieldChange[] {

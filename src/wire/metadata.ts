@@ -46,41 +46,86 @@ const encoder = new Encoder({ sortKeys: true, ignoreUndefined: true });
 // The decoder allocates an array before it has read any item. Arrays are short, also those of unknown extensions.
 const decoder = new Decoder({ maxArrayLength: 64 });
 
+type Observed = Required<ClusterObservations>;
+
+interface WireField<Value> {
+  /**
+   * - `setting`: it follows from the configuration or the program, so the replicas of a member must agree on it.
+   * - `endpoint`: it was found at the API server, and is forgotten when the endpoint changes.
+   * - `agent`: it is another finding of the agent.
+   */
+  readonly source: 'setting' | 'endpoint' | 'agent';
+  /** Returns undefined for an invalid value. */
+  readonly read: (content: unknown) => Value | undefined;
+  /** By default the value is written as it is. */
+  readonly write?: (value: Value) => unknown;
+  /**
+   * If present, an invalid value makes the whole record invalid, with this error. All agents must accept the same records, and releases
+   * that do not know a key accept any value of it. So a new field never has this.
+   */
+  readonly refusal?: string;
+}
+
+/** The optional keys of the metadata. The decoded object, and so the JSON of a member, has them in this order. */
+const OBSERVATIONS: { readonly [Key in keyof Observed]: WireField<Observed[Key]> } = {
+  // The policy counts as a setting, so that a replica that lags shows within 30 s, whatever its siblings publish.
+  policy: { source: 'setting', read: readPolicy },
+  authServer: { source: 'agent', read: readHealth, write: withoutEmptyMessage },
+  kubernetesVersion: { source: 'endpoint', read: textReader(isKubernetesVersion) },
+  relaysGossip: { source: 'setting', read: readBoolean },
+  hasAuthServer: { source: 'setting', read: readBoolean },
+  relaysTunnels: { source: 'setting', read: readTrue },
+  hasDuplicate: { source: 'agent', read: readTrue },
+  relays: { source: 'setting', read: readRelays, write: unlessEmpty },
+  tunnelRelays: { source: 'setting', read: readRelays, write: unlessEmpty },
+  authPublicUrl: { source: 'setting', read: textReader(isWebUrl) },
+  tlsServerName: { source: 'setting', read: textReader(isServerName) },
+  apiServer: { source: 'endpoint', read: readHealth, write: withoutEmptyMessage, refusal: 'is invalid' },
+  apiServerUnknown: {
+    source: 'endpoint',
+    read: textReader(isApiMessage),
+    refusal: 'is not a short text in printable ASCII',
+  },
+  authUrl: {
+    source: 'setting',
+    read: textReader(isWebUrl),
+    refusal: 'is not an absolute http:// or https:// URL without credentials',
+  },
+  certificateAuthority: { source: 'endpoint', read: textReader(isCertificates), refusal: 'is not a PEM certificate' },
+  musterVersion: { source: 'setting', read: textReader(isMusterVersion), refusal: 'is not a version' },
+};
+
+const OBSERVATION_KEYS = Object.keys(OBSERVATIONS) as readonly (keyof Observed)[];
+
+export function keysFrom(source: WireField<unknown>['source']): readonly (keyof Observed)[] {
+  return OBSERVATION_KEYS.filter((key) => OBSERVATIONS[key].source === source);
+}
+
 /**
  * Encodes metadata as a MessagePack map. All keys are sorted, so equal metadata give equal bytes. The function does not check them, and 64
  * long labels can exceed `maxMetadataBytes`.
  */
 export function encodeMetadata(metadata: NodeMetadata): Uint8Array {
-  const { apiEndpoint, apiPort, labels, apiServerUnknown, authUrl, certificateAuthority, musterVersion } = metadata;
-  return encoder.encode({
-    apiEndpoint,
-    apiPort,
-    labels,
-    apiServer: withoutEmptyMessage(metadata.apiServer),
-    apiServerUnknown,
-    kubernetesVersion: metadata.kubernetesVersion,
-    authServer: withoutEmptyMessage(metadata.authServer),
-    authUrl,
-    authPublicUrl: metadata.authPublicUrl,
-    hasAuthServer: metadata.hasAuthServer,
-    hasDuplicate: metadata.hasDuplicate,
-    certificateAuthority,
-    musterVersion,
-    tlsServerName: metadata.tlsServerName,
-    relaysGossip: metadata.relaysGossip,
-    relaysTunnels: metadata.relaysTunnels,
-    relays: unlessEmpty(metadata.relays),
-    tunnelRelays: unlessEmpty(metadata.tunnelRelays),
-    policy: metadata.policy,
-  });
+  const { apiEndpoint, apiPort, labels } = metadata;
+  const content: Record<string, unknown> = { apiEndpoint, apiPort, labels };
+  for (const key of OBSERVATION_KEYS) {
+    const value = metadata[key];
+    if (value !== undefined) content[key] = written(key, value);
+  }
+  return encoder.encode(content);
 }
 
-function withoutEmptyMessage(health: ApiServerHealth | undefined): object | undefined {
-  return health && { ...health, message: health.message || undefined };
+function written<Key extends keyof Observed>(key: Key, value: Observed[Key]): unknown {
+  const { write } = OBSERVATIONS[key];
+  return write === undefined ? value : write(value);
 }
 
-function unlessEmpty(ids: readonly NodeId[] | undefined): readonly NodeId[] | undefined {
-  return ids?.length === 0 ? undefined : ids;
+function withoutEmptyMessage(health: ApiServerHealth): object {
+  return { ...health, message: health.message || undefined };
+}
+
+function unlessEmpty(ids: readonly NodeId[]): readonly NodeId[] | undefined {
+  return ids.length === 0 ? undefined : ids;
 }
 
 /**
@@ -138,54 +183,35 @@ function readLabels(content: unknown): Result<NodeMetadata['labels'], MetadataEr
 }
 
 function readObservations(content: Readonly<Record<string, unknown>>): Result<ClusterObservations, MetadataError> {
-  const keys = ['apiServer', 'apiServerUnknown', 'authUrl', 'certificateAuthority', 'musterVersion'];
-  const [apiServer, apiServerUnknown, authUrl, certificateAuthority, musterVersion] = keys.map(
-    (key) => content[key] ?? undefined,
-  );
-  const health = apiServer === undefined ? undefined : readHealth(apiServer);
-  if (apiServer !== undefined && health === undefined) return refuse('observations_invalid', 'apiServer is invalid');
-  if (apiServerUnknown !== undefined && !isText(apiServerUnknown, isApiMessage)) {
-    return refuse('observations_invalid', 'apiServerUnknown is not a short text in printable ASCII');
+  const observations: Record<string, unknown> = {};
+  for (const key of OBSERVATION_KEYS) {
+    const given = content[key] ?? undefined;
+    if (given === undefined) continue;
+    const { read, refusal } = OBSERVATIONS[key];
+    const value = read(given);
+    if (value !== undefined) observations[key] = value;
+    else if (refusal !== undefined) return refuse('observations_invalid', `${key} ${refusal}`);
   }
-  if (authUrl !== undefined && !isText(authUrl, isWebUrl)) {
-    return refuse('observations_invalid', 'authUrl is not an absolute http:// or https:// URL without credentials');
-  }
-  if (certificateAuthority !== undefined && !isText(certificateAuthority, isCertificates)) {
-    return refuse('observations_invalid', 'certificateAuthority is not a PEM certificate');
-  }
-  if (musterVersion !== undefined && !isText(musterVersion, isMusterVersion)) {
-    return refuse('observations_invalid', 'musterVersion is not a version');
-  }
-  // Released agents accept a record with any value of these keys, and all agents must accept the same records.
-  const { authPublicUrl, hasAuthServer, kubernetesVersion, tlsServerName, relaysGossip, relaysTunnels } = content;
-  const authServer = readHealth(content['authServer']);
-  const [relays, tunnelRelays] = [readRelays(content['relays']), readRelays(content['tunnelRelays'])];
-  const policy = readPolicy(content['policy']);
-  return ok({
-    ...(policy === undefined ? {} : { policy }),
-    ...(authServer === undefined ? {} : { authServer }),
-    ...(isText(kubernetesVersion, isKubernetesVersion) ? { kubernetesVersion } : {}),
-    ...(typeof relaysGossip === 'boolean' ? { relaysGossip } : {}),
-    ...(typeof hasAuthServer === 'boolean' ? { hasAuthServer } : {}),
-    ...(relaysTunnels === true ? { relaysTunnels } : {}),
-    ...(content['hasDuplicate'] === true ? { hasDuplicate: true } : {}),
-    ...(relays.length === 0 ? {} : { relays }),
-    ...(tunnelRelays.length === 0 ? {} : { tunnelRelays }),
-    ...(isText(authPublicUrl, isWebUrl) ? { authPublicUrl } : {}),
-    ...(isText(tlsServerName, isServerName) ? { tlsServerName } : {}),
-    ...(health === undefined ? {} : { apiServer: health }),
-    ...(apiServerUnknown === undefined ? {} : { apiServerUnknown }),
-    ...(authUrl === undefined ? {} : { authUrl }),
-    ...(certificateAuthority === undefined ? {} : { certificateAuthority }),
-    ...(musterVersion === undefined ? {} : { musterVersion }),
-  });
+  return ok(observations);
 }
 
-/** The first valid ids of a list. So a member can not make all relays of the mesh watch it. */
-function readRelays(content: unknown): readonly NodeId[] {
-  if (!Array.isArray(content)) return [];
+function textReader(isValid: (text: string) => boolean): (content: unknown) => string | undefined {
+  return (content) => (isText(content, isValid) ? content : undefined);
+}
+
+function readBoolean(content: unknown): boolean | undefined {
+  return typeof content === 'boolean' ? content : undefined;
+}
+
+function readTrue(content: unknown): true | undefined {
+  return content === true || undefined;
+}
+
+/** Returns only the first valid ids of a list, so that a member can not make all relays of the mesh watch it. */
+function readRelays(content: unknown): readonly NodeId[] | undefined {
+  if (!Array.isArray(content)) return undefined;
   const ids = content.filter((id) => isText(id, (text) => text.length <= MAX_ID_BYTES && PLAIN_NAME.test(text)));
-  return [...new Set(ids)].slice(0, MAX_RELAYS).map(nodeId);
+  return unlessEmpty([...new Set(ids)].slice(0, MAX_RELAYS).map(nodeId));
 }
 
 function readPolicy(content: unknown): PolicyState | undefined {

@@ -2,26 +2,11 @@ import type { ClusterObservations, NodeMetadata } from '../base/metadata.ts';
 import type { MetadataRules } from '../gossip/replica.ts';
 import type { RelayRules } from '../gossip/routes.ts';
 import { DEFAULT_WIRE_LIMITS } from './limits.ts';
-import { encodeMetadata, metadataOf } from './metadata.ts';
+import { encodeMetadata, keysFrom, metadataOf } from './metadata.ts';
 import { RELAY_RULES } from './relay-metadata.ts';
 
 /** The fields that follow from the configuration and the program of a replica. All others are observations. */
-const SETTINGS = [
-  'apiEndpoint',
-  'apiPort',
-  'labels',
-  'authUrl',
-  'authPublicUrl',
-  'hasAuthServer',
-  'musterVersion',
-  'tlsServerName',
-  'relaysGossip',
-  'relaysTunnels',
-  'relays',
-  'tunnelRelays',
-  // So a replica that lags shows within 30 s, whatever its siblings publish.
-  'policy',
-] as const;
+const SETTINGS = ['apiEndpoint', 'apiPort', 'labels', ...keysFrom('setting')] as const;
 
 /** All that the core knows of metadata: the relays, and how replicas compare and combine theirs (docs/protocol/replicas.md). */
 export const METADATA_RULES: MetadataRules & RelayRules = {

@@ -1,4 +1,6 @@
 import { type Command, Option } from 'commander';
+import { dashed, LISTED_FIELDS } from '../../fleet/fields.ts';
+import { FILTER_NAMES, FILTERS, type FilterName } from '../../fleet/member-filters.ts';
 import { collect, lazily, TOKEN_HELP, withNode } from './options.ts';
 
 const LOGIN_HELP = `Without --http and without a local agent, it uses your last "muster login".
@@ -9,8 +11,23 @@ function withNodeOrLogin(command: Command): Command {
   return withNode(command).addOption(mesh.conflicts('http'));
 }
 
+function filterOption(name: FilterName, moreHelp = ''): Option {
+  const { placeholder, help } = FILTERS[name];
+  return new Option(`--${dashed(name)} <${placeholder}>`, `${help}${moreHelp}`).argParser(collect);
+}
+
+/** Spells out a number below ten. */
+function numberWord(count: number): string {
+  return 'zero one two three four five six seven eight nine'.split(' ')[count] ?? String(count);
+}
+
+/** The sort orders of the listed fields, each after a comma. */
+function listedOrders(areVersions: boolean): string {
+  return LISTED_FIELDS.map(({ key, isVersion }) => (isVersion === areVersions ? `, ${dashed(key)}` : '')).join('');
+}
+
 export function registerMembers(program: Command): void {
-  withNodeOrLogin(program.command('members').description('list the members of the mesh'))
+  const members = withNodeOrLogin(program.command('members').description('list the members of the mesh'))
     .argument('[id...]', 'only the members with these ids')
     .option(
       '-o, --output <table|wide|json|yaml|name>',
@@ -23,34 +40,17 @@ export function registerMembers(program: Command): void {
       collect,
     )
     .addOption(new Option('--problems', 'only members with a problem').conflicts('problem'))
-    .option(
-      '--problem <any|failed|suspected|stopped|api-server|sign-in|certificate|policy|link>',
-      'only members with a problem of this kind; repeatable, like the next eight',
-      collect,
-    )
-    .option('--health <FAILED|DEGRADED|SUSPECTED|WARNING|STOPPED|HEALTHY>', 'only members in this category', collect)
-    .option(
-      '--auth-server <works|down|READY|NOT_READY|UNREACHABLE|NONE|UNKNOWN>',
-      'only members where sign-in works or is down, or whose auth server has this status',
-      collect,
-    )
-    .addOption(
-      new Option('--sign-in <works|down|none|unknown>', 'the same as --auth-server')
-        .argParser(collect)
-        .conflicts('authServer'),
-    )
-    .option('--policy <IN_FORCE|BEHIND|NONE|UNKNOWN>', 'only members whose policy has this status', collect)
-    .option('--path <local|direct|indirect|relay|none>', 'only members that the agent reaches in this way', collect)
-    .option('--kubernetes-version <version>', 'only members with this version, such as 1.30, or unknown', collect)
-    .option('--muster-version <version>', 'only members with this version, such as 0.1, or unknown', collect)
-    .option(
-      '--certificate-expires-within <duration>',
-      'only members whose certificate has expired, or expires within this time, such as 30d',
-      collect,
-    )
+    .addOption(filterOption('problem', `; repeatable, like the next ${numberWord(FILTER_NAMES.length)}`));
+  for (const name of FILTER_NAMES) {
+    if (name !== 'problem') members.addOption(filterOption(name));
+    if (name !== 'authServer') continue;
+    const alias = new Option('--sign-in <works|down|none|unknown>', 'the same as --auth-server');
+    members.addOption(alias.argParser(collect).conflicts(name));
+  }
+  members
     .option(
       '--sort <field>',
-      'name, endpoint, address, version or label:KEY; worst first: health, state, auth-server, policy or path; oldest first: last-seen, kubernetes-version, muster-version or certificate-expiry; a leading minus reverses the order; default name',
+      `name, endpoint, address, version${listedOrders(false)} or label:KEY; worst first: health, state, auth-server, policy or path; oldest first: last-seen${listedOrders(true)} or certificate-expiry; a leading minus reverses the order; default name`,
     )
     .option('-w, --watch', 'watch until Ctrl-C: a live table on a terminal, else one line per change')
     .option('--exit-code', 'exit with 3 if no member matches')

@@ -1,4 +1,6 @@
 import { X509Certificate } from 'node:crypto';
+import { whyNoTunnels } from '../../fleet/auth-server.ts';
+import { LISTED_FIELDS } from '../../fleet/fields.ts';
 import { linkSentences, pathText } from '../../fleet/links.ts';
 import { shownState } from '../../fleet/member-state.ts';
 import { policyStatusOf } from '../../fleet/policy.ts';
@@ -52,7 +54,7 @@ export function descriptionLines(
     ['Status', [status.text], status.style],
     ['Problems', verdict.problems.map(({ message }) => message), HEALTH_STYLES[verdict.health]],
     ...(person === undefined ? [] : [['Your role', [roleText(member.id, person)]] as const]),
-    ['Kubernetes', [state.kubernetesVersion ?? 'unknown']],
+    ...listedFacts(member, true),
     ['API endpoint', [state.apiEndpoint || 'none']],
     ...ifPresent('TLS server name', state.tlsServerName),
     ['CA of API server', certificateTexts(state.certificateAuthority)],
@@ -68,7 +70,7 @@ export function descriptionLines(
     ['Broken links', linkSentences(verdict.brokenLinks).map(({ text }) => text)],
     ...ifPresent('Last error', member.lastError),
     ['Last seen', [pastTime(member.lastSeen, asOf)]],
-    ['Muster version', [state.musterVersion ?? 'unknown']],
+    ...listedFacts(member, false),
   ];
   const widest = Math.max(...facts.map(([name]) => name.length + 1));
   const factLines = facts.flatMap(([name, texts, style]) =>
@@ -79,6 +81,11 @@ export function descriptionLines(
     ...factLines,
     ...(eventLines.length > 0 ? ['Events:', ...eventLines] : [`${'Events:'.padEnd(widest)}  none`]),
   ];
+}
+
+function listedFacts({ state }: ListedMember, areProminent: boolean): readonly Fact[] {
+  const fields = LISTED_FIELDS.filter(({ isProminent }) => isProminent === areProminent);
+  return fields.map(({ key, label }) => [label, [state[key] ?? 'unknown']]);
 }
 
 function authFacts({ state }: ListedMember): readonly Fact[] {
@@ -132,12 +139,9 @@ function outboundFacts(member: JudgedListedMember, relays: Relays): readonly Fac
   ];
 }
 
-function tunnelsText({ id, state, verdict: { authServer } }: JudgedListedMember, relays: Relays): string {
-  if (state.tunnelRelays !== undefined) return relays.via(id, 'tunnels');
-  if (authServer.status === 'NONE') return 'none: it has no auth server';
-  // An earlier release does not say whether it has one.
-  const isKnown = state.hasAuthServer === true || authServer.status !== 'UNKNOWN';
-  return `no relay: ${isKnown ? 'its auth server has' : 'it has no auth server, or that has'} no control link`;
+function tunnelsText(member: JudgedListedMember, relays: Relays): string {
+  if (member.state.tunnelRelays !== undefined) return relays.via(member.id, 'tunnels');
+  return `${member.verdict.authServer.status === 'NONE' ? 'none' : 'no relay'}: ${whyNoTunnels(member)}`;
 }
 
 function reachableFacts({ id, address }: ListedMember, relays: Relays): readonly Fact[] {

@@ -1,3 +1,4 @@
+import { LISTED_FIELDS } from '../../fleet/fields.ts';
 import { shownState } from '../../fleet/member-state.ts';
 import { shownAddress } from '../../fleet/relays.ts';
 import type { Problem } from '../../fleet/verdict.ts';
@@ -15,26 +16,26 @@ export function memberChanges(before: readonly JudgedListedMember[], after: read
   const known = new Map(before.map((member) => [member.id, member]));
   const lines: string[] = [];
   for (const member of after) {
-    const former = known.get(member.id);
+    const previous = known.get(member.id);
     known.delete(member.id);
-    if (former === undefined) lines.push(`${member.id} listed ${stateText(member)}`);
-    else lines.push(...changesOf(former, member));
+    if (previous === undefined) lines.push(`${member.id} listed ${stateText(member)}`);
+    else lines.push(...changesOf(previous, member));
   }
   for (const gone of known.values()) lines.push(`${gone.id} no longer listed, was ${shownState(gone)}`);
   return lines.map(visible);
 }
 
 function changesOf(before: JudgedListedMember, after: JudgedListedMember): string[] {
-  const former = facts(before);
+  const previous = facts(before);
   return facts(after).flatMap(([name, value], at) => {
-    const old = former[at]?.[1];
+    const old = previous[at]?.[1];
     return old === value ? [] : [`${after.id} ${name}${shown(old)} -> ${shown(value)}`];
   });
 }
 
 /** The properties of a member that are compared, each with its prefix in the output. */
 function facts(member: JudgedListedMember): [string, string][] {
-  const { apiEndpoint, apiPort, labels, relays = [], kubernetesVersion = '', musterVersion = '' } = member.state;
+  const { apiEndpoint, apiPort, labels, relays = [] } = member.state;
   const { authServer, problems } = member.verdict;
   return [
     ['', stateText(member)],
@@ -44,14 +45,13 @@ function facts(member: JudgedListedMember): [string, string][] {
     ['labels ', labelsText(labels)],
     ['address ', shownAddress(member.address)],
     ['relays ', relays.join(',')],
-    ['Kubernetes ', kubernetesVersion],
-    ['Muster ', musterVersion],
+    ...LISTED_FIELDS.map(({ key, title }): [string, string] => [`${title} `, member.state[key] ?? '']),
     ['auth server ', authServer.status],
     ['problems ', problemsText(problems)],
   ];
 }
 
-/** Without those that another line reports. */
+/** Leaves out the problems that another line reports. */
 function problemsText(problems: readonly Problem[]): string {
   return problems
     .flatMap(({ kind, summary }) => (['certificate', 'policy', 'link'].includes(kind) ? [summary] : []))

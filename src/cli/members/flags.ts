@@ -1,5 +1,6 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
+import { dashed } from '../../fleet/fields.ts';
 import { FILTER_NAMES, type FilterName, type Filters, parseFilters } from '../../fleet/member-filters.ts';
 import type { ShownState } from '../../fleet/member-state.ts';
 import { type NodeAccess, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
@@ -71,7 +72,7 @@ export function parseMembersFlags(
 
 function filtersOf({ signIn, ...given }: MembersFlags): Result<Filters, readonly string[]> {
   const flags = signIn === undefined ? given : { ...given, authServer: signIn };
-  const nameOf = (name: FilterName): string => (name === 'authServer' && signIn ? '--sign-in' : flagOf(name));
+  const nameOf = (name: FilterName): string => (name === 'authServer' && signIn ? '--sign-in' : `--${dashed(name)}`);
   const { problems = false } = flags;
   const parsed = parseFilters((name) => flags[name] ?? (name === 'problem' && problems ? ['any'] : []));
   // An unset variable of a script must not select all members.
@@ -83,8 +84,4 @@ function filtersOf({ signIn, ...given }: MembersFlags): Result<Filters, readonly
     ),
   ];
   return parsed.ok && errors.length === 0 ? parsed : err(errors);
-}
-
-function flagOf(name: FilterName): string {
-  return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }

@@ -1,8 +1,9 @@
 import { labelKeyProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
+import { dashed, LISTED_FIELDS } from '../../fleet/fields.ts';
 import { type ShownState, shownState } from '../../fleet/member-state.ts';
-import { numericOrder } from '../../fleet/numeric-order.ts';
+import { numericOrder, textOrder, valueOrder } from '../../fleet/numeric-order.ts';
 import { HEALTHS } from '../../fleet/verdict.ts';
 import type { JudgedList, JudgedListedMember } from '../../remote/agent/judged-list.ts';
 
@@ -15,14 +16,14 @@ const DESCENDING = '-';
 /** The sort order of states, worst first, as on the web page. */
 const GRAVITY: Readonly<Record<ShownState, number>> = { DEAD: 0, SUSPECTED_DEAD: 1, LEFT: 2, HEALTHY: 3 };
 
-const byName: MemberOrder = (a, b) => compare(a.id, b.id);
+const byName: MemberOrder = (a, b) => textOrder(a.id, b.id);
 
-const FIELDS: Readonly<Record<string, MemberOrder>> = {
+const ORDERS: Readonly<Record<string, MemberOrder>> = {
   name: byName,
   id: byName,
   state: (a, b) => GRAVITY[shownState(a)] - GRAVITY[shownState(b)],
   'last-seen': (a, b) => Date.parse(a.lastSeen) - Date.parse(b.lastSeen),
-  endpoint: (a, b) => compare(a.state.apiEndpoint, b.state.apiEndpoint),
+  endpoint: (a, b) => textOrder(a.state.apiEndpoint, b.state.apiEndpoint),
   address: (a, b) => numericOrder(a.address, b.address),
   version: (a, b) => a.version - b.version,
   health: byRank(HEALTHS, ({ verdict }) => verdict.health),
@@ -32,8 +33,7 @@ const FIELDS: Readonly<Record<string, MemberOrder>> = {
   ),
   policy: byRank(['BEHIND', 'UNKNOWN', 'NONE', 'IN_FORCE'], ({ verdict }) => verdict.policy.status),
   path: byRank(['none', 'indirect', 'relay', 'direct', 'local'], ({ verdict }) => verdict.path.kind),
-  'kubernetes-version': byText(({ state }) => state.kubernetesVersion?.replace(/^v/, '')),
-  'muster-version': byText(({ state }) => state.musterVersion),
+  ...Object.fromEntries(LISTED_FIELDS.map(({ key }) => [dashed(key), byText(({ state }) => state[key])])),
   'certificate-expiry': byText(({ certificateExpiresAt }) => certificateExpiresAt),
 };
 
@@ -63,12 +63,12 @@ function orderBy(name: string): Result<MemberOrder, string> {
     const key = name.slice(LABEL.length);
     const problem = labelKeyProblem(key);
     return problem === undefined
-      ? ok(byText((member) => labelOf(member, key), compare))
+      ? ok(byText((member) => labelOf(member, key), textOrder))
       : err(`the label key ${problem}, got ${quote(key)}`);
   }
-  const field = Object.hasOwn(FIELDS, name) ? FIELDS[name] : undefined;
+  const field = Object.hasOwn(ORDERS, name) ? ORDERS[name] : undefined;
   if (field !== undefined) return ok(field);
-  return err(`must be one of ${Object.keys(FIELDS).join(', ')} or label:KEY, got ${quote(name)}`);
+  return err(`must be one of ${Object.keys(ORDERS).join(', ')} or label:KEY, got ${quote(name)}`);
 }
 
 /** @param ranks the worst first */
@@ -76,20 +76,10 @@ function byRank<Value>(ranks: readonly Value[], keyOf: (member: JudgedListedMemb
   return (a, b) => ranks.indexOf(keyOf(a)) - ranks.indexOf(keyOf(b));
 }
 
-/** Members without the text come last. */
-function byText(keyOf: (member: JudgedListedMember) => string | undefined, order = numericOrder): MemberOrder {
-  return (a, b) => {
-    const [left, right] = [keyOf(a), keyOf(b)];
-    if (left === undefined || right === undefined) return Number(left === undefined) - Number(right === undefined);
-    return order(left, right);
-  };
+function byText(keyOf: (member: JudgedListedMember) => string | undefined, order?: typeof textOrder): MemberOrder {
+  return (a, b) => valueOrder(keyOf(a), keyOf(b), order);
 }
 
 function labelOf({ state }: JudgedListedMember, key: string): string | undefined {
   return Object.hasOwn(state.labels, key) ? state.labels[key] : undefined;
-}
-
-function compare(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
 }

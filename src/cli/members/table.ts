@@ -1,3 +1,4 @@
+import { LISTED_FIELDS, type ListedField } from '../../fleet/fields.ts';
 import { pathText } from '../../fleet/links.ts';
 import { shownState } from '../../fleet/member-state.ts';
 import { timeLeftText } from '../../fleet/problems.ts';
@@ -47,11 +48,7 @@ const API_SERVER: MemberColumn = { title: 'API SERVER', cell: apiServerCell };
 const SIGN_IN: MemberColumn = { title: 'SIGN-IN', cell: ({ verdict }) => SIGN_IN_CELLS[signInWord(verdict)] };
 const PROBLEM: MemberColumn = { title: 'PROBLEM', least: 26, cell: problemCell };
 const RELAYS: MemberColumn = { title: 'RELAYS', cell: (member, { relays }) => relaysCell(member, relays) };
-const KUBERNETES: MemberColumn = {
-  title: 'KUBERNETES',
-  least: 10,
-  cell: ({ state }) => state.kubernetesVersion ?? '-',
-};
+const PROMINENT = LISTED_FIELDS.filter(({ isProminent }) => isProminent).map(listedColumn);
 const HEALTH: MemberColumn = {
   title: 'HEALTH',
   cell: ({ verdict: { health } }) => ({ text: health, style: HEALTH_STYLES[health] }),
@@ -74,7 +71,7 @@ const SCRIPT_WIDE: readonly MemberColumn[] = [
   { title: 'VERIFIED', cell: ({ verified }) => (verified === true ? 'yes' : 'no') },
 ];
 const WIDE: readonly MemberColumn[] = [
-  { title: 'MUSTER', cell: ({ state }) => state.musterVersion ?? '-' },
+  ...LISTED_FIELDS.filter(({ isProminent }) => !isProminent).map(listedColumn),
   { title: 'EXPIRES', cell: ({ verdict }) => expiryText(verdict.certificateLeftMs) },
   { title: 'POLICY', cell: ({ verdict: { policy } }) => POLICY_WORDS[policy.status] },
   { title: 'PATH', cell: ({ verdict }) => pathText(verdict.path) },
@@ -98,13 +95,18 @@ export function membersTable(list: List, options: MembersTableOptions): string[]
 function columnsOf({ members }: List, { wide, person, width }: MembersTableOptions): readonly MemberColumn[] {
   const role: readonly MemberColumn[] =
     person === undefined ? [] : [{ title: 'ROLE', least: 8, cell: ({ id }) => person.roles.get(id) ?? '-' }];
-  if (!wide && width !== undefined) return [NAME, HEALTH, API_SERVER, SIGN_IN, KUBERNETES, ...role, PROBLEM];
+  if (!wide && width !== undefined) return [NAME, HEALTH, API_SERVER, SIGN_IN, ...PROMINENT, ...role, PROBLEM];
   const user: readonly MemberColumn[] =
     person === undefined ? [] : [{ title: 'USER', cell: ({ id }) => person.names.get(id) ?? '-' }, ...role];
   const relays = members.some(({ outbound }) => outbound === true) ? [RELAYS] : [];
-  if (!wide) return [...SCRIPT, ...relays, HEALTH, SIGN_IN, KUBERNETES, ...user, PROBLEM];
-  const all = [...SCRIPT, ...SCRIPT_WIDE, ...relays, HEALTH, SIGN_IN, KUBERNETES, ...WIDE, ...user, PROBLEM];
+  if (!wide) return [...SCRIPT, ...relays, HEALTH, SIGN_IN, ...PROMINENT, ...user, PROBLEM];
+  const all = [...SCRIPT, ...SCRIPT_WIDE, ...relays, HEALTH, SIGN_IN, ...PROMINENT, ...WIDE, ...user, PROBLEM];
   return width === undefined ? all : [...new Set([NAME, HEALTH, ...all])];
+}
+
+function listedColumn({ key, title, isProminent }: ListedField): MemberColumn {
+  const shrinking = isProminent ? { least: title.length } : {};
+  return { title: title.toUpperCase(), ...shrinking, cell: ({ state }) => state[key] ?? '-' };
 }
 
 function problemCell({ verdict: { problems } }: JudgedListedMember): Cell {
@@ -128,7 +130,7 @@ function relaysCell({ id, outbound, orphaned }: ListedMember, relays: Relays): C
   return relays.lacksRelay(id) ? { text, style: 'warning' } : { text };
 }
 
-/** Nobody knows the API server of a cluster whose agent does not answer. */
+/** Nobody knows the API server of a cluster whose agent does not respond. */
 function apiServerCell({ peerState, apiServer: { status, message } }: ListedMember): Cell {
   if (peerState === 'DEAD') return { text: '-' };
   if (status === 'UNKNOWN') return message === undefined ? { text: '-' } : { text: status, style: 'warning' };

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { schemaProblems } from '../../config/schema-problems.ts';
+import { FILTER_NAMES } from '../../fleet/member-filters.ts';
 
 /** An error that a client gets as it is. Its connection stays open. */
 export class ChannelError extends Error {
@@ -22,14 +23,7 @@ export const MEMBER_WATCH = z
     id: oneOrMore,
     peerState: oneOrMore,
     apiServer: oneOrMore,
-    health: oneOrMore,
-    problem: oneOrMore,
-    authServer: oneOrMore,
-    policy: oneOrMore,
-    path: oneOrMore,
-    kubernetesVersion: oneOrMore,
-    musterVersion: oneOrMore,
-    certificateExpiresWithin: oneOrMore,
+    ...Object.fromEntries(FILTER_NAMES.map((name) => [name, oneOrMore])),
     resumeFrom: z.string().optional(),
   })
   .default({});

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type AuthServerSigns, authServerPresence, offersSignIn } from '../../../src/fleet/auth-server.ts';
+import {
+  type AuthServerSigns,
+  authServerPresence,
+  offersSignIn,
+  whyNoTunnels,
+} from '../../../src/fleet/auth-server.ts';
 
 const CASES: readonly (readonly [string, AuthServerSigns, string, boolean])[] = [
   ['publishes nothing', { state: {} }, 'none', false],
@@ -22,5 +27,13 @@ const CASES: readonly (readonly [string, AuthServerSigns, string, boolean])[] = 
 describe('presence of an auth server', () => {
   it.each(CASES)('a member that %s', (_, member, presence, isOffered) => {
     expect([authServerPresence(member), offersSignIn(member)]).toEqual([presence, isOffered]);
+  });
+
+  it.each([
+    [true, 'its auth server has no control link'],
+    [false, 'it has no auth server'],
+    [undefined, 'it has no auth server, or that has no control link'],
+  ])('explains why an outbound member with hasAuthServer %s has no tunnels', (hasAuthServer, text) => {
+    expect(whyNoTunnels({ outbound: true, state: { hasAuthServer } })).toBe(text);
   });
 });

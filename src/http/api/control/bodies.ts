@@ -8,7 +8,7 @@ import {
 } from '../../../base/metadata.ts';
 import { quote } from '../../../base/text.ts';
 import { metadataSizeProblem } from '../../../config/conflicts.ts';
-import { TARGETS } from '../../../config/place-kinds.ts';
+import { TARGETS } from '../../../config/kinds.ts';
 import type { BootstrapTarget } from '../../../gossip/input.ts';
 import { LABEL_KEY_PATTERN, LABEL_VALUE_PATTERN } from '../label-patterns.ts';
 

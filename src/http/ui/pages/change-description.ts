@@ -1,5 +1,7 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import { FIELDS, type FieldKey } from '../../../fleet/fields.ts';
 import { shownAddress } from '../../../fleet/relays.ts';
+import type { FieldChange } from '../../../observability/field-changes.ts';
 import type { JournalEntry, JournalKind } from '../../../observability/journal.ts';
 import { changeSentence } from './change-sentences.ts';
 import { memberHref } from './frame.ts';
@@ -25,31 +27,24 @@ const DESCRIPTIONS: Readonly<Record<JournalKind, ChangeDescription>> = {
   reconnected: { icon: 'healthy', text: 'is in contact again' },
 };
 
-const FIELDS: Readonly<Record<string, string>> = {
-  apiEndpoint: 'API endpoint',
-  apiPort: 'auth port',
-  apiServer: 'API server',
-  authUrl: 'auth server',
-  authPublicUrl: 'public address of the auth server',
-  tlsServerName: 'TLS name of the API server',
-  certificateAuthority: 'certificate authority',
-  musterVersion: 'version of Muster',
+/** The names of the changes that are not those of one whole field in {@link FIELDS}. */
+const OTHER_NAMES: Readonly<Record<Exclude<FieldChange['field'], FieldKey | 'label'>, string>> = {
   address: 'address',
-  relays: 'relays',
-  tunnelRelays: 'relays for tunnels',
+  apiServer: 'API server',
   apiServerMessage: 'problem of the API server',
-  kubernetesVersion: 'version of Kubernetes',
   authServer: 'sign-in',
   authServerMessage: 'problem of sign-in',
-  hasAuthServer: 'has an auth server',
   certificateExpiresAt: 'expiry of the certificate',
-  relaysGossip: 'relays gossip',
-  relaysTunnels: 'relays tunnels',
   policyKeys: 'policy keys',
   policyHeld: 'directives held',
   policyEnforced: 'directives enforced',
   policyProblem: 'problem of the policy',
 };
+
+const NAMES = new Map([
+  ...Object.entries(FIELDS).map(([key, { name }]) => [key, name] as const),
+  ...Object.entries(OTHER_NAMES),
+]);
 
 /** For a member that may well be running. */
 const OF_ORPHANS: Readonly<Record<'suspected' | 'died', ChangeDescription>> = {
@@ -82,7 +77,7 @@ export function describeChange({
 /** The display name of a changed field. */
 export function fieldName({ field, key = '' }: { readonly field: string; readonly key?: string | undefined }): string {
   if (field === 'label') return `label ${key}`;
-  return (Object.hasOwn(FIELDS, field) ? FIELDS[field] : undefined) ?? field;
+  return NAMES.get(field) ?? field;
 }
 
 /** The value of a changed field, for display. */

@@ -1,7 +1,9 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import { LISTED_FIELDS } from '../../../fleet/fields.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { timeLeftText } from '../../../fleet/problems.ts';
 import { signInWord } from '../../../fleet/verdict.ts';
+import type { Sort } from './page-query.ts';
 
 /** Data for the template `fact`. */
 interface Fact {
@@ -14,46 +16,54 @@ interface Fact {
 }
 
 interface FactColumn {
+  /** The end of the column's CSS class. */
+  readonly key: string;
   readonly title: string;
+  readonly sort?: Sort;
   /** Undefined if the member has no value. */
   readonly of: (member: JudgedMember, now: UnixMillis) => Fact | undefined;
 }
 
 /** The columns that only some fleets have values for. */
-export const FACTS = {
-  kubernetes: { title: 'Kubernetes', of: ({ decoded }) => versionFact(decoded.kubernetesVersion) },
-  muster: { title: 'Muster', of: ({ decoded }) => versionFact(decoded.musterVersion) },
-  signIn: { title: 'Sign-in', of: signInFact },
-  certificate: { title: 'Certificate', of: certificateFact },
-  policy: { title: 'Policy', of: policyFact },
-} as const satisfies Record<string, FactColumn>;
-
-type FactName = keyof typeof FACTS;
+const COLUMNS: readonly FactColumn[] = [
+  ...LISTED_FIELDS.map(
+    ({ key, title }): FactColumn => ({
+      key: title.toLowerCase().replaceAll(/\W+/g, '-'),
+      title,
+      sort: key,
+      of: ({ decoded }) => valueFact(decoded[key]),
+    }),
+  ),
+  { key: 'signIn', title: 'Sign-in', of: signInFact },
+  { key: 'certificate', title: 'Certificate', sort: 'certificateExpiresAt', of: certificateFact },
+  { key: 'policy', title: 'Policy', of: policyFact },
+];
 
 /** The columns in which some member has more to say than "none". */
-export function factColumns(members: readonly JudgedMember[], now: UnixMillis): readonly FactName[] {
-  return (Object.keys(FACTS) as FactName[]).filter((name) =>
-    members.some((member) => (FACTS[name].of(member, now) ?? NONE) !== NONE),
-  );
+export function factColumns(members: readonly JudgedMember[], now: UnixMillis): readonly FactColumn[] {
+  return COLUMNS.filter(({ of }) => members.some((member) => (of(member, now) ?? NONE) !== NONE));
 }
 
 const NONE: Fact = { text: 'none', tone: 'quiet' };
 
-/** The suffix of a distribution, as in `v1.33.4-eks-e386d34`, gets a line of its own. */
-function versionFact(version: string | undefined): Fact | undefined {
-  if (version === undefined) return undefined;
-  const [, text = version, note] = /^(v?[\d.]+)[+-](.+)$/.exec(version) ?? [];
+/** The suffix of a version, as in `v1.33.4-eks-e386d34`, gets a line of its own. */
+function valueFact(value: string | undefined): Fact | undefined {
+  if (value === undefined) return undefined;
+  const [, text = value, note] = /^(v?[\d.]+)[+-](.+)$/.exec(value) ?? [];
   return { text, note };
 }
 
-function signInFact({ verdict }: JudgedMember): Fact | undefined {
+export function signInFact({ verdict }: JudgedMember): Fact | undefined {
   const text = signInWord(verdict);
   if (text === 'unknown') return undefined;
   if (text === 'none') return NONE;
   return text === 'works' ? { text } : { text, title: verdict.authServer.message, tone: 'failing' };
 }
 
-function certificateFact({ certificateExpiresAt: at, verdict }: JudgedMember, now: UnixMillis): Fact | undefined {
+export function certificateFact(
+  { certificateExpiresAt: at, verdict }: JudgedMember,
+  now: UnixMillis,
+): Fact | undefined {
   if (at === undefined) return undefined;
   const note = new Date(at).toISOString().slice(0, 10);
   if (at <= now) return { text: 'expired', note, tone: 'failing' };
@@ -61,7 +71,7 @@ function certificateFact({ certificateExpiresAt: at, verdict }: JudgedMember, no
   return { text, note, tone: verdict.problems.some(({ kind }) => kind === 'certificate') ? 'lacking' : undefined };
 }
 
-function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefined {
+export function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefined {
   const { status, checksum, message: title } = policy;
   if (status === 'UNKNOWN') return undefined;
   if (status === 'NONE') return title === undefined ? NONE : { text: 'none', title, tone: 'lacking' };

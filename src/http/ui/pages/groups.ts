@@ -1,5 +1,6 @@
 import { labelKeyProblem } from '../../../base/metadata.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
+import { textOrder, valueOrder } from '../../../fleet/numeric-order.ts';
 
 /** Label keys offered for grouping. */
 const MAX_KEYS = 20;
@@ -33,17 +34,12 @@ export function grouped(members: readonly JudgedMember[], key: string): readonly
     else inGroup.push(member);
   }
   return [...groups.entries()]
-    .toSorted(([a], [b]) => Number(a === undefined) - Number(b === undefined) || order(a, b))
+    .toSorted(([a], [b]) => valueOrder(a, b, textOrder))
     .map(([value, inGroup]) => ({
       key: value === undefined ? 'without' : `=${value}`,
       name: value === '' ? `${key}=` : (value ?? `without ${key}`),
       members: inGroup,
     }));
-}
-
-export function order(a: string | undefined = '', b: string | undefined = ''): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
 }
 
 export interface GroupKeys {
@@ -65,7 +61,7 @@ export function groupKeys(members: readonly JudgedMember[]): GroupKeys {
   }
   const common = [...uses.entries()]
     .filter(([key]) => labelKeyProblem(key) === undefined)
-    .toSorted(([a, many], [b, more]) => more.count - many.count || order(a, b))
+    .toSorted(([a, many], [b, more]) => more.count - many.count || textOrder(a, b))
     .slice(0, MAX_KEYS);
   const useful = common
     .filter(([, { count, values }]) => count >= members.length / 2 && values.size > 1)

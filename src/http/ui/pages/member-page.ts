@@ -1,12 +1,15 @@
 import { PLAIN_NAME, type UnixMillis } from '../../../base/brands.ts';
+import { offersSignIn, whyNoTunnels } from '../../../fleet/auth-server.ts';
+import { LISTED_FIELDS } from '../../../fleet/fields.ts';
 import { judged } from '../../../fleet/fleet.ts';
 import { linkSentences } from '../../../fleet/links.ts';
+import { factsOf } from '../../../fleet/member-facts.ts';
 import { memberJson } from '../../../fleet/memberlist-json.ts';
 import type { MembershipPort, ShownMember } from '../../../fleet/port.ts';
 import { Relays } from '../../../fleet/relays.ts';
 import { changeLines } from './change-description.ts';
 import { commandsFor } from './commands.ts';
-import { FACTS, pathFact } from './facts.ts';
+import { certificateFact, pathFact, policyFact, signInFact } from './facts.ts';
 import { frame, memberHref, plainName } from './frame.ts';
 import { causesOf, shownState, stateSince } from './member-state.ts';
 import { MAX_SEARCH_CHARACTERS, pageHref, UNFILTERED } from './page-query.ts';
@@ -54,9 +57,9 @@ export function memberPage(
       otherLinks: linkSentences(member.verdict.brokenLinks.filter(({ severity }) => severity === 'info')).map(
         ({ text }) => text,
       ),
-      kubernetesVersion: member.decoded.kubernetesVersion ?? 'unknown',
-      certificate: FACTS.certificate.of(member, now),
-      signIn: lacksAuthServer ? { text: 'none', note: 'It has no auth server.' } : FACTS.signIn.of(member),
+      listed: LISTED_FIELDS.map(({ key, title }) => ({ title, text: member.decoded[key] ?? 'unknown' })),
+      certificate: certificateFact(member, now),
+      signIn: lacksAuthServer ? { text: 'none', note: 'It has no auth server.' } : signInFact(member),
       lacksAuthServer,
       path: pathFact(member),
       isOrphan: member.orphaned === true,
@@ -64,10 +67,9 @@ export function memberPage(
       // A visitor of an auth server sees here what that page would show.
       gateway: server === undefined ? undefined : gateway,
       relay: relayFacts(member, relays),
-      policy: FACTS.policy.of(member),
+      policy: policyFact(member),
       policyKeys: member.decoded.policy?.keys.join(', '),
       apiServer: memberJson(member).apiServer,
-      musterVersion: member.decoded.musterVersion ?? 'unknown',
       hasAuthority: member.decoded.certificateAuthority !== undefined,
       ...endpoint(member),
       ownPage: ownPageOf(member),
@@ -89,25 +91,21 @@ export function memberPage(
 
 /** Where people sign in to a member. A visitor of an auth server gets that one, and may reach no other. */
 function loginUrlOf(member: ShownMember, members: readonly ShownMember[], isForwarded: boolean): string | undefined {
-  if (member.decoded.hasAuthServer === false) return undefined;
+  if (member.outbound === true && !offersSignIn(factsOf(member))) return undefined;
   const own = member.outbound === true ? gatewayOf(member, members)?.url : authUrlOf(member);
   if (own === undefined) return undefined;
   const local = isForwarded ? members.find(({ isLocal }) => isLocal) : undefined;
   return ((local && authUrlOf(local)) ?? own).replace(/\/$/, '');
 }
 
-function outboundFacts({ id, decoded }: ShownMember, relays: Relays) {
+function outboundFacts(member: ShownMember, relays: Relays) {
+  const { id, decoded } = member;
   return {
     gossip: relayLinks(relays, id),
     tunnels: decoded.tunnelRelays === undefined ? undefined : relayLinks(relays, id, 'tunnels'),
-    whyNoTunnels: whyNoTunnels(decoded.hasAuthServer),
+    whyNoTunnels: whyNoTunnels(factsOf(member)),
     lacksRelay: relays.lacksRelay(id),
   };
-}
-
-function whyNoTunnels(hasAuthServer: boolean | undefined): string {
-  if (hasAuthServer === undefined) return 'it has no auth server, or that has no control link';
-  return hasAuthServer ? 'its auth server has no control link' : 'it has no auth server';
 }
 
 /** Undefined if the member relays for nobody. */

@@ -65,9 +65,6 @@ export function memberlistPage(
     sorting: {
       name: sortLink(query, 'name'),
       state: sortLink(query, 'state'),
-      kubernetes: sortLink(query, 'kubernetesVersion'),
-      muster: sortLink(query, 'musterVersion'),
-      certificate: sortLink(query, 'certificateExpiresAt'),
       seen: sortLink(query, '-seen', 'seen'),
     },
     refreshSeconds: members.length <= SMALL_MESH ? 5 : 30,

@@ -1,4 +1,5 @@
 import { labelKeyProblem } from '../../../base/metadata.ts';
+import { perListedField } from '../../../fleet/fields.ts';
 import type { FilterName } from '../../../fleet/member-filters.ts';
 import { ALL_MEMBERS, type MemberQuery, parameter, parseMemberQuery, queryParameters } from '../../api/member-query.ts';
 import { HttpError } from '../../middleware/errors.ts';
@@ -10,8 +11,7 @@ export const SORTS = {
   seen: 'Last seen, longest ago first',
   '-seen': 'Last seen, latest first',
   endpoint: 'API endpoint',
-  kubernetesVersion: 'Kubernetes, oldest first',
-  musterVersion: 'Muster, oldest first',
+  ...perListedField(({ title, isVersion }) => (isVersion ? `${title}, oldest first` : title)),
   certificateExpiresAt: 'Certificate, next to expire',
   '-version': 'Record, newest first',
 } as const;

@@ -1,18 +1,20 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { LabelSelector } from '../../../base/label-selector.ts';
 import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
+import { LISTED_FIELDS, perListedField } from '../../../fleet/fields.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
+import { textOrder, valueOrder } from '../../../fleet/numeric-order.ts';
 import type { ShownMember } from '../../../fleet/port.ts';
 import type { Relays, Traffic } from '../../../fleet/relays.ts';
 import type { Problem } from '../../../fleet/verdict.ts';
 import { selected } from '../../api/member-query.ts';
-import { FACTS, factColumns, pathFact } from './facts.ts';
+import { factColumns, pathFact } from './facts.ts';
+import { sortLink } from './filters.ts';
 import { memberHref } from './frame.ts';
-import { grouped, order } from './groups.ts';
+import { grouped } from './groups.ts';
 import { byHealth, shownState, unhealthySummary } from './member-state.ts';
 import { type PageQuery, pageHref, type Sort } from './page-query.ts';
 import { shownTime } from './time.ts';
-import { versionOrder } from './versions.ts';
 
 /** The longest query string that the links of all labels repeat. */
 const MAX_REPEATED_CHARACTERS = 256;
@@ -39,7 +41,7 @@ export function roll(
   const columns = factColumns(members, now);
   return {
     shown: shown.length,
-    columns: columns.map((key) => ({ key, title: FACTS[key].title })),
+    columns: columns.map(({ key, title, sort }) => ({ key, title, sorting: sort && sortLink(query, sort) })),
     hasLabels: members.some(({ decoded }) => Object.keys(decoded.labels).length > 0),
     groups: grouped(shown.toSorted(ORDERS[query.sort]), query.group).map(({ key, name, members: inGroup }) => ({
       key,
@@ -48,7 +50,7 @@ export function roll(
       trouble: unhealthySummary(inGroup),
       rows: inGroup.map((member) => ({
         ...row(member, relays, now),
-        facts: columns.map((key) => FACTS[key].of(member, now)),
+        facts: columns.map(({ of }) => of(member, now)),
         labels: chips(member),
       })),
     })),
@@ -57,7 +59,7 @@ export function roll(
 
 type Order = (a: JudgedMember, b: JudgedMember) => number;
 
-const byName: Order = (a, b) => order(a.id, b.id);
+const byName: Order = (a, b) => textOrder(a.id, b.id);
 
 /** Every order ends with the id, so that equal members keep their order when the page refreshes. */
 const ORDERS: Readonly<Record<Sort, Order>> = {
@@ -65,9 +67,12 @@ const ORDERS: Readonly<Record<Sort, Order>> = {
   state: (a, b) => byHealth(a, b) || byName(a, b),
   seen: (a, b) => a.lastSeen - b.lastSeen || byName(a, b),
   '-seen': (a, b) => b.lastSeen - a.lastSeen || byName(a, b),
-  endpoint: (a, b) => order(a.decoded.apiEndpoint, b.decoded.apiEndpoint) || byName(a, b),
-  kubernetesVersion: (a, b) => versionOrder(a.decoded.kubernetesVersion, b.decoded.kubernetesVersion) || byName(a, b),
-  musterVersion: (a, b) => versionOrder(a.decoded.musterVersion, b.decoded.musterVersion) || byName(a, b),
+  endpoint: (a, b) => textOrder(a.decoded.apiEndpoint, b.decoded.apiEndpoint) || byName(a, b),
+  ...perListedField<Order>(
+    ({ key }) =>
+      (a, b) =>
+        valueOrder(a.decoded[key], b.decoded[key]) || byName(a, b),
+  ),
   certificateExpiresAt: (a, b) =>
     (a.certificateExpiresAt ?? Number.MAX_VALUE) - (b.certificateExpiresAt ?? Number.MAX_VALUE) || byName(a, b),
   '-version': (a, b) => b.version - a.version || byName(a, b),
@@ -82,14 +87,14 @@ function isFound({ id, address, decoded, outbound }: ShownMember, relays: Relays
   const labels = Object.entries(decoded.labels).map(([key, value]) => `${key}=${value}`);
   const route = outbound === true ? `outbound ${relays.via(id)}` : address;
   const text = [id, route, decoded.apiEndpoint, ...labels].join('\n').toLowerCase();
-  const versions = [decoded.kubernetesVersion, decoded.musterVersion].flatMap((version) => version ?? []);
-  return wanted.every((word) => text.includes(word) || versions.some((version) => isInVersion(word, version)));
+  const values = LISTED_FIELDS.flatMap(({ key }) => decoded[key] ?? []);
+  return wanted.every((word) => text.includes(word) || values.some((value) => isInValue(word, value)));
 }
 
-/** A number must begin the version, so that `1.2` does not find `v1.31.2`. A word such as `eks` may be anywhere. */
-function isInVersion(word: string, version: string): boolean {
-  if (!/^v?\d/.test(word)) return version.toLowerCase().includes(word);
-  return version.toLowerCase().replace(/^v/, '').startsWith(word.replace(/^v/, ''));
+/** A number must begin the value, so that `1.2` does not find the version `v1.31.2`. A word such as `eks` may be anywhere. */
+function isInValue(word: string, value: string): boolean {
+  if (!/^v?\d/.test(word)) return value.toLowerCase().includes(word);
+  return value.toLowerCase().replace(/^v/, '').startsWith(word.replace(/^v/, ''));
 }
 
 function row(member: JudgedMember, relays: Relays, now: UnixMillis) {

@@ -1,15 +1,9 @@
 import type { JudgedMember } from '../../../fleet/fleet.ts';
-import { numericOrder } from '../../../fleet/numeric-order.ts';
+import { valueOrder } from '../../../fleet/numeric-order.ts';
 import { filterLink, type PageQuery } from './page-query.ts';
 
 /** Versions of one product that have a count of their own. */
 const MAX_VERSIONS = 8;
-
-/** The oldest first, and unknown versions last. */
-export function versionOrder(a: string | undefined, b: string | undefined): number {
-  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
-  return numericOrder(a.replace(/^v/, ''), b.replace(/^v/, ''));
-}
 
 /** How many members run each version. The counts of a product add up to all members. A product that nobody publishes is left out. */
 export function versions(members: readonly JudgedMember[], query: PageQuery) {
@@ -28,7 +22,7 @@ export function versions(members: readonly JudgedMember[], query: PageQuery) {
     const named = [...counts]
       .toSorted(([, few], [, many]) => many - few)
       .slice(0, MAX_VERSIONS)
-      .toSorted(([a], [b]) => versionOrder(b, a))
+      .toSorted(([a], [b]) => valueOrder(b, a))
       .map(([version, count]) => ({ name: version, count, link: filterLink(query, filter, version) }));
     const rest = [
       { name: 'other', count: named.reduce((left, { count }) => left - count, published.length) },
