@@ -3,7 +3,7 @@ import { err, ok, type Result } from '../base/result.ts';
 import type { AuthConfig } from '../config/auth.ts';
 import { readSmallFile } from '../files/read.ts';
 import { HttpError } from '../http/middleware/errors.ts';
-import { JsonClient, type JsonProblem, type JsonRequest } from '../net/json-client.ts';
+import { JsonClient, type JsonRequest, type RequestError } from '../net/json-client.ts';
 import { firstTokenIn } from '../security/token-file.ts';
 
 const MEMBERLIST_PATH = `${API}/memberlist`;
@@ -31,7 +31,7 @@ export function memberlistOf(config: AuthConfig['agent'], ended: AbortSignal): F
 /** Returns a function that sends a request to the agent, with its token. That never rejects. */
 export function agentClient(config: AuthConfig['agent'], ended: AbortSignal, timeoutMs: number) {
   const agent = new JsonClient({ server: new URL(config.url), tls: config.tls, isDirect: true }, ended, timeoutMs);
-  return async (request: JsonRequest): Promise<Result<unknown, JsonProblem>> => {
+  return async (request: JsonRequest): Promise<Result<unknown, RequestError>> => {
     try {
       const response = await agent.send({ ...request, headers: await agentCredentials(config) });
       return response.ok ? ok(response.value.body) : response;

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
 import type { AuthConfig } from '../config/auth.ts';
-import type { JsonProblem } from '../net/json-client.ts';
+import type { RequestError } from '../net/json-client.ts';
 import { LEASE_MS } from '../security/tunnel-report.ts';
 import { agentClient } from './agent.ts';
 
@@ -77,7 +77,7 @@ export class LeasedReport<Content> {
 
   async #report(): Promise<void> {
     const { ended } = this.#options;
-    let problem: JsonProblem | undefined;
+    let problem: RequestError | undefined;
     do {
       this.#isDue = false;
       problem = await this.#sendOnce().catch((error: unknown) => ({ message: String(error) }));
@@ -90,7 +90,7 @@ export class LeasedReport<Content> {
     this.#timer = setTimeout(() => this.renew(), isPassing ? RETRY_MS : RENEWAL_MS).unref();
   }
 
-  async #sendOnce(): Promise<JsonProblem | undefined> {
+  async #sendOnce(): Promise<RequestError | undefined> {
     this.#sequence += 1;
     const order = { startedAt: this.#startedAt, sequence: this.#sequence, until: Date.now() + LIFETIME_MS };
     const report = this.#kind.encode(this.#content, order);
@@ -100,7 +100,7 @@ export class LeasedReport<Content> {
   }
 
   /** Warns once, when the lease has run out. Agent and auth server start in any order. */
-  #log(problem: JsonProblem | undefined): void {
+  #log(problem: RequestError | undefined): void {
     const { logger } = this.#options;
     const { subject, consequence } = this.#kind;
     if (problem === undefined) {

@@ -1,17 +1,18 @@
 /** Finds the clusters to sign in to, and the gateway that leads to them. */
-import * as z from 'zod';
-import { BLOCKED_MESSAGE } from '../auth/paths.ts';
+
+import type * as z from 'zod';
 import { type LabelSelector, selects } from '../base/label-selector.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { ExplainedError, printable, short } from '../base/text.ts';
 import { warnOfLogin } from '../cli/login/progress.ts';
 import { authUrlOf, hasAuthServer } from '../gateway/tunnel/auth-url.ts';
-import type { JsonProblem } from '../net/json-client.ts';
-import { RECEIVED_MEMBER } from '../remote/agent/shapes.ts';
-import { AuthApi, type AuthServerPlace } from '../remote/auth-server/auth-api.ts';
+import type { RequestError } from '../net/json-client.ts';
+import type { RECEIVED_MEMBER } from '../remote/agent/shapes.ts';
+import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
+import { isBlocked } from '../remote/auth-server/client.ts';
 import { whyRevoked } from '../remote/auth-server/revocations.ts';
 import { isOutboundAddress } from '../store/outbound-address.ts';
-import { isForAllClusters, type User } from './credentials/user.ts';
+import { credentialsOf, isForAllClusters, type User } from './credentials/user.ts';
 import type { KnownMesh, Profile, SignedInCluster } from './profile/profile.ts';
 import { instead } from './routes/choose-server.ts';
 import { firstServing } from './routes/first-serving.ts';
@@ -22,8 +23,6 @@ const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
 const TOKEN_REMEDY =
   'one login for all clusters needs a key (see "muster key new --help") or an OpenID Connect provider';
-
-const TICKET = z.object({ ticket: z.string().optional() });
 
 type Member = z.infer<typeof RECEIVED_MEMBER>;
 
@@ -38,7 +37,7 @@ export interface FoundCluster extends Pick<SignedInCluster, 'id' | 'url' | 'labe
 
 interface Found {
   /** The auth server that has listed the members, with a ticket for tunnels to the others. */
-  readonly gateway: AuthServerPlace & { readonly ticket?: string | undefined };
+  readonly gateway: KnownAuthServer & { readonly ticket?: string | undefined };
   readonly clusters: readonly FoundCluster[];
   /** Whether the scope has a member that the credentials are for, perhaps one that is dead or has no auth server. */
   readonly hasMatch: boolean;
@@ -70,7 +69,7 @@ interface Listing {
  * @throws {Error} if it does not accept the credentials, and no other known one does
  */
 export async function findClusters(
-  place: AuthServerPlace,
+  place: KnownAuthServer,
   user: User,
   scope: Scope,
   former: KnownMesh | undefined,
@@ -122,8 +121,9 @@ function isIn({ selector, including, excluding }: Scope, id: string, labels: Fou
 }
 
 /** Without a memberlist, the labels of the last login count. An auth server that grants nothing is asked to hear its reason. */
-function alone(place: AuthServerPlace, { status, message }: JsonProblem, scope: Scope, former?: KnownMesh): Found {
-  if (status === UNAUTHENTICATED || message.includes(BLOCKED_MESSAGE)) throw new ExplainedError(message);
+function alone(place: KnownAuthServer, error: RequestError, scope: Scope, former?: KnownMesh): Found {
+  const { status, message } = error;
+  if (status === UNAUTHENTICATED || isBlocked(error)) throw new ExplainedError(message);
   const { id, url } = place;
   const labels = former?.clusters.find((cluster) => cluster.id === id)?.labels;
   if (labels !== undefined && !isIn(scope, id, labels)) throw new ExplainedError(`no cluster is asked: ${message}`);
@@ -134,15 +134,15 @@ function alone(place: AuthServerPlace, { status, message }: JsonProblem, scope: 
 
 /** Gets the memberlist and a ticket from an auth server or, if it does not give both, from another known one. */
 async function listAnywhere(
-  place: AuthServerPlace,
+  place: KnownAuthServer,
   former: KnownMesh | undefined,
   user: User,
   ended: AbortSignal,
-): Promise<Result<Listing, JsonProblem>> {
+): Promise<Result<Listing, RequestError>> {
   const others = (former === undefined ? [] : knownGateways(former))
     .filter(({ id, url }) => id !== place.id && url.startsWith('https:'))
     .map(({ id, url }) => ({ id, url: originOf(url) ?? url, mesh: place.mesh, ca: place.ca, revoked: place.revoked }));
-  const attempt = async (candidate: AuthServerPlace, signal: AbortSignal) => {
+  const attempt = async (candidate: KnownAuthServer, signal: AbortSignal) => {
     const listing = await list(candidate, user, signal);
     return listing.ok && listing.value.problem === undefined ? listing : err(listing);
   };
@@ -154,16 +154,16 @@ async function listAnywhere(
   return ok(winner.value);
 }
 
-async function list(place: AuthServerPlace, user: User, ended: AbortSignal): Promise<Result<Listing, JsonProblem>> {
-  const server = new AuthApi(place, user, ended);
-  const answer = await server.send({ method: 'GET', path: '/memberlist' });
-  if (!answer.ok) return answer;
-  const members = z.array(RECEIVED_MEMBER).safeParse(answer.value.body);
-  if (!members.success)
+async function list(place: KnownAuthServer, user: User, ended: AbortSignal): Promise<Result<Listing, RequestError>> {
+  const server = new AuthApi(place, credentialsOf(user), ended);
+  const members = await server.members();
+  if (!members.ok) {
+    if (members.error.failure !== 'invalid_response') return members;
     return err({ message: `${place.id} has a memberlist that this version of muster can not read` });
-  const issued = await server.send({ method: 'POST', path: '/ticket' });
-  if (!issued.ok) return ok({ gateway: place, members: members.data, problem: issued.error.message });
-  return ok({ gateway: { ...place, ticket: TICKET.safeParse(issued.value.body).data?.ticket }, members: members.data });
+  }
+  const ticket = await server.ticket();
+  if (!ticket.ok) return ok({ gateway: place, members: members.value, problem: ticket.error.message });
+  return ok({ gateway: { ...place, ticket: ticket.value }, members: members.value });
 }
 
 /** The auth servers that announce an address, the healthy ones first. */

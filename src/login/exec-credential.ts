@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { BLOCKED_MESSAGE } from '../auth/paths.ts';
 import { ExplainedError, printable } from '../base/text.ts';
+import { isBlocked } from '../remote/auth-server/client.ts';
 import { whyRevoked } from '../remote/auth-server/revocations.ts';
 import { requestToken } from './credentials/token.ts';
 import type { Invocation } from './invocation.ts';
@@ -63,8 +64,7 @@ export class CredentialRequest {
     this.#clusterIn(profile);
     return this.#obtain(profile).catch((error: unknown) => {
       // The caller may reach the API server although nothing leads to the auth server.
-      const mayUseStored = error instanceof Unreached && !error.message.includes(BLOCKED_MESSAGE);
-      const stored = mayUseStored ? storedCredential(this.file) : undefined;
+      const stored = error instanceof Unreached ? storedCredential(this.file) : undefined;
       if (stored === undefined) throw error;
       return stored;
     });
@@ -139,10 +139,11 @@ export class CredentialRequest {
       await this.#profiles.saveCredential(profile, id, storedText(credential, notes)).catch(() => undefined);
       return { text: JSON.stringify(credential), notes };
     }
-    const { status, message } = answer.error;
+    const { status, failure, message } = answer.error;
     if ((await this.#profiles.of(this.#mesh)).signedInAt !== profile.signedInAt) return 'changed';
     if (OVER.has(status)) return 'ended';
-    throw new Unreached(message.includes(BLOCKED_MESSAGE) ? BLOCKED_MESSAGE : message);
+    if (isBlocked(answer.error)) throw new ExplainedError(BLOCKED_MESSAGE);
+    throw failure === 'invalid_response' ? new ExplainedError(message) : new Unreached(message);
   }
 
   /** @returns undefined if there is no tunnel, or it works */
@@ -160,7 +161,7 @@ export class CredentialRequest {
     if (isExpired) return 'ended';
     if (problem === undefined) return 'changed';
     if (isStuck) throw this.#refusal(problem);
-    throw new Unreached(problem);
+    throw outcome.isBlocked === true ? new ExplainedError(problem) : new Unreached(problem);
   }
 
   /** Whether the caller is a Kubernetes client that has read the gateway of this tunnel. */

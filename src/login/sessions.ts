@@ -1,13 +1,13 @@
 /** Lists and ends the sessions of the stored logins. */
+
 import { setMaxListeners } from 'node:events';
 import type { JWTPayload } from 'jose';
 import pLimit from 'p-limit';
-import * as z from 'zod';
-import { BLOCKED_MESSAGE, OWN_SESSION } from '../auth/paths.ts';
+import { BLOCKED_MESSAGE } from '../auth/paths.ts';
 import { ExplainedError } from '../base/text.ts';
-import type { JsonRequest } from '../net/json-client.ts';
 import { AuthApi } from '../remote/auth-server/auth-api.ts';
-import { SESSION, type Session } from '../remote/auth-server/session.ts';
+import { isBlocked } from '../remote/auth-server/client.ts';
+import type { Session } from '../remote/auth-server/responses.ts';
 import { credentialsOf } from './credentials/user.ts';
 import type { Invocation } from './invocation.ts';
 import { readContextNames } from './profile/contexts.ts';
@@ -21,11 +21,12 @@ const OVER: ReadonlySet<number | undefined> = new Set([401, 404, 407]);
 /** A gateway grants a user 100 tunnels, of which kubectl may have some. */
 const TUNNELS_AT_ONCE = 32;
 
-const ENDED = z.object({ ended: z.number() });
 const EARLIER_RELEASE =
   'its auth server is of an earlier release, which cannot end the sessions of single logins. An administrator can, with "kubectl delete signin"';
 
-interface SessionRequest extends JsonRequest {
+interface SessionRequest {
+  /** The sessions to end. Without it, the request only reads the session. */
+  readonly ends?: 'own' | 'shared' | 'all';
   /** Whether it ends sessions of single logins. An earlier release responds to that with 404, or without their number. */
   readonly endsOwnSessions?: boolean;
   /** Statuses that say that nothing is left to do. Default: {@link OVER}. */
@@ -35,18 +36,14 @@ interface SessionRequest extends JsonRequest {
 type RequestFor = (cluster: SignedInCluster) => SessionRequest;
 
 const logout: RequestFor = ({ login }) =>
-  login === undefined
-    ? { method: 'POST', path: '/logout' }
-    : { method: 'POST', path: OWN_SESSION.end, over: new Set([401, 407]), endsOwnSessions: true };
+  login === undefined ? { ends: 'shared' } : { ends: 'own', over: new Set([401, 407]), endsOwnSessions: true };
 
 /**
  * A login that is refused has not ended the other ones. Released auth servers ignore the body and end the shared session, which is the only
  * one there, except after a rollback.
  */
 const logoutAll: RequestFor = ({ login }) => ({
-  method: 'POST',
-  path: '/logout',
-  body: { all: true },
+  ends: 'all',
   over: new Set([404]),
   endsOwnSessions: login !== undefined,
 });
@@ -69,14 +66,12 @@ export async function listSessions(
   invocation: Invocation,
 ): Promise<{ readonly sessions: readonly ShownSession[]; readonly unknown: readonly string[] }> {
   const profiles = await profilesWithGateways(invocation);
-  const results = await Promise.all(
-    profiles.map(async (profile) => sendToAll(profile, () => ({ method: 'GET', path: '/login' }))),
-  );
+  const results = await Promise.all(profiles.map(async (profile) => sendToAll(profile, () => ({}))));
   const contextOf = await readContextNames();
   const sessions = results
     .flatMap((result) => result.sessions)
     .map(({ mesh, cluster, session }) => ({ cluster, session, context: contextOf(mesh, cluster.id) }));
-  if (sessions.length === 0 && results.every(({ isBlocked }) => isBlocked)) throw new ExplainedError(BLOCKED_MESSAGE);
+  if (sessions.length === 0 && results.every(({ hasBlock }) => hasBlock)) throw new ExplainedError(BLOCKED_MESSAGE);
   for (const line of results.flatMap(({ problems }) => problems)) invocation.warn(line);
   const unknown = results.flatMap(({ silent }) => silent.map(({ id }) => id)).toSorted();
   if (sessions.length > 0) return { sessions, unknown };
@@ -164,27 +159,26 @@ async function sendToAll({ mesh, ca, revoked, user, clusters }: Profile, request
   const answers = await Promise.all(
     clusters.map(async (cluster) => {
       const { id } = cluster;
-      const { over = OVER, endsOwnSessions = false, ...request } = requestFor(cluster);
-      const send = async () =>
-        new AuthApi({ ...cluster, mesh, ca, revoked }, cluster.user ?? user, ended.signal).send(request);
+      const { ends, over = OVER, endsOwnSessions = false } = requestFor(cluster);
+      const api = new AuthApi({ ...cluster, mesh, ca, revoked }, credentialsOf(cluster.user ?? user), ended.signal);
+      const send = async () => (ends === undefined ? api.session() : api.endSessions(ends));
       const answer = await (cluster.proxy === undefined ? send() : inTurn(send));
-      const session = SESSION.safeParse(answer.ok ? answer.value.body : undefined);
-      const isEarlierRelease = answer.ok ? !ENDED.safeParse(answer.value.body).success : answer.error.status === 404;
+      const isEarlierRelease = answer.ok ? answer.value === undefined : answer.error.status === 404;
       if (endsOwnSessions && isEarlierRelease) {
         problems.push(`${id}: ${EARLIER_RELEASE}`);
         silent.push(cluster);
-      } else if (!answer.ok && answer.error.message.includes(BLOCKED_MESSAGE)) {
+      } else if (!answer.ok && isBlocked(answer.error)) {
         // A block has ended the session.
         blocking.push(id);
       } else if (!answer.ok && !over.has(answer.error.status)) {
         problems.push(`${id}: ${answer.error.message}`);
         silent.push(cluster);
       }
-      return session.success ? [{ mesh, cluster: { id }, session: session.data }] : [];
+      return answer.ok && typeof answer.value === 'object' ? [{ mesh, cluster: { id }, session: answer.value }] : [];
     }),
   );
   ended.abort();
-  const isBlocked = blocking.length > 0;
-  if (isBlocked) problems.push(`${blocking.toSorted().join(', ')}: ${BLOCKED_MESSAGE}`);
-  return { sessions: answers.flat(), silent, problems, isBlocked };
+  const hasBlock = blocking.length > 0;
+  if (hasBlock) problems.push(`${blocking.toSorted().join(', ')}: ${BLOCKED_MESSAGE}`);
+  return { sessions: answers.flat(), silent, problems, hasBlock };
 }

@@ -1,18 +1,17 @@
 /** Begins the session of a login in one cluster. */
+
 import { setTimeout as delay } from 'node:timers/promises';
-import * as z from 'zod';
-import { OWN_SESSION } from '../auth/paths.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Entry } from '../kubernetes/kubeconfig/document.ts';
-import type { JsonProblem } from '../net/json-client.ts';
-import { AuthApi, type AuthServerPlace, SIGN_IN_INFO } from '../remote/auth-server/auth-api.ts';
-import { contact, isUnreached } from '../remote/auth-server/contact.ts';
-import { grantsOf, SESSION, type Session } from '../remote/auth-server/session.ts';
+import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
+import { contact } from '../remote/auth-server/contact.ts';
+import type { NewSession } from '../remote/auth-server/responses.ts';
+import { grantsOf, type Session } from '../remote/auth-server/responses.ts';
 import type { FoundCluster } from './clusters.ts';
 import { credentialsOf, type User } from './credentials/user.ts';
 import type { Invocation } from './invocation.ts';
 import { Profiles, type SignedInCluster } from './profile/profile.ts';
-import { API_SERVER, routeTo } from './routes/api-route.ts';
+import { routeTo } from './routes/api-route.ts';
 import { readEntry } from './routes/stored-routes.ts';
 import { proxyTo } from './routes/tunnel.ts';
 import { unknownWish, type Wish } from './wish.ts';
@@ -31,21 +30,10 @@ const DECLINED: ReadonlySet<number | undefined> = new Set([400, 409]);
 const BAD_GATEWAY = 502;
 const OUTBOUND_REMEDY = 'log in again later, or ask its operator to run "muster doctor"';
 
-const STATE = z.object({ ready: z.boolean() });
-const ISSUED = z.object({ status: z.object({ token: z.string() }) });
-const BEGUN = SESSION.extend({
-  apiServer: API_SERVER,
-  ticket: z.string().optional(),
-  /** Released auth servers have only shared sessions. */
-  shared: z.boolean().default(true),
-});
-
-type BegunSession = z.infer<typeof BEGUN>;
-
 export interface SignedIn {
   readonly kind: 'signed_in';
   readonly cluster: SignedInCluster;
-  readonly session: BegunSession;
+  readonly session: NewSession;
   readonly entry: Entry;
   /** False for a shared session that another machine may have begun. */
   readonly isNew: boolean;
@@ -62,7 +50,7 @@ export interface LeftOut {
   readonly why: string;
 }
 
-export interface Gateway extends AuthServerPlace {
+export interface Gateway extends KnownAuthServer {
   /** For tunnels to the auth servers of other clusters. */
   readonly ticket?: string | undefined;
 }
@@ -71,7 +59,7 @@ export interface Gateway extends AuthServerPlace {
 export function placeOf(
   { id, url }: FoundCluster,
   { url: gateway, mesh, ca, revoked, ticket, login }: Gateway,
-): AuthServerPlace {
+): KnownAuthServer {
   const hasTunnel = url !== gateway && ca !== undefined && ticket !== undefined;
   return { id, url, mesh, ca, revoked, login, proxy: hasTunnel ? proxyTo(id, gateway, ticket) : undefined };
 }
@@ -95,21 +83,20 @@ export async function signIn(
     return leftOut('unreached', why);
   }
   const { server, proxy, before } = await contact(place, user, hasPlaceholder, ended);
-  if (!before.ok && isUnreached(before)) {
+  if (!before.ok && before.error.respondent !== 'server') {
     const { status = 0, message } = before.error;
     return leftOut('unreached', outbound && status >= BAD_GATEWAY ? `${message}; ${OUTBOUND_REMEDY}` : message);
   }
-  const answer = await server.send({ method: 'POST', path: '/login', body: wish });
-  if (!answer.ok) {
-    const { status, message } = answer.error;
-    if (isUnreached(answer)) return leftOut('unreached', message);
-    if (status === FORBIDDEN) return leftOut('refused', saidIn(answer.error));
-    if (DECLINED.has(status)) return leftOut('declined', unknownWish(wish, answer.error) ?? saidIn(answer.error));
+  const response = await server.beginSession(wish);
+  if (!response.ok) {
+    const { respondent, status, failure, message, detail = message } = response.error;
+    if (respondent !== 'server') return leftOut('unreached', message);
+    if (failure === 'invalid_response') return leftOut('failed', 'its answer is not that of an auth server');
+    if (status === FORBIDDEN) return leftOut('refused', detail);
+    if (DECLINED.has(status)) return leftOut('declined', unknownWish(wish, response.error) ?? detail);
     return leftOut('failed', (status === UNAUTHENTICATED ? await sourceProblem(server, user) : undefined) ?? message);
   }
-  const parsed = BEGUN.safeParse(answer.value.body);
-  if (!parsed.success) return leftOut('failed', 'its answer is not that of an auth server');
-  const begun = parsed.data;
+  const begun = response.value;
   // This ticket lasts as long as the session.
   const tunnel =
     begun.ticket === undefined || ca === undefined
@@ -147,8 +134,8 @@ export function entryFieldsOf(session: Session): Pick<Entry, 'namespace' | 'impe
 
 /** Returns undefined if the account is not ready. */
 async function issuedToken(server: AuthApi, isShared: boolean): Promise<string | undefined> {
-  const answer = await server.send({ method: 'POST', path: isShared ? '/credential' : OWN_SESSION.credential });
-  return ISSUED.safeParse(answer.ok && answer.value.body).data?.status.token;
+  const credential = await server.credential(!isShared);
+  return credential.ok ? credential.value?.status.token : undefined;
 }
 
 async function hasStoredTunnel(mesh: string, id: string): Promise<boolean> {
@@ -156,15 +143,9 @@ async function hasStoredTunnel(mesh: string, id: string): Promise<boolean> {
   return stored?.tunnel !== undefined;
 }
 
-/** The words of the server, without its address and the status. */
-function saidIn({ status, message }: JsonProblem): string {
-  const start = ` answers ${status}: `;
-  return message.slice(message.indexOf(start) + start.length);
-}
-
 /** When a session and its elevation end, by the clock of this machine. */
 function endsOf({ until, grants = [] }: Session, server: AuthApi): Pick<SignedInCluster, 'until' | 'elevatedUntil'> {
-  const lead = clockLeadOf(server);
+  const lead = server.clockLead;
   const last = (times: readonly string[]): number | undefined => {
     const end = Math.max(...times.map((time) => Date.parse(time) - lead));
     return Number.isFinite(end) ? end : undefined;
@@ -173,20 +154,11 @@ function endsOf({ until, grants = [] }: Session, server: AuthApi): Pick<SignedIn
   return { until: last([until]), elevatedUntil: last(elevations) };
 }
 
-/** 0 for a server whose responses have no `Date`. */
-function clockLeadOf(server: AuthApi): number {
-  try {
-    return server.serverTime - Date.now();
-  } catch {
-    return 0;
-  }
-}
-
-async function undo(place: AuthServerPlace, user: User, cancelled: AbortSignal): Promise<void> {
+async function undo(place: KnownAuthServer, user: User, cancelled: AbortSignal): Promise<void> {
   const overdue = new AbortController();
   const timer = setTimeout(() => overdue.abort(), UNDO_MS);
-  const server = new AuthApi(place, user, AbortSignal.any([cancelled, overdue.signal]));
-  await server.send({ method: 'POST', path: OWN_SESSION.end });
+  const server = new AuthApi(place, credentialsOf(user), AbortSignal.any([cancelled, overdue.signal]));
+  await server.endSessions('own');
   clearTimeout(timer);
   overdue.abort();
 }
@@ -195,9 +167,8 @@ async function undo(place: AuthServerPlace, user: User, cancelled: AbortSignal):
 async function sourceProblem(server: AuthApi, user: User): Promise<string | undefined> {
   const credentials = credentialsOf(user);
   if (credentials.whyNotAccepted === undefined) return undefined;
-  const answer = await server.send({ method: 'GET', path: '/sign-in' });
-  const info = SIGN_IN_INFO.safeParse(answer.ok && answer.value.body);
-  return info.success ? credentials.whyNotAccepted(info.data) : undefined;
+  const info = await server.signInInfo();
+  return info.ok ? credentials.whyNotAccepted(info.value) : undefined;
 }
 
 /**
@@ -205,12 +176,11 @@ async function sourceProblem(server: AuthApi, user: User): Promise<string | unde
  *
  * @returns the session as it is then, or why the cluster refuses it
  */
-async function awaitAccount(api: AuthApi, begun: BegunSession): Promise<Result<BegunSession, string>> {
+async function awaitAccount(api: AuthApi, begun: NewSession): Promise<Result<NewSession, string>> {
   for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
-    const answer = await api.send({ method: 'GET', path: '/login' });
-    if (!answer.ok) return err(answer.error.message);
-    const { body } = answer.value;
-    if (STATE.safeParse(body).data?.ready === true) return ok({ ...begun, ...SESSION.safeParse(body).data });
+    const session = await api.session();
+    if (!session.ok && session.error.failure !== 'invalid_response') return err(session.error.message);
+    if (session.ok && session.value.ready === true) return ok({ ...begun, ...session.value });
     await delay(RETRY_MS);
   }
   return ok(begun);

@@ -1,11 +1,12 @@
-import { API, BLOCKED_MESSAGE } from '../auth/paths.ts';
+import { BLOCKED_MESSAGE } from '../auth/paths.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import type { JsonProblem } from '../net/json-client.ts';
+import type { RequestError } from '../net/json-client.ts';
+import { type JsonAnswer, unreachable } from '../net/json-client.ts';
 import { staggered } from '../net/staggered.ts';
-import type { NodeAccess, RawAnswer } from '../remote/agent/node-access.ts';
-import { AuthApi, type AuthServerPlace } from '../remote/auth-server/auth-api.ts';
-import { type RequestProblem, unreachable } from '../remote/problem.ts';
-import { isForAllClusters, type User } from './credentials/user.ts';
+import type { NodeAccess } from '../remote/agent/node-access.ts';
+import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
+import { isBlocked } from '../remote/auth-server/client.ts';
+import { credentialsOf, isForAllClusters, type User } from './credentials/user.ts';
 import { loginCommand } from './profile/last-key.ts';
 import type { Profile } from './profile/profile.ts';
 import { knownGateways } from './routes/gateways.ts';
@@ -15,11 +16,13 @@ const NEXT_SERVER_MS = 1_000;
 /** Of each kind. A machine without a network should not try hundreds. */
 const MAX_SERVERS = 4;
 const BAD_REQUEST = 400;
-const LOGIN_IS_OVER: ReadonlySet<number | undefined> = new Set([401, 403, 407]);
+const UNAUTHENTICATED = 401;
+const FORBIDDEN = 403;
+const LOGIN_IS_OVER: ReadonlySet<number | undefined> = new Set([UNAUTHENTICATED, FORBIDDEN, 407]);
 
-type ReadResult = Result<RawAnswer, RequestProblem>;
+type ReadResult = Result<JsonAnswer, RequestError>;
 
-interface Server extends AuthServerPlace {
+interface Server extends KnownAuthServer {
   readonly user: User;
 }
 
@@ -44,12 +47,10 @@ export class SignedInNode implements NodeAccess {
 
   readonly read = async (path: string, signal?: AbortSignal): Promise<ReadResult> => {
     const servers = this.#servers;
-    const attempt = async (server: Server, ended: AbortSignal): Promise<Result<ReadResult, JsonProblem>> => {
-      const api = new AuthApi(server, server.user, ended);
-      const answer = await api.send({ method: 'GET', path: path.slice(API.length) });
-      if (answer.ok) return ok(ok({ raw: answer.value.body, warning: answer.value.warning, asOf: api.serverTime }));
-      const { status, message } = answer.error;
-      return status === BAD_REQUEST ? ok(err({ kind: 'refused', message })) : answer;
+    const attempt = async (server: Server, ended: AbortSignal): Promise<Result<ReadResult, RequestError>> => {
+      const api = new AuthApi(server, credentialsOf(server.user), ended);
+      const answer = await api.readFromAgent(path);
+      return answer.ok || answer.error.status === BAD_REQUEST ? ok(answer) : answer;
     };
     const { winner, failures } = await staggered(
       servers,
@@ -60,21 +61,20 @@ export class SignedInNode implements NodeAccess {
       this.#servers = [winner.candidate, ...servers.filter((other) => other !== winner.candidate)];
       return winner.value;
     }
-    if (signal?.aborted === true) return err(unreachable(this.url.origin, signal.reason));
+    if (signal?.aborted === true) return err(unreachable(signal.reason, this.url, false));
     return err(this.#problemOf(servers.flatMap((server) => failures.get(server) ?? [])));
   };
 
-  #problemOf(problems: readonly JsonProblem[]): RequestProblem {
-    if (problems.some(({ message }) => message.includes(BLOCKED_MESSAGE)))
-      return { kind: 'refused', message: BLOCKED_MESSAGE };
+  #problemOf(problems: readonly RequestError[]): RequestError {
+    if (problems.some(isBlocked)) return { status: FORBIDDEN, message: BLOCKED_MESSAGE };
     const other = problems.find(({ status }) => !LOGIN_IS_OVER.has(status));
     if (other === undefined)
       return {
-        kind: 'refused',
+        status: UNAUTHENTICATED,
         message: `your login to ${this.#profile.mesh} has ended; run ${loginCommand(this.#profile)}`,
       };
     const rest = problems.length === 1 ? '' : '; nor does another auth server of your login respond';
-    return { kind: 'unreachable', message: other.message.replace(/\.$/, '') + rest };
+    return { message: other.message.replace(/\.$/, '') + rest };
   }
 }
 

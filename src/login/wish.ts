@@ -2,9 +2,10 @@ import { LEAST_PERIOD, MAX_GRANTS } from '../auth/identity/grants.ts';
 import { durationSpelling, formatDuration, parseDuration } from '../base/duration.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { printable, quote } from '../base/text.ts';
+import type { RequestError } from '../net/json-client.ts';
+import { isUnknownField } from '../remote/earlier-releases.ts';
 
 const MAX_REASON = 256;
-const BAD_REQUEST = 400;
 const ROLE = /^[A-Za-z0-9](?:[A-Za-z0-9:._-]{0,250}[A-Za-z0-9])?$/;
 
 /** The flags of `muster login` that choose among the grants. */
@@ -79,11 +80,8 @@ export function missingRoles(
 }
 
 /** Explains the response of an auth server that does not know a field of the wish. Undefined for all other problems. */
-export function unknownWish(
-  wish: Wish,
-  { status, message }: { readonly status?: number | undefined; readonly message: string },
-): string | undefined {
-  if (status !== BAD_REQUEST || !/unrecognized key|unknown (?:field|key)/i.test(message)) return undefined;
+export function unknownWish(wish: Wish, error: RequestError): string | undefined {
+  if (!isUnknownField(error)) return undefined;
   const flags = [
     ...(wish.roles === undefined ? [] : ['more than one --role']),
     ...(wish.reason === undefined ? [] : ['--reason']),

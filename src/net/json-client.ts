@@ -14,6 +14,8 @@ const TIMEOUT_MS = 10_000;
 const MAX_CONNECTIONS = 4;
 /** Enough for some ten thousand objects of a mesh. */
 const MAX_ANSWER_BYTES = 64 << 20;
+/** Statuses below 500 for which a retry may succeed: request timeout and too many requests. */
+const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([408, 429]);
 /** It drops a byte order mark. */
 const UTF8 = new TextDecoder();
 
@@ -29,8 +31,10 @@ export interface JsonRequest {
 export interface JsonAnswer {
   readonly status: number;
   readonly body: unknown;
+  /** The time in `Date`, in milliseconds since 1970, or the local time if the response has none. */
+  readonly asOf: number;
   /** The value of `Warning`. */
-  readonly warning?: string;
+  readonly warning?: string | undefined;
 }
 
 /** Why a request has failed. Decide by `respondent`, `status`, `code` and `failure`: the texts are for people, and may be reworded. */
@@ -56,7 +60,10 @@ export interface RequestError {
 /** The outcome of a request. The promise never rejects. */
 export type Requested<Value> = Promise<Result<Value, RequestError>>;
 
-export type JsonProblem = RequestError;
+/** Whether a retry would get the same response, because the request is invalid or the server is not the expected one. */
+export function isPermanent({ status, failure }: RequestError): boolean {
+  return failure === 'invalid_response' || (status !== undefined && status < 500 && !RETRYABLE_STATUSES.has(status));
+}
 
 /**
  * With `target`, a gateway of the mesh and the name by which it knows the server; the proxy of the environment leads to it. Without, the
@@ -83,6 +90,8 @@ export interface JsonServer extends Pick<Route, 'tls' | 'socketPath' | 'isDirect
   readonly proxy?: HttpProxy | ProxyUrl | undefined;
   /** Longer answers are refused. Default: 64 MiB. */
   readonly maxAnswerBytes?: number;
+  /** Whether each request closes its connection, so that nothing is left to end. */
+  readonly closesConnections?: boolean;
   /** What messages call the server. Default: its origin. */
   readonly name?: string | undefined;
   /** Words the message for a response with an error. */
@@ -101,6 +110,7 @@ export class JsonClient {
   #certificate: Pick<TlsOptions, 'cert' | 'key'> | undefined;
   #pool: ConnectionPool;
   readonly #inTurn = pLimit(MAX_CONNECTIONS);
+  readonly #closesConnections: boolean;
   readonly #hasCa: boolean;
   readonly #maxAnswerBytes: number;
   /** Adds up to the time of the server with the monotonic clock. */
@@ -111,13 +121,24 @@ export class JsonClient {
    * @param timeout for a whole answer, in milliseconds
    */
   constructor(
-    { server, tls, proxy, socketPath, isDirect, name, describe, maxAnswerBytes = MAX_ANSWER_BYTES }: JsonServer,
+    {
+      server,
+      tls,
+      proxy,
+      socketPath,
+      isDirect,
+      closesConnections = false,
+      name,
+      describe,
+      maxAnswerBytes = MAX_ANSWER_BYTES,
+    }: JsonServer,
     ended: AbortSignal,
     timeout = TIMEOUT_MS,
   ) {
     this.name = name ?? short(server.origin);
     this.#server = server;
     this.#describe = describe;
+    this.#closesConnections = closesConnections;
     this.#hasCa = tls?.ca !== undefined;
     this.#maxAnswerBytes = maxAnswerBytes;
     this.#timeout = timeout;
@@ -130,7 +151,7 @@ export class JsonClient {
       proxy: proxy !== undefined && 'url' in proxy ? namedProxy(proxy, tls) : proxy,
     });
     this.#pool = this.#newPool();
-    ended.addEventListener('abort', () => this.#pool.destroy(), { once: true });
+    if (!closesConnections) ended.addEventListener('abort', () => this.#pool.destroy(), { once: true });
   }
 
   #newPool(): ConnectionPool {
@@ -168,28 +189,27 @@ export class JsonClient {
       const route = this.#route();
       const proxy = proxyOn(route, url);
       // A gateway grants a user only so many tunnels, so none stays open.
-      const isPooled = proxy?.target === undefined && forwarderOf(url, proxy) === undefined;
+      const isPooled = !this.#closesConnections && proxy?.target === undefined && forwarderOf(url, proxy) === undefined;
       // The time in the queue counts. The requests ahead have begun earlier, so they end earlier.
       const response = await withinLimits({ timeoutMs: this.#timeout, signal: this.#ended, proxy }, async (signal) =>
         this.#inTurn(async () => sendRequest(url, { ...request, signal }, isPooled ? this.#pool : route)),
       );
       const date = Date.parse(response.headers.date ?? '');
       if (!Number.isNaN(date)) this.#clockOffset = date - performance.now();
-      return this.#parse(response);
+      return this.#parse(response, Number.isNaN(date) ? Date.now() : date);
     } catch (error) {
       return err(unreachable(error, this.#server, this.#hasCa, this.name));
     }
   }
 
-  #parse({ status, statusText, headers, body: content }: HttpResponse): Result<JsonAnswer, RequestError> {
+  #parse({ status, statusText, headers, body: content }: HttpResponse, asOf: number): Result<JsonAnswer, RequestError> {
     if (content === undefined) {
       const tooLarge = new Error(`its answer has more than ${this.#maxAnswerBytes >> 20} MiB`);
       return err({ ...unreachable(tooLarge, this.#server, false, this.name), failure: 'too_large' });
     }
     const body = jsonIn(content);
     const isSuccess = status >= 200 && status < 300;
-    const { warning } = headers;
-    if (isSuccess && body !== undefined) return ok({ status, body, ...(warning === undefined ? {} : { warning }) });
+    if (isSuccess && body !== undefined) return ok({ status, body, asOf, warning: headers.warning });
     const said = errorIn(body);
     const detail = said.message ?? meaningOf(status);
     return err({
@@ -229,10 +249,7 @@ function namedProxy({ url, target }: ProxyUrl, serverTls: Route['tls']): HttpPro
 }
 
 /** Headers and body of a request that sends and accepts JSON. */
-export function asJson(
-  body: object | undefined,
-  headers: HttpRequest['headers'],
-): Pick<HttpRequest, 'headers' | 'body'> {
+function asJson(body: object | undefined, headers: HttpRequest['headers']): Pick<HttpRequest, 'headers' | 'body'> {
   const type = body === undefined ? {} : { 'content-type': 'application/json' };
   return { headers: { accept: 'application/json', ...type, ...headers }, body: body && JSON.stringify(body) };
 }

@@ -7,8 +7,8 @@ import type { RequestError } from '../net/json-client.ts';
 const BAD_REQUEST = 400;
 
 /** Whether a server has refused a field of the body that it does not know. An auth server of deddb0c does so for `roles` and `reason`. */
-export function isUnknownField({ status, detail = '' }: RequestError): boolean {
-  return status === BAD_REQUEST && /unrecognized key|unknown (?:field|key)/i.test(detail);
+export function isUnknownField({ status, message }: RequestError): boolean {
+  return status === BAD_REQUEST && /unrecognized key|unknown (?:field|key)/i.test(message);
 }
 
 /** Why a server has refused the proof by a policy key. One of ae4f214 has no `error` in its challenge. */

@@ -1,14 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Result } from '../base/result.ts';
+import { isPermanent, type RequestError } from '../net/json-client.ts';
 import { nextSignal } from '../process/process.ts';
 import { timeOfDay } from './time.ts';
 
 const POLL_MS = 1_000;
 
 /** Shows responses and failures. `wasAway` is true if the previous request has failed. */
-export interface PollDisplay<Value, Problem> {
+export interface PollDisplay<Value> {
   show(value: Value, wasAway: boolean): void;
-  away(problem: Problem, wasAway: boolean): void;
+  away(error: RequestError, wasAway: boolean): void;
 }
 
 /** Aborted by SIGTERM, SIGINT or another reason to end the command. */
@@ -26,19 +27,19 @@ export async function pause(millis: number, signal: AbortSignal): Promise<void> 
 /**
  * Repeats a request every second until the signal, also while the node is unreachable.
  *
- * @returns the problem, if it has ended because the node refuses the request
+ * @returns the error, if it has ended because the node refuses the request
  */
-export async function poll<Value, Problem extends { readonly kind: string }>(
+export async function poll<Value>(
   ended: AbortSignal,
-  request: () => Promise<Result<Value, Problem>>,
-  display: PollDisplay<Value, Problem>,
-): Promise<Problem | undefined> {
+  request: () => Promise<Result<Value, RequestError>>,
+  display: PollDisplay<Value>,
+): Promise<RequestError | undefined> {
   let wasAway = false;
   while (!ended.aborted) {
     const fetched = await request();
     if (ended.aborted) break;
     if (fetched.ok) display.show(fetched.value, wasAway);
-    else if (fetched.error.kind === 'refused') return fetched.error;
+    else if (isPermanent(fetched.error)) return fetched.error;
     else display.away(fetched.error, wasAway);
     wasAway = !fetched.ok;
     await pause(POLL_MS, ended);

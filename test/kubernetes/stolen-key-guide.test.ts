@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { parse, parseDocument, stringify } from 'yaml';
 import { JsonClient } from '../../src/net/json-client.ts';
 import { blockContent } from '../../src/policy/block.ts';
-import { identityOf } from '../../src/remote/auth-server/auth-api.ts';
+import { identityOf } from '../../src/remote/auth-server/client.ts';
 import { tlsTo } from '../../src/security/certificate.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { arriveLate, obey } from './guide-keys.ts';

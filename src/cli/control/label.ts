@@ -1,10 +1,10 @@
 import { labelKeyProblem, labelValueProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote, short } from '../../base/text.ts';
+import type { RequestError } from '../../net/json-client.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { fetchLabels, patchLabels } from '../../remote/agent/agent-api.ts';
 import type { NodeFlags } from '../../remote/agent/node-access.ts';
-import type { RequestProblem } from '../../remote/problem.ts';
 import { documentText } from '../../terminal/document.ts';
 import { eachValid, parseOutput } from '../../terminal/flags.ts';
 import { asLines, visible } from '../../terminal/text.ts';
@@ -73,7 +73,7 @@ function pairProblem(key: string, value: string, isThere: boolean): string | und
   return isThere ? 'the key is given twice' : undefined;
 }
 
-function listed(labels: Result<Labels, RequestProblem>): Printed {
+function listed(labels: Result<Labels, RequestError>): Printed {
   if (!labels.ok) return labels;
   const sorted = Object.entries(labels.value).toSorted(([a], [b]) => (a < b ? -1 : 1));
   return ok(asLines(sorted.map(([key, value]) => visible(`${key}=${value}`))));

@@ -16,10 +16,10 @@ export async function checkAgent(
 ): Promise<{ readonly members: readonly ListedMember[]; readonly findings: readonly Finding[] }> {
   const [info, list] = await Promise.all([fetchInfo(node), fetchMemberlist(node)]);
   if (!info.ok) {
-    const { kind, message } = info.error;
+    const { respondent, message } = info.error;
     return {
       members: [],
-      findings: [problem('agent', kind === 'unreachable' ? `${message}. Is it running?` : message)],
+      findings: [problem('agent', respondent === undefined ? `${message}. Is it running?` : message)],
     };
   }
   const found = info.value.value.id;

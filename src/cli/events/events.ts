@@ -1,10 +1,9 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { escapedJson, printable, quote } from '../../base/text.ts';
+import type { RequestError } from '../../net/json-client.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { fetchEvents, type ReceivedEvent } from '../../remote/agent/agent-api.ts';
-import { type NodeAccess, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
-import type { RequestProblem } from '../../remote/problem.ts';
-import { placeOf } from '../../remote/request.ts';
+import { type NodeAccess, type NodeVariables, nodeAccess, nodeName } from '../../remote/agent/node-access.ts';
 import { failed, misused } from '../../terminal/complain.ts';
 import { allValid, parseOutput } from '../../terminal/flags.ts';
 import { endSignal, note, poll } from '../../terminal/poll.ts';
@@ -58,7 +57,7 @@ export async function runEvents(flags: EventsFlags & MeshFlags): Promise<ExitCod
   return problem === undefined ? ExitCode.ok : failed('muster events', problem.message);
 }
 
-async function printEvents(request: EventsRequest, output: StandardOutput): Promise<RequestProblem | undefined> {
+async function printEvents(request: EventsRequest, output: StandardOutput): Promise<RequestError | undefined> {
   const fetched = await fetchEvents(request.node);
   if (!fetched.ok) return fetched.error;
   print(newest(fetched.value, request.last), request, output);
@@ -66,7 +65,7 @@ async function printEvents(request: EventsRequest, output: StandardOutput): Prom
 }
 
 /** Prints new events until a signal. While the node is unreachable, the command says so on standard error. */
-async function followEvents(request: EventsRequest, output: StandardOutput): Promise<RequestProblem | undefined> {
+async function followEvents(request: EventsRequest, output: StandardOutput): Promise<RequestError | undefined> {
   const ended = endSignal(output.closed);
   let tail = new EventTail();
   let most = request.last;
@@ -83,7 +82,7 @@ async function followEvents(request: EventsRequest, output: StandardOutput): Pro
       }
       source = cluster;
       const { events, missed } = tail.take(all);
-      if (wasAway) note(`${placeOf(request.node)} is back`);
+      if (wasAway) note(`${nodeName(request.node)} is back`);
       if (missed > 0) note(`${missed} changes were lost, because they came faster than they could be read`);
       print(newest(events, most), request, output);
       most = Number.POSITIVE_INFINITY;

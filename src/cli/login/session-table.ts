@@ -1,7 +1,7 @@
 import stringWidth from 'string-width';
 import { short, shortMessage } from '../../base/text.ts';
 import type { ShownSession } from '../../login/sessions.ts';
-import { grantsOf, type SessionGrant } from '../../remote/auth-server/session.ts';
+import { grantsOf, type SessionGrant } from '../../remote/auth-server/responses.ts';
 import type { StandardOutput } from '../../terminal/standard-output.ts';
 import { type Cell, renderTable } from '../../terminal/table.ts';
 

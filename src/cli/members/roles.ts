@@ -1,12 +1,13 @@
 import { setMaxListeners } from 'node:events';
 import pLimit from 'p-limit';
+import { credentialsOf } from '../../login/credentials/user.ts';
 import { type Profile, Profiles, type SignedInCluster } from '../../login/profile/profile.ts';
 import { ensureGateways } from '../../login/routes/failover.ts';
 import { gatewayOf } from '../../login/routes/tunnel.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { AuthApi } from '../../remote/auth-server/auth-api.ts';
-import { SESSION } from '../../remote/auth-server/session.ts';
+import { grantsOf, type SessionGrant } from '../../remote/auth-server/responses.ts';
 
 /** For all clusters together. The memberlist matters most while some of them do not respond. */
 const WAIT_MS = 3_000;
@@ -31,11 +32,6 @@ export interface Person {
   readonly names: ReadonlyMap<string, string>;
   /** By cluster, without those in which the person has no session. */
   readonly roles: ReadonlyMap<string, string>;
-}
-
-interface Grant {
-  readonly role?: string | undefined;
-  readonly namespaces?: readonly string[] | undefined;
 }
 
 /**
@@ -109,16 +105,12 @@ async function sessionIn(
   { mesh, ca, revoked, user }: Profile,
   ended: AbortSignal,
 ): Promise<Answer> {
-  const api = new AuthApi({ ...cluster, mesh, ca, revoked }, cluster.user ?? user, ended);
-  const answer = await api.send({ method: 'GET', path: '/login' }).catch(() => undefined);
-  if (answer?.ok === false && NO_SESSION.has(answer.error.status)) return {};
-  const session = SESSION.safeParse(answer?.ok === true ? answer.value.body : undefined);
-  if (!session.success) return UNKNOWN;
-  const { username, grants = [] } = session.data;
-  const all: readonly Grant[] = grants.length > 0 ? grants : [session.data];
-  return { name: username, role: all.map(grantText).join('; ') };
+  const api = new AuthApi({ ...cluster, mesh, ca, revoked }, credentialsOf(cluster.user ?? user), ended);
+  const session = await api.session().catch(() => undefined);
+  if (session?.ok !== true) return NO_SESSION.has(session?.error.status) ? {} : UNKNOWN;
+  return { name: session.value.username, role: grantsOf(session.value).map(grantText).join('; ') };
 }
 
-function grantText({ role = '(none)', namespaces }: Grant): string {
+function grantText({ role = '(none)', namespaces }: SessionGrant): string {
   return namespaces === undefined ? role : `${role} in ${namespaces.join(', ')}`;
 }

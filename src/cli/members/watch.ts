@@ -1,6 +1,5 @@
 import { ExitCode } from '../../process/exit-code.ts';
 import { fetchJudged, type JudgedList, type JudgedListedMember } from '../../remote/agent/judged-list.ts';
-import type { RequestProblem } from '../../remote/problem.ts';
 import { failed } from '../../terminal/complain.ts';
 import { FullScreen } from '../../terminal/full-screen.ts';
 import { endSignal, note, type PollDisplay, poll } from '../../terminal/poll.ts';
@@ -18,7 +17,7 @@ import { membersTable } from './table.ts';
 /** Each time, all clusters of the login get a request. */
 const ROLES_MS = 60_000;
 
-interface Display extends PollDisplay<JudgedList, RequestProblem> {
+interface Display extends PollDisplay<JudgedList> {
   close?(): void;
 }
 

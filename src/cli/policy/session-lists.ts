@@ -1,11 +1,12 @@
 /** Asks the auth servers of a mesh for their sessions, with the policy key or with the login of an auditor. */
+
 import pLimit from 'p-limit';
 import type * as z from 'zod';
 import type { SESSION_LIST } from '../../auth/sessions/listing.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
 import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
-import { isForAllClusters } from '../../login/credentials/user.ts';
+import { credentialsOf, isForAllClusters } from '../../login/credentials/user.ts';
 import type { Profile } from '../../login/profile/profile.ts';
 import { firstServing } from '../../login/routes/first-serving.ts';
 import { knownGateways } from '../../login/routes/gateways.ts';
@@ -86,7 +87,7 @@ async function findGateway(profile: Profile, ended: AbortSignal) {
   const candidates = [...direct, ...others.filter(({ id }) => !direct.some((cluster) => cluster.id === id))];
   const open = async ({ id, url }: { readonly id: string; readonly url: string }, signal: AbortSignal) => {
     const place: Gateway = { id, url, mesh, ca, revoked, login: signedIn.get(id)?.login };
-    const server = new AuthApi(place, signedIn.get(id)?.user ?? user, signal);
+    const server = new AuthApi(place, credentialsOf(signedIn.get(id)?.user ?? user), signal);
     const members = await server.members();
     if (!members.ok) return err(members.error.message);
     const issued = await server.ticket();

@@ -5,10 +5,10 @@ import type { Pass } from '../../kubernetes/cluster-profiles/pass.ts';
 import { ProfileStore } from '../../kubernetes/cluster-profiles/profile-store.ts';
 import { type MeshSource, ProfileSync } from '../../kubernetes/cluster-profiles/profile-sync.ts';
 import { findAccess, type KubernetesFlags } from '../../kubernetes/find-access.ts';
+import { isPermanent } from '../../net/json-client.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { fetchMesh, fetchRemoved, isConclusive } from '../../remote/agent/mesh.ts';
-import { type NodeAccess, type NodeFlags, nodeAccess } from '../../remote/agent/node-access.ts';
-import { placeOf } from '../../remote/request.ts';
+import { type NodeAccess, type NodeFlags, nodeAccess, nodeName } from '../../remote/agent/node-access.ts';
 import { failed, misused, warn } from '../../terminal/complain.ts';
 import { endSignal, note, pause } from '../../terminal/poll.ts';
 
@@ -67,9 +67,9 @@ export function meshSource(node: NodeAccess, signal: AbortSignal): MeshSource {
   return {
     async fetchMesh() {
       const mesh = await fetchMesh(node, { signal });
-      if (!mesh.ok) return err({ message: mesh.error.message, isTemporary: mesh.error.kind !== 'refused' });
+      if (!mesh.ok) return err({ message: mesh.error.message, isTemporary: !isPermanent(mesh.error) });
       const { warning } = mesh.value;
-      if (warning !== undefined) return err({ message: `${placeOf(node)}: ${warning}`, isTemporary: true });
+      if (warning !== undefined) return err({ message: `${nodeName(node)}: ${warning}`, isTemporary: true });
       return ok({ ...mesh.value, isConclusive: isConclusive(mesh.value) });
     },
     fetchRemoved: async () => fetchRemoved(node, { signal }),

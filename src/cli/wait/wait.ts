@@ -2,10 +2,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Millis } from '../../base/brands.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import type { RequestError } from '../../net/json-client.ts';
+import { isPermanent } from '../../net/json-client.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { fetchInfo, fetchMemberlist } from '../../remote/agent/agent-api.ts';
 import { type NodeAccess, type NodeFlags, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
-import type { RequestProblem } from '../../remote/problem.ts';
 import { failed, misused, warn } from '../../terminal/complain.ts';
 import { allValid, eachValid, parseStates, parseTimeLimit } from '../../terminal/flags.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
@@ -68,7 +69,7 @@ export async function runWait(flags: WaitFlags): Promise<ExitCode> {
   for (;;) {
     const left = Math.ceil(timeout - (performance.now() - began));
     const seen = await look(request, Math.min(Math.max(left, LEAST_ANSWER_MS), MOST_ANSWER_MS));
-    if (!seen.ok && seen.error.kind === 'refused') return failed(COMMAND, seen.error.message);
+    if (!seen.ok && isPermanent(seen.error)) return failed(COMMAND, seen.error.message);
     const unmet = conditions.filter((condition) => !seen.ok || !condition.isMet(seen.value));
     if (unmet.length === 0) {
       const seconds = ((performance.now() - began) / 1_000).toFixed(1);
@@ -89,7 +90,7 @@ export async function runWait(flags: WaitFlags): Promise<ExitCode> {
 }
 
 /** Fetches what the conditions need. */
-async function look({ node, conditions, selector }: WaitRequest, most: number): Promise<Result<Seen, RequestProblem>> {
+async function look({ node, conditions, selector }: WaitRequest, most: number): Promise<Result<Seen, RequestError>> {
   const needs = new Set(conditions.map((condition) => condition.needs));
   const options = { timeout: most };
   const [list, info] = await Promise.all([

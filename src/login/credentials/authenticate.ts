@@ -1,7 +1,7 @@
 import { ExplainedError } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
 import { tokenIn } from '../../files/token.ts';
-import type { SignInInfo } from '../../remote/auth-server/auth-api.ts';
+import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { signAssertion } from '../../security/key-assertion.ts';
 import { createProofKey } from '../../security/request-proof.ts';
 import type { Invocation } from '../invocation.ts';

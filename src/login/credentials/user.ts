@@ -1,9 +1,10 @@
 import type { JWTPayload } from 'jose';
 import * as z from 'zod';
 import { short, shortMessage } from '../../base/text.ts';
-import type { SignInInfo } from '../../remote/auth-server/auth-api.ts';
+import { type Credentials } from '../../remote/auth-server/auth-api.ts';
+import { type SignInInfo } from '../../remote/auth-server/responses.ts';
 import { KEY_SCHEME } from '../../security/key-assertion.ts';
-import { createProof, type ProofKey, type ProvenRequest } from '../../security/request-proof.ts';
+import { createProof, type ProofKey } from '../../security/request-proof.ts';
 
 const KEY = z.object({ kty: z.literal('EC'), crv: z.string(), x: z.string(), y: z.string(), d: z.string() });
 
@@ -25,13 +26,9 @@ export type User = z.infer<typeof USER>;
  * What the client can do with the credentials of a login, whatever their type. It is the counterpart of the auth server's `IdentitySource`.
  * Only this folder knows the types.
  */
-interface UserCredentials {
+interface UserCredentials extends Credentials {
   /** Whether they may go to every auth server of the mesh. The one that gets a static token could use it at the others. */
   readonly isForAllClusters: boolean;
-  /** Explains the response of an auth server for which the headers are too large. */
-  readonly tooLarge?: string;
-  /** The header fields that identify the user in one request. */
-  headers(request: Omit<ProvenRequest, 'token'>): Promise<Record<string, string>>;
   /** Tells the users of a mesh apart. It may be a secret. */
   userId(): Promise<string>;
   /** What the identity provider says of the user. Absent if the login was not made at a provider. */
@@ -42,14 +39,7 @@ interface UserCredentials {
 
 type Sources = Pick<SignInInfo, 'sources'>;
 
-export function credentialsOf(user: User): UserCredentials;
-export function credentialsOf(user: User, request: Omit<ProvenRequest, 'token'>): Promise<Record<string, string>>;
-export function credentialsOf(user: User, request?: Omit<ProvenRequest, 'token'>) {
-  if (request !== undefined) return credentialsOf(user).headers(request);
-  return credentialsByType(user);
-}
-
-function credentialsByType(user: User): UserCredentials {
+export function credentialsOf(user: User): UserCredentials {
   switch (user.type) {
     case 'tailscale':
       return { isForAllClusters: true, headers: async () => ({}), userId: async () => user.type };

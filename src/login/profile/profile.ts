@@ -8,7 +8,7 @@ import { whileLocked } from '../../files/lock.ts';
 import { readIfExists } from '../../files/read.ts';
 import { writeWhole } from '../../files/write.ts';
 import { jsonIn } from '../../net/json-client.ts';
-import { REPORTED_REVOCATION } from '../../remote/auth-server/auth-api.ts';
+import { REPORTED_REVOCATION } from '../../remote/auth-server/responses.ts';
 import { USER } from '../credentials/user.ts';
 import { pinnedProvider } from '../trust/provider-pin.ts';
 import { credentialFile, credentialFolder, profileFolder } from './credential-file.ts';

@@ -1,4 +1,5 @@
 /** Decides how kubectl reaches the API server of a cluster: directly or through a tunnel, and with which certificate authority. */
+
 import * as z from 'zod';
 import { withPort } from '../../auth/paths.ts';
 import { ok, type Result } from '../../base/result.ts';
@@ -8,6 +9,7 @@ import { warnOfLogin } from '../../cli/login/progress.ts';
 import type { Entry, KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
 import { JsonClient } from '../../net/json-client.ts';
 import { variableOf } from '../../net/proxy.ts';
+import type { NewSession } from '../../remote/auth-server/responses.ts';
 import { type ApiServerTrust, kubectlTls, type Verification, verifyApiServer } from '../../security/api-server-tls.ts';
 import { keyOf } from '../proxy/login-contexts.ts';
 import { REFUSALS, statusForToken } from './token-check.ts';
@@ -17,24 +19,9 @@ import { gatewayTo, withTunnel } from './tunnel.ts';
 const DIRECT_MS = 3_000;
 /** The endpoint of an outbound cluster is mostly private, and a login may have hundreds of them. */
 const DIRECT_TO_OUTBOUND_MS = 1_000;
-const MAX_SPARE_PORTS = 16;
-/** Characters of the certificates that verify an API server. */
-const MAX_AUTHORITY = 65_536;
 const MAX_VERSION_BYTES = 1 << 16;
 
-const ENDPOINT = z.object({ url: z.string(), certificateAuthority: z.string().max(MAX_AUTHORITY).optional() });
-
-/** What an auth server says of its API server. Released ones give only the URL and the authority. */
-export const API_SERVER = ENDPOINT.extend({
-  tlsServerName: z.string().optional(),
-  isPublic: z.boolean().optional(),
-  tunnel: ENDPOINT.extend({
-    sparePorts: z.array(z.int().min(1).max(65_535)).max(MAX_SPARE_PORTS).optional(),
-  }).optional(),
-  isTunnelOnly: z.boolean().optional(),
-});
-
-type ApiServer = z.infer<typeof API_SERVER>;
+type ApiServer = NewSession['apiServer'];
 
 interface Cluster {
   readonly id: string;

@@ -1,7 +1,7 @@
 /** Chooses the auth server at which a login begins: the one that the person means or, if that is down, another known one. */
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
-import { askWho, isOtherAuthority } from '../../remote/auth-server/auth-api.ts';
+import { fetchSignInInfo } from '../../remote/auth-server/auth-api.ts';
 import { whyRevoked } from '../../remote/auth-server/revocations.ts';
 import { parseCertificates } from '../../security/credentials.ts';
 import { warn } from '../../terminal/complain.ts';
@@ -122,12 +122,12 @@ async function amongGateways(
   const pinned = await pinnedProvider(former);
 
   const askMeant = async (signal: AbortSignal): Promise<Result<FoundServer | undefined, Rejection>> => {
-    const asked = await askWho(meant.url, { ca }, signal);
-    const hasResponded = asked.ok || isOtherAuthority(asked.error);
+    const asked = await fetchSignInInfo(meant.url, { ca }, signal);
+    const hasResponded = asked.ok || asked.error.failure === 'other_authority';
     // The person may mean another mesh, which has that address now.
     const unexpected = (problem: string) =>
       hasResponded && given !== undefined ? ok(undefined) : err({ problem, hasResponded });
-    if (!asked.ok) return unexpected(asked.error);
+    if (!asked.ok) return unexpected(asked.error.message);
     const info = asked.value;
     if (!isAuthServerOf(mesh, info)) return unexpected(`${meant.url} is not an auth server of ${mesh}`);
     const change = usesProvider && given === undefined && pinned !== undefined && providerChange(info, pinned);
@@ -136,7 +136,7 @@ async function amongGateways(
     return ok({ place: { url: meant.url, mesh, id: info.cluster, ca }, info });
   };
   const askOther = async ({ id, url }: (typeof others)[number], signal: AbortSignal) => {
-    const asked = await askWho(url, { ca }, signal);
+    const asked = await fetchSignInInfo(url, { ca }, signal);
     if (!asked.ok || asked.value.cluster !== id || !isAuthServerOf(mesh, asked.value)) return err(undefined);
     if (whyServerRevoked(former.revoked, asked.value) !== undefined) return err(undefined);
     // Without a provider and a token, the login has a key.

@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import { BLOCKED_MESSAGE } from '../../auth/paths.ts';
 import { errorMessage, printable } from '../../base/text.ts';
 import { warn } from '../../terminal/complain.ts';
 import { type Profile, Profiles, type SignedInCluster } from '../profile/profile.ts';
@@ -22,6 +23,8 @@ export interface Failover {
   readonly problem?: string | undefined;
   /** Whether that is because the ticket has expired with its session. */
   readonly isExpired?: boolean;
+  /** Whether that is because an administrator has blocked the user. */
+  readonly isBlocked?: boolean;
   /** Why the person's kubeconfig still has the former gateway. */
   readonly notRepaired?: string | undefined;
 }
@@ -43,10 +46,12 @@ export async function checkTunnel(
   const [present] = tried;
   if (present.problem === undefined) return {};
   const isDown = !present.isUp;
-  const leading = tried.find(({ problem }) => problem === undefined);
+  const leading = tried.find((each) => each.problem === undefined);
   const next = leading ?? (isDown ? tried.find(({ isUp }) => isUp) : undefined);
   const isExpired = tried.some(({ status }) => status === BAD_TICKET);
-  const outcome = leading === undefined ? { isDown, problem: noGatewayText(id, tried), isExpired } : { isDown };
+  const isBlocked = tried.some((each) => each.isBlocked);
+  const problem = isBlocked ? BLOCKED_MESSAGE : noGatewayText(id, tried);
+  const outcome = leading === undefined ? { isDown, problem, isExpired, isBlocked } : { isDown };
   if (next === undefined) return outcome;
 
   // A cluster whose own auth server is down is not reached through another one.

@@ -1,15 +1,16 @@
 import { checkServerIdentity } from 'node:tls';
 import pLimit from 'p-limit';
-import { AUTH_SERVER, BLOCKED_MESSAGE } from '../../auth/paths.ts';
+import { AUTH_SERVER } from '../../auth/paths.ts';
 import { err, ok } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
 import { addressOf, dialUrl, Overdue, withinLimits } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
 import { sendRequest } from '../../net/http-client.ts';
+import { unreachable } from '../../net/json-client.ts';
 import { proxyFor } from '../../net/proxy.ts';
-import { connectHandshake, ProxyRefusal } from '../../net/proxy-handshake.ts';
+import { connectHandshake } from '../../net/proxy-handshake.ts';
 import { staggered } from '../../net/staggered.ts';
-import { identityOf } from '../../remote/auth-server/auth-api.ts';
+import { identityOf, isBlocked } from '../../remote/auth-server/client.ts';
 import { type Revocations, whyRevoked } from '../../remote/auth-server/revocations.ts';
 import { tlsTo } from '../../security/certificate.ts';
 import type { Profile } from '../profile/profile.ts';
@@ -47,6 +48,8 @@ export interface Tried {
   readonly problem?: string | undefined;
   /** The HTTP status of its refusal. */
   readonly status?: number | undefined;
+  /** Whether it has refused because an administrator has blocked the user. */
+  readonly isBlocked?: boolean;
 }
 
 interface Candidate extends Pick<Tried, 'url' | 'id'> {
@@ -152,8 +155,8 @@ async function ask({ url, id, tls }: Candidate, proxy: string, signal: AbortSign
     ).finally(() => socket.destroy());
     return { url, id, isUp };
   } catch (error) {
-    const status = error instanceof ProxyRefusal && error.isFromGateway ? error.status : undefined;
-    return { url, id, isUp, problem: failureReason(error, url, true), status };
+    const refusal = unreachable(error, new URL(url), true);
+    return { url, id, isUp, problem: refusal.detail, status: refusal.status, isBlocked: isBlocked(refusal) };
   }
 }
 
@@ -172,7 +175,6 @@ export function gatewayName({ id, url }: Tried): string {
 
 /** Names the gateways that do not lead to a cluster, each with its reason. Those that are up know best. */
 export function noGatewayText(cluster: string, tried: readonly Tried[]): string {
-  if (tried.some(({ problem }) => problem?.includes(BLOCKED_MESSAGE))) return BLOCKED_MESSAGE;
   const inOrder = [...tried.slice(0, 1), ...tried.slice(1).toSorted((a, b) => Number(b.isUp) - Number(a.isUp))];
   const named = inOrder.slice(0, MAX_NAMED).map((each) => `${gatewayName(each)}: ${each.problem}`);
   const more = tried.length > MAX_NAMED ? [`and ${tried.length - MAX_NAMED} more`] : [];

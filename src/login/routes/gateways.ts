@@ -1,4 +1,4 @@
-import type { AuthServerPlace } from '../../remote/auth-server/auth-api.ts';
+import type { KnownAuthServer } from '../../remote/auth-server/auth-api.ts';
 import { whyRevoked } from '../../remote/auth-server/revocations.ts';
 import type { Profile } from '../profile/profile.ts';
 
@@ -10,7 +10,7 @@ export function knownGateways({
   url,
   clusters,
   gateways = [],
-}: Omit<Profile, 'user'>): readonly AuthServerPlace[] {
+}: Omit<Profile, 'user'>): readonly KnownAuthServer[] {
   const direct = clusters.filter(({ proxy }) => proxy === undefined);
   const usable = [...direct, ...gateways].filter(({ id }) => whyRevoked(revoked, id) === undefined);
   const byUrl = new Map(usable.map(({ id, url: own }) => [own, { id, url: own, mesh, ca, revoked }]));

@@ -1,7 +1,9 @@
 /** Asks auth servers which clusters are revoked, and stores that with the trust in their mesh. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { warnOfLogin } from '../../cli/login/progress.ts';
-import { askWho, type SignInInfo } from '../../remote/auth-server/auth-api.ts';
+import { fetchSignInInfo } from '../../remote/auth-server/auth-api.ts';
+import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { byCredibility, type Revocations, whyRevoked, withReport } from '../../remote/auth-server/revocations.ts';
 import { type KnownMesh, Profiles } from '../profile/profile.ts';
 import { knownGateways } from '../routes/gateways.ts';
@@ -44,7 +46,7 @@ export async function askWitnesses(known: KnownMesh, meant: string, ended: Abort
   const over = new AbortController();
   const timer = setTimeout(() => over.abort(), WITNESS_MS);
   const signal = AbortSignal.any([ended, over.signal]);
-  const responses = await Promise.all(urls.map(async (url) => askWho(url, { ca }, signal)));
+  const responses = await Promise.all(urls.map(async (url) => fetchSignInInfo(url, { ca }, signal)));
   clearTimeout(timer);
   over.abort();
   const reports = responses.flatMap((response) =>

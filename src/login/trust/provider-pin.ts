@@ -1,6 +1,7 @@
 /** Whoever names the identity provider chooses the page on which people type their password. So a gateway can not change it. */
+
 import { ExplainedError, short, shortMessage } from '../../base/text.ts';
-import type { SignInInfo } from '../../remote/auth-server/auth-api.ts';
+import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { warn } from '../../terminal/complain.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import type { User } from '../credentials/user.ts';

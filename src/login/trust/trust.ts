@@ -1,14 +1,10 @@
 import { createHash } from 'node:crypto';
 import { ExplainedError, short } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
-import {
-  type AuthServerPlace,
-  askWho,
-  identityOf,
-  isOtherAuthority,
-  type SignInInfo,
-  withRemedy,
-} from '../../remote/auth-server/auth-api.ts';
+import type { RequestError } from '../../net/json-client.ts';
+import { fetchSignInInfo, type KnownAuthServer, withCaRemedy } from '../../remote/auth-server/auth-api.ts';
+import { identityOf } from '../../remote/auth-server/client.ts';
+import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { tlsTo } from '../../security/certificate.ts';
 import { parseCertificates } from '../../security/credentials.ts';
 import { confirm } from '../../terminal/confirm.ts';
@@ -19,7 +15,7 @@ const LOOPBACK = new Set(['127.0.0.1', '[::1]', 'localhost']);
 const MAX_ORIGIN = 300;
 
 export interface FoundServer {
-  readonly place: AuthServerPlace;
+  readonly place: KnownAuthServer;
   readonly info: SignInInfo;
 }
 
@@ -62,10 +58,10 @@ export async function findServer(
 /** The server at an address, if it proves to be an auth server of the mesh that it names, by the CA that is trusted for that mesh. */
 async function inKnownMesh(url: string, known: readonly KnownMesh[], ended: AbortSignal) {
   if (known.every(({ ca }) => ca === undefined)) return undefined;
-  const claimed = await askWho(url, 'anybody', ended);
-  if (!claimed.ok && !isOtherAuthority(claimed.error)) throw new ExplainedError(claimed.error);
+  const claimed = await fetchSignInInfo(url, 'anybody', ended);
+  if (!claimed.ok && claimed.error.failure !== 'other_authority') throw new ExplainedError(claimed.error.message);
   const { mesh = '', ca } = known.find((each) => claimed.ok && each.mesh === claimed.value.mesh) ?? {};
-  const asked = ca === undefined ? undefined : await askWho(url, { ca }, ended);
+  const asked = ca === undefined ? undefined : await fetchSignInInfo(url, { ca }, ended);
   return asked?.ok === true && isAuthServerOf(mesh, asked.value) ? found(url, ca, asked.value) : undefined;
 }
 
@@ -100,23 +96,25 @@ async function examine(
   { fromFile, pinned = fromFile, known }: Trust,
   ended: AbortSignal,
 ): Promise<FoundServer> {
-  const asked = await askWho(url, pinned === undefined ? 'anybody' : { ca: pinned }, ended);
+  const asked = await fetchSignInInfo(url, pinned === undefined ? 'anybody' : { ca: pinned }, ended);
   if (asked.ok && fromFile !== undefined && isOutsideMesh(asked.value)) {
     throw new ExplainedError(
       `--ca is for the CA of the mesh, but it verifies a certificate at ${url} that is not of a mesh. A company's CA belongs in the system's store or in NODE_EXTRA_CA_CERTS: put it there, and leave out --ca`,
     );
   }
   if (asked.ok && (url.startsWith('http:') || pinned !== undefined)) return found(url, pinned, asked.value);
-  if (!asked.ok && !isOtherAuthority(asked.error)) throw new ExplainedError(asked.error);
-  const publicly = await askWho(url, 'public', ended);
+  if (!asked.ok && asked.error.failure !== 'other_authority') throw new ExplainedError(asked.error.message);
+  const publicly = await fetchSignInInfo(url, 'public', ended);
   if (publicly.ok) return followPublicAddress(url, publicly.value, { pinned, known }, ended);
-  if (!asked.ok) throw new ExplainedError(withRemedy(asked.error));
+  if (!asked.ok) throw new ExplainedError(withCaRemedy(asked.error));
 
   const named = authoritiesIn(asked.value, url);
-  const verified = await askWho(url, { ca: named }, ended);
+  const verified = await fetchSignInInfo(url, { ca: named }, ended);
   if (!verified.ok)
     throw new ExplainedError(
-      isOtherAuthority(verified.error) ? publicly.error + alternativeTo(url, asked.value) : verified.error,
+      verified.error.failure === 'other_authority'
+        ? publicly.error.message + alternativeTo(url, asked.value)
+        : verified.error.message,
     );
   const { mesh } = verified.value;
   await confirmTrust(
@@ -148,7 +146,7 @@ async function followPublicAddress(
 ): Promise<FoundServer> {
   const named = authoritiesIn(info, publicUrl);
   // A machine may trust the CA of the mesh like a public one.
-  const isMeshAddress = (await askWho(publicUrl, { ca: named }, ended)).ok;
+  const isMeshAddress = (await fetchSignInInfo(publicUrl, { ca: named }, ended)).ok;
   const url = isMeshAddress ? publicUrl : meshAddressIn(info, publicUrl);
   if (url === undefined) {
     throw new ExplainedError(
@@ -156,12 +154,13 @@ async function followPublicAddress(
     );
   }
   const ask = async (ca: string): Promise<SignInInfo> => {
-    const answer = await askWho(url, { ca }, ended);
+    const answer = await fetchSignInInfo(url, { ca }, ended);
     if (answer.ok && answer.value.mesh === info.mesh) return answer.value;
-    const problem = answer.ok ? `${url} is of the mesh ${answer.value.mesh}` : answer.error;
-    const remedy = isOtherAuthority(problem) && ca === named ? '; its load balancer must pass TLS through' : '';
+    const error: RequestError = answer.ok ? { message: `${url} is of the mesh ${answer.value.mesh}` } : answer.error;
+    const remedy =
+      error.failure === 'other_authority' && ca === named ? '; its load balancer must pass TLS through' : '';
     throw new ExplainedError(
-      `${publicUrl} leads to the mesh ${info.mesh}, but ${remedy === '' ? withRemedy(problem) : problem}${remedy}`,
+      `${publicUrl} leads to the mesh ${info.mesh}, but ${remedy === '' ? withCaRemedy(error) : error.message}${remedy}`,
     );
   };
   if (pinned !== undefined) return found(url, pinned, await ask(pinned));
@@ -169,7 +168,7 @@ async function followPublicAddress(
   const formerCa = known.find(({ mesh }) => mesh === info.mesh)?.ca ?? named;
   if (formerCa === named) return found(url, named, verified);
   // While a mesh replaces its CA, it names both.
-  const asBefore = await askWho(url, { ca: formerCa }, ended);
+  const asBefore = await fetchSignInInfo(url, { ca: formerCa }, ended);
   if (asBefore.ok) return found(url, formerCa, asBefore.value);
   await confirmTrust(info.mesh, named, true);
   return found(url, named, verified);

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ok, type Result } from '../../base/result.ts';
+import { ok } from '../../base/result.ts';
 import type { PeerState } from '../../fleet/member-state.ts';
 import {
   EVENTS_PATH,
@@ -11,9 +11,9 @@ import {
   MEMBERS_API_PATH,
 } from '../../fleet/paths.ts';
 import { CLUSTER, EVENT } from '../../fleet/response-shapes.ts';
-import type { RequestProblem } from '../problem.ts';
-import { type Answer, type RequestOptions, requestJson, send } from '../request.ts';
+import type { Requested } from '../../net/json-client.ts';
 import type { NodeAccess } from './node-access.ts';
+import { type AgentResponse, type RequestOptions, requestChange, requestJson } from './request.ts';
 import { RECEIVED_INFO, RECEIVED_MEMBER } from './shapes.ts';
 
 const MEMBERLIST = { shape: z.array(RECEIVED_MEMBER), name: 'a memberlist', item: 'member' };
@@ -27,9 +27,6 @@ const LEAVE_TIMEOUT_MS = 10_000;
 export type NodeInfo = z.infer<typeof RECEIVED_INFO>;
 
 type Labels = Readonly<Record<string, string>>;
-
-/** The answer to a request, or why there is none. The functions in this file never throw. */
-type Asked<Value> = Promise<Result<Value, RequestProblem>>;
 
 /** A member as `GET /api/v1alpha1/memberlist` returns it. Its strings come from other clusters and are untrusted. */
 export type ListedMember = z.infer<typeof RECEIVED_MEMBER>;
@@ -47,7 +44,7 @@ export interface Memberlist {
   readonly members: readonly ListedMember[];
   /** The same members as received, including fields that this version does not know. */
   readonly raw: readonly unknown[];
-  /** The node's clock when it answered, in milliseconds since 1970, or the local clock if the answer has no `Date` header. */
+  /** The node's clock when it responded, in milliseconds since 1970, or the local clock if the response has no `Date` header. */
   readonly asOf: number;
   /** Why the list may be outdated, safe to print. */
   readonly warning?: string | undefined;
@@ -66,37 +63,38 @@ export async function fetchMemberlist(
   node: NodeAccess,
   { selector, states = [], ids = [] }: MemberlistQuery = {},
   options?: RequestOptions,
-): Asked<Memberlist> {
+): Requested<Memberlist> {
   const query = new URLSearchParams();
   if (selector !== undefined) query.set('labelSelector', selector);
   for (const state of states) query.append('peerState', state);
-  const answer = await requestJson(node, { path: MEMBERLIST_PATH, query }, MEMBERLIST, options);
-  if (!answer.ok) return answer;
-  const { value, raw, asOf, warning } = answer.value;
+  const path = query.size === 0 ? MEMBERLIST_PATH : `${MEMBERLIST_PATH}?${query.toString()}`;
+  const response = await requestJson(node, { method: 'GET', path }, MEMBERLIST, options);
+  if (!response.ok) return response;
+  const { value, raw, asOf, warning } = response.value;
   const items: readonly unknown[] = Array.isArray(raw) ? raw : [];
   const isWanted = (_: unknown, at: number): boolean => ids.length === 0 || ids.includes(value[at]?.id ?? '');
   return ok({ members: value.filter(isWanted), raw: items.filter(isWanted), asOf, warning });
 }
 
 /** Fetches the latest events of a node, oldest first. */
-export async function fetchEvents(node: NodeAccess, options?: RequestOptions): Asked<readonly ReceivedEvent[]> {
-  const answer = await requestJson(node, { path: EVENTS_PATH }, EVENTS, options);
-  if (!answer.ok) return answer;
-  const raw: readonly unknown[] = Array.isArray(answer.value.raw) ? answer.value.raw : [];
-  return ok(answer.value.value.map((event, at) => ({ event, raw: raw[at] })));
+export async function fetchEvents(node: NodeAccess, options?: RequestOptions): Requested<readonly ReceivedEvent[]> {
+  const response = await requestJson(node, { method: 'GET', path: EVENTS_PATH }, EVENTS, options);
+  if (!response.ok) return response;
+  const raw: readonly unknown[] = Array.isArray(response.value.raw) ? response.value.raw : [];
+  return ok(response.value.value.map((event, at) => ({ event, raw: raw[at] })));
 }
 
-export async function fetchInfo(node: NodeAccess, options?: RequestOptions): Asked<Answer<NodeInfo>> {
-  return requestJson(node, { path: LOCAL_INFO_PATH }, INFO, options);
+export async function fetchInfo(node: NodeAccess, options?: RequestOptions): Requested<AgentResponse<NodeInfo>> {
+  return requestJson(node, { method: 'GET', path: LOCAL_INFO_PATH }, INFO, options);
 }
 
 /** Gives a node additional bootstrap addresses. The node contacts them later, in the background. */
-export async function joinMesh(node: NodeAccess, targets: readonly string[]): Asked<unknown> {
-  return send(node, { method: 'POST', path: LOCAL_JOIN_PATH, body: { targets } });
+export async function joinMesh(node: NodeAccess, targets: readonly string[]): Requested<unknown> {
+  return requestChange(node, { method: 'POST', path: LOCAL_JOIN_PATH, body: { targets } });
 }
 
 /** Makes a node leave its mesh gracefully. Returns the number of peers that acknowledged it. */
-export async function leaveMesh(node: NodeAccess): Asked<number> {
+export async function leaveMesh(node: NodeAccess): Requested<number> {
   const expected = { shape: z.object({ acknowledged: z.int().min(0) }), name: 'the acknowledgements of the leave' };
   const request = { method: 'POST', path: LOCAL_LEAVE_PATH } as const;
   const left = await requestJson(node, request, expected, { timeout: LEAVE_TIMEOUT_MS });
@@ -104,20 +102,23 @@ export async function leaveMesh(node: NodeAccess): Asked<number> {
 }
 
 /** Removes a dead member from all memberlists. */
-export async function forgetMember(node: NodeAccess, id: string): Asked<unknown> {
-  return send(node, { method: 'DELETE', path: MEMBERS_API_PATH + encodeURIComponent(id) });
+export async function forgetMember(node: NodeAccess, id: string): Requested<unknown> {
+  return requestChange(node, { method: 'DELETE', path: MEMBERS_API_PATH + encodeURIComponent(id) });
 }
 
 /** Fetches the labels of a node's cluster. */
-export async function fetchLabels(node: NodeAccess): Asked<Labels> {
+export async function fetchLabels(node: NodeAccess): Requested<Labels> {
   const expected = { shape: CLUSTER, name: 'the metadata of its cluster' };
-  const answer = await requestJson(node, { path: LOCAL_METADATA_PATH }, expected);
-  return answer.ok ? ok(answer.value.value.labels) : answer;
+  const response = await requestJson(node, { method: 'GET', path: LOCAL_METADATA_PATH }, expected);
+  return response.ok ? ok(response.value.value.labels) : response;
 }
 
 /** Changes labels of a node's cluster; null removes a label. Returns all labels after the change. */
-export async function patchLabels(node: NodeAccess, labels: Readonly<Record<string, string | null>>): Asked<Labels> {
+export async function patchLabels(
+  node: NodeAccess,
+  labels: Readonly<Record<string, string | null>>,
+): Requested<Labels> {
   const request = { method: 'PATCH', path: LOCAL_METADATA_PATH, body: { labels } } as const;
-  const answer = await requestJson(node, request, { shape: RECEIVED_MEMBER, name: 'the record of the agent' });
-  return answer.ok ? ok(answer.value.value.state.labels) : answer;
+  const response = await requestJson(node, request, { shape: RECEIVED_MEMBER, name: 'the record of the agent' });
+  return response.ok ? ok(response.value.value.state.labels) : response;
 }

@@ -6,10 +6,10 @@ import { type Filters, passes } from '../../fleet/member-filters.ts';
 import { isInState, type ShownState } from '../../fleet/member-state.ts';
 import type { Relays } from '../../fleet/relays.ts';
 import type { Verdict } from '../../fleet/verdict.ts';
-import type { RequestProblem } from '../problem.ts';
-import type { RequestOptions } from '../request.ts';
+import type { RequestError } from '../../net/json-client.ts';
 import { fetchMemberlist, type ListedMember, type Memberlist, type MemberlistQuery } from './agent-api.ts';
 import type { NodeAccess } from './node-access.ts';
+import type { RequestOptions } from './request.ts';
 
 export interface JudgedListedMember extends ListedMember {
   readonly verdict: Verdict;
@@ -32,7 +32,7 @@ export async function fetchJudged(
   node: NodeAccess,
   { selector, states: shown = [], ids = [], filters = {} }: JudgedQuery,
   options?: RequestOptions,
-): Promise<Result<JudgedList, RequestProblem>> {
+): Promise<Result<JudgedList, RequestError>> {
   const states = shown.map((state) => (state === 'LEFT' ? 'DEAD' : state));
   const list = await fetchMemberlist(node, { selector, states }, options);
   if (!list.ok) return list;

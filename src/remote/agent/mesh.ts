@@ -1,10 +1,10 @@
 import { ok, type Result } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../gossip/config.ts';
-import type { RequestProblem } from '../problem.ts';
-import type { RequestOptions } from '../request.ts';
+import type { RequestError } from '../../net/json-client.ts';
 import { fetchEvents, fetchInfo, fetchMemberlist, type Memberlist } from './agent-api.ts';
 import type { NodeAccess } from './node-access.ts';
+import type { RequestOptions } from './request.ts';
 
 /** The complete memberlist of an agent. */
 export interface Mesh extends Memberlist {
@@ -23,7 +23,7 @@ export function isConclusive({ name, members }: Mesh): boolean {
 }
 
 /** Fetches the memberlist of a node and the name of its mesh. Never throws. */
-export async function fetchMesh(node: NodeAccess, options?: RequestOptions): Promise<Result<Mesh, RequestProblem>> {
+export async function fetchMesh(node: NodeAccess, options?: RequestOptions): Promise<Result<Mesh, RequestError>> {
   const [info, list] = await Promise.all([fetchInfo(node, options), fetchMemberlist(node, {}, options)]);
   if (!info.ok) return info;
   if (!list.ok) return list;

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from '../../base/result.ts';
-import { quote } from '../../base/text.ts';
+import { quote, short } from '../../base/text.ts';
 import { bareToken } from '../../files/token.ts';
-import type { RequestProblem } from '../problem.ts';
+import type { JsonAnswer, Requested } from '../../net/json-client.ts';
 
 const DEFAULT_URL = 'http://127.0.0.1:8080';
 
@@ -12,18 +12,9 @@ export interface NodeAccess {
   /** Bearer token, if the node requires one. */
   readonly token?: string | undefined;
   /** Gets a path with its query in place of a request to `url`, if the node is reached through an auth server. */
-  readonly read?: (path: string, signal?: AbortSignal) => Promise<Result<RawAnswer, RequestProblem>>;
+  readonly read?: (path: string, signal?: AbortSignal) => Requested<JsonAnswer>;
   /** With `read`: the cluster whose agent has responded last. */
   readonly cluster?: string | undefined;
-}
-
-/** A successful response with JSON. */
-export interface RawAnswer {
-  readonly raw: unknown;
-  /** The node's clock in milliseconds since 1970, or the local clock if the response has no `Date`. */
-  readonly asOf: number;
-  /** The value of `Warning`. */
-  readonly warning: string | undefined;
 }
 
 /** The flags of all commands that send requests to a node. */
@@ -58,6 +49,11 @@ export function nodeAccess(
     problems.push('MUSTER_TOKEN: must be visible ASCII characters');
   if (problems.length > 0 || !url.ok) return err(problems);
   return ok({ url: url.value, ...(token ? { token } : {}) });
+}
+
+/** The address of a node, for messages. */
+export function nodeName({ url }: NodeAccess): string {
+  return short(url.href.replace(/\/$/, ''));
 }
 
 /** The `Authorization` header, if there is a token. */

@@ -1,8 +1,7 @@
 import type { PeerCertificate } from 'node:tls';
 import { API, LOGIN_HEADER } from '../../auth/paths.ts';
-import { err, ok, type Result } from '../../base/result.ts';
+import { err, ok } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
-import { credentialsOf, type User } from '../../login/credentials/user.ts';
 import { OTHER_AUTHORITY } from '../../net/failure-reason.ts';
 import {
   type JsonAnswer,
@@ -44,19 +43,19 @@ export class AuthApi extends AuthServerClient {
   readonly #isPaced: boolean;
 
   /** @param isPaced whether each request through a gateway waits for its {@link tunnelTurn} */
-  constructor(server: KnownAuthServer, credentials: Credentials | User, ended: AbortSignal, { isPaced = false } = {}) {
+  constructor(server: KnownAuthServer, credentials: Credentials, ended: AbortSignal, { isPaced = false } = {}) {
     const { id, revoked, proxy } = server;
     const route = routeToAuthServer(server, (validity) => whyRevoked(revoked, id, validity));
     // Behind a gateway, the URL of the server may be a placeholder.
     const name = proxy === undefined ? undefined : `${printable(id)} (through ${new URL(proxy).origin})`;
     super(new JsonClient({ ...route, name, maxAnswerBytes: MAX_RESPONSE_BYTES }, ended));
     this.#server = server;
-    this.#credentials = 'headers' in credentials ? credentials : ofUser(credentials);
+    this.#credentials = credentials;
     this.#ended = ended;
     this.#isPaced = isPaced && proxy !== undefined;
   }
 
-  protected async sendWithCredentials(request: JsonRequest): Requested<JsonAnswer> {
+  protected async send(request: JsonRequest): Requested<JsonAnswer> {
     if (this.#isPaced) await tunnelTurn(this.#ended);
     const { mesh, id, login } = this.#server;
     const [path = ''] = request.path.split('?');
@@ -69,10 +68,6 @@ export class AuthApi extends AuthServerClient {
     const { error } = response;
     const tooLarge = error.status === HEADERS_TOO_LARGE ? this.#credentials.tooLarge : undefined;
     return err({ ...error, message: tooLarge ?? withCaRemedy(error), ...(tooLarge && { detail: tooLarge }) });
-  }
-
-  get serverTime(): number {
-    return this.client.serverTime;
   }
 }
 
@@ -116,31 +111,4 @@ export async function fetchSignInInfo(
 export function withCaRemedy({ failure, message }: RequestError): string {
   const remedy = 'if the mesh has a new one, run "muster login URL --ca FILE" with its certificate';
   return failure === 'other_authority' ? message.replace(OTHER_AUTHORITY, `$&; ${remedy}`) : message;
-}
-
-// The rest goes with its last callers.
-export { identityOf } from './client.ts';
-export { REPORTED_REVOCATION, SIGN_IN_INFO, type SignInInfo } from './responses.ts';
-export type AuthServerPlace = KnownAuthServer;
-
-function ofUser(user: User): Credentials {
-  const size = user.type === 'oidc' && `your id token has ${Math.ceil(user.idToken.length / 1_024)} KiB`;
-  const remedy = 'have the provider send fewer groups, or upgrade an auth server that allows only 16 KiB';
-  return {
-    headers: async (request) => credentialsOf(user, request),
-    tooLarge: size ? `${size}, which is too much for the auth server; ${remedy}` : undefined,
-  };
-}
-
-export async function askWho(...args: Parameters<typeof fetchSignInInfo>): Promise<Result<SignInInfo, string>> {
-  const info = await fetchSignInInfo(...args);
-  return info.ok ? info : err(info.error.message);
-}
-
-export function isOtherAuthority(message: string): boolean {
-  return message.includes(OTHER_AUTHORITY);
-}
-
-export function withRemedy(message: string): string {
-  return withCaRemedy({ message, failure: 'other_authority' });
 }

@@ -51,7 +51,7 @@ export abstract class AuthServerClient {
   }
 
   /** @param request with the whole path */
-  protected abstract sendWithCredentials(request: JsonRequest): Requested<JsonAnswer>;
+  protected abstract send(request: JsonRequest): Requested<JsonAnswer>;
 
   /** How far the server's clock is ahead of this one, in milliseconds. It is 0 until a response has had a `Date`. */
   get clockLead(): number {
@@ -68,7 +68,7 @@ export abstract class AuthServerClient {
 
   /** Gets a ticket for tunnels to the auth servers of other clusters; undefined if the server gives none. */
   async ticket(): Requested<string | undefined> {
-    const response = await this.send({ method: 'POST', path: '/ticket' });
+    const response = await this.#send({ method: 'POST', path: '/ticket' });
     return response.ok ? ok(TICKET.safeParse(response.value.body).data?.ticket) : response;
   }
 
@@ -88,7 +88,7 @@ export abstract class AuthServerClient {
    */
   async credential(isOwn: boolean): Requested<ExecCredential | undefined> {
     const path = isOwn ? OWN_SESSION.credential : '/credential';
-    const response = await this.send({ method: 'POST', path });
+    const response = await this.#send({ method: 'POST', path });
     if (!response.ok) return response;
     return response.value.status === OK ? checked(path, response.value, EXEC_CREDENTIAL) : ok(undefined);
   }
@@ -100,7 +100,7 @@ export abstract class AuthServerClient {
    */
   async endSessions(which: 'own' | 'shared' | 'all'): Requested<number | undefined> {
     const path = which === 'own' ? OWN_SESSION.end : '/logout';
-    const response = await this.send({ method: 'POST', path, ...(which === 'all' && { body: { all: true } }) });
+    const response = await this.#send({ method: 'POST', path, ...(which === 'all' && { body: { all: true } }) });
     return response.ok ? ok(ENDED_SESSIONS.safeParse(response.value.body).data?.ended) : response;
   }
 
@@ -120,16 +120,16 @@ export abstract class AuthServerClient {
 
   /** Gets a path of the agent's API, which the auth server forwards. */
   async readFromAgent(path: string): Requested<JsonAnswer> {
-    return this.sendWithCredentials({ method: 'GET', path });
+    return this.send({ method: 'GET', path });
   }
 
   /** @param request with the path below that of the API */
-  async send(request: JsonRequest): Requested<JsonAnswer> {
-    return this.sendWithCredentials({ ...request, path: API + request.path });
+  async #send(request: JsonRequest): Requested<JsonAnswer> {
+    return this.send({ ...request, path: API + request.path });
   }
 
   async #request<Value>(request: JsonRequest, shape: z.ZodType<Value>): Requested<Value> {
-    const response = await this.send(request);
+    const response = await this.#send(request);
     return response.ok ? checked(request.path, response.value, shape) : response;
   }
 }

@@ -1,10 +1,11 @@
 /** Finds the route to the auth server of a cluster. The direct one and the tunnel are tried side by side, so their timeouts do not add up. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Result } from '../../base/result.ts';
-import type { User } from '../../login/credentials/user.ts';
-import type { JsonAnswer, JsonProblem } from '../../net/json-client.ts';
-import type { AuthApi, AuthServerPlace } from './auth-api.ts';
-import { PacedApi } from './paced-api.ts';
+import { credentialsOf, type User } from '../../login/credentials/user.ts';
+import type { RequestError } from '../../net/json-client.ts';
+import { AuthApi, type KnownAuthServer } from './auth-api.ts';
+import type { Session } from './responses.ts';
 
 /** How long the direct route is tried alone. */
 const ALONE_MS = 1_000;
@@ -16,12 +17,7 @@ export interface Contact {
   /** Undefined for the direct route. */
   readonly proxy: string | undefined;
   /** The response to `GET /login`. */
-  readonly before: Result<JsonAnswer, JsonProblem>;
-}
-
-/** Whether a request has not reached the auth server. A gateway's refusal has a status too. */
-export function isUnreached(answer: Result<JsonAnswer, JsonProblem>): boolean {
-  return !answer.ok && !answer.error.message.includes(` answers ${answer.error.status}: `);
+  readonly before: Result<Session, RequestError>;
 }
 
 /**
@@ -30,14 +26,14 @@ export function isUnreached(answer: Result<JsonAnswer, JsonProblem>): boolean {
  * @param isTunnelOnly whether the URL is a placeholder
  */
 export async function contact(
-  place: AuthServerPlace,
+  place: KnownAuthServer,
   user: User,
   isTunnelOnly: boolean,
   ended: AbortSignal,
 ): Promise<Contact> {
   const by = async (proxy: string | undefined, signal: AbortSignal): Promise<Contact> => {
-    const server = new PacedApi({ ...place, proxy }, user, signal);
-    return { server, proxy, before: await server.send({ method: 'GET', path: '/login' }) };
+    const server = new AuthApi({ ...place, proxy }, credentialsOf(user), signal, { isPaced: true });
+    return { server, proxy, before: await server.session() };
   };
   if (place.proxy === undefined || isTunnelOnly) return by(place.proxy, ended);
 
@@ -49,18 +45,20 @@ export async function contact(
   const tunnelled = early === undefined ? by(place.proxy, forTunnel) : undefined;
   const near = await direct;
   clearTimeout(overdue);
-  if (isUnreached(near.before)) return tunnelled ?? by(place.proxy, forTunnel);
+  if (!near.before.ok && near.before.error.respondent !== 'server') return tunnelled ?? by(place.proxy, forTunnel);
   notTunnelled.abort();
   return near;
 }
 
 /** Whether an auth server answers on either route before `ended`. */
-export async function isThere(place: AuthServerPlace, user: User, ended: AbortSignal): Promise<boolean> {
+export async function isThere(place: KnownAuthServer, user: User, ended: AbortSignal): Promise<boolean> {
   const found = new AbortController();
   const signal = AbortSignal.any([ended, found.signal]);
   await Promise.all(
     [...new Set([undefined, place.proxy])].map(async (proxy) => {
-      const answer = await new PacedApi({ ...place, proxy }, user, signal).send({ method: 'GET', path: '/sign-in' });
+      const answer = await new AuthApi({ ...place, proxy }, credentialsOf(user), signal, {
+        isPaced: true,
+      }).signInInfo();
       if (answer.ok) found.abort();
     }),
   );

@@ -86,7 +86,7 @@ export class PolicyServer extends AuthServerClient {
   }
 
   /** Repeats a request whose proof had the wrong time for the server, and one for which the server is too busy. */
-  protected async sendWithCredentials(request: JsonRequest): Requested<JsonAnswer> {
+  protected async send(request: JsonRequest): Requested<JsonAnswer> {
     const offset = this.clockOffset;
     let response = await this.#sendOnce(request);
     const isForClock = Math.abs(this.clockOffset - offset) > CLOCK_TOLERANCE_MS;

@@ -62,6 +62,11 @@ export const SESSION = RIGHTS.extend({
 });
 
 export type Session = z.infer<typeof SESSION>;
+export type SessionGrant = z.infer<typeof GRANT>;
+
+export function grantsOf({ grants = [], role, namespaces, until }: Session): readonly SessionGrant[] {
+  return grants.length > 0 ? grants : [{ role, namespaces, until }];
+}
 
 const ENDPOINT = z.object({ url: z.string(), certificateAuthority: z.string().max(MAX_AUTHORITY).optional() });
 

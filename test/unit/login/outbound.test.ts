@@ -233,13 +233,13 @@ describe('muster login to an outbound cluster', () => {
 it('muster logout stays below the 100 tunnels of a user, however many clusters are behind the gateway', async () => {
   const tunnels = { open: 0, most: 0, all: 0 };
   // A server would accept the connections one by one, and so see fewer at once.
-  const send = vi.spyOn(AuthApi.prototype, 'send').mockImplementation(async () => {
+  const send = vi.spyOn(AuthApi.prototype, 'endSessions').mockImplementation(async () => {
     tunnels.all += 1;
     tunnels.open += 1;
     tunnels.most = Math.max(tunnels.most, tunnels.open);
     await setImmediate();
     tunnels.open -= 1;
-    return ok({ status: 200, body: {} });
+    return ok(undefined);
   });
   onTestFinished(() => send.mockRestore());
   const folder = await mkdtemp(join(tmpdir(), 'muster-profiles-'));

@@ -28,7 +28,7 @@ test('JsonClient: many requests at once share four connections', async () => {
   const client = new JsonClient({ server: new URL(`http://${await listen(api)}/below/`) }, ended.signal);
   const paths = Array.from({ length: 40 }, (_, at) => `/${at}`);
   const responses = await Promise.all(paths.map(async (path) => client.send({ method: 'GET', path })));
-  expect(responses).toEqual(paths.map((path) => ({ ok: true, value: { status: 200, body: `/below${path}` } })));
+  expect(responses).toMatchObject(paths.map((path) => ({ ok: true, value: { status: 200, body: `/below${path}` } })));
   expect(connections).toBe(4);
 });
 

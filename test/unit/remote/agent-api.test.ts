@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { isPermanent, type RequestError } from '../../../src/net/json-client.ts';
 import { fetchMemberlist } from '../../../src/remote/agent/agent-api.ts';
 import { listen } from '../../helpers/auth-servers.ts';
 import { closedAddress } from '../../helpers/ports.ts';
@@ -29,10 +30,14 @@ function answering(body: string | Buffer, { status = 200, headers = {} }: Head =
   respond = (response) => response.writeHead(status, '', headers).end(body);
 }
 
+function summaryOf(error: RequestError) {
+  return { isPermanent: isPermanent(error), message: error.message.replace(base.origin, 'NODE') };
+}
+
 async function problemWith(body: string | Buffer, head?: Head) {
   answering(body, head);
   const fetched = await fetchMemberlist({ url: base });
-  return fetched.ok ? undefined : { ...fetched.error, message: fetched.error.message.replace(base.origin, 'NODE') };
+  return fetched.ok ? undefined : summaryOf(fetched.error);
 }
 
 describe('fetching a memberlist', () => {
@@ -90,7 +95,7 @@ describe('fetching a memberlist', () => {
     ],
   ])('refuses %s', async (_what, body, message) => {
     const problem = await problemWith(body);
-    expect(problem?.kind).toBe('refused');
+    expect(problem?.isPermanent).toBe(true);
     expect(problem?.message).toContain('NODE does not answer with a memberlist: ');
     expect(problem?.message).toContain(message);
   });
@@ -104,7 +109,7 @@ describe('fetching a memberlist', () => {
   it('repeats the error message of the node without control characters', async () => {
     const body = JSON.stringify({ message: 'labelSelector: at character 3:\u001B[31m no\nline' });
     expect(await problemWith(body, { status: 400 })).toEqual({
-      kind: 'refused',
+      isPermanent: true,
       message: 'labelSelector: at character 3:[31m noline',
     });
   });
@@ -117,25 +122,25 @@ describe('fetching a memberlist', () => {
     'adds the address and the status to an error message unless its code explains it: %d %s',
     async (status, code, message) => {
       const body = JSON.stringify({ message: 'No member has this id.', code });
-      expect(await problemWith(body, { status })).toEqual({ kind: 'refused', message });
+      expect(await problemWith(body, { status })).toEqual({ isPermanent: true, message });
     },
   );
 
-  it.each<[number, string, string]>([
-    [302, 'refused', 'NODE answers 302'],
-    [400, 'refused', 'NODE answers 400'],
-    [404, 'refused', 'NODE answers 404'],
-    [429, 'failed', 'NODE answers 429'],
-    [503, 'failed', 'NODE answers 503'],
-  ])('reports the status %d', async (status, kind, message) => {
-    expect(await problemWith('<html>', { status })).toEqual({ kind, message });
+  it.each<[number, boolean, string]>([
+    [302, true, 'NODE answers 302'],
+    [400, true, 'NODE answers 400'],
+    [404, true, 'NODE answers 404'],
+    [429, false, 'NODE answers 429'],
+    [503, false, 'NODE answers 503'],
+  ])('reports the status %d', async (status, permanent, message) => {
+    expect(await problemWith('<html>', { status })).toEqual({ isPermanent: permanent, message });
   });
 
   it('gives the reason when the connection fails', async () => {
     const closed = `http://${await closedAddress()}`;
     expect(await fetchMemberlist({ url: new URL(closed) })).toEqual({
       ok: false,
-      error: { kind: 'unreachable', message: `${closed} can not be reached: connection refused` },
+      error: { detail: 'connection refused', message: `${closed} can not be reached: connection refused` },
     });
   });
 });

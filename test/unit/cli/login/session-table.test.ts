@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { sessionTable } from '../../../../src/cli/login/session-table.ts';
 import { entryFieldsOf } from '../../../../src/login/sign-in.ts';
-import { SESSION } from '../../../../src/remote/auth-server/session.ts';
+import { SESSION } from '../../../../src/remote/auth-server/responses.ts';
 import type { StandardOutput } from '../../../../src/terminal/standard-output.ts';
 
 const [LATE, SOON] = ['2030-01-01T17:00:00Z', '2030-01-01T09:30:00Z'];
