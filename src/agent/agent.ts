@@ -2,7 +2,8 @@ import { setFlagsFromString } from 'node:v8';
 import type { Logger } from 'pino';
 import type { EffectiveConfig } from '../config/effective.ts';
 import type { FlagValues } from '../config/layer.ts';
-import { loadConfig } from '../config/load.ts';
+import { AGENT_CONFIG } from '../config/load.ts';
+import { formatProblem } from '../config/problem.ts';
 import { renderEffectiveConfig } from '../config/render.ts';
 import { variableOf } from '../config/setting.ts';
 import { SETTINGS } from '../config/settings.ts';
@@ -24,7 +25,7 @@ import {
   type Service,
 } from '../process/life-cycle.ts';
 import { leaveOnUncaughtException } from '../process/process.ts';
-import { createReload } from '../process/reload.ts';
+import { type Reloaded, RunningConfig } from '../process/reload.ts';
 import { version } from '../process/version.ts';
 import { monitorApiServer } from './api-server/open.ts';
 import { AuthServerMonitor } from './auth-server/monitor.ts';
@@ -55,10 +56,10 @@ const MODEST_OLD_GENERATION = '--heap-growing-percent=50';
  * @returns the exit code, after everything has been closed
  */
 export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: () => Promise<void>): Promise<ExitCode> {
-  const source = configInput(flags);
-  const loaded = loadConfig(source);
+  const loaded = RunningConfig.load(AGENT_CONFIG, configInput(flags));
   if (!loaded.ok) return misconfigured(loaded.error);
-  const config = loaded.value;
+  const running = loaded.value;
+  const config = running.current;
   if (flags['printConfig'] === true) {
     printUnknownVariables();
     printWarnings(config.warnings);
@@ -72,20 +73,12 @@ export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: (
   }
   const logger = createLogger(config.log);
   const record = recording && new Recorder(recording.value, version, logger);
-  const open = async (): Promise<Service<EffectiveConfig>> => openAgent(config, { logger, record, tracing, stopped });
+  const open = async (): Promise<Service<EffectiveConfig>> => openAgent(running, { logger, record, tracing, stopped });
   const explain = (error: unknown): string => {
     logger.debug({ code: 'AGENT_FAILED', err: error }, 'the agent failed');
     return startProblem(error, config);
   };
-  return runService({
-    command: 'muster agent',
-    source,
-    load: loadConfig,
-    warnings: config.warnings,
-    logger,
-    open,
-    explain,
-  });
+  return runService({ command: 'muster agent', config: running, logger, open, explain });
 }
 
 interface AgentParts {
@@ -95,8 +88,12 @@ interface AgentParts {
   readonly stopped: (() => Promise<void>) | undefined;
 }
 
-async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Service<EffectiveConfig>> {
+async function openAgent(
+  running: RunningConfig<EffectiveConfig>,
+  parts: AgentParts,
+): Promise<Service<EffectiveConfig>> {
   const { logger, record, tracing, stopped } = parts;
+  const config = running.current;
   const metrics = createMetrics({ version });
   const node = new MusterNode({ config, logger, metrics, tracing, record });
   leaveOnUncaughtException(logger, async () => {
@@ -104,13 +101,20 @@ async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Se
     await record?.close();
   });
   if (config.isRelay) saveMemoryOnceRelaying(node);
-  const settings = createReload({ node, logger, metrics, started: config });
-  const reported = { node, config, meshCa: settings.meshCa, now: () => systemClock().wall };
+  const reported = { node, config, meshCa: () => running.current.gossip.tls.ca, now: () => systemClock().wall };
   const tunnels = new TunnelLeases(reported);
-  const policy = new AgentPolicy({ ...reported, keys: settings.policyKeys, labels: settings.labels, metrics, logger });
+  const policy = new AgentPolicy({
+    ...reported,
+    keys: () => running.current.policy.keys,
+    labels: () => running.current.cluster.labels,
+    metrics,
+    logger,
+  });
   const authServer = new AuthServerMonitor({ ...reported, logger });
+  const reloadWarnings = (): readonly string[] =>
+    running.problems.slice(0, 1).map((problem) => `The changed configuration is not in use: ${formatProblem(problem)}`);
   const http: HttpServer = await HttpServer.open(config, {
-    port: membershipPort(node, config, () => [...settings.warnings(), ...node.warnings(), ...http.warnings()]),
+    port: membershipPort(node, config, () => [...reloadWarnings(), ...node.warnings(), ...http.warnings()]),
     control: controlPort(node, config),
     directives: policy.port,
     reportTunnels: async (report) => tunnels.take(report),
@@ -121,7 +125,13 @@ async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Se
     version,
     tracing: tracing?.http,
   });
-  const apiServer = await monitorApiServer({ node, config, configuredEndpoint: settings.apiEndpoint, logger, metrics });
+  const apiServer = await monitorApiServer({
+    node,
+    config,
+    configuredEndpoint: () => running.current.cluster.apiEndpoint,
+    logger,
+    metrics,
+  });
   return {
     start: async (signal) => {
       try {
@@ -141,8 +151,12 @@ async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Se
         throw error;
       }
     },
-    reload: (loaded) => {
-      settings.run(loaded);
+    reload: (reloaded) => {
+      metrics.httpReloads.inc({ what: 'settings', result: reloaded === undefined ? 'failed' : 'ok' });
+      if (reloaded !== undefined) {
+        reconfigure(node, running.current, reloaded);
+        logger.info({ code: 'RELOADED', changed: reloaded.changed }, 'reloaded the configuration');
+      }
       policy.update();
       void http.reload();
     },
@@ -157,6 +171,20 @@ async function openAgent(config: EffectiveConfig, parts: AgentParts): Promise<Se
       await stopped?.();
     },
   };
+}
+
+/** Applies only what has changed in the configuration, so metadata that were changed over HTTP stay until their setting changes. */
+function reconfigure(
+  node: MusterNode,
+  { cluster, gossip, policy }: EffectiveConfig,
+  { previous, changed }: Reloaded<EffectiveConfig>,
+): void {
+  node.configureMetadata(cluster);
+  node.configureTls(gossip.tls);
+  const known = new Set(previous.gossip.bootstrapPeers.map(({ target }) => target));
+  const added = gossip.bootstrapPeers.filter(({ target }) => !known.has(target));
+  if (added.length > 0) node.join(added);
+  if (changed.includes('policy.keys')) node.setPolicyKeys(policy.keys);
 }
 
 function saveMemoryOnceRelaying(node: MusterNode): void {

@@ -6,14 +6,14 @@ import { quote } from '../base/text.ts';
 import { formatHostPort, type HostPort, isUnspecified } from '../net/address.ts';
 import type { HttpProxy } from '../net/proxy.ts';
 import { hasPolicyKeys, prefixProblems, providerProblems } from './auth-conflicts.ts';
-import { ALL_SETTINGS, type AnySettingKey, AUTH_SETTING_LIST } from './auth-settings.ts';
+import { ALL_SETTING_LIST, ALL_SETTINGS, type AnySettingKey, AUTH_SETTING_LIST } from './auth-settings.ts';
 import { missing, openAddress } from './conflicts.ts';
 import type { Draft, Group } from './draft.ts';
 import { blankRolesProblems, emptyRolesProblems } from './earlier-releases.ts';
 import { deepFreeze, type EffectiveConfig } from './effective.ts';
 import { mayRelay, outboundAuthProblems } from './outbound.ts';
 import type { ConfigProblem } from './problem.ts';
-import { type ConfigInput, given, readSettings } from './read.ts';
+import { type ConfigInput, type ConfigReader, given, readSettings } from './read.ts';
 
 const PORT = 8443;
 /** Nobody dials the auth server of an outbound cluster, so it needs no port that another one on the machine may want. */
@@ -35,7 +35,7 @@ export interface AuthConfig {
   readonly relays: readonly NodeId[];
   /** Whether the auth server relays tunnels to outbound clusters. */
   readonly isRelay: boolean;
-  /** Of an outbound cluster: `--gossip-proxy`, which then leads to all other auth servers too. */
+  /** The `--gossip-proxy` of an outbound cluster, through which it also reaches all other auth servers. */
   readonly meshProxy?: HttpProxy;
   readonly bind: HostPort;
   /** Each in PEM, or the path of its file. */
@@ -48,7 +48,7 @@ export interface AuthConfig {
   readonly publicTls?: { readonly cert: string; readonly key: string };
   readonly kubeconfig?: string;
   readonly agent: {
-    /** Of its HTTP server. */
+    /** The address of the agent's HTTP server. */
     readonly url: string;
     /** Set for the default URL of an agent with TLS. Its certificate has the name that others use; loopback is trusted as with plain HTTP. */
     readonly tls?: { readonly rejectUnauthorized: false };
@@ -96,6 +96,13 @@ export function hasAuthServer(draft: Draft): boolean | undefined {
 
 /** Loads the configuration of the auth server. It ignores all other settings of the agent, also invalid ones. */
 export function loadAuthConfig(input: ConfigInput): Result<AuthConfig, readonly ConfigProblem[]> {
+  const draft = read(input);
+  return draft.ok ? ok(assemble(draft.value)) : draft;
+}
+
+export const AUTH_SERVER_CONFIG: ConfigReader<AuthConfig> = { server: 'authServer', read, assemble, changes };
+
+function read(input: ConfigInput): Result<Draft, readonly ConfigProblem[]> {
   const { draft, problems } = readSettings(input, AUTH_SETTING_LIST, isUsed);
   problems.push(
     ...missing(draft, 'auth.tls.cert', 'auth.tls.key'),
@@ -118,7 +125,28 @@ export function loadAuthConfig(input: ConfigInput): Result<AuthConfig, readonly 
       message: 'must name a file: nobody could sign in',
     });
   }
-  return problems.length > 0 ? err(problems) : ok(deepFreeze(assemble(draft)));
+  return problems.length > 0 ? err(problems) : ok(draft);
+}
+
+/**
+ * The auth server uses many settings of the agent only in part, such as the port of `http.bind`. So a setting counts as changed if its
+ * change alone alters either configuration.
+ */
+function changes(before: Draft, after: Draft): readonly string[] {
+  return ALL_SETTING_LIST.map(({ key }) => key as AnySettingKey)
+    .filter(
+      (key) =>
+        !isDeepStrictEqual(before.find(key), after.find(key)) || before.source(key)?.kind !== after.source(key)?.kind,
+    )
+    .filter((key) => alters(key, before, after) || alters(key, after, before));
+}
+
+function alters(key: string, draft: Draft, other: Draft): boolean {
+  // A warning names the line of its setting, which may have moved.
+  const [own, mixed] = [draft, draft.with([key], other)].map((one) =>
+    Object.assign({}, assemble(one), { warnings: [] }),
+  );
+  return !isDeepStrictEqual(own, mixed);
 }
 
 /** Only the auth server of an outbound cluster uses the proxy of the agent, and only a policy uses the labels. */
@@ -137,7 +165,7 @@ function assemble(draft: Draft): AuthConfig {
   const tls = keyPairOf(draft.group('auth.tls.'));
   const warnings = [...draft.slips.negations, ...emptyRolesProblems(draft), ...blankRolesProblems(draft)];
   const [outbound, meshCa] = [draft.get('outbound'), draft.find('gossip.tls.ca')];
-  return {
+  return deepFreeze({
     ...own,
     ...given({
       tls,
@@ -147,7 +175,7 @@ function assemble(draft: Draft): AuthConfig {
       meshCa,
       meshProxy: outbound ? draft.find('gossip.proxy') : undefined,
       warnings: warnings.length > 0 ? warnings : undefined,
-      // As in ae4f214, with a warning.
+      // ae4f214 takes an empty list as not set. This release does the same, and warns.
       grantableRoles: grantableRoles?.length === 0 ? undefined : grantableRoles,
       impersonation: impersonate ? { prefix } : undefined,
       tailscale: socket === undefined ? undefined : { socket, capability },
@@ -175,7 +203,7 @@ function assemble(draft: Draft): AuthConfig {
     labels: draft.find('cluster.labels') ?? {},
     policy: draft.group('policy.'),
     log: draft.group('log.'),
-  };
+  });
 }
 
 function bindOf(draft: Draft): HostPort {
@@ -227,28 +255,6 @@ function publicNameProblems(draft: Draft): ConfigProblem[] {
   const wanted = isAddress ? 'a DNS name' : `another name than ${ALL_SETTINGS['cluster.authUrl'].flag} (${url})`;
   const message = `must have ${wanted}, because the name selects the certificate, got ${quote(publicUrl)}`;
   return draft.problem('MUSTER_CONFIG_CONFLICT', 'cluster.authPublicUrl', message);
-}
-
-/** The parts of the configuration that a running auth server can replace. */
-const RELOADABLE: ReadonlySet<string> = new Set<keyof AuthConfig>([
-  'cluster',
-  'labels',
-  'log',
-  'meshCa',
-  'policy',
-  'publicTls',
-  'tls',
-  'trustedGateways',
-  'urls',
-  'warnings',
-]);
-
-/** Whether a running auth server needs a restart to apply all changes. */
-export function needsRestart(before: AuthConfig, after: AuthConfig): boolean {
-  const fixed = [before, after].map((config) => Object.entries(config).filter(([key]) => !RELOADABLE.has(key)));
-  const isAddedOrRemoved = (key: 'tls' | 'publicTls'): boolean =>
-    (before[key] === undefined) !== (after[key] === undefined);
-  return !isDeepStrictEqual(fixed[0], fixed[1]) || isAddedOrRemoved('tls') || isAddedOrRemoved('publicTls');
 }
 
 /** Tokens must not cross a network in plain text. */

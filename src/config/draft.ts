@@ -66,6 +66,13 @@ export class Draft {
     return source === undefined ? [] : [{ code, source: problemSource(source, key), message }];
   }
 
+  /** A copy in which these settings have the values and sources of another draft. */
+  with(keys: readonly string[], other: Draft): Draft {
+    const kept = [...this.#settled].filter(([key]) => !keys.includes(key));
+    const taken = [...other.#settled].filter(([key]) => keys.includes(key));
+    return new Draft(new Map([...kept, ...taken]), this.slips);
+  }
+
   /** The source of a value, or undefined when the value is invalid. */
   source(key: AnySettingKey): Source | undefined {
     return this.#settled.get(key)?.source;

@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+import { invariant } from '../base/invariant.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { quote } from '../base/text.ts';
 import { callTimeout } from '../gossip/config.ts';
@@ -10,7 +12,8 @@ import { deepFreeze, type EffectiveConfig } from './effective.ts';
 import { CONTAINER_VARIABLE, type Environment } from './layer.ts';
 import { mayRelay, outboundAgentProblems, placeholderOf } from './outbound.ts';
 import type { ConfigProblem, Source } from './problem.ts';
-import { type ConfigInput, given, readSettings } from './read.ts';
+import { type ConfigInput, type ConfigReader, given, readSettings } from './read.ts';
+import { valueAt } from './render.ts';
 import type { Host } from './setting.ts';
 import { SETTING_LIST, SETTINGS, type SettingKey } from './settings.ts';
 
@@ -20,15 +23,32 @@ import { SETTING_LIST, SETTINGS, type SettingKey } from './settings.ts';
  * @returns the configuration, or all problems that were found, grouped by setting
  */
 export function loadConfig(input: ConfigInput): Result<EffectiveConfig, readonly ConfigProblem[]> {
+  const draft = read(input);
+  return draft.ok ? ok(assemble(draft.value, input)) : draft;
+}
+
+export const AGENT_CONFIG: ConfigReader<EffectiveConfig> = { server: 'agent', read, assemble, changes };
+
+function read(input: ConfigInput): Result<Draft, readonly ConfigProblem[]> {
   const { draft, problems } = readSettings(input, SETTING_LIST);
   const advertise = chooseAdvertised(draft, input);
   problems.push(...agentProblems(draft), ...outboundAgentProblems(draft));
   if (!advertise.ok) problems.push(...advertise.error);
-  if (problems.length > 0 || !advertise.ok) return err(problems);
-  return ok(deepFreeze(assemble(draft, advertise.value, input.env)));
+  return problems.length > 0 || !advertise.ok ? err(problems) : ok(draft);
 }
 
-function assemble(draft: Draft, advertise: Advertised, env: Environment): EffectiveConfig {
+/** Compares the effective values, so that a default counts as changed if the setting that it depends on has changed. */
+function changes(before: Draft, after: Draft, input: ConfigInput): readonly string[] {
+  const [previous, next] = [assemble(before, input), assemble(after, input)];
+  return SETTING_LIST.map(({ key }) => key).filter(
+    (key) => !isDeepStrictEqual(valueAt(previous, key), valueAt(next, key)),
+  );
+}
+
+function assemble(draft: Draft, input: ConfigInput): EffectiveConfig {
+  const advertised = chooseAdvertised(draft, input);
+  invariant(advertised.ok, 'valid settings have an address to advertise');
+  const advertise = advertised.value;
   const sources = SETTING_LIST.map(({ key }) => [key, draft.source(key as SettingKey)]);
   const [gossip, http, cluster] = [draft.group('gossip.'), draft.group('http.'), draft.group('cluster.')];
   const gossipTls = draft.group('gossip.tls.');
@@ -37,7 +57,7 @@ function assemble(draft: Draft, advertise: Advertised, env: Environment): Effect
   const authUrl = defaultAuthUrl(draft, advertise.host);
   const isOpen = cluster.hasAuthServer === undefined && !hasAuthServer && cluster.authUrl === undefined;
   const isUndecided = isOpen && (isOutbound || authUrl !== undefined);
-  return {
+  return deepFreeze({
     ...draft.group(''),
     isRelay: gossipTls.cert !== undefined && mayRelay(draft),
     ...(isOutbound ? { hasAuthServer } : {}),
@@ -51,7 +71,7 @@ function assemble(draft: Draft, advertise: Advertised, env: Environment): Effect
     },
     http: {
       ...http,
-      bind: httpBindOf(draft, env),
+      bind: httpBindOf(draft, input.env),
       oidc: draft.group('http.oidc.'),
       tls: draft.group('http.tls.'),
       burst: http.burst ?? 2 * http.rate,
@@ -62,7 +82,7 @@ function assemble(draft: Draft, advertise: Advertised, env: Environment): Effect
     log: draft.group('log.'),
     sources: Object.fromEntries(sources) as Record<SettingKey, Source>,
     ...(draft.slips.negations.length > 0 ? { warnings: draft.slips.negations } : {}),
-  };
+  });
 }
 
 /** A container is reached only at its own address. So there the default is all addresses, as soon as that is allowed. */

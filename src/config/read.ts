@@ -1,3 +1,4 @@
+import type { Result } from '../base/result.ts';
 import { shownPath } from '../base/secrets.ts';
 import { quote, shortMessage } from '../base/text.ts';
 import { ALL_SETTING_LIST } from './auth-settings.ts';
@@ -5,7 +6,7 @@ import { Draft, type Settled, settle } from './draft.ts';
 import { readFileLayer } from './file.ts';
 import { type Environment, type FlagValues, flagAttribute, type Layer, readEnvironment, readFlags } from './layer.ts';
 import type { ConfigProblem } from './problem.ts';
-import type { Host, Setting } from './setting.ts';
+import type { Host, Server, Setting } from './setting.ts';
 import { CONFIG_FILE } from './settings.ts';
 
 /** All inputs of the configuration. Nothing else is read. */
@@ -15,6 +16,16 @@ export interface ConfigInput extends Host {
   readonly env: Environment;
   /** Returns the text of a file, or throws. Called at most once. */
   readonly readFile: (path: string) => string;
+}
+
+/** The steps from the input to the configuration of one server. They are separate, because a reload mixes previous and new settings. */
+export interface ConfigReader<Config> {
+  readonly server: Server;
+  /** Reads and validates the settings. */
+  read(input: ConfigInput): Result<Draft, readonly ConfigProblem[]>;
+  assemble(draft: Draft, input: ConfigInput): Config;
+  /** The keys of the settings whose change makes a difference to this server. */
+  changes(before: Draft, after: Draft, input: ConfigInput): readonly string[];
 }
 
 /**

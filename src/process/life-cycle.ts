@@ -1,14 +1,14 @@
 import type { Logger } from 'pino';
-import { err, type Result } from '../base/result.ts';
 import { withoutSecrets } from '../base/secrets.ts';
 import { printable } from '../base/text.ts';
 import { unknownVariables } from '../config/layer.ts';
 import { type ConfigProblem, formatProblem } from '../config/problem.ts';
-import { type ConfigInput, configFileOf } from '../config/read.ts';
+import { configFileOf } from '../config/read.ts';
 import { watchFiles } from '../files/watch.ts';
 import { enableDirectFallback } from '../net/direct-fallback.ts';
 import { ExitCode } from './exit-code.ts';
 import { boundLookups, endSoon, nextSignal } from './process.ts';
+import type { Reloaded, RunningConfig } from './reload.ts';
 
 /** What a server process runs until a signal. */
 export interface Service<Config> {
@@ -19,8 +19,12 @@ export interface Service<Config> {
    * @returns the fields of the log line READY; undefined if the service stops before it is ready
    */
   start(signal: Promise<unknown>): Promise<object | undefined>;
-  /** Called on SIGHUP and when the configuration file has changed, with the new configuration or its problems. */
-  reload(loaded: Result<Config, readonly string[]>): void;
+  /**
+   * Applies the current configuration. It is called on SIGHUP and when the configuration file has changed.
+   *
+   * @param reloaded undefined if the new configuration is invalid
+   */
+  reload(reloaded: Reloaded<Config> | undefined): void;
   /** What {@link stop} does, for the log. */
   readonly stopping: string;
   stop(): Promise<void>;
@@ -31,18 +35,20 @@ interface ServiceConfig {
   readonly warnings?: readonly ConfigProblem[];
 }
 
-export interface ServiceOptions<Config> {
-  /** As typed: `muster agent`. */
+interface ServiceOptions<Config extends ServiceConfig> {
+  /** The command as the user types it, such as `muster agent`. */
   readonly command: string;
-  readonly source: ConfigInput;
-  readonly load: (source: ConfigInput) => Result<Config, readonly ConfigProblem[]>;
-  /** Those of the configuration with which the service starts. */
-  readonly warnings?: readonly ConfigProblem[] | undefined;
+  readonly config: RunningConfig<Config>;
   readonly logger: Logger;
   readonly open: () => Promise<Service<Config>>;
   /** Why the service has failed, in one line. Default: the message of the error. */
   readonly explain?: (error: unknown) => string;
 }
+
+const RESTART_NEEDED = {
+  agent: 'some changed settings need a restart',
+  authServer: 'some changed settings of the auth server need a restart',
+};
 
 /** Reports a configuration with which a process can not start. A misspelt variable may be the cause. */
 export function misconfigured(problems: readonly ConfigProblem[]): ExitCode {
@@ -51,7 +57,7 @@ export function misconfigured(problems: readonly ConfigProblem[]): ExitCode {
   return ExitCode.usage;
 }
 
-/** For a command that ends without a log. */
+/** Warns on standard error, for a command that ends without a log. */
 export function printUnknownVariables(): void {
   printWarnings(unknownVariables(process.env));
 }
@@ -66,37 +72,42 @@ export function printWarnings(warnings: readonly ConfigProblem[] = []): void {
  * @returns the exit code, after everything has been closed
  */
 export async function runService<Config extends ServiceConfig>(options: ServiceOptions<Config>): Promise<ExitCode> {
-  const { command, source, load, logger } = options;
+  const { command, config, logger } = options;
   const signal = nextSignal();
   boundLookups();
   enableDirectFallback(({ isBypassed, ...fields }) => {
     if (isBypassed) logger.warn({ code: 'PROXY_BYPASSED', ...fields }, 'connecting directly, because the proxy fails');
     else logger.warn({ code: 'PROXY_FAILED', ...fields }, 'the proxy fails, and so does a direct connection');
   });
-  for (const warning of unknownVariables(source.env)) {
+  for (const warning of unknownVariables(config.input.env)) {
     logger.warn({ code: warning.code, variable: warning.source }, formatProblem(warning));
   }
   const logWarnings = (warnings: readonly ConfigProblem[] = []): void => {
     for (const warning of warnings) logger.warn({ code: warning.code }, formatProblem(warning));
   };
-  logWarnings(options.warnings);
+  logWarnings(config.current.warnings);
   const opened = options.open();
 
   const reload = async (): Promise<void> => {
     const service = await opened.catch(() => undefined);
-    const loaded = load(source);
-    if (loaded.ok) {
-      logger.level = loaded.value.log.level;
-      logWarnings(loaded.value.warnings);
-      service?.reload(loaded);
+    const reloaded = config.reload();
+    if (!reloaded.ok) {
+      const problems = reloaded.error.map(formatProblem);
+      logger.error(
+        { code: 'RELOAD_REFUSED', problems },
+        'the new configuration is invalid; the former one stays in use',
+      );
+      service?.reload(undefined);
       return;
     }
-    const problems = loaded.error.map(formatProblem);
-    logger.error({ code: 'RELOAD_REFUSED', problems }, 'the new configuration is invalid; the former one stays in use');
-    service?.reload(err(problems));
+    const { warnings, needRestart: settings } = reloaded.value;
+    logger.level = config.current.log.level;
+    logWarnings(warnings);
+    service?.reload(reloaded.value);
+    if (settings.length > 0) logger.warn({ code: 'RESTART_NEEDED', settings }, RESTART_NEEDED[config.reader.server]);
   };
   process.on('SIGHUP', () => void reload());
-  const file = configFileOf(source);
+  const file = configFileOf(config.input);
   const unwatch = watchFiles(file === undefined ? [] : [file], () => void reload());
 
   try {

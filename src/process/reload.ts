@@ -1,82 +1,84 @@
-import type { Logger } from 'pino';
-import type { ClusterSettings } from '../base/metadata.ts';
-import type { Result } from '../base/result.ts';
-import { configChanges } from '../config/changes.ts';
-import type { EffectiveConfig, GossipTls } from '../config/effective.ts';
-import type { BootstrapTarget } from '../gossip/input.ts';
-import type { Metrics } from '../observability/metrics.ts';
+import { ok, type Result } from '../base/result.ts';
+import { ALL_SETTING_LIST, type AnySettingKey } from '../config/auth-settings.ts';
+import type { Draft } from '../config/draft.ts';
+import type { ConfigProblem } from '../config/problem.ts';
+import type { ConfigInput, ConfigReader } from '../config/read.ts';
+import type { Setting } from '../config/setting.ts';
 
-/** The parts of a node that a reload can change. */
-export interface Reloadable {
-  configureMetadata(configured: ClusterSettings): void;
-  join(targets: readonly BootstrapTarget[]): void;
-  configureTls(sources: GossipTls): void;
-  setPolicyKeys(keys: readonly string[]): void;
-}
-
-export interface Reload {
-  /** Applies what has changed, or notes the problems of an invalid configuration. */
-  run(loaded: Result<EffectiveConfig, readonly string[]>): void;
-  /** Says that the changed configuration was refused, as long as this is so. */
-  warnings(): readonly string[];
-  /** `cluster.apiEndpoint` of the last valid configuration. */
-  readonly apiEndpoint: () => string;
-  /** `cluster.labels` of the last valid configuration. */
-  readonly labels: () => ClusterSettings['labels'];
-  /** `gossip.tls.ca` of the last valid configuration. */
-  readonly meshCa: () => string | undefined;
-  /** `policy.keys` of the last valid configuration. */
-  readonly policyKeys: () => readonly string[];
-}
-
-export interface ReloadOptions {
-  readonly node: Reloadable;
-  readonly logger: Logger;
-  readonly metrics: Pick<Metrics, 'httpReloads'>;
-  /** The configuration that the agent was started with. */
-  readonly started: EffectiveConfig;
+/** The outcome of a reload that has found a valid configuration. */
+export interface Reloaded<Config> {
+  /** The configuration that was in use before. */
+  readonly previous: Config;
+  /** The keys of the settings that the reload has changed. */
+  readonly changed: readonly string[];
+  /** The keys of the changed settings that have no effect until the server restarts. */
+  readonly needRestart: readonly string[];
+  readonly warnings: readonly ConfigProblem[];
 }
 
 /**
- * Reloads the configuration of a running agent. It applies only the differences from the configuration that was read last, so metadata that
- * were changed over HTTP stay until their setting changes. An invalid configuration changes nothing.
+ * The configuration of a running agent or auth server. A reload takes over only the settings that the table marks as `reloadable` for that
+ * server. All others keep their values from the start, so no part of the server can see a value that needs a restart.
  */
-export function createReload({ node, logger, metrics, started }: ReloadOptions): Reload {
-  let last = started;
-  let refused: readonly string[] = [];
+export class RunningConfig<Config extends { readonly warnings?: readonly ConfigProblem[] }> {
+  readonly reader: ConfigReader<Config>;
+  readonly input: ConfigInput;
+  readonly #started: Draft;
+  #applied: Draft;
+  #current: Config;
+  #problems: readonly ConfigProblem[] = [];
 
-  function apply(next: EffectiveConfig): void {
-    const { cluster, gossip } = next;
-    node.configureMetadata(cluster);
-    node.configureTls(gossip.tls);
-    const known = new Set(last.gossip.bootstrapPeers.map(({ target }) => target));
-    const added = gossip.bootstrapPeers.filter(({ target }) => !known.has(target));
-    if (added.length > 0) node.join(added);
-    const haveKeysChanged = next.policy.keys.join() !== last.policy.keys.join();
-    last = next;
-    if (haveKeysChanged) node.setPolicyKeys(next.policy.keys);
+  private constructor(reader: ConfigReader<Config>, input: ConfigInput, started: Draft) {
+    this.reader = reader;
+    this.input = input;
+    this.#started = started;
+    this.#applied = started;
+    this.#current = reader.assemble(started, input);
   }
 
-  function run(loaded: Result<EffectiveConfig, readonly string[]>): void {
-    refused = loaded.ok ? [] : loaded.error;
-    metrics.httpReloads.inc({ what: 'settings', result: loaded.ok ? 'ok' : 'failed' });
-    if (!loaded.ok) return;
-    const next = loaded.value;
-    const { reloadable } = configChanges(last, next);
-    const { fixed } = configChanges(started, next);
-    apply(next);
-    logger.info({ code: 'RELOADED', changed: reloadable }, 'reloaded the configuration');
-    if (fixed.length > 0) {
-      logger.warn({ code: 'RESTART_NEEDED', settings: fixed }, 'some changed settings need a restart');
-    }
+  static load<Config extends { readonly warnings?: readonly ConfigProblem[] }>(
+    reader: ConfigReader<Config>,
+    input: ConfigInput,
+  ): Result<RunningConfig<Config>, readonly ConfigProblem[]> {
+    const draft = reader.read(input);
+    return draft.ok ? ok(new RunningConfig(reader, input, draft.value)) : draft;
   }
 
-  return {
-    run,
-    apiEndpoint: () => last.cluster.apiEndpoint,
-    labels: () => last.cluster.labels,
-    meshCa: () => last.gossip.tls.ca,
-    policyKeys: () => last.policy.keys,
-    warnings: () => refused.slice(0, 1).map((problem) => `The changed configuration is not in use: ${problem}`),
-  };
+  get current(): Config {
+    return this.#current;
+  }
+
+  /** Why the last reload was refused. The list is empty if it was not. */
+  get problems(): readonly ConfigProblem[] {
+    return this.#problems;
+  }
+
+  /** Reads the configuration again. An invalid one changes nothing. */
+  reload(): Result<Reloaded<Config>, readonly ConfigProblem[]> {
+    const { reader, input } = this;
+    const read = reader.read(input);
+    this.#problems = read.ok ? [] : read.error;
+    if (!read.ok) return read;
+    const next = read.value;
+    const sinceStart = reader.changes(this.#started, next, input);
+    const reloadable = ALL_SETTING_LIST.filter((setting) => this.#canReload(setting, next, sinceStart)).map(
+      ({ key }) => key,
+    );
+    const [before, previous] = [this.#applied, this.#current];
+    this.#applied = before.with(reloadable, next);
+    this.#current = reader.assemble(this.#applied, input);
+    return ok({
+      previous,
+      changed: reader.changes(before, this.#applied, input).filter((key) => reloadable.includes(key)),
+      needRestart: sinceStart.filter((key) => !reloadable.includes(key)),
+      warnings: reader.assemble(next, input).warnings ?? [],
+    });
+  }
+
+  #canReload({ key, reloadable = [], issuedFor }: Setting, next: Draft, sinceStart: readonly string[]): boolean {
+    if (!reloadable.includes(this.reader.server)) return false;
+    if (issuedFor === undefined) return true;
+    const isSet = (draft: Draft): boolean => draft.find(key as AnySettingKey) !== undefined;
+    return isSet(this.#started) === isSet(next) && !issuedFor.some((subject) => sinceStart.includes(subject));
+  }
 }

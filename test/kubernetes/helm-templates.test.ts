@@ -6,7 +6,6 @@ import { isDeepStrictEqual, promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { ALL_SETTING_LIST } from '../../src/config/auth-settings.ts';
-import { RELOADABLE } from '../../src/config/changes.ts';
 import type { Shape } from '../../src/config/kind.ts';
 import { runMuster } from '../helpers/program.ts';
 import { upgradedReleases } from '../helpers/release.ts';
@@ -596,11 +595,11 @@ describe('an upgrade of the Helm chart replaces the pod only if a setting change
   // The values of a reachable cluster exclude these two, which have tests above.
   it.each(ALL_SETTING_LIST.filter(({ key }) => key !== 'outbound' && key !== 'relays'))(
     '$key',
-    async ({ key, kind }) => {
+    async ({ key, kind, reloadable = [] }) => {
       const last = key === 'auth.impersonationPrefix' ? 'oidc:' : kind.rule?.enum?.at(-1);
       const value = last === undefined ? CHANGED[kind.shape] : JSON.stringify(last);
       const after = podOf(await render(invited, ...flags, '--set-json', `${key}=${value}`));
-      expect(isDeepStrictEqual(after, before)).toBe(RELOADABLE.has(key) || key.startsWith('auth.tls.'));
+      expect(isDeepStrictEqual(after, before)).toBe(reloadable.includes('agent') || key.startsWith('auth.tls.'));
     },
   );
 });

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -115,6 +115,34 @@ describe('muster auth-server', () => {
     expect(auth.output).not.toContain('PRIVATE KEY');
     auth.kill('SIGTERM');
     await auth.exited;
+  });
+
+  it('keeps its identity if nodeId and mesh change in its file, and applies the reloadable settings', async () => {
+    const file = join(folder, 'muster.yaml');
+    const write = async (nodeId: string, mesh: string): Promise<void> => {
+      const urls = { authUrl: `https://${nodeId}.example.com`, apiEndpoint: `http://api.${nodeId}.example.com` };
+      await writeFile(`${file}.new`, JSON.stringify({ nodeId, mesh, cluster: urls }));
+      await rename(`${file}.new`, file);
+    };
+    await write('eu', 'acme');
+    const auth = await new AuthProcess([
+      ...flags,
+      '--config',
+      file,
+      '--auth-agent',
+      `http://${await closedAddress()}`,
+    ]).ready();
+    onTestFinished(() => auth.kill('SIGKILL'));
+    await write('us', 'other');
+    await eventually({ what: 'a warning', read: () => auth.output, until: (log) => log.includes('RESTART_NEEDED') });
+
+    const discovery = await auth.send('GET', '/sign-in');
+    expect(await discovery.json()).toMatchObject({ cluster: 'eu', mesh: 'acme', urls: ['https://us.example.com'] });
+    await auth.send('POST', '/login', TOKEN);
+    await auth.whenReady('POST', '/credential', TOKEN);
+    const login = await auth.send('POST', '/login', TOKEN);
+    expect(await login.json()).toMatchObject({ apiServer: { url: 'http://api.us.example.com' } });
+    expect(auth.output).toContain('"code":"RESTART_NEEDED","settings":["nodeId","mesh"]');
   });
 
   it('waits for the API server, and gives nobody a role before it knows the admission policy', async () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { configChanges } from '../../../src/config/changes.ts';
+import { AGENT_CONFIG } from '../../../src/config/load.ts';
 import { renderEffectiveConfig } from '../../../src/config/render.ts';
 import { settingsSchema } from '../../../src/config/schema.ts';
-import { configOf, linesOf } from './inputs.ts';
+import { afterReload, configOf, linesOf } from './inputs.ts';
 
 const URL = 'http://ana:p%40ss@proxy.test:3128';
 const withProxy = (gossipProxy: string) => configOf({ flags: { gossipProxy } });
@@ -55,7 +55,12 @@ describe('--gossip-proxy', () => {
   });
 
   it('needs a restart for a new password', () => {
-    const [before, after] = [withProxy('socks5://ana:one@proxy.test'), withProxy('socks5://ana:two@proxy.test')];
-    expect(configChanges(before, after)).toEqual({ reloadable: [], fixed: ['gossip.proxy'] });
+    const [before, after] = ['socks5://ana:one@proxy.test', 'socks5://ana:two@proxy.test'];
+    expect(
+      afterReload(AGENT_CONFIG, { flags: { gossipProxy: before } }, { flags: { gossipProxy: after } }),
+    ).toMatchObject({
+      changed: [],
+      needRestart: ['gossip.proxy'],
+    });
   });
 });

@@ -1,7 +1,9 @@
+import type { Result } from '../../../src/base/result.ts';
 import type { EffectiveConfig } from '../../../src/config/effective.ts';
 import { loadConfig } from '../../../src/config/load.ts';
 import { type ConfigProblem, formatProblem } from '../../../src/config/problem.ts';
-import type { ConfigInput } from '../../../src/config/read.ts';
+import type { ConfigInput, ConfigReader } from '../../../src/config/read.ts';
+import { RunningConfig } from '../../../src/process/reload.ts';
 
 /** The input of a test. By default the host is named `host-1` and has one IPv4 and one IPv6 address. */
 export interface Given extends Partial<ConfigInput> {
@@ -33,9 +35,7 @@ export function inputOf({ file, flags = {}, ...rest }: Given = {}): ConfigInput 
 
 /** The configuration of a valid input. */
 export function configOf(given: Given = {}): EffectiveConfig {
-  const result = loadConfig(inputOf(given));
-  if (!result.ok) throw new Error(result.error.map(formatProblem).join('\n'));
-  return result.value;
+  return valid(loadConfig(inputOf(given)));
 }
 
 export function problemsOf(given: Given): readonly ConfigProblem[] {
@@ -46,4 +46,32 @@ export function problemsOf(given: Given): readonly ConfigProblem[] {
 /** The lines that a user would read. */
 export function linesOf(given: Given): string[] {
   return problemsOf(given).map(formatProblem);
+}
+
+export function runningConfigOf<Config extends object>(
+  reader: ConfigReader<Config>,
+  input: ConfigInput,
+): RunningConfig<Config> {
+  return valid(RunningConfig.load(reader, input));
+}
+
+/** Starts a server's configuration with the first input, and reloads it with each of the others. All must be valid. */
+export function afterReload<Config extends object>(
+  reader: ConfigReader<Config>,
+  first: Given,
+  ...others: readonly [...Given[], Given]
+) {
+  const input = { ...inputOf(first) };
+  const running = runningConfigOf(reader, input);
+  const started = running.current;
+  const outcomes = others.map((given) => {
+    Object.assign(input, inputOf(given));
+    return valid(running.reload());
+  });
+  return { ...outcomes.at(-1), started, current: running.current };
+}
+
+function valid<Value>(result: Result<Value, readonly ConfigProblem[]>): Value {
+  if (!result.ok) throw new Error(result.error.map(formatProblem).join('\n'));
+  return result.value;
 }

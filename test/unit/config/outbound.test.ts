@@ -2,23 +2,21 @@ import { describe, expect, it } from 'vitest';
 import { MAX_ID_BYTES, nodeId } from '../../../src/base/brands.ts';
 import { MAX_LABELS } from '../../../src/base/metadata.ts';
 import { advertisedAddress } from '../../../src/config/advertise.ts';
-import { type AuthConfig, loadAuthConfig, needsRestart } from '../../../src/config/auth.ts';
-import { configChanges } from '../../../src/config/changes.ts';
+import { AUTH_SERVER_CONFIG, type AuthConfig, loadAuthConfig } from '../../../src/config/auth.ts';
 import { toGossipConfig } from '../../../src/config/effective.ts';
 import type { FlagValues } from '../../../src/config/layer.ts';
+import { AGENT_CONFIG } from '../../../src/config/load.ts';
 import { formatProblem } from '../../../src/config/problem.ts';
 import { renderEffectiveConfig } from '../../../src/config/render.ts';
 import { outboundAddress } from '../../../src/store/outbound-address.ts';
 import { DEFAULT_WIRE_LIMITS } from '../../../src/wire/limits.ts';
 import { encodeMetadata } from '../../../src/wire/metadata.ts';
-import { configOf, inputOf, linesOf } from './inputs.ts';
+import { afterReload, configOf, inputOf, linesOf } from './inputs.ts';
 
 const AGENT = { nodeId: 'store', gossipTlsCert: 'a.crt', gossipTlsKey: 'a.key', gossipTlsCa: 'ca.crt' };
 const AUTH = { ...AGENT, authTlsCert: 'b.crt', authTlsKey: 'b.key', authUsersFile: 'users.yaml' };
 const OUTBOUND = { outbound: true, join: ['eu.example.com:7946'] };
 const NO_CERTIFICATES = { gossipTlsCert: undefined, gossipTlsKey: undefined, gossipTlsCa: undefined };
-
-const agentOf = (flags: FlagValues) => configOf({ flags: { ...AGENT, ...flags } });
 
 function authOf(flags: FlagValues): AuthConfig {
   const loaded = loadAuthConfig(inputOf({ flags: { ...AUTH, ...flags } }));
@@ -143,7 +141,8 @@ describe('a reload', () => {
     ['relays', OUTBOUND, { ...OUTBOUND, relay: ['eu'] }],
     ['noRelay', {}, { noRelay: true }],
   ])('needs a restart if %s has changed', (key, before, after) => {
-    expect(configChanges(agentOf(before), agentOf(after)).fixed).toContain(key);
-    expect(needsRestart(authOf(before), authOf(after))).toBe(true);
+    const inputs = (base: FlagValues) => [{ flags: { ...base, ...before } }, { flags: { ...base, ...after } }] as const;
+    expect(afterReload(AGENT_CONFIG, ...inputs(AGENT)).needRestart).toContain(key);
+    expect(afterReload(AUTH_SERVER_CONFIG, ...inputs(AUTH)).needRestart).toContain(key);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { loadAuthConfig, needsRestart } from '../../../src/config/auth.ts';
-import { configChanges } from '../../../src/config/changes.ts';
+import { AUTH_SERVER_CONFIG, loadAuthConfig } from '../../../src/config/auth.ts';
+import { AGENT_CONFIG } from '../../../src/config/load.ts';
 import { newUserKey } from '../../../src/security/user-key.ts';
-import { configOf, inputOf, linesOf } from './inputs.ts';
+import { afterReload, configOf, inputOf, linesOf } from './inputs.ts';
 
 const { pem, publicKey } = newUserKey();
 const KEYS = `policy: { keys: [${publicKey}] }\n`;
@@ -15,11 +15,11 @@ function authConfigOf(file: string) {
 
 describe('policy.keys', () => {
   it('is enough for an auth server, which reloads it with the labels', () => {
-    const before = authConfigOf(KEYS);
-    const after = authConfigOf(`policy: { keys: [${newUserKey().publicKey}] }\ncluster: { labels: { env: prod } }`);
-    expect([before.policy.keys, { ...after.labels }]).toEqual([[publicKey], { env: 'prod' }]);
-    expect(needsRestart(before, after)).toBe(false);
-    expect(configChanges(configOf(), configOf({ file: KEYS }))).toEqual({ reloadable: ['policy.keys'], fixed: [] });
+    const file = `policy: { keys: [${newUserKey().publicKey}] }\ncluster: { labels: { env: prod } }`;
+    const { current, needRestart } = afterReload(AUTH_SERVER_CONFIG, { file: KEYS }, { file });
+    expect([authConfigOf(KEYS).policy.keys, { ...current.labels }]).toEqual([[publicKey], { env: 'prod' }]);
+    expect(needRestart).toEqual([]);
+    expect(afterReload(AGENT_CONFIG, {}, { file: KEYS })).toMatchObject({ changed: ['policy.keys'], needRestart: [] });
   });
 
   const middle = pem.split('\n')[1] ?? '';

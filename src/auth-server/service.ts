@@ -1,0 +1,39 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import type { AuthConfig } from '../config/auth.ts';
+import { findAccess } from '../kubernetes/find-access.ts';
+import { createServerMetrics } from '../observability/server-metrics.ts';
+import type { Service } from '../process/life-cycle.ts';
+import type { RunningConfig } from '../process/reload.ts';
+import { version } from '../process/version.ts';
+import { AuthServer } from './server.ts';
+
+/** How long the requests in progress may take after a signal. */
+const STOP_MS = 4_000;
+const RELOAD_WARNING =
+  'the changed configuration is refused, and the former one stays in use: see RELOAD_REFUSED in the log';
+const MISREAD_WARNING =
+  'it has started with a setting that does not mean what it seems to: see MUSTER_CONFIG_MISREAD in the log';
+
+/** Starts the auth server as the service of this process. */
+export async function openAuthServer(running: RunningConfig<AuthConfig>, logger: Logger): Promise<Service<AuthConfig>> {
+  const config = running.current;
+  const warnings = (): readonly string[] => [
+    ...(running.problems.length > 0 ? [RELOAD_WARNING] : []),
+    ...(config.warnings === undefined ? [] : [MISREAD_WARNING]),
+  ];
+  const { kubeconfig, nodeId } = config;
+  const access = await findAccess(kubeconfig === undefined ? {} : { kubeconfig }, process.env);
+  for (const problem of access.warnings ?? []) logger.warn({ code: 'KUBECONFIG_IGNORED', problem }, problem);
+  const metrics = createServerMetrics({ version });
+  const server = await AuthServer.start({ config, access, logger, warnings, metrics });
+  return {
+    start: async () => Promise.resolve({ nodeId, authAddress: server.address }),
+    reload: (reloaded) => {
+      if (reloaded !== undefined) server.reload(running.current);
+    },
+    stopping: 'stopping',
+    // Clients that never finish and agents that never respond must not keep the process alive.
+    stop: async () => Promise.race([server.stop(), delay(STOP_MS)]),
+  };
+}
