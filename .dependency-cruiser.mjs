@@ -39,7 +39,11 @@ const TABLE = {
   gateway: { values: [...EDGE, 'kubernetes', 'http', 'auth', 'policy'], files: DIRECTIVES },
   agent: { values: [...EDGE, 'store', 'gossip', 'wire', 'node', 'http', 'policy', 'fleet', 'process'] },
   'auth-server': { values: [...EDGE, 'kubernetes', 'http', 'auth', 'gateway', 'policy', 'process'], files: DIRECTIVES },
-  remote: { values: [...EDGE, 'fleet', 'policy'], types: ['store'], files: ['auth/paths.ts', 'gossip/config.ts'] },
+  remote: {
+    values: [...EDGE, 'fleet', 'policy'],
+    types: ['store'],
+    files: ['auth/paths.ts', 'auth/sessions/listing.ts', 'gossip/config.ts', 'store/directive.ts'],
+  },
   login: {
     values: [...EDGE, 'kubernetes', 'fleet', 'policy', 'remote'],
     files: [

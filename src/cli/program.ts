@@ -14,7 +14,7 @@ import { registerLogin, registerProxy } from './commands/login.ts';
 import { registerPolicy } from './commands/policy.ts';
 import { registerRevoke } from './commands/revoke.ts';
 import { registerSim } from './commands/sim.ts';
-import { warnOfUnknownVariables } from './unknown-variables.ts';
+import { MEMBER_IDS_COMMAND } from './completion/command-model.ts';
 
 /** The command `muster`. Each subcommand loads its modules when it runs. */
 export function buildProgram(): Command {
@@ -57,4 +57,19 @@ export function buildProgram(): Command {
   registerCompletion(program);
   registerManual(program);
   return program;
+}
+
+/** The first four report the variables themselves. The others are run by kubectl and by shells. */
+const EXEMPT = new Set(['agent', 'up', 'auth-server', 'doctor', 'credential', 'completion', MEMBER_IDS_COMMAND]);
+/** The usual variables are known without the table of settings, which takes time to load. */
+const MAY_BE_UNKNOWN = /^MUSTER_(?!(?:HTTP|TOKEN|CONFIG|CONTAINER)$)/;
+
+/** Warns on standard error of the variables that begin with `MUSTER_` and that nothing reads. */
+async function warnOfUnknownVariables(command: Command): Promise<void> {
+  if (EXEMPT.has(command.name()) || !Object.keys(process.env).some((name) => MAY_BE_UNKNOWN.test(name))) return;
+  const [{ unknownVariables }, { formatProblem }] = await Promise.all([
+    import('../config/layer.ts'),
+    import('../config/problem.ts'),
+  ]);
+  for (const warning of unknownVariables(process.env)) process.stderr.write(`warning: ${formatProblem(warning)}\n`);
 }

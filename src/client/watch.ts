@@ -1,5 +1,4 @@
 import { ClusterError } from './error.ts';
-import { jsonLines } from './json-lines.ts';
 import { pause } from './pause.ts';
 
 /** Wait before a watch is opened again. It doubles from the first value to the last while nothing arrives. */
@@ -74,5 +73,35 @@ async function* linesOf<T>(response: Response, { cluster }: WatchedList): AsyncG
     yield* jsonLines(response) as AsyncGenerator<Line<T>, void, undefined>;
   } catch (cause) {
     throw new ClusterError('The watch was cut off.', { status: 502, cluster, cause });
+  }
+}
+
+/** The API server accepts no object of this size. */
+const MAX_LINE_CHARACTERS = 16 << 20;
+
+/**
+ * Parses a stream of JSON, one value a line. A last line without an end is left out: the connection broke, and the line may be cut off.
+ *
+ * @throws what the stream or the parser throws
+ */
+export async function* jsonLines({ body }: Response): AsyncGenerator<unknown, void, undefined> {
+  if (body === null) return;
+  const reader = body.getReader();
+  const decoder = new TextDecoder();
+  let line = '';
+  try {
+    for (;;) {
+      const { done, value } = await reader.read();
+      if (done) return;
+      const [end = '', ...next] = decoder.decode(value, { stream: true }).split('\n');
+      line += end;
+      for (const begun of next) {
+        yield JSON.parse(line);
+        line = begun;
+      }
+      if (line.length > MAX_LINE_CHARACTERS) throw new RangeError('A line of the answer is too long.');
+    }
+  } finally {
+    await reader.cancel();
   }
 }

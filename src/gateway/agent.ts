@@ -4,7 +4,7 @@ import type { AuthConfig } from '../config/auth.ts';
 import { readSmallFile } from '../files/read.ts';
 import { HttpError } from '../http/middleware/errors.ts';
 import { JsonClient, type JsonRequest, type RequestError } from '../net/json-client.ts';
-import { firstTokenIn } from '../security/token-file.ts';
+import { firstTokenIn } from '../security/tokens.ts';
 
 const MEMBERLIST_PATH = `${API}/memberlist`;
 

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { Millis } from '../base/brands.ts';
-import { forLog } from '../base/for-log.ts';
+import { forLog } from '../base/text.ts';
 import type { ProxyError } from '../net/proxy.ts';
 import { ProxyRefusal } from '../net/proxy-handshake.ts';
 import { LineLimiter } from '../observability/line-limiter.ts';

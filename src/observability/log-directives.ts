@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
-import { forLog } from '../base/for-log.ts';
 import { shortKey } from '../base/metadata.ts';
+import { forLog } from '../base/text.ts';
 
 /** More at once are a sync or a restart, and get one line together. */
 const MAX_LINES = 20;

@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
 import { type NodeId, nodeId, type UnixMillis, unixMillis } from '../base/brands.ts';
-import { forLog } from '../base/for-log.ts';
 import { AUTH_IDENTITY, nodeIdentity, nodeOf } from '../base/node-identity.ts';
 import { err, ok, type Result } from '../base/result.ts';
+import { forLog } from '../base/text.ts';
 
 /** The usages of TLS in the extended key usage. A node is client and server. */
 const TLS_USAGES = { 'server auth': '1.3.6.1.5.5.7.3.1', 'client auth': '1.3.6.1.5.5.7.3.2' };

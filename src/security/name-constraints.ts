@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Logger } from 'pino';
-import { forLog } from '../base/for-log.ts';
+import { forLog } from '../base/text.ts';
 
 /**
  * How the extension 2.5.29.30 begins in DER (RFC 5280, section 4.2.1.10): its id, and then its value or that it is critical. Node.js does

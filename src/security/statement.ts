@@ -5,8 +5,7 @@ import { AUTH_IDENTITY } from '../base/node-identity.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { checkNodeCertificate, type Validity } from './certificate.ts';
 import { type PemCredentials, parseCertificates } from './credentials.ts';
-import { hasOwnCurve } from './own-curve.ts';
-import { signParts, verifyParts } from './signature.ts';
+import { hasOwnCurve, signParts, verifyParts } from './signature.ts';
 
 type Certificate = Pick<PemCredentials, 'cert' | 'key'>;
 

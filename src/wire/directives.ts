@@ -1,10 +1,19 @@
 import type { Reader, Writer } from 'protobufjs';
 import type { DirectiveMessage, ShortHash } from '../gossip/directive-messages.ts';
 import { type Directive, MAX_DIRECTIVE_BYTES, MAX_DIRECTIVES } from '../store/directive.ts';
-import { type FieldReader, readNested, readNumber, readShortHash, readSpan, Span } from './fields.ts';
+import {
+  type FieldReader,
+  fixed64,
+  length,
+  readNested,
+  readNumber,
+  readShortHash,
+  readSpan,
+  Span,
+  varint,
+} from './fields.ts';
 import { DIRECTIVE_LIMITS } from './limits.ts';
 import { WireFault } from './refusal.ts';
-import { fixed64, length, varint } from './tags.ts';
 import { utf8At } from './text.ts';
 
 /** The same rules as in `DIRECTIVE_JSON`: what a node takes from a peer, it must be able to store and serve. */

@@ -3,6 +3,7 @@ import { Fingerprint } from '../store/fingerprint.ts';
 import { type Claim, MAX_DIED_AFTER } from '../store/record.ts';
 import {
   type FieldReader,
+  peerStateOf,
   readBool,
   readFingerprint,
   readNested,
@@ -11,7 +12,6 @@ import {
   readUint32,
   Span,
 } from './fields.ts';
-import { peerStateOf } from './peer-state.ts';
 import type { RecordProblem } from './refusal.ts';
 import { addressAt } from './text.ts';
 

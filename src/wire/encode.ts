@@ -6,9 +6,8 @@ import type { Delta } from '../store/delta.ts';
 import type { Fingerprint } from '../store/fingerprint.ts';
 import type { Claim, Digest } from '../store/record.ts';
 import { writeDirectives, writeShortHash } from './directives.ts';
-import { peerStateNumber } from './peer-state.ts';
+import { fixed32, fixed64, length, peerStateNumber, varint } from './fields.ts';
 import type { StepMessage, StepRefusal } from './step.ts';
-import { fixed32, fixed64, length, varint } from './tags.ts';
 
 /** The value of `protocol_version`: the sender knows the extension fields. */
 const PROTOCOL_VERSION = 1;

@@ -1,6 +1,7 @@
 import type { Reader } from 'protobufjs';
 import { type UnixMillis, unixMillis } from '../base/brands.ts';
 import { Fingerprint } from '../store/fingerprint.ts';
+import { PEER_STATES, type PeerState } from '../store/record.ts';
 
 /** The wire types (Protocol Buffers, "Encoding"). */
 const VARINT = 0;
@@ -144,4 +145,24 @@ export function readTime(reader: Reader, layout: number): UnixMillis {
 
 function expectLayout(layout: number, expected: number, reader: Reader): void {
   if (layout !== expected) throw new Error(`a known field in another encoding at offset ${reader.pos}`);
+}
+
+/** Field tags: the field number and the wire type. */
+export const varint = (field: number): number => field << 3;
+export const length = (field: number): number => (field << 3) | 2;
+export const fixed64 = (field: number): number => (field << 3) | 1;
+export const fixed32 = (field: number): number => (field << 3) | 5;
+
+/** The numbers of the enum `PeerState`. A state without a number does not compile. */
+const NUMBERS: Readonly<Record<PeerState, number>> = { HEALTHY: 1, SUSPECTED_DEAD: 2, DEAD: 3 };
+
+const STATES: ReadonlyMap<number, PeerState> = new Map(PEER_STATES.map((state) => [NUMBERS[state], state]));
+
+export function peerStateNumber(state: PeerState): number {
+  return NUMBERS[state];
+}
+
+/** @returns undefined for UNSPECIFIED and for unknown numbers */
+export function peerStateOf(value: number): PeerState | undefined {
+  return STATES.get(value);
 }

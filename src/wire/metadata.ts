@@ -1,6 +1,5 @@
 import { Decoder, Encoder } from '@msgpack/msgpack';
 import { MAX_ID_BYTES, type NodeId, nodeId, PLAIN_NAME } from '../base/brands.ts';
-import { forLog } from '../base/for-log.ts';
 import {
   API_SERVER_STATUSES,
   type ApiServerHealth,
@@ -24,6 +23,7 @@ import {
   type PolicyState,
 } from '../base/metadata.ts';
 import { err, ok, type Result } from '../base/result.ts';
+import { forLog } from '../base/text.ts';
 
 /** The port if the metadata of a member have none: the default of `--api-port`. */
 const DEFAULT_API_PORT = 443;

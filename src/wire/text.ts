@@ -1,5 +1,5 @@
 import { MAX_ID_BYTES, type NodeId, nodeId } from '../base/brands.ts';
-import { forLog } from '../base/for-log.ts';
+import { forLog } from '../base/text.ts';
 import { isAddress, MAX_ADDRESS_BYTES } from './address.ts';
 import type { Span } from './fields.ts';
 

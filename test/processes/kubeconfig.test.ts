@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { entriesOf } from '../../src/cli/kubeconfig/entries.ts';
-import { findMissing } from '../../src/cli/kubeconfig/prune.ts';
+import { findMissing } from '../../src/cli/kubeconfig/write.ts';
 import { freshDocument } from '../../src/kubernetes/kubeconfig/merge.ts';
 import { fetchMesh } from '../../src/remote/agent/mesh.ts';
 import { agentsOf } from '../helpers/agents.ts';

@@ -3,7 +3,7 @@ import { join, parse } from 'node:path';
 import type { Command } from 'commander';
 import protobuf from 'protobufjs';
 import ts from 'typescript';
-import type * as Manual from '../../src/cli/manual/sections.ts';
+import type * as Manual from '../../src/cli/manual/page.ts';
 import type * as Program from '../../src/cli/program.ts';
 import type * as AuthSettings from '../../src/config/auth-settings.ts';
 import type * as Settings from '../../src/config/settings.ts';
@@ -52,7 +52,7 @@ async function settingLines(root: string): Promise<readonly string[]> {
   const [{ SETTING_LIST = [], CONFIG_FILE }, { AUTH_SETTING_LIST = [] }, { MANUAL_SECTIONS = [] }] = await Promise.all([
     load<typeof Settings>(root, 'src/config/settings.ts'),
     load<typeof AuthSettings>(root, 'src/config/auth-settings.ts'),
-    load<typeof Manual>(root, 'src/cli/manual/sections.ts'),
+    load<typeof Manual>(root, 'src/cli/manual/page.ts'),
   ]);
   const others = MANUAL_SECTIONS.find(({ title }) => title === 'ENVIRONMENT')?.terms ?? [];
   return [

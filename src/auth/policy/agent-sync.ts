@@ -3,11 +3,10 @@ import type { Logger } from 'pino';
 import type * as z from 'zod';
 import { type Answered, NOT_FOUND, parsed } from '../../kubernetes/client.ts';
 import type { JsonRequest } from '../../net/json-client.ts';
-import { DIRECTIVE_RESULTS, portionsOf } from '../../policy/api.ts';
+import { DIRECTIVE_RESULTS, DIRECTIVES_PATH, portionsOf } from '../../policy/api.ts';
 import { FEED_PAGE, FEED_PATH } from '../../policy/feed.ts';
 import { directiveJson } from '../../policy/json.ts';
 import { type Directive, slotOf, supersedes } from '../../store/directive.ts';
-import { handToAgent } from './handover.ts';
 import type { HeldDirectives } from './held.ts';
 
 /** Between two requests for changes, so that a burst of them leaves the agent's rate limit to the users. */
@@ -159,4 +158,15 @@ export class AgentSync {
     if (message === undefined && isLogged) logger.info({ code: 'DIRECTIVES_SYNCED' }, 'the agent has directives again');
     if (message !== undefined && isLasting && !isLogged) logger.warn({ code: 'DIRECTIVES_NOT_SYNCED' }, message);
   }
+}
+
+/** How an agent of ae4f214 responds, which lacks the route. It takes the directives of a retired key from anybody. */
+const NO_SUCH_ROUTE: ReadonlySet<number | undefined> = new Set([403, 404, 405]);
+
+/** Gives an agent directives that its auth server holds. They are no new submissions, so their key may be retired. */
+async function handToAgent(send: (request: JsonRequest) => Answered<unknown>, body: object): Answered<unknown> {
+  const sent = await send({ method: 'PUT', path: FEED_PATH, body });
+  return sent.ok || !NO_SUCH_ROUTE.has(sent.error.status)
+    ? sent
+    : send({ method: 'POST', path: DIRECTIVES_PATH, body });
 }

@@ -8,7 +8,6 @@ import type { Layer } from '../../config/layer.ts';
 import { contentOf, parseYaml } from '../../config/yaml.ts';
 import { checkNodeCertificate } from '../../security/certificate.ts';
 import { parseCertificates, privateKeyOf } from '../../security/credentials.ts';
-import { describeCertificate } from './describe-certificate.ts';
 
 const SECRET = z.object({
   kind: z.literal('Secret'),
@@ -101,4 +100,39 @@ function certificatesOfSecret(text: string): readonly string[] | undefined {
   const content = parsed.ok ? contentOf(parsed.value) : parsed;
   const data = content.ok ? SECRET.safeParse(content.value).data?.data : undefined;
   return data && [data['gossip.crt'], data['ca.crt']].map((encoded) => Buffer.from(encoded, 'base64').toString());
+}
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+
+/** Describes a certificate in a few lines. They may contain unsafe characters. */
+function describeCertificate(certificate: X509Certificate, now: Date): readonly string[] {
+  const { subjectAltName, subject, issuer, validFrom, validTo } = certificate;
+  return [
+    certificate.ca ? `CA        ${oneLine(subject)}` : `Identity  ${subjectAltName ?? 'none'}`,
+    `Issuer    ${oneLine(issuer)}`,
+    `Valid     ${dateOf(validFrom)} to ${dateOf(validTo)}, ${expiryOf(validTo, now)}`,
+    `Key       ${keyOf(certificate)}`,
+  ];
+}
+
+function oneLine(name: string): string {
+  return name.split('\n').join(', ');
+}
+
+function dateOf(time: string): string {
+  return new Date(time).toISOString().slice(0, 10);
+}
+
+/** `expires in 12 days`, and hours within the last two days. */
+function expiryOf(validTo: string, now: Date): string {
+  const left = Date.parse(validTo) - now.getTime();
+  const [length, unit] = Math.abs(left) < 2 * DAY_MS ? ([HOUR_MS, 'hours'] as const) : ([DAY_MS, 'days'] as const);
+  const when = new Intl.RelativeTimeFormat('en').format(Math.trunc(left / length), unit);
+  return `${left < 0 ? 'expired' : 'expires'} ${when}`;
+}
+
+function keyOf({ publicKey }: X509Certificate): string {
+  const { kty, crv } = publicKey.export({ format: 'jwk' });
+  return [kty, crv ?? publicKey.asymmetricKeyDetails?.modulusLength].join(' ');
 }

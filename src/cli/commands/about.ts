@@ -43,7 +43,7 @@ Examples:
     )
     .action(async () => {
       const { manualPage } = await import('../manual/page.ts');
-      const { MANUAL_SECTIONS } = await import('../manual/sections.ts');
+      const { MANUAL_SECTIONS } = await import('../manual/page.ts');
       standardOutput().write(manualPage(modelOf(program), version, MANUAL_SECTIONS));
     });
 }

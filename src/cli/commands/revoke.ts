@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
-import { collect, lazily } from './options.ts';
-import { PUBLISHING_HELP, withPublishing } from './policy-options.ts';
+import { collect, lazily, PUBLISHING_HELP, withPublishing } from './options.ts';
 
 /** Registers `muster revoke`. */
 export function registerRevoke(program: Command): void {

@@ -11,8 +11,7 @@ import type { JudgedListedMember } from '../../remote/agent/judged-list.ts';
 import { type Style, stateStyle, styled } from '../../terminal/table.ts';
 import { counted, visible } from '../../terminal/text.ts';
 import { dateTime, pastTime } from '../../terminal/time.ts';
-import { newest } from '../events/tail.ts';
-import { eventLine } from '../events/text.ts';
+import { eventLine, newest } from '../events/text.ts';
 import type { Person } from '../members/roles.ts';
 import { HEALTH_STYLES } from '../members/table.ts';
 

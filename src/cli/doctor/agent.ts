@@ -2,7 +2,7 @@ import { formatHostPort, type HostPort, isUnspecified } from '../../net/address.
 import { fetchInfo, fetchMemberlist, type ListedMember, type NodeInfo } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
-import { troubles } from '../info/text.ts';
+import { troubles } from '../info/info.ts';
 import { type Finding, problem, warning } from './finding.ts';
 
 /**

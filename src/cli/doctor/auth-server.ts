@@ -10,7 +10,6 @@ import { readSmallFile } from '../../files/read.ts';
 import { JsonClient } from '../../net/json-client.ts';
 import { localUrl } from './agent.ts';
 import { type Finding, problem, warning } from './finding.ts';
-import { checkUsersFile } from './users-file.ts';
 
 const READINESS = z.object({ warnings: z.array(z.string()).optional() });
 
@@ -86,4 +85,13 @@ async function askAuthServer({ bind, tls, outbound }: AuthConfig): Promise<reado
   }
   const { status, message } = answer.error;
   return [problem(what, status === undefined ? `${message}. Is it running?` : `${message}; see its log`)];
+}
+
+/** Names the line and cause of an invalid users file, which `/readyz` keeps from unauthenticated clients. */
+async function checkUsersFile({ usersFile: path, grantableRoles }: AuthConfig): Promise<readonly Finding[]> {
+  if (path === undefined) return [];
+  const { name, maxBytes, parse } = usersFileFor(grantableRoles);
+  // Perhaps only the account of the auth server may read it.
+  const users = await readSmallFile(path, name, path, maxBytes).then(parse, () => undefined);
+  return users?.ok === false ? [problem(name, `${path} is invalid: ${users.error}`)] : [];
 }

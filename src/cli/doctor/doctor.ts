@@ -14,7 +14,7 @@ import { visible } from '../../terminal/text.ts';
 import { checkAgent, localUrl } from './agent.ts';
 import { checkAuthAddresses } from './auth-addresses.ts';
 import { checkAuthServer, checkOutboundSignIn } from './auth-server.ts';
-import { openCertificate } from './certificate.ts';
+import { openCertificate, revocationAmong } from './certificate.ts';
 import { checkClock } from './clock.ts';
 import type { Finding } from './finding.ts';
 import { checkOutbound } from './outbound.ts';
@@ -22,7 +22,6 @@ import { checkPeers } from './peers.ts';
 import { checkPolicy } from './policy.ts';
 import { checkProxies } from './proxies.ts';
 import { checkRelays } from './relays.ts';
-import { revocationAmong } from './revocation.ts';
 
 export interface DoctorFlags {
   readonly config?: string;

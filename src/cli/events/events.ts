@@ -11,8 +11,7 @@ import { type StandardOutput, standardOutput } from '../../terminal/standard-out
 import { asLines } from '../../terminal/text.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
 import type { OutputFlags } from '../node-command.ts';
-import { EventTail, newest } from './tail.ts';
-import { eventLine } from './text.ts';
+import { EventTail, eventLine, newest } from './text.ts';
 
 /** The unparsed flags of `muster events`. */
 export interface EventsFlags extends OutputFlags {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { ok } from '../../base/result.ts';
-import { printable } from '../../base/text.ts';
+import { parsePolicy } from '../../auth/policy/file.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { printable, quote } from '../../base/text.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { createAuthority } from '../../security/authority.ts';
 import { newUserKey } from '../../security/user-key.ts';
@@ -8,7 +9,6 @@ import { failed, misused } from '../../terminal/complain.ts';
 import { allValid } from '../../terminal/flags.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
 import { shellWord } from './advice.ts';
-import { firstUserFiles } from './first-user.ts';
 import { parseMeshName } from './flags.ts';
 import { CA_CERTIFICATE, CA_KEY, createFolder, FIRST_POLICY, POLICY_KEY, USER_KEY } from './folder.ts';
 
@@ -51,4 +51,20 @@ function signInAdvice(dir: string, user: string | undefined): string {
   return `Then send the policy that lets ${printable(user)} view all clusters, and sign in:
   muster policy apply ${path(FIRST_POLICY)}
   muster login https://muster.eu.example.com:8443 --ca ${path(CA_CERTIFICATE)} --key ${path(USER_KEY)}`;
+}
+
+/** The files of `muster init --user` by name: a key of this user, and a policy that lets them view all clusters. */
+export function firstUserFiles(name: string): Result<Readonly<Record<string, string>>, string> {
+  const key = newUserKey();
+  const policy = `# Who may sign in where (docs/reference/policy.md). This file has no secrets, so it may go into git.
+# After each change, run: muster policy apply FILE
+users:
+  - name: ${JSON.stringify(name)}
+    publicKey: ${key.publicKey}
+    grants:
+      - { role: muster-view, period: 8h }
+`;
+  const parsed = parsePolicy(policy);
+  if (parsed.ok && parsed.value.users[0]?.name === name) return ok({ [FIRST_POLICY]: policy, [USER_KEY]: key.pem });
+  return err(`--user: must be the name of a user, such as alice or alice@example.com, got ${quote(name)}`);
 }

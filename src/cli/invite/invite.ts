@@ -17,11 +17,10 @@ import { type InviteArguments, type InviteFlags, parseInviteFlags } from './flag
 import { CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, type FolderKeys, findFolder, readPolicyKeys } from './folder.ts';
 import { completed, listedReach, portNotices } from './invitation.ts';
 import { warnOfSlips } from './list-warnings.ts';
-import { type Membership, renderMemberConfig, renderValues } from './member-config.ts';
+import { type Membership, renderMemberConfig, renderSecret, renderValues } from './member-config.ts';
 import { nobodyToDialProblem, outboundNotices } from './outbound-advice.ts';
 import { withOwnSettings } from './own-settings.ts';
 import { changeOfKeys, offeredKeys } from './policy-keys.ts';
-import { renderSecret } from './secret.ts';
 import { targetProblem } from './targets.ts';
 
 const COMMAND = 'muster invite';

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { millis, type NodeId, nodeId } from '../../base/brands.ts';
@@ -9,10 +10,9 @@ import { withinLimits } from '../../net/limits.ts';
 import { LineLimiter } from '../../observability/line-limiter.ts';
 import { declarerIn, type ServerMetrics } from '../../observability/server-metrics.ts';
 import type { FetchMemberlist } from '../agent.ts';
-import { isOnOneMachine, type Member, verifiedMembers } from '../tunnel/members.ts';
+import { isOnOneMachine, type Member, relaysTunnels, verifiedMembers } from '../tunnel/members.ts';
 import type { OwnCluster } from '../tunnel/remote.ts';
 import { ControlLink } from './control-link.ts';
-import { rankedRelays } from './relay-choice.ts';
 import { askRelay, RelayRefusal, type RelayRequest } from './request.ts';
 
 /** Until the relay has accepted a link or a dial-back. */
@@ -240,4 +240,21 @@ export class RelayLinks {
       askRelay(relay, request, { config, allowsLocal, certificate: certificate(), signal }),
     );
   }
+}
+
+/**
+ * The relays that an outbound auth server may link to, best first: the gossip relays of its agent, which are known to be reachable, then
+ * the others by rendezvous hashing, which spreads the members evenly.
+ *
+ * @param allowed empty for all
+ */
+export function rankedRelays(own: string, allowed: readonly string[], members: readonly Member[]): Member[] {
+  const ofGossip = members.find(({ id }) => id === own)?.state.relays ?? [];
+  const rankOf = ({ id }: Member): string =>
+    `${ofGossip.includes(id) ? 0 : 1}${createHash('sha256').update(`${own}\n${id}`).digest('hex')}`;
+  return members
+    .filter((member) => relaysTunnels(member) && (allowed.length === 0 || allowed.includes(member.id)))
+    .map((member) => ({ member, rank: rankOf(member) }))
+    .toSorted((a, b) => (a.rank < b.rank ? -1 : 1))
+    .map(({ member }) => member);
 }

@@ -21,9 +21,8 @@ import { declarerIn, type ServerMetrics } from '../../observability/server-metri
 import type { PathOptions } from '../dial-back/paths.ts';
 import { RELAY_TARGET } from '../dial-back/request.ts';
 import { LINGER_MS } from '../forwarding.ts';
-import { connectToCluster } from './connect.ts';
+import { connectToCluster, ESTABLISHED, establish, splice } from './connect.ts';
 import { authoritiesOf, dialCluster, type OwnCluster } from './remote.ts';
-import { ESTABLISHED, establish, splice } from './splice.ts';
 import { readTicket, type Ticket } from './ticket.ts';
 
 const MAX_TUNNELS = 2_000;

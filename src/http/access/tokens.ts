@@ -1,7 +1,6 @@
 import { ok, type Result } from '../../base/result.ts';
 import type { FileKind } from '../../files/reloaded-file.ts';
-import { writtenTokens } from '../../security/token-file.ts';
-import { digestOf, findByDigest } from '../../security/tokens.ts';
+import { digestOf, findByDigest, writtenTokens } from '../../security/tokens.ts';
 import type { Rights } from './principal.ts';
 
 export interface KnownToken {

@@ -4,8 +4,7 @@ import { TLSSocket, Server as TlsServer } from 'node:tls';
 import type { Logger } from 'pino';
 import { millis } from '../../base/brands.ts';
 import { remoteOf } from '../../net/connections.ts';
-import { judgeFirstBytes, type Verdict } from '../../net/first-bytes.ts';
-import { isProxyHeader, PROXY_HEADER_SENT } from '../../net/proxy-protocol.ts';
+import { isProxyHeader, judgeFirstBytes, PROXY_HEADER_SENT, type Verdict } from '../../net/first-bytes.ts';
 import { LineLimiter } from '../../observability/line-limiter.ts';
 
 /** Logs, once a minute, that connections begin with a PROXY protocol header. Must come before other listeners for `connection` are added. */

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { Millis, NodeId } from '../../base/brands.ts';
 import type { Input } from '../../gossip/input.ts';
 import { parseHostPort } from '../../net/address.ts';
+import { connectionShare } from '../../net/descriptors.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import type { ClientPoolOptions } from '../grpc/client-pool.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
@@ -153,4 +154,14 @@ export class RelayLinks {
 
 function renewalDelay(): number {
   return 1 + randomInt(RENEWAL_SPREAD_SECONDS);
+}
+
+/** As many as a mesh has members. */
+const MAX_LINKS = 10_000;
+/** Each member needs a link and an ordinary connection. The remaining fifth of the descriptors is for other peers. */
+const SHARE_OF_LINKS = 0.4;
+
+/** How many outbound members a relay accepts, given the descriptors of its gossip port. */
+export function linkCapacity(descriptors = connectionShare(Number.POSITIVE_INFINITY)): number {
+  return Math.min(MAX_LINKS, Math.floor(SHARE_OF_LINKS * descriptors));
 }

@@ -1,3 +1,4 @@
+import type { Logger } from 'pino';
 import type { NodeId } from '../../base/brands.ts';
 import { shortMessage } from '../../base/text.ts';
 import type { MemberView, NodeStatus } from '../../gossip/view.ts';
@@ -28,7 +29,7 @@ export function outboundWarnings(state: OutboundState): readonly string[] {
 }
 
 /** Names the live members that do not know outbound members. All others publish `relaysGossip`, also if they do not relay. */
-export function tooOldWarning(members: readonly MemberView[]): readonly string[] {
+function tooOldWarning(members: readonly MemberView[]): readonly string[] {
   const old = members.filter(
     (member) => member.outbound !== true && member.state !== 'DEAD' && relayKeysOf(member).relaysGossip === undefined,
   );
@@ -58,4 +59,33 @@ function relayWarning(id: NodeId, others: readonly MemberView[]): readonly strin
   if (member === undefined) return [`--relay names "${id}", which is not in the memberlist: check the id.`];
   if (relayKeysOf(member).relaysGossip === true) return [];
   return [`--relay names "${id}", which does not relay: it is outbound, replicated, too old, or runs with --no-relay.`];
+}
+
+/** The memberlist is read this long after a change, so that a join with hundreds of changes gives one line. */
+const DELAY_MS = 2_000;
+
+/** Logs at an outbound agent which members are too old for it, whenever they are others than before. */
+export class OldMembers {
+  readonly #logger: Logger;
+  readonly #members: () => readonly MemberView[];
+  #timer: NodeJS.Timeout | undefined;
+  #logged: string | undefined;
+
+  constructor(logger: Logger, members: () => readonly MemberView[]) {
+    this.#logger = logger;
+    this.#members = members;
+  }
+
+  membersChanged(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      const [warning] = tooOldWarning(this.#members());
+      if (warning !== undefined && warning !== this.#logged) this.#logger.warn({ code: 'MEMBERS_TOO_OLD' }, warning);
+      this.#logged = warning;
+    }, DELAY_MS).unref();
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
 }

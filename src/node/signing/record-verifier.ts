@@ -1,8 +1,8 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
 import { type NodeId, unixMillis } from '../../base/brands.ts';
-import { forLog } from '../../base/for-log.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import { forLog } from '../../base/text.ts';
 import type { Input } from '../../gossip/input.ts';
 import type { Envelope } from '../../gossip/messages.ts';
 import type { Sender } from '../../net/turns.ts';
@@ -12,8 +12,8 @@ import {
   type Validity,
   validityOf,
 } from '../../security/certificate.ts';
-import { hasOwnCurve } from '../../security/own-curve.ts';
 import { verifyRecord, verifyRecordNow } from '../../security/record-signature.ts';
+import { hasOwnCurve } from '../../security/signature.ts';
 import type { Delta } from '../../store/delta.ts';
 import type { MemberRecord, Proof } from '../../store/record.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';

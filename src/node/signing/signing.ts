@@ -1,8 +1,11 @@
+import type { NodeId } from '../../base/brands.ts';
+import { signRecord } from '../../security/record-signature.ts';
+import type { Delta } from '../../store/delta.ts';
+import type { MemberRecord } from '../../store/record.ts';
 import type { CoreDriver } from '../core-driver.ts';
 import type { RefusalReport } from '../refusal-report.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import { ProbeProofs } from './probe-proofs.ts';
-import { RecordSigner } from './record-signer.ts';
 import { RecordVerifier } from './record-verifier.ts';
 
 /** What a node with certificates signs and verifies (docs/protocol/signatures.md). */
@@ -28,4 +31,35 @@ export function createSigning(tls: MeshTls, mesh: string, driver: CoreDriver, re
       report.message('unproven_probe', source, `no proof that it reaches ${target}: it may be compromised`),
   });
   return { signer: new RecordSigner(tls, mesh, tls.id), verifier, proofs };
+}
+
+/** Signs the record of this node before it is sent, once per version. The record of another replica keeps the proof that it came with. */
+export class RecordSigner {
+  readonly #tls: MeshTls;
+  readonly #mesh: string;
+  readonly #self: NodeId;
+  #unsigned: MemberRecord | undefined;
+  #signed: MemberRecord | undefined;
+
+  constructor(tls: MeshTls, mesh: string, self: NodeId) {
+    this.#tls = tls;
+    this.#mesh = mesh;
+    this.#self = self;
+  }
+
+  /** Returns the same records, with a proof for that of this node. */
+  readonly sign = (delta: Delta): Delta =>
+    delta.some(({ id }) => id === this.#self)
+      ? delta.map((record) => (record.id === this.#self && record.proof === undefined ? this.#proven(record) : record))
+      : delta;
+
+  #proven(record: MemberRecord): MemberRecord {
+    if (this.#signed === undefined || record !== this.#unsigned) {
+      const { certificate, privateKey } = this.#tls.current.credentials;
+      const signature = signRecord(this.#mesh, record, privateKey);
+      this.#unsigned = record;
+      this.#signed = record.provenBy({ certificate: certificate.raw, signature });
+    }
+    return this.#signed;
+  }
 }

@@ -4,10 +4,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { LRUCache } from 'lru-cache';
 import type { Logger } from 'pino';
 import type { NodeId, UnixMillis } from '../../base/brands.ts';
-import { forLog } from '../../base/for-log.ts';
 import { invariant } from '../../base/invariant.ts';
 import { err, type Result } from '../../base/result.ts';
 import { isPem } from '../../base/secrets.ts';
+import { forLog } from '../../base/text.ts';
 import type { EffectiveConfig, GossipTls } from '../../config/effective.ts';
 import { readPem } from '../../files/read.ts';
 import { Reloaded, type ReloadKind, type Source } from '../../files/reloaded-file.ts';
@@ -24,7 +24,7 @@ import {
 import { type Credentials, type PemCredentials, parseCredentials } from '../../security/credentials.ts';
 import { warnOfNameConstraints } from '../../security/name-constraints.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { RevocationNotices } from './revocation-notices.ts';
+import { RevocationNotices } from './refusals.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** To replace a CA, every cluster needs new certificates, three times. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { jsonLines } from '../../../src/client/json-lines.ts';
+import { jsonLines } from '../../../src/client/watch.ts';
 
 it('reads lines and characters that are cut anywhere, and leaves out an unfinished last line', async () => {
   const bytes = Buffer.from('{"name":"Zürich"}\n{"name":"北京"}\n{"name":"cut');

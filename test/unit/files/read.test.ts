@@ -11,7 +11,7 @@ import { TokenSet } from '../../../src/http/access/tokens.ts';
 import { decodeText } from '../../../src/net/decode-text.ts';
 import { readSnapshot } from '../../../src/node/snapshot/snapshot.ts';
 import { configInput } from '../../../src/process/config-input.ts';
-import { firstTokenIn } from '../../../src/security/token-file.ts';
+import { firstTokenIn } from '../../../src/security/tokens.ts';
 import { fileWith, SAVED_AS } from '../../helpers/saved-as.ts';
 import { configOf, linesOf } from '../config/inputs.ts';
 

@@ -4,12 +4,11 @@ import { millis, nodeId } from '../../../src/base/brands.ts';
 import type { NodeMetadata } from '../../../src/base/metadata.ts';
 import type { MemberView } from '../../../src/gossip/view.ts';
 import { portLimits } from '../../../src/node/grpc/port-limits.ts';
-import { linkCapacity } from '../../../src/node/links/capacity.ts';
 import { relayFiguresOf } from '../../../src/node/links/figures.ts';
 import { createLinkLog } from '../../../src/node/links/link-log.ts';
-import { OldMembers } from '../../../src/node/links/old-members.ts';
 import { punctually, silenceLimit } from '../../../src/node/links/protocol.ts';
-import { type OutboundState, outboundWarnings } from '../../../src/node/links/warnings.ts';
+import { linkCapacity } from '../../../src/node/links/relay-links.ts';
+import { OldMembers, type OutboundState, outboundWarnings } from '../../../src/node/links/warnings.ts';
 import { encodeMetadata } from '../../../src/wire/metadata.ts';
 
 afterEach(() => void vi.useRealTimers());

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { hashMetadata } from '../../../src/store/metadata-hash.ts';
+import { hashMetadata } from '../../../src/store/record.ts';
 
 test('metadata hash: the first 8 bytes of the SHA-256, for metadata of any length', () => {
   const lengths = fc.oneof(fc.integer({ min: 0, max: 200 }), fc.constantFrom(8_191, 8_192));

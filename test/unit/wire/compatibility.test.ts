@@ -21,8 +21,8 @@ import {
   encodeStep,
   encodeStepRefusal,
 } from '../../../src/wire/encode.ts';
+import { peerStateNumber } from '../../../src/wire/fields.ts';
 import { encodeMetadata } from '../../../src/wire/metadata.ts';
-import { peerStateNumber } from '../../../src/wire/peer-state.ts';
 import { enumOf, read, typeOf, write } from './reference.ts';
 
 const METADATA = encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {} });

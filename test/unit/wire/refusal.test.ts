@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs';
 import { describe, expect, test } from 'vitest';
-import { forLog } from '../../../src/base/for-log.ts';
+import { forLog } from '../../../src/base/text.ts';
 import { decodeDiffRequest, decodeDiffResponse, decodeHeartbeatRequest } from '../../../src/wire/decode.ts';
 import { DEFAULT_WIRE_LIMITS } from '../../../src/wire/limits.ts';
 import { WIRE_STATUS } from '../../../src/wire/refusal.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EventTail, newest } from '../../../../src/cli/events/tail.ts';
+import { EventTail, newest } from '../../../../src/cli/events/text.ts';
 import { changed } from '../fixture.ts';
 
 /** Events with these numbers, from one process of a node. */

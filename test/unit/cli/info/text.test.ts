@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { infoLines } from '../../../../src/cli/info/text.ts';
+import { infoLines } from '../../../../src/cli/info/info.ts';
 import { dateTime } from '../../../../src/terminal/time.ts';
 import { FORBIDDEN, HOSTILE, info, NOON } from '../fixture.ts';
 

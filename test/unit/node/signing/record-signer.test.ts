@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../../src/base/brands.ts';
-import { RecordSigner } from '../../../../src/node/signing/record-signer.ts';
+import { RecordSigner } from '../../../../src/node/signing/signing.ts';
 import { makeCa, makeNodeCertificate, parsed } from '../../../helpers/certificates.ts';
 import { openMeshTls } from '../../../helpers/mesh-tls.ts';
 import { recordOf } from '../../../helpers/records.ts';
