@@ -30,7 +30,9 @@ async function problemOf(url: string, options: { tls?: { ca: string } } = {}, ti
   onTestFinished(() => ended.abort());
   const client = new JsonClient({ server: new URL(url), ...options }, ended.signal, timeoutMs);
   const answer = await client.send({ method: 'GET', path: '/' });
-  return answer.ok ? undefined : answer.error;
+  if (answer.ok) return undefined;
+  const { respondent, status, message } = answer.error;
+  return { respondent, status, message };
 }
 
 describe.each(['https', 'http'])('a proxy that fails for an %s URL', (scheme) => {
@@ -84,7 +86,11 @@ it('ends an endless response of a proxy', async () => {
 it("passes on the server's own error through a proxy for plain HTTP", async () => {
   const refusal = 'HTTP/1.1 403 Forbidden\r\nContent-Type: application/json\r\n\r\n{"message":"not you"}';
   useProxyVariables({ HTTP_PROXY: await answering(refusal) });
-  expect(await problemOf('http://eu.test')).toEqual({ status: 403, message: 'http://eu.test answers 403: not you' });
+  expect(await problemOf('http://eu.test')).toEqual({
+    respondent: 'server',
+    status: 403,
+    message: 'http://eu.test answers 403: not you',
+  });
 });
 
 it("says that a proxy may inspect TLS if the certificate is not from the mesh's CA", async () => {
