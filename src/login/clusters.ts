@@ -1,30 +1,27 @@
 /** Finds the clusters to sign in to, and the gateway that leads to them. */
 
-import type * as z from 'zod';
 import { type LabelSelector, selects } from '../base/label-selector.ts';
-import { err, ok, type Result } from '../base/result.ts';
+import { err, ok } from '../base/result.ts';
 import { ExplainedError, printable, short } from '../base/text.ts';
-import { warnOfLogin } from '../cli/login/progress.ts';
-import { authUrlOf, hasAuthServer } from '../gateway/tunnel/auth-url.ts';
-import type { RequestError } from '../net/json-client.ts';
-import type { RECEIVED_MEMBER } from '../remote/agent/shapes.ts';
+import { offersSignIn } from '../fleet/auth-server.ts';
+import { authUrlOf } from '../gateway/tunnel/auth-url.ts';
+import type { RequestError, Requested } from '../net/json-client.ts';
+import type { ListedMember } from '../remote/agent/agent-api.ts';
 import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
 import { isBlocked } from '../remote/auth-server/client.ts';
 import { whyRevoked } from '../remote/auth-server/revocations.ts';
 import { isOutboundAddress } from '../store/outbound-address.ts';
 import { credentialsOf, isForAllClusters, type User } from './credentials/user.ts';
+import type { Invocation } from './invocation.ts';
 import type { KnownMesh, Profile, SignedInCluster } from './profile/profile.ts';
-import { instead } from './routes/choose-server.ts';
-import { firstServing } from './routes/first-serving.ts';
-import { knownGateways } from './routes/gateways.ts';
+import type { Gateway } from './routes/contact.ts';
+import { firstServing, LoginRoutes, otherGatewayWarning } from './routes/login-routes.ts';
 import { originOf } from './trust/trust.ts';
 
 const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
 const TOKEN_REMEDY =
   'one login for all clusters needs a key (see "muster key new --help") or an OpenID Connect provider';
-
-type Member = z.infer<typeof RECEIVED_MEMBER>;
 
 /** A cluster to sign in to. */
 export interface FoundCluster extends Pick<SignedInCluster, 'id' | 'url' | 'labels'> {
@@ -37,7 +34,7 @@ export interface FoundCluster extends Pick<SignedInCluster, 'id' | 'url' | 'labe
 
 interface Found {
   /** The auth server that has listed the members, with a ticket for tunnels to the others. */
-  readonly gateway: KnownAuthServer & { readonly ticket?: string | undefined };
+  readonly gateway: Gateway;
   readonly clusters: readonly FoundCluster[];
   /** Whether the scope has a member that the credentials are for, perhaps one that is dead or has no auth server. */
   readonly hasMatch: boolean;
@@ -47,7 +44,7 @@ interface Found {
 }
 
 export interface Scope {
-  /** Undefined selects none. */
+  /** Without a selector, only the clusters of `including` are asked. */
   readonly selector: LabelSelector | undefined;
   /** Ids of clusters that are asked whatever their labels. */
   readonly including?: ReadonlySet<string>;
@@ -55,61 +52,68 @@ export interface Scope {
   readonly excluding?: ReadonlySet<string>;
 }
 
+interface ClusterSearch {
+  readonly user: User;
+  readonly scope: Scope;
+  /** What earlier logins have stored of the mesh. */
+  readonly previous?: KnownMesh | undefined;
+}
+
 interface Listing {
-  readonly gateway: Found['gateway'];
-  readonly members: readonly Member[];
+  readonly gateway: Gateway;
+  readonly members: readonly ListedMember[];
   /** Why it has issued no ticket. */
   readonly problem?: string;
 }
 
 /**
- * A token is only for the auth server that the person has named.
+ * Lists the clusters in the scope. A static token goes only to the auth server that the person has named.
  *
- * @param place the auth server at which the login has begun
+ * @param server the auth server at which the login has begun
  * @throws {Error} if it does not accept the credentials, and no other known one does
  */
 export async function findClusters(
-  place: KnownAuthServer,
-  user: User,
-  scope: Scope,
-  former: KnownMesh | undefined,
-  ended: AbortSignal,
+  server: KnownAuthServer,
+  search: ClusterSearch,
+  invocation: Invocation,
 ): Promise<Found> {
-  const isSecured = place.ca !== undefined && isForAllClusters(user);
-  const listing = await listAnywhere(place, isSecured ? former : undefined, user, ended);
-  if (!listing.ok) return alone(place, listing.error, scope, former);
+  const { user, scope, previous } = search;
+  const { warn } = invocation;
+  const mayAskOthers = server.ca !== undefined && isForAllClusters(user);
+  const listing = await listAnywhere(server, mayAskOthers ? previous : undefined, user, invocation);
+  if (!listing.ok) return onlyOwnCluster(server, listing.error, search, invocation);
   const { gateway, members } = listing.value;
   const selected = members.filter(({ id, state }) => isIn(scope, id, state.labels));
   const now = Date.now();
-  const inUse = new Set(former?.clusters.filter(({ until = now }) => until >= now).map(({ id }) => id));
+  const inUse = new Set(previous?.clusters.filter(({ until = now }) => until >= now).map(({ id }) => id));
   const clusters = selected.flatMap((member): FoundCluster[] => {
     const { id, state } = member;
-    const why = whyRevoked(place.revoked, id);
+    const why = whyRevoked(server.revoked, id);
     if (why !== undefined) {
-      warnOfLogin(leftOut(id, why));
+      warn(leftOut(id, why));
       return [];
     }
-    // A released agent does not say so.
+    // An agent of deddb0c does not list the field `outbound`.
     const outbound = isOutboundAddress(member.address);
     const cluster = { id, labels: state.labels, outbound };
-    // These have answered, also if their agents are dead.
-    const reached = [gateway, place].find((each) => each.id === id);
+    // These servers have responded, even if their agents are dead.
+    const reached = [gateway, server].find((each) => each.id === id);
     if (reached !== undefined) return [{ ...cluster, url: reached.url }];
-    const isUnannounced = !hasAuthServer({ ...member, outbound }) && !inUse.has(id);
-    if (!isSecured || (outbound && isUnannounced)) return [];
+    const isUnannounced = !offersSignIn({ ...member, outbound }) && !inUse.has(id);
+    if (!mayAskOthers || (outbound && isUnannounced)) return [];
     if (member.peerState !== 'DEAD')
       return [{ ...cluster, url: authUrlOf(member), hasPlaceholder: outbound, isUnannounced }];
-    // Unlike a dead cluster, it probably runs.
-    if (member.orphaned === true) warnOfLogin(leftOut(id, relaysAreDown(state.relays)));
+    // Unlike other dead members, an outbound member whose relays are down probably runs.
+    if (member.orphaned === true) warn(leftOut(id, relaysAreDown(state.relays)));
     return [];
   });
-  const isOffered = (member: Member): boolean =>
-    member.id !== place.id && member.peerState !== 'DEAD' && hasAuthServer(member);
-  if (user.type === 'token' && place.ca !== undefined && selected.some(isOffered)) {
-    warnOfLogin(`a token signs in to ${place.id} only; ${TOKEN_REMEDY}`);
+  const isOffered = (member: ListedMember): boolean =>
+    member.id !== server.id && member.peerState !== 'DEAD' && offersSignIn(member);
+  if (!isForAllClusters(user) && server.ca !== undefined && selected.some(isOffered)) {
+    warn(`a token signs in to ${server.id} only; ${TOKEN_REMEDY}`);
   }
-  const gateways = place.ca === undefined ? [] : gatewaysAmong(members);
-  const hasMatch = (isSecured ? selected : clusters).length > 0;
+  const gateways = server.ca === undefined ? [] : gatewaysAmong(members);
+  const hasMatch = (mayAskOthers ? selected : clusters).length > 0;
   return { gateway, clusters, hasMatch, members: new Set(members.map(({ id }) => id)), gateways };
 }
 
@@ -120,56 +124,62 @@ function isIn({ selector, including, excluding }: Scope, id: string, labels: Fou
   );
 }
 
-/** Without a memberlist, the labels of the last login count. An auth server that grants nothing is asked to hear its reason. */
-function alone(place: KnownAuthServer, error: RequestError, scope: Scope, former?: KnownMesh): Found {
+/** Without a memberlist, the labels of the last login count. An auth server that grants nothing is still asked, for its reason. */
+function onlyOwnCluster(
+  server: KnownAuthServer,
+  error: RequestError,
+  { scope, previous }: ClusterSearch,
+  { warn }: Invocation,
+): Found {
   const { status, message } = error;
   if (status === UNAUTHENTICATED || isBlocked(error)) throw new ExplainedError(message);
-  const { id, url } = place;
-  const labels = former?.clusters.find((cluster) => cluster.id === id)?.labels;
+  const { id, url } = server;
+  const labels = previous?.clusters.find((cluster) => cluster.id === id)?.labels;
   if (labels !== undefined && !isIn(scope, id, labels)) throw new ExplainedError(`no cluster is asked: ${message}`);
   const problem = status === FORBIDDEN ? 'it lists the other clusters only to those who have a role there' : message;
-  warnOfLogin(`only ${id} is asked: ${problem}`);
-  return { gateway: place, clusters: [{ id, url, labels: labels ?? {} }], hasMatch: true };
+  warn(`only ${id} is asked: ${problem}`);
+  return { gateway: server, clusters: [{ id, url, labels: labels ?? {} }], hasMatch: true };
 }
 
 /** Gets the memberlist and a ticket from an auth server or, if it does not give both, from another known one. */
 async function listAnywhere(
-  place: KnownAuthServer,
-  former: KnownMesh | undefined,
+  server: KnownAuthServer,
+  previous: KnownMesh | undefined,
   user: User,
-  ended: AbortSignal,
-): Promise<Result<Listing, RequestError>> {
-  const others = (former === undefined ? [] : knownGateways(former))
-    .filter(({ id, url }) => id !== place.id && url.startsWith('https:'))
-    .map(({ id, url }) => ({ id, url: originOf(url) ?? url, mesh: place.mesh, ca: place.ca, revoked: place.revoked }));
+  { ended, warn }: Invocation,
+): Requested<Listing> {
+  const others = previous === undefined ? [] : new LoginRoutes(previous).alternativesTo({ id: server.id });
+  // The CA is the one that the person has just trusted, which may not be the stored one.
+  const { mesh, ca, revoked } = server;
+  const candidates = [server, ...others.map(({ id, url }) => ({ id, url, mesh, ca, revoked }))];
   const attempt = async (candidate: KnownAuthServer, signal: AbortSignal) => {
     const listing = await list(candidate, user, signal);
     return listing.ok && listing.value.problem === undefined ? listing : err(listing);
   };
-  const { winner, failures } = await firstServing([place, ...others], attempt, ended);
-  if (winner?.candidate === place) return ok(winner.value);
-  const first = failures.get(place) ?? err({ message: `${place.id} does not list the members of the mesh in time` });
+  const { winner, failures } = await firstServing(candidates, attempt, ended);
+  const first = failures.get(server) ?? err({ message: `${server.id} does not list the members of the mesh in time` });
   if (winner === undefined) return first;
-  warnOfLogin(instead(first.ok ? (first.value.problem ?? '') : first.error.message, winner.candidate));
+  const problem = first.ok ? (first.value.problem ?? '') : first.error.message;
+  if (winner.candidate !== server) warn(otherGatewayWarning(problem, winner.candidate));
   return ok(winner.value);
 }
 
-async function list(place: KnownAuthServer, user: User, ended: AbortSignal): Promise<Result<Listing, RequestError>> {
-  const server = new AuthApi(place, credentialsOf(user), ended);
-  const members = await server.members();
+async function list(server: KnownAuthServer, user: User, ended: AbortSignal): Requested<Listing> {
+  const client = new AuthApi(server, credentialsOf(user), ended);
+  const members = await client.members();
   if (!members.ok) {
-    if (members.error.failure !== 'invalid_response') return members;
-    return err({ message: `${place.id} has a memberlist that this version of muster can not read` });
+    const message = `${server.id} has a memberlist that this version of muster can not read`;
+    return members.error.failure === 'invalid_response' ? err({ message }) : members;
   }
-  const ticket = await server.ticket();
-  if (!ticket.ok) return ok({ gateway: place, members: members.value, problem: ticket.error.message });
-  return ok({ gateway: { ...place, ticket: ticket.value }, members: members.value });
+  const ticket = await client.ticket();
+  if (!ticket.ok) return ok({ gateway: server, members: members.value, problem: ticket.error.message });
+  return ok({ gateway: { ...server, ticket: ticket.value }, members: members.value });
 }
 
 /** The auth servers that announce an address, the healthy ones first. */
-function gatewaysAmong(members: readonly Member[]): Profile['gateways'] {
+function gatewaysAmong(members: readonly ListedMember[]): Profile['gateways'] {
   return members
-    .filter((member) => hasAuthServer(member) && !isOutboundAddress(member.address) && member.left !== true)
+    .filter((member) => offersSignIn(member) && !isOutboundAddress(member.address) && member.left !== true)
     .toSorted((a, b) => Number(b.peerState === 'HEALTHY') - Number(a.peerState === 'HEALTHY'))
     .map((member) => ({ id: member.id, url: authUrlOf(member), publicUrl: originOf(member.state.authPublicUrl ?? '') }))
     .filter(({ url }) => URL.canParse(url));

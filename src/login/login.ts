@@ -109,32 +109,32 @@ export async function repeatLogin(
 
 /** @throws {Error} if it has begun none */
 async function beginSessions(task: LoginTask, invocation: Invocation): Promise<readonly ShownSession['session'][]> {
-  const { ended } = invocation;
-  setMaxListeners(0, ended);
+  setMaxListeners(0, invocation.ended);
   const { given, known, wish } = task;
   const hasToken = sendsToken(task.flags);
-  const server = await chooseServer({ given, flags: task.flags, hasToken, known }, ended);
-  const { place, info, named, former } = server;
-  const { mesh, ca, revoked } = place;
-  const kubeconfigs = task.kubeconfigs ?? loginKubeconfigs((former ?? known[0])?.kubeconfigs);
+  const chosen = await chooseServer({ given, flags: task.flags, hasToken, known }, invocation);
+  const { server, info, named, previous } = chosen;
+  const { mesh, ca, revoked } = server;
+  const kubeconfigs = task.kubeconfigs ?? loginKubeconfigs((previous ?? known[0])?.kubeconfigs);
   const kubeconfig = new KubeconfigFiles(kubeconfigs);
   const readable = await kubeconfig.read();
   if (!readable.ok) throw new ExplainedError(readable.error);
-  await checkHost(server, hasToken);
+  await checkHost(chosen, hasToken, invocation);
   // Another CA means another mesh of the same name.
   const flags =
-    !hasToken && needsFile(info) && former?.ca === ca ? withLastKey(task.flags, former, invocation) : task.flags;
+    !hasToken && needsFile(info) && previous?.ca === ca ? withLastKey(task.flags, previous, invocation) : task.flags;
   const user = await authenticate(info, flags, invocation);
 
-  const { gateway, clusters, members, gateways, hasMatch } = await findClusters(place, user, task.scope, former, ended);
+  const search = { user, scope: task.scope, previous };
+  const { gateway, clusters, members, gateways, hasMatch } = await findClusters(server, search, invocation);
   if (!hasMatch) throw new ExplainedError(`no cluster of ${mesh} has these labels`);
   const outcomes = await signInToAll(clusters, { ...gateway, login: randomUUID() }, user, wish, invocation);
-  if (outcomes.signedIn.length === 0 && former?.user !== undefined)
+  if (outcomes.signedIn.length === 0 && previous?.user !== undefined)
     await storeRefusals(mesh, user, { ...outcomes, wish, members });
-  await checkOutcomes(outcomes, { mesh, user, wish }, former, invocation);
+  await checkOutcomes(outcomes, { mesh, user, wish }, previous, invocation);
 
   const signedIn = outcomes.signedIn.toSorted(
-    (one, other) => Number(other.cluster.id === place.id) - Number(one.cluster.id === place.id),
+    (one, other) => Number(other.cluster.id === server.id) - Number(one.cluster.id === server.id),
   );
   const routes = signedIn.map(({ entry, session: { apiServer } }) => ({ entry, apiServer }));
   const entries = withUniqueUrls(routes, readable.value);
@@ -146,8 +146,8 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
     revoked,
     user,
     kubeconfigs,
-    provider: credentialsOf(user).claims === undefined ? await pinnedProvider(former ?? {}) : providerIn(info),
-    gateways: gateways ?? former?.gateways,
+    provider: credentialsOf(user).claims === undefined ? await pinnedProvider(previous ?? {}) : providerIn(info),
+    gateways: gateways ?? previous?.gateways,
     clusters: signedIn.map(({ cluster }) => cluster),
     request: requestOf(flags, wish),
     signedInAt: Date.now(),
@@ -156,8 +156,8 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
   const contexts = await storeLogin({ ...outcomes, profile, wish, members, entries, kubeconfig, command }, invocation);
   adviseContexts(contexts, kubeconfigs, invocation);
   task.show?.(signedIn.map(({ cluster, session }) => ({ cluster, session, context: contexts.get(cluster.id)?.name })));
-  adviseProxy(entries);
-  checkGateway(server, entries);
+  adviseProxy(entries, invocation);
+  checkGateway(chosen, entries, invocation);
   return signedIn.map(({ session }) => session);
 }
 
@@ -177,13 +177,13 @@ function withLastKey(flags: LoginFlags, last: KnownMesh | undefined, { warn }: I
 async function checkOutcomes(
   { signedIn, leftOut }: Outcomes,
   { mesh, user, wish }: { readonly mesh: string; readonly user: User; readonly wish: Wish },
-  former: KnownMesh | undefined,
+  previous: KnownMesh | undefined,
   { warn }: Invocation,
 ): Promise<void> {
   const hasRoles = wish.role !== undefined || wish.roles !== undefined;
   const namesAll = hasRoles || signedIn.length === 0;
   const refusals = leftOut.filter(({ kind }) => kind === 'declined' || (kind === 'refused' && namesAll));
-  const earlier = (await isSameUser(former?.user, user)) && hasRoles ? (former?.clusters ?? []) : [];
+  const earlier = (await isSameUser(previous?.user, user)) && hasRoles ? (previous?.clusters ?? []) : [];
   const running = new Set(earlier.filter(({ until = 0 }) => until > Date.now()).map(({ id }) => id));
   const idsByCause = new Map<string, string[]>();
   for (const { id, why } of refusals) {

@@ -5,7 +5,6 @@ import type { JWTPayload } from 'jose';
 import pLimit from 'p-limit';
 import { BLOCKED_MESSAGE } from '../auth/paths.ts';
 import { ExplainedError } from '../base/text.ts';
-import { AuthApi } from '../remote/auth-server/auth-api.ts';
 import { isBlocked } from '../remote/auth-server/client.ts';
 import type { Session } from '../remote/auth-server/responses.ts';
 import { credentialsOf } from './credentials/user.ts';
@@ -14,6 +13,7 @@ import { readContextNames } from './profile/contexts.ts';
 import { loginCommand } from './profile/last-key.ts';
 import { type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
 import { ensureGateways } from './routes/failover.ts';
+import { LoginRoutes } from './routes/login-routes.ts';
 
 /** Answers for somebody without a session: unauthenticated and not found, or from a gateway whose ticket has expired. */
 const OVER: ReadonlySet<number | undefined> = new Set([401, 404, 407]);
@@ -142,14 +142,16 @@ async function profilesWithGateways(invocation: Invocation): Promise<readonly Pr
   await Promise.all(
     (await signedInProfiles()).map(async (profile) => {
       const tunnelled = profile.clusters.filter(({ proxy }) => proxy !== undefined).map(({ id }) => id);
-      await ensureGateways(profile, tunnelled, invocation.ended);
+      await ensureGateways(profile, tunnelled, invocation);
     }),
   );
   return new Profiles().all();
 }
 
 /** Sends a request to all clusters of a sign-in. Returns the sessions that they answer with, the clusters that do not answer, and why. */
-async function sendToAll({ mesh, ca, revoked, user, clusters }: Profile, requestFor: RequestFor) {
+async function sendToAll(profile: Profile, requestFor: RequestFor) {
+  const { mesh, clusters } = profile;
+  const routes = new LoginRoutes(profile);
   const silent: SignedInCluster[] = [];
   const problems: string[] = [];
   const blocking: string[] = [];
@@ -160,7 +162,7 @@ async function sendToAll({ mesh, ca, revoked, user, clusters }: Profile, request
     clusters.map(async (cluster) => {
       const { id } = cluster;
       const { ends, over = OVER, endsOwnSessions = false } = requestFor(cluster);
-      const api = new AuthApi({ ...cluster, mesh, ca, revoked }, credentialsOf(cluster.user ?? user), ended.signal);
+      const api = routes.clientOf(cluster, ended.signal);
       const send = async () => (ends === undefined ? api.session() : api.endSessions(ends));
       const answer = await (cluster.proxy === undefined ? send() : inTurn(send));
       const isEarlierRelease = answer.ok ? answer.value === undefined : answer.error.status === 404;

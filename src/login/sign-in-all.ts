@@ -2,11 +2,11 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import pLimit from 'p-limit';
 import { printable } from '../base/text.ts';
-import { isThere } from '../remote/auth-server/contact.ts';
 import { type FoundCluster, leftOut } from './clusters.ts';
 import type { User } from './credentials/user.ts';
 import type { Invocation } from './invocation.ts';
-import { type Gateway, type LeftOut, placeOf, type SignedIn, signIn } from './sign-in.ts';
+import { type Gateway, isThere, serverBehind } from './routes/contact.ts';
+import { type LeftOut, type SignedIn, signIn } from './sign-in.ts';
 import type { Wish } from './wish.ts';
 
 /** Clusters that are asked at the same time. Each may need one of the 100 tunnels that a gateway grants a user. */
@@ -48,7 +48,9 @@ export async function signInToAll(
   setMaxListeners(0, searching);
   // An auth server with a configuration of its own is unknown to its agent. Nobody waits for one, but one that answers is used.
   const searchFor = async (cluster: FoundCluster) =>
-    !searching.aborted && (await isThere(placeOf(cluster, gateway), user, searching)) ? signInTo(cluster) : undefined;
+    !searching.aborted && (await isThere(serverBehind(gateway, cluster), user, searching))
+      ? signInTo(cluster)
+      : undefined;
   try {
     const expected = limit.map(announced, signInTo);
     const others = limit.map(unannounced, searchFor);

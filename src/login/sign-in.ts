@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Entry } from '../kubernetes/kubeconfig/document.ts';
 import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
-import { contact } from '../remote/auth-server/contact.ts';
 import type { NewSession } from '../remote/auth-server/responses.ts';
 import { grantsOf, type Session } from '../remote/auth-server/responses.ts';
 import type { FoundCluster } from './clusters.ts';
@@ -12,6 +11,7 @@ import { credentialsOf, type User } from './credentials/user.ts';
 import type { Invocation } from './invocation.ts';
 import { Profiles, type SignedInCluster } from './profile/profile.ts';
 import { routeTo } from './routes/api-route.ts';
+import { contact, type Gateway, serverBehind } from './routes/contact.ts';
 import { readEntry } from './routes/stored-routes.ts';
 import { proxyTo } from './routes/tunnel.ts';
 import { unknownWish, type Wish } from './wish.ts';
@@ -50,20 +50,6 @@ export interface LeftOut {
   readonly why: string;
 }
 
-export interface Gateway extends KnownAuthServer {
-  /** For tunnels to the auth servers of other clusters. */
-  readonly ticket?: string | undefined;
-}
-
-/** The auth server of a cluster, with the tunnel that leads to it if there is one. */
-export function placeOf(
-  { id, url }: FoundCluster,
-  { url: gateway, mesh, ca, revoked, ticket, login }: Gateway,
-): KnownAuthServer {
-  const hasTunnel = url !== gateway && ca !== undefined && ticket !== undefined;
-  return { id, url, mesh, ca, revoked, login, proxy: hasTunnel ? proxyTo(id, gateway, ticket) : undefined };
-}
-
 /** Signs in to a cluster, through the gateway if the cluster is outbound or this machine does not reach it. */
 export async function signIn(
   found: FoundCluster,
@@ -77,12 +63,12 @@ export async function signIn(
   const { id, url, labels, outbound = false, hasPlaceholder = false } = found;
   const { mesh, ca, login } = gateway;
   const leftOut = (kind: LeftOut['kind'], why: string): LeftOut => ({ kind, id, why });
-  const place = placeOf(found, gateway);
-  if (hasPlaceholder && place.proxy === undefined) {
+  const target = serverBehind(gateway, found);
+  if (hasPlaceholder && target.proxy === undefined) {
     const why = `only a tunnel leads to it, and ${gateway.url} gives you no ticket for one; log in at a cluster where you have a role`;
     return leftOut('unreached', why);
   }
-  const { server, proxy, before } = await contact(place, user, hasPlaceholder, ended);
+  const { server, proxy, before } = await contact(target, user, hasPlaceholder, ended);
   if (!before.ok && before.error.respondent !== 'server') {
     const { status = 0, message } = before.error;
     return leftOut('unreached', outbound && status >= BAD_GATEWAY ? `${message}; ${OUTBOUND_REMEDY}` : message);
@@ -106,11 +92,17 @@ export async function signIn(
   const account = async () => (awaited ??= awaitAccount(server, begun));
   const token = async () => ((await account()).ok ? issuedToken(server, begun.shared) : undefined);
   const hadTunnel = async () => hasStoredTunnel(mesh, id);
-  const entry = await routeTo({ id, mesh, outbound }, begun.apiServer, tunnel, { token, hadTunnel }, ended);
+  const entry = await routeTo(
+    { id, mesh, outbound },
+    begun.apiServer,
+    tunnel,
+    { token, hadTunnel },
+    { ...invocation, ended },
+  );
   const ready = entry.ok ? await account() : entry;
   if (!entry.ok || !ready.ok) {
     // Nobody could use it.
-    if (!begun.shared) await undo({ ...place, proxy }, user, cancelled);
+    if (!begun.shared) await undo({ ...target, proxy }, user, cancelled);
     return leftOut('failed', ready.ok ? '' : ready.error);
   }
   const session = ready.value;
@@ -154,10 +146,10 @@ function endsOf({ until, grants = [] }: Session, server: AuthApi): Pick<SignedIn
   return { until: last([until]), elevatedUntil: last(elevations) };
 }
 
-async function undo(place: KnownAuthServer, user: User, cancelled: AbortSignal): Promise<void> {
+async function undo(target: KnownAuthServer, user: User, cancelled: AbortSignal): Promise<void> {
   const overdue = new AbortController();
   const timer = setTimeout(() => overdue.abort(), UNDO_MS);
-  const server = new AuthApi(place, credentialsOf(user), AbortSignal.any([cancelled, overdue.signal]));
+  const server = new AuthApi(target, credentialsOf(user), AbortSignal.any([cancelled, overdue.signal]));
   await server.endSessions('own');
   clearTimeout(timer);
   overdue.abort();

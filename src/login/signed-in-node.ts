@@ -1,20 +1,15 @@
 import { BLOCKED_MESSAGE } from '../auth/paths.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import type { RequestError } from '../net/json-client.ts';
-import { type JsonAnswer, unreachable } from '../net/json-client.ts';
+import { type JsonAnswer, type RequestError, unreachable } from '../net/json-client.ts';
 import { staggered } from '../net/staggered.ts';
 import type { NodeAccess } from '../remote/agent/node-access.ts';
-import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
 import { isBlocked } from '../remote/auth-server/client.ts';
-import { credentialsOf, isForAllClusters, type User } from './credentials/user.ts';
 import { loginCommand } from './profile/last-key.ts';
 import type { Profile } from './profile/profile.ts';
-import { knownGateways } from './routes/gateways.ts';
+import { LoginRoutes, type ServerRoute } from './routes/login-routes.ts';
 
 /** A silent auth server delays the next one by this time. */
 const NEXT_SERVER_MS = 1_000;
-/** Of each kind. A machine without a network should not try hundreds. */
-const MAX_SERVERS = 4;
 const BAD_REQUEST = 400;
 const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
@@ -22,18 +17,16 @@ const LOGIN_IS_OVER: ReadonlySet<number | undefined> = new Set([UNAUTHENTICATED,
 
 type ReadResult = Result<JsonAnswer, RequestError>;
 
-interface Server extends KnownAuthServer {
-  readonly user: User;
-}
-
 /** Reads from an agent through the auth servers of a login. It stays with the one that has responded last. */
 export class SignedInNode implements NodeAccess {
   readonly #profile: Profile;
-  #servers: readonly Server[];
+  readonly #routes: LoginRoutes<Profile>;
+  #servers: readonly ServerRoute[];
 
   constructor(profile: Profile) {
     this.#profile = profile;
-    this.#servers = serversOf(profile);
+    this.#routes = new LoginRoutes(profile);
+    this.#servers = this.#routes.serversToRead();
   }
 
   get url(): URL {
@@ -47,13 +40,14 @@ export class SignedInNode implements NodeAccess {
 
   readonly read = async (path: string, signal?: AbortSignal): Promise<ReadResult> => {
     const servers = this.#servers;
-    const attempt = async (server: Server, ended: AbortSignal): Promise<Result<ReadResult, RequestError>> => {
-      const api = new AuthApi(server, credentialsOf(server.user), ended);
-      const answer = await api.readFromAgent(path);
-      return answer.ok || answer.error.status === BAD_REQUEST ? ok(answer) : answer;
+    const attempt = async (server: ServerRoute, ended: AbortSignal): Promise<Result<ReadResult, RequestError>> => {
+      const response = await this.#routes.clientOf(server, ended).readFromAgent(path);
+      // Every server would refuse an invalid request, so that ends the search too.
+      return response.ok || response.error.status === BAD_REQUEST ? ok(response) : response;
     };
     const { winner, failures } = await staggered(
       servers,
+      // Stored credentials that can not sign a request count as a login that has ended.
       async (server, ended) => attempt(server, ended).catch(() => err(undefined)),
       { headStartMs: NEXT_SERVER_MS, signal },
     );
@@ -76,21 +70,4 @@ export class SignedInNode implements NodeAccess {
     const rest = problems.length === 1 ? '' : '; nor does another auth server of your login respond';
     return { message: other.message.replace(/\.$/, '') + rest };
   }
-}
-
-/** First those with a session, which accept the login for as long as that lasts. */
-function serversOf(profile: Profile): readonly Server[] {
-  const { mesh, ca, revoked, user, clusters } = profile;
-  const gateways = knownGateways(profile);
-  const sessions = new Map(
-    clusters.map((cluster) => [cluster.id, { ...cluster, mesh, ca, revoked, user: cluster.user ?? user }]),
-  );
-  const direct = gateways.flatMap((gateway) => {
-    const session = sessions.get(gateway.id);
-    return session === undefined ? [] : [{ ...session, ...gateway, proxy: undefined }];
-  });
-  const tunnelled = [...sessions.values()].filter(({ proxy }) => proxy !== undefined);
-  const others = isForAllClusters(user) ? gateways.filter(({ id }) => !sessions.has(id)) : [];
-  const kinds = [direct, tunnelled, others.map(({ id, url }) => ({ id, url, mesh, ca, revoked, user }))];
-  return kinds.flatMap((servers: readonly Server[]) => servers.slice(0, MAX_SERVERS));
 }

@@ -10,6 +10,7 @@ import { routeTo } from '../../src/login/routes/api-route.ts';
 import { monitor } from '../helpers/api-monitor.ts';
 import { listen } from '../helpers/auth-servers.ts';
 import { makeCa, makeCertificate, parsed } from '../helpers/certificates.ts';
+import { recordedInvocation } from '../helpers/invocation.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 import { closedAddress } from '../helpers/ports.ts';
 import { useProxyVariables } from '../helpers/proxy-variables.ts';
@@ -118,9 +119,11 @@ describe('the entry of muster login', () => {
   const gateway = { proxy: 'https://eu:ticket@gateway.test/', ca: 'MESH' };
   const session = { token: async () => 'of-session', hadTunnel: async () => false };
 
-  it('has the published URL in a tunnel of a released auth server, which names no other', async () => {
+  it('has the published URL in a tunnel of an auth server of deddb0c, which names no other', async () => {
     const url = `https://${await closedAddress()}`;
-    expect(await routeTo(cluster, { url, certificateAuthority: ca.cert }, gateway, session, ended)).toMatchObject({
+    expect(
+      await routeTo(cluster, { url, certificateAuthority: ca.cert }, gateway, session, recordedInvocation()),
+    ).toMatchObject({
       value: { server: url, proxy: gateway.proxy },
     });
   });
@@ -144,7 +147,7 @@ describe('the entry of muster login', () => {
       .mockImplementation((...args) => (args.at(-1) as (error: Error) => void)(new Error('no such host')));
     onTestFinished(() => lookup.mockRestore());
     const apiServer = { url: 'https://api.test', certificateAuthority: ca.cert, tlsServerName: 'kubernetes' };
-    const routed = await routeTo(cluster, apiServer, gateway, session, ended);
+    const routed = await routeTo(cluster, apiServer, gateway, session, recordedInvocation());
     expect(routed.ok ? routed.value.proxy : routed.error).toBe(tunnel);
   });
 
@@ -152,7 +155,7 @@ describe('the entry of muster login', () => {
     const url = (await startApi()).replace('127.0.0.1', 'localhost');
     const proxyOf = async (isTunnelOnly: boolean) => {
       const apiServer = { url, certificateAuthority: ca.cert, isTunnelOnly };
-      const routed = await routeTo({ ...cluster, outbound: true }, apiServer, gateway, session, ended);
+      const routed = await routeTo({ ...cluster, outbound: true }, apiServer, gateway, session, recordedInvocation());
       return routed.ok ? routed.value.proxy : routed.error;
     };
     // A busy machine may miss the second that it has.
@@ -162,7 +165,7 @@ describe('the entry of muster login', () => {
 
   it('has no CA, also not that of the mesh, for a tunnel that ends at a public certificate', async () => {
     const url = `https://${await closedAddress()}/k8s`;
-    const routed = await routeTo(cluster, { url, tunnel: { url } }, gateway, session, ended);
+    const routed = await routeTo(cluster, { url, tunnel: { url } }, gateway, session, recordedInvocation());
     expect(routed).toMatchObject({ value: { server: url, proxy: gateway.proxy, isPublic: true } });
     expect(routed).not.toHaveProperty('value.authority');
   });
@@ -187,17 +190,16 @@ async function routeWith(atFront: number | undefined, inside: number | 'no gatew
     proxy: `https://eu:ticket@${(await listen(proxy)).replace('127.0.0.1', 'localhost')}/`,
     ca: ca.cert,
   };
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  onTestFinished(() => write.mockRestore());
+  const invocation = recordedInvocation();
   const tunnel = { url: 'https://kubernetes:50000', certificateAuthority: ca.cert };
   const routed = await routeTo(
     { id: 'eu', mesh: 'acme' },
     { url, certificateAuthority: ca.cert, tunnel },
     inside === 'no gateway' ? undefined : gateway,
     { token: async () => 'of-session', hadTunnel: async () => false, ...changes },
-    ended,
+    invocation,
   );
-  return { isTunnelled: routed.ok && 'proxy' in routed.value, warning: write.mock.calls.join(), requests };
+  return { isTunnelled: routed.ok && 'proxy' in routed.value, warning: invocation.shown.join(), requests };
 }
 
 describe('the entry of muster login for an endpoint with a valid certificate', () => {

@@ -1,12 +1,10 @@
-import { endpointProblem, isServerName } from '../../base/metadata.ts';
-import { err, ok, type Result } from '../../base/result.ts';
+import { err } from '../../base/result.ts';
 import { short, shortMessage } from '../../base/text.ts';
-import { given } from '../../config/read.ts';
 import { isServing } from '../../fleet/api-server.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
+import { entryOf } from '../../kubernetes/kubeconfig/member-entry.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { Mesh } from '../../remote/agent/mesh.ts';
-import { isUnsafe } from '../../terminal/text.ts';
 
 /** The kubeconfig entries for some members, and warnings about members without one or with a failing API server. */
 export interface Entries {
@@ -14,12 +12,6 @@ export interface Entries {
   /** One line per member, safe to print. */
   readonly warnings: readonly string[];
 }
-
-/**
- * Names that are safe to type and complete in a shell: letters, digits, and the punctuation of file names, DNS names and cloud providers'
- * names. A shell could interpret other characters.
- */
-const PLAIN_NAME = /^[\p{L}\p{N}][\p{L}\p{N}\p{M}._:@/+-]*$/u;
 
 const ONLY_TUNNELS = 'it only dials out and has no API endpoint; "muster login" reaches it through a gateway';
 const FORGEABLE = 'its record has no valid signature, so its API endpoint may be forged';
@@ -54,23 +46,4 @@ export function entriesOf(
       warnings.push(`kubectl may refuse the API server of ${short(id)}: ${shortMessage(message)}`);
   }
   return { entries, warnings };
-}
-
-/** The entry of a cluster, or why it can have none. Its id and its state are untrusted. */
-export function entryOf(
-  id: string,
-  {
-    apiEndpoint,
-    certificateAuthority: pem,
-    tlsServerName,
-  }: Pick<ListedMember['state'], 'apiEndpoint' | 'certificateAuthority' | 'tlsServerName'>,
-  mesh: string,
-): Result<Entry, string> {
-  if (!PLAIN_NAME.test(id) || isUnsafe(id)) return err('its name has characters that are special in a shell');
-  if (apiEndpoint === '') return err('it has no API endpoint');
-  const problem = endpointProblem(apiEndpoint);
-  if (problem !== undefined) return err(`its API endpoint ${problem}`);
-  if (tlsServerName !== undefined && !isServerName(tlsServerName)) return err('its TLS server name is not a DNS name');
-  const authority = pem === undefined ? {} : { authority: Buffer.from(pem).toString('base64') };
-  return ok({ name: id, server: apiEndpoint, mesh, ...authority, ...given({ tlsServerName }) });
 }

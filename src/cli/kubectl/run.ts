@@ -9,6 +9,7 @@ import { attempt, failed, misused, warn } from '../../terminal/complain.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { parseSelector } from '../../terminal/flags.ts';
 import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
+import { onTerminal } from '../login/terminal.ts';
 import { analyse } from './arguments.ts';
 import { type Outcome, readAll, runIn } from './processes.ts';
 import { type Selected, selectClusters } from './selection.ts';
@@ -87,7 +88,8 @@ async function runInAll(
   // Otherwise it may be the input of a loop in a script, or never end.
   const input = readsInput ? await readAll(process.stdin, 'standard input') : undefined;
   const idsIn = (mesh: string) => clusters.filter((cluster) => cluster.mesh === mesh).map(({ id }) => id);
-  await Promise.all(profiles.map(async (profile) => ensureGateways(profile, idsIn(profile.mesh), ended)));
+  const invocation = onTerminal('muster kubectl', ended);
+  await Promise.all(profiles.map(async (profile) => ensureGateways(profile, idsIn(profile.mesh), invocation)));
   const files = new Profiles();
   const contexts = clusters.map((cluster) => ({
     ...cluster,

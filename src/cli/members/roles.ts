@@ -1,13 +1,13 @@
 import { setMaxListeners } from 'node:events';
 import pLimit from 'p-limit';
-import { credentialsOf } from '../../login/credentials/user.ts';
 import { type Profile, Profiles, type SignedInCluster } from '../../login/profile/profile.ts';
 import { ensureGateways } from '../../login/routes/failover.ts';
+import { LoginRoutes } from '../../login/routes/login-routes.ts';
 import { gatewayOf } from '../../login/routes/tunnel.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
-import { AuthApi } from '../../remote/auth-server/auth-api.ts';
 import { grantsOf, type SessionGrant } from '../../remote/auth-server/responses.ts';
+import { onTerminal } from '../login/terminal.ts';
 
 /** For all clusters together. The memberlist matters most while some of them do not respond. */
 const WAIT_MS = 3_000;
@@ -91,7 +91,7 @@ async function askThroughOthers(
   const before = new Map(clusters.map(({ id, proxy }) => [id, proxy]));
   const ended = new AbortController();
   const timer = setTimeout(() => ended.abort(new Error('no gateway has responded in time')), FAILOVER_MS);
-  await ensureGateways(profile, [...before.keys()], ended.signal, 'muster members');
+  await ensureGateways(profile, [...before.keys()], onTerminal('muster members', ended.signal));
   clearTimeout(timer);
   const changed = (await profileOf(profile.mesh)) ?? profile;
   return askAll(
@@ -100,12 +100,8 @@ async function askThroughOthers(
   );
 }
 
-async function sessionIn(
-  cluster: SignedInCluster,
-  { mesh, ca, revoked, user }: Profile,
-  ended: AbortSignal,
-): Promise<Answer> {
-  const api = new AuthApi({ ...cluster, mesh, ca, revoked }, credentialsOf(cluster.user ?? user), ended);
+async function sessionIn(cluster: SignedInCluster, profile: Profile, ended: AbortSignal): Promise<Answer> {
+  const api = new LoginRoutes(profile).clientOf(cluster, ended);
   const session = await api.session().catch(() => undefined);
   if (session?.ok !== true) return NO_SESSION.has(session?.error.status) ? {} : UNKNOWN;
   return { name: session.value.username, role: grantsOf(session.value).map(grantText).join('; ') };

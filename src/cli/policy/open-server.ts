@@ -3,7 +3,7 @@ import type { KeyObject } from 'node:crypto';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, quote, short } from '../../base/text.ts';
-import { firstServing } from '../../login/routes/first-serving.ts';
+import { firstServing } from '../../login/routes/login-routes.ts';
 import { authoritiesOfFile, isAuthServerOf, originOf } from '../../login/trust/trust.ts';
 import { formatHostPort, parseHostPort } from '../../net/address.ts';
 import { isRevoked } from '../../policy/revocation.ts';

@@ -6,15 +6,12 @@ import type { SESSION_LIST } from '../../auth/sessions/listing.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
 import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
-import { credentialsOf, isForAllClusters } from '../../login/credentials/user.ts';
+import { isForAllClusters } from '../../login/credentials/user.ts';
 import type { Profile } from '../../login/profile/profile.ts';
-import { firstServing } from '../../login/routes/first-serving.ts';
-import { knownGateways } from '../../login/routes/gateways.ts';
-import { type Gateway, placeOf } from '../../login/sign-in.ts';
+import { contact, serverBehind } from '../../login/routes/contact.ts';
+import { firstServing, LoginRoutes, type ServerRoute } from '../../login/routes/login-routes.ts';
 import type { RequestError } from '../../net/json-client.ts';
 import { isRevoked } from '../../policy/revocation.ts';
-import { AuthApi } from '../../remote/auth-server/auth-api.ts';
-import { contact } from '../../remote/auth-server/contact.ts';
 import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
 import { askAll } from './ask-all.ts';
 import { type Member, signsUsersIn } from './member.ts';
@@ -57,7 +54,7 @@ export async function listWithLogin(
 ): Promise<SessionLists> {
   const { gateway, members } = await findGateway(profile, ended);
   const ask = async (member: Member): Promise<Listed> => {
-    const { id, outbound = false, state } = member;
+    const { id, outbound = false } = member;
     const signedIn = profile.clusters.find((cluster) => cluster.id === id);
     const user = signedIn?.user ?? profile.user;
     if (signedIn === undefined && !isForAllClusters(user))
@@ -65,9 +62,9 @@ export async function listWithLogin(
     if (id !== gateway.id && (member.peerState === 'DEAD' || member.left === true)) return err('it is down or cut off');
     const url = id === gateway.id ? gateway.url : (signedIn?.url ?? authUrlOf(member));
     if (!URL.canParse(url)) return err('the address of its auth server is invalid');
-    const place = placeOf({ id, url, labels: state.labels }, { ...gateway, login: signedIn?.login });
-    if (outbound && id !== gateway.id && place.proxy === undefined) return err(`${gateway.id} opens no tunnel to it`);
-    const { server, before } = await contact(place, user, outbound, ended);
+    const target = serverBehind({ ...gateway, login: signedIn?.login }, { id, url });
+    if (outbound && id !== gateway.id && target.proxy === undefined) return err(`${gateway.id} opens no tunnel to it`);
+    const { server, before } = await contact(target, user, outbound, ended);
     const listed = !before.ok && before.error.respondent !== 'server' ? before : await server.sessions();
     if (listed.ok) return listed;
     if (listed.error.failure === 'invalid_response') return err('its list of sessions is invalid');
@@ -80,20 +77,19 @@ export async function listWithLogin(
 }
 
 async function findGateway(profile: Profile, ended: AbortSignal) {
-  const { mesh, ca, revoked, user, clusters } = profile;
-  const signedIn = new Map(clusters.map((cluster) => [cluster.id, cluster]));
-  const direct = clusters.filter(({ proxy }) => proxy === undefined);
-  const others = isForAllClusters(user) ? knownGateways(profile) : [];
-  const candidates = [...direct, ...others.filter(({ id }) => !direct.some((cluster) => cluster.id === id))];
-  const open = async ({ id, url }: { readonly id: string; readonly url: string }, signal: AbortSignal) => {
-    const place: Gateway = { id, url, mesh, ca, revoked, login: signedIn.get(id)?.login };
-    const server = new AuthApi(place, credentialsOf(signedIn.get(id)?.user ?? user), signal);
+  const { mesh, ca, revoked } = profile;
+  const routes = new LoginRoutes(profile);
+  const open = async ({ id, url }: ServerRoute, signal: AbortSignal) => {
+    const server = routes.clientOf({ id, url }, signal);
     const members = await server.members();
     if (!members.ok) return err(members.error.message);
     const issued = await server.ticket();
-    return ok({ gateway: { ...place, ticket: issued.ok ? issued.value : undefined }, members: members.value });
+    return ok({
+      gateway: { id, url, mesh, ca, revoked, ticket: issued.ok ? issued.value : undefined },
+      members: members.value,
+    });
   };
-  const { winner, failures } = await firstServing(candidates, open, ended);
+  const { winner, failures } = await firstServing(routes.serversForTicket(), open, ended);
   if (winner !== undefined) return winner.value;
   const [problem = 'none responds in time'] = failures.values();
   throw new ExplainedError(`no auth server of your login lists the clusters: ${problem}`);

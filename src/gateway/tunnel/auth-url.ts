@@ -10,18 +10,3 @@ export function authUrlOf({ address, state: { authUrl = '', apiPort } }: Member)
   if (authUrl.startsWith('https:') && URL.canParse(authUrl)) return new URL(authUrl).origin;
   return `https://${formatHostPort({ host: parseHostPort(address)?.host ?? '', port: apiPort })}`;
 }
-
-interface Announcement {
-  readonly outbound?: boolean | undefined;
-  readonly state: {
-    readonly authUrl?: string | undefined;
-    readonly hasAuthServer?: boolean | undefined;
-    readonly tunnelRelays?: readonly string[] | undefined;
-  };
-}
-
-/** False if the record of a member says that its agent is configured without an auth server. */
-export function hasAuthServer({ outbound = false, state }: Announcement): boolean {
-  if (!outbound) return state.authUrl !== undefined;
-  return state.hasAuthServer !== false || (state.tunnelRelays ?? []).length > 0;
-}

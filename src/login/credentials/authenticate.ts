@@ -11,8 +11,6 @@ import { signInWithBrowser } from './browser-sign-in.ts';
 import { readKeyFile } from './key-file.ts';
 import { keyProblem, providerSource, type User } from './user.ts';
 
-export { keyProblem };
-
 /** The flags of `muster login` that choose the credentials. */
 export interface CredentialFlags {
   readonly browser: boolean;

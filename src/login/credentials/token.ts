@@ -1,10 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { RequestError } from '../../net/json-client.ts';
-import { AuthApi } from '../../remote/auth-server/auth-api.ts';
 import type { ExecCredential } from '../../remote/auth-server/responses.ts';
 import type { Profile, SignedInCluster } from '../profile/profile.ts';
-import { credentialsOf } from './user.ts';
+import { LoginRoutes } from '../routes/login-routes.ts';
 
 /** After a sign-in, the account is ready within a moment. */
 const ATTEMPTS = 20;
@@ -19,11 +18,11 @@ interface Token {
 
 /** Asks the auth server of a cluster for a token, and waits for the account of a new session. */
 export async function requestToken(
-  { mesh, ca, revoked, user }: Profile,
+  profile: Profile,
   cluster: SignedInCluster,
   ended: AbortSignal,
 ): Promise<Result<Token, RequestError>> {
-  const api = new AuthApi({ ...cluster, mesh, ca, revoked }, credentialsOf(cluster.user ?? user), ended);
+  const api = new LoginRoutes(profile).clientOf(cluster, ended);
   const localTime = (text: string): number => Date.parse(text) - api.clockLead;
   for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
     const answer = await api.credential(cluster.login !== undefined);

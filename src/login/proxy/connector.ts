@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
 import { ProxyRefusal } from '../../net/proxy-handshake.ts';
+import { staggered } from '../../net/staggered.ts';
 import { Profiles } from '../profile/profile.ts';
 import { checkTunnel, type Failover } from '../routes/failover.ts';
 import { gatewayOf } from '../routes/tunnel.ts';
@@ -16,6 +17,7 @@ const FINAL: ReadonlySet<number> = new Set([403, 407, 429]);
 
 type Environment = Readonly<Record<string, string | undefined>>;
 type Tunnel = NonNullable<Target['tunnel']>;
+type Step = (signal: AbortSignal) => Promise<Result<Socket | undefined, Error | undefined>>;
 
 /** Opens the connections of `muster proxy`. A client waits while a gateway that fails is replaced. */
 export class Connector {
@@ -55,31 +57,23 @@ export class Connector {
 
   /** @returns undefined if the cluster has another gateway now */
   async #connectOrFailOver(target: Target, tunnel: Tunnel, cancelled: AbortSignal): Promise<Socket | undefined> {
-    const done = new AbortController();
-    const signal = AbortSignal.any([cancelled, done.signal]);
-    const connecting = this.#connectTo(target, signal);
-    const isFinal = connecting.then(
-      () => true,
-      ({ cause }: Error) => cause instanceof ProxyRefusal && cause.isFromGateway && FINAL.has(cause.status),
-    );
-    try {
-      // A silent gateway would hold the connection until the client gives up.
-      if (await Promise.race([isFinal, delay(SUSPECT_MS, false, { signal })])) return await connecting;
-      signal.throwIfAborted();
-      const checking = this.#check(target, tunnel);
-      const opened = isFinal.then(async (final): Promise<Failover> => (final ? {} : checking));
-      const { gateway, problem } = await Promise.race([checking, opened]);
-      // The gateway leads to the auth server: it is only slow, or the API server is down.
-      if (gateway === undefined && problem === undefined) return await connecting;
-      void connecting.then(
-        (late) => late.destroy(),
-        () => undefined,
-      );
+    const connect: Step = async (signal) =>
+      this.#connectTo(target, signal).then(ok, (error: Error) => {
+        const { cause } = error;
+        if (cause instanceof ProxyRefusal && cause.isFromGateway && FINAL.has(cause.status)) throw error;
+        return err(error);
+      });
+    const failOver: Step = async () => {
+      const { gateway, problem } = await this.#check(target, tunnel);
       if (problem !== undefined) throw new ExplainedError(problem);
-      return undefined;
-    } finally {
-      done.abort();
-    }
+      // If the gateway leads to the auth server, it is only slow, or the API server is down.
+      return gateway === undefined ? err(undefined) : ok(undefined);
+    };
+    // A silent gateway would hold the connection until the client gives up.
+    const schedule = { headStartMs: SUSPECT_MS, signal: cancelled };
+    const { winner, failures } = await staggered([connect, failOver], async (step, signal) => step(signal), schedule);
+    if (winner === undefined) throw failures.get(connect) ?? cancelled.reason;
+    return winner.value;
   }
 
   async #connectTo(target: Target, signal: AbortSignal): Promise<Socket> {

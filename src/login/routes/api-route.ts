@@ -4,22 +4,27 @@ import * as z from 'zod';
 import { withPort } from '../../auth/paths.ts';
 import { ok, type Result } from '../../base/result.ts';
 import { printable, short } from '../../base/text.ts';
-import { entryOf } from '../../cli/kubeconfig/entries.ts';
-import { warnOfLogin } from '../../cli/login/progress.ts';
 import type { Entry, KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
+import { entryOf } from '../../kubernetes/kubeconfig/member-entry.ts';
+import { addressOf, formatHostPort } from '../../net/address.ts';
+import type { Route } from '../../net/dial.ts';
+import { sendRequest } from '../../net/http-client.ts';
 import { JsonClient } from '../../net/json-client.ts';
 import { variableOf } from '../../net/proxy.ts';
 import type { NewSession } from '../../remote/auth-server/responses.ts';
 import { type ApiServerTrust, kubectlTls, type Verification, verifyApiServer } from '../../security/api-server-tls.ts';
+import type { Invocation } from '../invocation.ts';
 import { keyOf } from '../proxy/login-contexts.ts';
-import { REFUSALS, statusForToken } from './token-check.ts';
 import { gatewayTo, withTunnel } from './tunnel.ts';
 
 /** A server that takes longer for a handshake is reached through a tunnel. */
 const DIRECT_MS = 3_000;
 /** The endpoint of an outbound cluster is mostly private, and a login may have hundreds of them. */
 const DIRECT_TO_OUTBOUND_MS = 1_000;
+const TOKEN_CHECK_MS = 3_000;
 const MAX_VERSION_BYTES = 1 << 16;
+/** A front that treats an unknown token as no token responds with 403. */
+const REFUSALS: ReadonlySet<unknown> = new Set([401, 403]);
 
 type ApiServer = NewSession['apiServer'];
 
@@ -38,7 +43,7 @@ interface Gateway {
 
 /** The session for which a route is chosen. */
 interface Session {
-  /** Undefined if the auth server issues none yet. */
+  /** Returns undefined if the auth server issues no token yet. */
   readonly token: () => Promise<string | undefined>;
   /** Whether the previous login has chosen a tunnel. */
   readonly hadTunnel: () => Promise<boolean>;
@@ -56,8 +61,9 @@ export async function routeTo(
   apiServer: ApiServer,
   gateway: Gateway | undefined,
   session: Session,
-  ended: AbortSignal,
+  invocation: Invocation,
 ): Promise<Result<Entry, string>> {
+  const { ended, warn } = invocation;
   const { url, tlsServerName } = apiServer;
   const named = entryOf(
     id,
@@ -69,11 +75,11 @@ export async function routeTo(
   const { found, isPublic } = await verify(apiServer, outbound ? DIRECT_TO_OUTBOUND_MS : DIRECT_MS, ended);
   const { authority: _, ...withoutAuthority } = named.value;
   const direct = isPublic ? { ...withoutAuthority, isPublic } : named.value;
-  if (found.result === 'verified') return routeForToken(direct, apiServer, gateway, session, ended);
+  if (found.result === 'verified') return routeForToken(direct, apiServer, gateway, session, invocation);
 
   const problem = problemOf(found, direct);
   const advise = (outcome: string): void => {
-    if (problem !== undefined) warnOfLogin(`the API server of ${printable(id)} ${problem}; ${outcome}`);
+    if (problem !== undefined) warn(`the API server of ${printable(id)} ${problem}; ${outcome}`);
   };
   if (gateway === undefined) {
     advise('until then kubectl may refuse it');
@@ -89,7 +95,7 @@ async function routeForToken(
   apiServer: ApiServer,
   gateway: Gateway | undefined,
   session: Session,
-  ended: AbortSignal,
+  { ended, warn }: Invocation,
 ): Promise<Result<Entry, string>> {
   const token = await session.token();
   const status = token === undefined ? undefined : await statusForToken(direct, token, kubectlRoute, ended);
@@ -102,7 +108,7 @@ async function routeForToken(
   const refusal = `the API server of ${printable(direct.name)} at ${short(host)} answers ${status} to the token of your session`;
   const cause = 'as a front does that accepts no tokens of service accounts';
   if (gateway === undefined) {
-    warnOfLogin(
+    warn(
       `${refusal}, ${cause}; there is no tunnel, so kubectl will fail: its operator can set --api-endpoint to an address behind it`,
     );
     return ok(direct);
@@ -111,11 +117,41 @@ async function routeForToken(
   if (!tunnel.ok) return tunnel;
   const route = (target: string) => ({ proxy: gatewayTo(target, gateway.proxy, { ca: gateway.ca }) });
   if (REFUSALS.has(await statusForToken(tunnel.value, token, route, ended))) {
-    warnOfLogin(`${refusal}, also through a tunnel, so kubectl will fail: ask its operator`);
+    warn(`${refusal}, also through a tunnel, so kubectl will fail: ask its operator`);
     return ok(direct);
   }
-  warnOfLogin(`${refusal}, ${cause}; kubectl uses a tunnel`);
+  warn(`${refusal}, ${cause}; kubectl uses a tunnel`);
   return tunnel;
+}
+
+/**
+ * Finds out whether an API server accepts the token of a session. A front with a login of its own, as that of Rancher or GKE, may not.
+ * The request is the first one of kubectl, which every account may make. Only a server with a valid certificate gets the token.
+ *
+ * @returns the HTTP status; undefined without a response
+ */
+async function statusForToken(
+  { server, authority, tlsServerName }: Entry,
+  token: string,
+  route: (target: string) => Omit<Route, 'tls'>,
+  ended: AbortSignal,
+): Promise<number | undefined> {
+  try {
+    const url = new URL(server);
+    url.pathname = url.pathname.replace(/\/*$/, '/api');
+    if (url.protocol !== 'https:') return undefined;
+    const ca = authority === undefined ? undefined : Buffer.from(authority, 'base64').toString();
+    const tls = { ...kubectlTls({ ca, tlsServerName }), rejectUnauthorized: true };
+    const request = {
+      headers: { authorization: `Bearer ${token}` },
+      maxBytes: 0,
+      timeoutMs: TOKEN_CHECK_MS,
+      signal: ended,
+    };
+    return (await sendRequest(url, request, { ...route(formatHostPort(addressOf(url))), tls })).status;
+  } catch {
+    return undefined;
+  }
 }
 
 function tunnelled(direct: Entry, apiServer: ApiServer, gateway: Gateway): Result<Entry, string> {
@@ -151,7 +187,7 @@ export function withUniqueUrls(
   });
 }
 
-/** `isPublic`: kubectl must get no certificate authority. */
+/** Checks the certificate of an API server. If `isPublic` is true, kubectl must get no certificate authority. */
 async function verify(
   { url, certificateAuthority, tlsServerName, isPublic }: ApiServer,
   timeoutMs: number,
@@ -184,12 +220,12 @@ async function isApiServer(url: string, trust: ApiServerTrust, ended: AbortSigna
     ended,
     DIRECT_MS,
   );
-  const answer = await client.send({ method: 'GET', path: '/version' });
-  if (!answer.ok) return REFUSALS.has(answer.error.status);
-  return z.object({ gitVersion: z.string() }).safeParse(answer.value.body).success;
+  const response = await client.send({ method: 'GET', path: '/version' });
+  if (!response.ok) return REFUSALS.has(response.error.status);
+  return z.object({ gitVersion: z.string() }).safeParse(response.value.body).success;
 }
 
-/** What is wrong with the certificate, and the remedy. It continues "the API server". */
+/** What is wrong with the certificate, and the remedy. The text is a sentence without its subject. */
 function problemOf(found: Verification, { server, tlsServerName, authority }: Entry): string | undefined {
   const { host, hostname } = new URL(server);
   const at = `at ${short(host)}`;

@@ -1,23 +1,24 @@
 import pLimit from 'p-limit';
 import { BLOCKED_MESSAGE } from '../../auth/paths.ts';
 import { errorMessage, printable } from '../../base/text.ts';
-import { warn } from '../../terminal/complain.ts';
+import { isBlocked } from '../../remote/auth-server/client.ts';
+import type { Invocation } from '../invocation.ts';
 import { type Profile, Profiles, type SignedInCluster } from '../profile/profile.ts';
-import { gatewayName, noGatewayText, searchGateways, type Tunnel } from './gateway-search.ts';
+import { gatewayName, leadsToCluster, noGatewayText, searchGateways, type Tunnel } from './gateway-search.ts';
 import { moveRoutes, readTunnels } from './stored-routes.ts';
 import { gatewayOf } from './tunnel.ts';
 
-/** Of a gateway, for a ticket that has expired. */
+/** A gateway responds with this status to a ticket that has expired. */
 const BAD_TICKET = 407;
 const CLUSTERS_AT_ONCE = 8;
 
 /** What has become of a tunnel. It has no fields if the tunnel works. The texts are safe to print. */
 export interface Failover {
-  /** The origin of its new gateway. Absent if it keeps the present one. */
+  /** The origin of its new gateway, if it does not keep the present one. */
   readonly gateway?: string | undefined;
   /** Says which gateway has replaced which, for this cluster or for others. */
   readonly change?: string | undefined;
-  /** Whether the former gateway does not respond at all. */
+  /** Whether the previous gateway does not respond at all. */
   readonly isDown?: boolean;
   /** Why the cluster is still not reached. */
   readonly problem?: string | undefined;
@@ -25,7 +26,7 @@ export interface Failover {
   readonly isExpired?: boolean;
   /** Whether that is because an administrator has blocked the user. */
   readonly isBlocked?: boolean;
-  /** Why the person's kubeconfig still has the former gateway. */
+  /** Why the person's kubeconfig still has the previous gateway. */
   readonly notRepaired?: string | undefined;
 }
 
@@ -42,16 +43,17 @@ export async function checkTunnel(
   env: Readonly<Record<string, string | undefined>> = process.env,
 ): Promise<Failover> {
   const { id } = tunnel;
-  const tried = await searchGateways(profile, tunnel, ended);
-  const [present] = tried;
-  if (present.problem === undefined) return {};
+  const checks = await searchGateways(profile, tunnel, ended);
+  const [present] = checks;
+  if (present.error === undefined) return {};
   const isDown = !present.isUp;
-  const leading = tried.find((each) => each.problem === undefined);
-  const next = leading ?? (isDown ? tried.find(({ isUp }) => isUp) : undefined);
-  const isExpired = tried.some(({ status }) => status === BAD_TICKET);
-  const isBlocked = tried.some((each) => each.isBlocked);
-  const problem = isBlocked ? BLOCKED_MESSAGE : noGatewayText(id, tried);
-  const outcome = leading === undefined ? { isDown, problem, isExpired, isBlocked } : { isDown };
+  const leading = checks.find(leadsToCluster);
+  const next = leading ?? (isDown ? checks.find(({ isUp }) => isUp) : undefined);
+  const errors = checks.flatMap(({ error }) => error ?? []);
+  const isExpired = errors.some(({ status }) => status === BAD_TICKET);
+  const hasBlock = errors.some(isBlocked);
+  const problem = hasBlock ? BLOCKED_MESSAGE : noGatewayText(id, checks);
+  const outcome = leading === undefined ? { isDown, problem, isExpired, isBlocked: hasBlock } : { isDown };
   if (next === undefined) return outcome;
 
   // A cluster whose own auth server is down is not reached through another one.
@@ -61,21 +63,18 @@ export async function checkTunnel(
   const notRepaired = await moveRoutes(new Profiles(env), profile.mesh, move, env);
   const isMoved = profile.clusters.some((cluster) => cluster.id === id && includes(cluster));
   const why = isDown ? 'is down' : `does not lead to ${printable(id)}`;
-  const change = `the gateway ${gatewayName(present)} ${why}: ${present.problem}; ${gatewayName(next)} replaces it`;
+  const change = `the gateway ${gatewayName(present)} ${why}: ${present.error.detail}; ${gatewayName(next)} replaces it`;
   return { ...outcome, gateway: isMoved ? next.url : undefined, change, notRepaired };
 }
 
 /**
  * Checks the gateways of these clusters once, and replaces those that fail. Warns of each change, and never rejects. A cluster that no
  * gateway leads to fails when it is used.
- *
- * @param command as typed, for messages
  */
 export async function ensureGateways(
   profile: Profile,
   clusterIds: readonly string[],
-  ended: AbortSignal,
-  command = 'muster kubectl',
+  { ended, warn }: Pick<Invocation, 'ended' | 'warn'>,
 ): Promise<void> {
   const { mesh, ca } = profile;
   if (ca === undefined || clusterIds.length === 0) return;
@@ -89,8 +88,8 @@ export async function ensureGateways(
       (error: unknown): Failover => ({ notRepaired: errorMessage(error) }),
     );
     const { gateway, change, isDown, problem, notRepaired } = outcome;
-    const news = gateway === undefined ? isDown && problem : change;
-    for (const line of [news, notRepaired]) if (line) warn(command, line);
+    const warning = gateway === undefined ? isDown && problem : change;
+    for (const line of [warning, notRepaired]) if (line) warn(line);
     return outcome;
   };
   const inTurn = pLimit(CLUSTERS_AT_ONCE);

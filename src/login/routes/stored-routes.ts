@@ -7,14 +7,14 @@ import { isFields } from '../../kubernetes/kubeconfig/yaml-edit.ts';
 import type { Profile, Profiles, SignedInCluster } from '../profile/profile.ts';
 import { keyOf, loginContextsOf, readKubeconfigs } from '../proxy/login-contexts.ts';
 import { personalKubeconfigs } from '../proxy/paths.ts';
-import { knownGateways } from './gateways.ts';
+import { LoginRoutes } from './login-routes.ts';
 import { gatewayOf, withGateway } from './tunnel.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A change of gateway. */
 interface Move {
-  /** Origins. */
+  /** The origins of the two gateways. */
   readonly from: string;
   readonly to: string;
   /** Whether a cluster behind `from` takes part. */
@@ -95,7 +95,7 @@ export async function moveRoutes(
     );
     if (clusters.some((each, at) => each !== profile.clusters[at])) {
       // Without this list, a cluster with a tunnel is no gateway any more.
-      const gateways = profile.gateways ?? knownGateways(profile).map(({ id, url }) => ({ id, url }));
+      const gateways = profile.gateways ?? [...new LoginRoutes(profile).gateways];
       await profiles.update({ ...profile, clusters, gateways });
     }
     let problem: string | undefined;
@@ -117,7 +117,7 @@ function kubeconfigsOf({ kubeconfigs }: Profile, env: Environment): readonly Kub
   return [new KubeconfigFiles(present), ...(isSame ? [] : [new KubeconfigFiles(kubeconfigs)])];
 }
 
-/** @param tunnel to the API server, if that has just moved */
+/** @param tunnel the URL of the tunnel to the API server, if that has just moved */
 function moved(cluster: SignedInCluster, tunnel: string | undefined, { from, to }: Move): SignedInCluster {
   const { url, proxy } = cluster;
   if (proxy !== undefined) return gatewayOf(proxy) === from ? { ...cluster, proxy: withGateway(proxy, to) } : cluster;
@@ -143,7 +143,7 @@ function moveTunnels(
   for (const name of users.names) {
     const [origin, { exec }] = [users.originOf(name), users.fieldsOf(name)];
     if (origin?.mesh !== mesh || !changed.has(origin.member) || !isFields(exec)) continue;
-    // Released versions do not write it.
+    // A login with deddb0c has not written this field.
     users.write(name, { exec: { ...exec, provideClusterInfo: true } }, origin);
   }
   return changed;

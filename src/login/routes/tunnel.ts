@@ -1,9 +1,7 @@
 import { printable } from '../../base/text.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
 import { type HttpProxy, ProxyError, parseProxyUrl, proxyFor } from '../../net/proxy.ts';
-import { warn } from '../../terminal/complain.ts';
-
-const COMMAND = 'muster login';
+import type { Invocation } from '../invocation.ts';
 
 /** The URL of a gateway as a proxy that leads to one cluster. */
 export function proxyTo(cluster: string, gateway: string, ticket: string): string {
@@ -37,7 +35,7 @@ export function gatewayTo(target: string, proxy: string, tls: HttpProxy['tls']):
 }
 
 interface Authorities {
-  /** Absent if the API server has a certificate of a public one. */
+  /** This is undefined if the API server has a certificate of a public authority. */
   readonly apiServer: string | undefined;
   readonly mesh: string;
 }
@@ -63,11 +61,11 @@ export function whyProxyIsNeeded(proxy: string | undefined, authority: string | 
 }
 
 /** Names the clusters for which kubectl needs `muster proxy`, in one line for each reason. */
-export function adviseProxy(entries: readonly Entry[]): void {
+export function adviseProxy(entries: readonly Entry[], { warn }: Invocation): void {
   const reasons = entries.map(({ proxy, authority }) => whyProxyIsNeeded(proxy, authority));
   for (const reason of new Set(reasons)) {
     if (reason === undefined) continue;
     const names = entries.filter((_entry, at) => reasons[at] === reason).map(({ name }) => name);
-    warn(COMMAND, `run "muster proxy" to use ${printable(names.join(', '))}: ${reason}`);
+    warn(`run "muster proxy" to use ${printable(names.join(', '))}: ${reason}`);
   }
 }

@@ -2,8 +2,7 @@ import { checkServerIdentity } from 'node:tls';
 import { ExplainedError, shortMessage } from '../../base/text.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
 import { addressOf, isLoopback } from '../../net/address.ts';
-import { warn } from '../../terminal/complain.ts';
-import { confirm } from '../../terminal/confirm.ts';
+import type { Invocation } from '../invocation.ts';
 import type { FoundServer } from './trust.ts';
 
 /**
@@ -14,21 +13,20 @@ import type { FoundServer } from './trust.ts';
  * @throws {Error} if the person does not want to send it
  */
 export async function checkHost(
-  { place, info: { certificate } }: FoundServer,
+  { server, info: { certificate } }: FoundServer,
   hasToken: boolean,
-  ask: typeof confirm = confirm,
+  { warn, confirm }: Invocation,
 ): Promise<void> {
-  const { host } = addressOf(new URL(place.url));
+  const { host } = addressOf(new URL(server.url));
   if (certificate === undefined || isLoopback(host) || checkServerIdentity(host, certificate) === undefined) return;
   const names = Array.from(
     (certificate.subjectaltname ?? '').matchAll(/(?:DNS|IP Address):([^,]+)/g),
     ([, name]) => name,
   );
   warn(
-    'muster login',
-    `the cluster ${place.id} answers at ${place.url}, but its certificate is for ${shortMessage(names.join(', ')) || 'no host name'}, not for ${host}; if you meant another cluster, check the load balancer and DNS`,
+    `the cluster ${server.id} answers at ${server.url}, but its certificate is for ${shortMessage(names.join(', ')) || 'no host name'}, not for ${host}; if you meant another cluster, check the load balancer and DNS`,
   );
-  if (hasToken && (await ask(`Send your token to ${place.id}?`)) === 'no')
+  if (hasToken && (await confirm(`Send your token to ${server.id}?`)) === 'no')
     throw new ExplainedError('the token was not sent');
 }
 
@@ -36,13 +34,16 @@ export async function checkHost(
  * Warns if kubectl will refuse the auth server as its gateway on loopback, as after `kubectl port-forward`. For other hosts,
  * {@link checkHost} has warned.
  */
-export function checkGateway({ place, info: { certificate } }: FoundServer, entries: readonly Entry[]): void {
-  const url = new URL(place.url);
+export function checkGateway(
+  { server, info: { certificate } }: FoundServer,
+  entries: readonly Entry[],
+  { warn }: Invocation,
+): void {
+  const url = new URL(server.url);
   const { host } = addressOf(url);
   if (certificate === undefined || !isLoopback(host) || checkServerIdentity(host, certificate) === undefined) return;
   if (!entries.some(({ proxy }) => proxy !== undefined && new URL(proxy).host === url.host)) return;
   warn(
-    'muster login',
-    `kubectl will refuse ${url.origin} as its gateway, because the certificate of ${place.id} is not for ${host}; log in at the address of a reachable cluster`,
+    `kubectl will refuse ${url.origin} as its gateway, because the certificate of ${server.id} is not for ${host}; log in at the address of a reachable cluster`,
   );
 }

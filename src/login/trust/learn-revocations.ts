@@ -1,29 +1,17 @@
 /** Asks auth servers which clusters are revoked, and stores that with the trust in their mesh. */
-
 import { isDeepStrictEqual } from 'node:util';
-import { warnOfLogin } from '../../cli/login/progress.ts';
-import { fetchSignInInfo } from '../../remote/auth-server/auth-api.ts';
 import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { byCredibility, type Revocations, whyRevoked, withReport } from '../../remote/auth-server/revocations.ts';
+import type { Invocation } from '../invocation.ts';
 import { type KnownMesh, Profiles } from '../profile/profile.ts';
-import { knownGateways } from '../routes/gateways.ts';
+import { LoginRoutes } from '../routes/login-routes.ts';
 import { gatewayOf } from '../routes/tunnel.ts';
-import { isAuthServerOf } from './trust.ts';
+import { isCredible } from './trust.ts';
 
-/** A revoked gateway would not say so, so others are asked too. */
-const WITNESSES = 3;
-/** This machine may reach none of them. */
-const WITNESS_MS = 1_000;
-
-/** Why the verified server that has sent this is refused; undefined if it is not revoked. */
-export function whyServerRevoked(revoked: Revocations, { cluster, certificate }: SignInInfo): string | undefined {
-  return whyRevoked(revoked, cluster, certificate && { from: Date.parse(certificate.valid_from) });
-}
-
-/** Whether a server has proven to be an auth server of the mesh that is not revoked. */
-function isCredible(info: SignInInfo, mesh: string, revoked: Revocations): boolean {
-  return isAuthServerOf(mesh, info) && whyServerRevoked(revoked, info) === undefined;
-}
+/** A revoked gateway would not report itself, so this many other gateways are asked too. */
+const OTHER_GATEWAYS = 3;
+/** The time for all reports is short, because this machine may reach none of the other gateways. */
+const REPORTS_MS = 1_000;
 
 /** Adds the report of a server, if that is credible. */
 export function withReportOf(info: SignInInfo, mesh: string, revoked: Revocations): Revocations {
@@ -34,27 +22,24 @@ export function withReportOf(info: SignInInfo, mesh: string, revoked: Revocation
 /**
  * Asks some known gateways for revocations, if the mesh has a policy key. No credentials are sent.
  *
- * @param meant the address at which the login is to begin
+ * @param origin the address at which the login is to begin
  * @throws {Error} if the sign-in can not be changed, or the reports leave it open which cluster is revoked
  */
-export async function askWitnesses(known: KnownMesh, meant: string, ended: AbortSignal): Promise<KnownMesh> {
-  const { mesh, ca } = known;
-  if (ca === undefined || known.revoked === undefined) return known;
-  const others = knownGateways(known).filter(({ url }) => url.startsWith('https:') && gatewayOf(url) !== meant);
-  if (others.length === 0) return known;
-  const urls = [meant, ...others.slice(0, WITNESSES).map(({ url }) => url)];
+export async function learnRevocations(known: KnownMesh, origin: string, invocation: Invocation): Promise<KnownMesh> {
+  const routes = new LoginRoutes(known);
+  const others = routes.alternativesTo({ origin }).slice(0, OTHER_GATEWAYS);
+  if (known.revoked === undefined || others.length === 0) return known;
   const over = new AbortController();
-  const timer = setTimeout(() => over.abort(), WITNESS_MS);
-  const signal = AbortSignal.any([ended, over.signal]);
-  const responses = await Promise.all(urls.map(async (url) => fetchSignInInfo(url, { ca }, signal)));
+  const timer = setTimeout(() => over.abort(), REPORTS_MS);
+  const signal = AbortSignal.any([invocation.ended, over.signal]);
+  const urls = [origin, ...others.map(({ url }) => url)];
+  const responses = await Promise.all(urls.map(async (url) => routes.identify(url, signal)));
   clearTimeout(timer);
   over.abort();
-  const reports = responses.flatMap((response) =>
-    response.ok && isCredible(response.value, mesh, known.revoked) ? [response.value] : [],
-  );
+  const reports = responses.filter((info) => info !== undefined);
   let revoked: Revocations = known.revoked;
-  for (const info of byCredibility(reports, mesh)) revoked = withReportOf(info, mesh, revoked);
-  return storeRevocations(known, revoked);
+  for (const info of byCredibility(reports, known.mesh)) revoked = withReportOf(info, known.mesh, revoked);
+  return storeRevocations(known, revoked, invocation);
 }
 
 /**
@@ -62,11 +47,15 @@ export async function askWitnesses(known: KnownMesh, meant: string, ended: Abort
  *
  * @throws {Error} if the sign-in can not be changed
  */
-export async function storeRevocations(known: KnownMesh, revoked: Revocations): Promise<KnownMesh> {
+export async function storeRevocations(
+  known: KnownMesh,
+  revoked: Revocations,
+  { warn }: Invocation,
+): Promise<KnownMesh> {
   if (isDeepStrictEqual(revoked, known.revoked)) return known;
-  for (const id of new Set([...known.clusters, ...knownGateways(known)].map((each) => each.id))) {
+  for (const id of new Set([...known.clusters, ...new LoginRoutes(known).gateways].map((each) => each.id))) {
     const why = whyRevoked(revoked, id);
-    if (why !== undefined) warnOfLogin(`${why}, so it is no longer used`);
+    if (why !== undefined) warn(`${why}, so it is no longer used`);
   }
   await new Profiles().changeKnown(known.mesh, (present) => withRevocations(present, revoked));
   return withRevocations(known, revoked);

@@ -1,10 +1,10 @@
-/** Whoever names the identity provider chooses the page on which people type their password. So a gateway can not change it. */
+/** The identity provider has the page on which people type their password, so a gateway must not be able to change it. */
 
 import { ExplainedError, short, shortMessage } from '../../base/text.ts';
 import type { SignInInfo } from '../../remote/auth-server/responses.ts';
-import { warn } from '../../terminal/complain.ts';
-import { confirm } from '../../terminal/confirm.ts';
-import type { User } from '../credentials/user.ts';
+import { providerSource, type User } from '../credentials/user.ts';
+import type { Invocation } from '../invocation.ts';
+import { providerOfIdToken } from './earlier-releases.ts';
 
 export interface Provider {
   readonly issuer: string;
@@ -13,29 +13,21 @@ export interface Provider {
 
 interface Pinning {
   readonly provider?: Provider | undefined;
-  /** Absent after a logout. */
+  /** The user is absent after a logout. */
   readonly user?: User | undefined;
 }
 
-/** The provider of the former logins to a mesh. Released versions have stored only its id token. */
+/** The provider of the previous logins to a mesh. */
 export async function pinnedProvider({ provider, user }: Pinning): Promise<Provider | undefined> {
-  if (provider !== undefined || user?.type !== 'oidc') return provider;
-  const { decodeJwt } = await import('jose');
-  try {
-    const { iss: issuer, aud, azp } = decodeJwt(user.idToken);
-    const [clientId] = typeof azp === 'string' ? [azp] : [aud].flat();
-    return issuer === undefined || clientId === undefined ? undefined : { issuer, clientId };
-  } catch {
-    return undefined;
-  }
+  return provider ?? (user && providerOfIdToken(user));
 }
 
-export function providerIn({ sources }: SignInInfo): Provider | undefined {
-  const source = sources.find((each) => each.type === 'oidc');
+export function providerIn(info: SignInInfo): Provider | undefined {
+  const source = providerSource(info);
   return source && { issuer: source.issuer, clientId: source.clientId };
 }
 
-/** How the provider of an auth server differs from the pinned one; undefined if it does not. It continues "it". */
+/** How the provider of an auth server differs from the pinned one; undefined if it does not. The text is a sentence without its subject. */
 export function providerChange(info: SignInInfo, pinned: Provider | undefined): string | undefined {
   const named = providerIn(info);
   if (named?.issuer === pinned?.issuer && named?.clientId === pinned?.clientId) return undefined;
@@ -54,18 +46,18 @@ function describe(provider: Provider | undefined): string {
  * @throws {Error} if the server names another provider, and the person has not agreed
  */
 export async function checkProvider(
-  { place, info }: { readonly place: { readonly url: string }; readonly info: SignInInfo },
-  former: Pinning,
+  { server, info }: { readonly server: { readonly url: string }; readonly info: SignInInfo },
+  previous: Pinning,
   isNamed: boolean,
-  ask: typeof confirm = confirm,
+  { warn, confirm }: Invocation,
 ): Promise<void> {
-  const pinned = await pinnedProvider(former);
+  const pinned = await pinnedProvider(previous);
   const change = pinned && providerIn(info) && providerChange(info, pinned);
   if (change === undefined) return;
-  warn('muster login', `${info.cluster} ${change}`);
-  const isSignedIn = former.user !== undefined;
+  warn(`${info.cluster} ${change}`);
+  const isSignedIn = previous.user !== undefined;
   if (isNamed && !isSignedIn) return;
-  if (isNamed && (await ask(`Has the mesh ${info.mesh} changed its provider?`)) === 'yes') return;
-  const steps = `${isSignedIn ? '"muster logout", and then ' : ''}"muster login ${place.url}"`;
+  if (isNamed && (await confirm(`Has the mesh ${info.mesh} changed its provider?`)) === 'yes') return;
+  const steps = `${isSignedIn ? '"muster logout", and then ' : ''}"muster login ${server.url}"`;
   throw new ExplainedError(`if the mesh has changed its provider, run ${steps}`);
 }

@@ -1,21 +1,21 @@
 import { createHash } from 'node:crypto';
 import { ExplainedError, short } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
-import type { RequestError } from '../../net/json-client.ts';
 import { fetchSignInInfo, type KnownAuthServer, withCaRemedy } from '../../remote/auth-server/auth-api.ts';
 import { identityOf } from '../../remote/auth-server/client.ts';
 import type { SignInInfo } from '../../remote/auth-server/responses.ts';
+import { type Revocations, whyRevoked } from '../../remote/auth-server/revocations.ts';
 import { tlsTo } from '../../security/certificate.ts';
 import { parseCertificates } from '../../security/credentials.ts';
-import { confirm } from '../../terminal/confirm.ts';
+import type { Invocation } from '../invocation.ts';
 import type { KnownMesh } from '../profile/profile.ts';
 
 const LOOPBACK = new Set(['127.0.0.1', '[::1]', 'localhost']);
-/** Enough for the longest DNS name. */
+/** This is enough for the longest DNS name. */
 const MAX_ORIGIN = 300;
 
 export interface FoundServer {
-  readonly place: KnownAuthServer;
+  readonly server: KnownAuthServer;
   readonly info: SignInInfo;
 }
 
@@ -25,14 +25,14 @@ export interface FoundServer {
  *
  * @param given its address in the mesh or its public one; default: that of the last sign-in
  * @param fromFile the certificates of `--ca`
- * @param known the last one first
+ * @param known the mesh of the last login comes first
  * @throws {Error}
  */
 export async function findServer(
   given: string | undefined,
   fromFile: string | undefined,
   known: readonly KnownMesh[],
-  ended: AbortSignal,
+  invocation: Invocation,
 ): Promise<FoundServer> {
   const text = given ?? known[0]?.named?.url ?? known[0]?.url;
   if (text === undefined)
@@ -40,19 +40,19 @@ export async function findServer(
   const url = originOf(text);
   if (url === undefined)
     throw new ExplainedError(`the address must begin with https:// and have no path, got ${short(text)}`);
-  if (fromFile !== undefined || url.startsWith('http:')) return examine(url, { fromFile, known }, ended);
+  if (fromFile !== undefined || url.startsWith('http:')) return examine(url, { fromFile, known }, invocation);
 
   // At the address of a sign-in, only --ca changes the CA.
-  const former =
+  const previous =
     given === undefined ? known[0] : known.find((each) => each.user !== undefined && originOf(each.url) === url);
-  const others = known.filter((each) => each !== former);
-  const ofKnownMesh = given === undefined ? undefined : await inKnownMesh(url, others, ended);
+  const others = known.filter((each) => each !== previous);
+  const ofKnownMesh = given === undefined ? undefined : await inKnownMesh(url, others, invocation.ended);
   if (ofKnownMesh !== undefined) return ofKnownMesh;
-  const server = await examine(url, { pinned: former?.ca, known }, ended);
-  if (former?.ca === undefined || isAuthServerOf(former.mesh, server.info)) return server;
+  const found = await examine(url, { pinned: previous?.ca, known }, invocation);
+  if (previous?.ca === undefined || isAuthServerOf(previous.mesh, found.info)) return found;
   // The CA of one mesh does not vouch for another.
-  if (given !== undefined && server.place.mesh !== former.mesh) return examine(url, { known }, ended);
-  throw new ExplainedError(`${url} is not an auth server of the mesh ${former.mesh}; give the address that you mean`);
+  if (given !== undefined && found.server.mesh !== previous.mesh) return examine(url, { known }, invocation);
+  throw new ExplainedError(`${url} is not an auth server of the mesh ${previous.mesh}; give the address that you mean`);
 }
 
 /** The server at an address, if it proves to be an auth server of the mesh that it names, by the CA that is trusted for that mesh. */
@@ -62,13 +62,23 @@ async function inKnownMesh(url: string, known: readonly KnownMesh[], ended: Abor
   if (!claimed.ok && claimed.error.failure !== 'other_authority') throw new ExplainedError(claimed.error.message);
   const { mesh = '', ca } = known.find((each) => claimed.ok && each.mesh === claimed.value.mesh) ?? {};
   const asked = ca === undefined ? undefined : await fetchSignInInfo(url, { ca }, ended);
-  return asked?.ok === true && isAuthServerOf(mesh, asked.value) ? found(url, ca, asked.value) : undefined;
+  return asked?.ok === true && isAuthServerOf(mesh, asked.value) ? foundAt(url, ca, asked.value) : undefined;
 }
 
 /** Whether a verified server has the identity of the auth server that it claims to be. An agent has a certificate of the same CA. */
 export function isAuthServerOf(mesh: string, { mesh: claimed, cluster, certificate }: SignInInfo): boolean {
   if (claimed !== mesh || certificate === undefined) return false;
   return tlsTo(identityOf(mesh, cluster), '').checkServerIdentity?.('', certificate) === undefined;
+}
+
+/** Why the verified server that has sent this is refused; undefined if it is not revoked. */
+export function whyServerRevoked(revoked: Revocations, { cluster, certificate }: SignInInfo): string | undefined {
+  return whyRevoked(revoked, cluster, certificate && { from: Date.parse(certificate.valid_from) });
+}
+
+/** Whether a server has proven to be an auth server of the mesh that is not revoked. */
+export function isCredible(info: SignInInfo, mesh: string, revoked: Revocations): boolean {
+  return isAuthServerOf(mesh, info) && whyServerRevoked(revoked, info) === undefined;
 }
 
 /** @throws {Error} if the file of `--ca` has no certificate */
@@ -94,35 +104,32 @@ interface Trust {
 async function examine(
   url: string,
   { fromFile, pinned = fromFile, known }: Trust,
-  ended: AbortSignal,
+  invocation: Invocation,
 ): Promise<FoundServer> {
+  const { ended } = invocation;
   const asked = await fetchSignInInfo(url, pinned === undefined ? 'anybody' : { ca: pinned }, ended);
   if (asked.ok && fromFile !== undefined && isOutsideMesh(asked.value)) {
     throw new ExplainedError(
       `--ca is for the CA of the mesh, but it verifies a certificate at ${url} that is not of a mesh. A company's CA belongs in the system's store or in NODE_EXTRA_CA_CERTS: put it there, and leave out --ca`,
     );
   }
-  if (asked.ok && (url.startsWith('http:') || pinned !== undefined)) return found(url, pinned, asked.value);
+  if (asked.ok && (url.startsWith('http:') || pinned !== undefined)) return foundAt(url, pinned, asked.value);
   if (!asked.ok && asked.error.failure !== 'other_authority') throw new ExplainedError(asked.error.message);
   const publicly = await fetchSignInInfo(url, 'public', ended);
-  if (publicly.ok) return followPublicAddress(url, publicly.value, { pinned, known }, ended);
+  if (publicly.ok) return followPublicAddress(url, publicly.value, { pinned, known }, invocation);
   if (!asked.ok) throw new ExplainedError(withCaRemedy(asked.error));
 
   const named = authoritiesIn(asked.value, url);
   const verified = await fetchSignInInfo(url, { ca: named }, ended);
-  if (!verified.ok)
-    throw new ExplainedError(
-      verified.error.failure === 'other_authority'
-        ? publicly.error.message + alternativeTo(url, asked.value)
-        : verified.error.message,
-    );
+  if (!verified.ok) {
+    const { failure, message } = verified.error;
+    const isPublicAddress = failure === 'other_authority';
+    throw new ExplainedError(isPublicAddress ? publicly.error.message + alternativeTo(url, asked.value) : message);
+  }
   const { mesh } = verified.value;
-  await confirmTrust(
-    mesh,
-    named,
-    known.some((profile) => profile.mesh === mesh && profile.ca !== named),
-  );
-  return found(url, named, verified.value);
+  const hadOtherCa = known.some((profile) => profile.mesh === mesh && profile.ca !== named);
+  await confirmTrust(mesh, named, hadOtherCa, invocation);
+  return foundAt(url, named, verified.value);
 }
 
 /** Whether the server has a certificate without an identity, such as a public one. */
@@ -130,8 +137,8 @@ function isOutsideMesh({ certificate }: SignInInfo): boolean {
   return certificate !== undefined && !certificate.subjectaltname?.includes('URI:spiffe://');
 }
 
-function found(url: string, ca: string | undefined, info: SignInInfo): FoundServer {
-  return { place: { url, mesh: info.mesh, id: info.cluster, ca }, info };
+export function foundAt(url: string, ca: string | undefined, info: SignInInfo): FoundServer {
+  return { server: { url, mesh: info.mesh, id: info.cluster, ca }, info };
 }
 
 /**
@@ -142,8 +149,9 @@ async function followPublicAddress(
   publicUrl: string,
   info: SignInInfo,
   { pinned, known }: { readonly pinned: string | undefined; readonly known: readonly KnownMesh[] },
-  ended: AbortSignal,
+  invocation: Invocation,
 ): Promise<FoundServer> {
+  const { ended } = invocation;
   const named = authoritiesIn(info, publicUrl);
   // A machine may trust the CA of the mesh like a public one.
   const isMeshAddress = (await fetchSignInInfo(publicUrl, { ca: named }, ended)).ok;
@@ -154,24 +162,24 @@ async function followPublicAddress(
     );
   }
   const ask = async (ca: string): Promise<SignInInfo> => {
-    const answer = await fetchSignInInfo(url, { ca }, ended);
-    if (answer.ok && answer.value.mesh === info.mesh) return answer.value;
-    const error: RequestError = answer.ok ? { message: `${url} is of the mesh ${answer.value.mesh}` } : answer.error;
-    const remedy =
-      error.failure === 'other_authority' && ca === named ? '; its load balancer must pass TLS through' : '';
-    throw new ExplainedError(
-      `${publicUrl} leads to the mesh ${info.mesh}, but ${remedy === '' ? withCaRemedy(error) : error.message}${remedy}`,
-    );
+    const response = await fetchSignInInfo(url, { ca }, ended);
+    const failure = (problem: string) =>
+      new ExplainedError(`${publicUrl} leads to the mesh ${info.mesh}, but ${problem}`);
+    if (response.ok && response.value.mesh === info.mesh) return response.value;
+    if (response.ok) throw failure(`${url} is of the mesh ${response.value.mesh}`);
+    const { error } = response;
+    const endsTlsEarly = error.failure === 'other_authority' && ca === named;
+    throw failure(endsTlsEarly ? `${error.message}; its load balancer must pass TLS through` : withCaRemedy(error));
   };
-  if (pinned !== undefined) return found(url, pinned, await ask(pinned));
+  if (pinned !== undefined) return foundAt(url, pinned, await ask(pinned));
   const verified = await ask(named);
-  const formerCa = known.find(({ mesh }) => mesh === info.mesh)?.ca ?? named;
-  if (formerCa === named) return found(url, named, verified);
+  const previousCa = known.find(({ mesh }) => mesh === info.mesh)?.ca ?? named;
+  if (previousCa === named) return foundAt(url, named, verified);
   // While a mesh replaces its CA, it names both.
-  const asBefore = await fetchSignInInfo(url, { ca: formerCa }, ended);
-  if (asBefore.ok) return found(url, formerCa, asBefore.value);
-  await confirmTrust(info.mesh, named, true);
-  return found(url, named, verified);
+  const asBefore = await fetchSignInInfo(url, { ca: previousCa }, ended);
+  if (asBefore.ok) return foundAt(url, previousCa, asBefore.value);
+  await confirmTrust(info.mesh, named, true, invocation);
+  return foundAt(url, named, verified);
 }
 
 /** @throws {Error} if the server names none */
@@ -205,11 +213,16 @@ function onlyAuthorities(pem: string): string {
 }
 
 /** Asks whether to trust the CAs that an auth server names, as ssh does with the key of a host. */
-async function confirmTrust(mesh: string, authorities: string, isOther: boolean): Promise<void> {
-  if (isOther) process.stderr.write(`The mesh ${mesh} had another CA at your last sign-in.\n`);
+async function confirmTrust(
+  mesh: string,
+  authorities: string,
+  hadOtherCa: boolean,
+  { inform, confirm }: Invocation,
+): Promise<void> {
+  if (hadOtherCa) inform(`The mesh ${mesh} had another CA at your last sign-in.`);
   for (const { raw } of parseCertificates(authorities) ?? []) {
     const fingerprint = createHash('sha256').update(raw).digest('base64');
-    process.stderr.write(`The CA of the mesh ${mesh} has the fingerprint SHA256:${fingerprint}.\n`);
+    inform(`The CA of the mesh ${mesh} has the fingerprint SHA256:${fingerprint}.`);
   }
   if ((await confirm('Do you trust it?')) !== 'yes') {
     throw new ExplainedError('the CA of the mesh is not trusted; give its file with --ca');

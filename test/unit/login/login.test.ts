@@ -17,6 +17,7 @@ import { HANG_MS } from '../../helpers/patience.ts';
 import { listed } from '../cli/fixture.ts';
 
 const CREDENTIAL = JSON.stringify({ status: { expirationTimestamp: '9999-01-01T00:00:00Z' } });
+const invocation = () => recordedInvocation({ ended: AbortSignal.timeout(HANG_MS) });
 const profileOf = (mesh: string, signedInAt = 0): Profile => {
   return { mesh, url: 'https://a.example', user: { type: 'tailscale' }, clusters: [], signedInAt };
 };
@@ -38,14 +39,12 @@ it('muster login reaches other clusters only by HTTPS, whatever they announce', 
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const place = { url, mesh: 'acme', id: 'eu', ca: 'PEM' };
+  const gateway = { url, mesh: 'acme', id: 'eu', ca: 'PEM' };
   const find = async (type: 'tailscale' | 'token') =>
     findClusters(
-      place,
-      type === 'token' ? { type, token: 'x' } : { type },
-      { selector: [] },
-      undefined,
-      AbortSignal.timeout(HANG_MS),
+      gateway,
+      { user: type === 'token' ? { type, token: 'x' } : { type }, scope: { selector: [] } },
+      invocation(),
     );
   const found = await find('tailscale');
   expect(found.clusters.map((cluster) => `${cluster.id} ${cluster.url}`)).toEqual([
@@ -54,8 +53,6 @@ it('muster login reaches other clusters only by HTTPS, whatever they announce', 
     'asia https://muster.asia.example.com',
   ]);
   expect(found.members).toContain('old');
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  onTestFinished(() => write.mockRestore());
   expect((await find('token')).clusters.map(({ id }) => id)).toEqual(['eu']);
 });
 
@@ -67,14 +64,14 @@ it('muster login reads the memberlist of 1,000 clusters with the longest certifi
   const server = createServer((_request, response) => response.end(text)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => void server.close());
-  const place = {
+  const gateway = {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     mesh: 'acme',
     id: 'c0',
     ca: 'PEM',
   };
   const find = async () =>
-    findClusters(place, { type: 'tailscale' }, { selector: [] }, undefined, AbortSignal.timeout(HANG_MS));
+    findClusters(gateway, { user: { type: 'tailscale' }, scope: { selector: [] } }, invocation());
   expect((await find()).clusters).toHaveLength(1_000);
   text += ' '.repeat(4 << 20);
   expect((await find()).clusters).toHaveLength(1);
@@ -96,10 +93,10 @@ it('muster login gives up a cluster whose answers take more than 30 s in all', a
   const wish = { role: undefined, period: undefined };
   const ended = new AbortController();
   onTestFinished(() => ended.abort());
-  const place = { url, mesh: 'acme', id: 'eu' };
+  const gateway = { url, mesh: 'acme', id: 'eu' };
   const outcome = await signIn(
     { id: 'eu', url, labels: {} },
-    place,
+    gateway,
     { type: 'tailscale' },
     wish,
     recordedInvocation({ ended: ended.signal }),
@@ -158,22 +155,22 @@ it('muster login trusts only certificates whose fingerprints it shows, not what 
   const file = join(folder, 'ca.crt');
   const find = async (...authorities: readonly string[]) => {
     await writeFile(file, authorities.join(''));
-    return findServer(url, await authoritiesOfFile(file), [], AbortSignal.timeout(HANG_MS));
+    return findServer(url, await authoritiesOfFile(file), [], invocation());
   };
-  expect(await find(shown.cert, hidden.cert)).toMatchObject({ place: { mesh: 'acme', id: 'eu' } });
+  expect(await find(shown.cert, hidden.cert)).toMatchObject({ server: { mesh: 'acme', id: 'eu' } });
   for (const title of ['X509 CERTIFICATE', 'TRUSTED CERTIFICATE']) {
     await expect(find(shown.cert, hidden.cert.replaceAll('CERTIFICATE', title))).rejects.toThrow('can not be reached');
   }
 });
 
 it('muster login says how to trust the new CA of a mesh', async () => {
-  const [former, current] = await Promise.all([makeCa(), makeCa()]);
+  const [previous, current] = await Promise.all([makeCa(), makeCa()]);
   const server = createTlsServer(await makeNodeCertificate('acme', 'eu', current)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const known = { ...profileOf('acme'), url, ca: former.cert };
-  await expect(findServer(url, undefined, [known], AbortSignal.timeout(HANG_MS))).rejects.toThrow(
+  const known = { ...profileOf('acme'), url, ca: previous.cert };
+  await expect(findServer(url, undefined, [known], invocation())).rejects.toThrow(
     'if the mesh has a new one, run "muster login URL --ca FILE"',
   );
 });

@@ -79,10 +79,11 @@ async function startGateway(
     if (refusal === undefined) client.write('HTTP/1.1 200 OK\r\n\r\n', () => target.emit('connection', client));
     else client.end(`HTTP/1.1 ${refusal}\r\n\r\n`);
   });
-  const place = { url: `https://${await listen(gateway)}`, mesh: 'acme', id: 'eu', ca: ca.cert };
+  const eu = { url: `https://${await listen(gateway)}`, mesh: 'acme', id: 'eu', ca: ca.cert };
   const ended = new AbortController();
   onTestFinished(() => ended.abort());
-  const { clusters, gateway: found } = await findClusters(place, USER, { selector: [] }, undefined, ended.signal);
+  const invocation = recordedInvocation({ ended: ended.signal });
+  const { clusters, gateway: found } = await findClusters(eu, { user: USER, scope: { selector: [] } }, invocation);
   const signInToFirst = async (changes = {}, user: User = USER) =>
     clusters[0] &&
     signIn(clusters[0], { ...found, ...changes }, user, WISH, recordedInvocation({ ended: ended.signal }));
@@ -90,7 +91,7 @@ async function startGateway(
     const outcome = await signInToFirst(changes, user);
     return outcome?.kind === 'signed_in' ? undefined : outcome?.why;
   };
-  return { place, clusters, signInToFirst, problemOfFirst };
+  return { eu, clusters, warnings: invocation.shown, signInToFirst, problemOfFirst };
 }
 
 /** Lists the names that are resolved, and those that the proxy of the environment is asked for. None is found. */
@@ -114,8 +115,8 @@ async function watchNames(hasProxy: boolean): Promise<readonly string[]> {
 describe('muster login to an outbound cluster', () => {
   it.each([false, true])('uses the gateway at once: no name reaches DNS or a proxy (proxy: %s)', async (hasProxy) => {
     const names = await watchNames(hasProxy);
-    const { place, signInToFirst } = await startGateway([outbound('us')]);
-    const proxy = `${place.url.replace('//', '//us:of-session@')}/`;
+    const { eu, signInToFirst } = await startGateway([outbound('us')]);
+    const proxy = `${eu.url.replace('//', '//us:of-session@')}/`;
     const signedIn = await signInToFirst();
     expect(signedIn).toMatchObject({ cluster: { proxy }, entry: { server: 'https://kubernetes.test:50000', proxy } });
     expect(signedIn).not.toHaveProperty('cluster.outbound');
@@ -130,15 +131,12 @@ describe('muster login to an outbound cluster', () => {
   });
 
   it('names the gateway, its reason and a remedy, not the placeholder', async () => {
-    const { place, problemOfFirst } = await startGateway([outbound('us')], '502 us has no link');
-    expect(await problemOfFirst()).toContain(
-      `us (through ${place.url}) can not be reached: us has no link; log in again`,
-    );
+    const { eu, problemOfFirst } = await startGateway([outbound('us')], '502 us has no link');
+    expect(await problemOfFirst()).toContain(`us (through ${eu.url}) can not be reached: us has no link; log in again`);
   });
 
   it('says that the relays of an orphan are down, and nothing of a cluster that is dead itself', async () => {
-    const warnings = captureWarnings();
-    const { clusters } = await startGateway([
+    const { clusters, warnings } = await startGateway([
       outbound('crashed', { peerState: 'DEAD' }),
       outbound('orphan', { peerState: 'DEAD', orphaned: true, state: { relays: ['asia', 'us'] } }),
     ]);
@@ -150,19 +148,17 @@ describe('muster login to an outbound cluster', () => {
     ['says that a token signs in to one cluster only', 'HEALTHY', ['a token signs in to eu only']],
     ['says nothing of a token if no other cluster could be offered', 'DEAD', []],
   ] as const)('%s', async (_name, peerState, expected) => {
-    const warnings = captureWarnings();
-    const { place } = await startGateway([listed('eu'), outbound('us', { peerState })]);
+    const { eu } = await startGateway([listed('eu'), outbound('us', { peerState })]);
     const ended = new AbortController();
     onTestFinished(() => ended.abort());
+    const invocation = recordedInvocation({ ended: ended.signal });
     const { clusters } = await findClusters(
-      place,
-      { type: 'token', token: 'x' },
-      { selector: [] },
-      undefined,
-      ended.signal,
+      eu,
+      { user: { type: 'token', token: 'x' }, scope: { selector: [] } },
+      invocation,
     );
     expect(clusters.map(({ id }) => id)).toEqual(['eu']);
-    expect(warnings).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+    expect(invocation.shown).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
   });
 
   const provider = { type: 'oidc', issuer: 'https://login.test', clientId: 'muster' };
@@ -183,7 +179,7 @@ describe('muster login to an outbound cluster', () => {
 
   it('ends the former session through the new gateway, since the former one may be down', async () => {
     const endedLogins: unknown[] = [];
-    const { place } = await startGateway([outbound('us')], undefined, ({ url = '', headers }, response) => {
+    const { eu } = await startGateway([outbound('us')], undefined, ({ url = '', headers }, response) => {
       if (url.endsWith(OWN_SESSION.end)) endedLogins.push(headers[LOGIN_HEADER]);
       response.end(JSON.stringify({ ...SESSION, shared: false, ended: 1 }));
     });
@@ -208,24 +204,25 @@ describe('muster login to an outbound cluster', () => {
     const warnings = captureWarnings();
     const table = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     onTestFinished(() => table.mockRestore());
-    expect(await runLogin(place.url, import.meta.filename, { ca: join(folder, 'ca.crt'), browser: false })).toBe(0);
+    expect(await runLogin(eu.url, import.meta.filename, { ca: join(folder, 'ca.crt'), browser: false })).toBe(0);
     expect(warnings.join('')).not.toContain('can not be reached');
     expect(endedLogins).toEqual(['former']);
   });
 
   it('says why kubectl will refuse a forwarded port as its gateway', () => {
-    const warnings = captureWarnings();
-    const place = { url: 'https://127.0.0.1:18443', mesh: 'acme', id: 'us' };
+    const invocation = recordedInvocation();
+    const warnings = invocation.shown;
+    const eu = { url: 'https://127.0.0.1:18443', mesh: 'acme', id: 'us' };
     const entry = { name: 'us', mesh: 'acme', server: 'https://kubernetes.test' };
     const tunnelled = { ...entry, proxy: 'https://us:ticket@127.0.0.1:18443/' };
     const serverWith = (subjectaltname: string) => {
       const certificate = { subjectaltname, subject: {} } as PeerCertificate;
-      return { place, info: { mesh: 'acme', cluster: 'us', sources: [], certificate } };
+      return { server: eu, info: { mesh: 'acme', cluster: 'us', sources: [], certificate } };
     };
-    checkGateway(serverWith('IP Address:127.0.0.1'), [tunnelled]);
-    checkGateway(serverWith('URI:spiffe://acme/auth/us'), [entry]);
+    checkGateway(serverWith('IP Address:127.0.0.1'), [tunnelled], invocation);
+    checkGateway(serverWith('URI:spiffe://acme/auth/us'), [entry], invocation);
     expect(warnings).toEqual([]);
-    checkGateway(serverWith('URI:spiffe://acme/auth/us'), [tunnelled]);
+    checkGateway(serverWith('URI:spiffe://acme/auth/us'), [tunnelled], invocation);
     expect(warnings).toEqual([expect.stringContaining('the certificate of us is not for 127.0.0.1')]);
   });
 });

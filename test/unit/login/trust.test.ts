@@ -3,14 +3,17 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { onTerminal } from '../../../src/cli/login/terminal.ts';
 import { checkHost } from '../../../src/login/trust/host-check.ts';
 import { findServer } from '../../../src/login/trust/trust.ts';
 import { attempt } from '../../../src/terminal/complain.ts';
 import type { Consent } from '../../../src/terminal/confirm.ts';
 import { type Issued, makeCa, makeCertificate } from '../../helpers/certificates.ts';
+import { recordedInvocation } from '../../helpers/invocation.ts';
 import { HANG_MS } from '../../helpers/patience.ts';
 
 const confirm = vi.fn<() => Promise<Consent>>();
+const invocation = { ...onTerminal('muster login', new AbortController().signal), confirm };
 
 const ca = await makeCa();
 const us = await makeCertificate({
@@ -47,36 +50,36 @@ async function authServer(certificate: Issued): Promise<string> {
 }
 
 async function find(url: string, authority?: Issued) {
-  return findServer(url, authority?.cert, [], AbortSignal.timeout(HANG_MS));
+  return findServer(url, authority?.cert, [], recordedInvocation({ ended: AbortSignal.timeout(HANG_MS) }));
 }
 
 /** The auth server of us, as if it had answered at a host. */
 async function usAt(host: string) {
-  const { place, info } = await find(await authServer(us), ca);
-  return { place: { ...place, url: `https://${host}` }, info };
+  const { server, info } = await find(await authServer(us), ca);
+  return { server: { ...server, url: `https://${host}` }, info };
 }
 
 it.each(['login.us.test', '10.0.0.7:8443', 'localhost:8443', '127.0.0.1', '[::1]'])(
   'host name: muster login says nothing at %s, which is in the certificate or is loopback',
   async (host) => {
-    await checkHost(await usAt(host), true, confirm);
+    await checkHost(await usAt(host), true, invocation);
     expect(printed).toBe('');
     expect(confirm).not.toHaveBeenCalled();
   },
 );
 
 it('host name: without a terminal, muster login warns if another cluster answers, and goes on', async () => {
-  await checkHost(await usAt('login.eu.test'), true, confirm);
+  await checkHost(await usAt('login.eu.test'), true, invocation);
   expect(printed).toMatch(/cluster us answers .* for login.us.test, 10.0.0.7, not for login.eu.test; .*load balancer/);
 });
 
 it('host name: on a terminal, muster login asks before another cluster gets a static token', async () => {
   const server = await usAt('login.eu.test');
   confirm.mockResolvedValue('no');
-  await expect(checkHost(server, true, confirm)).rejects.toThrow('the token was not sent');
-  await expect(checkHost(server, false, confirm)).resolves.toBeUndefined();
+  await expect(checkHost(server, true, invocation)).rejects.toThrow('the token was not sent');
+  await expect(checkHost(server, false, invocation)).resolves.toBeUndefined();
   confirm.mockResolvedValue('yes');
-  await expect(checkHost(server, true, confirm)).resolves.toBeUndefined();
+  await expect(checkHost(server, true, invocation)).resolves.toBeUndefined();
 });
 
 it('muster login prints the whole remedy of a long certificate error', async () => {

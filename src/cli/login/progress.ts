@@ -1,5 +1,0 @@
-import { warn } from '../../terminal/complain.ts';
-
-export function warnOfLogin(message: string): void {
-  warn('muster login', message);
-}
