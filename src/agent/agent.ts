@@ -32,7 +32,7 @@ import { AuthServerMonitor } from './auth-server/monitor.ts';
 import { controlPort, membershipPort } from './membership-port.ts';
 import { AgentPolicy } from './policy.ts';
 import { shutDown } from './shutdown.ts';
-import { TunnelLeases } from './tunnel-leases.ts';
+import { publishTunnels } from './tunnels.ts';
 
 /**
  * After a burst, V8's young generation stays as large as it has grown, up to 128 MiB on Node.js 24. This flag keeps it at the size that it
@@ -102,7 +102,7 @@ async function openAgent(
   });
   if (config.isRelay) saveMemoryOnceRelaying(node);
   const reported = { node, config, meshCa: () => running.current.gossip.tls.ca, now: () => systemClock().wall };
-  const tunnels = new TunnelLeases(reported);
+  const tunnels = publishTunnels(reported);
   const policy = new AgentPolicy({
     ...reported,
     keys: () => running.current.policy.keys,
@@ -117,8 +117,7 @@ async function openAgent(
     port: membershipPort(node, config, () => [...reloadWarnings(), ...node.warnings(), ...http.warnings()]),
     control: controlPort(node, config),
     directives: policy.port,
-    reportTunnels: async (report) => tunnels.take(report),
-    reportSignIn: async (report) => authServer.take(report),
+    reports: [tunnels, authServer.reports, policy.reports],
     metrics,
     logger,
     now: () => systemClock().wall,

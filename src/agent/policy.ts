@@ -1,25 +1,23 @@
 import type { Logger } from 'pino';
 import { type ClusterSettings, type PolicyState, shortKey } from '../base/metadata.ts';
-import { ok, type Result } from '../base/result.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import { given } from '../config/read.ts';
-import type { AuthServerPort } from '../http/api/control/local-policy.ts';
+import type { AuthServerPort } from '../http/api/control/auth-server-routes.ts';
 import type { DirectivesPort } from '../http/middleware/directive-routes.ts';
 import { HttpError } from '../http/middleware/errors.ts';
-import { jsonIn } from '../net/json-client.ts';
 import type { MusterNode } from '../node/muster-node.ts';
 import { logDirectives } from '../observability/log-directives.ts';
 import type { Metrics } from '../observability/metrics.ts';
-import { POLICY_REPORT, type PolicyReport, readPolicyReport } from '../policy/feed.ts';
+import { POLICY_REPORT } from '../security/reports.ts';
 import { DirectiveFeed } from './directive-feed.ts';
-import { ReportLeases, type ReportTrust, verifiedReport } from './report-leases.ts';
+import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
 /**
  * Each directive changes the records of all members. After this time it has spread, and the auth server has stored it, so mostly one version
  * of each record says both.
  */
 const PUBLISH_MS = 250;
-/** After its first round, until an agent has the directives of its peers. */
+/** The time that an agent needs after its first round to get the directives of its peers. */
 const SYNC_MS = 2_000;
 
 interface AgentPolicyOptions extends ReportTrust {
@@ -27,7 +25,7 @@ interface AgentPolicyOptions extends ReportTrust {
   readonly config: EffectiveConfig;
   /** `policy.keys` of the last valid configuration. */
   readonly keys: () => readonly string[];
-  /** `cluster.labels` of the last valid configuration. Default: those at the start. */
+  /** `cluster.labels` of the last valid configuration. The default is the labels at the start. */
   readonly labels?: () => ClusterSettings['labels'];
   readonly metrics: Pick<Metrics, 'directives' | 'policyLagging'>;
   readonly logger: Logger;
@@ -36,16 +34,16 @@ interface AgentPolicyOptions extends ReportTrust {
 /** The part of an agent in the policy: it serves its directives, and publishes what it holds and what its auth server enforces. */
 export class AgentPolicy {
   readonly port: DirectivesPort & AuthServerPort;
+  readonly reports;
   readonly #options: AgentPolicyOptions;
   readonly #feed: DirectiveFeed;
-  readonly #leases = new ReportLeases<PolicyReport>(() => this.#publishSoon());
-  #hasReport = false;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor(options: AgentPolicyOptions) {
     const { node, config, keys, labels = () => config.cluster.labels } = options;
     this.#options = options;
+    this.reports = new ReportLeases(POLICY_REPORT, options, () => this.#publishSoon());
     this.#feed = new DirectiveFeed(keys());
     this.port = {
       cluster: config.nodeId,
@@ -58,7 +56,6 @@ export class AgentPolicy {
       checksum: () => node.directives.checksum,
       feed: this.#feed,
       state: () => ({ labels: node.metadata.labels, configuredLabels: labels(), isRevoked: node.isRevokedByPeers }),
-      report: async (text) => this.#take(text),
     };
     node.onDirectives(() => this.update());
     this.#publish();
@@ -80,21 +77,7 @@ export class AgentPolicy {
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#timer);
-    this.#leases.stop();
-  }
-
-  async #take(text: string): Promise<string | undefined> {
-    const report = await this.#read(text);
-    if (!report.ok) return report.error;
-    this.#hasReport = true;
-    this.#leases.renew(report.value);
-    return undefined;
-  }
-
-  /** In a mesh without certificates anybody can forge a record, so a report needs no signature. */
-  async #read(text: string): Promise<Result<PolicyReport, string>> {
-    const plain = this.#options.meshCa() === undefined ? POLICY_REPORT.safeParse(jsonIn(text)).data : undefined;
-    return plain === undefined ? verifiedReport(text, readPolicyReport, this.#options) : ok(plain);
+    this.reports.stop();
   }
 
   #publishSoon(): void {
@@ -106,8 +89,9 @@ export class AgentPolicy {
     this.#timer = undefined;
     const policy = this.#state();
     const { policy: _, ...others } = node.observations;
-    node.observe({ ...others, ...(this.#hasReport ? config.possibleAuthServer : {}), ...given({ policy }) });
-    const hasAuthServer = this.#hasReport || config.hasAuthServer === true || config.cluster.authUrl !== undefined;
+    node.observe({ ...others, ...(this.reports.hasReported ? config.possibleAuthServer : {}), ...given({ policy }) });
+    const hasAuthServer =
+      this.reports.hasReported || config.hasAuthServer === true || config.cluster.authUrl !== undefined;
     const isEnforced = policy?.enforced === policy?.held && policy?.problem === undefined;
     metrics.directives.set(node.directives.size);
     metrics.policyLagging.set(Number(hasAuthServer && !isEnforced));
@@ -117,7 +101,7 @@ export class AgentPolicy {
     const keys = this.#options.keys();
     if (keys.length === 0) return undefined;
     const held = this.#options.node.directives.checksum;
-    const reports = this.#leases.current.filter(({ hasStopped }) => hasStopped !== true);
+    const reports = this.reports.current.filter(({ hasStopped }) => hasStopped !== true);
     // Users may reach any process, so one that lags decides.
     const enforced = (reports.find((report) => report.enforced !== held) ?? reports[0])?.enforced;
     const problem = reports.find((report) => report.problem !== undefined)?.problem;

@@ -56,7 +56,7 @@ export interface AuthAppOptions extends SignInOptions {
   /** Whether people can sign in. */
   readonly isReady: () => boolean;
   /** Why they cannot, with the remedy, if that is known. */
-  readonly obstacle?: () => string | undefined;
+  readonly notReadyCause?: () => string | undefined;
   /** Problems that leave it ready, such as a changed file that it has refused. */
   readonly warnings?: () => readonly string[];
   readonly agent: AuthConfig['agent'];
@@ -69,11 +69,11 @@ export interface AuthAppOptions extends SignInOptions {
   readonly oidc?: () => ProviderSettings | undefined;
   /** Default: logins in browsers end with the process. */
   readonly secret?: CookieSecret;
-  /** That of Headlamp, if it is served. */
+  /** The frontend of Headlamp, if it is served. */
   readonly frontend?: Frontend | undefined;
   readonly certificate: Certificate | undefined;
   readonly metrics: ServerMetrics;
-  /** Shared with the gateway. */
+  /** The gateway shares this limit on connections. */
   readonly connections?: Connections;
 }
 
@@ -99,7 +99,7 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
     registerProbes(app, () => ({
       ...(isReady()
         ? { status: 'ready' }
-        : { status: 'not_ready', reason: 'api_server_pending', message: options.obstacle?.() }),
+        : { status: 'not_ready', reason: 'api_server_pending', message: options.notReadyCause?.() }),
       ...(warnings().length > 0 ? { warnings: warnings() } : {}),
     }));
     registerMetrics(app, metrics, new FairJobQueue());

@@ -1,13 +1,38 @@
 import { X509Certificate } from 'node:crypto';
 import type { Logger } from 'pino';
+import { authCertificateProblem } from '../auth/certificate.ts';
 import { isPem } from '../base/secrets.ts';
 import type { AuthConfig } from '../config/auth.ts';
 import { readPem } from '../files/read.ts';
 import { watchFiles } from '../files/watch.ts';
+import { authoritiesOf } from '../gateway/tunnel/remote.ts';
 import { CertificateSource } from '../http/middleware/certificate.ts';
 import { declarerIn, type ServerMetrics } from '../observability/server-metrics.ts';
 import { parseCertificates } from '../security/credentials.ts';
 import { warnOfNameConstraints } from '../security/name-constraints.ts';
+
+/**
+ * Opens the certificate that the mesh's CA has issued to the auth server, if it has one.
+ *
+ * @throws {Error} if it can not be used
+ */
+export async function openMeshCertificate(
+  config: AuthConfig,
+  logger: Logger,
+  metrics: ServerMetrics,
+): Promise<CertificateSource | undefined> {
+  if (config.tls === undefined) return undefined;
+  const source = await CertificateSource.open(config.tls, logger, metrics);
+  if (config.meshCa === undefined) return source;
+  const problem = authCertificateProblem(source.current.cert, config, await authoritiesOf(config));
+  if (problem !== undefined) {
+    logger.warn(
+      { code: 'AUTH_CERTIFICATE_UNFIT', problem },
+      `muster login or kubectl will fail, because the certificate ${problem}`,
+    );
+  }
+  return source;
+}
 
 /** Warns of name constraints in the CAs of the mesh, at the start and whenever they change. The auth server reads them for each use. */
 export class MeshCaCheck {

@@ -1,19 +1,21 @@
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
+import { MAX_RELAYS } from '../base/metadata.ts';
 import type { AuthConfig } from '../config/auth.ts';
 import type { FetchMemberlist } from '../gateway/agent.ts';
-import { AgentReport } from '../gateway/agent-report.ts';
 import { TunnelRelay } from '../gateway/dial-back/relay.ts';
 import { RelayLinks } from '../gateway/dial-back/relay-links.ts';
 import type { CertificateSource } from '../http/middleware/certificate.ts';
 import type { Connections } from '../net/connections.ts';
 import type { ServerMetrics } from '../observability/server-metrics.ts';
+import { TUNNEL_REPORT } from '../security/reports.ts';
+import { ReportSender } from './report-sender.ts';
 
 /** How long requests over dial-backs may take at a shutdown. */
 const DRAIN_MS = 3_000;
 
 interface DialBackOptions {
-  /** Read for each connection, because it may change. */
+  /** It is read for each connection, because a reload may change it. */
   readonly config: Pick<
     AuthConfig,
     'mesh' | 'nodeId' | 'meshCa' | 'meshProxy' | 'outbound' | 'relays' | 'isRelay' | 'agent'
@@ -31,7 +33,7 @@ interface DialBackOptions {
 interface DialBack {
   /** Present if the auth server relays tunnels. */
   readonly relay: TunnelRelay | undefined;
-  /** Present if it is outbound. */
+  /** Present if the cluster is outbound. */
   readonly links: RelayLinks | undefined;
   /** Call it when the HTTP server listens. */
   readonly start: () => void;
@@ -41,8 +43,12 @@ interface DialBack {
 
 /** Wires the part that an auth server has in dial-back, and reports it to its agent. */
 export function openDialBack(options: DialBackOptions): DialBack {
-  const { config, certificate, logger, ended } = options;
-  const report = new AgentReport({ config, certificate: () => certificate?.current, logger, ended });
+  const { config, certificate } = options;
+  const report = new ReportSender(
+    TUNNEL_REPORT,
+    { ...options, certificate: () => certificate?.current },
+    { relaysTunnels: false, tunnelRelays: [] },
+  );
   const relay = config.isRelay ? new TunnelRelay(options) : undefined;
   /** The HTTP server does not wait for connections that it has not accepted itself. */
   const dialledBack = new Map<Socket, Promise<unknown>>();
@@ -58,7 +64,7 @@ export function openDialBack(options: DialBackOptions): DialBack {
           ...options,
           certificate: () => certificate.current,
           serve,
-          changed: (tunnelRelays) => report.set({ relaysTunnels: false, tunnelRelays }),
+          changed: (ids) => report.set({ relaysTunnels: false, tunnelRelays: ids.slice(0, MAX_RELAYS).toSorted() }),
         })
       : undefined;
   certificate?.onReload(() => links?.reopen());

@@ -9,24 +9,20 @@ import { toApiMessage } from '../base/metadata.ts';
 import type { AuthConfig } from '../config/auth.ts';
 import { given } from '../config/read.ts';
 import { agentClient } from '../gateway/agent.ts';
-import { LeasedReport, type ReportOptions } from '../gateway/leased-report.ts';
-import type { Certificate } from '../http/middleware/certificate.ts';
 import type { KubernetesApi } from '../kubernetes/client.ts';
 import { logDirectives } from '../observability/log-directives.ts';
-import { FEED_WAIT_MS, POLICY_REPORT_PATH, type PolicyReport, signPolicyReport } from '../policy/feed.ts';
+import { FEED_WAIT_MS } from '../policy/feed.ts';
+import { POLICY_REPORT } from '../security/reports.ts';
+import { type ReportOptions, ReportSender } from './report-sender.ts';
 
 /** How long the last write and the last report may take at a shutdown. */
 const STOP_MS = 1_000;
 const AGENT_TIMEOUT_MS = 5_000;
 
-type Enforcement = Pick<PolicyReport, 'enforced' | 'problem' | 'matchesAliases' | 'hasStopped'>;
-
 interface DirectivesOptions extends ReportOptions {
-  readonly config: Pick<AuthConfig, 'agent' | 'nodeId'>;
+  readonly config: Pick<AuthConfig, 'agent' | 'meshCa' | 'nodeId'>;
   readonly held: HeldDirectives;
   readonly api: KubernetesApi;
-  /** Signs the reports. Undefined in a mesh without certificates. */
-  readonly certificate: () => Certificate | undefined;
   readonly policy: EffectiveSources;
   readonly operator: Pick<Operator, 'enforcement' | 'onPass'>;
 }
@@ -34,7 +30,7 @@ interface DirectivesOptions extends ReportOptions {
 interface KeptDirectives {
   /** Call it when everything that enforces directives listens to their changes. */
   readonly start: () => void;
-  /** For `/readyz`. */
+  /** The warnings for `/readyz`. */
   readonly warnings: readonly string[];
   /** Call it before `ended` aborts. */
   readonly stop: () => Promise<void>;
@@ -42,21 +38,11 @@ interface KeptDirectives {
 
 /** Wires the directives of an auth server to its cluster and its agent, and reports what it enforces. */
 export function keepDirectives(options: DirectivesOptions): KeptDirectives {
-  const { held, config, certificate, policy, operator, logger, ended } = options;
+  const { held, config, policy, operator, logger, ended } = options;
   const hasKeys = (): boolean => held.trust.keys.length > 0;
   let hasStopped = false;
   let enforced: string | undefined;
-  const report = new LeasedReport<Enforcement | undefined>(options, {
-    path: POLICY_REPORT_PATH,
-    subject: 'the policy',
-    consequence: 'this cluster seems to enforce no directives',
-    initial: undefined,
-    encode: (content, order) => {
-      const signer = certificate();
-      const whole = content && { ...content, ...order };
-      return whole && (signer === undefined ? JSON.stringify(whole) : signPolicyReport(whole, signer));
-    },
-  });
+  const report = new ReportSender(POLICY_REPORT, options);
   const problems = (): readonly string[] => {
     const { undeleted } = operator.enforcement;
     return [

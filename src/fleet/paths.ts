@@ -19,8 +19,5 @@ export const LOCAL_JOIN_PATH = '/api/v1alpha1/local/join';
 /** Starts a graceful leave. */
 export const LOCAL_LEAVE_PATH = '/api/v1alpha1/local/leave';
 
-/** Takes the reports of this cluster's auth server. */
-export const LOCAL_TUNNELS_PATH = '/api/v1alpha1/local/tunnels';
-
 /** Single members in the API, followed by the percent-encoded id. */
 export const MEMBERS_API_PATH = '/api/v1alpha1/members/';

@@ -1,18 +1,20 @@
 import { randomBytes } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import type { UnixMillis } from '../base/brands.ts';
-import { LOCAL_TUNNELS_PATH, MEMBERLIST_PATH } from '../fleet/paths.ts';
+import { MEMBERLIST_PATH } from '../fleet/paths.ts';
 import type { MembershipPort } from '../fleet/port.ts';
 import { readinessOf } from '../fleet/readiness.ts';
 import { READINESS } from '../fleet/response-shapes.ts';
 import type { Metrics } from '../observability/metrics.ts';
-import { SIGN_IN_REPORT_PATH } from '../security/sign-in-report.ts';
 import { type AccessOptions, registerGuard } from './access/guard.ts';
 import { registerCookies, registerLogin } from './access/login.ts';
+import {
+  type AuthServerPort,
+  type ReportReceiver,
+  registerAuthServerRoutes,
+} from './api/control/auth-server-routes.ts';
 import type { ControlPort } from './api/control/control-port.ts';
-import { type AuthServerPort, registerLocalPolicy } from './api/control/local-policy.ts';
 import { registerControl } from './api/control/register.ts';
-import { registerReport, type TakeReport } from './api/control/reports.ts';
 import { registerEvents } from './api/routes/events.ts';
 import { registerInfo } from './api/routes/info.ts';
 import { registerMemberlist } from './api/routes/memberlist.ts';
@@ -39,8 +41,7 @@ import { registerViews, sendErrorPage } from './ui/page.ts';
 export interface HttpAppOptions extends ServerOptions, AccessOptions {
   readonly port: MembershipPort;
   readonly control: ControlPort;
-  readonly reportTunnels: TakeReport;
-  readonly reportSignIn?: TakeReport;
+  readonly reports: readonly ReportReceiver[];
   readonly directives: DirectivesPort & AuthServerPort;
   readonly metrics: Metrics;
   /** Wall time. */
@@ -82,9 +83,7 @@ export function createHttpApp(options: HttpAppOptions): FastifyInstance {
     registerAssets(app);
     registerInfo(app, context);
     registerControl(app, { port, control: options.control, logger, now });
-    registerReport(app, LOCAL_TUNNELS_PATH, options.reportTunnels);
-    if (options.reportSignIn !== undefined) registerReport(app, SIGN_IN_REPORT_PATH, options.reportSignIn);
-    registerLocalPolicy(app, options.directives);
+    registerAuthServerRoutes(app, options.directives, options.reports);
     registerDirectives(app, options.directives, { admitsReaders: true, takesHandovers: true });
     registerServiceDiscovery(app, context);
     registerArgoGenerator(app, context);

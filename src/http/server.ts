@@ -17,16 +17,7 @@ type Config = Pick<EffectiveConfig, 'http' | 'metrics'>;
 /** Options that do not come from the configuration. */
 type Surroundings = Pick<
   HttpAppOptions,
-  | 'port'
-  | 'control'
-  | 'reportTunnels'
-  | 'reportSignIn'
-  | 'directives'
-  | 'metrics'
-  | 'logger'
-  | 'now'
-  | 'version'
-  | 'tracing'
+  'port' | 'control' | 'reports' | 'directives' | 'metrics' | 'logger' | 'now' | 'version' | 'tracing'
 >;
 
 /** Files that are read again when they change. */

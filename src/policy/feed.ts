@@ -1,12 +1,9 @@
 /** The requests between an auth server and the agent of its cluster. Nobody else sends them. */
 import * as z from 'zod';
-import { CHECKSUM, isApiMessage } from '../base/metadata.ts';
-import { statementKind } from '../security/statement.ts';
 import { DIRECTIVE_JSON } from './json.ts';
 
 /** With `?after=CURSOR` it waits for a change. */
 export const FEED_PATH = '/api/v1alpha1/local/directives';
-export const POLICY_REPORT_PATH = '/api/v1alpha1/local/policy';
 export const AGENT_STATE_PATH = '/api/v1alpha1/local/state';
 
 /** The longest wait for a change. */
@@ -36,24 +33,3 @@ export const AGENT_STATE = z.object({
 });
 
 export type AgentState = z.infer<typeof AGENT_STATE>;
-
-export const POLICY_REPORT = z.object({
-  enforced: z.string().regex(CHECKSUM).optional(),
-  problem: z.string().refine(isApiMessage).optional(),
-  /** Whether blocks match keys and claims too. Absent from ae4f214. */
-  matchesAliases: z.boolean().optional(),
-  /** The last report of a process, which ends its lease. */
-  hasStopped: z.boolean().optional(),
-  /** As in a report on tunnels. */
-  startedAt: z.number(),
-  sequence: z.int(),
-  until: z.number(),
-});
-
-/** What an auth server tells its agent to publish in `state.policy`. */
-export type PolicyReport = z.infer<typeof POLICY_REPORT>;
-
-export const { sign: signPolicyReport, read: readPolicyReport } = statementKind(
-  'muster-policy-report-v1',
-  POLICY_REPORT,
-);

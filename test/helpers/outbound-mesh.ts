@@ -12,7 +12,7 @@ import type { AuthConfig } from '../../src/config/auth.ts';
 import { dial } from '../../src/net/dial.ts';
 import { createLogger } from '../../src/observability/logger.ts';
 import { createServerMetrics } from '../../src/observability/server-metrics.ts';
-import { readTunnelReport } from '../../src/security/tunnel-report.ts';
+import { TUNNEL_REPORT } from '../../src/security/reports.ts';
 import { outboundAddress } from '../../src/store/outbound-address.ts';
 import { listen } from './auth-servers.ts';
 import { type Issued, makeCertificate } from './certificates.ts';
@@ -179,7 +179,7 @@ export class OutboundMesh {
       return JSON.stringify([...this.records.values()].filter(({ id }) => ids.length === 0 || ids.includes(id)));
     }
     const { report = '' } = (await json(request).catch(() => ({}))) as { readonly report?: string };
-    const read = await readTunnelReport(report, { ca: ca.cert, mesh: 'acme', at: unixMillis(Date.now()) });
+    const read = await TUNNEL_REPORT.read(report, { ca: ca.cert, mesh: 'acme', at: unixMillis(Date.now()) });
     if (!read.ok || this.isGossipStalled) return '{}';
     const { issuer, relaysTunnels, tunnelRelays } = read.value;
     Object.assign(this.records.get(issuer)?.state ?? {}, { relaysTunnels, tunnelRelays });

@@ -46,7 +46,7 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
     port: membershipPort(node, config, () => []),
     control: controlPort(node, config),
     directives: policy.port,
-    reportTunnels: async () => undefined,
+    reports: [policy.reports],
     version: 'test',
   });
   await node.start();

@@ -1,18 +1,16 @@
 import type { Logger } from 'pino';
 import { type AuthServerHealth, toApiMessage } from '../../base/metadata.ts';
-import { ok } from '../../base/result.ts';
 import type { EffectiveConfig } from '../../config/effective.ts';
 import { given } from '../../config/read.ts';
 import { readPem } from '../../files/read.ts';
-import { jsonIn } from '../../net/json-client.ts';
 import type { MusterNode } from '../../node/muster-node.ts';
-import { readSignInReport, SIGN_IN_REPORT, type SignInReport } from '../../security/sign-in-report.ts';
-import { ReportLeases, type ReportTrust, verifiedReport } from '../report-leases.ts';
+import { SIGN_IN_REPORT } from '../../security/reports.ts';
+import { ReportLeases, type ReportTrust } from '../report-leases.ts';
 import { SteadyAuthHealth } from './health.ts';
 import { type AuthFinding, probeAuthServer } from './probe.ts';
 
 const INTERVAL_MS = 5_000;
-/** While an auth server that does not report is ready. Each check is a TLS handshake then. */
+/** The interval while an auth server is ready. It is longer, because each check of one that does not report costs a TLS handshake. */
 const READY_INTERVAL_MS = 15_000;
 
 interface AuthMonitorOptions extends ReportTrust {
@@ -24,20 +22,20 @@ interface AuthMonitorOptions extends ReportTrust {
 
 /**
  * Publishes whether people can sign in to this cluster (docs/guides/operations.md, "Health of auth servers"). The auth server reports that.
- * Without a report the agent asks `/readyz`, which tells a released auth server from one that does not run.
+ * Without a report the agent asks `/readyz`, because an auth server of deddb0c runs without reporting.
  */
 export class AuthServerMonitor {
+  readonly reports;
   readonly #options: AuthMonitorOptions;
-  readonly #leases = new ReportLeases<SignInReport>(() => void this.#check());
   /** Undefined unless the monitor runs. */
   #health: SteadyAuthHealth | undefined;
-  #hasReported = false;
   #timer: NodeJS.Timeout | undefined;
   /** A check that ends after a later one has begun is outdated. */
   #checks = 0;
 
   constructor(options: AuthMonitorOptions) {
     this.#options = options;
+    this.reports = new ReportLeases(SIGN_IN_REPORT, options, () => void this.#check());
   }
 
   start(): void {
@@ -48,25 +46,14 @@ export class AuthServerMonitor {
     }
     this.#health = new SteadyAuthHealth(node.observations.authServer, performance.now());
     // A report says more than `/readyz`, so it gets the time to arrive.
-    this.#checkIn(this.#hasReported ? 0 : INTERVAL_MS);
+    this.#checkIn(this.reports.hasReported ? 0 : INTERVAL_MS);
   }
 
   /** Leaves the record as it is from now on. */
   stop(): void {
     this.#health = undefined;
     clearTimeout(this.#timer);
-    this.#leases.stop();
-  }
-
-  /** @returns why the report is refused; undefined if it is valid */
-  async take(text: string): Promise<string | undefined> {
-    // In a mesh without certificates anybody can forge a record, so a report needs no signature.
-    const plain = this.#options.meshCa() === undefined ? SIGN_IN_REPORT.safeParse(jsonIn(text)).data : undefined;
-    const report = plain === undefined ? await verifiedReport(text, readSignInReport, this.#options) : ok(plain);
-    if (!report.ok) return report.error;
-    this.#hasReported = true;
-    this.#leases.renew(report.value);
-    return undefined;
+    this.reports.stop();
   }
 
   async #check(): Promise<void> {
@@ -88,15 +75,15 @@ export class AuthServerMonitor {
 
   async #find(isStarting: boolean): Promise<AuthFinding | undefined> {
     const { node, config } = this.#options;
-    const reports = this.#leases.current;
+    const reports = this.reports.current;
     // The lease of a process that has stopped still runs when the next one starts.
     const report = reports.find(({ status }) => status === 'READY') ?? reports[0];
     const { authUrl } = node.observations;
-    const isExpected = this.#hasReported || config.authServer !== undefined || authUrl !== undefined;
+    const isExpected = this.reports.hasReported || config.authServer !== undefined || authUrl !== undefined;
     if (!isExpected) return undefined;
     const own = report === undefined ? await this.#askOwn() : { status: report.status, message: report.message };
     if (own?.status === 'READY' || authUrl === undefined || isStarting) return own;
-    // A sibling may serve the address of the member, or a released auth server on another host.
+    // A sibling may serve the address of the member, or an auth server of deddb0c on another host.
     if (!config.replicated && own?.status !== 'UNREACHABLE') return own;
     return (await this.#probe(authUrl)).status === 'READY' ? { status: 'READY', message: '' } : own;
   }

@@ -58,7 +58,7 @@ export function registerAccess(app: FastifyInstance, options: AccessOptions): vo
     const content = await contentOf(answer);
     const access = ACCESS.safeParse(content).data;
     if (access !== undefined) return withCaveat(access, identity);
-    // It takes the request for one to its API server, which lacks a token.
+    // An auth server from before ae4f214 has no such route. It takes the request for one to its API server, which lacks a token.
     if (REFUSED.safeParse(content).data?.reason === 'UNAUTHENTICATED') {
       return without('EARLIER_RELEASE', `${cluster} runs an earlier release, which names roles only at a sign-in.`);
     }

@@ -22,7 +22,7 @@ export interface ExchangeRequest {
   readonly headers: OutgoingHttpHeaders;
   readonly body?: Readable | undefined;
   /**
-   * Whether the next server is an auth server. That responds to `Expect: 100-continue` at once, also in earlier releases, which tells a slow
+   * Whether the next server is an auth server. It responds to `Expect: 100-continue` at once, also in releases before ae4f214. The response tells a slow
    * API server from a pooled connection whose relay or cluster has vanished.
    */
   readonly wantsReceipt?: boolean;

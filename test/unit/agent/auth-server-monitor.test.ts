@@ -44,7 +44,7 @@ function agent(config: Partial<Options['config']> = {}, observations: ClusterObs
   onTestFinished(() => monitor.stop());
   let sequence = 0;
   const report = async (finding: AuthFinding, startedAt = 1) =>
-    monitor.take(JSON.stringify({ ...finding, startedAt, sequence: ++sequence, until: Date.now() + 60_000 }));
+    monitor.reports.take(JSON.stringify({ ...finding, startedAt, sequence: ++sequence, until: Date.now() + 60_000 }));
   /** Lets time pass, with a report every 5 s if there is a finding. */
   const pass = async (seconds: number, finding?: AuthFinding, startedAt = 1): Promise<void> => {
     for (let passed = 0; passed < seconds; passed += 5) {

@@ -8,7 +8,7 @@ import { OwnMetadata } from '../../../src/node/own-metadata.ts';
 import { createLogger } from '../../../src/observability/logger.ts';
 import { createMetrics } from '../../../src/observability/metrics.ts';
 import type { ListedMember } from '../../../src/remote/agent/agent-api.ts';
-import { LEASE_MS } from '../../../src/security/tunnel-report.ts';
+import { LEASE_MS } from '../../../src/security/reports.ts';
 import { DEFAULT_WIRE_LIMITS } from '../../../src/wire/limits.ts';
 import { decodeMetadata, encodeMetadata } from '../../../src/wire/metadata.ts';
 import { METADATA_RULES } from '../../../src/wire/replica-metadata.ts';
@@ -32,9 +32,9 @@ function agentOf(meshCa?: string) {
   const logger = createLogger({ level: 'silent', format: 'json' });
   const parts = { config, logger, metrics: createMetrics({ version: '0', process: false }) };
   const node = new MusterNode(parts);
-  const { port } = new AgentPolicy({ ...parts, node, keys: () => [KEY], meshCa: () => meshCa, now });
+  const { reports } = new AgentPolicy({ ...parts, node, keys: () => [KEY], meshCa: () => meshCa, now });
   const report = async (startedAt: number, enforced: string, sequence = 1) =>
-    port.report(JSON.stringify({ startedAt, enforced, sequence, until: Date.now() + 1_000 }));
+    reports.take(JSON.stringify({ startedAt, enforced, sequence, until: Date.now() + 1_000 }));
   const enforcedAfter = (ms: number): string | undefined => {
     vi.advanceTimersByTime(ms);
     return node.observations.policy?.enforced;

@@ -146,6 +146,7 @@ describe('the OpenAPI document', () => {
       `PUT ${WRITE_PATH}`,
       'PUT /api/v1alpha1/local/directives',
       'PUT /api/v1alpha1/local/policy',
+      'PUT /api/v1alpha1/local/sign-in',
       'PUT /api/v1alpha1/local/tunnels',
     ]);
     const requests = REQUESTS.map(({ method = 'GET', path }) => `${method} ${path}`);

@@ -1,13 +1,22 @@
 import { pino } from 'pino';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { TunnelLeases } from '../../../src/agent/tunnel-leases.ts';
+import * as z from 'zod';
+import { ReportLeases } from '../../../src/agent/report-leases.ts';
+import { publishTunnels } from '../../../src/agent/tunnels.ts';
+import { ReportSender } from '../../../src/auth-server/report-sender.ts';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import type { ClusterObservations } from '../../../src/base/metadata.ts';
 import type { AuthConfig } from '../../../src/config/auth.ts';
-import { AgentReport } from '../../../src/gateway/agent-report.ts';
 import { signTicket } from '../../../src/gateway/tunnel/ticket.ts';
 import { OwnMetadata } from '../../../src/node/own-metadata.ts';
-import { LEASE_MS, signTunnelReport, type TunnelReport } from '../../../src/security/tunnel-report.ts';
+import {
+  LEASE_MS,
+  POLICY_REPORT,
+  type ReportKind,
+  SIGN_IN_REPORT,
+  TUNNEL_REPORT,
+} from '../../../src/security/reports.ts';
+import { statementKind } from '../../../src/security/statement.ts';
 import { type AuthCertificates, issueAuthCertificates } from '../../helpers/auth-servers.ts';
 import { makeNodeCertificate, selfSigned } from '../../helpers/certificates.ts';
 import { eventually } from '../../helpers/eventually.ts';
@@ -28,7 +37,7 @@ function agent(role: 'relay' | 'outbound' | 'neither') {
   const own = new OwnMetadata({ apiEndpoint: '', apiPort: 8443, labels: {} });
   own.observe({ musterVersion: '1.0.0' });
   const published: ClusterObservations[] = [];
-  const leases = new TunnelLeases({
+  const leases = publishTunnels({
     node: {
       get observations() {
         return own.observations;
@@ -40,12 +49,15 @@ function agent(role: 'relay' | 'outbound' | 'neither') {
     now: () => unixMillis(Date.now()),
   });
   onTestFinished(() => leases.stop());
-  return { leases, published, reportTunnels: async (text: string) => leases.take(text) };
+  return { leases, published, reports: [leases] };
 }
 
-function report(changes: Partial<TunnelReport> = {}, signer = issued.credentials.eu): string {
+function report(
+  changes: Partial<Parameters<typeof TUNNEL_REPORT.sign>[0]> = {},
+  signer = issued.credentials.eu,
+): string {
   const order = { startedAt: 1, sequence: 1, until: Date.now() + 600_000 };
-  return signTunnelReport({ relaysTunnels: true, tunnelRelays: ['b', 'a'], ...order, ...changes }, signer);
+  return TUNNEL_REPORT.sign({ relaysTunnels: true, tunnelRelays: ['b', 'a'], ...order, ...changes }, signer);
 }
 
 test.for([
@@ -117,8 +129,8 @@ async function senderTo(
     await app.close();
   });
   const codes: string[] = [];
-  const sender = new AgentReport({
-    config: { agent: { url, ...access } },
+  const sender = new ReportSender(TUNNEL_REPORT, {
+    config: { agent: { url, ...access }, meshCa: issued.ca.cert },
     certificate: () => issued.credentials.eu,
     logger: pino({}, { write: (line) => codes.push(JSON.parse(line).code) }),
     ended: ended.signal,
@@ -127,8 +139,8 @@ async function senderTo(
 }
 
 test('tunnel report: the last change reaches an agent with a read token, TLS and a base path', async () => {
-  const { reportTunnels, published } = agent('outbound');
-  const { app } = setUpSecured({ reportTunnels, basePath: '/muster', certificate: await selfSigned('agent') });
+  const { reports, published } = agent('outbound');
+  const { app } = setUpSecured({ reports, basePath: '/muster', certificate: await selfSigned('agent') });
   const tokenFile = fileWith(`read ${READ_TOKEN}\n`);
   const { sender } = await senderTo(app, { tokenFile, tls: { rejectUnauthorized: false }, folder: '/muster' });
   sender.set({ relaysTunnels: false, tunnelRelays: [nodeId('b')] });
@@ -139,10 +151,10 @@ test('tunnel report: the last change reaches an agent with a read token, TLS and
 
 test.for([
   ['an agent that takes it', '', undefined, []],
-  ['a released agent, without the route', '/elsewhere', undefined, []],
+  ['an agent of deddb0c, without the route', '/elsewhere', undefined, []],
   ['an agent that refuses it', '', 'No.', ['AGENT_REPORT_FAILED']],
 ] as const)('tunnel report: it is repeated to %s, with a warning only if refused', async ([, folder, refusal, log]) => {
-  const { app } = setUp({ reportTunnels: async () => refusal });
+  const { app } = setUp({ reports: [{ kind: TUNNEL_REPORT, take: async () => refusal }] });
   const requests: unknown[] = [];
   app.server.on('request', ({ url }) => requests.push(url));
   const { sender, codes } = await senderTo(app, { folder });
@@ -154,3 +166,54 @@ test.for([
   }
   expect(codes).toEqual(log);
 });
+
+/** Path, signing context and content are written out here, as the servers of ae4f214 send and expect them. */
+function testKind<Content extends object>(
+  name: string,
+  context: string,
+  kind: ReportKind<Content>,
+  content: Content,
+): void {
+  test(`report on ${name}: path, context and signed fields are those of ae4f214`, async () => {
+    const received: string[] = [];
+    const take = async (text: string) => void received.push(text);
+    const { app } = setUp({ reports: [{ kind: { path: `/api/v1alpha1/local/${name}` }, take }] });
+    const url = await app.listen({ host: '127.0.0.1', port: 0 });
+    const ended = new AbortController();
+    onTestFinished(async () => {
+      ended.abort();
+      await app.close();
+    });
+    const config = { agent: { url }, meshCa: issued.ca.cert };
+    const options = { config, certificate: () => issued.credentials.eu, logger: pino({ level: 'silent' }) };
+    const sender = new ReportSender(kind, { ...options, ended: ended.signal });
+    sender.set(content);
+    await sender.sent;
+
+    const [text = ''] = received;
+    const rules = { ca: issued.ca.cert, mesh: 'acme', at: unixMillis(Date.now()) };
+    const read = await statementKind(context, z.looseObject({ until: z.number() })).read(text, rules);
+    expect(read).toMatchObject({ ok: true, value: { ...content, issuer: 'eu', sequence: 1 } });
+    const signed = JSON.parse(Buffer.from(text.split('.')[1] ?? '', 'base64url').toString()) as object;
+    expect(Object.keys(signed)).toEqual([...Object.keys(content), 'startedAt', 'sequence', 'until']);
+  });
+
+  test(`report on ${name}: it needs a signature with a CA, and without one only for tunnels`, async () => {
+    const text = JSON.stringify({ ...content, startedAt: 1, sequence: 1, until: Date.now() + 60_000 });
+    const isTaken = async (ca: string | undefined): Promise<boolean> => {
+      const trust = {
+        config: { mesh: 'acme', nodeId: nodeId('eu') },
+        meshCa: () => ca,
+        now: () => unixMillis(Date.now()),
+      };
+      const leases = new ReportLeases(kind, trust, () => undefined);
+      onTestFinished(() => leases.stop());
+      return (await leases.take(text)) === undefined;
+    };
+    expect([await isTaken(issued.ca.cert), await isTaken(undefined)]).toEqual([false, name !== 'tunnels']);
+  });
+}
+
+testKind('tunnels', 'muster-tunnel-report-v1', TUNNEL_REPORT, { relaysTunnels: true, tunnelRelays: ['a'] });
+testKind('sign-in', 'muster-sign-in-report-v1', SIGN_IN_REPORT, { status: 'READY', message: '' });
+testKind('policy', 'muster-policy-report-v1', POLICY_REPORT, { enforced: '0'.repeat(16) });

@@ -1,44 +1,33 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
 import type { AuthConfig } from '../config/auth.ts';
+import { agentClient } from '../gateway/agent.ts';
+import type { Certificate } from '../http/middleware/certificate.ts';
 import type { RequestError } from '../net/json-client.ts';
-import { LEASE_MS } from '../security/tunnel-report.ts';
-import { agentClient } from './agent.ts';
+import { LEASE_MS, type ReportKind } from '../security/reports.ts';
 
 const RENEWAL_MS = LEASE_MS / 3;
 /** An agent that has just started publishes nothing of the auth server until it has a report. */
 const RETRY_MS = 1_000;
-/** As long as the clocks of two hosts may differ. */
+/** A report is valid for as long as the clocks of two hosts may differ. */
 const LIFETIME_MS = 10 * 60_000;
 
 export interface ReportOptions {
-  readonly config: Pick<AuthConfig, 'agent'>;
+  readonly config: Pick<AuthConfig, 'agent' | 'meshCa'>;
+  /** The mesh certificate of the auth server, which signs the reports. */
+  readonly certificate: () => Certificate | undefined;
   readonly logger: Logger;
   /** Ends the reports. The agent publishes the last one until its lease runs out. */
   readonly ended: AbortSignal;
 }
 
-interface ReportKind<Content> {
-  readonly path: string;
-  /** For the log: what the report is on, and what follows if the agent does not take it. */
-  readonly subject: string;
-  readonly consequence: string;
-  /** What the agent assumes without a report. */
-  readonly initial: Content;
-  /** Undefined if there is nothing to send. */
-  readonly encode: (
-    content: Content,
-    order: { startedAt: number; sequence: number; until: number },
-  ) => string | undefined;
-}
-
-/** Tells the agent of this cluster what to publish: at each change, and again before its lease runs out. */
-export class LeasedReport<Content> {
+/** Sends one kind of report to the agent of this cluster: at each change, and again before its lease runs out. */
+export class ReportSender<Content> {
   readonly #options: ReportOptions;
   readonly #kind: ReportKind<Content>;
   readonly #send: ReturnType<typeof agentClient>;
   readonly #startedAt = performance.timeOrigin + performance.now();
-  #content: Content;
+  #content: Content | undefined;
   #sequence = 0;
   #timer: NodeJS.Timeout | undefined;
   #sending: Promise<void> | undefined;
@@ -47,11 +36,12 @@ export class LeasedReport<Content> {
   #failingSince: number | undefined;
   #hasWarned = false;
 
-  constructor(options: ReportOptions, kind: ReportKind<Content>) {
+  /** @param initial what the agent assumes without a report, so that it need not be sent */
+  constructor(kind: ReportKind<Content>, options: ReportOptions, initial?: Content) {
     const { config, ended } = options;
     this.#options = options;
     this.#kind = kind;
-    this.#content = kind.initial;
+    this.#content = initial;
     this.#send = agentClient(config.agent, ended, RENEWAL_MS);
     ended.addEventListener('abort', () => clearTimeout(this.#timer), { once: true });
   }
@@ -61,8 +51,8 @@ export class LeasedReport<Content> {
     return this.#sending ?? Promise.resolve();
   }
 
-  /** Does nothing if the content is unchanged. */
-  set(content: Content): void {
+  /** Sends the content if it has changed. With undefined, the lease runs out. */
+  set(content: Content | undefined): void {
     if (isDeepStrictEqual(content, this.#content)) return;
     this.#content = content;
     this.renew();
@@ -81,22 +71,38 @@ export class LeasedReport<Content> {
     do {
       this.#isDue = false;
       problem = await this.#sendOnce().catch((error: unknown) => ({ message: String(error) }));
-      // A released agent does not have the route.
+      // An agent of deddb0c or earlier does not have the route.
       if (!ended.aborted) this.#log(problem?.status === 404 ? undefined : problem);
     } while (this.#isDue && !ended.aborted);
     this.#sending = undefined;
     if (ended.aborted) return;
-    const isPassing = problem !== undefined && (problem.status === undefined || problem.status === 429);
-    this.#timer = setTimeout(() => this.renew(), isPassing ? RETRY_MS : RENEWAL_MS).unref();
+    const isTemporary = problem !== undefined && (problem.status === undefined || problem.status === 429);
+    this.#timer = setTimeout(() => this.renew(), isTemporary ? RETRY_MS : RENEWAL_MS).unref();
   }
 
   async #sendOnce(): Promise<RequestError | undefined> {
     this.#sequence += 1;
-    const order = { startedAt: this.#startedAt, sequence: this.#sequence, until: Date.now() + LIFETIME_MS };
-    const report = this.#kind.encode(this.#content, order);
+    const report = this.#encode();
     if (report === undefined) return undefined;
     const response = await this.#send({ method: 'PUT', path: this.#kind.path, body: { report } });
     return response.ok ? undefined : response.error;
+  }
+
+  /** @returns undefined if there is nothing to send */
+  #encode(): string | undefined {
+    if (this.#content === undefined) return undefined;
+    const { config, certificate } = this.#options;
+    const { unsigned, sign } = this.#kind;
+    const report = {
+      ...this.#content,
+      startedAt: this.#startedAt,
+      sequence: this.#sequence,
+      until: Date.now() + LIFETIME_MS,
+    };
+    if (config.meshCa === undefined && unsigned !== 'never') return JSON.stringify(report);
+    const signer = certificate();
+    if (signer !== undefined) return sign(report, signer);
+    return unsigned === 'withoutCertificate' ? JSON.stringify(report) : undefined;
   }
 
   /** Warns once, when the lease has run out. Agent and auth server start in any order. */

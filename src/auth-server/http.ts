@@ -1,0 +1,90 @@
+import type { FastifyInstance } from 'fastify';
+import type { Logger } from 'pino';
+import { sharedSecret } from '../auth/browser/cookie-secret.ts';
+import { ApiServerAccess } from '../auth/cluster-access.ts';
+import { ImpersonationHeaders } from '../auth/impersonation/headers.ts';
+import { nameFor } from '../auth/sessions/sign-in.ts';
+import type { AuthConfig } from '../config/auth.ts';
+import type { FetchMemberlist } from '../gateway/agent.ts';
+import type { TunnelRelay } from '../gateway/dial-back/relay.ts';
+import type { Frontend } from '../gateway/headlamp/frontend.ts';
+import { ClusterClient } from '../gateway/proxy/client.ts';
+import { Gateway } from '../gateway/tunnel/gateway.ts';
+import { signTicket } from '../gateway/tunnel/ticket.ts';
+import type { CertificateSource } from '../http/middleware/certificate.ts';
+import type { KubernetesAccess } from '../kubernetes/access.ts';
+import type { KubernetesApi } from '../kubernetes/client.ts';
+import type { Connections } from '../net/connections.ts';
+import type { ServerMetrics } from '../observability/server-metrics.ts';
+import { createAuthApp } from './app.ts';
+import type { SignInParts } from './sign-in.ts';
+
+interface HttpOptions {
+  /** It is read for each request, because a reload may change it. */
+  readonly config: AuthConfig & Pick<SignInParts, 'revoked'>;
+  readonly access: KubernetesAccess;
+  readonly api: KubernetesApi;
+  readonly signIn: SignInParts;
+  readonly certificate: CertificateSource | undefined;
+  readonly frontend: Frontend | undefined;
+  readonly relay: TunnelRelay | undefined;
+  readonly fetchMemberlist: FetchMemberlist;
+  readonly warnings: () => readonly string[];
+  readonly connections: Connections;
+  readonly metrics: ServerMetrics;
+  readonly logger: Logger;
+  readonly ended: AbortSignal;
+}
+
+/** Wires the routes of the auth server and the gateway's tunnels to one HTTP server, which does not listen yet. */
+export async function openHttp(options: HttpOptions): Promise<{ readonly app: FastifyInstance }> {
+  const { config, access, api, certificate, frontend, relay, fetchMemberlist, warnings } = options;
+  const { held, blocks, sessions, effective, sources, operator, watch } = options.signIn;
+  const { connections, metrics, logger } = options;
+  const apiServer = new ApiServerAccess(config, access, options.ended);
+  const shared = { tunnelled: new Map<string, string>(), connections, metrics, logger };
+  const paths = { config, fetchMemberlist, certificate: () => certificate?.current, relay, watch };
+  const app = createAuthApp({
+    ...shared,
+    api,
+    sources,
+    server: config,
+    policy: {
+      held,
+      issueTicket: (holder) => certificate && signTicket({ ...holder, session: null }, certificate.current),
+    },
+    sessions,
+    cluster: async () => apiServer.describe(),
+    issueTicket: ({ source, subject, username }, until, signIn) => {
+      const session = signIn === undefined ? null : { name: signIn.metadata.name, uid: signIn.metadata.uid };
+      const ticket = { person: nameFor(source, subject), username, until, session };
+      return certificate && signTicket(ticket, certificate.current);
+    },
+    secret: await sharedSecret(certificate, access),
+    isReady: () => operator.isReady && held.isLoaded,
+    notReadyCause: () => operator.obstacle,
+    warnings,
+    agent: config.agent,
+    clusters: new ClusterClient({
+      ...paths,
+      access,
+      impersonation: config.impersonation && new ImpersonationHeaders(api),
+    }),
+    provider: () => effective.pageProvider,
+    oidc: () => effective.provider,
+    frontend,
+    certificate: certificate?.current,
+  });
+  const gateway = new Gateway(app.server, {
+    ...shared,
+    ...paths,
+    targets: () => apiServer.tunnelTargets,
+    apiServer: access.server,
+    proxy: access.proxy,
+    blocks,
+  });
+  gateway.listen();
+  app.addHook('onClose', async () => gateway.close());
+  // A Fastify instance is a thenable. If it were returned by itself, the caller's `await` would load its plugins.
+  return { app };
+}

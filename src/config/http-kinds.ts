@@ -1,1 +1,0 @@
-export { WEB_URL, WORD } from './kinds.ts';

@@ -1,1 +1,0 @@
-export { TARGETS } from './kinds.ts';
