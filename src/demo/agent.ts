@@ -23,7 +23,7 @@ export interface AgentAddresses {
 }
 
 /** The network settings of an agent. */
-export interface AgentPlace {
+export interface AgentNetwork {
   /** Gossip addresses of reachable agents. */
   readonly join: readonly string[];
   /** The proxy for connections to peers, `host:port`. */
@@ -31,7 +31,7 @@ export interface AgentPlace {
   /** Settings with the certificate of the cluster, as environment variables. */
   readonly certificate: Readonly<Record<string, string>>;
   /** The addresses of the cluster's previous process, which the new one reuses. */
-  readonly former?: AgentAddresses | undefined;
+  readonly previous?: AgentAddresses | undefined;
 }
 
 const READY_LINE = z.object({ msg: z.literal('ready'), gossipAddress: z.string(), httpAddress: z.string() });
@@ -56,13 +56,13 @@ export class DemoAgent {
   #running = true;
 
   /** @param program the entry point of the command `muster` */
-  constructor(program: string, cluster: DemoCluster, place: AgentPlace) {
+  constructor(program: string, cluster: DemoCluster, network: AgentNetwork) {
     this.cluster = cluster;
-    this.#child = spawn(process.execPath, [...process.execArgv, program, ...agentArguments(cluster, place)], {
+    this.#child = spawn(process.execPath, [...process.execArgv, program, ...agentArguments(cluster, network)], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       detached: true,
       windowsHide: true,
-      env: { ...withoutSettings(process.env), ...place.certificate },
+      env: { ...withoutSettings(process.env), ...network.certificate },
     });
     this.#child.stderr?.setEncoding('utf8').on('data', (chunk: string) => {
       this.#errors = (this.#errors + chunk).slice(-KEPT_ERRORS);
@@ -164,14 +164,14 @@ export class DemoAgent {
 
 function agentArguments(
   { name, apiEndpoint, apiPort, labels, outbound }: DemoCluster,
-  { join, proxy, former }: AgentPlace,
+  { join, proxy, previous }: AgentNetwork,
 ): string[] {
   const settings = {
     'node-id': name,
     mesh: DEMO_MESH,
     'log-format': 'json',
-    ...(outbound ? { outbound: 'true' } : { 'gossip-bind': former?.gossip ?? ANY_PORT }),
-    'http-bind': former?.http.host ?? ANY_PORT,
+    ...(outbound ? { outbound: 'true' } : { 'gossip-bind': previous?.gossip ?? ANY_PORT }),
+    'http-bind': previous?.http.host ?? ANY_PORT,
     ...(proxy === undefined ? {} : { 'gossip-proxy': proxy }),
     'api-endpoint': apiEndpoint,
     'api-port': String(apiPort),

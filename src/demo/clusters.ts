@@ -50,8 +50,8 @@ const fictitiousEndpoint = (name: string): string => `https://api.${name}.exampl
  */
 export function demoClusters(wanted: number, endpointOf = fictitiousEndpoint): readonly DemoCluster[] {
   return Array.from({ length: Math.ceil(wanted / FLEET.length) }, (_, round) =>
-    FLEET.map(([place, env, region, provider, tier, apiPort]): DemoCluster => {
-      const name = round === 0 ? place : `${place}-${round + 1}`;
+    FLEET.map(([baseName, env, region, provider, tier, apiPort]): DemoCluster => {
+      const name = round === 0 ? baseName : `${baseName}-${round + 1}`;
       const labels = { env, region, provider, tier };
       return { name, apiEndpoint: endpointOf(name), apiPort, labels, outbound: name === OUTBOUND };
     }),
@@ -63,8 +63,8 @@ export function demoClusters(wanted: number, endpointOf = fictitiousEndpoint): r
 /** Stands in for the API servers of all clusters of the demo, each at a path of its own, so that the agents find them ready and learn a version. */
 export async function startApiServers(): Promise<{ readonly url: string; close(): void }> {
   const server = createServer(({ url = '' }, response) => {
-    const place = /^\/(.+?)(?:-\d+)?\/version$/.exec(url)?.[1];
-    const provider = FLEET.find(([name]) => name === place)?.[3];
+    const baseName = /^\/(.+?)(?:-\d+)?\/version$/.exec(url)?.[1];
+    const provider = FLEET.find(([name]) => name === baseName)?.[3];
     response.end(provider === undefined ? 'ok' : JSON.stringify({ gitVersion: KUBERNETES_VERSIONS[provider] }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');

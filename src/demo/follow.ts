@@ -4,20 +4,20 @@ import { pause } from '../terminal/poll.ts';
 import type { DemoNode } from './node.ts';
 import type { View } from './view.ts';
 
-/** Timeout for the answer of an agent. */
-const ANSWER_MS = 2_000;
+/** Timeout for the response of an agent. */
+const RESPONSE_MS = 2_000;
 /** Polling interval: short enough to measure delays in a small fleet, and limited to about 50 requests per second for a large one. */
 const POLL_MS = 250;
 const POLL_MS_PER_AGENT = 20;
 
-type Answer = Pick<View, 'condition' | 'members'>;
+type PollResult = Pick<View, 'condition' | 'members'>;
 
-const NO_ANSWER: Answer = { condition: 'asked', members: [] };
+const NO_RESPONSE: PollResult = { condition: 'asked', members: [] };
 
 /**
  * Polls the memberlists of all agents until the signal, including agents that are restarted.
  *
- * @param changed called with all views, in the order of the nodes, after each answer and when an agent ends
+ * @param changed called with all views, in the order of the nodes, after each response and when an agent ends
  */
 export function followFleet(
   nodes: readonly DemoNode[],
@@ -26,38 +26,38 @@ export function followFleet(
 ): void {
   // Each node has a request or a timer that ends with the signal.
   setMaxListeners(0, signal);
-  const polled = nodes.map((node): { node: DemoNode; answer: Answer } => ({ node, answer: NO_ANSWER }));
+  const polled = nodes.map((node): { node: DemoNode; result: PollResult } => ({ node, result: NO_RESPONSE }));
   const interval = Math.max(POLL_MS, nodes.length * POLL_MS_PER_AGENT);
   for (const one of polled) {
     void follow(one.node, signal, interval, (change) => {
       if (signal.aborted) return;
-      one.answer = { ...one.answer, ...change };
-      changed(polled.map(({ node, answer }) => viewOf(node, answer)));
+      one.result = { ...one.result, ...change };
+      changed(polled.map(({ node, result }) => viewOf(node, result)));
     });
   }
 }
 
-function viewOf({ cluster, process, isCut }: DemoNode, answer: Answer): View {
-  return { cluster, process, isCut, ...answer };
+function viewOf({ cluster, process, isCut }: DemoNode, result: PollResult): View {
+  return { cluster, process, isCut, ...result };
 }
 
 async function follow(
   node: DemoNode,
   signal: AbortSignal,
   interval: number,
-  set: (answer: Partial<Answer>) => void,
+  set: (result: Partial<PollResult>) => void,
 ): Promise<void> {
   let failures = 0;
   while (!signal.aborted) {
     const asked = node.pid;
     // A paused agent is not polled: the pending connection would delay its shutdown after it continues.
-    const answer = node.process === 'running' ? await ask(node, signal) : undefined;
+    const result = node.process === 'running' ? await ask(node, signal) : undefined;
     if (node.process === 'ended' || node.process === 'starting' || node.pid !== asked) {
       failures = 0;
       set({ condition: node.process === 'ended' ? 'ended' : 'asked' });
-    } else if (answer !== undefined) {
+    } else if (result !== undefined) {
       failures = 0;
-      set({ condition: 'answers', members: answer });
+      set({ condition: 'answers', members: result });
     } else {
       failures += node.process === 'paused' ? 2 : 1;
       // A single failure may mean that the agent has ended, which the demo notices shortly after.
@@ -68,6 +68,6 @@ async function follow(
 }
 
 async function ask(node: DemoNode, signal: AbortSignal): Promise<readonly ListedMember[] | undefined> {
-  const fetched = await fetchMemberlist({ url: node.addresses.http }, {}, { timeout: ANSWER_MS, signal });
+  const fetched = await fetchMemberlist({ url: node.addresses.http }, {}, { timeout: RESPONSE_MS, signal });
   return fetched.ok ? fetched.value.members : undefined;
 }

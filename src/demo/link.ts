@@ -17,7 +17,7 @@ export class Link {
   #isCut: boolean;
   #over = false;
 
-  /** @param near the caller's socket, which waits for the answer to its CONNECT request */
+  /** @param near the caller's socket, which waits for the response to its CONNECT request */
   constructor(near: Socket, peer: HostPort, isCut: boolean) {
     this.#near = near;
     this.#peer = peer;

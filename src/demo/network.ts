@@ -6,7 +6,7 @@ import { Link } from './link.ts';
 
 const LOOPBACK = '127.0.0.1';
 
-interface Way {
+interface Connection {
   readonly link: Link;
   readonly from: string;
   /** The gossip address of the peer. */
@@ -19,7 +19,7 @@ interface Way {
  */
 export class DemoNetwork {
   readonly #proxies: Server[] = [];
-  readonly #ways = new Set<Way>();
+  readonly #connections = new Set<Connection>();
   readonly #cut = new Set<string>();
   /** Clusters by gossip address. */
   readonly #owners = new Map<string, string>();
@@ -46,7 +46,7 @@ export class DemoNetwork {
   }
 
   /** Registers the gossip address of a cluster. Before that, {@link DemoNetwork.cut} cannot block connections to it. */
-  place(cluster: string, gossip: string): void {
+  register(cluster: string, gossip: string): void {
     this.#owners.set(gossip, cluster);
   }
 
@@ -57,35 +57,35 @@ export class DemoNetwork {
   /** Blocks all traffic between this cluster and the others. */
   cut(cluster: string): void {
     this.#cut.add(cluster);
-    for (const way of this.#ways) if (this.#isBroken(way)) way.link.cut();
+    for (const connection of this.#connections) if (this.#isBroken(connection)) connection.link.cut();
   }
 
   mend(cluster: string): void {
     this.#cut.delete(cluster);
-    for (const way of this.#ways) {
-      if (this.#isBroken(way)) continue;
-      way.link.mend();
-      if (way.link.over) this.#ways.delete(way);
+    for (const connection of this.#connections) {
+      if (this.#isBroken(connection)) continue;
+      connection.link.mend();
+      if (connection.link.over) this.#connections.delete(connection);
     }
   }
 
   close(): void {
     for (const proxy of this.#proxies) proxy.close();
-    for (const { link } of this.#ways) link.destroy();
+    for (const { link } of this.#connections) link.destroy();
   }
 
-  #open(from: string, place: HostPort, socket: Socket): void {
-    const to = formatHostPort(place);
+  #open(from: string, target: HostPort, socket: Socket): void {
+    const to = formatHostPort(target);
     const isCut = this.#isBroken({ from, to });
-    const way = { from, to, link: new Link(socket, place, isCut) };
-    this.#ways.add(way);
+    const connection = { from, to, link: new Link(socket, target, isCut) };
+    this.#connections.add(connection);
     socket.once('close', () => {
       // While the link is cut, the other end is still open and must be closed after the repair.
-      if (!this.#isBroken(way)) this.#ways.delete(way);
+      if (!this.#isBroken(connection)) this.#connections.delete(connection);
     });
   }
 
-  #isBroken({ from, to }: Pick<Way, 'from' | 'to'>): boolean {
+  #isBroken({ from, to }: Pick<Connection, 'from' | 'to'>): boolean {
     const owner = this.#owners.get(to);
     return this.#cut.has(from) || (owner !== undefined && this.#cut.has(owner));
   }

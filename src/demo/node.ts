@@ -1,4 +1,4 @@
-import { type AgentAddresses, type AgentPlace, DemoAgent } from './agent.ts';
+import { type AgentAddresses, type AgentNetwork, DemoAgent } from './agent.ts';
 import type { DemoCluster } from './clusters.ts';
 import type { DemoNetwork } from './network.ts';
 
@@ -25,7 +25,7 @@ interface DemoNodeOptions {
   /** The entry point of the command `muster`. */
   readonly program: string;
   readonly cluster: DemoCluster;
-  readonly certificate: AgentPlace['certificate'];
+  readonly certificate: AgentNetwork['certificate'];
   /** The proxies between the agents. When absent, the agent connects to its peers directly and cannot be cut off. */
   readonly network: DemoNetwork | undefined;
 }
@@ -79,8 +79,8 @@ export class DemoNode {
   async start(join: readonly string[]): Promise<void> {
     const { program, certificate, network } = this.#options;
     this.#proxy ??= await network?.attach(this.cluster.name);
-    const place = { join, proxy: this.#proxy, certificate, former: this.#addresses };
-    const agent = new DemoAgent(program, this.cluster, place);
+    const settings = { join, proxy: this.#proxy, certificate, previous: this.#addresses };
+    const agent = new DemoAgent(program, this.cluster, settings);
     this.#agent = agent;
     this.#isReady = false;
     this.#isEndWanted = false;
@@ -88,7 +88,7 @@ export class DemoNode {
     if (!ready.ok) throw new StartFailed(agent, ready.error);
     this.#isReady = true;
     this.#addresses = ready.value;
-    network?.place(this.cluster.name, ready.value.gossip);
+    network?.register(this.cluster.name, ready.value.gossip);
     void this.#reportEnd(agent);
   }
 

@@ -6,7 +6,7 @@ import { DemoStory } from './story.ts';
 import type { View } from './view.ts';
 
 const REDRAW_MS = 1_000;
-/** Answers within this time are processed together, because 50 agents send one every few milliseconds. */
+/** Responses within this time are processed together, because 50 agents send one every few milliseconds. */
 const GATHER_MS = 100;
 const KEPT_EVENTS = 20;
 

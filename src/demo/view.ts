@@ -11,7 +11,7 @@ export interface View {
   /** Whether the demo blocks the traffic between this agent and the others. */
   readonly isCut: boolean;
   readonly condition: 'asked' | 'answers' | 'silent' | 'ended';
-  /** The latest memberlist; empty before the first answer. */
+  /** The latest memberlist; empty before the first response. */
   readonly members: readonly ListedMember[];
 }
 

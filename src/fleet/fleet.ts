@@ -31,17 +31,17 @@ export class Fleet {
    */
   update(id: string, member: MemberFacts | undefined): readonly string[] | 'all' {
     const { relays } = this;
-    const measures = (): string =>
+    const sharedInputs = (): string =>
       JSON.stringify([
         this.#local?.state.policy,
         this.#local?.state.relays,
         TRAFFICS.map((traffic) => relays.wanted(traffic)),
       ]);
-    const before = measures();
+    const before = sharedInputs();
     relays.update(id, member);
     if (member?.isLocal === true) this.#local = member;
     const isOwnRelay = this.#local?.state.relays?.includes(id) === true;
-    return isOwnRelay || measures() !== before ? 'all' : relays.servedBy(id);
+    return isOwnRelay || sharedInputs() !== before ? 'all' : relays.servedBy(id);
   }
 
   /** @param now in milliseconds since 1970 */

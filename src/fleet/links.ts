@@ -2,7 +2,7 @@ import type { MemberFacts } from './member-facts.ts';
 import { firstOf, type NamedRelay, type Relays, type Traffic } from './relays.ts';
 import type { BrokenLink, Path, Problem } from './verdict.ts';
 
-/** Members that a sentence names. */
+/** The most members that one sentence names. */
 const MAX_NAMED = 5;
 
 const LINK_NAMES: Readonly<Record<Traffic, string>> = { gossip: 'gossip link', tunnels: 'control link' };
@@ -31,7 +31,7 @@ export function pathText({ kind, via = [] }: Path): string {
   return via.length === 0 ? kind : `${kind === 'relay' ? 'relay' : 'via'} ${via.join(', ')}`;
 }
 
-/** The link from the local member that only others bridge. Only that member knows of it: links between two others are not gossiped. */
+/** A broken link from the local member, which other members bridge. Links between two other members are not gossiped, so they are unknown. */
 export function indirectLink({ id, lastError }: MemberFacts, from: string, { via = [] }: Path): BrokenLink {
   return { from, to: id, traffic: 'gossip', via, reason: lastError, severity: 'info' };
 }
@@ -67,7 +67,7 @@ export function linkProblem([link]: readonly BrokenLink[]): Problem | undefined 
 
 interface LinkSentence {
   readonly severity: BrokenLink['severity'];
-  /** Without a full stop. It may contain text of members. */
+  /** The text has no full stop. It may contain text of members. */
   readonly text: string;
 }
 

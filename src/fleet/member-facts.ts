@@ -1,18 +1,11 @@
-import { apiRefusalOf, apiServerOf, type ShownApiStatus } from './api-server.ts';
+import { apiServerOf, type ServerFacts } from './api-server.ts';
 import type { ListedValues } from './fields.ts';
 import type { Published } from './policy.ts';
 import type { ShownMember } from './port.ts';
 import type { RelayFacts } from './relays.ts';
 
-/** The state of a server in a cluster. */
-export interface ServerFacts<Status = ShownApiStatus> {
-  readonly status: Status;
-  readonly since?: number | undefined;
-  readonly message?: string | undefined;
-}
-
 /**
- * What a verdict on a member rests on. An agent takes it from its node, and a command from the JSON of an agent of any release. Times are
+ * The facts from which a verdict on a member is computed. An agent takes them from its node, and a command from the JSON of an agent of any release. Times are
  * milliseconds since 1970.
  */
 export interface MemberFacts extends RelayFacts {
@@ -41,7 +34,7 @@ export function factsOf(member: ShownMember): MemberFacts {
     reachability: member.reachability,
     via: member.via,
     lastError: member.lastError,
-    apiServer: apiServerOf(member) ?? { status: 'UNKNOWN', message: apiRefusalOf(member) },
+    apiServer: apiServerOf(member),
     authServer: member.decoded.authServer,
     certificateIssuedAt: member.certificateIssuedAt,
     certificateExpiresAt: member.certificateExpiresAt,

@@ -90,9 +90,9 @@ export type Filters = { readonly [Name in FilterName]?: readonly string[] };
 
 interface FilterProblem {
   readonly name: FilterName;
-  /** Absent if no single value is to blame. */
+  /** The invalid value. It is absent if there are too many values. */
   readonly value?: string;
-  /** It continues the name of the filter. */
+  /** The message continues the name of the filter. */
   readonly message: string;
 }
 

@@ -1,5 +1,4 @@
-import type { ApiServerHealth } from '../base/metadata.ts';
-import { apiRefusalOf, apiServerOf } from './api-server.ts';
+import { apiServerOf, type ServerFacts } from './api-server.ts';
 import { type JudgedMember, judged } from './fleet.ts';
 import type { MembershipPort, ShownMember } from './port.ts';
 
@@ -9,7 +8,7 @@ export function judgedJson(member: JudgedMember) {
   return Object.assign(memberJson(member), {
     certificateIssuedAt: timeJson(member.certificateIssuedAt),
     certificateExpiresAt: timeJson(member.certificateExpiresAt),
-    authServer: { status: authServer.status, since: timeJson(authServer.since), message: authServer.message },
+    authServer: serverJson(authServer),
     policy,
     path,
     health,
@@ -21,7 +20,6 @@ export function judgedJson(member: JudgedMember) {
 /** The fields that depend neither on other members nor on the time. */
 export function memberJson(member: ShownMember) {
   const { apiServer: _, apiServerUnknown: __, authServer: ___, ...state } = member.decoded;
-  const apiServer = apiServerOf(member);
   return {
     id: member.id,
     address: member.address,
@@ -30,7 +28,7 @@ export function memberJson(member: ShownMember) {
     state,
     peerState: member.state,
     since: new Date(member.since).toISOString(),
-    apiServer: apiServer === undefined ? unknownJson(apiRefusalOf(member)) : apiServerJson(apiServer),
+    apiServer: serverJson(apiServerOf(member)),
     isLocal: member.isLocal,
     reachability: member.reachability,
     ...(member.lastError === undefined ? {} : { lastError: member.lastError }),
@@ -51,10 +49,6 @@ function timeJson(time: number | undefined): string | undefined {
   return time === undefined ? undefined : new Date(time).toISOString();
 }
 
-function unknownJson(message: string | undefined) {
-  return { status: 'UNKNOWN', ...(message === undefined ? {} : { message }) };
-}
-
-function apiServerJson({ status, since, message }: ApiServerHealth) {
-  return { status, since: new Date(since).toISOString(), ...(message === '' ? {} : { message }) };
+function serverJson<Status>({ status, since, message }: ServerFacts<Status>) {
+  return { status, since: timeJson(since), message: message || undefined };
 }

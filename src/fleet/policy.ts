@@ -1,19 +1,15 @@
-import { authServerPresence } from './auth-server.ts';
+import { type AuthServerSigns, authServerPresence } from './auth-server.ts';
 import type { MemberFacts } from './member-facts.ts';
 import { POLICY_WORDS, type PolicyVerdict, type Problem, type Verdict } from './verdict.ts';
 
 /** What {@link policyStatusOf} reads of a member's metadata. */
-export interface Published {
-  readonly authUrl?: string | undefined;
-  readonly hasAuthServer?: boolean | undefined;
-  readonly policy?:
-    | {
-        readonly keys: readonly string[];
-        readonly held: string;
-        readonly enforced?: string | undefined;
-        readonly problem?: string | undefined;
-      }
-    | undefined;
+export type Published = AuthServerSigns['state'] & { readonly policy?: PublishedPolicy | undefined };
+
+interface PublishedPolicy {
+  readonly keys: readonly string[];
+  readonly held: string;
+  readonly enforced?: string | undefined;
+  readonly problem?: string | undefined;
 }
 
 interface PolicyStatus {
@@ -23,7 +19,7 @@ interface PolicyStatus {
 }
 
 /** Whether a checksum is that of no directives. */
-export function isEmptyChecksum(checksum: string): boolean {
+function isEmptyChecksum(checksum: string): boolean {
   return /^0+$/.test(checksum);
 }
 
@@ -45,7 +41,7 @@ const NO_REPORT = 'its auth server does not report which policy it enforces';
 
 /**
  * Whether a member enforces the directives that the local one holds. Checksums have no order, so the local member may be the one that lags.
- * If that has no policy keys, the member's own agent is the measure.
+ * If the local member has no policy keys, a member is compared with its own agent.
  */
 export function policyVerdict(
   { state: { policy }, peerState }: MemberFacts,
@@ -75,7 +71,7 @@ export function policyVerdict(
 }
 
 export function policyProblem({ status, message }: PolicyVerdict, auth: Verdict['authServer']): Problem | undefined {
-  // That an auth server is down says it all.
+  // An unreachable auth server is already a problem, and explains why its policy is unknown.
   if (message === undefined || (status === 'UNKNOWN' && auth.status === 'UNREACHABLE')) return undefined;
   return {
     kind: 'policy',

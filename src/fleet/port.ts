@@ -11,7 +11,7 @@ export interface ShownMember extends MemberView {
   readonly via?: NodeId | undefined;
   /** When its certificate for gossip became valid. */
   readonly certificateIssuedAt?: UnixMillis | undefined;
-  /** When that expires, or its CA if that is earlier. Absent in a mesh without certificates. */
+  /** When that certificate expires, or its CA if that is earlier. It is absent in a mesh without certificates. */
   readonly certificateExpiresAt?: UnixMillis | undefined;
 }
 

@@ -71,7 +71,7 @@ export function certificateProblem(member: MemberFacts, now: number): Problem | 
   return { kind, severity: 'warning', summary, message: `its certificate expires on ${day}` };
 }
 
-/** Rounded up, as the filter by expiry counts: `12d`, `30h`. */
+/** Formats a remaining time as `12d` or `30h`. It is rounded up, so that the filter by expiry matches the value shown. */
 export function timeLeftText(leftMs: number): string {
   return leftMs > 2 * DAY_MS ? `${Math.ceil(leftMs / DAY_MS)}d` : `${Math.ceil(leftMs / HOUR_MS)}h`;
 }

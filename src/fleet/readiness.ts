@@ -24,7 +24,7 @@ function unreadyReason(listening: boolean, status: NodeStatus): string | undefin
   return status.firstRoundTried ? undefined : 'first_round_pending';
 }
 
-/** {@link listProblem}, or that two agents with one id take turns in the memberlist. */
+/** Returns the {@link listProblem}, or else a warning that two agents with one id alternate in the memberlist. */
 export function listWarning(port: MembershipPort): string | undefined {
   const isDuplicate = port.status().duplicateIds.length > 0;
   return (

@@ -1,11 +1,11 @@
 import { MAX_RELAYS } from '../base/metadata.ts';
 import { isOutboundAddress } from '../store/outbound-address.ts';
-import type { ShownMember } from './port.ts';
+import type { PeerState } from './member-state.ts';
 
 /** What {@link Relays} reads of a member, in the form of the memberlist's JSON. */
 export interface RelayFacts {
   readonly id: string;
-  readonly peerState: ShownMember['state'];
+  readonly peerState: PeerState;
   readonly isLocal: boolean;
   readonly left?: boolean | undefined;
   readonly outbound?: boolean | undefined;
@@ -21,7 +21,7 @@ export interface RelayFacts {
 /** A relay that an outbound member names. */
 export interface NamedRelay {
   readonly id: string;
-  /** Absent if it works. */
+  /** Why the relay does not work. It is absent if the relay works. */
   readonly trouble?: 'down' | 'suspected' | 'left' | 'no longer relays' | 'not listed';
 }
 
@@ -34,25 +34,17 @@ const KEYS = {
 export const TRAFFICS = ['gossip', 'tunnels'] as const;
 export type Traffic = (typeof TRAFFICS)[number];
 
-/** Who relays for whom in a memberlist. Pages and commands take their words from here. Members are given by id. */
+/** Who relays for whom in a memberlist. Pages and commands take their texts about relays from this class. Members are given by id. */
 export class Relays {
   readonly #members = new Map<string, RelayFacts>();
   #local: RelayFacts | undefined;
-  /** By relay. */
+  /** The outbound members of each relay. */
   readonly #served = new Map<string, Set<string>>();
   readonly #offering = { gossip: new Set<string>(), tunnels: new Set<string>() };
 
   /** @param members the whole memberlist */
   constructor(members: readonly RelayFacts[]) {
     for (const member of members) this.update(member.id, member);
-  }
-
-  static of(members: readonly ShownMember[]): Relays {
-    return new Relays(
-      members.map(({ id, state, isLocal, left, outbound, orphaned, decoded }) => {
-        return { id, peerState: state, isLocal, left, outbound, orphaned, state: decoded };
-      }),
-    );
   }
 
   /** Adds or replaces a member, or removes it. */
@@ -72,7 +64,7 @@ export class Relays {
     }
   }
 
-  /** The members that relay, also those that are down. One that has left was taken down on purpose. */
+  /** The members that relay, including those that are down. A member that has left does not count, because it was shut down on purpose. */
   offering(traffic: Traffic = 'gossip'): readonly string[] {
     return [...this.#offering[traffic]];
   }
@@ -81,7 +73,7 @@ export class Relays {
     const member = this.#members.get(id);
     const named = member?.outbound === true ? member.state[KEYS[traffic].choice] : undefined;
     return (named ?? []).map((relay) => {
-      const trouble = troubleOf(this.#members.get(relay), traffic);
+      const trouble = relayFailure(this.#members.get(relay), traffic);
       return trouble === undefined ? { id: relay } : { id: relay, trouble };
     });
   }
@@ -143,7 +135,7 @@ function relaysOf(member: RelayFacts | undefined): readonly string[] {
   return [...(member.state.relays ?? []), ...(member.state.tunnelRelays ?? [])];
 }
 
-function troubleOf(relay: RelayFacts | undefined, traffic: Traffic): NamedRelay['trouble'] {
+function relayFailure(relay: RelayFacts | undefined, traffic: Traffic): NamedRelay['trouble'] {
   if (relay === undefined) return 'not listed';
   if (relay.left === true) return 'left';
   if (relay.peerState !== 'HEALTHY') return relay.peerState === 'DEAD' ? 'down' : 'suspected';

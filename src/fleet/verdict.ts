@@ -1,12 +1,12 @@
 import { API_SERVER_STATUSES } from '../base/metadata.ts';
-import type { ServerFacts } from './member-facts.ts';
+import type { ServerFacts } from './api-server.ts';
 import type { Traffic } from './relays.ts';
 
 /** The categories of members, the worst first (docs/reference/http.md, "Health and problems"). Each member is in one. */
 export const HEALTHS = ['FAILED', 'DEGRADED', 'SUSPECTED', 'WARNING', 'STOPPED', 'HEALTHY'] as const;
 export type Health = (typeof HEALTHS)[number];
 
-/** Each follows a number. */
+/** The words for each category, which follow a number: `3 with warnings`. */
 export const HEALTH_NAMES: Readonly<Record<Health, string>> = {
   FAILED: 'failed',
   DEGRADED: 'degraded',
@@ -38,7 +38,7 @@ export interface Problem {
   readonly summary: string;
   /** A sentence without the member's name and a full stop. It may contain text of the member. */
   readonly message: string;
-  /** In milliseconds since 1970; absent if nobody knows. */
+  /** When the problem began, in milliseconds since 1970. It is absent if that is unknown. */
   readonly since?: number | undefined;
 }
 
@@ -61,7 +61,7 @@ export interface Path {
 
 export interface PolicyVerdict {
   readonly status: (typeof POLICY_STATUSES)[number];
-  /** Of the directives that the member enforces. */
+  /** The checksum of the directives that the member enforces. */
   readonly checksum?: string | undefined;
   readonly message?: string | undefined;
 }
@@ -69,7 +69,7 @@ export interface PolicyVerdict {
 /** What one node concludes about a member at one time. JSON, pages and commands show it, and filters select by it. */
 export interface Verdict {
   readonly health: Health;
-  /** The worst first. Empty exactly if the member is HEALTHY. */
+  /** The worst problem is first. The list is empty exactly if the member is HEALTHY. */
   readonly problems: readonly Problem[];
   readonly authServer: ServerFacts<(typeof AUTH_STATUSES)[number]>;
   readonly policy: PolicyVerdict;

@@ -22,7 +22,7 @@ import { registerMembers } from './api/routes/members.ts';
 import { registerOpenApi } from './api/routes/openapi.ts';
 import { registerArgoGenerator } from './api/sd/argo.ts';
 import { registerServiceDiscovery } from './api/sd/register.ts';
-import { SharedAnswers } from './api/shared-answers.ts';
+import { SharedResponses } from './api/shared-responses.ts';
 import { ChangeFeed } from './api/watch/change-feed.ts';
 import { WatchHub } from './api/watch/hub.ts';
 import { serverSentWatch } from './api/watch/sse.ts';
@@ -76,7 +76,7 @@ export function createHttpApp(options: HttpAppOptions): FastifyInstance {
     app.addHook('preClose', async () => hub.end());
     registerWebSocket(app, hub, logger, now);
     const turns = new FairJobQueue();
-    const context = { port, now, version, basePath, answers: new SharedAnswers(port, now, turns) };
+    const context = { port, now, version, basePath, responses: new SharedResponses(port, now, turns) };
     registerMemberlist(app, { ...context, etagNonce, watch: serverSentWatch(hub) });
     registerMembers(app, context);
     registerEvents(app, context);

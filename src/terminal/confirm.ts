@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 
-/** The answer to a question; `unasked` when there is no terminal. */
+/** The user's reply to a question. It is `unasked` if there is no terminal. */
 export type Consent = 'yes' | 'no' | 'unasked';
 
 /**

@@ -2,10 +2,10 @@ import { Document, isScalar, Scalar, visit } from 'yaml';
 import { escapedJson } from '../base/text.ts';
 import { isUnsafe } from './text.ts';
 
-/** Machine-readable formats, which contain the whole answer. */
+/** Machine-readable formats, which contain the whole response. */
 export type DocumentForm = 'json' | 'yaml';
 
-/** Formats an answer of a node, safe to print on a terminal. */
+/** Formats a response of a node, safe to print on a terminal. */
 export function documentText(value: unknown, form: DocumentForm): string {
   return form === 'json' ? `${escapedJson(JSON.stringify(value, null, 2))}\n` : stringifyYaml(value);
 }

@@ -581,7 +581,7 @@ describe('a mesh with certificates', () => {
     onTestFinished(() => proxy.close());
     const a = await start('a', { flags: { gossipProxy: await proxy.attach('a') } });
     const b = await start('b', { join: a.node.address, flags: { gossipProxy: await proxy.attach('b') } });
-    for (const { node } of [a, b]) proxy.place(node.id, node.address);
+    for (const { node } of [a, b]) proxy.register(node.id, node.address);
     await healthy([a, b], 2);
   });
 

@@ -38,7 +38,7 @@ describe.concurrent('gossip through a proxy', () => {
     const a = await agents.start('a', ...(await proxied('a')));
     const b = await agents.start('b', '--join', a.gossip, ...(await proxied('b')));
     const c = await agents.start('c', '--join', a.gossip, ...(await proxied('c')));
-    for (const agent of [a, b, c]) between.place(agent.id, agent.gossip);
+    for (const agent of [a, b, c]) between.register(agent.id, agent.gossip);
     const whole = allHealthy('a', 'b', 'c');
     await Promise.all([a, b, c].map(async (agent) => agent.waitFor(whole, HANG_MS, 'all three')));
 
@@ -72,7 +72,7 @@ describe.concurrent('gossip through a proxy', () => {
     context.onTestFinished(() => void echo.close());
     await once(echo, 'listening');
     const there = `127.0.0.1:${(echo.address() as AddressInfo).port}`;
-    between.place('echo', there);
+    between.register('echo', there);
     const [, early] = await connectThrough(await between.attach('early'), there);
     between.cut('echo');
     early.write('held');

@@ -3,7 +3,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { dashed, LISTED_FIELDS } from '../../fleet/fields.ts';
 import { type ShownState, shownState } from '../../fleet/member-state.ts';
-import { numericOrder, textOrder, valueOrder } from '../../fleet/numeric-order.ts';
+import { numericOrder, textOrder, valueOrder } from '../../fleet/order.ts';
 import { HEALTHS } from '../../fleet/verdict.ts';
 import type { JudgedList, JudgedListedMember } from '../../remote/agent/judged-list.ts';
 

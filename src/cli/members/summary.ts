@@ -79,7 +79,7 @@ export function countLine({ all, members, warning }: JudgedList): Line {
   return { text: `${countText(all)}${doubt}.${part}`, style: 'title' };
 }
 
-/** Whether a live member may have an auth server of which nothing is known, as with an earlier release. */
+/** Whether a live member may have an auth server of which nothing is known, as with agents up to deddb0c. */
 function isUnchecked({ peerState, verdict }: JudgedListedMember): boolean {
   return peerState !== 'DEAD' && verdict.authServer.status === 'UNKNOWN';
 }

@@ -70,7 +70,7 @@ function membersCondition(
     text,
     needs: 'members',
     isMet: ({ members = [] }) => isMet(members.filter(counts)),
-    describe: ({ members = [] }) => roll(members),
+    describe: ({ members = [] }) => membersText(members),
   };
 }
 
@@ -81,7 +81,7 @@ function isClusterHealthy({ peerState, apiServer }: ListedMember): boolean {
 const MOST_NAMED = 10;
 
 /** A short list of members: `3 members: a HEALTHY, b HEALTHY (API server UNREACHABLE), c DEAD`. */
-function roll(members: readonly ListedMember[]): string {
+function membersText(members: readonly ListedMember[]): string {
   const names = members.slice(0, MOST_NAMED).map((member) => {
     const isOnlyApiDown = member.peerState === 'HEALTHY' && !isClusterHealthy(member);
     return `${member.id} ${shownState(member)}${isOnlyApiDown ? ` (API server ${member.apiServer.status})` : ''}`;

@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import type { UnixMillis } from '../../base/brands.ts';
 import type { Representation } from '../middleware/negotiation.ts';
 
-/** While only `lastSeen` changes, an answer is made again at most once per interval. */
+/** While only `lastSeen` changes, a response is made again at most once per interval. */
 export const RESOLUTION_MS = 1_000;
 
-/** Everything that a memberlist answer depends on. */
-export interface AnswerKey {
+/** Everything that a memberlist response depends on. */
+export interface ResponseKey {
   /** Identifies the process, because the revision restarts with it. */
   readonly nonce: string;
   readonly revision: number;
@@ -17,9 +17,9 @@ export interface AnswerKey {
 }
 
 /**
- * The entity tag of an answer, computed without making the answer. It is weak, because answers within a second may differ in `lastSeen`.
+ * The entity tag of a response, computed without making the response. It is weak, because responses within a second may differ in `lastSeen`.
  */
-export function entityTag(key: AnswerKey): string {
+export function entityTag(key: ResponseKey): string {
   const { nonce, revision, now, representation, variant } = key;
   const second = Math.floor(now / RESOLUTION_MS);
   const hash = variant === '' ? '' : `-${createHash('sha256').update(variant).digest('base64url').slice(0, 22)}`;

@@ -1,6 +1,6 @@
 import { formatSelector, type LabelSelector, selects } from '../../base/label-selector.ts';
 import { parseLabelSelector } from '../../base/label-selector-parser.ts';
-import { API_STATUSES, apiStatusOf, type ShownApiStatus } from '../../fleet/api-server.ts';
+import { API_STATUSES, apiServerOf, type ShownApiStatus } from '../../fleet/api-server.ts';
 import type { JudgedMember } from '../../fleet/fleet.ts';
 import { type Filters, filterEntries, parseFilters, passes } from '../../fleet/member-filters.ts';
 import { type PeerState, STATES } from '../../fleet/member-state.ts';
@@ -72,7 +72,7 @@ export function matches(
   return (
     (ids.size === 0 || ids.has(member.id)) &&
     (states.length === 0 || states.includes(member.state)) &&
-    (apiStatuses.length === 0 || apiStatuses.includes(apiStatusOf(member))) &&
+    (apiStatuses.length === 0 || apiStatuses.includes(apiServerOf(member).status)) &&
     selects(selector, member.decoded.labels) &&
     passes(filters, member.verdict, member.decoded)
   );

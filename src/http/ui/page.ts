@@ -4,7 +4,7 @@ import view from '@fastify/view';
 import { Eta } from 'eta';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { EVENTS_PATH, MEMBERLIST_PATH } from '../../fleet/paths.ts';
-import { type SharedAnswer, sendShared } from '../api/shared-answers.ts';
+import { type SharedResponse, sendShared } from '../api/shared-responses.ts';
 import { VISITOR_HEADER } from '../middleware/access.ts';
 import { CompressibleBody } from '../middleware/compression.ts';
 import type { ErrorBody } from '../middleware/errors.ts';
@@ -58,7 +58,7 @@ function withIncludes(template: string): string {
  *
  * @param data `it` in the template
  */
-export async function makePage(app: FastifyInstance, template: Template, data: object): Promise<SharedAnswer> {
+export async function makePage(app: FastifyInstance, template: Template, data: object): Promise<SharedResponse> {
   const { nonces, policy } = policyOfPage();
   const html = await app.view(`${template}.eta`, { ...data, nonces });
   return {
@@ -82,7 +82,7 @@ export async function sendErrorPage(reply: FastifyReply, body: ErrorBody): Promi
 /** Sends a rendered page, with the logout form if the request has a session, and at an auth server with a place for the person's name. */
 export async function sendMadePage(
   reply: FastifyReply,
-  making: SharedAnswer | Promise<SharedAnswer>,
+  making: SharedResponse | Promise<SharedResponse>,
 ): Promise<FastifyReply> {
   const { request, server } = reply;
   const page = await making;

@@ -8,10 +8,10 @@ import { addVary, preferredRepresentation } from '../../middleware/negotiation.t
 import { makePage, sendMadePage } from '../../ui/page.ts';
 import { changeLines } from '../../ui/pages/change-description.ts';
 import { frame } from '../../ui/pages/frame.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
+import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 /** Serves the latest membership changes: as a JSON array with the oldest first, and as a page with the newest first. */
-export function registerEvents(app: FastifyInstance, { port, now, version, answers }: RouteContext): void {
+export function registerEvents(app: FastifyInstance, { port, now, version, responses }: RouteContext): void {
   app.get(EVENTS_PATH, { config: { access: 'read' }, schema: EVENTS_SCHEMA }, async (request, reply) => {
     addVary(reply, 'Accept');
     reply.header('cache-control', 'no-store');
@@ -20,13 +20,13 @@ export function registerEvents(app: FastifyInstance, { port, now, version, answe
       throw new HttpError('NOT_ACCEPTABLE', 'The events come as application/json or text/html.');
     }
     if (representation === 'html') {
-      const page = answers.get(request, 'changes', async () => {
+      const page = responses.get(request, 'changes', async () => {
         const changes = changeLines(port.history(), now());
         return makePage(app, 'changes', { ...frame(port, now(), version), changes, capacity: JOURNAL_CAPACITY });
       });
       return sendMadePage(reply, page);
     }
-    const events = answers.get(request, 'events', () => jsonAnswer(port.history().map(eventJson)));
+    const events = responses.get(request, 'events', () => jsonResponse(port.history().map(eventJson)));
     return sendShared(request, reply, events);
   });
 }

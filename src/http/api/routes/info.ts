@@ -5,13 +5,13 @@ import type { ShownMember } from '../../../fleet/port.ts';
 import { readinessOf } from '../../../fleet/readiness.ts';
 import { INFO } from '../../../fleet/response-shapes.ts';
 import { formatHostPort } from '../../../net/address.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
+import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 /** Serves the status of this node and a summary of the memberlist. */
-export function registerInfo(app: FastifyInstance, { port, now, version, answers }: RouteContext): void {
+export function registerInfo(app: FastifyInstance, { port, now, version, responses }: RouteContext): void {
   const startedAt = new Date(now()).toISOString();
   app.get(LOCAL_INFO_PATH, { config: { access: 'read' }, schema: SCHEMA }, async (request, reply) => {
-    const info = answers.get(request, 'info', () => jsonAnswer(infoOf()));
+    const info = responses.get(request, 'info', () => jsonResponse(infoOf()));
     return sendShared(request, reply.header('cache-control', 'no-store'), info);
   });
 

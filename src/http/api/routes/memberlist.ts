@@ -12,19 +12,19 @@ import { entityTag, namesTag } from '../etag.ts';
 import { parseMemberQuery, queryKey, selected } from '../member-query.ts';
 import { MEMBERLIST_SCHEMA } from '../memberlist-schema.ts';
 import { nearMisses, warnOfNearMisses } from '../near-misses.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
-import { type AnswerWatch, asksToWatch } from '../watch/sse.ts';
+import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
+import { asksToWatch, type ServeWatch } from '../watch/sse.ts';
 
 interface MemberlistOptions extends RouteContext {
   /** Distinguishes entity tags of this process from those of earlier processes. */
   readonly etagNonce: string;
-  /** Answers requests with `watch=true`. */
-  readonly watch: AnswerWatch;
+  /** Serves requests with `watch=true`. */
+  readonly watch: ServeWatch;
 }
 
-/** Serves the memberlist as JSON and as a page. If the client has the current answer, it gets a 304 and no answer is made. */
+/** Serves the memberlist as JSON and as a page. If the client has the current response, it gets a 304 and no response is made. */
 export function registerMemberlist(app: FastifyInstance, options: MemberlistOptions): void {
-  const { port, now, version, etagNonce: nonce, watch, answers } = options;
+  const { port, now, version, etagNonce: nonce, watch, responses } = options;
 
   app.get(MEMBERLIST_PATH, { schema: MEMBERLIST_SCHEMA, onSend: warnOfNearMisses }, (request, reply) => {
     addVary(reply, 'Accept');
@@ -46,7 +46,7 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
       // The page also depends on the node status and the session, which do not change the revision.
       const surroundings = JSON.stringify([port.status(), request.principal?.id]);
       if (isCurrent(`${name} ${surroundings}`)) return reply.code(304).send();
-      const page = answers.get(request, `page ${name}`, async () =>
+      const page = responses.get(request, `page ${name}`, async () =>
         makePage(app, 'memberlist', memberlistPage(port, query, now(), version, misses)),
       );
       return sendMadePage(reply, page);
@@ -57,8 +57,8 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
     const query = parseMemberQuery(request.query);
     const name = queryKey(query);
     if (isCurrent(name)) return reply.code(304).send();
-    const list = answers.get(request, `list ${name}`, () =>
-      jsonAnswer(selected(judged(port.members(), now()), query).map(judgedJson)),
+    const list = responses.get(request, `list ${name}`, () =>
+      jsonResponse(selected(judged(port.members(), now()), query).map(judgedJson)),
     );
     return sendShared(request, reply, list);
   });

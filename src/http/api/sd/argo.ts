@@ -9,17 +9,17 @@ import { objectName } from '../../../kubernetes/object-name.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { SELECTOR_PATTERN } from '../label-patterns.ts';
 import { parseMemberQuery, queryKey, selected } from '../member-query.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
+import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 /** An agent without a snapshot needs some cycles until it knows all members. */
 const SETTLED_MS = 30_000;
 
 /**
  * Serves the members to the plugin generator of Argo CD's ApplicationSets (docs/guides/integrations.md). Argo CD deletes the applications of
- * clusters that are missing in the answer, and changes nothing after an error. So the answer has dead members too, and there is none while
+ * clusters that are missing in the response, and changes nothing after an error. So the response has dead members too, and there is none while
  * the memberlist may lack members.
  */
-export function registerArgoGenerator(app: FastifyInstance, { port, now, answers }: RouteContext): void {
+export function registerArgoGenerator(app: FastifyInstance, { port, now, responses }: RouteContext): void {
   const startedAt = now();
   app.post<{ Body: z.infer<typeof REQUEST> }>(
     '/api/v1/getparams.execute',
@@ -32,8 +32,8 @@ export function registerArgoGenerator(app: FastifyInstance, { port, now, answers
           : undefined);
       if (problem !== undefined) throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${problem}.`);
       const query = parseMemberQuery(request.body.input.parameters);
-      const clusters = answers.get(request, `argo ${queryKey(query)}`, () =>
-        jsonAnswer({ output: { parameters: selected(judged(port.members(), now()), query).map(parametersOf) } }),
+      const clusters = responses.get(request, `argo ${queryKey(query)}`, () =>
+        jsonResponse({ output: { parameters: selected(judged(port.members(), now()), query).map(parametersOf) } }),
       );
       return sendShared(request, reply, clusters);
     },

@@ -10,13 +10,13 @@ import { HttpError } from '../../middleware/errors.ts';
 import { ALL_MEMBERS, type MemberQuery, parseMemberQuery, queryKey, selected } from '../member-query.ts';
 import { MEMBER_QUERY } from '../memberlist-schema.ts';
 import { warnOfNearMisses } from '../near-misses.ts';
-import { jsonAnswer, type RouteContext, sendShared } from '../shared-answers.ts';
+import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 /**
  * Serves the members as scrape targets in Prometheus' http_sd format. Dead ones too, so that their metric `up` is 0 and not absent.
  * Prometheus drops the targets that a response lacks, and keeps all after an error (https://prometheus.io/docs/prometheus/latest/http_sd/).
  */
-export function registerServiceDiscovery(app: FastifyInstance, { port, now, answers }: RouteContext): void {
+export function registerServiceDiscovery(app: FastifyInstance, { port, now, responses }: RouteContext): void {
   app.get(
     '/api/v1alpha1/sd/prometheus',
     { config: { access: 'read' }, schema: TARGETS_SCHEMA, onSend: warnOfNearMisses },
@@ -26,8 +26,8 @@ export function registerServiceDiscovery(app: FastifyInstance, { port, now, answ
       if (problem !== undefined && !isWhole(port, query, now())) {
         throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${problem}.`);
       }
-      const targets = answers.get(request, `targets ${queryKey(query)}`, () =>
-        jsonAnswer(selected(judged(port.members(), now()), query).flatMap((member) => targetOf(member) ?? [])),
+      const targets = responses.get(request, `targets ${queryKey(query)}`, () =>
+        jsonResponse(selected(judged(port.members(), now()), query).flatMap((member) => targetOf(member) ?? [])),
       );
       return sendShared(request, reply.header('cache-control', 'no-store'), targets);
     },

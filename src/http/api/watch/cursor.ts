@@ -1,8 +1,7 @@
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { type MemberQuery, matches } from '../member-query.ts';
 import type { ChangeFeed, MemberChange } from './change-feed.ts';
-import type { SharedFrames } from './shared-frames.ts';
-import type { ChangeType, EndReason } from './watch-event.ts';
+import type { ChangeType, EndReason, SharedFrames } from './watch-event.ts';
 
 /** Members and changes that one {@link WatchCursor.take} checks at most. A query may match none of thousands. */
 const MAX_STEPS = 64;

@@ -3,8 +3,7 @@ import { FairPlaces } from '../../middleware/fair-places.ts';
 import type { MemberQuery } from '../member-query.ts';
 import type { ChangeFeed } from './change-feed.ts';
 import { WatchCursor } from './cursor.ts';
-import type { SharedFrames } from './shared-frames.ts';
-import type { EndReason } from './watch-event.ts';
+import type { EndReason, SharedFrames } from './watch-event.ts';
 
 export type Transport = 'sse' | 'websocket';
 

@@ -5,8 +5,7 @@ import { acceptedType } from '../../middleware/negotiation.ts';
 import { parameter, parseMemberQuery } from '../member-query.ts';
 import { EventStream } from './event-stream.ts';
 import type { WatchHub } from './hub.ts';
-import { SharedFrames } from './shared-frames.ts';
-import { encodeServerSent } from './watch-event.ts';
+import { encodeServerSent, SharedFrames } from './watch-event.ts';
 
 /**
  * Shortest time until a disconnected client reconnects. The server adds up to as much again at random, so that clients do not reconnect all
@@ -14,7 +13,7 @@ import { encodeServerSent } from './watch-event.ts';
  */
 const RETRY_MS = 1_000;
 
-export type AnswerWatch = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>;
+export type ServeWatch = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>;
 
 /** @throws {HttpError} BAD_WATCH if `watch` is neither true nor false */
 export function asksToWatch(query: unknown): boolean {
@@ -26,7 +25,7 @@ export function asksToWatch(query: unknown): boolean {
 }
 
 /** Serves watches as server-sent events. */
-export function serverSentWatch(hub: WatchHub): AnswerWatch {
+export function serverSentWatch(hub: WatchHub): ServeWatch {
   const frames = new SharedFrames(encodeServerSent);
 
   return async (request, reply) => {

@@ -1,5 +1,6 @@
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { judgedJson } from '../../../fleet/memberlist-json.ts';
+import type { MemberChange } from './change-feed.ts';
 
 /** The change from the watcher's point of view: a member that begins to match the query is ADDED, one that ceases to match is DELETED. */
 export type ChangeType = 'ADDED' | 'MODIFIED' | 'DELETED';
@@ -30,3 +31,29 @@ export const encodeServerSent: EncodeEvent = (event, id) => {
   const idLine = id === undefined ? '' : `id: ${id}\n`;
   return Buffer.from(`event: ${event.type}\n${idLine}data: ${JSON.stringify(eventJson(event))}\n\n`);
 };
+
+/** Member events, encoded for one transport. Each is encoded once and shared by all watchers, whatever their queries are. */
+export class SharedFrames {
+  readonly encode: EncodeEvent;
+  readonly #frames = new WeakMap<JudgedMember | MemberChange, Map<ChangeType, Buffer>>();
+
+  constructor(encode: EncodeEvent) {
+    this.encode = encode;
+  }
+
+  /** For a member of the initial list, or a change before the list is complete. The event has no id: a client cannot resume there. */
+  ofMember(member: JudgedMember, type: ChangeType): Buffer {
+    return this.#shared(member, type, () => this.encode({ type, member }));
+  }
+
+  ofChange(change: MemberChange, type: ChangeType, id: string): Buffer {
+    return this.#shared(change, type, () => this.encode({ type, member: change.member }, id));
+  }
+
+  #shared(source: JudgedMember | MemberChange, type: ChangeType, encode: () => Buffer): Buffer {
+    const known = this.#frames.get(source) ?? new Map<ChangeType, Buffer>();
+    const frame = known.get(type) ?? encode();
+    this.#frames.set(source, known.set(type, frame));
+    return frame;
+  }
+}

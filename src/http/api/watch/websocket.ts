@@ -14,8 +14,7 @@ import { ERROR_SCHEMA, HttpError } from '../../middleware/errors.ts';
 import { isUpgrade } from '../../middleware/upgrades.ts';
 import { parseMemberQuery } from '../member-query.ts';
 import type { Watcher, WatchHub } from './hub.ts';
-import { SharedFrames } from './shared-frames.ts';
-import { type EncodeEvent, type EndReason, eventJson } from './watch-event.ts';
+import { type EncodeEvent, type EndReason, eventJson, SharedFrames } from './watch-event.ts';
 
 /** Bytes that may wait for the client to read. While the buffer is full, further events wait in the journal, which all watchers share. */
 const BUFFER_BYTES = 16 << 10;

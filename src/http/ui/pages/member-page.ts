@@ -12,8 +12,8 @@ import { commandsFor } from './commands.ts';
 import { certificateFact, pathFact, policyFact, signInFact } from './facts.ts';
 import { frame, memberHref, plainName } from './frame.ts';
 import { causesOf, shownState, stateSince } from './member-state.ts';
+import { authUrlOf, endpoint, labelChips, ownPageOf, relayLinks } from './member-table.ts';
 import { MAX_SEARCH_CHARACTERS, pageHref, UNFILTERED } from './page-query.ts';
-import { authUrlOf, endpoint, labelChips, ownPageOf, relayLinks } from './roll.ts';
 import { shownTime, sinceText } from './time.ts';
 
 /** Outbound members that the page of their relay names. */
@@ -38,7 +38,7 @@ export function memberPage(
   const member = members.find(({ id }) => id === wanted);
   if (member === undefined) throw new Error('the member is not in the memberlist');
   const since = stateSince(member);
-  const relays = Relays.of(members);
+  const relays = new Relays(members.map(factsOf));
   const gateway = member.outbound === true ? gatewayOf(member, members) : undefined;
   // An auth server that forwards this request exists, whatever its agent knows.
   const lacksAuthServer = member.verdict.authServer.status === 'NONE' && !(member.isLocal && server === undefined);

@@ -1,5 +1,6 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { judged } from '../../../fleet/fleet.ts';
+import { factsOf } from '../../../fleet/member-facts.ts';
 import type { MembershipPort } from '../../../fleet/port.ts';
 import { Relays } from '../../../fleet/relays.ts';
 import { isUnfiltered } from '../../api/member-query.ts';
@@ -11,8 +12,8 @@ import { frame } from './frame.ts';
 import { grid } from './grid.ts';
 import { groupKeys } from './groups.ts';
 import { headline } from './headline.ts';
+import { found, memberTable } from './member-table.ts';
 import type { PageQuery } from './page-query.ts';
-import { found, roll } from './roll.ts';
 import { versions } from './versions.ts';
 
 /** Latest changes below the list. The page of changes has the rest. */
@@ -36,7 +37,7 @@ export function memberlistPage(
   misses: readonly NearMiss[] = [],
 ) {
   const members = judged(port.members(), now);
-  const relays = Relays.of(members);
+  const relays = new Relays(members.map(factsOf));
   const shown = found(members, relays, query);
   const keys = groupKeys(members);
   const local = members.find(({ isLocal }) => isLocal);
@@ -68,6 +69,6 @@ export function memberlistPage(
       seen: sortLink(query, '-seen', 'seen'),
     },
     refreshSeconds: members.length <= SMALL_MESH ? 5 : 30,
-    roll: roll(members, shown, relays, query, now),
+    table: memberTable(members, shown, relays, query, now),
   };
 }

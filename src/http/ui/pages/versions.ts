@@ -1,5 +1,5 @@
 import type { JudgedMember } from '../../../fleet/fleet.ts';
-import { valueOrder } from '../../../fleet/numeric-order.ts';
+import { valueOrder } from '../../../fleet/order.ts';
 import { filterLink, type PageQuery } from './page-query.ts';
 
 /** Versions of one product that have a count of their own. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { type AnswerKey, entityTag, namesTag } from '../../../../src/http/api/etag.ts';
+import { entityTag, namesTag, type ResponseKey } from '../../../../src/http/api/etag.ts';
 
-const KEY: AnswerKey = { nonce: 'life1', revision: 5, now: unixMillis(60_000), representation: 'json', variant: '' };
+const KEY: ResponseKey = { nonce: 'life1', revision: 5, now: unixMillis(60_000), representation: 'json', variant: '' };
 
 describe('the entity tag', () => {
   it('is a weak tag of characters that are valid in a header', () => {
@@ -13,7 +13,7 @@ describe('the entity tag', () => {
     expect(entityTag({ ...KEY, now: unixMillis(60_999) })).toBe(entityTag(KEY));
   });
 
-  it.each<[string, Partial<AnswerKey>]>([
+  it.each<[string, Partial<ResponseKey>]>([
     ['process', { nonce: 'life2' }],
     ['revision', { revision: 6 }],
     ['second', { now: unixMillis(61_000) }],

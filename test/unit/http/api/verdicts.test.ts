@@ -8,7 +8,7 @@ import { MEMBER } from '../../../../src/fleet/response-shapes.ts';
 import { parseMemberQuery } from '../../../../src/http/api/member-query.ts';
 import { ChangeFeed } from '../../../../src/http/api/watch/change-feed.ts';
 import { WatchCursor } from '../../../../src/http/api/watch/cursor.ts';
-import { SharedFrames } from '../../../../src/http/api/watch/shared-frames.ts';
+import { SharedFrames } from '../../../../src/http/api/watch/watch-event.ts';
 import { MEMBER_WATCH } from '../../../../src/http/middleware/channel-messages.ts';
 import { FakePort, MEMBERLIST, member, NOON, outboundMember, relayMember, setUp } from '../fixture.ts';
 import { DAY_MS, expiring, holding, TROUBLED_FLEET } from '../troubled-fleet.ts';

@@ -4,8 +4,7 @@ import { unixMillis } from '../../../../../src/base/brands.ts';
 import { parseMemberQuery } from '../../../../../src/http/api/member-query.ts';
 import { ChangeFeed } from '../../../../../src/http/api/watch/change-feed.ts';
 import { WatchCursor } from '../../../../../src/http/api/watch/cursor.ts';
-import { SharedFrames } from '../../../../../src/http/api/watch/shared-frames.ts';
-import { eventJson } from '../../../../../src/http/api/watch/watch-event.ts';
+import { eventJson, SharedFrames } from '../../../../../src/http/api/watch/watch-event.ts';
 import { FakePort, member, NOON } from '../../fixture.ts';
 
 interface Event {

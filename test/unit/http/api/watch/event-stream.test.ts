@@ -6,7 +6,7 @@ import { ChangeFeed } from '../../../../../src/http/api/watch/change-feed.ts';
 import { WatchCursor } from '../../../../../src/http/api/watch/cursor.ts';
 import { EventStream } from '../../../../../src/http/api/watch/event-stream.ts';
 import { WatchHub } from '../../../../../src/http/api/watch/hub.ts';
-import { SharedFrames } from '../../../../../src/http/api/watch/shared-frames.ts';
+import { SharedFrames } from '../../../../../src/http/api/watch/watch-event.ts';
 import { createMetrics } from '../../../../../src/observability/metrics.ts';
 import { FakePort, member, NOON } from '../../fixture.ts';
 

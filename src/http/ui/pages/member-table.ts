@@ -3,7 +3,7 @@ import type { LabelSelector } from '../../../base/label-selector.ts';
 import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
 import { LISTED_FIELDS, perListedField } from '../../../fleet/fields.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
-import { textOrder, valueOrder } from '../../../fleet/numeric-order.ts';
+import { textOrder, valueOrder } from '../../../fleet/order.ts';
 import type { ShownMember } from '../../../fleet/port.ts';
 import type { Relays, Traffic } from '../../../fleet/relays.ts';
 import type { Problem } from '../../../fleet/verdict.ts';
@@ -30,7 +30,7 @@ export function found(members: readonly JudgedMember[], relays: Relays, query: P
  *
  * @param members all members. They decide on the columns, so that a filter does not change those.
  */
-export function roll(
+export function memberTable(
   members: readonly JudgedMember[],
   shown: readonly JudgedMember[],
   relays: Relays,

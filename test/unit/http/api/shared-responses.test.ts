@@ -1,24 +1,24 @@
 import type { FastifyRequest } from 'fastify';
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { jsonAnswer, SharedAnswers } from '../../../../src/http/api/shared-answers.ts';
+import { jsonResponse, SharedResponses } from '../../../../src/http/api/shared-responses.ts';
 import { FairJobQueue } from '../../../../src/http/middleware/fair-job-queue.ts';
 import { FakePort, NOON } from '../fixture.ts';
 
 function setUp() {
   const clock = { wall: NOON };
-  const answers = new SharedAnswers(new FakePort(), () => unixMillis(clock.wall), new FairJobQueue());
+  const responses = new SharedResponses(new FakePort(), () => unixMillis(clock.wall), new FairJobQueue());
   let made = 0;
   const socket = { destroyed: false };
   const ask = (name: string, value: unknown = name, ip = '10.0.0.1') =>
-    answers.get({ ip, socket } as FastifyRequest, name, () => {
+    responses.get({ ip, socket } as FastifyRequest, name, () => {
       made += 1;
-      return jsonAnswer(value);
+      return jsonResponse(value);
     });
   return { clock, socket, ask, made: () => made };
 }
 
-describe('shared answers', () => {
+describe('shared responses', () => {
   it('are computed once for equal requests that wait at the same time', async () => {
     const { clock, ask, made } = setUp();
     const first = ask('list');

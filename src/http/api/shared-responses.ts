@@ -8,13 +8,13 @@ import { HttpError } from '../middleware/errors.ts';
 import type { FairJobQueue } from '../middleware/fair-job-queue.ts';
 import { RESOLUTION_MS } from './etag.ts';
 
-/** Limit of all cached answers together. The latest answer is always cached. */
+/** Limit of all cached responses together. The latest response is always cached. */
 const MAX_KEPT_BYTES = 4 << 20;
-/** Memory that a cached answer takes besides its body and its key. */
+/** Memory that a cached response takes besides its body and its key. */
 const ENTRY_BYTES = 1_024;
 
-/** An answer that all clients with the same request can share. */
-export interface SharedAnswer {
+/** A response that all clients with the same request can share. */
+export interface SharedResponse {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: CompressibleBody;
 }
@@ -26,10 +26,10 @@ export interface RouteContext {
   /** Version of Muster. */
   readonly version: string;
   readonly basePath: string;
-  readonly answers: SharedAnswers;
+  readonly responses: SharedResponses;
 }
 
-export function jsonAnswer(value: unknown): SharedAnswer {
+export function jsonResponse(value: unknown): SharedResponse {
   return {
     headers: { 'content-type': 'application/json; charset=utf-8' },
     body: new CompressibleBody(Buffer.from(JSON.stringify(value))),
@@ -37,14 +37,14 @@ export function jsonAnswer(value: unknown): SharedAnswer {
 }
 
 /**
- * Caches answers whose cost grows with the number of members. They are made one at a time, and each once per revision and second for all
+ * Caches responses whose cost grows with the number of members. They are made one at a time, and each once per revision and second for all
  * clients.
  */
-export class SharedAnswers {
+export class SharedResponses {
   readonly #port: MembershipPort;
   readonly #now: () => UnixMillis;
   readonly #turns: FairJobQueue;
-  readonly #kept = new LRUCache<string, SharedAnswer>({ maxSize: MAX_KEPT_BYTES, sizeCalculation: sizeOf });
+  readonly #kept = new LRUCache<string, SharedResponse>({ maxSize: MAX_KEPT_BYTES, sizeCalculation: sizeOf });
 
   constructor(port: MembershipPort, now: () => UnixMillis, turns: FairJobQueue) {
     this.#port = port;
@@ -53,26 +53,26 @@ export class SharedAnswers {
   }
 
   /**
-   * Returns a cached answer, or makes it when the client's turn comes.
+   * Returns a cached response, or makes it when the client's turn comes.
    *
-   * @param name everything that the answer depends on except the state of the node
-   * @returns a promise only if the answer is not cached
-   * @throws {HttpError} TOO_BUSY if too many requests wait for their answers
+   * @param name everything that the response depends on except the state of the node
+   * @returns a promise only if the response is not cached
+   * @throws {HttpError} TOO_BUSY if too many requests wait for their responses
    */
   get(
     request: FastifyRequest,
     name: string,
-    make: () => SharedAnswer | Promise<SharedAnswer>,
-  ): SharedAnswer | Promise<SharedAnswer> {
-    // Each request waits in the queue of its own client, even if another client waits for the same answer: that client's earlier requests
-    // must not delay it. The cache key is computed when the turn comes, so the answer is current and may be cached by then.
-    const takeTurn = async (): Promise<SharedAnswer> =>
+    make: () => SharedResponse | Promise<SharedResponse>,
+  ): SharedResponse | Promise<SharedResponse> {
+    // Each request waits in the queue of its own client, even if another client waits for the same response: that client's earlier requests
+    // must not delay it. The cache key is computed when the turn comes, so the response is current and may be cached by then.
+    const takeTurn = async (): Promise<SharedResponse> =>
       this.#turns.run(subscriberOf(request.ip), async () => {
         if (request.socket.destroyed) throw new HttpError('REQUEST_TIMEOUT', 'The client did not wait for its answer.');
         const key = this.#keyOf(name);
-        const answer = this.#kept.get(key) ?? (await make());
-        this.#kept.set(key, answer);
-        return answer;
+        const response = this.#kept.get(key) ?? (await make());
+        this.#kept.set(key, response);
+        return response;
       });
     return this.#kept.get(this.#keyOf(name)) ?? takeTurn();
   }
@@ -85,19 +85,19 @@ export class SharedAnswers {
 }
 
 /** The key counts too: it contains the query, and a client can send any number of long queries that match no member. */
-function sizeOf({ body }: SharedAnswer, key: string): number {
+function sizeOf({ body }: SharedResponse, key: string): number {
   return Math.min(MAX_KEPT_BYTES, ENTRY_BYTES + key.length + body.plain.length);
 }
 
-/** Sends a shared answer in the encoding that the client prefers. */
+/** Sends a shared response in the encoding that the client prefers. */
 export function sendShared(
   request: FastifyRequest,
   reply: FastifyReply,
-  answer: SharedAnswer | Promise<SharedAnswer>,
+  response: SharedResponse | Promise<SharedResponse>,
 ): FastifyReply | Promise<FastifyReply> {
-  // Most answers are cached and need no promise.
-  if (answer instanceof Promise) return answer.then(async (made) => sendShared(request, reply, made));
-  reply.headers(answer.headers);
-  const sent = compressed(request, reply, answer.body);
+  // Most responses are cached and need no promise.
+  if (response instanceof Promise) return response.then(async (made) => sendShared(request, reply, made));
+  reply.headers(response.headers);
+  const sent = compressed(request, reply, response.body);
   return Buffer.isBuffer(sent) ? reply.send(sent) : sent.then((encoded) => reply.send(encoded));
 }
