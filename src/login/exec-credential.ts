@@ -1,13 +1,17 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { BLOCKED_MESSAGE } from '../auth/paths.ts';
+import { err, ok, type Result } from '../base/result.ts';
 import { ExplainedError, printable } from '../base/text.ts';
-import { isBlocked } from '../remote/auth-server/client.ts';
+import type { RequestError } from '../net/json-client.ts';
+import { isBlocked, NO_SESSION } from '../remote/auth-server/client.ts';
+import type { ExecCredential } from '../remote/auth-server/responses.ts';
 import { whyRevoked } from '../remote/auth-server/revocations.ts';
-import { requestToken } from './credentials/token.ts';
 import type { Invocation } from './invocation.ts';
 import { loginAgain } from './login-again.ts';
-import { type Caller, callerOf } from './profile/caller.ts';
 import {
+  type Caller,
+  callerOf,
   credentialFile,
   isRepeated,
   lastRefusal,
@@ -17,17 +21,18 @@ import {
   storedCredential,
   storedText,
 } from './profile/credential-file.ts';
-import { loginCommand } from './profile/last-key.ts';
-import { type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
+import { loginCommand, type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
 import { checkTunnel, type Failover } from './routes/failover.ts';
+import { LoginRoutes } from './routes/login-routes.ts';
 import { avoidsTunnel, readEntry, type StoredEntry } from './routes/stored-routes.ts';
 import { gatewayOf, whyProxyIsNeeded } from './routes/tunnel.ts';
 
 const AGAIN = 'run the command again';
-/** Each further one follows a new login or a change of gateway. */
+/** The most attempts to get a token. Each further one follows a new login or a change of gateway. */
 const ATTEMPTS = 5;
-/** Unauthenticated, not found, and from a gateway whose ticket has expired. */
-const OVER: ReadonlySet<number | undefined> = new Set([401, 404, 407]);
+/** How often a server is asked for the account of a new session, which is ready within a moment. */
+const ACCOUNT_POLLS = 20;
+const RETRY_MS = 500;
 
 /** Why a request has no token, if another attempt may get one. */
 type Setback = 'ended' | 'changed';
@@ -80,7 +85,7 @@ export class CredentialRequest {
     // A stored token may have been requested during a login, so only the kubeconfig of the sign-in decides.
     if (this.#hasOtherTicket(stored?.notes)) before ??= await this.#entry();
     const isOutdated = before !== undefined && this.#hasOtherTicket(before);
-    // The former ticket of a shared session lasts until it expires.
+    // The previous ticket of a shared session lasts until it expires.
     const isReplaced = isOutdated && this.#clusterIn(profile).login !== undefined;
     let setback = isReplaced ? 'ended' : await this.#checkGateway(profile, this.#tunnel);
     if (isOutdated && setback === 'ended') {
@@ -131,18 +136,18 @@ export class CredentialRequest {
     const { id, proxy } = cluster;
     const setback = await this.#checkGateway(profile, proxy);
     if (setback !== undefined) return setback;
-    const answer = await requestToken(profile, cluster, this.#invocation.ended);
-    if (answer.ok) {
-      const { credential, until } = answer.value;
+    const response = await requestToken(profile, cluster, this.#invocation.ended);
+    if (response.ok) {
+      const { credential, until } = response.value;
       const notes = { until, tunnel };
       // Without the file, such as on a full disk, the next command asks again.
       await this.#profiles.saveCredential(profile, id, storedText(credential, notes)).catch(() => undefined);
       return { text: JSON.stringify(credential), notes };
     }
-    const { status, failure, message } = answer.error;
+    const { status, failure, message } = response.error;
     if ((await this.#profiles.of(this.#mesh)).signedInAt !== profile.signedInAt) return 'changed';
-    if (OVER.has(status)) return 'ended';
-    if (isBlocked(answer.error)) throw new ExplainedError(BLOCKED_MESSAGE);
+    if (NO_SESSION.has(status)) return 'ended';
+    if (isBlocked(response.error)) throw new ExplainedError(BLOCKED_MESSAGE);
     throw failure === 'invalid_response' ? new ExplainedError(message) : new Unreached(message);
   }
 
@@ -187,10 +192,10 @@ export class CredentialRequest {
   #compare(before: StoredEntry, after: StoredEntry): void {
     const { info, tunnel } = this.#caller;
     // `muster proxy` adds the new ticket itself.
-    const [former, present] = [before, after].map((entry) =>
+    const [previous, present] = [before, after].map((entry) =>
       tunnel === null ? entry.identity : [entry.identity, entry.route],
     );
-    if (info !== undefined && !isDeepStrictEqual(former, present)) {
+    if (info !== undefined && !isDeepStrictEqual(previous, present)) {
       throw this.#refusal(`you are signed in again, and your kubeconfig has changed; ${AGAIN}`);
     }
   }
@@ -211,4 +216,37 @@ function adviceAfter({ gateway, change, notRepaired }: Failover): string {
   return reason === undefined
     ? `${change} in your kubeconfig; ${AGAIN}`
     : `${change}; ${AGAIN} with "muster proxy": ${reason}`;
+}
+
+/** A new token. Its times are those of this machine, with whose clock kubectl compares them. */
+interface Token {
+  readonly credential: ExecCredential;
+  /** The end of the session, in milliseconds since 1970. */
+  readonly until: number | undefined;
+}
+
+/** Asks the auth server of a cluster for a token, and waits for the account of a new session. */
+async function requestToken(
+  profile: Profile,
+  cluster: SignedInCluster,
+  ended: AbortSignal,
+): Promise<Result<Token, RequestError>> {
+  const api = new LoginRoutes(profile).clientOf(cluster, ended);
+  const localTime = (text: string): number => Date.parse(text) - api.clockLead;
+  for (let attempt = 1; attempt <= ACCOUNT_POLLS; attempt += 1) {
+    const response = await api.credential(cluster.login !== undefined);
+    if (!response.ok) return response;
+    if (response.value !== undefined) {
+      const { status, ...rest } = response.value;
+      const expirationTimestamp = new Date(localTime(status.expirationTimestamp)).toISOString();
+      const credential = { ...rest, status: { ...status, expirationTimestamp } };
+      if (cluster.until !== undefined && cluster.login !== undefined) return ok({ credential, until: cluster.until });
+      // Release deddb0c does not store the end, and another machine may have extended a shared session.
+      const session = await api.session();
+      const end = session.ok ? localTime(session.value.until) : Number.NaN;
+      return ok({ credential, until: Number.isNaN(end) ? cluster.until : end });
+    }
+    await delay(RETRY_MS);
+  }
+  return err({ status: 202, message: `${cluster.id} has not provided your account yet; try again` });
 }

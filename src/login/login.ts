@@ -17,11 +17,11 @@ import {
 import { credentialsOf, isSameUser, type User } from './credentials/user.ts';
 import type { Invocation } from './invocation.ts';
 import { type LoginContext, loginKubeconfigs } from './profile/contexts.ts';
-import { lastKeyOf } from './profile/last-key.ts';
-import { type KnownMesh, type Profile, Profiles } from './profile/profile.ts';
+import { usesOnlyProxy } from './profile/kubeconfigs.ts';
+import { type KnownMesh, lastKeyOf, type Profile, Profiles } from './profile/profile.ts';
 import { programOf, thisInstallation } from './profile/program.ts';
 import { storeLogin, storeRefusals } from './profile/store-login.ts';
-import { usesOnlyProxy } from './proxy/paths.ts';
+import { isElevation, missingRoles, notGranted, type RequestedAccess, type AccessFlags, parseRequestedAccess } from './requested-access.ts';
 import { withUniqueUrls } from './routes/api-route.ts';
 import { chooseServer } from './routes/choose-server.ts';
 import { adviseProxy } from './routes/tunnel.ts';
@@ -29,12 +29,11 @@ import type { ShownSession } from './sessions.ts';
 import { type Outcomes, signInToAll } from './sign-in-all.ts';
 import { checkGateway, checkHost } from './trust/host-check.ts';
 import { pinnedProvider, providerIn } from './trust/provider-pin.ts';
-import { isElevation, missingRoles, notGranted, type Wish, type WishFlags, wishOf } from './wish.ts';
 
 /** Claims that describe the id token, not the person. */
 const TOKEN_CLAIMS = new Set(['at_hash', 'auth_time', 'c_hash', 'exp', 'iat', 'jti', 'nbf', 'nonce', 'sid']);
 
-export interface LoginFlags extends CredentialFlags, WishFlags {
+export interface LoginFlags extends CredentialFlags, AccessFlags {
   readonly ca?: string;
   readonly selector?: string | undefined;
 }
@@ -46,7 +45,7 @@ interface LoginRequest {
   /** The entry point of the command `muster`. */
   readonly program: string;
   readonly flags: LoginFlags;
-  readonly wish: Wish;
+  readonly access: RequestedAccess;
   /** Gets the new sessions: that of the cluster where the login has begun first, then the others by name. */
   readonly show?: (sessions: readonly ShownSession[]) => void;
 }
@@ -64,12 +63,12 @@ interface LoginTask extends LoginRequest {
  * @throws {Error} if it has begun no session, or none with one of the requested roles
  */
 export async function logIn(request: LoginRequest, selector: LabelSelector, invocation: Invocation): Promise<void> {
-  const { given, flags, wish } = request;
+  const { given, flags, access } = request;
   const known = await new Profiles().known();
   // With an address or --no-browser, the user of a key can change to the provider.
   const withKey = given === undefined && flags.browser ? withLastKey(flags, known[0], invocation) : flags;
   const sessions = await beginSessions({ ...request, known, flags: withKey, scope: { selector } }, invocation);
-  const missing = missingRoles(wish, sessions).join(' or ');
+  const missing = missingRoles(access, sessions).join(' or ');
   if (missing !== '')
     throw new ExplainedError(`no cluster has granted ${missing}; you are signed in with the roles in the table`);
 }
@@ -91,26 +90,26 @@ export async function repeatLogin(
   const profile = await new Profiles().of(mesh);
   const { clusters, kubeconfigs, request } = profile;
   const flags: LoginFlags = { role: [], ...request, ...flagsToRepeat(profile) };
-  const [selector, wish] = [parseLabelSelector(flags.selector ?? ''), wishOf(flags)];
-  if (!selector.ok || !wish.ok) throw new ExplainedError('your last login can not be repeated; run "muster login"');
+  const [selector, access] = [parseLabelSelector(flags.selector ?? ''), parseRequestedAccess(flags)];
+  if (!selector.ok || !access.ok) throw new ExplainedError('your last login can not be repeated; run "muster login"');
   const now = Date.now();
   const over = clusters.filter(({ id, until = 0 }) => id === cluster || until <= now);
   const elevated = clusters.filter(({ id, elevatedUntil = 0 }) => id !== cluster && elevatedUntil > now);
   const scope = {
-    // Released versions have stored neither a selector nor the ends of sessions, so all their clusters are included.
+    // Release deddb0c stores neither a selector nor the ends of sessions, so all its clusters are included.
     selector: request === undefined ? undefined : selector.value,
     including: new Set(over.map(({ id }) => id)),
     excluding: new Set(elevated.map(({ id }) => id)),
   };
   const done = new AbortController();
-  const task = { known: [profile], program, flags, scope, wish: wish.value, kubeconfigs };
+  const task = { known: [profile], program, flags, scope, access: access.value, kubeconfigs };
   await beginSessions(task, { ...invocation, ended: done.signal }).finally(() => done.abort());
 }
 
 /** @throws {Error} if it has begun none */
 async function beginSessions(task: LoginTask, invocation: Invocation): Promise<readonly ShownSession['session'][]> {
   setMaxListeners(0, invocation.ended);
-  const { given, known, wish } = task;
+  const { given, known, access } = task;
   const hasToken = sendsToken(task.flags);
   const chosen = await chooseServer({ given, flags: task.flags, hasToken, known }, invocation);
   const { server, info, named, previous } = chosen;
@@ -128,10 +127,10 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
   const search = { user, scope: task.scope, previous };
   const { gateway, clusters, members, gateways, hasMatch } = await findClusters(server, search, invocation);
   if (!hasMatch) throw new ExplainedError(`no cluster of ${mesh} has these labels`);
-  const outcomes = await signInToAll(clusters, { ...gateway, login: randomUUID() }, user, wish, invocation);
+  const outcomes = await signInToAll(clusters, { ...gateway, login: randomUUID() }, user, access, invocation);
   if (outcomes.signedIn.length === 0 && previous?.user !== undefined)
-    await storeRefusals(mesh, user, { ...outcomes, wish, members });
-  await checkOutcomes(outcomes, { mesh, user, wish }, previous, invocation);
+    await storeRefusals(mesh, user, { ...outcomes, access, members });
+  await checkOutcomes(outcomes, { mesh, user, access }, previous, invocation);
 
   const signedIn = outcomes.signedIn.toSorted(
     (one, other) => Number(other.cluster.id === server.id) - Number(one.cluster.id === server.id),
@@ -149,11 +148,11 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
     provider: credentialsOf(user).claims === undefined ? await pinnedProvider(previous ?? {}) : providerIn(info),
     gateways: gateways ?? previous?.gateways,
     clusters: signedIn.map(({ cluster }) => cluster),
-    request: requestOf(flags, wish),
+    request: requestOf(flags, access),
     signedInAt: Date.now(),
   };
   const command = await programOf(thisInstallation(task.program));
-  const contexts = await storeLogin({ ...outcomes, profile, wish, members, entries, kubeconfig, command }, invocation);
+  const contexts = await storeLogin({ ...outcomes, profile, access, members, entries, kubeconfig, command }, invocation);
   adviseContexts(contexts, kubeconfigs, invocation);
   task.show?.(signedIn.map(({ cluster, session }) => ({ cluster, session, context: contexts.get(cluster.id)?.name })));
   adviseProxy(entries, invocation);
@@ -176,11 +175,11 @@ function withLastKey(flags: LoginFlags, last: KnownMesh | undefined, { warn }: I
  */
 async function checkOutcomes(
   { signedIn, leftOut }: Outcomes,
-  { mesh, user, wish }: { readonly mesh: string; readonly user: User; readonly wish: Wish },
+  { mesh, user, access }: { readonly mesh: string; readonly user: User; readonly access: RequestedAccess },
   previous: KnownMesh | undefined,
   { warn }: Invocation,
 ): Promise<void> {
-  const hasRoles = wish.role !== undefined || wish.roles !== undefined;
+  const hasRoles = access.role !== undefined || access.roles !== undefined;
   const namesAll = hasRoles || signedIn.length === 0;
   const refusals = leftOut.filter(({ kind }) => kind === 'declined' || (kind === 'refused' && namesAll));
   const earlier = (await isSameUser(previous?.user, user)) && hasRoles ? (previous?.clusters ?? []) : [];
@@ -200,12 +199,12 @@ async function checkOutcomes(
     const ofPerson = Object.fromEntries(Object.entries(claims).filter(([name]) => !TOKEN_CLAIMS.has(name)));
     warn(`your provider has sent the claims ${escapedJson(JSON.stringify(ofPerson))}`);
   }
-  throw new ExplainedError(notGranted(mesh, wish));
+  throw new ExplainedError(notGranted(mesh, access));
 }
 
 /** What `muster credential` needs to repeat a login. It never repeats an elevation. */
-function requestOf({ selector, role, for: period, browser, key }: LoginFlags, wish: Wish): Profile['request'] {
-  const rights = isElevation(wish) ? {} : { role: role && [...role], for: period };
+function requestOf({ selector, role, for: period, browser, key }: LoginFlags, access: RequestedAccess): Profile['request'] {
+  const rights = isElevation(access) ? {} : { role: role && [...role], for: period };
   return { selector, ...rights, browser, key: key && resolve(key) };
 }
 

@@ -5,48 +5,27 @@ import type { JWTPayload } from 'jose';
 import pLimit from 'p-limit';
 import { BLOCKED_MESSAGE } from '../auth/paths.ts';
 import { ExplainedError } from '../base/text.ts';
-import { isBlocked } from '../remote/auth-server/client.ts';
+import { isBlocked, NO_SESSION } from '../remote/auth-server/client.ts';
 import type { Session } from '../remote/auth-server/responses.ts';
 import { credentialsOf } from './credentials/user.ts';
+import { whyOwnSessionGoesOn } from './earlier-releases.ts';
 import type { Invocation } from './invocation.ts';
 import { readContextNames } from './profile/contexts.ts';
-import { loginCommand } from './profile/last-key.ts';
-import { type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
+import { loginCommand, type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
 import { ensureGateways } from './routes/failover.ts';
 import { LoginRoutes } from './routes/login-routes.ts';
 
-/** Answers for somebody without a session: unauthenticated and not found, or from a gateway whose ticket has expired. */
-const OVER: ReadonlySet<number | undefined> = new Set([401, 404, 407]);
-
 /** A gateway grants a user 100 tunnels, of which kubectl may have some. */
 const TUNNELS_AT_ONCE = 32;
+/** The statuses which say that a logout has nothing left to end. A server that refuses one login has not ended the other ones. */
+const NOTHING_TO_END: Readonly<Record<'own' | 'shared' | 'all', ReadonlySet<number | undefined>>> = {
+  own: new Set([401, 407]),
+  shared: NO_SESSION,
+  all: new Set([404]),
+};
 
-const EARLIER_RELEASE =
-  'its auth server is of an earlier release, which cannot end the sessions of single logins. An administrator can, with "kubectl delete signin"';
-
-interface SessionRequest {
-  /** The sessions to end. Without it, the request only reads the session. */
-  readonly ends?: 'own' | 'shared' | 'all';
-  /** Whether it ends sessions of single logins. An earlier release responds to that with 404, or without their number. */
-  readonly endsOwnSessions?: boolean;
-  /** Statuses that say that nothing is left to do. Default: {@link OVER}. */
-  readonly over?: ReadonlySet<number | undefined>;
-}
-
-type RequestFor = (cluster: SignedInCluster) => SessionRequest;
-
-const logout: RequestFor = ({ login }) =>
-  login === undefined ? { ends: 'shared' } : { ends: 'own', over: new Set([401, 407]), endsOwnSessions: true };
-
-/**
- * A login that is refused has not ended the other ones. Released auth servers ignore the body and end the shared session, which is the only
- * one there, except after a rollback.
- */
-const logoutAll: RequestFor = ({ login }) => ({
-  ends: 'all',
-  over: new Set([404]),
-  endsOwnSessions: login !== undefined,
-});
+/** Reads the session of this machine, ends it, or ends all sessions of the person. */
+type SessionAction = 'read' | 'end' | 'end_all';
 
 /** A session of a person in a cluster. Its strings are untrusted. */
 export interface ShownSession {
@@ -66,7 +45,7 @@ export async function listSessions(
   invocation: Invocation,
 ): Promise<{ readonly sessions: readonly ShownSession[]; readonly unknown: readonly string[] }> {
   const profiles = await profilesWithGateways(invocation);
-  const results = await Promise.all(profiles.map(async (profile) => sendToAll(profile, () => ({}))));
+  const results = await Promise.all(profiles.map(async (profile) => sendToAll(profile, 'read')));
   const contextOf = await readContextNames();
   const sessions = results
     .flatMap((result) => result.sessions)
@@ -101,7 +80,7 @@ export async function storedClaims(): Promise<JWTPayload> {
 export async function logOut(all: boolean, invocation: Invocation): Promise<void> {
   const left: string[] = [];
   for (const profile of await profilesWithGateways(invocation)) {
-    const silent = await signOut(profile, all ? logoutAll : logout, invocation);
+    const silent = await signOut(profile, all ? 'end_all' : 'end', invocation);
     left.push(...silent.map(({ id }) => id));
   }
   const remedy = all ? 'run "muster login", and then this command again' : 'run it again later';
@@ -111,10 +90,10 @@ export async function logOut(all: boolean, invocation: Invocation): Promise<void
 /** Ends the sessions of a sign-in, and forgets it unless they go on somewhere. Returns the clusters where they do. */
 async function signOut(
   profile: Profile,
-  request: RequestFor,
+  action: SessionAction,
   { warn }: Invocation,
 ): Promise<readonly SignedInCluster[]> {
-  const { silent, problems } = await sendToAll(profile, request);
+  const { silent, problems } = await sendToAll(profile, action);
   for (const line of problems) warn(line);
   const profiles = new Profiles();
   await profiles.whileLocked(profile.mesh, async (present) => {
@@ -125,9 +104,9 @@ async function signOut(
   return silent;
 }
 
-/** Ends the sessions of a sign-in, and warns of the clusters that do not answer. */
+/** Ends the sessions of a sign-in, and warns of the clusters that do not respond. */
 export async function endSessions(profile: Profile, warn: Invocation['warn']): Promise<void> {
-  for (const line of (await sendToAll(profile, logout)).problems) warn(line);
+  for (const line of (await sendToAll(profile, 'end')).problems) warn(line);
 }
 
 /** @throws {Error} if there are none */
@@ -148,8 +127,8 @@ async function profilesWithGateways(invocation: Invocation): Promise<readonly Pr
   return new Profiles().all();
 }
 
-/** Sends a request to all clusters of a sign-in. Returns the sessions that they answer with, the clusters that do not answer, and why. */
-async function sendToAll(profile: Profile, requestFor: RequestFor) {
+/** Sends a request to all clusters of a sign-in. Returns the sessions that they report, the clusters that do not respond, and why. */
+async function sendToAll(profile: Profile, action: SessionAction) {
   const { mesh, clusters } = profile;
   const routes = new LoginRoutes(profile);
   const silent: SignedInCluster[] = [];
@@ -158,29 +137,33 @@ async function sendToAll(profile: Profile, requestFor: RequestFor) {
   const ended = new AbortController();
   setMaxListeners(0, ended.signal);
   const inTurn = pLimit(TUNNELS_AT_ONCE);
-  const answers = await Promise.all(
+  const sessions = await Promise.all(
     clusters.map(async (cluster) => {
-      const { id } = cluster;
-      const { ends, over = OVER, endsOwnSessions = false } = requestFor(cluster);
+      const { id, login } = cluster;
+      const mine = login === undefined ? 'shared' : 'own';
+      const ends = action === 'read' ? undefined : action === 'end' ? mine : 'all';
+      const over = ends === undefined ? NO_SESSION : NOTHING_TO_END[ends];
       const api = routes.clientOf(cluster, ended.signal);
       const send = async () => (ends === undefined ? api.session() : api.endSessions(ends));
-      const answer = await (cluster.proxy === undefined ? send() : inTurn(send));
-      const isEarlierRelease = answer.ok ? answer.value === undefined : answer.error.status === 404;
-      if (endsOwnSessions && isEarlierRelease) {
-        problems.push(`${id}: ${EARLIER_RELEASE}`);
+      const response = await (cluster.proxy === undefined ? send() : inTurn(send));
+      const notEnded = ends !== undefined && mine === 'own' ? whyOwnSessionGoesOn(response) : undefined;
+      if (notEnded !== undefined) {
+        problems.push(`${id}: ${notEnded}`);
         silent.push(cluster);
-      } else if (!answer.ok && isBlocked(answer.error)) {
+      } else if (!response.ok && isBlocked(response.error)) {
         // A block has ended the session.
         blocking.push(id);
-      } else if (!answer.ok && !over.has(answer.error.status)) {
-        problems.push(`${id}: ${answer.error.message}`);
+      } else if (!response.ok && !over.has(response.error.status)) {
+        problems.push(`${id}: ${response.error.message}`);
         silent.push(cluster);
       }
-      return answer.ok && typeof answer.value === 'object' ? [{ mesh, cluster: { id }, session: answer.value }] : [];
+      return response.ok && typeof response.value === 'object'
+        ? [{ mesh, cluster: { id }, session: response.value }]
+        : [];
     }),
   );
   ended.abort();
   const hasBlock = blocking.length > 0;
   if (hasBlock) problems.push(`${blocking.toSorted().join(', ')}: ${BLOCKED_MESSAGE}`);
-  return { sessions: answers.flat(), silent, problems, hasBlock };
+  return { sessions: sessions.flat(), silent, problems, hasBlock };
 }

@@ -5,19 +5,19 @@ import { printable } from '../base/text.ts';
 import { type FoundCluster, leftOut } from './clusters.ts';
 import type { User } from './credentials/user.ts';
 import type { Invocation } from './invocation.ts';
+import type { RequestedAccess } from './requested-access.ts';
 import { type Gateway, isThere, serverBehind } from './routes/contact.ts';
 import { type LeftOut, type SignedIn, signIn } from './sign-in.ts';
-import type { Wish } from './wish.ts';
 
-/** Clusters that are asked at the same time. Each may need one of the 100 tunnels that a gateway grants a user. */
+/** The most clusters that are asked at the same time. Each may need one of the 100 tunnels that a gateway grants a user. */
 const AT_ONCE = 64;
-/** The least time that an auth server gets to answer, if the record of its cluster does not announce it. */
+/** The least time that an auth server gets to respond, if the record of its cluster does not announce it. */
 const UNANNOUNCED_MS = 1_000;
 /** The most clusters that the progress names. */
 const MAX_NAMES = 5;
 
 export interface Outcomes {
-  /** By id. */
+  /** Both lists are sorted by the id of the cluster. */
   readonly signedIn: readonly SignedIn[];
   readonly leftOut: readonly LeftOut[];
 }
@@ -27,7 +27,7 @@ export async function signInToAll(
   clusters: readonly FoundCluster[],
   gateway: Gateway,
   user: User,
-  wish: Wish,
+  access: RequestedAccess,
   invocation: Invocation,
 ): Promise<Outcomes> {
   const { ended, warn, showProgress } = invocation;
@@ -38,7 +38,7 @@ export async function signInToAll(
   const count = waiting.size;
   showProgress(progressLine(count, waiting));
   const signInTo = async (cluster: FoundCluster): Promise<SignedIn | LeftOut> => {
-    const outcome = await signIn(cluster, gateway, user, wish, invocation);
+    const outcome = await signIn(cluster, gateway, user, access, invocation);
     if (waiting.delete(cluster.id)) showProgress(progressLine(count, waiting));
     if (outcome.kind === 'unreached' || outcome.kind === 'failed') warn(leftOut(outcome.id, outcome.why));
     return outcome;
@@ -46,7 +46,7 @@ export async function signInToAll(
   const enough = new AbortController();
   const searching = AbortSignal.any([ended, enough.signal]);
   setMaxListeners(0, searching);
-  // An auth server with a configuration of its own is unknown to its agent. Nobody waits for one, but one that answers is used.
+  // An auth server with a configuration of its own is unknown to its agent. Nobody waits for one, but one that responds is used.
   const searchFor = async (cluster: FoundCluster) =>
     !searching.aborted && (await isThere(serverBehind(gateway, cluster), user, searching))
       ? signInTo(cluster)

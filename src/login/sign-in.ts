@@ -4,24 +4,24 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Entry } from '../kubernetes/kubeconfig/document.ts';
 import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
-import type { NewSession } from '../remote/auth-server/responses.ts';
-import { grantsOf, type Session } from '../remote/auth-server/responses.ts';
+import { grantsOf, type NewSession, type Session } from '../remote/auth-server/responses.ts';
 import type { FoundCluster } from './clusters.ts';
 import { credentialsOf, type User } from './credentials/user.ts';
+import { whyAccessIsUnknown } from './earlier-releases.ts';
 import type { Invocation } from './invocation.ts';
 import { Profiles, type SignedInCluster } from './profile/profile.ts';
+import type { RequestedAccess } from './requested-access.ts';
 import { routeTo } from './routes/api-route.ts';
 import { contact, type Gateway, serverBehind } from './routes/contact.ts';
 import { readEntry } from './routes/stored-routes.ts';
 import { proxyTo } from './routes/tunnel.ts';
-import { unknownWish, type Wish } from './wish.ts';
 
 /** An account is mostly ready within half a second. `muster credential` waits for a slower one. */
 const ATTEMPTS = 20;
 const RETRY_MS = 250;
-/** For all requests to one cluster, so that a slow one does not hold up the others. */
+/** The time limit for all requests to one cluster, so that a slow one does not hold up the others. */
 const CLUSTER_MS = 30_000;
-/** For the end of a useless session, in a cluster that may have just fallen silent. */
+/** The time limit for ending a useless session, in a cluster that may have just fallen silent. */
 const UNDO_MS = 2_000;
 const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
@@ -41,8 +41,8 @@ export interface SignedIn {
 
 export interface LeftOut {
   /**
-   * `refused`: the cluster grants nothing of the wish. `declined`: it does not take the request, such as one without a reason. `unreached`:
-   * its auth server has not answered.
+   * `refused`: the cluster grants nothing of the requested access. `declined`: it does not take the request, such as one without a reason. `unreached`:
+   * its auth server has not responded.
    */
   readonly kind: 'refused' | 'declined' | 'unreached' | 'failed';
   readonly id: string;
@@ -55,7 +55,7 @@ export async function signIn(
   found: FoundCluster,
   gateway: Gateway,
   user: User,
-  wish: Wish,
+  access: RequestedAccess,
   invocation: Invocation,
 ): Promise<SignedIn | LeftOut> {
   const cancelled = invocation.ended;
@@ -73,13 +73,13 @@ export async function signIn(
     const { status = 0, message } = before.error;
     return leftOut('unreached', outbound && status >= BAD_GATEWAY ? `${message}; ${OUTBOUND_REMEDY}` : message);
   }
-  const response = await server.beginSession(wish);
+  const response = await server.beginSession(access);
   if (!response.ok) {
     const { respondent, status, failure, message, detail = message } = response.error;
     if (respondent !== 'server') return leftOut('unreached', message);
     if (failure === 'invalid_response') return leftOut('failed', 'its answer is not that of an auth server');
     if (status === FORBIDDEN) return leftOut('refused', detail);
-    if (DECLINED.has(status)) return leftOut('declined', unknownWish(wish, response.error) ?? detail);
+    if (DECLINED.has(status)) return leftOut('declined', whyAccessIsUnknown(access, response.error) ?? detail);
     return leftOut('failed', (status === UNAUTHENTICATED ? await sourceProblem(server, user) : undefined) ?? message);
   }
   const begun = response.value;

@@ -4,8 +4,7 @@ import { type JsonAnswer, type RequestError, unreachable } from '../net/json-cli
 import { staggered } from '../net/staggered.ts';
 import type { NodeAccess } from '../remote/agent/node-access.ts';
 import { isBlocked } from '../remote/auth-server/client.ts';
-import { loginCommand } from './profile/last-key.ts';
-import type { Profile } from './profile/profile.ts';
+import { loginCommand, type Profile } from './profile/profile.ts';
 import { LoginRoutes, type ServerRoute } from './routes/login-routes.ts';
 
 /** A silent auth server delays the next one by this time. */

@@ -104,18 +104,18 @@ export class StandInFleet {
   async #respond(cluster: StandIn, request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method, url = '', headers } = request;
     if (headers.authorization !== undefined) cluster.credentials.push(headers.authorization);
-    const wish = headers['content-type'] === undefined ? {} : await json(request).catch(() => ({}));
+    const access = headers['content-type'] === undefined ? {} : await json(request).catch(() => ({}));
     const route = `${method} ${url.slice(API.length)}`;
-    const [status, body] = this.#answer(cluster, route, String(headers[LOGIN_HEADER]), wish as { role?: string });
+    const [status, body] = this.#answer(cluster, route, String(headers[LOGIN_HEADER]), access as { role?: string });
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   }
 
-  #answer(cluster: StandIn, route: string, login: string, wish: { role?: string }): readonly [number, unknown] {
+  #answer(cluster: StandIn, route: string, login: string, access: { role?: string }): readonly [number, unknown] {
     const { id, roles, sessions, sources } = cluster;
     if (route === 'GET /sign-in')
       return [200, { mesh: this.#mesh, cluster: id, certificateAuthority: this.ca.cert, sources }];
     if (route === `POST ${OWN_SESSION.end}`) return [200, { ended: Number(sessions.delete(login)) }];
-    const { role = roles[0] } = wish;
+    const { role = roles[0] } = access;
     if (role === undefined || !roles.includes(role)) return [403, { message: 'You may not sign in here.' }];
     if (route === 'POST /ticket') return [200, { ticket: 'for-sign-in' }];
     if (route === 'GET /memberlist') {

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { ExplainedError, errorMessage } from '../../base/text.ts';
 import { formatLimit } from '../../files/limits.ts';
-import type { KubectlContext } from '../../login/proxy/for-kubectl.ts';
+import type { KubectlContext } from '../../login/proxy/serve.ts';
 import type { StandardOutput } from '../../terminal/standard-output.ts';
 
 /** Of standard input, and of the collected output of one kubectl. */

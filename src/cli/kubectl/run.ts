@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { escapedJson, printable, quote, short } from '../../base/text.ts';
 import { type Profile, Profiles } from '../../login/profile/profile.ts';
-import { withUsableTunnels } from '../../login/proxy/for-kubectl.ts';
+import { withUsableTunnels } from '../../login/proxy/serve.ts';
 import { ensureGateways } from '../../login/routes/failover.ts';
 import { jsonIn } from '../../net/json-client.ts';
 import { ExitCode } from '../../process/exit-code.ts';

@@ -2,8 +2,7 @@ import { type LabelSelector, selects } from '../../base/label-selector.ts';
 import { short } from '../../base/text.ts';
 import { offersSignIn } from '../../fleet/auth-server.ts';
 import { isForAllClusters } from '../../login/credentials/user.ts';
-import { loginCommand } from '../../login/profile/last-key.ts';
-import type { Profile } from '../../login/profile/profile.ts';
+import { loginCommand, type Profile } from '../../login/profile/profile.ts';
 import { SignedInNode } from '../../login/signed-in-node.ts';
 import { fetchMemberlist, type ListedMember } from '../../remote/agent/agent-api.ts';
 

@@ -1,6 +1,6 @@
 import { type LoginFlags, logIn } from '../../login/login.ts';
+import { parseRequestedAccess } from '../../login/requested-access.ts';
 import type { ShownSession } from '../../login/sessions.ts';
-import { wishOf } from '../../login/wish.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { misused } from '../../terminal/complain.ts';
 import { parseSelector } from '../../terminal/flags.ts';
@@ -17,10 +17,10 @@ import { runOnTerminal } from './terminal.ts';
 export async function runLogin(given: string | undefined, program: string, flags: LoginFlags): Promise<ExitCode> {
   const selector = parseSelector(flags.selector);
   if (!selector.ok) return misused([selector.error]);
-  const wish = wishOf(flags);
-  if (!wish.ok) return misused([wish.error]);
+  const access = parseRequestedAccess(flags);
+  if (!access.ok) return misused([access.error]);
   const output = standardOutput();
   const show = (sessions: readonly ShownSession[]): void => output.write(sessionTable(sessions, output));
-  const request = { given, program, flags, wish: wish.value, show };
+  const request = { given, program, flags, access: access.value, show };
   return runOnTerminal('muster login', async (invocation) => logIn(request, selector.value, invocation));
 }

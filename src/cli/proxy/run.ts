@@ -1,10 +1,9 @@
 import { isPort } from '../../base/metadata.ts';
 import { printable, quote } from '../../base/text.ts';
+import { personalKubeconfigs } from '../../login/profile/kubeconfigs.ts';
 import { LOOPBACK } from '../../login/proxy/forwarder.ts';
-import type { LoopbackKubeconfig } from '../../login/proxy/loopback-kubeconfig.ts';
-import { assignments, variablesFor } from '../../login/proxy/loopback-kubeconfig.ts';
+import { assignments, type LoopbackKubeconfig, variablesFor } from '../../login/proxy/loopback-kubeconfig.ts';
 import type { LoopbackProxy } from '../../login/proxy/loopback-proxy.ts';
-import { personalKubeconfigs } from '../../login/proxy/paths.ts';
 import { withSharedProxy, withTemporaryProxy } from '../../login/proxy/serve.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { endSoon, nextSignal } from '../../process/process.ts';

@@ -3,8 +3,8 @@ import { ok, type Result } from '../../base/result.ts';
 import type { Entry, KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
 import { namesForLogin, signedInNames } from '../../kubernetes/kubeconfig/names.ts';
-import { personalKubeconfigs, usesOnlyProxy } from '../proxy/paths.ts';
 import { CREDENTIAL_COMMAND } from './credential-file.ts';
+import { personalKubeconfigs, usesOnlyProxy } from './kubeconfigs.ts';
 
 /** The context of a login for a cluster. */
 export interface LoginContext {

@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path';
 import { printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readTextSync } from '../../files/read.ts';
-import { type Caller, callerOf } from './caller.ts';
 
 // kubectl runs `muster credential` for each command, and most of the time a file has the credential. So this module is loaded without the rest of
 // the program, and reads synchronously, which is faster at the start of a process.
@@ -167,4 +166,44 @@ export function isRepeated(file: string): boolean {
     // Without the file, such as on a full disk, kubectl gets the same token again.
   }
   return false;
+}
+
+/** This variable is set in the kubeconfig of `muster proxy`, which changes its gateways by itself. */
+export const THROUGH_PROXY = { name: 'MUSTER_THROUGH_PROXY', value: '1' } as const;
+
+/** The program that runs `muster credential`. */
+export interface Caller {
+  /** What it says of itself, if it is a Kubernetes client. Such a client has read its kubeconfig, and will not read it again. */
+  readonly info: string | undefined;
+  readonly hasTerminal: boolean;
+  /** The URL of its tunnel, with the ticket; null if it has none. Undefined if it does not say, as with the entries that deddb0c wrote. */
+  readonly tunnel: string | null | undefined;
+}
+
+/** The fields that are read of an `ExecCredential` in the API group `client.authentication.k8s.io`. */
+interface ExecInfo {
+  readonly spec?: {
+    readonly interactive?: unknown;
+    readonly cluster?: { readonly 'proxy-url'?: unknown } | null;
+  } | null;
+}
+
+/** @param cluster the id of the cluster that it asks for */
+export function callerOf(env: Environment, cluster: string): Caller {
+  const info = env['KUBERNETES_EXEC_INFO'] || undefined;
+  const spec = execInfoIn(info)?.spec;
+  const own = { info, hasTerminal: spec?.interactive === true };
+  if (env[THROUGH_PROXY.name] === THROUGH_PROXY.value) return { ...own, tunnel: null };
+  if (!spec?.cluster) return { ...own, tunnel: undefined };
+  const proxy = String(spec.cluster['proxy-url']);
+  const isTunnel = proxy.startsWith('https:') && URL.parse(proxy)?.username === encodeURIComponent(cluster);
+  return { ...own, tunnel: isTunnel ? proxy : null };
+}
+
+function execInfoIn(info: string | undefined): ExecInfo | null {
+  try {
+    return JSON.parse(info ?? 'null') as ExecInfo | null;
+  } catch {
+    return null;
+  }
 }

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -12,7 +13,6 @@ import { REPORTED_REVOCATION } from '../../remote/auth-server/responses.ts';
 import { USER } from '../credentials/user.ts';
 import { pinnedProvider } from '../trust/provider-pin.ts';
 import { credentialFile, credentialFolder, profileFolder } from './credential-file.ts';
-import { loginCommand } from './last-key.ts';
 
 /** kubectl waits while its credential is saved. */
 const CREDENTIAL_WAIT_MS = 1_000;
@@ -287,4 +287,25 @@ async function textOf(path: string, maxBytes: number): Promise<string | undefine
   const text = await readIfExists(path, maxBytes);
   if (!text.ok) throw new ExplainedError(text.error);
   return text.value;
+}
+
+interface LastLogin {
+  readonly request?: { readonly key?: string | undefined } | undefined;
+}
+
+/** The path of a login's key, which later logins use again. Undefined if it can not be read again, as from standard input or a pipe. */
+export function lastKeyOf(login: LastLogin | undefined): string | undefined {
+  const path = login?.request?.key;
+  if (path === undefined || /^\/(?:dev\/(?:stdin$|fd\/)|proc\/)/.test(path)) return undefined;
+  try {
+    return statSync(path).isFile() ? path : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The command that repeats a login, in quotes. */
+export function loginCommand(login: LastLogin, url?: string): string {
+  const needsKey = login.request?.key !== undefined && (url !== undefined || lastKeyOf(login) === undefined);
+  return `"muster login${url === undefined ? '' : ` ${url}`}${needsKey ? ' --key FILE' : ''}"`;
 }

@@ -4,14 +4,14 @@ import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
 import { isSameUser, type User } from '../credentials/user.ts';
 import type { Invocation } from '../invocation.ts';
+import { isElevation, type RequestedAccess } from '../requested-access.ts';
 import { endSessions } from '../sessions.ts';
 import type { Outcomes } from '../sign-in-all.ts';
-import { isElevation, type Wish } from '../wish.ts';
 import { type LoginContext, writeContexts } from './contexts.ts';
 import { type Profile, Profiles, type SignedInCluster } from './profile.ts';
 
 interface LoginOutcome extends Outcomes {
-  readonly wish: Wish;
+  readonly access: RequestedAccess;
   /** Ids of all clusters in the mesh; undefined if they are not known. */
   readonly members: ReadonlySet<string> | undefined;
 }
@@ -73,14 +73,14 @@ export async function storeRefusals(mesh: string, user: User, outcome: LoginOutc
 
 /** @param previous the stored sign-in, if it is of the same user */
 function merged(login: NewLogin, previous: Profile | undefined): Profile {
-  const { profile, wish, members, leftOut } = login;
+  const { profile, access, members, leftOut } = login;
   const [renewed, asked] = [new Set(profile.clusters.map(({ id }) => id)), new Set(leftOut.map(({ id }) => id))];
-  // Sessions go on in clusters that were not asked now, did not respond, or refused the wish.
+  // Sessions go on in clusters that were not asked now, did not respond, or refused the requested access.
   const goesOn = ({ id, until = Number.POSITIVE_INFINITY }: SignedInCluster): boolean =>
     !renewed.has(id) && (members?.has(id) ?? true) && (!asked.has(id) || until > Date.now());
   const kept = previous?.clusters.filter(goesOn).map((cluster) => withUser(cluster, previous.user)) ?? [];
   const clusters = [...profile.clusters, ...kept];
-  const request = isElevation(wish)
+  const request = isElevation(access)
     ? previous?.request && { ...previous.request, ...credentialsIn(profile) }
     : undefined;
   return { ...profile, clusters, refusedBy: refusedBy(login, previous, clusters), request: request ?? profile.request };
@@ -88,14 +88,14 @@ function merged(login: NewLogin, previous: Profile | undefined): Profile {
 
 /** The clusters without a session that refused the user when they were last asked. The refusal of an elevation says nothing about the ordinary grants. */
 function refusedBy(
-  { wish, members, leftOut }: LoginOutcome,
+  { access, members, leftOut }: LoginOutcome,
   previous: Profile | undefined,
   sessions: readonly SignedInCluster[],
 ): string[] {
   const ids = new Set(previous?.refusedBy?.filter((id) => members?.has(id) ?? true));
   for (const { id, kind } of leftOut) {
     if (kind === 'unreached' || kind === 'failed') ids.delete(id);
-    else if (kind === 'refused' && !isElevation(wish)) ids.add(id);
+    else if (kind === 'refused' && !isElevation(access)) ids.add(id);
   }
   for (const { id } of sessions) ids.delete(id);
   return [...ids];

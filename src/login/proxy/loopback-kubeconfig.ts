@@ -2,8 +2,8 @@ import { ExplainedError } from '../../base/text.ts';
 import { writePrivateFile } from '../../files/write.ts';
 import { type KubeconfigDocument, loginUserOf } from '../../kubernetes/kubeconfig/document.ts';
 import { addressOf } from '../../net/address.ts';
+import { loginContextsOf, readKubeconfigs } from '../profile/kubeconfigs.ts';
 import { LOOPBACK } from './forwarder.ts';
-import { loginContextsOf, readKubeconfigs } from './login-contexts.ts';
 import type { Target } from './targets.ts';
 
 interface Context {

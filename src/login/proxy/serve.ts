@@ -1,12 +1,16 @@
 import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ExplainedError } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
 import type { Invocation } from '../invocation.ts';
+import { keyOf, proxyFolder } from '../profile/kubeconfigs.ts';
+import { Profiles } from '../profile/profile.ts';
+import { whyProxyIsNeeded } from '../routes/tunnel.ts';
 import { LoopbackKubeconfig } from './loopback-kubeconfig.ts';
 import { LoopbackProxy } from './loopback-proxy.ts';
-import { proxyFolder } from './paths.ts';
+import { readTargets } from './targets.ts';
 
 interface ServeOptions {
   /** The user's kubeconfigs, whose contexts are copied. Default: none. */
@@ -44,7 +48,11 @@ export async function withSharedProxy(
   const release = await claim(kubeconfig.path);
   try {
     const proxy = await LoopbackProxy.start(kubeconfig, { port, report: warn });
-    await use(proxy, kubeconfig).finally(async () => proxy.close());
+    try {
+ await use(proxy, kubeconfig);
+ } finally {
+ await proxy.close();
+ }
   } finally {
     await release();
   }
@@ -72,4 +80,36 @@ function isRunning(pid: number): boolean {
   } catch {
     return false;
   }
+}
+
+/** A cluster, and the context of a kubeconfig that leads to it. */
+export interface KubectlContext {
+  readonly mesh: string;
+  readonly id: string;
+  readonly kubeconfig: string;
+  readonly context: string;
+}
+
+/** Runs `use` with these contexts. If kubectl can not use the tunnel of one by itself, that context leads to a port on loopback meanwhile. */
+export async function withUsableTunnels<Context extends KubectlContext, Value>(
+  warn: Invocation['warn'],
+  contexts: readonly Context[],
+  use: (contexts: readonly Context[]) => Promise<Value>,
+): Promise<Value> {
+  const targets = await readTargets(new Profiles());
+  const helped = targets.filter(({ tunnel, authority }) => whyProxyIsNeeded(tunnel?.url, authority) !== undefined);
+  const byKey = new Map(helped.map((target) => [target.key, target]));
+  if (!contexts.some(({ mesh, id }) => byKey.has(keyOf(mesh, id)))) return use(contexts);
+  return withTemporaryProxy(warn, {}, async (kubeconfig) => {
+    process.once('SIGINT', () => {
+      rmSync(kubeconfig.path, { force: true });
+      process.kill(process.pid, 'SIGINT');
+    });
+    return use(
+      contexts.map((each) => {
+        const target = byKey.get(keyOf(each.mesh, each.id));
+        return target ? { ...each, kubeconfig: kubeconfig.path, context: kubeconfig.nameOf(target) } : each;
+      }),
+    );
+  });
 }

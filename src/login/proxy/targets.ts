@@ -5,10 +5,10 @@ import { addressOf, formatHostPort } from '../../net/address.ts';
 import { dial } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
 import { ProxyError, proxyFor } from '../../net/proxy.ts';
-import { THROUGH_PROXY } from '../profile/caller.ts';
+import { THROUGH_PROXY } from '../profile/credential-file.ts';
+import { keyOf, loginContextsOf, readKubeconfigs } from '../profile/kubeconfigs.ts';
 import type { Profiles } from '../profile/profile.ts';
 import { gatewayTo, withoutMeshAuthority } from '../routes/tunnel.ts';
-import { keyOf, loginContextsOf, readKubeconfigs } from './login-contexts.ts';
 
 /** The time limit of a connection, for all hops together. Each gateway allows itself 5 s. */
 const CONNECT_MS = 20_000;

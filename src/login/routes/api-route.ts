@@ -14,7 +14,7 @@ import { variableOf } from '../../net/proxy.ts';
 import type { NewSession } from '../../remote/auth-server/responses.ts';
 import { type ApiServerTrust, kubectlTls, type Verification, verifyApiServer } from '../../security/api-server-tls.ts';
 import type { Invocation } from '../invocation.ts';
-import { keyOf } from '../proxy/login-contexts.ts';
+import { keyOf } from '../profile/kubeconfigs.ts';
 import { gatewayTo, withTunnel } from './tunnel.ts';
 
 /** A server that takes longer for a handshake is reached through a tunnel. */

@@ -4,9 +4,8 @@ import { ExplainedError } from '../../base/text.ts';
 import type { KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
 import { isFields } from '../../kubernetes/kubeconfig/yaml-edit.ts';
+import { keyOf, loginContextsOf, personalKubeconfigs, readKubeconfigs } from '../profile/kubeconfigs.ts';
 import type { Profile, Profiles, SignedInCluster } from '../profile/profile.ts';
-import { keyOf, loginContextsOf, readKubeconfigs } from '../proxy/login-contexts.ts';
-import { personalKubeconfigs } from '../proxy/paths.ts';
 import { LoginRoutes } from './login-routes.ts';
 import { gatewayOf, withGateway } from './tunnel.ts';
 

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { API, AUTH_SERVER, OWN_SESSION } from '../../auth/paths.ts';
-import { SESSION_LIST } from '../../auth/sessions/listing.ts';
 import { nodeId } from '../../base/brands.ts';
 import { AUTH_IDENTITY, nodeIdentity } from '../../base/node-identity.ts';
 import { err, ok } from '../../base/result.ts';
@@ -14,16 +13,12 @@ import type {
   RequestError,
   Requested,
 } from '../../net/json-client.ts';
-import { DIRECTIVE_RESULTS } from '../../policy/api.ts';
-import { directiveJson } from '../../policy/json.ts';
 import { tlsTo } from '../../security/certificate.ts';
 import type { Directive } from '../../store/directive.ts';
-import { RECEIVED_MEMBER } from '../agent/shapes.ts';
 import {
   ENDED_SESSIONS,
   EXEC_CREDENTIAL,
   type ExecCredential,
-  HELD,
   NEW_SESSION,
   SESSION,
   SIGN_IN_INFO,
@@ -31,6 +26,8 @@ import {
 } from './responses.ts';
 
 const OK = 200;
+/** The statuses for a user without a session: unauthenticated, not found, and from a gateway whose ticket has expired. */
+export const NO_SESSION: ReadonlySet<number | undefined> = new Set([401, 404, 407]);
 
 /** For each tunnel a gateway asks its agent, which by default serves it 200 requests at once and 100 a second. */
 const TUNNEL_BURST = 120;
@@ -41,7 +38,7 @@ let lastTurn = Number.NEGATIVE_INFINITY;
 
 /**
  * The routes of an auth server. The subclasses add the credentials: `AuthApi` those of a user, and `PolicyServer` the proof by a policy
- * key. No method rejects.
+ * key. No method rejects. `muster credential` loads this class for kubectl, so the large shapes are imported only when they are needed.
  */
 export abstract class AuthServerClient {
   protected readonly client: JsonClient;
@@ -63,6 +60,7 @@ export abstract class AuthServerClient {
   }
 
   async members() {
+    const { RECEIVED_MEMBER } = await import('../agent/shapes.ts');
     return this.#request({ method: 'GET', path: '/memberlist' }, z.array(RECEIVED_MEMBER));
   }
 
@@ -106,14 +104,18 @@ export abstract class AuthServerClient {
 
   /** Lists the sessions of all users. */
   async sessions() {
+    const { SESSION_LIST } = await import('../../auth/sessions/listing.ts');
     return this.#request({ method: 'GET', path: '/sessions' }, SESSION_LIST);
   }
 
   async directives() {
+    const { HELD } = await import('./held.ts');
     return this.#request({ method: 'GET', path: '/directives' }, HELD);
   }
 
   async sendDirectives(directives: readonly Directive[]) {
+    const { directiveJson } = await import('../../policy/json.ts');
+    const { DIRECTIVE_RESULTS } = await import('../../policy/api.ts');
     const body = { directives: directives.map(directiveJson) };
     return this.#request({ method: 'POST', path: '/directives', body }, DIRECTIVE_RESULTS);
   }

@@ -15,7 +15,7 @@ import type { Directives } from '../../store/directive-set.ts';
 import { bearerHeader, type NodeAccess } from '../agent/node-access.ts';
 import { proofRefusalOf } from '../earlier-releases.ts';
 import { type AuthServerAddress, AuthServerClient, routeToAuthServer, tunnelTurn } from './client.ts';
-import type { Held } from './responses.ts';
+import type { Held } from './held.ts';
 
 const MAX_RESPONSE_BYTES = 32 << 20;
 const UNAUTHENTICATED = 401;

@@ -1,12 +1,6 @@
 /** What the commands accept from an auth server of any release. All strings in it are untrusted. */
 import type { PeerCertificate } from 'node:tls';
-import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { MAX_POLICY_KEYS } from '../../base/metadata.ts';
-import { ok } from '../../base/result.ts';
-import { HELD_DIRECTIVES } from '../../policy/api.ts';
-import { parsePublicKey } from '../../security/user-key.ts';
-import { MAX_DIRECTIVES } from '../../store/directive.ts';
 
 const NAME = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$/;
 const MAX_SPARE_PORTS = 16;
@@ -98,11 +92,3 @@ export type ExecCredential = z.infer<typeof EXEC_CREDENTIAL>;
 export const TICKET = z.object({ ticket: z.string().max(8_192).optional() });
 
 export const ENDED_SESSIONS = z.object({ ended: z.number() });
-
-export const HELD = HELD_DIRECTIVES.extend({
-  keys: z.array(z.string().refine((key) => isDeepStrictEqual(parsePublicKey(key), ok(key)))).max(MAX_POLICY_KEYS),
-  directives: HELD_DIRECTIVES.shape.directives.max(MAX_DIRECTIVES),
-});
-
-/** The keys and directives that a server says it holds. Nothing of it is verified. */
-export type Held = z.infer<typeof HELD>;

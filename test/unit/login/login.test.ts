@@ -90,7 +90,7 @@ it('muster login gives up a cluster whose answers take more than 30 s in all', a
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const wish = { role: undefined, period: undefined };
+  const access = { role: undefined, period: undefined };
   const ended = new AbortController();
   onTestFinished(() => ended.abort());
   const gateway = { url, mesh: 'acme', id: 'eu' };
@@ -98,7 +98,7 @@ it('muster login gives up a cluster whose answers take more than 30 s in all', a
     { id: 'eu', url, labels: {} },
     gateway,
     { type: 'tailscale' },
-    wish,
+    access,
     recordedInvocation({ ended: ended.signal }),
   );
   expect(outcome).toMatchObject({ kind: 'unreached', why: expect.stringContaining('too late') });

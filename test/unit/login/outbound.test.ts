@@ -37,7 +37,7 @@ import { listed } from '../cli/fixture.ts';
 
 const { ca, credentials } = await issueAuthCertificates();
 const USER = { type: 'tailscale' } as const;
-const WISH = { role: undefined, period: undefined };
+const ACCESS = { role: undefined, period: undefined };
 const SESSION = {
   username: 'alice',
   role: 'view',
@@ -86,7 +86,7 @@ async function startGateway(
   const { clusters, gateway: found } = await findClusters(eu, { user: USER, scope: { selector: [] } }, invocation);
   const signInToFirst = async (changes = {}, user: User = USER) =>
     clusters[0] &&
-    signIn(clusters[0], { ...found, ...changes }, user, WISH, recordedInvocation({ ended: ended.signal }));
+    signIn(clusters[0], { ...found, ...changes }, user, ACCESS, recordedInvocation({ ended: ended.signal }));
   const problemOfFirst = async (changes = {}, user: User = USER) => {
     const outcome = await signInToFirst(changes, user);
     return outcome?.kind === 'signed_in' ? undefined : outcome?.why;

@@ -1,7 +1,7 @@
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { personalKubeconfigs } from '../../../../src/login/profile/kubeconfigs.ts';
 import { assignments, variablesFor } from '../../../../src/login/proxy/loopback-kubeconfig.ts';
-import { personalKubeconfigs } from '../../../../src/login/proxy/paths.ts';
 
 const PROXY = 'http://proxy.test:3128';
 

@@ -2,22 +2,20 @@ import { LEAST_PERIOD, MAX_GRANTS } from '../auth/identity/grants.ts';
 import { durationSpelling, formatDuration, parseDuration } from '../base/duration.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { printable, quote } from '../base/text.ts';
-import type { RequestError } from '../net/json-client.ts';
-import { isUnknownField } from '../remote/earlier-releases.ts';
 
 const MAX_REASON = 256;
 const ROLE = /^[A-Za-z0-9](?:[A-Za-z0-9:._-]{0,250}[A-Za-z0-9])?$/;
 
 /** The flags of `muster login` that choose among the grants. */
-export interface WishFlags {
+export interface AccessFlags {
   readonly role?: readonly string[] | undefined;
   readonly for?: string | undefined;
   readonly reason?: string;
 }
 
 /** What a person wants instead of all that is granted. It is the body of `POST /login`. */
-export interface Wish {
-  /** For a single role, because auth servers of an earlier release refuse `roles`. */
+export interface RequestedAccess {
+  /** A single role is sent here, because an auth server of deddb0c refuses `roles`. */
   readonly role?: string | undefined;
   readonly roles?: readonly string[] | undefined;
   readonly period?: string | undefined;
@@ -29,7 +27,7 @@ interface WithRole {
 }
 
 /** Validates the flags, so that nobody signs in at the provider for a request that every cluster refuses. */
-export function wishOf(flags: WishFlags): Result<Wish, string> {
+export function parseRequestedAccess(flags: AccessFlags): Result<RequestedAccess, string> {
   const roles = [...new Set(flags.role)];
   const reason = flags.reason?.trim();
   const problem = rolesProblem(roles) ?? periodProblem(flags.for) ?? reasonProblem(reason);
@@ -66,31 +64,20 @@ function reasonProblem(reason: string | undefined): string | undefined {
 }
 
 /** Says that no cluster grants what a person wants. */
-export function notGranted(mesh: string, { role, roles = role === undefined ? [] : [role] }: Wish): string {
+export function notGranted(mesh: string, { role, roles = role === undefined ? [] : [role] }: RequestedAccess): string {
   return `no cluster of ${mesh} lets you sign in${roles.length === 0 ? '' : ` as ${roles.join(' or ')}`}`;
 }
 
-/** The roles of a wish that none of the sessions has. */
+/** The requested roles that none of the sessions has. */
 export function missingRoles(
-  { role, roles = role === undefined ? [] : [role] }: Wish,
+  { role, roles = role === undefined ? [] : [role] }: RequestedAccess,
   sessions: readonly (WithRole & { readonly grants?: readonly WithRole[] | undefined })[],
 ): readonly string[] {
   const given = new Set(sessions.flatMap((session) => session.grants ?? [session]).map((grant) => grant.role));
   return roles.filter((each) => !given.has(each));
 }
 
-/** Explains the response of an auth server that does not know a field of the wish. Undefined for all other problems. */
-export function unknownWish(wish: Wish, error: RequestError): string | undefined {
-  if (!isUnknownField(error)) return undefined;
-  const flags = [
-    ...(wish.roles === undefined ? [] : ['more than one --role']),
-    ...(wish.reason === undefined ? [] : ['--reason']),
-  ];
-  if (flags.length === 0) return undefined;
-  return `its auth server is of an earlier release, which does not take ${flags.join(' or ')}; have it upgraded, or log in without that`;
-}
-
 /** Only an elevation needs a reason. */
-export function isElevation({ reason }: Wish): boolean {
+export function isElevation({ reason }: RequestedAccess): boolean {
   return reason !== undefined;
 }

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { WISH } from '../../../src/auth/identity/wish.ts';
-import { notGranted, unknownWish, type WishFlags, wishOf } from '../../../src/login/wish.ts';
+import { whyAccessIsUnknown } from '../../../src/login/earlier-releases.ts';
+import { notGranted, type AccessFlags, parseRequestedAccess } from '../../../src/login/requested-access.ts';
 
 describe('the flags of muster login that choose grants', () => {
-  it.each<[WishFlags, object]>([
+  it.each<[AccessFlags, object]>([
     [{}, {}],
     [
       { role: ['view', 'view'], for: '1.5h' },
@@ -19,12 +20,12 @@ describe('the flags of muster login that choose grants', () => {
       { role: 'admin', reason: '🔥'.repeat(256) },
     ],
   ])('sends only the fields that are needed, which the server accepts: %#', (flags, body) => {
-    const wish = wishOf(flags);
-    expect(wish.ok && JSON.parse(JSON.stringify(wish.value))).toStrictEqual(body);
+    const access = parseRequestedAccess(flags);
+    expect(access.ok && JSON.parse(JSON.stringify(access.value))).toStrictEqual(body);
     expect(WISH.parse(body)).toEqual(body);
   });
 
-  it.each<[WishFlags, string]>([
+  it.each<[AccessFlags, string]>([
     [{ role: [''] }, '--role: must be the name of a ClusterRole, got ""'],
     [{ role: ['view,edit'] }, 'repeat --role for several'],
     [{ role: ['\u001B[2Jview'] }, 'got "\\u{1b}[2Jview"'],
@@ -36,7 +37,7 @@ describe('the flags of muster login that choose grants', () => {
     [{ reason: 'a\nb' }, '--reason: must be one line'],
     [{ reason: 'a'.repeat(257) }, 'at most 256 characters, got 257'],
   ])('refuses invalid ones: %#', (flags, message) => {
-    expect(wishOf(flags)).toEqual({ ok: false, error: expect.stringContaining(message) });
+    expect(parseRequestedAccess(flags)).toEqual({ ok: false, error: expect.stringContaining(message) });
   });
 
   it('names the roles that no cluster grants', () => {
@@ -48,12 +49,12 @@ describe('the flags of muster login that choose grants', () => {
   });
 
   it('explains only the refusal of a field that an earlier release does not know', () => {
-    const wish = { roles: ['view', 'edit'], reason: 'INC-12' };
+    const access = { roles: ['view', 'edit'], reason: 'INC-12' };
     const unknown = { status: 400, message: 'the body: Unrecognized keys: "roles", "reason"' };
-    expect(unknownWish(wish, unknown)).toContain(
+    expect(whyAccessIsUnknown(access, unknown)).toContain(
       'earlier release, which does not take more than one --role or --reason',
     );
-    expect(unknownWish(wish, { status: 400, message: 'The role edit needs a reason' })).toBeUndefined();
-    expect(unknownWish({ role: 'view' }, unknown)).toBeUndefined();
+    expect(whyAccessIsUnknown(access, { status: 400, message: 'The role edit needs a reason' })).toBeUndefined();
+    expect(whyAccessIsUnknown({ role: 'view' }, unknown)).toBeUndefined();
   });
 });
