@@ -21,7 +21,14 @@ import { usesOnlyProxy } from './profile/kubeconfigs.ts';
 import { type KnownMesh, lastKeyOf, type Profile, Profiles } from './profile/profile.ts';
 import { programOf, thisInstallation } from './profile/program.ts';
 import { storeLogin, storeRefusals } from './profile/store-login.ts';
-import { isElevation, missingRoles, notGranted, type RequestedAccess, type AccessFlags, parseRequestedAccess } from './requested-access.ts';
+import {
+  type AccessFlags,
+  isElevation,
+  missingRoles,
+  notGranted,
+  parseRequestedAccess,
+  type RequestedAccess,
+} from './requested-access.ts';
 import { withUniqueUrls } from './routes/api-route.ts';
 import { chooseServer } from './routes/choose-server.ts';
 import { adviseProxy } from './routes/tunnel.ts';
@@ -152,7 +159,10 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
     signedInAt: Date.now(),
   };
   const command = await programOf(thisInstallation(task.program));
-  const contexts = await storeLogin({ ...outcomes, profile, access, members, entries, kubeconfig, command }, invocation);
+  const contexts = await storeLogin(
+    { ...outcomes, profile, access, members, entries, kubeconfig, command },
+    invocation,
+  );
   adviseContexts(contexts, kubeconfigs, invocation);
   task.show?.(signedIn.map(({ cluster, session }) => ({ cluster, session, context: contexts.get(cluster.id)?.name })));
   adviseProxy(entries, invocation);
@@ -203,7 +213,10 @@ async function checkOutcomes(
 }
 
 /** What `muster credential` needs to repeat a login. It never repeats an elevation. */
-function requestOf({ selector, role, for: period, browser, key }: LoginFlags, access: RequestedAccess): Profile['request'] {
+function requestOf(
+  { selector, role, for: period, browser, key }: LoginFlags,
+  access: RequestedAccess,
+): Profile['request'] {
   const rights = isElevation(access) ? {} : { role: role && [...role], for: period };
   return { selector, ...rights, browser, key: key && resolve(key) };
 }

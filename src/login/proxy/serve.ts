@@ -49,10 +49,10 @@ export async function withSharedProxy(
   try {
     const proxy = await LoopbackProxy.start(kubeconfig, { port, report: warn });
     try {
- await use(proxy, kubeconfig);
- } finally {
- await proxy.close();
- }
+      await use(proxy, kubeconfig);
+    } finally {
+      await proxy.close();
+    }
   } finally {
     await release();
   }

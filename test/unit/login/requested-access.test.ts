@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { WISH } from '../../../src/auth/identity/wish.ts';
 import { whyAccessIsUnknown } from '../../../src/login/earlier-releases.ts';
-import { notGranted, type AccessFlags, parseRequestedAccess } from '../../../src/login/requested-access.ts';
+import { type AccessFlags, notGranted, parseRequestedAccess } from '../../../src/login/requested-access.ts';
 
 describe('the flags of muster login that choose grants', () => {
   it.each<[AccessFlags, object]>([

@@ -1,0 +1,30 @@
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { expect, it } from 'vitest';
+
+const SRC = join(import.meta.dirname, '../../../src');
+
+/** The modules of src that are evaluated with one of them. Types and `import()` load nothing. */
+function loadedWith(entry: string): readonly string[] {
+  const loaded = new Set([entry]);
+  for (const file of loaded) {
+    const imports = readFileSync(join(SRC, file), 'utf8').matchAll(
+      /^(?:import|export) (?!type )[^;']*from '(\.[^']+)'/gm,
+    );
+    for (const [, path = ''] of imports) loaded.add(posix.join(posix.dirname(file), path));
+  }
+  return [...loaded];
+}
+
+it('muster credential loads only its file module of the client if the file has the credential', () => {
+  const ofClient = loadedWith('cli/launch.ts').filter((file) => /^(?:login|remote)\//.test(file));
+  expect(ofClient).toEqual(['login/profile/credential-file.ts']);
+});
+
+it('muster credential loads neither the login nor the shapes of members and policies to ask for a token', () => {
+  const loaded = loadedWith('cli/login/credential.ts');
+  expect(loaded).toContain('remote/auth-server/client.ts');
+  const unneeded =
+    /^(?:policy\/|fleet\/response-shapes|auth\/sessions\/|login\/login\.ts|login\/credentials\/authenticate)/;
+  expect(loaded.filter((file) => unneeded.test(file))).toEqual([]);
+});
