@@ -29,6 +29,7 @@ export function membershipPort(
     history: () => node.history(),
     listening: () => node.listening,
     warnings,
+    isRevoked: () => node.isRevoked,
   };
 }
 

@@ -38,4 +38,6 @@ export interface MembershipPort {
   listening(): boolean;
   /** Problems that keep the node from working, or will do so if nobody acts, each in a sentence with text from peers. */
   warnings(): readonly string[];
+  /** Whether a directive or a peer says that the certificate of this node is revoked. */
+  isRevoked(): boolean;
 }

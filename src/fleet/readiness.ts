@@ -15,6 +15,7 @@ export function readinessOf(port: MembershipPort) {
     ...(duplicateIds.length > 0 ? { duplicateIds } : {}),
     ...(own === undefined ? {} : { duplicateAddresses: own.addresses.slice(-1) }),
     ...(warnings.length > 0 ? { warnings } : {}),
+    ...(port.isRevoked() ? { revoked: true } : {}),
   };
 }
 

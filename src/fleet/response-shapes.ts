@@ -183,6 +183,7 @@ export const READINESS = z.object({
     })
     .optional(),
   warnings: texts.optional(),
+  revoked: z.boolean().describe('Present if the certificate of this cluster is revoked.').optional(),
 });
 
 /** The status of a node. */

@@ -276,6 +276,11 @@ export class MusterNode {
     return [...warningsOf(status, peers.refusal), ...peers.linkWarnings(status), ...(this.#tls?.warnings ?? [])];
   }
 
+  /** Whether a directive or a peer says that the certificate of this node is revoked. */
+  get isRevoked(): boolean {
+    return this.#tls?.isOwnCertificateRevoked === true || this.isRevokedByPeers;
+  }
+
   /** Whether peers refuse the certificate of this node as revoked. */
   get isRevokedByPeers(): boolean {
     return this.#tls?.revocationNotices.isRevoked === true;

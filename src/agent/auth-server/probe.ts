@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { type AuthServerHealth, toApiMessage } from '../../base/metadata.ts';
+import { signInErrorOf } from '../../fleet/earlier-sentences.ts';
 import { Overdue, type TlsOptions } from '../../net/dial.ts';
 import { REASONS, UNKNOWN_AUTHORITY } from '../../net/failure-reason.ts';
 import { type HttpResponse, sendRequest } from '../../net/http-client.ts';
@@ -11,11 +12,9 @@ const MAX_BYTES = 16 << 10;
 const READINESS = z.object({
   status: z.enum(['ready', 'not_ready']),
   message: z.string().optional(),
+  signInError: z.string().optional(),
   warnings: z.array(z.string()).default([]),
 });
-
-/** An auth server stays ready with these warnings, although nobody can sign in. */
-const OBSTACLE = /^(?:no link to a relay|this cluster is revoked|the identity provider |no session can be created)/i;
 
 export type AuthFinding = Pick<AuthServerHealth, 'status' | 'message'>;
 
@@ -45,12 +44,12 @@ function findingOf({ status, body }: HttpResponse): AuthFinding {
   const readiness = READINESS.safeParse(jsonIn(body)).data;
   if (readiness === undefined) return { status: 'UNREACHABLE', message: `another server answers ${status}` };
   const { message, warnings } = readiness;
-  const obstacle =
+  const cause =
     readiness.status === 'ready'
-      ? warnings.find((warning) => OBSTACLE.test(warning))
+      ? signInErrorOf(readiness)
       : (message ?? 'it can not read its sessions or directives from the API server: see its log');
   return {
-    status: obstacle === undefined ? 'READY' : 'NOT_READY',
-    message: toApiMessage(obstacle ?? warnings[0] ?? ''),
+    status: cause === undefined ? 'READY' : 'NOT_READY',
+    message: toApiMessage(cause ?? warnings[0] ?? ''),
   };
 }

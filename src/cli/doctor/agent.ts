@@ -1,9 +1,10 @@
+import { saysRevoked } from '../../fleet/earlier-sentences.ts';
 import { formatHostPort, type HostPort, isUnspecified } from '../../net/address.ts';
 import { fetchInfo, fetchMemberlist, type ListedMember, type NodeInfo } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import { troubles } from '../info/info.ts';
-import { type Finding, problem, warning } from './finding.ts';
+import { type Finding, problem, revocation, warning } from './finding.ts';
 
 /**
  * Asks the agent of this host how it and its API server are, and which members it knows.
@@ -40,6 +41,7 @@ export function localUrl(bind: HostPort, hasTls: boolean): string {
 
 function aboutAgent(info: NodeInfo): readonly Finding[] {
   const { readiness, apiServer, state } = info;
+  if (saysRevoked(readiness)) return [revocation(info.id)];
   const found = troubles(info).map(([name, text]) => aboutTrouble(name, text));
   if (readiness.status !== 'ready') found.push(problem('agent', 'is not ready: see /readyz'));
   const ready: readonly Finding[] = found.length > 0 ? [] : [{ what: 'agent', text: 'runs and is ready' }];

@@ -1,19 +1,16 @@
 import { checkServerIdentity, type PeerCertificate, type TLSSocket } from 'node:tls';
-import * as z from 'zod';
-import { API } from '../../auth/paths.ts';
 import type { NodeId } from '../../base/brands.ts';
 import { AUTH_IDENTITY, nodeIdentity } from '../../base/node-identity.ts';
 import { short, shortMessage } from '../../base/text.ts';
 import { readPem } from '../../files/read.ts';
 import { addressOf, dialUrl } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
-import { JsonClient } from '../../net/json-client.ts';
+import { fetchNames } from '../../remote/auth-server/probes.ts';
 import { tlsTo } from '../../security/certificate.ts';
 import { type Finding, problem, warning } from './finding.ts';
 
 const WHAT = 'auth server';
 const TIMEOUT_MS = 3_000;
-const WHO = z.object({ mesh: z.string(), cluster: z.string() });
 const ROUTE = 'correct the DNS entry, or the route of the load balancer for this name';
 
 interface Published {
@@ -61,12 +58,12 @@ async function checkPublicUrl(url: URL, { mesh, id }: Published): Promise<Findin
   const remedy = 'give --auth-public-tls-cert or the ingress one with this name, and check the route for this name';
   const misnamed = wrongName(url, shown.certificate, remedy);
   if (misnamed !== undefined) return misnamed;
-  const ended = new AbortController();
-  const client = new JsonClient({ server: url }, ended.signal, TIMEOUT_MS);
-  const answer = await client.send({ method: 'GET', path: `${API}/sign-in` });
-  ended.abort();
-  if (!answer.ok) return notReached(url, answer.error.message);
-  const who = WHO.safeParse(answer.value.body).data;
+  const names = await fetchNames(url, TIMEOUT_MS);
+  if (!names.ok) {
+    const { respondent, message, detail = message } = names.error;
+    return notReached(url, respondent === 'server' ? message : detail);
+  }
+  const who = names.value;
   if (who === undefined) return warning(WHAT, `${url.origin} does not answer here as an auth server: ${ROUTE}`);
   if (who.mesh === mesh && who.cluster === (id ?? who.cluster)) return reached(url);
   return problem(
@@ -105,8 +102,7 @@ function reached(url: URL): Finding {
   return { what: WHAT, text: `its address ${url.origin} leads to it` };
 }
 
-function notReached(url: URL, reason: string): Finding {
-  const cause = reason.replace(`${url.origin} can not be reached: `, '');
+function notReached(url: URL, cause: string): Finding {
   const remedy = `If "muster login ${url.origin}" fails elsewhere too, check that the load balancer has a route for this name, a live backend and no PROXY protocol`;
   return warning(WHAT, `${url.origin} is not reached from here: ${cause}. ${remedy}`);
 }

@@ -1,4 +1,3 @@
-import * as z from 'zod';
 import { providerProblem } from '../../auth/identity/provider-check.ts';
 import { usersFileFor } from '../../auth/identity/users-file.ts';
 import { type AuthConfig, hasIdentitySource, loadAuthConfig } from '../../config/auth.ts';
@@ -7,11 +6,10 @@ import type { Draft } from '../../config/draft.ts';
 import { formatProblem } from '../../config/problem.ts';
 import type { ConfigInput } from '../../config/read.ts';
 import { readSmallFile } from '../../files/read.ts';
-import { JsonClient } from '../../net/json-client.ts';
+import { saysRevoked } from '../../fleet/earlier-sentences.ts';
+import { fetchReadiness } from '../../remote/auth-server/probes.ts';
 import { localUrl } from './agent.ts';
-import { type Finding, problem, warning } from './finding.ts';
-
-const READINESS = z.object({ warnings: z.array(z.string()).optional() });
+import { type Finding, problem, revocation, warning } from './finding.ts';
 
 /** Warns if nobody can sign in to an outbound cluster. People reach it only through a gateway, which takes no static token for it. */
 export async function checkOutboundSignIn(
@@ -69,21 +67,17 @@ async function checkProvider({ oidc }: AuthConfig): Promise<readonly Finding[]> 
   ];
 }
 
-async function askAuthServer({ bind, tls, outbound }: AuthConfig): Promise<readonly Finding[]> {
+async function askAuthServer({ nodeId, bind, tls, outbound }: AuthConfig): Promise<readonly Finding[]> {
   const what = 'auth server';
   // That of an outbound cluster has no fixed port by default. Its control links show that it runs.
   if (outbound && bind.port === 0) return [];
-  const server = new URL(localUrl(bind, tls !== undefined));
-  const ended = new AbortController();
-  // Its certificate has the name that others use.
-  const client = new JsonClient({ server, tls: { rejectUnauthorized: false }, isDirect: true }, ended.signal);
-  const answer = await client.send({ method: 'GET', path: '/readyz' });
-  ended.abort();
-  if (answer.ok) {
-    const warnings = READINESS.safeParse(answer.value.body).data?.warnings ?? [];
+  const readiness = await fetchReadiness(new URL(localUrl(bind, tls !== undefined)));
+  if (readiness.ok) {
+    if (saysRevoked(readiness.value ?? {})) return [revocation(nodeId)];
+    const warnings = readiness.value?.warnings ?? [];
     return warnings.length === 0 ? [{ what, text: 'runs and is ready' }] : warnings.map((text) => problem(what, text));
   }
-  const { status, message } = answer.error;
+  const { status, message } = readiness.error;
   return [problem(what, status === undefined ? `${message}. Is it running?` : `${message}; see its log`)];
 }
 

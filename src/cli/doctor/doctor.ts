@@ -14,9 +14,9 @@ import { visible } from '../../terminal/text.ts';
 import { checkAgent, localUrl } from './agent.ts';
 import { checkAuthAddresses } from './auth-addresses.ts';
 import { checkAuthServer, checkOutboundSignIn } from './auth-server.ts';
-import { openCertificate, revocationAmong } from './certificate.ts';
+import { openCertificate } from './certificate.ts';
 import { checkClock } from './clock.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, revocation } from './finding.ts';
 import { checkOutbound } from './outbound.ts';
 import { checkPeers } from './peers.ts';
 import { checkPolicy } from './policy.ts';
@@ -46,9 +46,9 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   const show = (findings: readonly Finding[]): void => {
     // All that fails after a revocation is its effect, and the advice would mislead.
     if (isRevoked) return;
-    const revocation = revocationAmong(findings, config.nodeId);
-    isRevoked = revocation !== undefined;
-    for (const finding of revocation === undefined ? findings : [revocation]) {
+    const revoked = findings.find(({ isRevocation }) => isRevocation);
+    isRevoked = revoked !== undefined;
+    for (const finding of revoked === undefined ? findings : [revoked]) {
       if (finding.isProblem === true) isHealthy = false;
       output.write(`${markOf(finding, output.color)}  ${finding.what.padEnd(12)}  ${visible(finding.text)}\n`);
     }
@@ -78,13 +78,15 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   if (config.outbound) show(await checkOutboundSignIn(draft, hasAuthServer, hasDirectives));
   show(checkPolicy(members, config.policy.keys));
   show(await checkAuthAddresses({ ...config.cluster, mesh: config.mesh, id, meshCa: config.gossip.tls.ca }));
+  const showOfPeers = (found: readonly Finding[]): void =>
+    show(tls?.revocationNotices.isRevoked === true ? [revocation(config.nodeId)] : found);
   // Without a valid certificate every peer refuses the connection.
   const isRefused = config.gossip.tls.cert !== undefined && tls === undefined;
   if (!config.outbound) {
-    if (!isRefused) show(await checkPeers(config, tls, members));
+    if (!isRefused) showOfPeers(await checkPeers(config, tls, members));
     show(checkRelays(members, { ...config, hasAuthServer, isRunning: true }));
   } else if (tls !== undefined) {
-    show(await checkOutbound({ config, tls, hasAuthServer }, members));
+    showOfPeers(await checkOutbound({ config, tls, hasAuthServer }, members));
   }
   tls?.close();
   return isHealthy ? ExitCode.ok : ExitCode.unmet;

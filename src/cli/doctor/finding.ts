@@ -1,3 +1,5 @@
+import { readmission } from '../../policy/revocation.ts';
+
 /** The result of one check. */
 export interface Finding {
   /** What was checked, in one or two words. */
@@ -7,6 +9,8 @@ export interface Finding {
   readonly isProblem?: true;
   /** It needs attention, but does not change the exit code. */
   readonly isWarning?: true;
+  /** It says that this cluster is revoked, which explains all other problems. */
+  readonly isRevocation?: true;
 }
 
 export function problem(what: string, text: string): Finding {
@@ -15,4 +19,9 @@ export function problem(what: string, text: string): Finding {
 
 export function warning(what: string, text: string): Finding {
   return { what, text, isWarning: true };
+}
+
+export function revocation(id: string): Finding {
+  const text = `this cluster is revoked, so other members refuse it: ${readmission(id)}`;
+  return { ...problem('revocation', text), isRevocation: true };
 }

@@ -231,11 +231,15 @@ export class MeshTls {
     return this.#renewals().flatMap(({ dueAt, warning }) => (this.now() >= dueAt ? [warning] : []));
   }
 
-  #ownRevocation(): readonly string[] {
-    const { id } = this.#options;
+  /** Whether a directive that this node holds revokes its own certificate. */
+  get isOwnCertificateRevoked(): boolean {
     const certificate = this.#files?.current.credentials.certificate;
-    if (certificate === undefined || !this.isRevoked({ id, validity: validityOf(certificate) })) return [];
-    return [`The certificate of this cluster is revoked, so other members refuse it: ${readmission(id)}.`];
+    return certificate !== undefined && this.isRevoked({ id: this.id, validity: validityOf(certificate) });
+  }
+
+  #ownRevocation(): readonly string[] {
+    if (!this.isOwnCertificateRevoked) return [];
+    return [`The certificate of this cluster is revoked, so other members refuse it: ${readmission(this.id)}.`];
   }
 
   #adopt(): void {

@@ -1,6 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { err, type Result } from '../../base/result.ts';
+import { proofRefusalOf } from '../../fleet/earlier-sentences.ts';
 import {
   type JsonAnswer,
   JsonClient,
@@ -13,7 +14,6 @@ import { policyProofHeaders } from '../../policy/proof.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { bearerHeader, type NodeAccess } from '../agent/node-access.ts';
-import { proofRefusalOf } from '../earlier-releases.ts';
 import { type AuthServerAddress, AuthServerClient, routeToAuthServer, tunnelTurn } from './client.ts';
 import type { Held } from './held.ts';
 

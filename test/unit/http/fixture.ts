@@ -110,6 +110,10 @@ export class FakePort implements MembershipPort {
     for (const listener of this.listeners) listener(id, changed);
   }
 
+  isRevoked(): boolean {
+    return false;
+  }
+
   warnings(): readonly string[] {
     return this.problems;
   }

@@ -5,6 +5,13 @@
 import type { RequestError } from '../net/json-client.ts';
 
 const BAD_REQUEST = 400;
+const PREVENTS_SIGN_IN = /^(?:no link to a relay|this cluster is revoked|the identity provider )/i;
+
+interface Readiness {
+  readonly warnings?: readonly string[] | undefined;
+  readonly revoked?: boolean | undefined;
+  readonly signInError?: string | undefined;
+}
 
 /** Whether a server has refused a field of the body that it does not know. An auth server of deddb0c does so for `roles` and `reason`. */
 export function isUnknownField({ status, message }: RequestError): boolean {
@@ -14,4 +21,14 @@ export function isUnknownField({ status, message }: RequestError): boolean {
 /** Why a server has refused the proof by a policy key. One of ae4f214 has no `error` in its challenge. */
 export function proofRefusalOf({ challengeError, detail = '' }: RequestError): string | undefined {
   return challengeError ?? (detail.includes('policy.keys') ? 'untrusted' : undefined);
+}
+
+/** Whether the `/readyz` of an agent or auth server says that its cluster is revoked. One of ae4f214 has no `revoked`. */
+export function saysRevoked({ revoked, warnings = [] }: Readiness): boolean {
+  return revoked ?? warnings.some((warning) => /this (?:cluster|node, because it) is revoked/.test(warning));
+}
+
+/** The warning of a ready auth server with which nobody can sign in. One of ae4f214 has no `signInError`. */
+export function signInErrorOf({ signInError, warnings = [] }: Readiness): string | undefined {
+  return signInError ?? warnings.find((warning) => PREVENTS_SIGN_IN.test(warning));
 }
