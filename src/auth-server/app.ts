@@ -57,8 +57,7 @@ export interface AuthAppOptions extends SignInOptions {
   readonly isReady: () => boolean;
   /** Why they cannot, with the remedy, if that is known. */
   readonly notReadyCause?: () => string | undefined;
-  /** Problems that leave it ready, such as a changed file that it has refused. */
-  readonly warnings?: () => readonly string[];
+  readonly problems?: () => ReadinessProblems;
   readonly agent: AuthConfig['agent'];
   readonly clusters: ClusterClient;
   /** The users who have come through a tunnel, by `connectionKey`. They share the address of the gateway. */
@@ -77,10 +76,18 @@ export interface AuthAppOptions extends SignInOptions {
   readonly connections?: Connections;
 }
 
+/** The fields of `/readyz` for problems that leave the server ready, such as a changed file that it has refused. */
+export interface ReadinessProblems {
+  readonly warnings: readonly string[] | undefined;
+  /** The warning because of which nobody can sign in. */
+  readonly signInError: string | undefined;
+  readonly revoked: true | undefined;
+}
+
 /** Creates the HTTP app of the auth server. */
 export function createAuthApp(options: AuthAppOptions): FastifyInstance {
   const { sources, server, agent, clusters, sessions, provider, frontend, certificate, metrics, logger } = options;
-  const { connections, tunnelled, secret = randomSecret(), isReady, warnings = () => [] } = options;
+  const { connections, tunnelled, secret = randomSecret(), isReady } = options;
   const secure = certificate !== undefined;
   const { basePath = '' } = agent;
   const clientOf: ClientOf = ({ socket, ip }) => tunnelled?.get(connectionKey(socket)) ?? subscriberOf(ip);
@@ -100,7 +107,7 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
       ...(isReady()
         ? { status: 'ready' }
         : { status: 'not_ready', reason: 'api_server_pending', message: options.notReadyCause?.() }),
-      ...(warnings().length > 0 ? { warnings: warnings() } : {}),
+      ...options.problems?.(),
     }));
     registerMetrics(app, metrics, new FairJobQueue());
     registerDiscovery(app, server, sources, options.oidc ?? (() => server.oidc));

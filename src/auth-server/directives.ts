@@ -32,6 +32,8 @@ interface KeptDirectives {
   readonly start: () => void;
   /** The warnings for `/readyz`. */
   readonly warnings: readonly string[];
+  /** The warning among them that peers refuse the agent of this cluster as revoked. */
+  readonly revocation: string | undefined;
   /** Call it before `ended` aborts. */
   readonly stop: () => Promise<void>;
 }
@@ -90,6 +92,9 @@ export function keepDirectives(options: DirectivesOptions): KeptDirectives {
     },
     get warnings() {
       return [agent.revocation, ...problems()].filter((warning) => warning !== undefined);
+    },
+    get revocation() {
+      return agent.revocation;
     },
     stop: async () => {
       hasStopped = true;

@@ -16,7 +16,7 @@ import type { KubernetesAccess } from '../kubernetes/access.ts';
 import type { KubernetesApi } from '../kubernetes/client.ts';
 import type { Connections } from '../net/connections.ts';
 import type { ServerMetrics } from '../observability/server-metrics.ts';
-import { createAuthApp } from './app.ts';
+import { createAuthApp, type ReadinessProblems } from './app.ts';
 import type { SignInParts } from './sign-in.ts';
 
 interface HttpOptions {
@@ -29,7 +29,7 @@ interface HttpOptions {
   readonly frontend: Frontend | undefined;
   readonly relay: TunnelRelay | undefined;
   readonly fetchMemberlist: FetchMemberlist;
-  readonly warnings: () => readonly string[];
+  readonly problems: () => ReadinessProblems;
   readonly connections: Connections;
   readonly metrics: ServerMetrics;
   readonly logger: Logger;
@@ -38,7 +38,7 @@ interface HttpOptions {
 
 /** Wires the routes of the auth server and the gateway's tunnels to one HTTP server, which does not listen yet. */
 export async function openHttp(options: HttpOptions): Promise<{ readonly app: FastifyInstance }> {
-  const { config, access, api, certificate, frontend, relay, fetchMemberlist, warnings } = options;
+  const { config, access, api, certificate, frontend, relay, fetchMemberlist, problems } = options;
   const { held, blocks, sessions, effective, sources, operator, watch } = options.signIn;
   const { connections, metrics, logger } = options;
   const apiServer = new ApiServerAccess(config, access, options.ended);
@@ -63,7 +63,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly app: Fa
     secret: await sharedSecret(certificate, access),
     isReady: () => operator.isReady && held.isLoaded,
     notReadyCause: () => operator.obstacle,
-    warnings,
+    problems,
     agent: config.agent,
     clusters: new ClusterClient({
       ...paths,

@@ -12,6 +12,7 @@ import { serveByName } from '../http/middleware/server-name.ts';
 import type { KubernetesAccess } from '../kubernetes/access.ts';
 import { KubernetesClient } from '../kubernetes/client.ts';
 import type { ServerMetrics } from '../observability/server-metrics.ts';
+import { type ReadinessProblems } from './app.ts';
 import { MeshCaCheck, openMeshCertificate, openPublicCertificate } from './certificates.ts';
 import { openDialBack } from './dial-back.ts';
 import { keepDirectives } from './directives.ts';
@@ -81,6 +82,15 @@ export class AuthServer {
       creation.warnings[0] ??
       dialBack.links?.warnings[0] ??
       effective.obstacle;
+    const problems = (): ReadinessProblems => {
+      const all = allWarnings();
+      const revocation = directives.revocation ?? revoked.warnings[0];
+      return {
+        warnings: all.length > 0 ? all : undefined,
+        signInError: revocation ?? all.find((warning) => warning === failure()),
+        revoked: revocation === undefined ? undefined : true,
+      };
+    };
 
     const { app } = await openHttp({
       ...shared,
@@ -89,7 +99,7 @@ export class AuthServer {
       signIn,
       frontend,
       relay: dialBack.relay,
-      warnings: allWarnings,
+      problems,
     });
     if (publicCertificate !== undefined)
       serveByName(app.server as never, publicCertificate.name, publicCertificate.source);

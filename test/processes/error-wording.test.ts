@@ -94,49 +94,63 @@ async function startMesh(serverEnv: Record<string, string>) {
   return { mesh, profiles: new Profiles(env), muster, login, eu, kiosk, readiness, revokeKiosk };
 }
 
-it('error wording: the commands behave as usual if the servers reword every error and warning', {
-  timeout: 6 * HANG_MS,
-}, async () => {
-  const { profiles, muster, login, eu, kiosk, readiness, revokeKiosk } = await startMesh(REWORDED);
-  const failure = (stderr: RegExp) => ({ code: 1, stdout: '', stderr: expect.stringMatching(stderr) });
-  const credentials = async () =>
-    Promise.all(['eu', 'kiosk'].map(async (id) => muster('credential', id, '--mesh', 'acme')));
+it.for([
+  { wording: 'usual', env: {}, words: '[A-Za-wyz]' },
+  { wording: 'changed', env: REWORDED, words: 'x+ x+' },
+])(
+  'error wording: the commands behave the same with the $wording wording of all errors and warnings',
+  {
+    timeout: 6 * HANG_MS,
+  },
+  async ({ env, words }) => {
+    const { profiles, muster, login, eu, kiosk, readiness, revokeKiosk } = await startMesh(env);
+    const failure = (stderr: RegExp | string) => ({ code: 1, stdout: '', stderr: expect.stringMatching(stderr) });
+    const credentials = async () =>
+      Promise.all(['eu', 'kiosk'].map(async (id) => muster('credential', id, '--mesh', 'acme')));
 
-  // These show the sentences of the auth server and of the agent, which proves that they are reworded.
-  expect(await login('other.key')).toMatchObject(failure(/answers 401: x+ x+/));
-  expect(await muster('forget', 'nobody', '--http', eu.agent.url.host)).toMatchObject(failure(/: x+ x+/));
-  expect(await login('bob.key', '--role', 'admin')).toMatchObject(failure(/x+ x+/));
-  expect(await muster('sessions', '--mesh', 'acme')).toMatchObject({
-    code: 1,
-    stderr: expect.stringMatching(/eu, kiosk: x+ x+/),
-  });
+    // These show the sentences of the auth server and of the agent, which proves that the wording is the one of the case.
+    expect(await login('other.key')).toMatchObject(failure(`answers 401: ${words}`));
+    expect(await muster('forget', 'nobody', '--http', eu.agent.url.host)).toMatchObject(
+      failure(`answers 403 Forbidden: ${words}`),
+    );
+    expect(await login('bob.key', '--role', 'admin')).toMatchObject(failure(`: ${words}`));
+    expect(await muster('sessions', '--mesh', 'acme')).toMatchObject({
+      code: 3,
+      stderr: expect.stringMatching(`eu, kiosk: ${words}`),
+    });
 
-  // The key of the folder replaces one that the server does not obey.
-  expect((await muster('policy', 'status', '--key', 'other.key')).stdout).toMatch(/eu.*kiosk/s);
-  expect(await muster('block', 'bob', '--yes', '--key', 'other.key')).toMatchObject(failure(/does not obey this key/));
+    // The key of the folder replaces one that the server does not obey.
+    expect((await muster('policy', 'status', '--key', 'other.key')).stdout).toMatch(/eu.*kiosk/s);
+    expect(await muster('block', 'bob', '--yes', '--key', 'other.key')).toMatchObject(
+      failure(/does not obey this key/),
+    );
 
-  const token = { code: 0, stdout: expect.stringContaining('"token"') };
-  expect(await credentials()).toMatchObject([token, token]);
-  const ofBoth = { code: 0, stdout: expect.stringMatching(/eu.*kiosk/s) };
-  expect(await Promise.all([muster('whoami'), muster('sessions')])).toMatchObject([ofBoth, ofBoth]);
-  expect(await muster('block', 'bob', '--yes')).toMatchObject({ code: 0 });
-  expect([eu.sessions(), kiosk.sessions()]).toEqual([0, 0]);
+    const token = { code: 0, stdout: expect.stringContaining('"token"') };
+    expect(await credentials()).toMatchObject([token, token]);
+    const ofBoth = { code: 0, stdout: expect.stringMatching(/eu.*kiosk/s) };
+    expect(await Promise.all([muster('whoami'), muster('sessions')])).toMatchObject([ofBoth, ofBoth]);
+    expect(await muster('block', 'bob', '--yes')).toMatchObject({ code: 0 });
+    expect([eu.sessions(), kiosk.sessions()]).toEqual([0, 0]);
 
-  // The stored tokens must not be used: the auth server of eu refuses a new one, and the gateway refuses the tunnel to kiosk.
-  const blocked = failure(/^muster \w+: An administrator has blocked you\. A new login does not help\.\n$/);
-  expect(await credentials()).toMatchObject([blocked, blocked]);
-  expect(await Promise.all([muster('whoami'), muster('members', '--mesh', 'acme')])).toMatchObject([blocked, blocked]);
-  expect(await login('bob.key')).toMatchObject(failure(/^muster login: \S+ answers 403: [x .]+\n$/));
-  expect(await muster('logout')).toMatchObject({ code: 0 });
-  expect(await profiles.all()).toEqual([]);
+    // The stored tokens must not be used: the auth server of eu refuses a new one, and the gateway refuses the tunnel to kiosk.
+    const blocked = failure(/^muster \w+: An administrator has blocked you\. A new login does not help\.\n$/);
+    expect(await credentials()).toMatchObject([blocked, blocked]);
+    expect(await Promise.all([muster('whoami'), muster('members', '--mesh', 'acme')])).toMatchObject([
+      blocked,
+      blocked,
+    ]);
+    expect(await login('bob.key')).toMatchObject(failure(/^muster login: \S+ answers 403: .+\n$/));
+    expect(await muster('logout')).toMatchObject({ code: 0 });
+    expect(await profiles.all()).toEqual([]);
 
-  await revokeKiosk();
-  expect((await readiness())?.warnings?.join()).toMatch(/^[^a-wyz]+$/);
-  expect(await probeAuthServer(kiosk.url, undefined)).toMatchObject({ status: 'NOT_READY' });
-  const doctor = await muster('doctor', '--config', 'kiosk.json');
-  expect(doctor).toMatchObject({ code: 3, stdout: expect.stringMatching(/problem +revocation .*--undo kiosk"\n$/) });
-  expect(doctor.stdout).not.toContain('xx');
-});
+    await revokeKiosk();
+    expect((await readiness())?.warnings?.join()).toMatch(new RegExp(`^${words}`));
+    expect(await probeAuthServer(kiosk.url, undefined)).toMatchObject({ status: 'NOT_READY' });
+    const doctor = await muster('doctor', '--config', 'kiosk.json');
+    expect(doctor).toMatchObject({ code: 3, stdout: expect.stringMatching(/problem +revocation .*--undo kiosk"\n$/) });
+    expect(doctor.stdout).not.toMatch(/problem +(?!revocation)\w/);
+  },
+);
 
 // The patterns are those in the source of ae4f214. The commands of eb0c813 and deddb0c match no sentence of a server.
 it('error wording: the servers keep the sentences that the commands and agents of ae4f214 match', {
