@@ -1,7 +1,7 @@
 /** Explains what an auth server of deddb0c can not do for a login. */
 import type { Result } from '../base/result.ts';
+import { isUnknownField } from '../fleet/earlier-sentences.ts';
 import type { RequestError } from '../net/json-client.ts';
-import { isUnknownField } from '../remote/earlier-releases.ts';
 import type { RequestedAccess } from './requested-access.ts';
 
 const NOT_FOUND = 404;
