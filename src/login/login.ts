@@ -34,8 +34,8 @@ import { chooseServer } from './routes/choose-server.ts';
 import { adviseProxy } from './routes/tunnel.ts';
 import type { ShownSession } from './sessions.ts';
 import { type Outcomes, signInToAll } from './sign-in-all.ts';
-import { checkGateway, checkHost } from './trust/host-check.ts';
 import { pinnedProvider, providerIn } from './trust/provider-pin.ts';
+import { checkGateway, checkHost } from './trust/trust.ts';
 
 /** Claims that describe the id token, not the person. */
 const TOKEN_CLAIMS = new Set(['at_hash', 'auth_time', 'c_hash', 'exp', 'iat', 'jti', 'nbf', 'nonce', 'sid']);

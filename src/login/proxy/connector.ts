@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
+import type { Environment } from '../../config/layer.ts';
 import { ProxyRefusal } from '../../net/proxy-handshake.ts';
 import { staggered } from '../../net/staggered.ts';
 import { Profiles } from '../profile/profile.ts';
@@ -15,7 +16,6 @@ const ATTEMPTS = 3;
 /** With these a gateway refuses a ticket or a user, as all others would. */
 const FINAL: ReadonlySet<number> = new Set([403, 407, 429]);
 
-type Environment = Readonly<Record<string, string | undefined>>;
 type Tunnel = NonNullable<Target['tunnel']>;
 type Step = (signal: AbortSignal) => Promise<Result<Socket | undefined, Error | undefined>>;
 

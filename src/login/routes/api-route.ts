@@ -15,7 +15,7 @@ import type { NewSession } from '../../remote/auth-server/responses.ts';
 import { type ApiServerTrust, kubectlTls, type Verification, verifyApiServer } from '../../security/api-server-tls.ts';
 import type { Invocation } from '../invocation.ts';
 import { keyOf } from '../profile/kubeconfigs.ts';
-import { gatewayTo, withTunnel } from './tunnel.ts';
+import { type ApiGateway, gatewayTo, withTunnel } from './tunnel.ts';
 
 /** A server that takes longer for a handshake is reached through a tunnel. */
 const DIRECT_MS = 3_000;
@@ -32,13 +32,6 @@ interface Cluster {
   readonly id: string;
   readonly mesh: string;
   readonly outbound?: boolean | undefined;
-}
-
-/** A gateway with a ticket for the API server. */
-interface Gateway {
-  readonly proxy: string;
-  /** The CA of the mesh, in PEM. */
-  readonly ca: string;
 }
 
 /** The session for which a route is chosen. */
@@ -59,7 +52,7 @@ interface Session {
 export async function routeTo(
   { id, mesh, outbound = false }: Cluster,
   apiServer: ApiServer,
-  gateway: Gateway | undefined,
+  gateway: ApiGateway | undefined,
   session: Session,
   invocation: Invocation,
 ): Promise<Result<Entry, string>> {
@@ -93,7 +86,7 @@ export async function routeTo(
 async function routeForToken(
   direct: Entry,
   apiServer: ApiServer,
-  gateway: Gateway | undefined,
+  gateway: ApiGateway | undefined,
   session: Session,
   { ended, warn }: Invocation,
 ): Promise<Result<Entry, string>> {
@@ -154,12 +147,12 @@ async function statusForToken(
   }
 }
 
-function tunnelled(direct: Entry, apiServer: ApiServer, gateway: Gateway): Result<Entry, string> {
+function tunnelled(direct: Entry, apiServer: ApiServer, gateway: ApiGateway): Result<Entry, string> {
   const { url: apiEndpoint, certificateAuthority } = apiServer.tunnel ?? apiServer;
   const inner = entryOf(direct.name, { apiEndpoint, certificateAuthority }, direct.mesh);
   if (!inner.ok) return inner;
   const entry = { ...inner.value, direct, isPublic: certificateAuthority === undefined };
-  return ok(withTunnel(entry, gateway.proxy, { apiServer: certificateAuthority, mesh: gateway.ca }));
+  return ok(withTunnel(entry, gateway, certificateAuthority));
 }
 
 /**

@@ -91,7 +91,7 @@ export function leadsToCluster({ error }: GatewayCheck): boolean {
   return error === undefined;
 }
 
-function failed({ url, id }: Candidate, isUp: boolean, error: unknown): GatewayCheck {
+function failed({ url, id }: Omit<Candidate, 'tls'>, isUp: boolean, error: unknown): GatewayCheck {
   return { url, id, isUp, error: unreachable(error, new URL(url), true) };
 }
 
@@ -142,11 +142,10 @@ async function ask(candidate: Candidate, proxy: string, signal: AbortSignal, onU
 }
 
 /** Checks a gateway that is the auth server of the cluster, which with Tailscale refuses tunnels to itself. Never rejects. */
-async function askOwn(candidate: Candidate, signal: AbortSignal): Promise<GatewayCheck> {
-  const { url, id, tls } = candidate;
+async function askOwn({ url, id, tls }: Candidate, signal: AbortSignal): Promise<GatewayCheck> {
   return sendRequest(new URL('/livez', url), { maxBytes: 0, timeoutMs: GATEWAY_MS, signal }, { tls }).then(
     () => ({ url, id, isUp: true }),
-    (error: unknown) => failed(candidate, false, error),
+    (error: unknown) => failed({ url, id }, false, error),
   );
 }
 

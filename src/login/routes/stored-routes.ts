@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { ok } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
+import type { Environment } from '../../config/layer.ts';
 import type { KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
 import { isFields } from '../../kubernetes/kubeconfig/yaml-edit.ts';
@@ -8,8 +9,6 @@ import { keyOf, loginContextsOf, personalKubeconfigs, readKubeconfigs } from '..
 import type { Profile, Profiles, SignedInCluster } from '../profile/profile.ts';
 import { LoginRoutes } from './login-routes.ts';
 import { gatewayOf, withGateway } from './tunnel.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A change of gateway. */
 interface Move {

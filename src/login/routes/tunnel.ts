@@ -34,16 +34,21 @@ export function gatewayTo(target: string, proxy: string, tls: HttpProxy['tls']):
   return { ...gateway.value, tls, target, via: proxyFor(new URL(proxy)) };
 }
 
-interface Authorities {
-  /** This is undefined if the API server has a certificate of a public authority. */
-  readonly apiServer: string | undefined;
-  readonly mesh: string;
+/** A gateway with a ticket for an API server. */
+export interface ApiGateway {
+  readonly proxy: string;
+  /** The CA of the mesh, in PEM. */
+  readonly ca: string;
 }
 
-/** Adds a gateway to an entry. kubectl verifies the gateway and the API server with the same authorities. */
-export function withTunnel(entry: Entry, proxy: string, { apiServer, mesh }: Authorities): Entry {
-  if (apiServer === undefined) return { ...entry, proxy };
-  return { ...entry, proxy, authority: Buffer.from(`${apiServer.trimEnd()}\n${mesh}`).toString('base64') };
+/**
+ * Adds a gateway to an entry. kubectl verifies the gateway and the API server with the same authorities.
+ *
+ * @param apiServerCa undefined if the API server has a certificate of a public authority
+ */
+export function withTunnel(entry: Entry, { proxy, ca }: ApiGateway, apiServerCa: string | undefined): Entry {
+  if (apiServerCa === undefined) return { ...entry, proxy };
+  return { ...entry, proxy, authority: Buffer.from(`${apiServerCa.trimEnd()}\n${ca}`).toString('base64') };
 }
 
 /** The authorities of the API server alone, from those that {@link withTunnel} has joined. Both are Base64 of PEM. */

@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto';
-import { ExplainedError, short } from '../../base/text.ts';
+import { checkServerIdentity } from 'node:tls';
+import { ExplainedError, short, shortMessage } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
+import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
+import { addressOf, isLoopback } from '../../net/address.ts';
 import { fetchSignInInfo, type KnownAuthServer, withCaRemedy } from '../../remote/auth-server/auth-api.ts';
 import { identityOf } from '../../remote/auth-server/client.ts';
 import type { SignInInfo } from '../../remote/auth-server/responses.ts';
@@ -59,8 +62,8 @@ export async function findServer(
 async function inKnownMesh(url: string, known: readonly KnownMesh[], ended: AbortSignal) {
   if (known.every(({ ca }) => ca === undefined)) return undefined;
   const claimed = await fetchSignInInfo(url, 'anybody', ended);
-  if (!claimed.ok && claimed.error.failure !== 'other_authority') throw new ExplainedError(claimed.error.message);
-  const { mesh = '', ca } = known.find((each) => claimed.ok && each.mesh === claimed.value.mesh) ?? {};
+  if (!claimed.ok) throw new ExplainedError(claimed.error.message);
+  const { mesh = '', ca } = known.find((each) => each.mesh === claimed.value.mesh) ?? {};
   const asked = ca === undefined ? undefined : await fetchSignInInfo(url, { ca }, ended);
   return asked?.ok === true && isAuthServerOf(mesh, asked.value) ? foundAt(url, ca, asked.value) : undefined;
 }
@@ -89,9 +92,11 @@ export async function authoritiesOfFile(path: string | undefined): Promise<strin
   return authorities;
 }
 
-/** The one spelling of the address of an auth server; undefined if the text is none. */
+/** The one spelling of the address of an auth server; undefined if the text is none. Plain HTTP is for trying it out on this machine. */
 export function originOf(text: string): string | undefined {
-  return isAddress(text) ? new URL(text).origin : undefined;
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const isSafe = url?.protocol === 'https:' || (url?.protocol === 'http:' && LOOPBACK.has(url.hostname));
+  return isSafe && url.pathname === '/' && url.username === '' && url.search === '' ? url.origin : undefined;
 }
 
 interface Trust {
@@ -148,7 +153,7 @@ export function foundAt(url: string, ca: string | undefined, info: SignInInfo): 
 async function followPublicAddress(
   publicUrl: string,
   info: SignInInfo,
-  { pinned, known }: { readonly pinned: string | undefined; readonly known: readonly KnownMesh[] },
+  { pinned, known }: Trust,
   invocation: Invocation,
 ): Promise<FoundServer> {
   const { ended } = invocation;
@@ -191,20 +196,13 @@ function authoritiesIn({ certificateAuthority = '' }: SignInInfo, url: string): 
 
 /** The address with the certificate of the mesh, if the server names a valid one beside that at which it was asked. */
 function meshAddressIn({ urls = [] }: SignInInfo, asked: string): string | undefined {
-  const origins = urls.filter((url) => url.startsWith('https:') && isAddress(url)).map((url) => new URL(url).origin);
+  const origins = urls.filter((url) => url.startsWith('https:')).flatMap((url) => originOf(url) ?? []);
   return origins.find((origin) => origin !== new URL(asked).origin && origin.length <= MAX_ORIGIN);
 }
 
 function alternativeTo(url: string, info: SignInInfo): string {
   const other = meshAddressIn(info, url);
   return other === undefined ? '' : `; or log in at ${short(other)}, which it names as its address in the mesh`;
-}
-
-/** Plain HTTP is for trying it out on this machine. */
-function isAddress(text: string): boolean {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  const isSafe = url?.protocol === 'https:' || (url?.protocol === 'http:' && LOOPBACK.has(url.hostname));
-  return url !== undefined && isSafe && url.pathname === '/' && url.username === '' && url.search === '';
 }
 
 /** The certificates in a text, and nothing else: OpenSSL would also trust blocks with other titles, whose fingerprints nobody has seen. */
@@ -227,4 +225,47 @@ async function confirmTrust(
   if ((await confirm('Do you trust it?')) !== 'yes') {
     throw new ExplainedError('the CA of the mesh is not trusted; give its file with --ca');
   }
+}
+
+/**
+ * Warns if the certificate of an auth server does not name the host at which it was reached: a load balancer may lead to another cluster.
+ * That is no error, because aliases and IP addresses look the same.
+ *
+ * @param hasToken whether the server will get a static token, which it could use elsewhere
+ * @throws {Error} if the person does not want to send it
+ */
+export async function checkHost(
+  { server, info: { certificate } }: FoundServer,
+  hasToken: boolean,
+  { warn, confirm }: Invocation,
+): Promise<void> {
+  const { host } = addressOf(new URL(server.url));
+  if (certificate === undefined || isLoopback(host) || checkServerIdentity(host, certificate) === undefined) return;
+  const names = Array.from(
+    (certificate.subjectaltname ?? '').matchAll(/(?:DNS|IP Address):([^,]+)/g),
+    ([, name]) => name,
+  );
+  warn(
+    `the cluster ${server.id} answers at ${server.url}, but its certificate is for ${shortMessage(names.join(', ')) || 'no host name'}, not for ${host}; if you meant another cluster, check the load balancer and DNS`,
+  );
+  if (hasToken && (await confirm(`Send your token to ${server.id}?`)) === 'no')
+    throw new ExplainedError('the token was not sent');
+}
+
+/**
+ * Warns if kubectl will refuse the auth server as its gateway on loopback, as after `kubectl port-forward`. For other hosts,
+ * {@link checkHost} has warned.
+ */
+export function checkGateway(
+  { server, info: { certificate } }: FoundServer,
+  entries: readonly Entry[],
+  { warn }: Invocation,
+): void {
+  const url = new URL(server.url);
+  const { host } = addressOf(url);
+  if (certificate === undefined || !isLoopback(host) || checkServerIdentity(host, certificate) === undefined) return;
+  if (!entries.some(({ proxy }) => proxy !== undefined && new URL(proxy).host === url.host)) return;
+  warn(
+    `kubectl will refuse ${url.origin} as its gateway, because the certificate of ${server.id} is not for ${host}; log in at the address of a reachable cluster`,
+  );
 }

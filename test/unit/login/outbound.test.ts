@@ -24,7 +24,7 @@ import type { User } from '../../../src/login/credentials/user.ts';
 import { Profiles } from '../../../src/login/profile/profile.ts';
 import { withUniqueUrls } from '../../../src/login/routes/api-route.ts';
 import { signIn } from '../../../src/login/sign-in.ts';
-import { checkGateway } from '../../../src/login/trust/host-check.ts';
+import { checkGateway } from '../../../src/login/trust/trust.ts';
 import type { ListedMember } from '../../../src/remote/agent/agent-api.ts';
 import { AuthApi } from '../../../src/remote/auth-server/auth-api.ts';
 import { outboundAddress } from '../../../src/store/outbound-address.ts';
