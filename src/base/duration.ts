@@ -1,10 +1,14 @@
 import { type Millis, millis } from './brands.ts';
 import { err, ok, type Result } from './result.ts';
 
+const MINUTE_MS = 60_000;
+export const HOUR_MS = 60 * MINUTE_MS;
+export const DAY_MS = 24 * HOUR_MS;
+
 const UNITS = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['m', 60_000],
+  ['d', DAY_MS],
+  ['h', HOUR_MS],
+  ['m', MINUTE_MS],
   ['s', 1_000],
   ['ms', 1],
 ] as const;
@@ -68,4 +72,12 @@ export function formatDuration(duration: Millis): string {
     rest -= amount * size;
   }
   return text === '' ? '0s' : text;
+}
+
+/** Formats an age in milliseconds, by default like kubectl: `90s ago`. A negative age, which comes from clock differences, is `now`. */
+export function age(span: number, { s, m, h, d } = { s: 's', m: 'm', h: 'h', d: 'd' }): string {
+  if (span < 1_000) return 'now';
+  if (span < 2 * MINUTE_MS) return `${Math.floor(span / 1_000)}${s} ago`;
+  if (span < 2 * HOUR_MS) return `${Math.floor(span / MINUTE_MS)}${m} ago`;
+  return span < 2 * DAY_MS ? `${Math.floor(span / HOUR_MS)}${h} ago` : `${Math.floor(span / DAY_MS)}${d} ago`;
 }

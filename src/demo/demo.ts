@@ -10,7 +10,7 @@ import { type DemoDisplay, linesDisplay } from './display.ts';
 import { type DemoFlags, type DemoRequest, parseDemoFlags } from './flags.ts';
 import { Fleet } from './fleet.ts';
 import { followFleet } from './follow.ts';
-import { Keyboard } from './keyboard.ts';
+import { Keyboard } from './keys.ts';
 import { DemoNetwork } from './network.ts';
 import { type DemoNode, StartFailed } from './node.ts';
 import { DemoScreen } from './screen.ts';
@@ -61,7 +61,7 @@ export async function runDemo(flags: DemoFlags, program: string): Promise<ExitCo
   }
 }
 
-interface Performance {
+interface DemoRun {
   readonly fleet: Fleet;
   readonly nodes: readonly DemoNode[];
   readonly hasKeys: boolean;
@@ -73,7 +73,7 @@ interface Performance {
 }
 
 /** Shows the fleet until the demo ends. */
-async function present({ fleet, nodes, hasKeys, network, request, output, ended }: Performance): Promise<ExitCode> {
+async function present({ fleet, nodes, hasKeys, network, request, output, ended }: DemoRun): Promise<ExitCode> {
   const { runFor } = request;
   const readyAt = performance.now();
   const screen = hasKeys ? new DemoScreen(output) : undefined;

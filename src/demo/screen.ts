@@ -36,8 +36,8 @@ export class DemoScreen implements DemoDisplay {
   }
 
   /** Records an action on a cluster. Reported delays are measured from now. */
-  did(cluster: string, deed: string): void {
-    this.#story.did(cluster, deed, performance.now());
+  did(cluster: string, action: string): void {
+    this.#story.did(cluster, action, performance.now());
   }
 
   say(line: string): void {

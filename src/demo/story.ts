@@ -13,7 +13,7 @@ const CHANGED: ReadonlyMap<string, readonly Property[]> = new Map([
 const UNLISTED = 'no longer listed';
 
 /** An action on a cluster, and its monotonic time in milliseconds. */
-interface Deed {
+interface Action {
   readonly name: string;
   readonly at: number;
 }
@@ -70,7 +70,7 @@ class ObservedProperty {
 /** Describes how the agents notice an action on a member: which one notices it first, when all have, and how long that took. */
 export class DemoStory {
   /** The last action that can have changed a property, by cluster. */
-  readonly #deeds = { state: new Map<string, Deed>(), tier: new Map<string, Deed>() };
+  readonly #actions = { state: new Map<string, Action>(), tier: new Map<string, Action>() };
   readonly #states = new Map<string, ObservedProperty>();
   readonly #tiers = new Map<string, ObservedProperty>();
   /** Observers that were unable to follow the others for a while. They are excluded until their memberlists match the others again. */
@@ -83,7 +83,8 @@ export class DemoStory {
    * @param at monotonic time in milliseconds
    */
   did(cluster: string, name: string, at: number): void {
-    for (const property of CHANGED.get(name) ?? (['state'] as const)) this.#deeds[property].set(cluster, { name, at });
+    for (const property of CHANGED.get(name) ?? (['state'] as const))
+      this.#actions[property].set(cluster, { name, at });
   }
 
   /** Compares the current memberlists with the previous ones, and returns the new messages. */
@@ -97,13 +98,13 @@ export class DemoStory {
     const present = able.filter(({ cluster }) => !this.#away.has(cluster.name));
     for (const { cluster } of views) {
       const others = present.filter((view) => view.cluster.name !== cluster.name);
-      this.#tell(cluster.name, others, now, say);
+      this.#report(cluster.name, others, now, say);
     }
     for (const view of able) this.#welcome(view, now, say);
     return lines;
   }
 
-  #tell(name: string, others: readonly View[], now: number, say: Say): void {
+  #report(name: string, others: readonly View[], now: number, say: Say): void {
     const all = others.length > 1 ? 'everywhere' : `at ${others[0]?.cluster.name}`;
     const states = new Map(others.map((view) => [view.cluster.name, stateIn(view, name) ?? UNLISTED]));
     const state = rumourOf(this.#states, name).hear(states, now);
@@ -123,12 +124,12 @@ export class DemoStory {
     const agrees = others.every(([other, { agreed }]) => (stateIn(view, other) ?? UNLISTED) === agreed);
     if (!agrees || view.members.length === 0) return;
     this.#away.delete(name);
-    if (this.#deeds.state.has(name)) say(name, 'state', now, `${name} shows what the others show`);
+    if (this.#actions.state.has(name)) say(name, 'state', now, `${name} shows what the others show`);
   }
 
   #since(cluster: string, property: Property, at: number): string {
-    const deed = this.#deeds[property].get(cluster);
-    return deed === undefined ? '' : `${((at - deed.at) / 1_000).toFixed(1)} s after the ${deed.name}: `;
+    const action = this.#actions[property].get(cluster);
+    return action === undefined ? '' : `${((at - action.at) / 1_000).toFixed(1)} s after the ${action.name}: `;
   }
 }
 

@@ -1,15 +1,24 @@
 import { apiServerOf, type ServerFacts } from './api-server.ts';
+import type { AuthServerSigns } from './auth-server.ts';
 import type { ListedValues } from './fields.ts';
-import type { Published } from './policy.ts';
 import type { ShownMember } from './port.ts';
 import type { RelayFacts } from './relays.ts';
 
+interface PublishedPolicy {
+  readonly keys: readonly string[];
+  readonly held: string;
+  readonly enforced?: string | undefined;
+  readonly problem?: string | undefined;
+}
+
 /**
- * The facts from which a verdict on a member is computed. An agent takes them from its node, and a command from the JSON of an agent of any release. Times are
- * milliseconds since 1970.
+ * The facts from which a verdict on a member is computed. An agent takes them from its node, and a command from the JSON of an agent of any
+ * release. Times are milliseconds since 1970.
  */
 export interface MemberFacts extends RelayFacts {
-  readonly state: RelayFacts['state'] & Published & ListedValues & { readonly hasDuplicate?: boolean | undefined };
+  readonly state: RelayFacts['state'] &
+    AuthServerSigns['state'] &
+    ListedValues & { readonly policy?: PublishedPolicy | undefined; readonly hasDuplicate?: boolean | undefined };
   readonly since?: number | undefined;
   readonly reachability?: ShownMember['reachability'] | undefined;
   readonly via?: string | undefined;

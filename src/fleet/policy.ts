@@ -1,16 +1,6 @@
-import { type AuthServerSigns, authServerPresence } from './auth-server.ts';
+import { authServerPresence } from './auth-server.ts';
 import type { MemberFacts } from './member-facts.ts';
 import { POLICY_WORDS, type PolicyVerdict, type Problem, type Verdict } from './verdict.ts';
-
-/** What {@link policyStatusOf} reads of a member's metadata. */
-export type Published = AuthServerSigns['state'] & { readonly policy?: PublishedPolicy | undefined };
-
-interface PublishedPolicy {
-  readonly keys: readonly string[];
-  readonly held: string;
-  readonly enforced?: string | undefined;
-  readonly problem?: string | undefined;
-}
 
 interface PolicyStatus {
   /** It may contain text of the member. */
@@ -24,7 +14,7 @@ function isEmptyChecksum(checksum: string): boolean {
 }
 
 /** Whether a member enforces the directives that it holds, in words. Undefined if it has no policy keys. */
-export function policyStatusOf(state: Published): PolicyStatus | undefined {
+export function policyStatusOf(state: MemberFacts['state']): PolicyStatus | undefined {
   const { policy } = state;
   if (policy === undefined) return undefined;
   const { keys, held, enforced, problem } = policy;

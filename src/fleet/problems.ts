@@ -1,9 +1,8 @@
+import { DAY_MS, HOUR_MS } from '../base/duration.ts';
 import type { MemberFacts } from './member-facts.ts';
 import type { Relays } from './relays.ts';
 import type { Problem, Verdict } from './verdict.ts';
 
-export const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const CERTIFICATE_WARNING_MS = 30 * DAY_MS;
 
 export function agentProblem({ id, peerState, left, since }: MemberFacts, relays: Relays): Problem | undefined {

@@ -1,12 +1,10 @@
 import type { Millis } from '../base/brands.ts';
-import { parseDuration } from '../base/duration.ts';
+import { DAY_MS, parseDuration } from '../base/duration.ts';
 import type { LabelSelector } from '../base/label-selector.ts';
 import { parseLabelSelector } from '../base/label-selector-parser.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { quote } from '../base/text.ts';
 import { type ShownState, STATES } from '../fleet/member-state.ts';
-
-const DAY_MS = 86_400_000;
 
 /** Parsed flags or arguments by name. An error has one line per problem, safe to print. */
 export type Checks = Readonly<Record<string, Result<unknown, string | readonly string[]>>>;

@@ -1,3 +1,4 @@
+import { age } from '../../base/duration.ts';
 import { LISTED_FIELDS, type ListedField } from '../../fleet/fields.ts';
 import { pathText } from '../../fleet/links.ts';
 import { shownState } from '../../fleet/member-state.ts';
@@ -7,7 +8,6 @@ import { type Health, POLICY_WORDS, type SignInWord, signInWord } from '../../fl
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { JudgedList, JudgedListedMember } from '../../remote/agent/judged-list.ts';
 import { type Cell, type Column, renderTable, type Style, stateStyle } from '../../terminal/table.ts';
-import { age } from '../../terminal/time.ts';
 import type { Person } from './roles.ts';
 import { SEVERITY_STYLES } from './summary.ts';
 

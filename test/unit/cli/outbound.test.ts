@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
 import { checkRelays } from '../../../src/cli/doctor/relays.ts';
 import { eventLine } from '../../../src/cli/events/text.ts';
-import { memberChanges } from '../../../src/cli/members/changes.ts';
+import { memberChanges } from '../../../src/cli/members/watch.ts';
 import { memberJson } from '../../../src/fleet/memberlist-json.ts';
 import type { ShownMember } from '../../../src/fleet/port.ts';
 import { RECEIVED_MEMBER } from '../../../src/remote/agent/shapes.ts';

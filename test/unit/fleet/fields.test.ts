@@ -1,9 +1,9 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import type * as z from 'zod';
 import { descriptionLines } from '../../../src/cli/describe/text.ts';
-import { memberChanges } from '../../../src/cli/members/changes.ts';
 import { parseOrder, sortedMembers } from '../../../src/cli/members/sort.ts';
 import { membersTable } from '../../../src/cli/members/table.ts';
+import { memberChanges } from '../../../src/cli/members/watch.ts';
 import { buildProgram } from '../../../src/cli/program.ts';
 import type { Member } from '../../../src/client/index.ts';
 import { dashed, LISTED_FIELDS, type ListedKey } from '../../../src/fleet/fields.ts';

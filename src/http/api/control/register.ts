@@ -1,18 +1,19 @@
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest, FastifySchema } from 'fastify';
 import type { Logger } from 'pino';
+import * as z from 'zod';
 import { nodeId } from '../../../base/brands.ts';
 import type { ClusterSettings } from '../../../base/metadata.ts';
 import { metadataSizeProblem } from '../../../config/conflicts.ts';
 import { localMemberJson } from '../../../fleet/memberlist-json.ts';
 import { LOCAL_JOIN_PATH, LOCAL_LEAVE_PATH, LOCAL_METADATA_PATH, MEMBERS_API_PATH } from '../../../fleet/paths.ts';
 import type { MembershipPort } from '../../../fleet/port.ts';
+import { CLUSTER, MEMBER } from '../../../fleet/response-shapes.ts';
 import type { BootstrapTarget } from '../../../gossip/input.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { readBody } from '../../middleware/validation.ts';
-import { metadataBody } from './bodies.ts';
+import { joinBody, metadataBody, metadataPatch } from './bodies.ts';
 import type { ControlPort } from './control-port.ts';
 import { mergePatch } from './merge-patch.ts';
-import { MERGE_PATCH, CONTROL_SCHEMAS as SCHEMAS } from './schemas.ts';
 
 /** Values of fields that a merge patch removes: the defaults of the configuration. */
 const DEFAULTS: ClusterSettings = { apiEndpoint: '', apiPort: 8443, labels: {} };
@@ -100,3 +101,57 @@ function addRoutes(scope: FastifyInstance, { port, control, logger, now }: Contr
 function refuseWhenLeaving(port: MembershipPort): void {
   if (port.status().leaving) throw new HttpError('LEAVING', 'This node is leaving its mesh, or has left it.');
 }
+
+/** Media type of a JSON merge patch (RFC 7396). */
+const MERGE_PATCH = 'application/merge-patch+json';
+
+const tags = ['control'];
+
+const SCHEMAS = {
+  read: {
+    summary: 'Returns the metadata of this node',
+    tags,
+    response: { 200: CLUSTER },
+  },
+  replace: {
+    summary: 'Replaces the metadata of this node',
+    tags,
+    body: metadataBody,
+    response: { 200: MEMBER },
+  },
+  patch: {
+    summary: 'Changes the metadata of this node by a JSON merge patch',
+    tags,
+    consumes: [MERGE_PATCH, 'application/json'],
+    body: metadataPatch,
+    response: { 200: MEMBER },
+  },
+  join: {
+    summary: 'Adds bootstrap targets until the node stops',
+    tags,
+    body: joinBody,
+    response: { 202: z.strictObject({ targets: z.array(z.string()) }).describe('The node is contacting the targets.') },
+  },
+  leave: {
+    summary: 'Leaves the mesh gracefully',
+    tags,
+    response: {
+      200: z.strictObject({
+        acknowledged: z
+          .int()
+          .min(0)
+          .meta({ description: 'Peers that have acknowledged the leave.', maximum: undefined }),
+      }),
+    },
+  },
+  forget: {
+    summary: 'Removes a dead member from all memberlists at once',
+    tags,
+    params: {
+      type: 'object',
+      required: ['id'],
+      properties: { id: { type: 'string', description: 'The id of the member.' } },
+    },
+    response: { 204: { type: 'null', description: 'The member was removed.' } },
+  },
+} satisfies Record<string, FastifySchema>;

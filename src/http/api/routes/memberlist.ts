@@ -8,11 +8,10 @@ import { addVary, preferredRepresentation } from '../../middleware/negotiation.t
 import { makePage, sendMadePage } from '../../ui/page.ts';
 import { memberlistPage } from '../../ui/pages/memberlist-page.ts';
 import { pageHref, parsePageQuery } from '../../ui/pages/page-query.ts';
-import { entityTag, namesTag } from '../etag.ts';
 import { parseMemberQuery, queryKey, selected } from '../member-query.ts';
 import { MEMBERLIST_SCHEMA } from '../memberlist-schema.ts';
 import { nearMisses, warnOfNearMisses } from '../near-misses.ts';
-import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
+import { entityTag, jsonResponse, namesTag, type RouteContext, sendShared } from '../shared-responses.ts';
 import { asksToWatch, type ServeWatch } from '../watch/sse.ts';
 
 interface MemberlistOptions extends RouteContext {

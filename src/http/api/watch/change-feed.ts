@@ -1,10 +1,10 @@
 import type { NodeId, UnixMillis } from '../../../base/brands.ts';
+import { HOUR_MS } from '../../../base/duration.ts';
 import { Fleet, type JudgedMember } from '../../../fleet/fleet.ts';
 import { factsOf } from '../../../fleet/member-facts.ts';
 import type { MembershipPort, ShownMember } from '../../../fleet/port.ts';
-import { HOUR_MS } from '../../../fleet/problems.ts';
 import type { Verdict } from '../../../fleet/verdict.ts';
-import { RESOLUTION_MS } from '../etag.ts';
+import { RESOLUTION_MS } from '../shared-responses.ts';
 
 /** A change of one member in the memberlist. */
 export interface MemberChange {

@@ -5,16 +5,14 @@ import type { MembershipPort } from '../../../fleet/port.ts';
 import { Relays } from '../../../fleet/relays.ts';
 import { isUnfiltered } from '../../api/member-query.ts';
 import type { NearMiss } from '../../api/near-misses.ts';
-import { attention } from './attention.ts';
 import { changeLines } from './change-description.ts';
 import { activeFilters, finder, sortLink } from './filters.ts';
 import { frame } from './frame.ts';
 import { grid } from './grid.ts';
 import { groupKeys } from './groups.ts';
-import { headline } from './headline.ts';
 import { found, memberTable } from './member-table.ts';
+import { attention, headline, versions } from './overview.ts';
 import type { PageQuery } from './page-query.ts';
-import { versions } from './versions.ts';
 
 /** Latest changes below the list. The page of changes has the rest. */
 const CHANGES_SHOWN = 3;

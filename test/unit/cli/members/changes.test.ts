@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { memberChanges } from '../../../../src/cli/members/changes.ts';
+import { memberChanges } from '../../../../src/cli/members/watch.ts';
 import { timeOfDay } from '../../../../src/terminal/time.ts';
 import { FORBIDDEN, HOSTILE, judgedAlone, NOON } from '../fixture.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { age } from '../../../../src/base/duration.ts';
 import { membersTable } from '../../../../src/cli/members/table.ts';
-import { age } from '../../../../src/terminal/time.ts';
 import { FORBIDDEN, HOSTILE, listed, listOf } from '../fixture.ts';
 
 const OPTIONS = { wide: false, color: false };

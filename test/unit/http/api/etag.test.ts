@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { entityTag, namesTag, type ResponseKey } from '../../../../src/http/api/etag.ts';
+import { entityTag, namesTag, type ResponseKey } from '../../../../src/http/api/shared-responses.ts';
 
 const KEY: ResponseKey = { nonce: 'life1', revision: 5, now: unixMillis(60_000), representation: 'json', variant: '' };
 

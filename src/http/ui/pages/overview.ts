@@ -1,0 +1,97 @@
+import type { UnixMillis } from '../../../base/brands.ts';
+import { countHealth, type JudgedMember } from '../../../fleet/fleet.ts';
+import { linkSentences } from '../../../fleet/links.ts';
+import { valueOrder } from '../../../fleet/order.ts';
+import { HEALTH_NAMES, HEALTHS } from '../../../fleet/verdict.ts';
+import type { NodeStatus } from '../../../gossip/view.ts';
+import { memberHref } from './frame.ts';
+import { byHealth, causesOf, SHOWN_STATES, shownState, stateSince } from './member-state.ts';
+import { filterLink, type PageQuery } from './page-query.ts';
+import { sinceText } from './time.ts';
+
+/** The headline counts the healthy clusters, and the tally all others. So each cluster is counted once. */
+export function headline(members: readonly JudgedMember[], { isolated }: NodeStatus, query: PageQuery) {
+  const counts = countHealth(members);
+  const others = members.filter(({ isLocal, left }) => !isLocal && !left);
+  const hasLostAll = others.length > 0 && others.every(({ state }) => state === 'DEAD');
+  return {
+    sentence: sentence(counts.HEALTHY, members.length, isolated && !hasLostAll),
+    detail: hasLostAll ? 'No other cluster responds. They may be down, or this node has no network.' : '',
+    tally: HEALTHS.filter((health) => health !== 'HEALTHY' && counts[health] > 0).map((health) => ({
+      kind: SHOWN_STATES[health].kind,
+      name: HEALTH_NAMES[health],
+      count: counts[health],
+      link: filterLink(query, 'health', health),
+    })),
+  };
+}
+
+/** Short enough for one line of a phone. */
+function sentence(healthy: number, total: number, isOutdated: boolean): string {
+  if (isOutdated) return `Last known: ${healthy} of ${total} healthy`;
+  if (healthy < total) return `${healthy} of ${total} ${total === 1 ? 'cluster' : 'clusters'} healthy`;
+  return total === 1 ? 'No other cluster yet' : `All ${total} clusters healthy`;
+}
+
+/** Members in the list. The table has the others. */
+const MAX_LISTED = 8;
+const MAX_LINK_SENTENCES = 3;
+
+/** The members that are not healthy with their causes, the worst first, and the broken links that those causes do not name. */
+export function attention(members: readonly JudgedMember[], query: PageQuery, now: UnixMillis) {
+  const troubled = members.filter(({ verdict }) => verdict.health !== 'HEALTHY').toSorted(byHealth);
+  const listed = new Set(troubled.slice(0, MAX_LISTED));
+  const links = linkSentences(
+    members.flatMap((member) =>
+      member.verdict.brokenLinks.filter(({ severity }) => severity === 'info' || !listed.has(member)),
+    ),
+  );
+  return {
+    items: [...listed].map((member) => {
+      const { kind, name } = shownState(member);
+      const since = stateSince(member);
+      return {
+        id: member.id,
+        href: memberHref(member.id),
+        kind,
+        state: name,
+        since: since === undefined ? undefined : sinceText(since, now),
+        cause: causesOf(member).join(' '),
+      };
+    }),
+    more: troubled.length - listed.size,
+    moreHref: filterLink({ ...query, filters: {} }, 'problem', 'any').href,
+    links: links.slice(0, MAX_LINK_SENTENCES).map(({ text }) => text),
+    moreLinks: Math.max(0, links.length - MAX_LINK_SENTENCES),
+  };
+}
+
+/** Versions of one product that have a count of their own. */
+const MAX_VERSIONS = 8;
+
+/** How many members run each version. The counts of a product add up to all members. A product that nobody publishes is left out. */
+export function versions(members: readonly JudgedMember[], query: PageQuery) {
+  // Kubernetes is supported and upgraded by minor version.
+  const products = [
+    { name: 'Kubernetes', filter: 'kubernetesVersion', release: /^v?(\d+\.\d+)(?=$|[.+-])/ },
+    { name: 'Muster', filter: 'musterVersion', release: /^v?(\d+\.\d+\.\d+)(?=$|[.+-])/ },
+  ] as const;
+  return products.flatMap(({ name, filter, release }) => {
+    const published = members.flatMap(({ decoded }) => decoded[filter] ?? []);
+    if (published.length === 0) return [];
+    const counts = new Map<string, number>();
+    for (const version of published.flatMap((text) => release.exec(text)?.[1] ?? [])) {
+      counts.set(version, (counts.get(version) ?? 0) + 1);
+    }
+    const named = [...counts]
+      .toSorted(([, few], [, many]) => many - few)
+      .slice(0, MAX_VERSIONS)
+      .toSorted(([a], [b]) => valueOrder(b, a))
+      .map(([version, count]) => ({ name: version, count, link: filterLink(query, filter, version) }));
+    const rest = [
+      { name: 'other', count: named.reduce((left, { count }) => left - count, published.length) },
+      { name: 'unknown', count: members.length - published.length, link: filterLink(query, filter, 'unknown') },
+    ];
+    return [{ name, versions: [...named, ...rest.filter(({ count }) => count > 0)] }];
+  });
+}
