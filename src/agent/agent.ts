@@ -8,7 +8,7 @@ import { renderEffectiveConfig } from '../config/render.ts';
 import { variableOf } from '../config/setting.ts';
 import { SETTINGS } from '../config/settings.ts';
 import { HttpServer } from '../http/server.ts';
-import { formatHostPort, type HostPort } from '../net/address.ts';
+import { formatHostPort } from '../net/address.ts';
 import { systemClock } from '../node/clock.ts';
 import { MusterNode } from '../node/muster-node.ts';
 import { createRecording, Recorder } from '../node/snapshot/recorder.ts';
@@ -101,15 +101,10 @@ async function openAgent(
     await record?.close();
   });
   if (config.isRelay) saveMemoryOnceRelaying(node);
-  const reported = { node, config, meshCa: () => running.current.gossip.tls.ca, now: () => systemClock().wall };
+  const current = (): EffectiveConfig => running.current;
+  const reported = { node, config, meshCa: () => current().gossip.tls.ca, now: () => systemClock().wall };
   const tunnels = publishTunnels(reported);
-  const policy = new AgentPolicy({
-    ...reported,
-    keys: () => running.current.policy.keys,
-    labels: () => running.current.cluster.labels,
-    metrics,
-    logger,
-  });
+  const policy = new AgentPolicy({ ...reported, current, metrics, logger });
   const authServer = new AuthServerMonitor({ ...reported, logger });
   const reloadWarnings = (): readonly string[] =>
     running.problems.slice(0, 1).map((problem) => `The changed configuration is not in use: ${formatProblem(problem)}`);
@@ -124,13 +119,7 @@ async function openAgent(
     version,
     tracing: tracing?.http,
   });
-  const apiServer = await monitorApiServer({
-    node,
-    config,
-    configuredEndpoint: () => running.current.cluster.apiEndpoint,
-    logger,
-    metrics,
-  });
+  const apiServer = await monitorApiServer(node, current, logger, metrics);
   return {
     start: async (signal) => {
       try {
@@ -165,7 +154,7 @@ async function openAgent(
       authServer.stop();
       tunnels.stop();
       policy.stop();
-      await shutDown({ node, http, logger, drainTimeout: config.drainTimeout, isReplica: config.replicated });
+      await shutDown(node, http, config, logger);
       await tracing?.stop();
       await stopped?.();
     },
@@ -206,15 +195,8 @@ function warnOfGaps(config: EffectiveConfig, node: MusterNode, logger: Logger): 
   }
 }
 
-/** The settings of the addresses at which an agent listens. */
-interface Listeners {
-  readonly gossip: { readonly bind: HostPort };
-  readonly http: { readonly bind: HostPort };
-  readonly metrics: { readonly bind?: HostPort };
-}
-
 /** Why an agent did not start, in one line. If an address is in use, it names the settings that change it. */
-export function startProblem(error: unknown, { gossip, http, metrics }: Listeners): string {
+export function startProblem(error: unknown, { gossip, http, metrics }: EffectiveConfig): string {
   if (!(error instanceof Error)) return String(error);
   if (!('code' in error && error.code === 'EADDRINUSE' && 'port' in error)) return error.message;
   const binds = { 'gossip.bind': gossip.bind, 'http.bind': http.bind, 'metrics.bind': metrics.bind };

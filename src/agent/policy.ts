@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { type ClusterSettings, type PolicyState, shortKey } from '../base/metadata.ts';
+import { type PolicyState, shortKey } from '../base/metadata.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import { given } from '../config/read.ts';
 import type { AuthServerPort } from '../http/api/control/auth-server-routes.ts';
@@ -23,10 +23,8 @@ const SYNC_MS = 2_000;
 interface AgentPolicyOptions extends ReportTrust {
   readonly node: MusterNode;
   readonly config: EffectiveConfig;
-  /** `policy.keys` of the last valid configuration. */
-  readonly keys: () => readonly string[];
-  /** `cluster.labels` of the last valid configuration. The default is the labels at the start. */
-  readonly labels?: () => ClusterSettings['labels'];
+  /** Returns the configuration after the last reload. */
+  readonly current: () => Pick<EffectiveConfig, 'cluster' | 'policy'>;
   readonly metrics: Pick<Metrics, 'directives' | 'policyLagging'>;
   readonly logger: Logger;
 }
@@ -41,13 +39,13 @@ export class AgentPolicy {
   #isStopped = false;
 
   constructor(options: AgentPolicyOptions) {
-    const { node, config, keys, labels = () => config.cluster.labels } = options;
+    const { node, config, current } = options;
     this.#options = options;
     this.reports = new ReportLeases(POLICY_REPORT, options, () => this.#publishSoon());
-    this.#feed = new DirectiveFeed(keys());
+    this.#feed = new DirectiveFeed(this.#keys);
     this.port = {
       cluster: config.nodeId,
-      trust: () => ({ mesh: config.mesh, keys: keys() }),
+      trust: () => ({ mesh: config.mesh, keys: this.#keys }),
       held: () => node.directives,
       add: async (directives) => {
         if (node.status().leaving) throw new HttpError('LEAVING', 'This node is leaving its mesh, or has left it.');
@@ -55,7 +53,11 @@ export class AgentPolicy {
       },
       checksum: () => node.directives.checksum,
       feed: this.#feed,
-      state: () => ({ labels: node.metadata.labels, configuredLabels: labels(), isRevoked: node.isRevokedByPeers }),
+      state: () => ({
+        labels: node.metadata.labels,
+        configuredLabels: current().cluster.labels,
+        isRevoked: node.isRevokedByPeers,
+      }),
     };
     node.onDirectives(() => this.update());
     this.#publish();
@@ -68,8 +70,8 @@ export class AgentPolicy {
 
   /** Call it after a reload. */
   update(): void {
-    const { node, keys, logger } = this.#options;
-    logDirectives(logger, 'agent', this.#feed.update(node.directives, keys()), node.directives.checksum);
+    const { node, logger } = this.#options;
+    logDirectives(logger, 'agent', this.#feed.update(node.directives, this.#keys), node.directives.checksum);
     this.#publishSoon();
   }
 
@@ -78,6 +80,10 @@ export class AgentPolicy {
     this.#isStopped = true;
     clearTimeout(this.#timer);
     this.reports.stop();
+  }
+
+  get #keys(): readonly string[] {
+    return this.#options.current().policy.keys;
   }
 
   #publishSoon(): void {
@@ -98,7 +104,7 @@ export class AgentPolicy {
   }
 
   #state(): PolicyState | undefined {
-    const keys = this.#options.keys();
+    const keys = this.#keys;
     if (keys.length === 0) return undefined;
     const held = this.#options.node.directives.checksum;
     const reports = this.reports.current.filter(({ hasStopped }) => hasStopped !== true);

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import type { Millis } from '../base/brands.ts';
+import type { EffectiveConfig } from '../config/effective.ts';
 import type { HttpServer } from '../http/server.ts';
 import type { MusterNode } from '../node/muster-node.ts';
 
@@ -10,27 +10,23 @@ import type { MusterNode } from '../node/muster-node.ts';
  */
 const RESERVE_MS = 900;
 
-export interface ShutdownOptions {
-  readonly node: MusterNode;
-  readonly http: Pick<HttpServer, 'close' | 'breakOff'>;
-  readonly logger: Logger;
-  /** Time limit for the whole shutdown. */
-  readonly drainTimeout: Millis;
-  /** A replica does not leave the mesh. */
-  readonly isReplica: boolean;
-}
-
 /**
  * Stops an agent without interrupting its clients. The agent reports that it is not ready, leaves the mesh, ends the watches, accepts no
- * more connections, finishes the requests, closes gRPC and writes the last snapshot. Steps that take too long are aborted.
+ * more connections, finishes the requests, closes gRPC and writes the last snapshot. Steps that exceed `drainTimeout` are aborted.
+ * A replica does not leave the mesh.
  */
-export async function shutDown({ node, http, logger, drainTimeout, isReplica }: ShutdownOptions): Promise<void> {
-  const expiry = delay(drainTimeout - RESERVE_MS, 'late' as const, { ref: false });
+export async function shutDown(
+  node: MusterNode,
+  http: HttpServer,
+  config: EffectiveConfig,
+  logger: Logger,
+): Promise<void> {
+  const expiry = delay(config.drainTimeout - RESERVE_MS, 'late' as const, { ref: false });
 
   const acknowledged = await Promise.race([node.leave(), expiry]);
   if (acknowledged === 'late')
     logger.warn({ code: 'DRAIN_TIMEOUT', unfinished: 'leave' }, 'the leave did not finish in time');
-  else if (!isReplica) logger.info({ code: 'LEFT', acknowledged }, 'left the mesh');
+  else if (!config.replicated) logger.info({ code: 'LEFT', acknowledged }, 'left the mesh');
 
   if ((await Promise.race([http.close(), expiry])) === 'late') {
     logger.warn(

@@ -4,8 +4,7 @@ import { printable, quote } from '../base/text.ts';
 import { formatHostPort, isLoopback } from '../net/address.ts';
 import { ALL_SETTINGS, type AnySettingKey } from './auth-settings.ts';
 import type { Draft } from './draft.ts';
-import type { ConfigProblem } from './problem.ts';
-import { problemSource } from './problem.ts';
+import { type ConfigProblem, problemSource } from './problem.ts';
 
 /**
  * Maximum total size of the API endpoint and of all label keys and values, in bytes. The encoded metadata of a record may have 8,192 bytes;

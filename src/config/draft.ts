@@ -3,8 +3,7 @@ import { err, ok, type Result } from '../base/result.ts';
 import { quote } from '../base/text.ts';
 import type { ALL_SETTINGS, AnySettingKey } from './auth-settings.ts';
 import type { FileSlips, Layer } from './layer.ts';
-import type { ConfigProblem, ConfigProblemCode } from './problem.ts';
-import { problemSource, type Source } from './problem.ts';
+import { type ConfigProblem, type ConfigProblemCode, problemSource, type Source } from './problem.ts';
 import type { Host, Setting, ValueOf } from './setting.ts';
 
 /** The effective value of a setting. */

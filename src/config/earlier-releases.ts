@@ -1,7 +1,6 @@
 /** Slips in a configuration that ae4f214 accepted. A server still starts with them, and warns. */
 import type { Draft } from './draft.ts';
-import type { ConfigProblem } from './problem.ts';
-import { problemSource } from './problem.ts';
+import { type ConfigProblem, problemSource } from './problem.ts';
 
 const ROLES = 'auth.grantableRoles';
 

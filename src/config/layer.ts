@@ -1,10 +1,8 @@
 import { nearest, printable } from '../base/text.ts';
 import { ALL_SETTING_LIST } from './auth-settings.ts';
 import type { GivenText } from './kind.ts';
-import type { ConfigProblem } from './problem.ts';
-import { problemSource, type Source } from './problem.ts';
-import type { Setting } from './setting.ts';
-import { isRepeatable } from './setting.ts';
+import { type ConfigProblem, problemSource, type Source } from './problem.ts';
+import { isRepeatable, type Setting } from './setting.ts';
 import { CONFIG_FILE } from './settings.ts';
 
 /** The value that one source has for one setting. */

@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import { isKeyName, NOT_SHOWN, withoutSecrets } from '../base/secrets.ts';
 import { printable, quote } from '../base/text.ts';
 
-/** Problems that an answer describes; it counts the rest. */
+/** The most problems that a response describes. It only counts the rest. */
 const MAX_NAMED = 8;
 /** Length of one description, which may quote the client's input. */
 const MAX_CHARACTERS = 300;
@@ -22,8 +22,8 @@ export function schemaProblems({ issues }: z.ZodError, whole: string, locate?: L
     const keys = issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [];
     const { prefix = '', path: found = issue.path } = locate?.([...issue.path, ...keys]) ?? {};
     const path = found.slice(0, issue.path.length);
-    const place = path.length === 0 ? whole : path.map((key) => printable(withoutSecrets(String(key)))).join('.');
-    const text = describe?.(issue) ?? `${prefix}${place}: ${messageOf(issue)}`;
+    const field = path.length === 0 ? whole : path.map((key) => printable(withoutSecrets(String(key)))).join('.');
+    const text = describe?.(issue) ?? `${prefix}${field}: ${messageOf(issue)}`;
     return text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text;
   });
   const rest = issues.length - named.length;

@@ -34,7 +34,7 @@ interface SettingSpec<Value> {
   /** The servers that apply a change of the setting while they run. All others need a restart. */
   readonly reloadable?: readonly Server[];
   /**
-   * For a certificate or its key: the settings whose values it is issued for. A reload does not replace it while a change of one of them
+   * The settings whose values a certificate is issued for; its key has the same. A reload does not replace it while a change of one of them
    * waits for a restart. A reload never adds or removes it.
    */
   readonly issuedFor?: readonly string[];

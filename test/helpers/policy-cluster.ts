@@ -40,7 +40,7 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
   const metrics = createMetrics({ version: 'test', process: false });
   const node = new MusterNode({ config, logger, metrics });
   const shared = { metrics, logger, now: () => systemClock().wall };
-  const policy = new AgentPolicy({ ...shared, node, config, keys: () => keys, meshCa: () => undefined });
+  const policy = new AgentPolicy({ ...shared, node, config, current: () => config, meshCa: () => undefined });
   const http = await HttpServer.open(config, {
     ...shared,
     port: membershipPort(node, config, () => []),

@@ -4,8 +4,7 @@ import { type ClusterObservations, isCertificates } from '../../base/metadata.ts
 import { given } from '../../config/read.ts';
 import { AUTHORITY_TOO_LARGE, authorityToPublish } from './authority.ts';
 import { combined, type Health, isFailing, SteadyHealth } from './health.ts';
-import { type Finding, type ProbeOptions, probe, probeVersion } from './probe.ts';
-import { NOT_CONFIGURED, readToken } from './token.ts';
+import { type Finding, NOT_CONFIGURED, type ProbeOptions, probe, probeVersion, readToken } from './probe.ts';
 import { SteadyVersion } from './version.ts';
 
 const INTERVAL_MS = 10_000;

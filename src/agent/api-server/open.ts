@@ -45,40 +45,26 @@ export async function openAuthority(
 /**
  * Creates the monitor that checks the API server of a node's cluster and lets the node publish the result.
  *
+ * @param current returns the configuration after the last reload
  * @throws {Error} if the certificate authority cannot be read
  */
-export async function monitorApiServer({
-  node,
-  config,
-  configuredEndpoint,
-  logger,
-  metrics,
-}: {
-  readonly node: MusterNode;
-  readonly config: EffectiveConfig;
-  /** `cluster.apiEndpoint` of the configuration that was loaded last. */
-  readonly configuredEndpoint: () => string;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-}): Promise<ApiServerMonitor> {
-  const {
-    apiCaFile,
-    apiCheckUrl,
-    apiTokenFile,
-    apiTlsServerName: tlsServerName,
-    authUrl,
-    authPublicUrl,
-  } = config.cluster;
-  const { hasAuthServer } = config;
+export async function monitorApiServer(
+  node: MusterNode,
+  current: () => EffectiveConfig,
+  logger: Logger,
+  metrics: Metrics,
+): Promise<ApiServerMonitor> {
+  const { cluster, hasAuthServer } = current();
+  const { apiTlsServerName: tlsServerName, authUrl, authPublicUrl } = cluster;
   const constant = { musterVersion: version, ...given({ authUrl, authPublicUrl, hasAuthServer, tlsServerName }) };
-  const authority = await openAuthority(apiCaFile, logger, metrics);
+  const authority = await openAuthority(cluster.apiCaFile, logger, metrics);
   node.observe({ ...node.observations, ...constant });
   return new ApiServerMonitor({
     endpoint: () => node.metadata.apiEndpoint,
-    configuredEndpoint,
+    configuredEndpoint: () => current().cluster.apiEndpoint,
     tlsServerName,
-    insideUrl: apiCheckUrl,
-    tokenFile: apiTokenFile,
+    insideUrl: cluster.apiCheckUrl,
+    tokenFile: cluster.apiTokenFile,
     known: () => node.observations,
     authority: () => authority?.current,
     hasRoomFor: (certificateAuthority) => node.hasRoomForAuthority(certificateAuthority),

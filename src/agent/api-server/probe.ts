@@ -1,10 +1,12 @@
 import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate } from 'node:tls';
 import { type ApiServerStatus, MAX_API_MESSAGE_BYTES } from '../../base/metadata.ts';
+import { err, type Result } from '../../base/result.ts';
+import { readSmallFile } from '../../files/read.ts';
+import { tokenIn } from '../../files/token.ts';
 import { Overdue } from '../../net/dial.ts';
 import { NOT_HTTP, REASONS, UNKNOWN_AUTHORITY } from '../../net/failure-reason.ts';
 import { sendRequest } from '../../net/http-client.ts';
 import { kubectlTls, WRONG_NAME } from '../../security/api-server-tls.ts';
-import type { Token } from './token.ts';
 import { versionIn } from './version.ts';
 
 /** The response of an API server has about 400 bytes. */
@@ -45,7 +47,7 @@ interface Attempt {
 
 interface Outcome {
   /** The HTTP status, or the code of the error. */
-  readonly answer: number | string;
+  readonly result: number | string;
   readonly body?: Buffer | undefined;
   readonly chain?: Finding['chain'];
 }
@@ -53,7 +55,7 @@ interface Outcome {
 /** Requests a URL of an API server over a new connection, as its clients do. Follows no redirect, and never rejects. */
 export async function probe(text: string, options: ProbeOptions): Promise<Finding> {
   const { token } = options;
-  if (!URL.canParse(text)) return findingOf({ answer: 'its URL is not valid' });
+  if (!URL.canParse(text)) return findingOf({ result: 'its URL is not valid' });
   const url = new URL(text);
   const isTls = url.protocol === 'https:';
   const attempt = attemptAt(url, options);
@@ -69,7 +71,7 @@ export async function probe(text: string, options: ProbeOptions): Promise<Findin
   const anonymous = await askWithEitherTrust(attempt);
   if (!isRefused(anonymous)) return findingOf(anonymous);
   const remedy =
-    outcome.answer === 401
+    outcome.result === 401
       ? 'replace it with a valid one of this cluster or, if a proxy refuses it, set --api-check-url'
       : 'allow its account to get /readyz or, if a proxy refuses it, set --api-check-url';
   return unknown(outcome, `to the token of --api-token-file; ${remedy}`);
@@ -83,7 +85,7 @@ export async function probeVersion(text: string, options: ProbeOptions): Promise
   const hasToken = token.ok && attempt.url.protocol === 'https:';
   let outcome = await askWithEitherTrust(hasToken ? { ...attempt, token: token.value } : attempt);
   if (hasToken && isRefused(outcome)) outcome = await askWithEitherTrust(attempt);
-  return outcome.answer === 200 ? versionIn(outcome.body) : undefined;
+  return outcome.result === 200 ? versionIn(outcome.body) : undefined;
 }
 
 function attemptAt(url: URL, { authority, tlsServerName, timeoutMs }: ProbeOptions): Attempt {
@@ -95,7 +97,7 @@ function attemptAt(url: URL, { authority, tlsServerName, timeoutMs }: ProbeOptio
 async function askWithEitherTrust(attempt: Attempt): Promise<Outcome> {
   if (attempt.ca !== undefined) {
     const outcome = await ask(attempt);
-    if (!UNKNOWN_AUTHORITY.has(outcome.answer)) return outcome;
+    if (!UNKNOWN_AUTHORITY.has(outcome.result)) return outcome;
   }
   return { ...(await ask({ ...attempt, ca: undefined })), chain: undefined };
 }
@@ -116,9 +118,9 @@ async function ask(attempt: Attempt): Promise<Outcome> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const request = { headers, maxBytes, timeoutMs: Math.max(deadline - performance.now(), 0) };
   return sendRequest(url, request, { tls: { ...trust, ...verification } }).then(
-    ({ status, body }) => ({ answer: status, body, chain }),
+    ({ status, body }) => ({ result: status, body, chain }),
     (error: NodeJS.ErrnoException) => ({
-      answer: error instanceof Overdue ? 'ETIMEDOUT' : (error.code ?? error.message),
+      result: error instanceof Overdue ? 'ETIMEDOUT' : (error.code ?? error.message),
     }),
   );
 }
@@ -130,18 +132,18 @@ function chainOf(leaf: Partial<DetailedPeerCertificate>): readonly Buffer[] {
   return chain;
 }
 
-function isRefused({ answer }: Outcome): boolean {
-  return answer === 401 || answer === 403;
+function isRefused({ result }: Outcome): boolean {
+  return result === 401 || result === 403;
 }
 
-function unknown({ answer, chain }: Outcome, why: string): Finding {
-  return { status: 'UNKNOWN', message: `it answers ${answer} ${why}`, chain };
+function unknown({ result, chain }: Outcome, why: string): Finding {
+  return { status: 'UNKNOWN', message: `it answers ${result} ${why}`, chain };
 }
 
-function findingOf({ answer, chain }: Outcome): Finding {
-  if (answer === 200) return { status: 'READY', message: '', chain };
-  if (typeof answer === 'number') return { status: 'NOT_READY', message: `it answers ${answer}`, chain };
-  return { status: 'UNREACHABLE', message: reasonOf(answer), chain };
+function findingOf({ result, chain }: Outcome): Finding {
+  if (result === 200) return { status: 'READY', message: '', chain };
+  if (typeof result === 'number') return { status: 'NOT_READY', message: `it answers ${result}`, chain };
+  return { status: 'UNREACHABLE', message: reasonOf(result), chain };
 }
 
 function reasonOf(code: string): string {
@@ -151,4 +153,32 @@ function reasonOf(code: string): string {
   if (code === 'EPROTO' || code.startsWith('ERR_SSL_')) return 'the TLS handshake failed; it may serve plain HTTP';
   if (code.startsWith('HPE_')) return NOT_HTTP;
   return REASONS.get(code) ?? code.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, MAX_API_MESSAGE_BYTES / 2);
+}
+
+/** The bearer token for a check, or why there is none: a part of a sentence that names the remedy, and that all members can read. */
+export type Token = Result<string, string>;
+
+/** For an endpoint that was set over HTTP: whoever may do that must not get the token. */
+export const NOT_CONFIGURED: Token = err(
+  'the token is sent only to configured addresses: set this one as --api-endpoint, or set --api-check-url',
+);
+
+/** Reads the file of `--api-token-file`. Never rejects: Kubernetes fills the Secret of a token only after it was created. */
+export async function readToken(path: string | undefined): Promise<Token> {
+  if (path === undefined) return err('set --api-token-file to the token of a service account without bindings');
+  let text: string;
+  try {
+    text = (await readSmallFile(path, 'token file')).trim();
+  } catch (error) {
+    if (!isMissing(error))
+      return err('--api-token-file can not be read: check that it is a text file, and its permissions');
+    return err('--api-token-file does not exist yet: if this lasts, check its path and that its Secret has a token');
+  }
+  if (text === '') return err('--api-token-file is still empty: if this lasts, check that its Secret has a token');
+  const token = tokenIn(text);
+  return token.ok ? token : err('--api-token-file must contain one token and nothing else');
+}
+
+function isMissing(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }

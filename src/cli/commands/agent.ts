@@ -1,7 +1,8 @@
 import { type Command, Help } from 'commander';
 import { AUTH_SETTING_LIST } from '../../config/auth-settings.ts';
-import { flagSpecs } from '../../config/describe.ts';
 import type { FlagValues } from '../../config/layer.ts';
+import { describeDefault, isRepeatable, type Setting } from '../../config/setting.ts';
+import { CONFIG_FILE, SETTING_LIST } from '../../config/settings.ts';
 import type { DemoFlags } from '../../demo/flags.ts';
 import type { Tracing } from '../../observability/tracing.ts';
 import { wantsTracing } from '../../observability/tracing-wanted.ts';
@@ -18,7 +19,7 @@ export function registerAgent(program: Command): void {
     .description('run an agent until SIGTERM or SIGINT; then it leaves the mesh and exits')
     .option('--print-config', 'print the effective configuration, with the source of every value, and exit')
     .option('--record <file>', 'record the inputs and effects of the protocol in a new file, for muster sim replay');
-  addSettings(agent, flagSpecs());
+  addSettings(agent, SETTING_LIST);
   agent.addHelpText(
     'after',
     `
@@ -36,11 +37,20 @@ Examples:
   });
 }
 
-function addSettings(command: Command, specs: ReturnType<typeof flagSpecs>): void {
+/** Adds `--config` and a flag for each setting. All values stay text, which `src/config` parses and validates. */
+function addSettings(command: Command, settings: readonly Setting[]): void {
   command.configureHelp({ formatItem });
-  for (const { flag, placeholder, description, repeatable } of specs) {
-    const option = plainOption(`${flag} ${placeholder}`, description);
-    command.addOption(repeatable ? option.argParser<string[]>(collect) : option);
+  command.option(
+    `${CONFIG_FILE.flag} <${CONFIG_FILE.placeholder}>`,
+    `${CONFIG_FILE.summary} [${CONFIG_FILE.variable}]`,
+  );
+  for (const setting of settings) {
+    const { flag, kind, placeholder = kind.placeholder ?? 'name', summary, advice, variable } = setting;
+    // A boolean flag alone means true.
+    const value = kind.shape === 'boolean' ? `[${placeholder}]` : `<${placeholder}>`;
+    const sentences = advice === undefined ? summary : `${summary} ${advice}`;
+    const option = plainOption(`${flag} ${value}`, `${sentences} Default: ${describeDefault(setting)}. [${variable}]`);
+    command.addOption(isRepeatable(setting) ? option.argParser<string[]>(collect) : option);
   }
 }
 
@@ -89,7 +99,7 @@ export function registerAuthServer(program: Command): void {
     .command('auth-server')
     .description('let people sign in to this Kubernetes cluster, until SIGTERM or SIGINT')
     .option('--print-manifest', 'print the Kubernetes objects that it needs with these settings, and exit');
-  addSettings(command, flagSpecs(AUTH_SETTING_LIST));
+  addSettings(command, AUTH_SETTING_LIST);
   command
     .addHelpText(
       'after',

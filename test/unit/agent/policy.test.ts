@@ -32,7 +32,7 @@ function agentOf(meshCa?: string) {
   const logger = createLogger({ level: 'silent', format: 'json' });
   const parts = { config, logger, metrics: createMetrics({ version: '0', process: false }) };
   const node = new MusterNode(parts);
-  const { reports } = new AgentPolicy({ ...parts, node, keys: () => [KEY], meshCa: () => meshCa, now });
+  const { reports } = new AgentPolicy({ ...parts, node, current: () => config, meshCa: () => meshCa, now });
   const report = async (startedAt: number, enforced: string, sequence = 1) =>
     reports.take(JSON.stringify({ startedAt, enforced, sequence, until: Date.now() + 1_000 }));
   const enforcedAfter = (ms: number): string | undefined => {

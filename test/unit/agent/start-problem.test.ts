@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { startProblem } from '../../../src/agent/agent.ts';
+import { configOf } from '../config/inputs.ts';
 
-const CONFIG = {
-  gossip: { bind: { host: '127.0.0.1', port: 7946 } },
-  http: { bind: { host: '127.0.0.1', port: 8080 } },
-  metrics: {},
-};
+const CONFIG = configOf();
 
 function listenError(port: number): Error {
   return Object.assign(new Error(`listen EADDRINUSE: address already in use 127.0.0.1:${port}`), {

@@ -2,13 +2,14 @@ import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { registerAgent, registerAuthServer } from '../../../src/cli/commands/agent.ts';
 import { AUTH_SETTING_LIST } from '../../../src/config/auth-settings.ts';
-import { flagSpecs } from '../../../src/config/describe.ts';
+import { isRepeatable } from '../../../src/config/setting.ts';
+import { SETTING_LIST } from '../../../src/config/settings.ts';
 
 test.each([
-  ['agent', registerAgent, flagSpecs()],
-  ['auth-server', registerAuthServer, flagSpecs(AUTH_SETTING_LIST)],
-])('muster %s keeps every value of a repeatable flag', (_name, register, specs) => {
-  const repeatable = specs.filter((spec) => spec.repeatable);
+  ['agent', registerAgent, SETTING_LIST],
+  ['auth-server', registerAuthServer, AUTH_SETTING_LIST],
+])('muster %s keeps every value of a repeatable flag', (_name, register, settings) => {
+  const repeatable = settings.filter(isRepeatable);
   expect(repeatable).not.toEqual([]);
   for (const { flag } of repeatable) {
     const program = new Command();

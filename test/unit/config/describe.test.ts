@@ -1,5 +1,6 @@
+import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { flagSpecs } from '../../../src/config/describe.ts';
+import { registerAgent } from '../../../src/cli/commands/agent.ts';
 import { SETTING_LIST } from '../../../src/config/settings.ts';
 import { configOf } from './inputs.ts';
 
@@ -68,10 +69,14 @@ describe('the table of settings', () => {
 });
 
 describe('the command-line flags', () => {
+  const program = new Command();
+  registerAgent(program);
+  const options = program.commands[0]?.options ?? [];
+
   it('include --config and one for every setting', () => {
-    const specs = flagSpecs();
-    expect(specs.map(({ flag }) => flag)).toEqual(['--config', ...SETTING_LIST.map(({ flag }) => flag)]);
-    expect(specs.filter(({ repeatable }) => repeatable).map(({ flag }) => flag)).toEqual([
+    const others = ['--print-config', '--record', '--config'];
+    expect(options.map(({ long }) => long)).toEqual([...others, ...SETTING_LIST.map(({ flag }) => flag)]);
+    expect(options.filter(({ parseArg }) => parseArg !== undefined).map(({ long }) => long)).toEqual([
       '--relay',
       '--join',
       '--http-cors-origin',
@@ -79,14 +84,11 @@ describe('the command-line flags', () => {
       '--label',
       '--policy-key',
     ]);
-    expect(specs.find(({ flag }) => flag === '--gossip-factor')).toMatchObject({
-      placeholder: '<count>',
-      repeatable: false,
-    });
+    expect(options.map(({ flags }) => flags)).toContain('--gossip-factor <count>');
   });
 
   it('may be given without a value when they are boolean', () => {
-    expect(flagSpecs().find(({ flag }) => flag === '--http-insecure')?.placeholder).toMatch(/^\[.*\]$/);
+    expect(options.find(({ long }) => long === '--http-insecure')?.optional).toBe(true);
     expect(configOf({ flags: { httpInsecure: true } }).http.insecure).toBe(true);
     expect(configOf({ flags: { httpInsecure: 'false' } }).http.insecure).toBe(false);
   });
