@@ -1,4 +1,4 @@
-import { isRecord } from './yaml-values.ts';
+import { isRecord } from '../base/json.ts';
 
 /** Takes some milliseconds to parse. */
 const PIECE_LENGTH = 1 << 14;

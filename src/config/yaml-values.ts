@@ -1,4 +1,5 @@
 import { type Alias, isAlias, isMap, isNode, isPair, isScalar, isSeq, type Pair } from 'yaml';
+import { isRecord } from '../base/json.ts';
 import { err, ok, type Result } from '../base/result.ts';
 
 /**
@@ -60,8 +61,4 @@ export function valuesOf(root: unknown, asText: boolean, maxRepeated: number): R
 /** No format of Muster has a list or a map as a key. */
 function nameOf(key: unknown): string {
   return isScalar(key) ? (key.source ?? '') : '?';
-}
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

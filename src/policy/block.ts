@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Directive } from '../store/directive.ts';
 import type { Directives } from '../store/directive-set.ts';
+import { readContent } from './json.ts';
 
 export const BLOCK_KIND = 'block';
 
@@ -52,12 +53,8 @@ export function blockContent(block: Block): Uint8Array {
 }
 
 /** Content that can not be read blocks the name, since a policy key has signed it. */
-export function readBlock({ content }: Pick<Directive, 'content'>): Block {
-  try {
-    return BLOCK.parse(JSON.parse(Buffer.from(content).toString()));
-  } catch {
-    return { blocked: true, subjects: [], since: 0 };
-  }
+export function readBlock(directive: Pick<Directive, 'content'>): Block {
+  return readContent(BLOCK, directive) ?? { blocked: true, subjects: [], since: 0 };
 }
 
 /** The subjects by which a block can name a user: the whole one, and of `ISSUER#ID` also the id that the provider shows. */

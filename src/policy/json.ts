@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseJson } from '../base/json.ts';
 import { type Directive, MAX_DIRECTIVE_BYTES } from '../store/directive.ts';
 
 const bytes = (most: number) =>
@@ -21,6 +22,14 @@ export const DIRECTIVE_JSON = z.object({
 export function directiveJson(directive: Directive): z.input<typeof DIRECTIVE_JSON> {
   const { kind, name, version, content, signer, signature } = directive;
   return { kind, name, version, content: base64(content), signer, signature: base64(signature) };
+}
+
+/** The content of a directive whose kind holds JSON; undefined if it does not have the shape. */
+export function readContent<Value>(
+  shape: z.ZodType<Value>,
+  { content }: Pick<Directive, 'content'>,
+): Value | undefined {
+  return shape.safeParse(parseJson(Buffer.from(content).toString())).data;
 }
 
 function base64(value: Uint8Array): string {

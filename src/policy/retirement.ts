@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { shortKey } from '../base/metadata.ts';
 import { type Directive, supersedes } from '../store/directive.ts';
 import type { Directives } from '../store/directive-set.ts';
+import { readContent } from './json.ts';
 
 /** The kind of the directive by which one policy key retires another. Its name is the public key that is retired. */
 export const RETIREMENT = 'retirement';
@@ -29,7 +30,7 @@ export function retirementOf(
 ): { readonly by: string; readonly isStolen: boolean } | undefined {
   const directive = directives.get(RETIREMENT, key);
   if (directive === undefined || directive.signer === key) return undefined;
-  const { retired, stolen = false } = parse(directive) ?? { retired: true };
+  const { retired, stolen = false } = readContent(CONTENT, directive) ?? { retired: true };
   return retired ? { by: directive.signer, isStolen: stolen } : undefined;
 }
 
@@ -45,12 +46,4 @@ export function retirementNotice(directives: Pick<Directives, 'get'>, key: strin
 export function isLateSubmission(held: Pick<Directives, 'get'>, directive: Directive): boolean {
   const { signer, kind, name } = directive;
   return retirementOf(held, signer) !== undefined && supersedes(directive, held.get(kind, name));
-}
-
-function parse({ content }: Directive): Retirement | undefined {
-  try {
-    return CONTENT.safeParse(JSON.parse(Buffer.from(content).toString())).data;
-  } catch {
-    return undefined;
-  }
 }

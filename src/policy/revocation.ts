@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { type NodeId, nodeId } from '../base/brands.ts';
 import type { Directive } from '../store/directive.ts';
 import type { Directives } from '../store/directive-set.ts';
+import { readContent } from './json.ts';
 
 /** The kind of the directive. Its name is the id of the cluster. */
 export const REVOCATION = 'revocation';
@@ -24,7 +25,7 @@ export function revocationContent(revocation: Revocation): Uint8Array {
 
 /** Content that this version cannot read revokes the cluster. */
 export function revocationOf(directive: Pick<Directive, 'content'>): Revocation {
-  const revocation = parsed.get(directive) ?? parse(directive.content) ?? { revoked: true };
+  const revocation = parsed.get(directive) ?? readContent(CONTENT, directive) ?? { revoked: true };
   parsed.set(directive, revocation);
   return revocation;
 }
@@ -76,12 +77,4 @@ export function reportedRevocations(directives: Directives): readonly ReportedRe
 /** How a revoked cluster returns. */
 export function readmission(id: string): string {
   return `to readmit the cluster, give it new keys with "muster invite ${id}", and run "muster revoke --undo ${id}"`;
-}
-
-function parse(content: Uint8Array): Revocation | undefined {
-  try {
-    return CONTENT.safeParse(JSON.parse(Buffer.from(content).toString())).data;
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,7 @@
 /** Describes the mistakes of a users file or a policy in the words of their authors, who know neither zod nor JavaScript's types. */
+
 import type * as z from 'zod';
-import { isRecord } from '../../config/yaml-values.ts';
+import { isRecord } from '../../base/json.ts';
 
 const SHAPES: Readonly<Record<string, string>> = {
   string: 'text',

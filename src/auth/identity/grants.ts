@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { type Millis, millis } from '../../base/brands.ts';
 import { durationSpelling, formatDuration, parseDuration } from '../../base/duration.ts';
-import { isRecord } from '../../config/yaml-values.ts';
+import { isRecord } from '../../base/json.ts';
 import { type Binding, bindingsOf } from '../sessions/bindings.ts';
 import type { SignInSpec } from '../sessions/sign-in.ts';
 import { inPlainWords } from './file-problems.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isRecord } from '../../config/yaml-values.ts';
+import { isRecord } from '../../base/json.ts';
 import { booleanOf, GRANT, MAX_GRANTS } from './grants.ts';
 
 /**

@@ -1,5 +1,6 @@
 import { type Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
+import { isRecord } from '../../base/json.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { schemaProblems } from '../../config/schema-problems.ts';
 import {
@@ -10,7 +11,6 @@ import {
   negationLine,
   parseYamlWithProblems,
 } from '../../config/yaml.ts';
-import { isRecord } from '../../config/yaml-values.ts';
 import { MAX_DIRECTIVE_BYTES } from '../../store/directive.ts';
 import { CLAIM_RULE } from '../identity/claim-rules.ts';
 import { inPlainWords, misplacedKey } from '../identity/file-problems.ts';

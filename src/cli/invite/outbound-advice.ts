@@ -1,5 +1,7 @@
 /** What `muster invite` says about outbound clusters and their relays. All texts are safe to print. */
+
 import { short } from '../../base/text.ts';
+import { firstOf } from '../../fleet/relays.ts';
 import { formatHostPort, parseHostPort } from '../../net/address.ts';
 import type { ClusterList, InvitedCluster } from './cluster-list.ts';
 import type { Invitation } from './flags.ts';
@@ -111,11 +113,5 @@ function outboundOf({ clusters }: ClusterList, except: string): readonly Invited
 }
 
 function names(all: readonly string[]): string {
-  const more = all.length > MAX_NAMES ? ` and ${all.length - MAX_NAMES} more` : '';
-  return (
-    all
-      .slice(0, MAX_NAMES)
-      .map((name) => short(name))
-      .join(', ') + more
-  );
+  return firstOf(all.map(short), MAX_NAMES);
 }

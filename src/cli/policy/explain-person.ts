@@ -1,7 +1,7 @@
 import type { Person } from '../../auth/policy/explain.ts';
 import type { Policy } from '../../auth/policy/file.ts';
+import { isRecord } from '../../base/json.ts';
 import { ExplainedError } from '../../base/text.ts';
-import { isRecord } from '../../config/yaml-values.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readInput } from '../../files/read.ts';
 import { jsonIn } from '../../net/json-client.ts';

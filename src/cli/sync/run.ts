@@ -1,5 +1,6 @@
 import { err, ok } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
+import { firstOf } from '../../fleet/relays.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import type { Pass } from '../../kubernetes/cluster-profiles/pass.ts';
 import { ProfileStore } from '../../kubernetes/cluster-profiles/profile-store.ts';
@@ -80,8 +81,5 @@ export function meshSource(node: NodeAccess, signal: AbortSignal): MeshSource {
 function changesOf({ created, changed, deleted }: Pass): readonly string[] {
   return Object.entries({ created, changed, deleted })
     .filter(([, names]) => names.length > 0)
-    .map(([what, names]) => {
-      const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
-      return `${what} ${names.slice(0, NAMED).join(', ')}${more}`;
-    });
+    .map(([what, names]) => `${what} ${firstOf(names, NAMED)}`);
 }

@@ -2,6 +2,7 @@ import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { isVersion, type NodeId, nodeId, unixMillis, type Version } from '../../base/brands.ts';
+import { parseJson } from '../../base/json.ts';
 import { API_SERVER_STATUSES, isApiMessage, isKubernetesVersion, isUnixMillis } from '../../base/metadata.ts';
 import { formatLimit, MAX_BYTES } from '../../files/limits.ts';
 import { codeOf, readBytes } from '../../files/read.ts';
@@ -235,13 +236,5 @@ async function setAside(file: string, why: string, now: Date): Promise<{ readonl
     return { setAside: aside };
   } catch {
     return {};
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }
