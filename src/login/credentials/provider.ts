@@ -34,8 +34,8 @@ const PROVIDER = z.object({
 export type Provider = z.infer<typeof PROVIDER>;
 
 /** @throws {Error} */
-export function readProvider(said: object): Provider {
-  const provider = PROVIDER.safeParse(said);
+export function readProvider(source: object): Provider {
+  const provider = PROVIDER.safeParse(source);
   if (provider.success) return provider.data;
   const field = String(provider.error.issues[0]?.path[0]);
   throw new ExplainedError(`the auth server names an identity provider with an invalid ${short(field)}`);

@@ -103,7 +103,7 @@ export class Profiles {
   async all(): Promise<readonly Profile[]> {
     const names = await readdir(this.#folder).catch(() => []);
     const found = names.filter((name) => name.endsWith('.json'));
-    const profiles = await Promise.all(found.map(async (name) => this.#read(join(this.#folder, name))));
+    const profiles = await Promise.all(found.map(async (name) => readAs(PROFILE, join(this.#folder, name))));
     return profiles.filter((profile) => profile !== undefined).toSorted((a, b) => b.signedInAt - a.signedInAt);
   }
 
@@ -124,7 +124,7 @@ export class Profiles {
 
   /** @throws {Error} if there is none */
   async of(mesh: string): Promise<Profile> {
-    const profile = await this.#read(this.#pathOf(mesh));
+    const profile = await readAs(PROFILE, this.#pathOf(mesh));
     if (profile?.mesh === mesh) return profile;
     throw new ExplainedError(await this.notSignedIn(mesh));
   }
@@ -150,7 +150,7 @@ export class Profiles {
   ): Promise<Value> {
     const path = this.#pathOf(mesh);
     const locked = async () => {
-      const present = await this.#read(path);
+      const present = await readAs(PROFILE, path);
       if (present === undefined || present.mesh === mesh) return ok(await action(present));
       throw new ExplainedError(
         `this file system can not tell the mesh ${mesh} from ${present.mesh}; run "muster logout" first`,
@@ -235,7 +235,7 @@ export class Profiles {
   }
 
   async #keepTrust(mesh: string): Promise<void> {
-    const profile = await this.#read(this.#pathOf(mesh));
+    const profile = await readAs(PROFILE, this.#pathOf(mesh));
     if (profile?.ca === undefined) return;
     const { url, named, ca, revoked, kubeconfigs, signedInAt, clusters, request } = profile;
     const direct = clusters.filter(({ proxy }) => proxy === undefined);
@@ -255,10 +255,6 @@ export class Profiles {
       signedInAt,
     };
     await writeWhole(this.#trustOf(mesh), JSON.stringify(known));
-  }
-
-  async #read(path: string): Promise<Profile | undefined> {
-    return readAs(PROFILE, path);
   }
 
   #trustOf(mesh: string): string {
