@@ -1,36 +1,15 @@
 import type { Socket } from 'node:net';
-import type { Logger } from 'pino';
 import { MAX_RELAYS } from '../base/metadata.ts';
-import type { AuthConfig } from '../config/auth.ts';
-import type { FetchMemberlist } from '../gateway/agent.ts';
 import { TunnelRelay } from '../gateway/dial-back/relay.ts';
 import { RelayLinks } from '../gateway/dial-back/relay-links.ts';
-import type { CertificateSource } from '../http/middleware/certificate.ts';
-import type { Connections } from '../net/connections.ts';
-import type { ServerMetrics } from '../observability/server-metrics.ts';
 import { TUNNEL_REPORT } from '../security/reports.ts';
+import type { ServerContext } from './context.ts';
 import { ReportSender } from './report-sender.ts';
 
 /** How long requests over dial-backs may take at a shutdown. */
 const DRAIN_MS = 3_000;
 
-interface DialBackOptions {
-  /** It is read for each connection, because a reload may change it. */
-  readonly config: Pick<
-    AuthConfig,
-    'mesh' | 'nodeId' | 'meshCa' | 'meshProxy' | 'outbound' | 'relays' | 'isRelay' | 'agent'
-  >;
-  readonly certificate: Pick<CertificateSource, 'current' | 'onReload'> | undefined;
-  readonly fetchMemberlist: FetchMemberlist;
-  /** Gives a connection to the HTTP server. */
-  readonly serve: (socket: Socket) => void;
-  readonly connections: Connections;
-  readonly metrics: ServerMetrics;
-  readonly logger: Logger;
-  readonly ended: AbortSignal;
-}
-
-interface DialBack {
+export interface DialBack {
   /** Present if the auth server relays tunnels. */
   readonly relay: TunnelRelay | undefined;
   /** Present if the cluster is outbound. */
@@ -41,27 +20,27 @@ interface DialBack {
   readonly stop: (closeServer: () => Promise<unknown>) => Promise<void>;
 }
 
-/** Wires the part that an auth server has in dial-back, and reports it to its agent. */
-export function openDialBack(options: DialBackOptions): DialBack {
-  const { config, certificate } = options;
-  const report = new ReportSender(
-    TUNNEL_REPORT,
-    { ...options, certificate: () => certificate?.current },
-    { relaysTunnels: false, tunnelRelays: [] },
-  );
-  const relay = config.isRelay ? new TunnelRelay(options) : undefined;
+/**
+ * Wires the part that an auth server has in dial-back, and reports it to its agent.
+ *
+ * @param accept gives a connection to the HTTP server
+ */
+export function openDialBack(context: ServerContext, accept: (socket: Socket) => void): DialBack {
+  const { config, certificate } = context;
+  const report = new ReportSender(TUNNEL_REPORT, context, { relaysTunnels: false, tunnelRelays: [] });
+  const relay = config.isRelay ? new TunnelRelay(context) : undefined;
   /** The HTTP server does not wait for connections that it has not accepted itself. */
   const dialledBack = new Map<Socket, Promise<unknown>>();
   const serve = (socket: Socket): void => {
     if (socket.destroyed) return;
     dialledBack.set(socket, new Promise((closed) => socket.once('close', closed)));
     socket.once('close', () => dialledBack.delete(socket));
-    options.serve(socket);
+    accept(socket);
   };
   const links =
     config.outbound && certificate !== undefined
       ? new RelayLinks({
-          ...options,
+          ...context,
           certificate: () => certificate.current,
           serve,
           changed: (ids) => report.set({ relaysTunnels: false, tunnelRelays: ids.slice(0, MAX_RELAYS).toSorted() }),

@@ -1,33 +1,22 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Operator } from '../auth/operator/operator.ts';
 import { AgentSync } from '../auth/policy/agent-sync.ts';
 import { AgentWatch } from '../auth/policy/agent-watch.ts';
-import type { EffectiveSources } from '../auth/policy/effective.ts';
-import type { HeldDirectives } from '../auth/policy/held.ts';
 import { DirectiveStorage } from '../auth/policy/storage.ts';
 import { toApiMessage } from '../base/metadata.ts';
-import type { AuthConfig } from '../config/auth.ts';
 import { given } from '../config/read.ts';
 import { agentClient } from '../gateway/agent.ts';
-import type { KubernetesApi } from '../kubernetes/client.ts';
 import { logDirectives } from '../observability/log-directives.ts';
 import { FEED_WAIT_MS } from '../policy/feed.ts';
 import { POLICY_REPORT } from '../security/reports.ts';
-import { type ReportOptions, ReportSender } from './report-sender.ts';
+import type { ServerContext } from './context.ts';
+import { ReportSender } from './report-sender.ts';
+import type { SignInParts } from './sign-in.ts';
 
 /** How long the last write and the last report may take at a shutdown. */
 const STOP_MS = 1_000;
 const AGENT_TIMEOUT_MS = 5_000;
 
-interface DirectivesOptions extends ReportOptions {
-  readonly config: Pick<AuthConfig, 'agent' | 'meshCa' | 'nodeId'>;
-  readonly held: HeldDirectives;
-  readonly api: KubernetesApi;
-  readonly policy: EffectiveSources;
-  readonly operator: Pick<Operator, 'enforcement' | 'onPass'>;
-}
-
-interface KeptDirectives {
+export interface KeptDirectives {
   /** Call it when everything that enforces directives listens to their changes. */
   readonly start: () => void;
   /** The warnings for `/readyz`. */
@@ -39,12 +28,12 @@ interface KeptDirectives {
 }
 
 /** Wires the directives of an auth server to its cluster and its agent, and reports what it enforces. */
-export function keepDirectives(options: DirectivesOptions): KeptDirectives {
-  const { held, config, policy, operator, logger, ended } = options;
+export function keepDirectives(context: ServerContext, { effective: policy, operator }: SignInParts): KeptDirectives {
+  const { held, config, logger, ended } = context;
   const hasKeys = (): boolean => held.trust.keys.length > 0;
   let hasStopped = false;
   let enforced: string | undefined;
-  const report = new ReportSender(POLICY_REPORT, options);
+  const report = new ReportSender(POLICY_REPORT, context);
   const problems = (): readonly string[] => {
     const { undeleted } = operator.enforcement;
     return [
@@ -63,9 +52,9 @@ export function keepDirectives(options: DirectivesOptions): KeptDirectives {
     const state = given({ enforced, problem: cause && toApiMessage(cause) });
     report.set(hasKeys() ? { ...state, matchesAliases: true, ...(hasStopped ? { hasStopped } : {}) } : undefined);
   };
-  const storage = new DirectiveStorage({ ...options, former: policy, passed: review });
+  const storage = new DirectiveStorage({ ...context, former: policy, passed: review });
   const sync = new AgentSync({
-    ...options,
+    ...context,
     send: agentClient(config.agent, ended, FEED_WAIT_MS + 5_000),
     polled: (isNewAgent) => {
       review();

@@ -1,45 +1,28 @@
 import type { FastifyInstance } from 'fastify';
-import type { Logger } from 'pino';
 import { sharedSecret } from '../auth/browser/cookie-secret.ts';
 import { ApiServerAccess } from '../auth/cluster-access.ts';
 import { ImpersonationHeaders } from '../auth/impersonation/headers.ts';
 import { nameFor } from '../auth/sessions/sign-in.ts';
-import type { AuthConfig } from '../config/auth.ts';
-import type { FetchMemberlist } from '../gateway/agent.ts';
 import type { TunnelRelay } from '../gateway/dial-back/relay.ts';
 import type { Frontend } from '../gateway/headlamp/frontend.ts';
 import { ClusterClient } from '../gateway/proxy/client.ts';
 import { Gateway } from '../gateway/tunnel/gateway.ts';
 import { signTicket } from '../gateway/tunnel/ticket.ts';
-import type { CertificateSource } from '../http/middleware/certificate.ts';
-import type { KubernetesAccess } from '../kubernetes/access.ts';
-import type { KubernetesApi } from '../kubernetes/client.ts';
-import type { Connections } from '../net/connections.ts';
-import type { ServerMetrics } from '../observability/server-metrics.ts';
 import { createAuthApp, type ReadinessProblems } from './app.ts';
+import type { ServerContext } from './context.ts';
 import type { SignInParts } from './sign-in.ts';
 
-interface HttpOptions {
-  /** It is read for each request, because a reload may change it. */
-  readonly config: AuthConfig & Pick<SignInParts, 'revoked'>;
-  readonly access: KubernetesAccess;
-  readonly api: KubernetesApi;
+interface HttpOptions extends ServerContext {
   readonly signIn: SignInParts;
-  readonly certificate: CertificateSource | undefined;
   readonly frontend: Frontend | undefined;
   readonly relay: TunnelRelay | undefined;
-  readonly fetchMemberlist: FetchMemberlist;
   readonly problems: () => ReadinessProblems;
-  readonly connections: Connections;
-  readonly metrics: ServerMetrics;
-  readonly logger: Logger;
-  readonly ended: AbortSignal;
 }
 
 /** Wires the routes of the auth server and the gateway's tunnels to one HTTP server, which does not listen yet. */
 export async function openHttp(options: HttpOptions): Promise<{ readonly app: FastifyInstance }> {
-  const { config, access, api, certificate, frontend, relay, fetchMemberlist, problems } = options;
-  const { held, blocks, sessions, effective, sources, operator, watch } = options.signIn;
+  const { config, held, access, api, certificate, frontend, relay, fetchMemberlist, problems } = options;
+  const { blocks, sessions, effective, sources, operator, watch } = options.signIn;
   const { connections, metrics, logger } = options;
   const apiServer = new ApiServerAccess(config, access, options.ended);
   const shared = { tunnelled: new Map<string, string>(), connections, metrics, logger };

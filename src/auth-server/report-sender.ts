@@ -12,10 +12,10 @@ const RETRY_MS = 1_000;
 /** A report is valid for as long as the clocks of two hosts may differ. */
 const LIFETIME_MS = 10 * 60_000;
 
-export interface ReportOptions {
+interface ReportOptions {
   readonly config: Pick<AuthConfig, 'agent' | 'meshCa'>;
   /** The mesh certificate of the auth server, which signs the reports. */
-  readonly certificate: () => Certificate | undefined;
+  readonly certificate: { readonly current: Certificate } | undefined;
   readonly logger: Logger;
   /** Ends the reports. The agent publishes the last one until its lease runs out. */
   readonly ended: AbortSignal;
@@ -100,8 +100,7 @@ export class ReportSender<Content> {
       until: Date.now() + LIFETIME_MS,
     };
     if (config.meshCa === undefined && unsigned !== 'never') return JSON.stringify(report);
-    const signer = certificate();
-    if (signer !== undefined) return sign(report, signer);
+    if (certificate !== undefined) return sign(report, certificate.current);
     return unsigned === 'withoutCertificate' ? JSON.stringify(report) : undefined;
   }
 

@@ -2,6 +2,8 @@ import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
 import { usersFileFor } from '../auth/identity/users-file.ts';
 import { HEADLAMP_PATH } from '../auth/paths.ts';
+import { HeldDirectives } from '../auth/policy/held.ts';
+import { RevokedClusters } from '../auth/policy/revoked-clusters.ts';
 import type { AuthConfig } from '../config/auth.ts';
 import { ReloadedFile } from '../files/reloaded-file.ts';
 import { memberlistOf } from '../gateway/agent.ts';
@@ -12,12 +14,12 @@ import { serveByName } from '../http/middleware/server-name.ts';
 import type { KubernetesAccess } from '../kubernetes/access.ts';
 import { KubernetesClient } from '../kubernetes/client.ts';
 import type { ServerMetrics } from '../observability/server-metrics.ts';
-import { type ReadinessProblems } from './app.ts';
 import { MeshCaCheck, openMeshCertificate, openPublicCertificate } from './certificates.ts';
 import { openDialBack } from './dial-back.ts';
 import { keepDirectives } from './directives.ts';
+import { signInHealth } from './health.ts';
 import { openHttp } from './http.ts';
-import { openSignIn, reportSignIn } from './sign-in.ts';
+import { openSignIn } from './sign-in.ts';
 
 interface AuthServerOptions {
   readonly config: AuthConfig;
@@ -51,56 +53,32 @@ export class AuthServer {
     setMaxListeners(0, ended);
     const api = new KubernetesClient(access, ended);
     const { usersFile, certificate, publicCertificate, frontend } = await openFiles(config, logger, metrics);
-    const signIn = await openSignIn({ config, api, usersFile, logger, metrics, ended });
-    const { held, revoked, creation, effective, operator } = signIn;
+    const held = new HeldDirectives({ mesh: config.mesh, keys: config.policy.keys });
+    const revoked = new RevokedClusters({ held, own: config.nodeId, metrics, logger });
     const current = { ...config, revoked };
-    const fetchMemberlist = memberlistOf(config.agent, ended);
-    const connections = httpConnections(logger);
-    const shared = { config: current, certificate, fetchMemberlist, connections, metrics, logger, ended };
-    const dialBack = openDialBack({ ...shared, serve: (socket) => void app.server.emit('connection', socket) });
-    const reporting = { config, certificate: () => certificate?.current, logger, ended };
-    const directives = keepDirectives({ ...reporting, held, api, policy: effective, operator });
-    const parts = [
-      creation,
-      directives,
-      operator,
-      usersFile,
-      effective,
-      revoked,
-      certificate,
-      publicCertificate?.source,
-      dialBack.links,
-    ];
-    const allWarnings = (): readonly string[] => [
-      ...parts.flatMap((part) => part?.warnings ?? []),
-      ...(warnings?.() ?? []),
-    ];
-    const failure = (): string | undefined =>
-      operator.cause ??
-      (held.isLoaded ? undefined : (directives.warnings[0] ?? 'it has not read the stored directives yet')) ??
-      revoked.warnings[0] ??
-      creation.warnings[0] ??
-      dialBack.links?.warnings[0] ??
-      effective.obstacle;
-    const problems = (): ReadinessProblems => {
-      const all = allWarnings();
-      const revocation = directives.revocation ?? revoked.warnings[0];
-      return {
-        warnings: all.length > 0 ? all : undefined,
-        signInError: revocation ?? all.find((warning) => warning === failure()),
-        revoked: revocation === undefined ? undefined : true,
-      };
-    };
-
-    const { app } = await openHttp({
-      ...shared,
+    const [fetchMemberlist, connections] = [memberlistOf(config.agent, ended), httpConnections(logger)];
+    const context = {
+      config: current,
+      held,
       access,
       api,
-      signIn,
-      frontend,
-      relay: dialBack.relay,
-      problems,
-    });
+      certificate,
+      fetchMemberlist,
+      connections,
+      metrics,
+      logger,
+      ended,
+    };
+
+    const signIn = await openSignIn(context, usersFile);
+    const { creation, effective, operator } = signIn;
+    const dialBack = openDialBack(context, (socket) => void app.server.emit('connection', socket));
+    const directives = keepDirectives(context, signIn);
+    const ofSignIn = [creation, directives, operator, usersFile, effective, revoked];
+    const parts = [...ofSignIn, certificate, publicCertificate?.source, dialBack.links];
+    const allWarnings = () => [...parts.flatMap((part) => part?.warnings ?? []), ...(warnings?.() ?? [])];
+    const { problems, startReports } = signInHealth(context, signIn, directives, dialBack, allWarnings);
+    const { app } = await openHttp({ ...context, signIn, frontend, relay: dialBack.relay, problems });
     if (publicCertificate !== undefined)
       serveByName(app.server as never, publicCertificate.name, publicCertificate.source);
     const address = await listen(app, config.bind);
@@ -109,7 +87,7 @@ export class AuthServer {
     creation.start();
     dialBack.start();
     directives.start();
-    reportSignIn(reporting, failure, allWarnings);
+    startReports();
     const meshCa = new MeshCaCheck(config.meshCa, logger);
     return new AuthServer({
       address,

@@ -131,7 +131,7 @@ async function senderTo(
   const codes: string[] = [];
   const sender = new ReportSender(TUNNEL_REPORT, {
     config: { agent: { url, ...access }, meshCa: issued.ca.cert },
-    certificate: () => issued.credentials.eu,
+    certificate: { current: issued.credentials.eu },
     logger: pino({}, { write: (line) => codes.push(JSON.parse(line).code) }),
     ended: ended.signal,
   });
@@ -185,7 +185,7 @@ function testKind<Content extends object>(
       await app.close();
     });
     const config = { agent: { url }, meshCa: issued.ca.cert };
-    const options = { config, certificate: () => issued.credentials.eu, logger: pino({ level: 'silent' }) };
+    const options = { config, certificate: { current: issued.credentials.eu }, logger: pino({ level: 'silent' }) };
     const sender = new ReportSender(kind, { ...options, ended: ended.signal });
     sender.set(content);
     await sender.sent;
