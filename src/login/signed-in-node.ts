@@ -1,6 +1,6 @@
 import { BLOCKED_MESSAGE } from '../auth/paths.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { type JsonAnswer, type RequestError, unreachable } from '../net/json-client.ts';
+import { type JsonResponse, type RequestError, unreachable } from '../net/json-client.ts';
 import { staggered } from '../net/staggered.ts';
 import type { NodeAccess } from '../remote/agent/node-access.ts';
 import { isBlocked } from '../remote/auth-server/client.ts';
@@ -14,7 +14,7 @@ const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
 const LOGIN_IS_OVER: ReadonlySet<number | undefined> = new Set([UNAUTHENTICATED, FORBIDDEN, 407]);
 
-type ReadResult = Result<JsonAnswer, RequestError>;
+type ReadResult = Result<JsonResponse, RequestError>;
 
 /** Reads from an agent through the auth servers of a login. It stays with the one that has responded last. */
 export class SignedInNode implements NodeAccess {

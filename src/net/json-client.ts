@@ -13,7 +13,7 @@ import { ConnectionPool } from './raw-http.ts';
 const TIMEOUT_MS = 10_000;
 const MAX_CONNECTIONS = 4;
 /** Enough for some ten thousand objects of a mesh. */
-const MAX_ANSWER_BYTES = 64 << 20;
+const MAX_RESPONSE_BYTES = 64 << 20;
 /** Statuses below 500 for which a retry may succeed: request timeout and too many requests. */
 const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([408, 429]);
 /** It drops a byte order mark. */
@@ -28,7 +28,7 @@ export interface JsonRequest {
   readonly headers?: HttpRequest['headers'];
 }
 
-export interface JsonAnswer {
+export interface JsonResponse {
   readonly status: number;
   readonly body: unknown;
   /** The time in `Date`, in milliseconds since 1970, or the local time if the response has none. */
@@ -88,8 +88,8 @@ export interface JsonServer extends Pick<Route, 'tls' | 'socketPath' | 'isDirect
   readonly server: URL;
   /** Default: that of the environment, unless `isDirect` is set. */
   readonly proxy?: HttpProxy | ProxyUrl | undefined;
-  /** Longer answers are refused. Default: 64 MiB. */
-  readonly maxAnswerBytes?: number;
+  /** Longer responses are refused. Default: 64 MiB. */
+  readonly maxResponseBytes?: number;
   /** Whether each request closes its connection, so that nothing is left to end. */
   readonly closesConnections?: boolean;
   /** What messages call the server. Default: its origin. */
@@ -102,61 +102,35 @@ export interface JsonServer extends Pick<Route, 'tls' | 'socketPath' | 'isDirect
 export class JsonClient {
   /** What messages call the server. */
   readonly name: string;
-  readonly #server: URL;
-  readonly #describe: JsonServer['describe'];
-  readonly #ended: AbortSignal;
-  readonly #timeout: number;
-  readonly #route: () => Route;
+  readonly #options: JsonServer;
+  readonly #limits: { readonly timeoutMs: number; readonly signal: AbortSignal };
   #certificate: Pick<TlsOptions, 'cert' | 'key'> | undefined;
   #pool: ConnectionPool;
   readonly #inTurn = pLimit(MAX_CONNECTIONS);
-  readonly #closesConnections: boolean;
-  readonly #hasCa: boolean;
-  readonly #maxAnswerBytes: number;
   /** Adds up to the time of the server with the monotonic clock. */
   #clockOffset: number | undefined;
 
   /**
    * @param ended cancels all requests
-   * @param timeout for a whole answer, in milliseconds
+   * @param timeout for a whole response, in milliseconds
    */
-  constructor(
-    {
-      server,
-      tls,
-      proxy,
-      socketPath,
-      isDirect,
-      closesConnections = false,
-      name,
-      describe,
-      maxAnswerBytes = MAX_ANSWER_BYTES,
-    }: JsonServer,
-    ended: AbortSignal,
-    timeout = TIMEOUT_MS,
-  ) {
-    this.name = name ?? short(server.origin);
-    this.#server = server;
-    this.#describe = describe;
-    this.#closesConnections = closesConnections;
-    this.#hasCa = tls?.ca !== undefined;
-    this.#maxAnswerBytes = maxAnswerBytes;
-    this.#timeout = timeout;
-    this.#ended = ended;
-    // An invalid proxy fails each request, not the constructor.
-    this.#route = () => ({
-      tls: { ...tls, ...this.#certificate },
-      socketPath,
-      isDirect,
-      proxy: proxy !== undefined && 'url' in proxy ? namedProxy(proxy, tls) : proxy,
-    });
+  constructor(options: JsonServer, ended: AbortSignal, timeout = TIMEOUT_MS) {
+    this.name = options.name ?? short(options.server.origin);
+    this.#options = options;
+    this.#limits = { timeoutMs: timeout, signal: ended };
     this.#pool = this.#newPool();
-    if (!closesConnections) ended.addEventListener('abort', () => this.#pool.destroy(), { once: true });
+    if (!options.closesConnections) ended.addEventListener('abort', () => this.#pool.destroy(), { once: true });
+  }
+
+  /** It is made for each request, so that an invalid proxy fails the request and not the constructor. */
+  #route(): Route {
+    const { tls, proxy, socketPath, isDirect } = this.#options;
+    const parsed = proxy !== undefined && 'url' in proxy ? namedProxy(proxy, tls) : proxy;
+    return { tls: { ...tls, ...this.#certificate }, socketPath, isDirect, proxy: parsed };
   }
 
   #newPool(): ConnectionPool {
-    const limits = { timeoutMs: this.#timeout, signal: this.#ended };
-    return new ConnectionPool(async () => dialUrl(this.#server, { ...this.#route(), ...limits }));
+    return new ConnectionPool(async () => dialUrl(this.#options.server, { ...this.#route(), ...this.#limits }));
   }
 
   /** Later requests use new connections, with this client certificate. Those in progress end on their old connections. */
@@ -174,47 +148,49 @@ export class JsonClient {
   /**
    * The time by the clock of the server, a second slow at most. The clock of this host does not matter.
    *
-   * @throws {Error} before the first answer
+   * @throws {Error} before the first response
    */
   get serverTime(): UnixMillis {
     invariant(this.#clockOffset !== undefined, 'the server has told the time');
     return unixMillis(Math.floor(performance.now() + this.#clockOffset));
   }
 
-  /** Sends a request and parses the JSON answer. Never rejects. */
-  async send({ method, path, body: content, headers }: JsonRequest): Requested<JsonAnswer> {
+  /** Sends a request and parses the JSON response. Never rejects. */
+  async send({ method, path, body, headers }: JsonRequest): Requested<JsonResponse> {
+    const { server, tls, closesConnections, maxResponseBytes: maxBytes = MAX_RESPONSE_BYTES } = this.#options;
     try {
-      const url = new URL(this.#server.pathname.replace(/\/+$/, '') + path, this.#server);
-      const request = { method, ...asJson(content, headers), maxBytes: this.#maxAnswerBytes, timeoutMs: this.#timeout };
+      const url = new URL(server.pathname.replace(/\/+$/, '') + path, server);
+      const request = { method, ...asJson(body, headers), maxBytes, ...this.#limits };
       const route = this.#route();
       const proxy = proxyOn(route, url);
       // A gateway grants a user only so many tunnels, so none stays open.
-      const isPooled = !this.#closesConnections && proxy?.target === undefined && forwarderOf(url, proxy) === undefined;
+      const isPooled = !closesConnections && proxy?.target === undefined && forwarderOf(url, proxy) === undefined;
       // The time in the queue counts. The requests ahead have begun earlier, so they end earlier.
-      const response = await withinLimits({ timeoutMs: this.#timeout, signal: this.#ended, proxy }, async (signal) =>
+      const response = await withinLimits({ ...this.#limits, proxy }, async (signal) =>
         this.#inTurn(async () => sendRequest(url, { ...request, signal }, isPooled ? this.#pool : route)),
       );
       const date = Date.parse(response.headers.date ?? '');
       if (!Number.isNaN(date)) this.#clockOffset = date - performance.now();
-      return this.#parse(response, Number.isNaN(date) ? Date.now() : date);
+      if (response.body !== undefined) return this.#parse(response, Number.isNaN(date) ? Date.now() : date);
+      const tooLarge = new Error(`its answer has more than ${maxBytes >> 20} MiB`);
+      return err({ ...unreachable(tooLarge, server, false, this.name), failure: 'too_large' });
     } catch (error) {
-      return err(unreachable(error, this.#server, this.#hasCa, this.name));
+      return err(unreachable(error, server, tls?.ca !== undefined, this.name));
     }
   }
 
-  #parse({ status, statusText, headers, body: content }: HttpResponse, asOf: number): Result<JsonAnswer, RequestError> {
-    if (content === undefined) {
-      const tooLarge = new Error(`its answer has more than ${this.#maxAnswerBytes >> 20} MiB`);
-      return err({ ...unreachable(tooLarge, this.#server, false, this.name), failure: 'too_large' });
-    }
+  #parse(
+    { status, statusText, headers, body: content }: HttpResponse,
+    asOf: number,
+  ): Result<JsonResponse, RequestError> {
     const body = jsonIn(content);
     const isSuccess = status >= 200 && status < 300;
     if (isSuccess && body !== undefined) return ok({ status, body, asOf, warning: headers.warning });
     const said = errorIn(body);
     const detail = said.message ?? meaningOf(status);
+    const described = this.#options.describe?.(this.name, { status, statusText, ...said });
     return err({
-      message:
-        this.#describe?.(this.name, { status, statusText, ...said }) ?? `${this.name} answers ${status}: ${detail}`,
+      message: described ?? `${this.name} answers ${status}: ${detail}`,
       detail,
       respondent: 'server',
       status,
@@ -275,7 +251,7 @@ function meaningOf(status: number): string {
 function errorIn(body: unknown): Pick<Refusal, 'code' | 'message'> {
   const { message, code }: Readonly<Record<string, unknown>> = Object(body);
   return {
-    message: message === undefined ? undefined : shortMessage(String(message)),
+    message: typeof message === 'string' ? shortMessage(message) : undefined,
     code: typeof code === 'string' ? code : undefined,
   };
 }

@@ -26,6 +26,8 @@ const PROGRAM = resolve(process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js')
 const REWORDED = { NODE_OPTIONS: `--import=${new URL('../helpers/reword-errors.mjs', import.meta.url).href}` };
 const NEVER = new AbortController().signal;
 
+const failure = (stderr: RegExp | string) => ({ code: 1, stdout: '', stderr: expect.stringMatching(stderr) });
+
 /** Starts the agent and the auth server of an invited cluster. */
 async function startCluster(mesh: InvitedMesh, id: string, env: Record<string, string>) {
   const config = parse(await readFile(mesh.path(`${id}.yaml`), 'utf8')) as Record<string, object>;
@@ -76,8 +78,8 @@ async function startMesh(serverEnv: Record<string, string>) {
   const kiosk = await startCluster(mesh, 'kiosk', serverEnv);
   await eventually({
     what: 'a tunnel leads to kiosk',
-    read: async () => fetchMemberlist(eu.agent, { ids: ['kiosk'] }),
-    until: (list) => list.ok && list.value.members[0]?.state.tunnelRelays?.length === 1,
+    read: async () => fetchMemberlist(eu.agent),
+    until: (list) => list.ok && list.value.members.some(({ state }) => state.tunnelRelays?.length === 1),
   });
   const login = async (key: string, ...flags: readonly string[]) =>
     muster('login', eu.url, '--ca', 'acme/ca.crt', '--key', key, ...flags);
@@ -104,7 +106,6 @@ it.for([
   },
   async ({ env, words }) => {
     const { profiles, muster, login, eu, kiosk, readiness, revokeKiosk } = await startMesh(env);
-    const failure = (stderr: RegExp | string) => ({ code: 1, stdout: '', stderr: expect.stringMatching(stderr) });
     const credentials = async () =>
       Promise.all(['eu', 'kiosk'].map(async (id) => muster('credential', id, '--mesh', 'acme')));
 

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { entriesOf } from '../../src/cli/kubeconfig/entries.ts';
 import { findMissing } from '../../src/cli/kubeconfig/write.ts';
 import { freshDocument } from '../../src/kubernetes/kubeconfig/merge.ts';
-import { fetchMesh } from '../../src/remote/agent/mesh.ts';
+import { fetchMesh } from '../../src/remote/agent/agent-api.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { FakeAgent } from '../helpers/fake-agent.ts';
 import { runInProcess } from '../helpers/in-process.ts';

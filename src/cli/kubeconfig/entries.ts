@@ -3,8 +3,7 @@ import { short, shortMessage } from '../../base/text.ts';
 import { isServing } from '../../fleet/api-server.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
 import { entryOf } from '../../kubernetes/kubeconfig/member-entry.ts';
-import type { ListedMember } from '../../remote/agent/agent-api.ts';
-import type { Mesh } from '../../remote/agent/mesh.ts';
+import type { ListedMember, Mesh } from '../../remote/agent/agent-api.ts';
 
 /** The kubeconfig entries for some members, and warnings about members without one or with a failing API server. */
 export interface Entries {

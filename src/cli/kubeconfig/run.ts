@@ -2,7 +2,7 @@ import { formatSelector, selects } from '../../base/label-selector.ts';
 import { freshDocument } from '../../kubernetes/kubeconfig/merge.ts';
 import { thisSystem } from '../../kubernetes/kubeconfig/paths.ts';
 import { ExitCode } from '../../process/exit-code.ts';
-import { fetchMesh } from '../../remote/agent/mesh.ts';
+import { fetchMesh } from '../../remote/agent/agent-api.ts';
 import { failed, misused, warn } from '../../terminal/complain.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
 import { entriesOf } from './entries.ts';

@@ -13,7 +13,7 @@ import {
   type Replacement,
   removeMembers,
 } from '../../kubernetes/kubeconfig/merge.ts';
-import { fetchRemoved, isConclusive, type Mesh } from '../../remote/agent/mesh.ts';
+import { fetchRemoved, isConclusive, type Mesh } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { warn } from '../../terminal/complain.ts';
 import { confirm } from '../../terminal/confirm.ts';

@@ -22,10 +22,10 @@ import { misused, warn } from '../../terminal/complain.ts';
 import { allValid, eachValid } from '../../terminal/flags.ts';
 import { counted } from '../../terminal/text.ts';
 import { askAll } from './ask-all.ts';
+import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
 import { type Mentions, mentionsOf } from './named-users.ts';
 import { askToSend, publish, report, say } from './publish.ts';
 import { sessionsAt } from './session-lists.ts';
-import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 /** How long a block waits for the sessions of silent clusters. In an incident it must go out first. */
 const LOOKUP_MS = 3_000;
@@ -48,69 +48,69 @@ export async function runBlock(user: string, flags: BlockFlags): Promise<ExitCod
   const parsed = allValid({ name: parseVisibleName(user), given: eachValid(flags.subject ?? [], parseSubject) });
   if (!parsed.ok) return misused(parsed.error);
   const { name, given } = parsed.value;
-  return withWayIn('muster block', flags, async (way) => {
-    const former = blockOf(way, name);
+  return withPolicyContext('muster block', flags, async (context) => {
+    const previous = blockOf(context, name);
     // An unblock is the way to get rid of a wrong subject.
-    const kept = former?.blocked === true ? former.subjects : [];
-    const mentions = mentionsOf(way.directives, name);
+    const kept = previous?.blocked === true ? previous.subjects : [];
+    const mentions = mentionsOf(context.directives, name);
     const named = new Set([...kept, ...given, ...mentions.subjects]);
-    const found = await findSessions(way, name, named);
+    const found = await findSessions(context, name, named);
     const subjects = [...new Set([...named, ...subjectsOf(found, name)])];
-    if (former?.blocked === true && subjects.length === kept.length) {
+    if (previous?.blocked === true && subjects.length === kept.length) {
       say(`${printable(name)} is blocked already.`, ...subjectLines(subjects));
-      return report(way, { kind: BLOCK_KIND, name });
+      return report(context, { kind: BLOCK_KIND, name });
     }
-    if (found.sessions.length === 0 && former?.blocked !== true && !mentions.isMatched) {
-      warn(way.command, unknownUser(name, found, mentions, subjects));
+    if (found.sessions.length === 0 && previous?.blocked !== true && !mentions.isMatched) {
+      warn(context.command, unknownUser(name, found, mentions, subjects));
     }
     say(`${printable(name)} has ${counted(found.sessions.length, 'session')}${inWhich(found)}.`);
     if (subjects.length > 0) say(...subjectLines(subjects));
     const question = `Block ${printable(name)} in all clusters?`;
-    await askToSend(way, question);
-    const content = blockContent({ blocked: true, subjects, since: Date.now() + way.server.clockOffset });
-    return publish({ ...way, isConfirmed: true }, { kind: BLOCK_KIND, name, content }, question);
+    await askToSend(context, question);
+    const content = blockContent({ blocked: true, subjects, since: Date.now() + context.server.clockOffset });
+    return publish({ ...context, isConfirmed: true }, { kind: BLOCK_KIND, name, content }, question);
   });
 }
 
 export async function runUnblock(user: string, flags: PolicyFlags): Promise<ExitCode> {
   const parsed = parseName(user);
   if (!parsed.ok) return misused([parsed.error]);
-  return withWayIn('muster unblock', flags, async (way) => {
-    const index = new BlockIndex(way.directives);
+  return withPolicyContext('muster unblock', flags, async (context) => {
+    const index = new BlockIndex(context.directives);
     const { standing } = index;
     // ae4f214 has signed names with characters that nobody can type.
     const alike = [...standing.keys()].find((each) => comparableName(each) === comparableName(parsed.value));
     const name = standing.has(parsed.value) ? parsed.value : (alike ?? parsed.value);
-    const former = blockOf(way, name);
+    const previous = blockOf(context, name);
     const others = [...standing].filter(([other]) => other !== name);
-    const aliases = mentionsOf(way.directives, name).subjects;
+    const aliases = mentionsOf(context.directives, name).subjects;
     const [byAlias] = index.blocking({ username: name, subject: name, aliases });
-    if (former?.blocked !== true && byAlias !== undefined) {
+    if (previous?.blocked !== true && byAlias !== undefined) {
       throw new ExplainedError(
         `the block of ${quote(byAlias)} has the key or subject of ${quote(name)}: unblock that name`,
       );
     }
-    if (former === undefined) {
+    if (previous === undefined) {
       const meant = nearest(name, new Map(others).keys());
       const advice =
         meant === undefined ? '"muster policy status --show blocks" lists who is' : `did you mean ${quote(meant)}?`;
       throw new ExplainedError(`${quote(name)} is not blocked; ${advice}`);
     }
-    const own = new Set(former.subjects.flatMap(subjectForms));
+    const own = new Set(previous.subjects.flatMap(subjectForms));
     const isOfSameUser = ([other, { subjects }]: (typeof others)[number]): boolean =>
       comparableName(other) === comparableName(name) || subjects.some((subject) => own.has(subject));
     for (const [other] of others.filter(isOfSameUser)) {
       warn(
-        way.command,
+        context.command,
         `the block of ${quote(other)} has the same subject, and keeps this user out until you unblock it too`,
       );
     }
-    if (!former.blocked) {
+    if (!previous.blocked) {
       say(`${printable(name)} is not blocked any more.`);
-      return report(way, { kind: BLOCK_KIND, name });
+      return report(context, { kind: BLOCK_KIND, name });
     }
-    const content = blockContent({ ...former, blocked: false });
-    return publish(way, { kind: BLOCK_KIND, name, content }, `Let ${printable(name)} sign in again?`);
+    const content = blockContent({ ...previous, blocked: false });
+    return publish(context, { kind: BLOCK_KIND, name, content }, `Let ${printable(name)} sign in again?`);
   });
 }
 
@@ -139,20 +139,20 @@ function invisibleProblem(text: string): string | undefined {
   return character && `has the invisible character ${character}: ${quote(text)}. Type it instead of pasting it`;
 }
 
-function blockOf({ directives }: WayIn, name: string): Block | undefined {
+function blockOf({ directives }: PolicyContext, name: string): Block | undefined {
   const directive = directives.get(BLOCK_KIND, name);
   return directive && readBlock(directive);
 }
 
 /** The sessions with a name or one of the subjects, in the clusters that respond soon. */
-async function findSessions(way: WayIn, name: string, subjects: ReadonlySet<string>): Promise<Found> {
+async function findSessions(context: PolicyContext, name: string, subjects: ReadonlySet<string>): Promise<Found> {
   const matches = (session: ListedSession): boolean =>
     namesOfUser(session).includes(name) || idsOfUser(session).some((id) => subjects.has(id));
   const sessions: ListedSession[] = [];
   const enough = new AbortController();
-  const ended = AbortSignal.any([way.ended, enough.signal]);
+  const ended = AbortSignal.any([context.ended, enough.signal]);
   setMaxListeners(0, ended);
-  const asking = askAll({ ...way, ended }, async (server) => {
+  const asking = askAll({ ...context, ended }, async (server) => {
     const listed = await sessionsAt(server);
     if (listed.ok) sessions.push(...listed.value.sessions.filter(matches));
     return listed;

@@ -1,11 +1,13 @@
 /** Which clusters enforce the directives, judged by what they publish. */
+
 import { shortKey } from '../../base/metadata.ts';
 import { short, shortMessage } from '../../base/text.ts';
+import { authServerPresence } from '../../fleet/auth-server.ts';
 import { BlockIndex } from '../../policy/block.ts';
 import { isRevoked, revocationsOf } from '../../policy/revocation.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { counted } from '../../terminal/text.ts';
-import { type Member, signsUsersIn } from './member.ts';
 import { blocksByAlias } from './named-users.ts';
 import { byCause, namesOf } from './names.ts';
 
@@ -31,7 +33,7 @@ interface Expectation {
 }
 
 /** All members and invited clusters by id, except revoked ones. Another copy of clusters.yaml may have a member that this one lacks. */
-export function coverageOf(members: readonly Member[], expected: Expectation): readonly ClusterCoverage[] {
+export function coverageOf(members: readonly ListedMember[], expected: Expectation): readonly ClusterCoverage[] {
   const { directives, checksums, key } = expected;
   const signers = [...new Set([key, ...Array.from(directives.values(), ({ signer }) => signer)])].map(shortKey);
   const byId = new Map(members.map((member) => [member.id, member]));
@@ -50,13 +52,13 @@ export function coverageOf(members: readonly Member[], expected: Expectation): r
     .map(coverage);
 }
 
-function ignoresAliases({ state: { policy } }: Member): boolean {
+function ignoresAliases({ state: { policy } }: ListedMember): boolean {
   return policy?.enforced !== undefined && policy.matchesAliases !== true;
 }
 
 /** @param signers the key of the command first */
 function judge(
-  member: Member | undefined,
+  member: ListedMember | undefined,
   signers: readonly string[],
   checksums: ReadonlySet<string>,
 ): Omit<ClusterCoverage, 'id'> {
@@ -82,7 +84,8 @@ function judge(
       ? { state: 'lagging', cause: 'lags behind, or has just gone down' }
       : { ...down, state: 'lagging' };
   }
-  const isEnforced = policy.enforced === undefined ? !signsUsersIn(member) : checksums.has(policy.enforced);
+  const isEnforced =
+    policy.enforced === undefined ? authServerPresence(member) === 'none' : checksums.has(policy.enforced);
   return isEnforced
     ? { state: 'current' }
     : { state: 'lagging', cause: 'its agent is up to date, but its auth server lags behind or is down' };

@@ -7,19 +7,20 @@ import { needsGrantableRoles } from '../../auth/policy/file-warnings.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { ExplainedError, quote, shortMessage } from '../../base/text.ts';
 import { LABELS } from '../../config/kinds.ts';
+import { authServerPresence } from '../../fleet/auth-server.ts';
 import { BlockIndex } from '../../policy/block.ts';
 import { ExitCode } from '../../process/exit-code.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { asLines, visible } from '../../terminal/text.ts';
 import { readPolicyFile } from './check.ts';
 import { policyIn } from './contents.ts';
+import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
 import { type PersonFlags, personProblem, readPerson } from './explain-person.ts';
 import { findMeshFolder } from './folder.ts';
-import { type Member, signsUsersIn } from './member.ts';
 import { byCause, namesOf } from './names.ts';
-import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 const COMMAND = 'muster policy explain';
 const COLUMNS = ['CLUSTER', 'ROLE', 'NAMESPACES', 'PERIOD', 'GIVEN', 'BY'].map((title) => ({ title }));
@@ -37,7 +38,7 @@ interface ExplainFlags extends PolicyFlags, PersonFlags {
 
 interface Cluster extends Place {
   /** Why the policy gives nothing there. */
-  readonly obstacle?: string | undefined;
+  readonly whyNoSignIn?: string | undefined;
   /** What its auth server reports, such as other labels. It may then decide otherwise than this command. */
   readonly problem?: string | undefined;
 }
@@ -51,23 +52,23 @@ export async function runExplain(path: string | undefined, flags: ExplainFlags):
   const problem = isInputShared ? 'only one file can be the standard input' : personProblem(flags);
   if (problem !== undefined) return misused([problem]);
   const byHand = { id: flags.cluster ?? '', labels: labels.value };
-  const hasWayIn = [flags.dir, flags.key, flags.server, flags.http].some((flag) => flag !== undefined);
+  const hasPolicyContext = [flags.dir, flags.key, flags.server, flags.http].some((flag) => flag !== undefined);
 
   return attempt(COMMAND, async () => {
     const file = path === undefined ? undefined : (await readPolicyFile(path)).policy;
     const isByHand = flags.label !== undefined || flags.cluster !== undefined;
-    if (file !== undefined && !hasWayIn && (isByHand || (await findMeshFolder(undefined)) === undefined)) {
+    if (file !== undefined && !hasPolicyContext && (isByHand || (await findMeshFolder(undefined)) === undefined)) {
       return show(file, await readPerson(flags, file), [byHand], undefined);
     }
-    return withWayIn(COMMAND, flags, async (way) => {
-      const policy = file ?? policyInForce(way);
-      const clusters = flags.label === undefined ? membersOf(way, flags.cluster) : [byHand];
-      return show(policy, await readPerson(flags, policy), clusters, way);
+    return withPolicyContext(COMMAND, flags, async (context) => {
+      const policy = file ?? policyInForce(context);
+      const clusters = flags.label === undefined ? membersOf(context, flags.cluster) : [byHand];
+      return show(policy, await readPerson(flags, policy), clusters, context);
     });
   });
 }
 
-function policyInForce({ directives }: WayIn): Policy {
+function policyInForce({ directives }: PolicyContext): Policy {
   const directive = policyIn(directives);
   if (directive === undefined) throw new ExplainedError('the mesh has no policy yet: name a file');
   const policy = parseSignedPolicy(directive);
@@ -75,24 +76,29 @@ function policyInForce({ directives }: WayIn): Policy {
   throw new ExplainedError(`this release can not read the latest policy: ${visible(policy.error)}`);
 }
 
-function membersOf({ members }: WayIn, only: string | undefined): readonly Cluster[] {
+function membersOf({ members }: PolicyContext, only: string | undefined): readonly Cluster[] {
   const chosen = members.filter(({ id }) => id === (only ?? id));
   if (chosen.length === 0) throw new ExplainedError('--cluster: no member has this id; give its labels with --label');
   return chosen.map((member) => ({
     id: member.id,
     labels: member.state.labels,
-    obstacle: obstacleAt(member),
+    whyNoSignIn: whyNoSignInAt(member),
     problem: member.state.policy?.problem,
   }));
 }
 
-function obstacleAt(member: Member): string | undefined {
+function whyNoSignInAt(member: ListedMember): string | undefined {
   const { policy } = member.state;
-  if (!signsUsersIn(member)) return 'no auth server';
+  if (authServerPresence(member) === 'none') return 'no auth server';
   return (policy?.keys.length ?? 0) === 0 ? 'it obeys no policy key' : undefined;
 }
 
-function show(policy: Policy, person: Person, clusters: readonly Cluster[], way: WayIn | undefined): ExitCode {
+function show(
+  policy: Policy,
+  person: Person,
+  clusters: readonly Cluster[],
+  context: PolicyContext | undefined,
+): ExitCode {
   const explanations = clusters.map((cluster) => {
     const explained = explain(policy, person, cluster);
     if (!explained.ok) throw new ExplainedError(explained.error);
@@ -102,11 +108,11 @@ function show(policy: Policy, person: Person, clusters: readonly Cluster[], way:
   if (first === undefined) return ExitCode.ok;
   const rows = explanations.flatMap(({ cluster, grants }) => rowsOf(cluster, grants));
   const cells = rows.map((row) => row.map((text) => ({ text })));
-  const { blocking, keyNotes } = blocksOf(policy, person, first, new BlockIndex(way?.directives ?? []));
+  const { blocking, keyNotes } = blocksOf(policy, person, first, new BlockIndex(context?.directives ?? []));
   const verdict = `is BLOCKED and gets nothing. After "muster unblock" of ${namesOf(blocking)}:`;
   const unknown = [
     'the users file, provider settings and auth.grantableRoles of each cluster',
-    way === undefined
+    context === undefined
       ? 'blocks, for which it needs --dir'
       : 'whether a label was changed over HTTP, which the policy ignores',
   ];
@@ -136,11 +142,15 @@ function blocksOf(policy: Policy, person: Person, user: Explanation, blocks: Blo
   return { blocking: blocks.blocking({ ...user, aliases: [...keys, ...aliasesIn(user.basis)] }), keyNotes: [] };
 }
 
-function rowsOf({ id, labels, obstacle }: Cluster, grants: readonly ExplainedGrant[]): readonly (readonly string[])[] {
+function rowsOf(
+  { id, labels, whyNoSignIn }: Cluster,
+  grants: readonly ExplainedGrant[],
+): readonly (readonly string[])[] {
   const labelled = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   const name = id === '' ? labelled.join(',') || '(without labels)' : id;
-  const here = obstacle === undefined ? grants.filter(({ only }) => only !== 'elsewhere') : [];
-  if (here.length === 0) return [[name, '-', '-', '-', `nothing: ${obstacle ?? 'no grant is for this cluster'}`, '-']];
+  const here = whyNoSignIn === undefined ? grants.filter(({ only }) => only !== 'elsewhere') : [];
+  if (here.length === 0)
+    return [[name, '-', '-', '-', `nothing: ${whyNoSignIn ?? 'no grant is for this cluster'}`, '-']];
   return here.map((grant) => {
     const { role = '(impersonation)', namespaces, period, given, line, ruleLine } = grant;
     const rule = ruleLine === line ? `rule in line ${line}` : `rule in line ${ruleLine}, grant in line ${line}`;

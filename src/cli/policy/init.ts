@@ -19,7 +19,7 @@ export async function runPolicyInit(flags: { readonly dir?: string; readonly nex
     const isNext = flags.next === true;
     const path = join(folder, isNext ? NEXT_POLICY_KEY : POLICY_KEY);
     const hasFormer = isNext && existsSync(join(folder, POLICY_KEY));
-    const former = await keysInFolder(folder);
+    const previous = await keysInFolder(folder);
     const { pem, publicKey } = newUserKey();
     await createKeyFile(path, pem).catch((error: unknown) => {
       if (codeOf(error) !== 'EEXIST') throw new ExplainedError(`${path} can not be written: ${fileErrorReason(error)}`);
@@ -35,7 +35,7 @@ export async function runPolicyInit(flags: { readonly dir?: string; readonly nex
       'Put this into the configuration file or the Helm values of each cluster, or invite the cluster again:',
       '  policy:',
       '    keys:',
-      ...[...former, publicKey].map((key) => `      - ${key}`),
+      ...[...previous, publicKey].map((key) => `      - ${key}`),
       '',
     );
     if (!isNext) say('Then run: muster policy apply policy.yaml');

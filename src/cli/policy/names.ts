@@ -1,12 +1,12 @@
 import { short } from '../../base/text.ts';
+import { firstOf } from '../../fleet/relays.ts';
 
 const MAX_NAMES = 20;
 const MAX_CAUSES = 10;
 
 /** Ids for one line, safe to print: `a, b and 280 more`. */
 export function namesOf(ids: readonly string[]): string {
-  const more = ids.length > MAX_NAMES ? ` and ${ids.length - MAX_NAMES} more` : '';
-  return ids.slice(0, MAX_NAMES).map(short).join(', ') + more;
+  return firstOf(ids.map(short), MAX_NAMES);
 }
 
 /** Groups clusters by what is wrong with them, so that the output stays short in a large mesh. */

@@ -7,17 +7,18 @@ import { firstServing } from '../../login/routes/login-routes.ts';
 import { authoritiesOfFile, isAuthServerOf, originOf } from '../../login/trust/trust.ts';
 import { formatHostPort, parseHostPort } from '../../net/address.ts';
 import { isRevoked } from '../../policy/revocation.ts';
+import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { fetchSignInInfo } from '../../remote/auth-server/auth-api.ts';
 import { NOT_OBEYED, PolicyServer } from '../../remote/auth-server/policy-server.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
+import { type Directive, hashOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import { warn } from '../../terminal/complain.ts';
 import type { ClusterList, InvitedCluster } from '../invite/cluster-list.ts';
 import { CA_CERTIFICATE, CLUSTER_LIST } from '../invite/folder.ts';
-import type { Member } from './member.ts';
 import { byCause, namesOf } from './names.ts';
-import { verified } from './verified.ts';
 
 /** How long the search goes on for a server that reaches more of the mesh. */
 const SECOND_OPINION_MS = 3_000;
@@ -28,22 +29,22 @@ export interface Opened {
   readonly mesh: string;
   /** The cluster of the server. */
   readonly id: string;
-  /** Of an auth server. Absent with `--http`. */
-  readonly place: { readonly url: string; readonly ca: string } | undefined;
+  /** Its address and CA. Absent with `--http`. */
+  readonly authServer: { readonly url: string; readonly ca: string } | undefined;
   /** The public keys that the server says it obeys. */
   readonly keys: readonly string[];
   /** Signed by one of `keys`. Sign their content again only if the user sees it, or if the signer is in `ownKeys`. */
   readonly directives: Directives;
-  readonly members: readonly Member[];
+  readonly members: readonly ListedMember[];
 }
 
-interface Wish {
+interface Requirements {
   readonly key: KeyObject;
   /** For a command that only reads: opens a server that does not obey `key`. */
   readonly spareKey?: KeyObject | undefined;
   /** The cluster that the command is about. */
   readonly excluding?: string | undefined;
-  /** The clusters that must not be the way in, with the cause. */
+  /** The clusters that must not be used as the server, with the cause. */
   readonly refused: ReadonlyMap<string, string>;
 }
 
@@ -51,11 +52,11 @@ interface Wish {
 export async function openAgent(
   agent: NodeAccess,
   mesh: string | undefined,
-  wish: Wish,
+  requirements: Requirements,
   ended: AbortSignal,
 ): Promise<Opened> {
-  const opened = await openWithAnyKey(() => PolicyServer.ofAgent(agent, ended), { mesh }, wish);
-  if (opened.ok) return { ...opened.value, place: undefined };
+  const opened = await openWithAnyKey(() => PolicyServer.ofAgent(agent, ended), { mesh }, requirements);
+  if (opened.ok) return { ...opened.value, authServer: undefined };
   throw new ExplainedError(`the agent of --http can not be used: ${opened.error}`);
 }
 
@@ -63,18 +64,20 @@ export async function openAgent(
 export async function openAuthServer(
   command: string,
   { folder, list, named }: { readonly folder: string; readonly list: ClusterList; readonly named: string | undefined },
-  wish: Wish,
+  requirements: Requirements,
   ended: AbortSignal,
 ): Promise<Opened> {
   const { mesh } = list;
   const ca = (await authoritiesOfFile(join(folder, CA_CERTIFICATE))) ?? '';
   const candidates =
     named === undefined
-      ? list.clusters.filter(({ id }) => !wish.refused.has(id)).flatMap(addressOf)
+      ? list.clusters.filter(({ id }) => !requirements.refused.has(id)).flatMap(addressOf)
       : [await namedServer(named, list, ca, ended)];
   const advice = 'name an auth server with --server, or an agent with --http';
   if (candidates.length === 0) {
-    throw new ExplainedError(asOnlyReachable(list, wish) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`);
+    throw new ExplainedError(
+      asOnlyReachable(list, requirements) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`,
+    );
   }
   let tried = 0;
   const cutOff: Opened[] = [];
@@ -83,9 +86,9 @@ export async function openAuthServer(
     tried += 1;
     // The server that is found must outlive the search, so it gets the signal of the command.
     const serverFor = (key: KeyObject) => PolicyServer.ofAuthServer({ url, mesh, id, ca }, key, ended);
-    const opened = await openWithAnyKey(serverFor, { mesh, id }, wish);
+    const opened = await openWithAnyKey(serverFor, { mesh, id }, requirements);
     if (!opened.ok) return opened;
-    const usable = { ...opened.value, place: { url, ca } };
+    const usable = { ...opened.value, authServer: { url, ca } };
     if (2 * reachOf(usable) > sizeOf(usable, list)) return ok(usable);
     // What a cut-off cluster gets would stay there.
     if (cutOff.push(usable) === 1) setTimeout(() => enough.abort(), SECOND_OPINION_MS).unref();
@@ -105,7 +108,7 @@ export async function openAuthServer(
 }
 
 /** For a list without candidates. Undefined unless that is because of the cluster that the command is about. */
-function asOnlyReachable({ clusters }: ClusterList, { excluding, refused }: Wish): string | undefined {
+function asOnlyReachable({ clusters }: ClusterList, { excluding, refused }: Requirements): string | undefined {
   if (!clusters.flatMap(addressOf).some(({ id }) => id === excluding)) return undefined;
   const others = clusters.map(({ id }) => id).filter((id) => !refused.has(id));
   const loss = others.length === 0 ? '' : `, and without it ${namesOf(others)} would be cut off`;
@@ -158,20 +161,20 @@ async function namedServer(named: string, list: ClusterList, ca: string, ended: 
 async function openWithAnyKey(
   serverFor: (key: KeyObject) => PolicyServer,
   expected: Parameters<typeof open>[1],
-  wish: Wish,
+  requirements: Requirements,
 ): ReturnType<typeof open> {
-  const { key, spareKey } = wish;
-  const opened = await open(serverFor(key), expected, wish);
+  const { key, spareKey } = requirements;
+  const opened = await open(serverFor(key), expected, requirements);
   if (opened.ok || opened.error !== NOT_OBEYED || spareKey === undefined) return opened;
-  return open(serverFor(spareKey), expected, { ...wish, key: spareKey });
+  return open(serverFor(spareKey), expected, { ...requirements, key: spareKey });
 }
 
 /** @param expected what is known of the server from elsewhere */
 async function open(
   server: PolicyServer,
   expected: { readonly mesh: string | undefined; readonly id?: string },
-  { key, refused }: Wish,
-): Promise<Result<Omit<Opened, 'place'>, string>> {
+  { key, refused }: Requirements,
+): Promise<Result<Omit<Opened, 'authServer'>, string>> {
   const known = refused.get(expected.id ?? '');
   if (known !== undefined) return err(known);
   const held = await server.held();
@@ -190,4 +193,24 @@ async function open(
   const members = await server.members();
   if (!members.ok) return err(members.error.message);
   return ok({ server, mesh, id: expected.id ?? short(id), keys, directives, members: members.value });
+}
+
+/**
+ * The winners among the directives that one of the keys has signed for this mesh.
+ *
+ * @param known verified already, so that the copies of 300 clusters cost one check
+ */
+export async function verified(
+  directives: readonly Directive[],
+  trust: PolicyTrust,
+  known: Pick<DirectiveSet, 'get'> = new DirectiveSet(),
+): Promise<DirectiveSet> {
+  const checked = await Promise.all(
+    directives.map(async (directive) => {
+      const same = known.get(directive.kind, directive.name);
+      if (same !== undefined && hashOf(same) === hashOf(directive)) return [same];
+      return (await verifyDirective(directive, trust)) ? [directive] : [];
+    }),
+  );
+  return new DirectiveSet(checked.flat());
 }

@@ -11,10 +11,10 @@ import type { Directives } from '../../store/directive-set.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
 import { asLines } from '../../terminal/text.ts';
+import type { PolicyContext } from './context.ts';
 import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { retiredKeyLines } from './retired-keys.ts';
 import { readDirectives, type View, watch } from './watch.ts';
-import type { WayIn } from './way-in.ts';
 
 /** Leaves room for rotations, which add 1: what they sign again must not win over its successor. */
 export const VERSION_STEP = 100;
@@ -44,18 +44,18 @@ export function say(...lines: readonly string[]): void {
  * @param question safe to print: `Block alice in all clusters?`
  * @throws {ExplainedError} if it is not sent, or if a concurrent change of the same slot has won
  */
-export async function publish(way: WayIn, draft: Draft, question: string): Promise<ExitCode> {
-  const former = way.directives.get(draft.kind, draft.name);
-  await askToSend(way, question);
-  const held = await readDirectives(way);
-  refuseRetired(way, held);
+export async function publish(context: PolicyContext, draft: Draft, question: string): Promise<ExitCode> {
+  const previous = context.directives.get(draft.kind, draft.name);
+  await askToSend(context, question);
+  const held = await readDirectives(context);
+  refuseRetired(context, held);
   const latest = held.get(draft.kind, draft.name);
-  if (latest !== undefined && hashOf(latest) !== (former && hashOf(former)) && !hasContent(latest, draft)) {
+  if (latest !== undefined && hashOf(latest) !== (previous && hashOf(previous)) && !hasContent(latest, draft)) {
     throw new ExplainedError(`${concurrent(draft)} since this command began; nothing was sent. Run it again`);
   }
-  const version = Math.max(versionTime(way), (latest?.version ?? 0) + VERSION_STEP);
-  if (latest !== undefined && !way.ownKeys.includes(latest.signer) && version > Date.now() + FOREIGN_LEAD_MS) {
-    const what = `${way.id} has a version that is ahead of this clock, signed by a key that is not in the folder`;
+  const version = Math.max(versionTime(context), (latest?.version ?? 0) + VERSION_STEP);
+  if (latest !== undefined && !context.ownKeys.includes(latest.signer) && version > Date.now() + FOREIGN_LEAD_MS) {
+    const what = `${context.id} has a version that is ahead of this clock, signed by a key that is not in the folder`;
     const remedy = `correct the clock or, if that key is yours, run "muster policy rotate --key FILE --from PUBLIC_KEY". If it was stolen, remove it from policy.keys`;
     throw new ExplainedError(`${what}; nothing was sent: ${remedy}`);
   }
@@ -63,10 +63,12 @@ export async function publish(way: WayIn, draft: Draft, question: string): Promi
     const winner = directives.get(draft.kind, draft.name);
     return winner === undefined || winner.version < version || !hasContent(winner, draft);
   };
-  const view = await deliver(way, [signDirective({ ...draft, version }, way.mesh, way.key)], isLost);
-  refuseRetired(way, view.directives, 'it was sent, and will be deleted with its key');
+  const view = await deliver(context, [signDirective({ ...draft, version }, context.mesh, context.key)], isLost);
+  refuseRetired(context, view.directives, 'it was sent, and will be deleted with its key');
   if ((view.directives.get(draft.kind, draft.name)?.version ?? 0) < version) {
-    throw new ExplainedError(`${way.id} has accepted it, but does not hold it. Run this again with another --server`);
+    throw new ExplainedError(
+      `${context.id} has accepted it, but does not hold it. Run this again with another --server`,
+    );
   }
   if (isLost(view.directives)) {
     throw new ExplainedError(
@@ -77,12 +79,12 @@ export async function publish(way: WayIn, draft: Draft, question: string): Promi
 }
 
 /** The present time as a version. That of a clock that is ahead would be refused, or win over the next changes. */
-export function versionTime({ server }: WayIn): number {
+export function versionTime({ server }: PolicyContext): number {
   return Date.now() + Math.min(server.clockOffset, 0);
 }
 
 /** A server of ae4f214 would take the directive, and so would one that has not got the retirement yet. */
-function refuseRetired({ key }: WayIn, held: Directives, outcome = 'nothing was sent'): void {
+function refuseRetired({ key }: PolicyContext, held: Directives, outcome = 'nothing was sent'): void {
   const notice = retirementNotice(held, publicKeyOf(key));
   if (notice !== undefined) throw new ExplainedError(`${outcome}, because ${notice}`);
 }
@@ -90,13 +92,13 @@ function refuseRetired({ key }: WayIn, held: Directives, outcome = 'nothing was 
 /**
  * Waits and reports like {@link publish}, for a command that has nothing to change.
  *
- * @param slot what the command has found as wanted. The way in may have lagged
+ * @param slot what the command has found as wanted. The server may have lagged
  * @throws {ExplainedError} if that changes meanwhile
  */
-export async function report(way: WayIn, slot?: Slot): Promise<ExitCode> {
-  refuseRetired(way, way.directives);
-  const view = await watch(way, way.directives, way.timeout, isSettled);
-  const [found, latest] = [way, view].map(({ directives }) => slot && directives.get(slot.kind, slot.name));
+export async function report(context: PolicyContext, slot?: Slot): Promise<ExitCode> {
+  refuseRetired(context, context.directives);
+  const view = await watch(context, context.directives, context.timeout, isSettled);
+  const [found, latest] = [context, view].map(({ directives }) => slot && directives.get(slot.kind, slot.name));
   if (slot !== undefined && latest !== undefined && (found === undefined || !hasContent(latest, found))) {
     throw new ExplainedError(`${concurrent(slot)} since this command began; nothing was sent. Run it again`);
   }
@@ -109,9 +111,9 @@ export function reportView({ clusters, directives }: View): ExitCode {
 }
 
 /** @throws {ExplainedError} with a retired key, and without `--yes` or a yes on the terminal */
-export async function askToSend(way: WayIn, question: string): Promise<void> {
-  refuseRetired(way, way.directives);
-  const consent = way.isConfirmed ? 'yes' : await confirm(question);
+export async function askToSend(context: PolicyContext, question: string): Promise<void> {
+  refuseRetired(context, context.directives);
+  const consent = context.isConfirmed ? 'yes' : await confirm(question);
   if (consent === 'no') throw new ExplainedError('nothing was sent');
   if (consent === 'unasked') throw new ExplainedError('nothing was sent: there is no terminal to ask on, so add --yes');
 }
@@ -123,17 +125,17 @@ export async function askToSend(way: WayIn, question: string): Promise<void> {
  * @throws {ExplainedError}
  */
 export async function deliver(
-  way: WayIn,
+  context: PolicyContext,
   directives: readonly Directive[],
   isLost: (held: Directives) => boolean,
 ): Promise<View> {
-  for (const portion of portionsOf(directives)) await send(way, portion);
-  say(`Sent to ${way.id}.`);
+  for (const portion of portionsOf(directives)) await send(context, portion);
+  say(`Sent to ${context.id}.`);
   try {
     return await watch(
-      way,
-      await readDirectives(way),
-      way.timeout,
+      context,
+      await readDirectives(context),
+      context.timeout,
       (view) => isLost(view.directives) || isSettled(view),
     );
   } catch (error) {
@@ -145,7 +147,7 @@ export function hasContent(directive: Directive, { content }: Pick<Draft, 'conte
   return Buffer.compare(directive.content, content) === 0;
 }
 
-/** Whether no cluster is likely to catch up soon. A problem may be about the former directives, so it is waited for too. */
+/** Whether no cluster is likely to catch up soon. A problem may be about the previous directives, so it is waited for too. */
 export function isSettled({ clusters }: View): boolean {
   return !clusters.some(({ state }) => state === 'lagging' || state === 'problem');
 }
@@ -155,11 +157,11 @@ function concurrent({ kind, name }: Slot): string {
 }
 
 /** @throws {ExplainedError} */
-export async function send(way: WayIn, directives: readonly Directive[]): Promise<void> {
-  const sent = await way.server.sendDirectives(directives);
+export async function send(context: PolicyContext, directives: readonly Directive[]): Promise<void> {
+  const sent = await context.server.sendDirectives(directives);
   if (!sent.ok) {
-    throw new ExplainedError(`${way.id} has not confirmed it: ${sent.error.message}. Run this command again`);
+    throw new ExplainedError(`${context.id} has not confirmed it: ${sent.error.message}. Run this command again`);
   }
   const refused = sent.value.results.find(({ outcome }) => Object.hasOwn(REFUSALS, outcome));
-  if (refused !== undefined) throw new ExplainedError(`${way.id} has refused it: ${REFUSALS[refused.outcome]}`);
+  if (refused !== undefined) throw new ExplainedError(`${context.id} has refused it: ${REFUSALS[refused.outcome]}`);
 }

@@ -14,9 +14,9 @@ import { misused, warn } from '../../terminal/complain.ts';
 import { dateTime } from '../../terminal/time.ts';
 import { editClusterList, parseClusterList, withCluster } from '../invite/cluster-list.ts';
 import { CLUSTER_LIST } from '../invite/folder.ts';
+import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
 import { namesOf } from './names.ts';
 import { publish, report, say } from './publish.ts';
-import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 const COMMAND = 'muster revoke';
 /** A certificate of `muster invite` starts an hour before it is issued, in whole seconds. */
@@ -36,25 +36,25 @@ export async function runRevoke(id: string, flags: RevokeFlags): Promise<ExitCod
     return misused([`the id must be ${kind.expects}, got ${quote(id)}`]);
   }
   if (cert.length > 0 && !undo) return misused(['--cert needs --undo: a revocation is for all certificates of an id']);
-  const action = async (way: WayIn): Promise<ExitCode> => {
-    const code = await (undo ? readmit(way, id, cert, force) : revoke(way, id, force));
-    await markInList(way, id, !undo);
+  const action = async (context: PolicyContext): Promise<ExitCode> => {
+    const code = await (undo ? readmit(context, id, cert, force) : revoke(context, id, force));
+    await markInList(context, id, !undo);
     return code;
   };
-  return withWayIn(COMMAND, flags, action, { excluding: id });
+  return withPolicyContext(COMMAND, flags, action, { excluding: id });
 }
 
-async function revoke(way: WayIn, id: string, isForced: boolean): Promise<ExitCode> {
-  const invited = way.invited.find((cluster) => cluster.id === id);
+async function revoke(context: PolicyContext, id: string, isForced: boolean): Promise<ExitCode> {
+  const invited = context.invited.find((cluster) => cluster.id === id);
   const latest = invited === undefined ? 0 : Date.parse(invited.notBefore);
-  const directive = way.directives.get(REVOCATION, id);
-  const former = directive && revocationOf(directive);
+  const directive = context.directives.get(REVOCATION, id);
+  const previous = directive && revocationOf(directive);
   // An invitation since then is revoked too, so that --undo never readmits it.
-  if (former?.revoked === true && latest <= (former.issued ?? 0)) {
+  if (previous?.revoked === true && latest <= (previous.issued ?? 0)) {
     say(`${id} is revoked already.`);
-    return report(way, { kind: REVOCATION, name: id });
+    return report(context, { kind: REVOCATION, name: id });
   }
-  const ids = [...way.invited, ...way.members].map((each) => each.id);
+  const ids = [...context.invited, ...context.members].map((each) => each.id);
   if (!isForced && !ids.includes(id)) {
     const meant = ids.find((each) => each.toLowerCase() === id.toLowerCase()) ?? nearest(id, ids);
     const hint = meant === undefined ? '.' : `; did you mean ${printable(meant)}?`;
@@ -62,19 +62,19 @@ async function revoke(way: WayIn, id: string, isForced: boolean): Promise<ExitCo
       `${id} is neither in ${CLUSTER_LIST} nor in the memberlist${hint} Nothing was sent. To revoke this id anyway, add --force`,
     );
   }
-  const stranded = strandedBy(way, id);
+  const stranded = strandedBy(context, id);
   if (stranded.length > 0) {
     const remedy = 'they are cut off until they reach another one; "muster invite ID --relay OTHER" allows that';
     warn(COMMAND, `${id} is the only relay of ${namesOf(stranded)}: ${remedy}`);
   }
   // This copy of the list may lack the latest invitation.
-  const issued = Math.max(latest, Date.now() - BACKDATED_MS, former?.revoked === false ? former.from : 0);
+  const issued = Math.max(latest, Date.now() - BACKDATED_MS, previous?.revoked === false ? previous.from : 0);
   const strands = stranded.length === 0 ? '' : `, and strand ${namesOf(stranded)}`;
-  return send(way, id, { revoked: true, issued }, `Revoke all certificates of ${id}${strands}?`);
+  return send(context, id, { revoked: true, issued }, `Revoke all certificates of ${id}${strands}?`);
 }
 
 /** The outbound clusters that have no other relay for gossip or for tunnels, or may choose none. */
-function strandedBy({ members, invited, directives }: WayIn, id: string): readonly string[] {
+function strandedBy({ members, invited, directives }: PolicyContext, id: string): readonly string[] {
   const isOnly = (relays: readonly string[] = []): boolean =>
     relays.includes(id) && relays.every((relay) => relay === id || isRevoked(directives, relay));
   const linked = members.filter(
@@ -85,22 +85,27 @@ function strandedBy({ members, invited, directives }: WayIn, id: string): readon
 }
 
 /** @param files with the new certificates; default: those of the latest invitation */
-async function readmit(way: WayIn, id: string, files: readonly string[], isForced: boolean): Promise<ExitCode> {
+async function readmit(
+  context: PolicyContext,
+  id: string,
+  files: readonly string[],
+  isForced: boolean,
+): Promise<ExitCode> {
   // The cluster joins only after this, so nobody waits for it.
-  const others = { ...way, invited: way.invited.filter((cluster) => cluster.id !== id) };
-  const directive = way.directives.get(REVOCATION, id);
+  const others = { ...context, invited: context.invited.filter((cluster) => cluster.id !== id) };
+  const directive = context.directives.get(REVOCATION, id);
   if (directive === undefined)
     throw new ExplainedError(`${id} is not revoked; "muster policy status" lists those that are`);
-  const former = revocationOf(directive);
-  if (!former.revoked) {
+  const previous = revocationOf(directive);
+  if (!previous.revoked) {
     say(`${id} is readmitted already.`);
     return report(others, { kind: REVOCATION, name: id });
   }
-  const notBefore = way.invited.find((cluster) => cluster.id === id)?.notBefore;
+  const notBefore = context.invited.find((cluster) => cluster.id === id)?.notBefore;
   const invitedFrom = notBefore === undefined ? undefined : Date.parse(notBefore);
   const from = files.length === 0 ? invitedFrom : await earliestStart(files, id);
   const { version } = directive;
-  const { issued = version } = former;
+  const { issued = version } = previous;
   const admit = async (start: number): Promise<ExitCode> => {
     const question = `Readmit ${id} with certificates that start at ${dateTime(new Date(start))} or later?`;
     return send(others, id, { revoked: false, from: start }, question);
@@ -142,12 +147,12 @@ async function earliestStart(files: readonly string[], id: string): Promise<numb
   return Math.min(...starts);
 }
 
-async function send(way: WayIn, id: string, revocation: Revocation, question: string): Promise<ExitCode> {
-  return publish(way, { kind: REVOCATION, name: id, content: revocationContent(revocation) }, question);
+async function send(context: PolicyContext, id: string, revocation: Revocation, question: string): Promise<ExitCode> {
+  return publish(context, { kind: REVOCATION, name: id, content: revocationContent(revocation) }, question);
 }
 
 /** So later commands do not send to the cluster, and invitations omit its address. A CI job may have a list that it cannot change. */
-async function markInList({ folder, invited }: WayIn, id: string, isMarked: boolean): Promise<void> {
+async function markInList({ folder, invited }: PolicyContext, id: string, isMarked: boolean): Promise<void> {
   const listed = invited.find((cluster) => cluster.id === id);
   if (folder === undefined || listed === undefined || (listed.revoked === true) === isMarked) return;
   const path = join(folder, CLUSTER_LIST);

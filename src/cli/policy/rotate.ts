@@ -17,15 +17,15 @@ import { counted } from '../../terminal/text.ts';
 import { NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import { askAll } from './ask-all.ts';
 import { POLICY_SLOT, policyIn, signedBy, summaryOfDirective, textOf } from './contents.ts';
+import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
 import { linesOf, shownLine } from './difference.ts';
 import { findMeshFolder, keyIn } from './folder.ts';
 import { byCause, namesOf } from './names.ts';
+import { verified } from './open-server.ts';
 import { askToSend, type Draft, deliver, hasContent, reportView, say, send, versionTime } from './publish.ts';
 import { bySlot } from './retired-keys.ts';
 import { type Reviewed, readReviewed } from './reviewed.ts';
 import { reinstatement, replacing, retirements, signedAgain } from './rotation-plan.ts';
-import { verified } from './verified.ts';
-import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 const COMMAND = 'muster policy rotate';
 
@@ -63,26 +63,26 @@ export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
       `${printable(key)} does not exist: run "muster policy init --next", or give the new key with --key`,
     );
   }
-  return withWayIn(COMMAND, { ...flags, key }, async (way) => {
-    const old = await oldKeys(way, from.value, reviewed !== undefined);
-    const { code, hasOwnPolicy } = await rotate(way, old, reviewed);
+  return withPolicyContext(COMMAND, { ...flags, key }, async (context) => {
+    const old = await oldKeys(context, from.value, reviewed !== undefined);
+    const { code, hasOwnPolicy } = await rotate(context, old, reviewed);
     // A stolen key goes also if some clusters are away.
     if (code !== ExitCode.ok && reviewed === undefined) {
       if (old.trusted.length > 0) say('The old key is retired: give the new one to the CI jobs that had it.');
       say('Keep the old key in policy.keys, and run this command again when all clusters can confirm.');
       return code;
     }
-    if (flags.key === undefined) await replaceKeyFile(way.folder ?? '.');
+    if (flags.key === undefined) await replaceKeyFile(context.folder ?? '.');
     else if (old.files.length > 0) say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
     if (reviewed !== undefined && !hasOwnPolicy) say('First run "muster policy apply".');
-    if (way.keys.length > 1)
-      say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(way.key)}`);
+    if (context.keys.length > 1)
+      say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(context.key)}`);
     return code;
   });
 }
 
 async function oldKeys(
-  { folder, key, directives }: WayIn,
+  { folder, key, directives }: PolicyContext,
   named: readonly string[],
   isStolen: boolean,
 ): Promise<OldKeys> {
@@ -103,19 +103,19 @@ async function oldKeys(
   return { files, trusted: [...new Set(trusted)].filter((each) => each !== own) };
 }
 
-async function rotate(way: WayIn, old: OldKeys, reviewed: Reviewed | undefined) {
-  const own = publicKeyOf(way.key);
-  if (reviewed !== undefined && reviewed.mesh !== way.mesh) {
+async function rotate(context: PolicyContext, old: OldKeys, reviewed: Reviewed | undefined) {
+  const own = publicKeyOf(context.key);
+  if (reviewed !== undefined && reviewed.mesh !== context.mesh) {
     throw new ExplainedError(`the file of --reviewed is of the mesh ${quote(reviewed.mesh)}; nothing was sent`);
   }
-  const { merged, isWhole } = await merge(way, [own, ...old.trusted]);
+  const { merged, isWhole } = await merge(context, [own, ...old.trusted]);
   if (reviewed === undefined) {
-    refuseUnreviewed(merged, own, old, way.id);
-    checkNotEmptied(way, merged, old);
+    refuseUnreviewed(merged, own, old, context.id);
+    checkNotEmptied(context, merged, old);
   }
-  const replace = (draft: Draft) => replacing(draft, merged.get(draft.kind, draft.name), versionTime(way));
+  const replace = (draft: Draft) => replacing(draft, merged.get(draft.kind, draft.name), versionTime(context));
   const reinstater = reinstaterOf(own, merged, old);
-  const reinstated = reinstater && signDirective(replace(reinstatement(own)), way.mesh, reinstater);
+  const reinstated = reinstater && signDirective(replace(reinstatement(own)), context.mesh, reinstater);
   const retiring = retirements(merged, old.trusted, reviewed !== undefined).map(replace);
   const changes = reviewed === undefined ? showAll(merged, own) : showReviewed(merged, own, reviewed).map(replace);
   if (reinstated !== undefined) say(`The key ${shortKey(own)} is retired, and will be put back into use.`);
@@ -123,19 +123,19 @@ async function rotate(way: WayIn, old: OldKeys, reviewed: Reviewed | undefined) 
   const unsigned = [...retiring, ...changes];
   if (reinstated !== undefined) unsigned.push({ ...reinstated, version: reinstated.version + 1 });
   // Of two for one slot, the later version stays.
-  const signed = new DirectiveSet(unsigned.map((each) => signDirective(each, way.mesh, way.key)));
+  const signed = new DirectiveSet(unsigned.map((each) => signDirective(each, context.mesh, context.key)));
   if (signed.size > 0) {
     const question = `Sign ${counted(signed.size, 'directive')} with the key ${shortKey(own)}?`;
-    await askToSend({ ...way, key: reinstater ?? way.key }, question);
+    await askToSend({ ...context, key: reinstater ?? context.key }, question);
   }
-  if (reinstated !== undefined) await send(way, [reinstated]);
+  if (reinstated !== undefined) await send(context, [reinstated]);
   const kept = [...merged.values()].filter((each) => each.signer === own && !signed.get(each.kind, each.name));
   const sending = [...signed.values(), ...kept];
   const hasOthers = (held: Directives): boolean =>
     reviewed === undefined
       ? [...held.values()].some(({ signer }) => signer !== own)
       : retirementOf(held, own) !== undefined || sending.some(({ kind, name }) => held.get(kind, name)?.signer !== own);
-  const view = await deliver(way, sending, hasOthers);
+  const view = await deliver(context, sending, hasOthers);
   if (hasOthers(view.directives)) {
     throw new ExplainedError('another key has signed a change meanwhile, which stays in force. Run this command again');
   }
@@ -184,7 +184,7 @@ function reinstaterOf(own: string, held: Directives, { files }: OldKeys): KeyObj
  *
  * @throws {ExplainedError}
  */
-function checkNotEmptied({ id, keys }: WayIn, held: Directives, { trusted }: OldKeys): void {
+function checkNotEmptied({ id, keys }: PolicyContext, held: Directives, { trusted }: OldKeys): void {
   if (trusted.length === 0 || [...held.values()].some(({ kind }) => kind !== RETIREMENT)) return;
   const found = 'the clusters hold no policy, block or revocation';
   if (trusted.some((key) => keys.includes(key))) {
@@ -226,12 +226,15 @@ function showReviewed(held: Directives, own: string, { drafts }: Reviewed): read
   return drafts.filter(({ kind, name }) => held.get(kind, name)?.signer !== own);
 }
 
-async function merge(way: WayIn, keys: readonly string[]): Promise<{ merged: Directives; isWhole: boolean }> {
-  const merged = new DirectiveSet(way.directives.values());
-  const results = await askAll(way, async (server) => {
+async function merge(
+  context: PolicyContext,
+  keys: readonly string[],
+): Promise<{ merged: Directives; isWhole: boolean }> {
+  const merged = new DirectiveSet(context.directives.values());
+  const results = await askAll(context, async (server) => {
     const held = await server.held();
     if (!held.ok) return held;
-    const valid = await verified(held.value.directives, { mesh: way.mesh, keys }, merged);
+    const valid = await verified(held.value.directives, { mesh: context.mesh, keys }, merged);
     for (const directive of valid.values()) merged.add(directive);
     return { ok: true, value: undefined };
   });

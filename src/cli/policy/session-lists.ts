@@ -5,6 +5,7 @@ import type * as z from 'zod';
 import type { SESSION_LIST } from '../../auth/sessions/listing.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
+import { authServerPresence } from '../../fleet/auth-server.ts';
 import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
 import { isForAllClusters } from '../../login/credentials/user.ts';
 import type { Profile } from '../../login/profile/profile.ts';
@@ -12,10 +13,10 @@ import { contact, serverBehind } from '../../login/routes/contact.ts';
 import { firstServing, LoginRoutes, type ServerRoute } from '../../login/routes/login-routes.ts';
 import type { RequestError } from '../../net/json-client.ts';
 import { isRevoked } from '../../policy/revocation.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
 import { askAll } from './ask-all.ts';
-import { type Member, signsUsersIn } from './member.ts';
-import type { WayIn } from './way-in.ts';
+import type { PolicyContext } from './context.ts';
 
 const AT_ONCE = 16;
 const UNAUTHENTICATED = 401;
@@ -35,13 +36,13 @@ export async function sessionsAt(server: PolicyServer): Promise<Listed> {
   return listed.ok ? listed : err(causeOf(listed.error));
 }
 
-export async function listWithKey(way: WayIn, isWanted: ClusterFilter): Promise<SessionLists> {
-  const byId = new Map(way.members.map((member) => [member.id, member]));
+export async function listWithKey(context: PolicyContext, isWanted: ClusterFilter): Promise<SessionLists> {
+  const byId = new Map(context.members.map((member) => [member.id, member]));
   const wants = (id: string): boolean => isWanted(id, byId.get(id)?.state.labels);
-  const lists = await askAll({ ...way, members: way.members.filter(({ id }) => wants(id)) }, sessionsAt);
+  const lists = await askAll({ ...context, members: context.members.filter(({ id }) => wants(id)) }, sessionsAt);
   // Tokens of their sessions still work.
-  const missing = [...way.invited, ...way.members.filter(signsUsersIn)]
-    .filter(({ id }) => (byId.get(id) ?? { left: true }).left === true && !isRevoked(way.directives, id))
+  const missing = [...context.invited, ...context.members.filter((member) => authServerPresence(member) !== 'none')]
+    .filter(({ id }) => (byId.get(id) ?? { left: true }).left === true && !isRevoked(context.directives, id))
     .map(({ id }) => [id, err('it is stopped, or has not started yet')] as const);
   return new Map([...missing, ...lists].filter(([id]) => wants(id)));
 }
@@ -53,7 +54,7 @@ export async function listWithLogin(
   ended: AbortSignal,
 ): Promise<SessionLists> {
   const { gateway, members } = await findGateway(profile, ended);
-  const ask = async (member: Member): Promise<Listed> => {
+  const ask = async (member: ListedMember): Promise<Listed> => {
     const { id, outbound = false } = member;
     const signedIn = profile.clusters.find((cluster) => cluster.id === id);
     const user = signedIn?.user ?? profile.user;
@@ -71,7 +72,8 @@ export async function listWithLogin(
     return err(causeOf(listed.error) + (listed.error.status === UNAUTHENTICATED ? ' Run "muster login".' : ''));
   };
   const wanted = members.filter(
-    (member) => (member.id === gateway.id || signsUsersIn(member)) && isWanted(member.id, member.state.labels),
+    (member) =>
+      (member.id === gateway.id || authServerPresence(member) !== 'none') && isWanted(member.id, member.state.labels),
   );
   return new Map(await pLimit(AT_ONCE).map(wanted, async (member) => [member.id, await ask(member)] as const));
 }

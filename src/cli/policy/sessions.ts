@@ -18,10 +18,10 @@ import { standardOutput } from '../../terminal/standard-output.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { asLines } from '../../terminal/text.ts';
 import { POLICY_KEY } from '../invite/folder.ts';
+import { type PolicyFlags, withPolicyContext } from './context.ts';
 import { findMeshFolder } from './folder.ts';
 import { byCause, namesOf } from './names.ts';
 import { type ClusterFilter, listWithKey, listWithLogin, type SessionLists } from './session-lists.ts';
-import { type PolicyFlags, withWayIn } from './way-in.ts';
 
 const COMMAND = 'muster sessions';
 const FORMS = ['table', 'wide', 'json', 'yaml'] as const;
@@ -51,10 +51,10 @@ export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
   return attempt(COMMAND, async (ended) => {
     setMaxListeners(0, ended);
     if (namesKey || (mesh === undefined && (await hasKeyHere()))) {
-      return withWayIn(COMMAND, flags, async (way) => {
-        const lists = await listWithKey(way, isWanted);
-        const code = show(lists, revocationsOf(way.directives).revoked, flags, form);
-        warnOfBlocked(lists, new BlockIndex(way.directives));
+      return withPolicyContext(COMMAND, flags, async (context) => {
+        const lists = await listWithKey(context, isWanted);
+        const code = show(lists, revocationsOf(context.directives).revoked, flags, form);
+        warnOfBlocked(lists, new BlockIndex(context.directives));
         return code;
       });
     }

@@ -11,12 +11,12 @@ import { renderTable } from '../../terminal/table.ts';
 import { counted } from '../../terminal/text.ts';
 import { dateTime } from '../../terminal/time.ts';
 import { contentsOf, policyIn, signedBy } from './contents.ts';
+import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
 import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { linesOf, shownLine } from './difference.ts';
 import { isSettled, say } from './publish.ts';
 import { retiredKeyLines, signedByRetiredKeys } from './retired-keys.ts';
 import { watch } from './watch.ts';
-import { type PolicyFlags, type WayIn, withWayIn } from './way-in.ts';
 
 /** Without `--wait`. A change that is spreading right now is no lag. */
 const SETTLE_MS = 3_000;
@@ -41,30 +41,30 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
   });
   if (!parsed.ok) return misused(parsed.error);
   const { form, wait } = parsed.value;
-  const action = async (way: WayIn): Promise<ExitCode> => {
-    if (part !== undefined) return show(way.directives, part, form);
-    const { directives, clusters } = await watch(way, way.directives, wait, (view) =>
+  const action = async (context: PolicyContext): Promise<ExitCode> => {
+    if (part !== undefined) return show(context.directives, part, form);
+    const { directives, clusters } = await watch(context, context.directives, wait, (view) =>
       flags.wait === undefined ? isSettled(view) : isComplete(view.clusters),
     );
-    const retiredKeys = way.keys.filter((key) => retirementOf(directives, key) !== undefined);
+    const retiredKeys = context.keys.filter((key) => retirementOf(directives, key) !== undefined);
     const endangered = signedByRetiredKeys(directives).map(({ kind, name, signer }) => ({ kind, name, signer }));
     if (form === 'text') {
       const coverage = coverageLines(clusters, policyIn(directives) === undefined ? 'Up to date:  ' : undefined);
       say(
-        `Mesh ${printable(way.mesh)}, as ${way.id} sees it`,
+        `Mesh ${printable(context.mesh)}, as ${context.id} sees it`,
         ...summaryOf(directives, retiredKeys),
         ...coverage,
         ...coverageNotes(clusters, directives),
         ...retiredKeyLines(directives),
       );
     } else {
-      const { mesh, id: server } = way;
+      const { mesh, id: server } = context;
       const keys = { retiredKeys, signedByRetiredKeys: endangered };
       sayDocument({ mesh, server, checksum: directives.checksum, ...contentsOf(directives), ...keys, clusters }, form);
     }
     return isComplete(clusters) && endangered.length === 0 ? ExitCode.ok : ExitCode.unmet;
   };
-  return withWayIn('muster policy status', flags, action, { mayUseFolderKey: true });
+  return withPolicyContext('muster policy status', flags, action, { mayUseFolderKey: true });
 }
 
 function summaryOf(directives: Directives, retiredKeys: readonly string[]): readonly string[] {

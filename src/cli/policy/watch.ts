@@ -1,11 +1,11 @@
-/** Follows the memberlist until the clusters publish what the way in holds. */
+/** Follows the memberlist until the clusters publish what the server holds. */
 import { ExplainedError } from '../../base/text.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { pause } from '../../terminal/poll.ts';
+import type { PolicyContext } from './context.ts';
 import { type ClusterCoverage, coverageOf } from './coverage.ts';
-import { verified } from './verified.ts';
-import type { WayIn } from './way-in.ts';
+import { verified } from './open-server.ts';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;
@@ -16,41 +16,41 @@ export interface View {
 }
 
 /** @throws {ExplainedError} */
-export async function readDirectives(way: WayIn): Promise<Directives> {
-  const held = await way.server.held();
-  if (!held.ok) throw new ExplainedError(`${way.id} does not show its directives: ${held.error}`);
-  return verified(held.value.directives, way, way.directives);
+export async function readDirectives(context: PolicyContext): Promise<Directives> {
+  const held = await context.server.held();
+  if (!held.ok) throw new ExplainedError(`${context.id} does not show its directives: ${held.error}`);
+  return verified(held.value.directives, context, context.directives);
 }
 
 /**
- * @param first what the way in holds now. What it gets later counts as current too: other commands may run meanwhile.
+ * @param first what the server holds now. What it gets later counts as current too: other commands may run meanwhile.
  * @returns the last view
- * @throws {ExplainedError} if the way in does not respond at the end
+ * @throws {ExplainedError} if the server does not respond at the end
  */
 export async function watch(
-  way: WayIn,
+  context: PolicyContext,
   first: Directives,
   waitMs: number,
   isDone: (view: View) => boolean,
 ): Promise<View> {
   const deadline = performance.now() + waitMs;
   const checksums = new Set([first.checksum]);
-  const expected = { checksums, key: publicKeyOf(way.key), invited: way.invited.map(({ id }) => id) };
+  const expected = { checksums, key: publicKeyOf(context.key), invited: context.invited.map(({ id }) => id) };
   let directives = first;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
-    const members = await way.server.members();
+    const members = await context.server.members();
     const left = deadline - performance.now();
     if (members.ok) {
-      const own = members.value.find(({ id }) => id === way.id)?.state.policy?.held;
+      const own = members.value.find(({ id }) => id === context.id)?.state.policy?.held;
       if (own !== undefined && !checksums.has(own)) {
-        directives = await readDirectives(way).catch(() => directives);
+        directives = await readDirectives(context).catch(() => directives);
         checksums.add(directives.checksum);
       }
       const view = { directives, clusters: coverageOf(members.value, { ...expected, directives }) };
       if (left <= 0 || isDone(view)) return view;
     } else if (left <= 0) {
-      throw new ExplainedError(`${way.id} does not list the clusters: ${members.error.message}`);
+      throw new ExplainedError(`${context.id} does not list the clusters: ${members.error.message}`);
     }
-    await pause(Math.min(pauseMs, left), way.ended);
+    await pause(Math.min(pauseMs, left), context.ended);
   }
 }

@@ -8,7 +8,7 @@ import { type MeshSource, ProfileSync } from '../../kubernetes/cluster-profiles/
 import { findAccess, type KubernetesFlags } from '../../kubernetes/find-access.ts';
 import { isPermanent } from '../../net/json-client.ts';
 import { ExitCode } from '../../process/exit-code.ts';
-import { fetchMesh, fetchRemoved, isConclusive } from '../../remote/agent/mesh.ts';
+import { fetchMesh, fetchRemoved, isConclusive } from '../../remote/agent/agent-api.ts';
 import { type NodeAccess, type NodeFlags, nodeAccess, nodeName } from '../../remote/agent/node-access.ts';
 import { failed, misused, warn } from '../../terminal/complain.ts';
 import { endSignal, note, pause } from '../../terminal/poll.ts';

@@ -209,7 +209,7 @@ function kubectlRoute(): { readonly isDirect: boolean } {
 async function isApiServer(url: string, trust: ApiServerTrust, ended: AbortSignal): Promise<boolean> {
   const tls = { ...kubectlTls(trust), rejectUnauthorized: true };
   const client = new JsonClient(
-    { server: new URL(url), tls, ...kubectlRoute(), maxAnswerBytes: MAX_VERSION_BYTES },
+    { server: new URL(url), tls, ...kubectlRoute(), maxResponseBytes: MAX_VERSION_BYTES },
     ended,
     DIRECT_MS,
   );

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { ok } from '../../base/result.ts';
+import { printable } from '../../base/text.ts';
 import type { PeerState } from '../../fleet/member-state.ts';
 import {
   EVENTS_PATH,
@@ -11,6 +12,7 @@ import {
   MEMBERS_API_PATH,
 } from '../../fleet/paths.ts';
 import { CLUSTER, EVENT } from '../../fleet/response-shapes.ts';
+import { DEFAULT_GOSSIP_CONFIG } from '../../gossip/config.ts';
 import type { Requested } from '../../net/json-client.ts';
 import type { NodeAccess } from './node-access.ts';
 import { type AgentResponse, type RequestOptions, requestChange, requestJson } from './request.ts';
@@ -36,8 +38,6 @@ export interface MemberlistQuery {
   readonly selector?: string | undefined;
   /** Absent or empty for all states. */
   readonly states?: readonly PeerState[];
-  /** Absent or empty for all members. */
-  readonly ids?: readonly string[];
 }
 
 export interface Memberlist {
@@ -61,7 +61,7 @@ export interface ReceivedEvent {
 
 export async function fetchMemberlist(
   node: NodeAccess,
-  { selector, states = [], ids = [] }: MemberlistQuery = {},
+  { selector, states = [] }: MemberlistQuery = {},
   options?: RequestOptions,
 ): Requested<Memberlist> {
   const query = new URLSearchParams();
@@ -71,9 +71,7 @@ export async function fetchMemberlist(
   const response = await requestJson(node, { method: 'GET', path }, MEMBERLIST, options);
   if (!response.ok) return response;
   const { value, raw, asOf, warning } = response.value;
-  const items: readonly unknown[] = Array.isArray(raw) ? raw : [];
-  const isWanted = (_: unknown, at: number): boolean => ids.length === 0 || ids.includes(value[at]?.id ?? '');
-  return ok({ members: value.filter(isWanted), raw: items.filter(isWanted), asOf, warning });
+  return ok({ members: value, raw: Array.isArray(raw) ? raw : [], asOf, warning });
 }
 
 /** Fetches the latest events of a node, oldest first. */
@@ -121,4 +119,39 @@ export async function patchLabels(
   const request = { method: 'PATCH', path: LOCAL_METADATA_PATH, body: { labels } } as const;
   const response = await requestJson(node, request, { shape: RECEIVED_MEMBER, name: 'the record of the agent' });
   return response.ok ? ok(response.value.value.state.labels) : response;
+}
+
+/** The complete memberlist of an agent. */
+export interface Mesh extends Memberlist {
+  /** Safe to print. */
+  readonly name: string;
+  /** How long the agent has been running, in milliseconds. */
+  readonly uptime: number;
+}
+
+/**
+ * Whether a member that is missing in the memberlist may count as removed. An agent that knows no other may have lost its bootstrap addresses,
+ * and different meshes may have the default name.
+ */
+export function isConclusive({ name, members }: Mesh): boolean {
+  return members.length > 1 && name !== DEFAULT_GOSSIP_CONFIG.mesh;
+}
+
+/** Fetches the memberlist of a node and the name of its mesh. Never throws. */
+export async function fetchMesh(node: NodeAccess, options?: RequestOptions): Requested<Mesh> {
+  const [info, list] = await Promise.all([fetchInfo(node, options), fetchMemberlist(node, {}, options)]);
+  if (!info.ok) return info;
+  if (!list.ok) return list;
+  const { mesh: name, startedAt } = info.value.value;
+  return ok({ ...list.value, name: printable(name), uptime: list.value.asOf - Date.parse(startedAt) });
+}
+
+/**
+ * The ids of members whose last event at a node is their removal from the memberlist: by `muster leave`, by `muster forget`, or some days
+ * after their death. A node that has restarted since does not know them. Empty if the node does not answer.
+ */
+export async function fetchRemoved(node: NodeAccess, options?: RequestOptions): Promise<ReadonlySet<string>> {
+  const events = await fetchEvents(node, options);
+  const lastKinds = new Map(events.ok ? events.value.map(({ event }) => [event.id, event.kind]) : []);
+  return new Set([...lastKinds].filter(([, kind]) => kind === 'removed').map(([id]) => id));
 }

@@ -1,12 +1,12 @@
 import { API_SERVER_STATUSES } from '../../base/metadata.ts';
-import { ok, type Result } from '../../base/result.ts';
+import { ok } from '../../base/result.ts';
 import { Fleet } from '../../fleet/fleet.ts';
 import type { MemberFacts } from '../../fleet/member-facts.ts';
 import { type Filters, passes } from '../../fleet/member-filters.ts';
 import { isInState, type ShownState } from '../../fleet/member-state.ts';
 import type { Relays } from '../../fleet/relays.ts';
 import type { Verdict } from '../../fleet/verdict.ts';
-import type { RequestError } from '../../net/json-client.ts';
+import type { Requested } from '../../net/json-client.ts';
 import { fetchMemberlist, type ListedMember, type Memberlist, type MemberlistQuery } from './agent-api.ts';
 import type { NodeAccess } from './node-access.ts';
 import type { RequestOptions } from './request.ts';
@@ -24,15 +24,17 @@ export interface JudgedList extends Memberlist {
 
 interface JudgedQuery extends Omit<MemberlistQuery, 'states'> {
   readonly states?: readonly ShownState[];
+  /** Absent or empty for all members. */
+  readonly ids?: readonly string[];
   readonly filters?: Filters;
 }
 
-/** Fetches and judges members. The command applies the filters itself, because released agents ignore those that they do not know. */
+/** Fetches and judges members. The command applies the filters itself, because agents of eb0c813 and deddb0c ignore those that they do not know. */
 export async function fetchJudged(
   node: NodeAccess,
   { selector, states: shown = [], ids = [], filters = {} }: JudgedQuery,
   options?: RequestOptions,
-): Promise<Result<JudgedList, RequestError>> {
+): Requested<JudgedList> {
   const states = shown.map((state) => (state === 'LEFT' ? 'DEAD' : state));
   const list = await fetchMemberlist(node, { selector, states }, options);
   if (!list.ok) return list;

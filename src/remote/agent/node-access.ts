@@ -1,7 +1,7 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote, short } from '../../base/text.ts';
 import { bareToken } from '../../files/token.ts';
-import type { JsonAnswer, Requested } from '../../net/json-client.ts';
+import type { JsonResponse, Requested } from '../../net/json-client.ts';
 
 const DEFAULT_URL = 'http://127.0.0.1:8080';
 
@@ -12,7 +12,7 @@ export interface NodeAccess {
   /** Bearer token, if the node requires one. */
   readonly token?: string | undefined;
   /** Gets a path with its query in place of a request to `url`, if the node is reached through an auth server. */
-  readonly read?: (path: string, signal?: AbortSignal) => Requested<JsonAnswer>;
+  readonly read?: (path: string, signal?: AbortSignal) => Requested<JsonResponse>;
   /** With `read`: the cluster whose agent has responded last. */
   readonly cluster?: string | undefined;
 }

@@ -2,9 +2,9 @@ import type * as z from 'zod';
 import { err, ok } from '../../base/result.ts';
 import { short } from '../../base/text.ts';
 import {
-  type JsonAnswer,
   JsonClient,
   type JsonRequest,
+  type JsonResponse,
   type Refusal,
   type RequestError,
   type Requested,
@@ -86,8 +86,8 @@ async function send(
   node: NodeAccess,
   request: JsonRequest,
   { timeout = TIMEOUT_MS, signal = new AbortController().signal }: RequestOptions,
-): Requested<JsonAnswer> {
-  const server = { server: node.url, name: nodeName(node), describe, maxAnswerBytes: MAX_RESPONSE_MIB << 20 };
+): Requested<JsonResponse> {
+  const server = { server: node.url, name: nodeName(node), describe, maxResponseBytes: MAX_RESPONSE_MIB << 20 };
   const client = new JsonClient({ ...server, closesConnections: true }, signal, timeout);
   return client.send({ ...request, headers: { 'accept-encoding': 'gzip', ...bearerHeader(node) } });
 }

@@ -4,9 +4,9 @@ import { err, ok } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
 import { OTHER_AUTHORITY } from '../../net/failure-reason.ts';
 import {
-  type JsonAnswer,
   JsonClient,
   type JsonRequest,
+  type JsonResponse,
   type RequestError,
   type Requested,
 } from '../../net/json-client.ts';
@@ -48,14 +48,14 @@ export class AuthApi extends AuthServerClient {
     const route = routeToAuthServer(server, (validity) => whyRevoked(revoked, id, validity));
     // Behind a gateway, the URL of the server may be a placeholder.
     const name = proxy === undefined ? undefined : `${printable(id)} (through ${new URL(proxy).origin})`;
-    super(new JsonClient({ ...route, name, maxAnswerBytes: MAX_RESPONSE_BYTES }, ended));
+    super(new JsonClient({ ...route, name, maxResponseBytes: MAX_RESPONSE_BYTES }, ended));
     this.#server = server;
     this.#credentials = credentials;
     this.#ended = ended;
     this.#isPaced = isPaced && proxy !== undefined;
   }
 
-  protected async send(request: JsonRequest): Requested<JsonAnswer> {
+  protected async send(request: JsonRequest): Requested<JsonResponse> {
     if (this.#isPaced) await tunnelTurn(this.#ended);
     const { mesh, id, login } = this.#server;
     const [path = ''] = request.path.split('?');
@@ -92,7 +92,7 @@ export async function fetchSignInInfo(
     typeof trust === 'string'
       ? { rejectUnauthorized: trust === 'public' }
       : { ca: trust.ca, checkServerIdentity: keep };
-  const client = new JsonClient({ server: new URL(url), tls, maxAnswerBytes: MAX_RESPONSE_BYTES }, ended);
+  const client = new JsonClient({ server: new URL(url), tls, maxResponseBytes: MAX_RESPONSE_BYTES }, ended);
   const response = await client.send({ method: 'GET', path: `${API}/sign-in` });
   if (response.ok) {
     const info = SIGN_IN_INFO.safeParse(response.value.body);

@@ -6,9 +6,9 @@ import { AUTH_IDENTITY, nodeIdentity } from '../../base/node-identity.ts';
 import { err, ok } from '../../base/result.ts';
 import { short } from '../../base/text.ts';
 import type {
-  JsonAnswer,
   JsonClient,
   JsonRequest,
+  JsonResponse,
   JsonServer,
   RequestError,
   Requested,
@@ -48,7 +48,7 @@ export abstract class AuthServerClient {
   }
 
   /** @param request with the whole path */
-  protected abstract send(request: JsonRequest): Requested<JsonAnswer>;
+  protected abstract send(request: JsonRequest): Requested<JsonResponse>;
 
   /** How far the server's clock is ahead of this one, in milliseconds. It is 0 until a response has had a `Date`. */
   get clockLead(): number {
@@ -121,12 +121,12 @@ export abstract class AuthServerClient {
   }
 
   /** Gets a path of the agent's API, which the auth server forwards. */
-  async readFromAgent(path: string): Requested<JsonAnswer> {
+  async readFromAgent(path: string): Requested<JsonResponse> {
     return this.send({ method: 'GET', path });
   }
 
   /** @param request with the path below that of the API */
-  async #send(request: JsonRequest): Requested<JsonAnswer> {
+  async #send(request: JsonRequest): Requested<JsonResponse> {
     return this.send({ ...request, path: API + request.path });
   }
 
@@ -136,7 +136,7 @@ export abstract class AuthServerClient {
   }
 }
 
-function checked<Value>(path: string, { body }: JsonAnswer, shape: z.ZodType<Value>): Awaited<Requested<Value>> {
+function checked<Value>(path: string, { body }: JsonResponse, shape: z.ZodType<Value>): Awaited<Requested<Value>> {
   const parsed = shape.safeParse(body);
   if (parsed.success) return ok(parsed.data);
   const where = short(parsed.error.issues[0]?.path.join('.') ?? '');

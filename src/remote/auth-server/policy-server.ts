@@ -3,9 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { err, type Result } from '../../base/result.ts';
 import { proofRefusalOf } from '../../fleet/earlier-sentences.ts';
 import {
-  type JsonAnswer,
   JsonClient,
   type JsonRequest,
+  type JsonResponse,
   type JsonServer,
   type RequestError,
   type Requested,
@@ -39,7 +39,7 @@ export class PolicyServer extends AuthServerClient {
   readonly #ended: AbortSignal;
 
   private constructor(server: JsonServer, headersFor: HeadersFor, route: Route, ended: AbortSignal) {
-    super(new JsonClient({ ...server, maxAnswerBytes: MAX_RESPONSE_BYTES }, ended));
+    super(new JsonClient({ ...server, maxResponseBytes: MAX_RESPONSE_BYTES }, ended));
     this.#headersFor = headersFor;
     this.#route = route;
     this.#ended = ended;
@@ -86,7 +86,7 @@ export class PolicyServer extends AuthServerClient {
   }
 
   /** Repeats a request whose proof had the wrong time for the server, and one for which the server is too busy. */
-  protected async send(request: JsonRequest): Requested<JsonAnswer> {
+  protected async send(request: JsonRequest): Requested<JsonResponse> {
     const offset = this.clockOffset;
     let response = await this.#sendOnce(request);
     const isForClock = Math.abs(this.clockOffset - offset) > CLOCK_TOLERANCE_MS;
@@ -99,7 +99,7 @@ export class PolicyServer extends AuthServerClient {
     return response;
   }
 
-  async #sendOnce(request: JsonRequest): Requested<JsonAnswer> {
+  async #sendOnce(request: JsonRequest): Requested<JsonResponse> {
     if (this.#route === 'tunnel') await tunnelTurn(this.#ended);
     return this.client.send({ ...request, headers: this.#headersFor(request, Date.now() + this.clockOffset) });
   }

@@ -42,8 +42,8 @@ export function withReport(known: Revocations, by: string, report: readonly Repo
   const stays = (entry: KnownRevocation): boolean => entry.id === by || !distrusted.has(entry.by);
   const entries = new Map(known?.filter(stays).map((entry) => [entry.id, entry]));
   for (const entry of report) {
-    const former = entries.get(entry.id);
-    if (entry.id !== by && (former === undefined || entry.version > former.version))
+    const previous = entries.get(entry.id);
+    if (entry.id !== by && (previous === undefined || entry.version > previous.version))
       entries.set(entry.id, { ...entry, by });
   }
   return [...entries.values()].slice(0, MAX_REVOCATIONS);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { shortKey } from '../../../../src/base/metadata.ts';
 import { coverageNotes, coverageOf, isComplete } from '../../../../src/cli/policy/coverage.ts';
-import { MEMBERLIST } from '../../../../src/cli/policy/member.ts';
 import { blocksByAlias, mentionsOf } from '../../../../src/cli/policy/named-users.ts';
 import { blockContent } from '../../../../src/policy/block.ts';
 import { revocationContent } from '../../../../src/policy/revocation.ts';
+import { RECEIVED_MEMBER } from '../../../../src/remote/agent/shapes.ts';
 import { newUserKey } from '../../../../src/security/user-key.ts';
 import { DirectiveSet } from '../../../../src/store/directive-set.ts';
 import { PolicyAuthor } from '../../../helpers/policy-author.ts';
@@ -44,7 +44,7 @@ function coverage(directives: DirectiveSet, members: Record<string, { policy?: o
     ...rest,
   }));
   const expected = { directives, checksums: new Set([directives.checksum]), key: author.publicKey, invited: [] };
-  return coverageOf(MEMBERLIST.parse(listed), expected);
+  return coverageOf(RECEIVED_MEMBER.array().parse(listed), expected);
 }
 
 describe('coverage: a cluster counts only on its own evidence', () => {

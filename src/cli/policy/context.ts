@@ -26,7 +26,7 @@ export interface PolicyFlags {
   readonly timeout?: string | undefined;
 }
 
-export interface WayIn extends Opened {
+export interface PolicyContext extends Opened {
   /** As typed, for messages: `muster block`. */
   readonly command: string;
   readonly folder: string | undefined;
@@ -41,15 +41,15 @@ export interface WayIn extends Opened {
 }
 
 /**
- * Runs a command with a way in, and reports what it throws.
+ * Runs a command with a server that obeys the key, and reports what it throws.
  *
- * @param excluding the id of a cluster that must not be the way in
+ * @param excluding the id of a cluster that must not be used as the server
  * @param mayUseFolderKey whether a server that does not obey `--key` is read with the key of the folder
  */
-export async function withWayIn(
+export async function withPolicyContext(
   command: string,
   flags: PolicyFlags,
-  action: (way: WayIn) => Promise<ExitCode>,
+  action: (context: PolicyContext) => Promise<ExitCode>,
   { excluding, mayUseFolderKey = false }: { readonly excluding?: string; readonly mayUseFolderKey?: boolean } = {},
 ): Promise<ExitCode> {
   const parsed = allValid({
@@ -72,11 +72,11 @@ export async function withWayIn(
     if (excluding !== undefined) refused.set(excluding, 'it is the cluster that this command is about; use another');
     const hasSpare = mayUseFolderKey && flags.key !== undefined && folder !== undefined;
     const spareKey = hasSpare ? await keyIn(join(folder, POLICY_KEY)) : undefined;
-    const wish = { key, spareKey, excluding, refused };
+    const requirements = { key, spareKey, excluding, refused };
     let opened: Opened;
-    if (agent !== undefined) opened = await openAgent(agent, list?.mesh, wish, ended);
+    if (agent !== undefined) opened = await openAgent(agent, list?.mesh, requirements, ended);
     else if (list === undefined || folder === undefined) throw noFolder(flags.dir, 'use --http');
-    else opened = await openAuthServer(command, { folder, list, named: flags.server }, wish, ended);
+    else opened = await openAuthServer(command, { folder, list, named: flags.server }, requirements, ended);
     const isInUse = (publicKey: string): boolean => retirementOf(opened.directives, publicKey) === undefined;
     // Until a rotation is complete, policy.key is the retired key. A block must not wait for that.
     const isRotating = flags.key === undefined && folder !== undefined && !isInUse(publicKeyOf(key));
