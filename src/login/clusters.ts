@@ -6,6 +6,7 @@ import { ExplainedError, printable, short } from '../base/text.ts';
 import { offersSignIn } from '../fleet/auth-server.ts';
 import { authUrlOf } from '../gateway/tunnel/auth-url.ts';
 import type { RequestError, Requested } from '../net/json-client.ts';
+import { staggered } from '../net/staggered.ts';
 import type { ListedMember } from '../remote/agent/agent-api.ts';
 import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
 import { isBlocked } from '../remote/auth-server/client.ts';
@@ -15,7 +16,7 @@ import { credentialsOf, isForAllClusters, type User } from './credentials/user.t
 import type { Invocation } from './invocation.ts';
 import type { KnownMesh, Profile, SignedInCluster } from './profile/profile.ts';
 import type { Gateway } from './routes/contact.ts';
-import { firstServing, LoginRoutes, otherGatewayWarning } from './routes/login-routes.ts';
+import { LoginRoutes, otherGatewayWarning, SERVER_SEARCH } from './routes/login-routes.ts';
 import { originOf } from './trust/trust.ts';
 
 const UNAUTHENTICATED = 401;
@@ -156,7 +157,7 @@ async function listAnywhere(
     const listing = await list(candidate, user, signal);
     return listing.ok && listing.value.problem === undefined ? listing : err(listing);
   };
-  const { winner, failures } = await firstServing(candidates, attempt, ended);
+  const { winner, failures } = await staggered(candidates, attempt, { ...SERVER_SEARCH, signal: ended });
   const first = failures.get(server) ?? err({ message: `${server.id} does not list the members of the mesh in time` });
   if (winner === undefined) return first;
   const problem = first.ok ? (first.value.problem ?? '') : first.error.message;

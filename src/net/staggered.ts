@@ -7,12 +7,12 @@ interface Schedule {
   readonly headStartMs: number;
   /** The time between the starts of the other candidates. Default: `headStartMs`. */
   readonly stepMs?: number;
-  /** The time limit for all candidates together. */
-  readonly timeoutMs?: number | undefined;
+  /** The time limit for all candidates together. A single candidate has only its own limits. */
+  readonly timeoutMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface StaggeredOutcome<Candidate, Value, Failure> {
+interface StaggeredOutcome<Candidate, Value, Failure> {
   /** The first success. It is absent if all attempts have failed, or if the time limit or the signal has ended the search. */
   readonly winner?: { readonly candidate: Candidate; readonly value: Value };
   /** The failures in the order in which they have happened. An attempt that was cancelled has no entry. */
@@ -39,7 +39,7 @@ export async function staggered<Candidate, Value, Failure>(
   const end = (): void => over.abort(signal?.reason);
   setMaxListeners(0, over.signal, ...(signal === undefined ? [] : [signal]));
   signal?.addEventListener('abort', end);
-  const limit = timeoutMs === undefined ? undefined : setTimeout(end, timeoutMs);
+  const limit = timeoutMs === undefined || candidates.length === 1 ? undefined : setTimeout(end, timeoutMs);
   const waiting = candidates.values();
   let unfinished = candidates.length;
   let nextStart: NodeJS.Timeout | undefined;

@@ -1,11 +1,13 @@
 /** Finds a server that obeys the key, and reads what it holds. */
+
 import type { KeyObject } from 'node:crypto';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, quote, short } from '../../base/text.ts';
-import { firstServing } from '../../login/routes/login-routes.ts';
+import { SERVER_SEARCH } from '../../login/routes/login-routes.ts';
 import { authoritiesOfFile, isAuthServerOf, originOf } from '../../login/trust/trust.ts';
 import { formatHostPort, parseHostPort } from '../../net/address.ts';
+import { staggered } from '../../net/staggered.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
@@ -94,7 +96,8 @@ export async function openAuthServer(
     if (cutOff.push(usable) === 1) setTimeout(() => enough.abort(), SECOND_OPINION_MS).unref();
     return err('it reaches no more than half of the clusters');
   };
-  const { winner, failures } = await firstServing(candidates, tryOne, AbortSignal.any([ended, enough.signal]));
+  const signal = AbortSignal.any([ended, enough.signal]);
+  const { winner, failures } = await staggered(candidates, tryOne, { ...SERVER_SEARCH, signal });
   const isTrusted = (one: Opened): boolean => !cutOff.some(({ directives }) => isRevoked(directives, one.id));
   const found = winner?.value ?? cutOff.filter(isTrusted).toSorted((a, b) => reachOf(b) - reachOf(a))[0];
   const before = found === undefined ? tried : candidates.findIndex(({ id }) => id === found.id);

@@ -10,8 +10,9 @@ import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
 import { isForAllClusters } from '../../login/credentials/user.ts';
 import type { Profile } from '../../login/profile/profile.ts';
 import { contact, serverBehind } from '../../login/routes/contact.ts';
-import { firstServing, LoginRoutes, type ServerRoute } from '../../login/routes/login-routes.ts';
+import { LoginRoutes, SERVER_SEARCH, type ServerRoute } from '../../login/routes/login-routes.ts';
 import type { RequestError } from '../../net/json-client.ts';
+import { staggered } from '../../net/staggered.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
@@ -91,7 +92,8 @@ async function findGateway(profile: Profile, ended: AbortSignal) {
       members: members.value,
     });
   };
-  const { winner, failures } = await firstServing(routes.serversForTicket(), open, ended);
+  const servers = routes.serversForTicket();
+  const { winner, failures } = await staggered(servers, open, { ...SERVER_SEARCH, signal: ended });
   if (winner !== undefined) return winner.value;
   const [problem = 'none responds in time'] = failures.values();
   throw new ExplainedError(`no auth server of your login lists the clusters: ${problem}`);

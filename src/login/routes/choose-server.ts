@@ -1,6 +1,8 @@
 /** Chooses the auth server at which a login begins: the one that the person means or, if that is down, another known one. */
+
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
+import { staggered } from '../../net/staggered.ts';
 import { fetchSignInInfo } from '../../remote/auth-server/auth-api.ts';
 import { whyRevoked } from '../../remote/auth-server/revocations.ts';
 import { parseCertificates } from '../../security/credentials.ts';
@@ -19,7 +21,7 @@ import {
   originOf,
   whyServerRevoked,
 } from '../trust/trust.ts';
-import { firstServing, LoginRoutes, otherGatewayWarning } from './login-routes.ts';
+import { LoginRoutes, otherGatewayWarning, SERVER_SEARCH } from './login-routes.ts';
 
 interface ChosenServer extends FoundServer {
   /** The server at which the next login without an address begins. */
@@ -131,11 +133,9 @@ async function findGateway(
     warn(`${id} is skipped as a gateway: it ${change}`);
     return err(undefined);
   };
-  const { winner, failures } = await firstServing(
-    [meant, ...others],
-    async (candidate, signal) => (candidate === meant ? askMeant(signal) : askOther(candidate, signal)),
-    ended,
-  );
+  const ask = async (candidate: NamedServer, signal: AbortSignal) =>
+    candidate === meant ? askMeant(signal) : askOther(candidate, signal);
+  const { winner, failures } = await staggered([meant, ...others], ask, { ...SERVER_SEARCH, signal: ended });
   const { problem = `${meant.url} does not answer`, hasResponded = false } = failures.get(meant) ?? {};
   if (winner === undefined) {
     const isPublicAddress = given !== undefined && originOf(given) !== meant.url;

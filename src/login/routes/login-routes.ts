@@ -1,7 +1,5 @@
 import { checkServerIdentity } from 'node:tls';
-import type { Result } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
-import { type StaggeredOutcome, staggered } from '../../net/staggered.ts';
 import { AuthApi, fetchSignInInfo, type KnownAuthServer } from '../../remote/auth-server/auth-api.ts';
 import { identityOf } from '../../remote/auth-server/client.ts';
 import type { SignInInfo } from '../../remote/auth-server/responses.ts';
@@ -12,12 +10,11 @@ import type { KnownMesh, NamedServer, Profile } from '../profile/profile.ts';
 import { isCredible, originOf } from '../trust/trust.ts';
 import { gatewayOf } from './tunnel.ts';
 
-/** How long the first auth server is tried alone. */
-const HEAD_START_MS = 2_000;
-/** The other servers start in quick succession, because this machine may not reach most of them. */
-const STEP_MS = 100;
-/** The search takes just longer than a request may, so that the first server fails with its own reason. */
-const SEARCH_MS = 10_500;
+/**
+ * The schedule on which a command tries auth servers. The later ones start in quick succession, because this machine may not reach most
+ * of them. The search takes just longer than a request may, so that the first server fails with its own reason.
+ */
+export const SERVER_SEARCH = { headStartMs: 2_000, stepMs: 100, timeoutMs: 10_500 } as const;
 /** The most servers of each kind to read from. Without a limit, an offline laptop would try hundreds. */
 const MAX_READ_SERVERS = 4;
 
@@ -120,16 +117,6 @@ export class LoginRoutes<Known extends KnownMesh = KnownMesh> {
     const server = { id, url, proxy, mesh, ca, revoked, login: session?.login };
     return new AuthApi(server, credentialsOf(session?.user ?? user), ended);
   }
-}
-
-/** Tries auth servers in their order, with the schedule of a command that a person waits for. */
-export async function firstServing<Candidate, Value, Failure>(
-  candidates: readonly Candidate[],
-  attempt: (candidate: Candidate, signal: AbortSignal) => Promise<Result<Value, Failure>>,
-  signal: AbortSignal,
-): Promise<StaggeredOutcome<Candidate, Value, Failure>> {
-  const timeoutMs = candidates.length > 1 ? SEARCH_MS : undefined;
-  return staggered(candidates, attempt, { headStartMs: HEAD_START_MS, stepMs: STEP_MS, timeoutMs, signal });
 }
 
 /** The warning that a login uses another gateway because of a problem with the first one. */

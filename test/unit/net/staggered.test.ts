@@ -76,6 +76,13 @@ describe('staggered attempts', () => {
     expect(await outcome).toEqual({ failures: new Map() });
   });
 
+  it('the time limit does not cut a single candidate short', async () => {
+    const { started, outcome, startedAfter } = search(['a'], { timeoutMs: 1_500 });
+    await startedAfter(60_000);
+    started.get('a')?.resolve(ok(new Socket()));
+    expect(await outcome).toMatchObject({ winner: { candidate: 'a' } });
+  });
+
   it("the caller's signal ends the search, and the attempts get its reason", async () => {
     const caller = new AbortController();
     const { started, outcome } = search(['a', 'b'], { signal: caller.signal });
@@ -86,7 +93,7 @@ describe('staggered attempts', () => {
 
   it("a search that has ended leaves no timer, and no listener on the caller's signal", async () => {
     const { signal } = new AbortController();
-    const { started, outcome } = search(['a'], { signal, timeoutMs: 5_000 });
+    const { started, outcome } = search(['a', 'b'], { signal, timeoutMs: 5_000 });
     started.get('a')?.resolve(ok(new Socket()));
     await outcome;
     expect([getEventListeners(signal, 'abort'), vi.getTimerCount()]).toEqual([[], 0]);
