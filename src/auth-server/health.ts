@@ -30,7 +30,7 @@ export function signInHealth(
     revoked.warnings[0] ??
     creation.warnings[0] ??
     dialBack.links?.warnings[0] ??
-    effective.obstacle;
+    effective.loginProblem;
   const problems = (): ReadinessProblems => {
     const all = allWarnings();
     const revocation = directives.revocation ?? revoked.warnings[0];

@@ -45,7 +45,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly app: Fa
     },
     secret: await sharedSecret(certificate, access),
     isReady: () => operator.isReady && held.isLoaded,
-    notReadyCause: () => operator.obstacle,
+    notReadyCause: () => operator.setupProblem,
     problems,
     agent: config.agent,
     clusters: new ClusterClient({

@@ -27,7 +27,7 @@ export async function openSignIn(
     () => operator.wake(),
     config,
     () => operator.canImpersonate,
-    () => operator.obstacle,
+    () => operator.setupProblem,
   );
   const effective = await EffectiveSources.open({ config, held, logger, ended, usersFile, sessions });
   const sources = new IdentitySources(effective, blocks);

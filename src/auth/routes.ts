@@ -9,7 +9,7 @@ import { acceptedType } from '../http/middleware/negotiation.ts';
 import { readBody } from '../http/middleware/validation.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { Identity } from './identity/identity.ts';
-import { WISH } from './identity/wish.ts';
+import { ACCESS_REQUEST } from './identity/requested-access.ts';
 import type { Impersonation } from './impersonation/names.ts';
 import { API, LOGIN_PATH, OWN_SESSION } from './paths.ts';
 import { described } from './sessions/description.ts';
@@ -45,7 +45,7 @@ export function registerSignIn(app: FastifyInstance, { sessions, cluster, issueT
 
   app.post(LOGIN_PATH, async (request, reply) => {
     const identity = identityOf(request);
-    const session = await sessions.signIn(identity, readBody(WISH, request.body ?? {}));
+    const session = await sessions.signIn(identity, readBody(ACCESS_REQUEST, request.body ?? {}));
     const until = endOf(session.spec);
     tokens.note(request.id, session, { code: 'SIGNED_IN', until: timestamp(until), refused: loginOf(session).refused });
     const apiServer = apiServerJson(await cluster());

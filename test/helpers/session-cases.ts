@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { expect, it } from 'vitest';
 import type { Grant } from '../../src/auth/identity/grants.ts';
 import type { Identity } from '../../src/auth/identity/identity.ts';
-import type { Wish } from '../../src/auth/identity/wish.ts';
+import type { AccessRequest } from '../../src/auth/identity/requested-access.ts';
 import { checkAdmission } from '../../src/auth/operator/admission.ts';
 import { Operator } from '../../src/auth/operator/operator.ts';
 import type { Rules } from '../../src/auth/operator/verdicts.ts';
@@ -70,8 +70,8 @@ export class Replica {
   }
 
   /** Signs in and provides for the session. */
-  async signIn(identity: Identity, wish: Wish = {}): Promise<string> {
-    await this.sessions.signIn(identity, wish);
+  async signIn(identity: Identity, requested: AccessRequest = {}): Promise<string> {
+    await this.sessions.signIn(identity, requested);
     await this.operator.pass();
     return this.token(identity);
   }

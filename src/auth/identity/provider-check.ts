@@ -67,7 +67,7 @@ export class ProviderCheck {
   }
 
   /** Why logins fail, or may fail. */
-  get obstacle(): string | undefined {
+  get loginProblem(): string | undefined {
     return this.#hasChecked ? this.#problem : 'it waits for the identity provider';
   }
 

@@ -1,9 +1,10 @@
 import type { Logger } from 'pino';
+import { Listeners } from '../../base/listeners.ts';
 import { type Answered, CONFLICT, isTemporary, type KubernetesProblem } from '../../kubernetes/client.ts';
 import type { SessionSettings } from '../sessions/draft.ts';
 import type { SignIn } from '../sessions/sign-in.ts';
 import type { SessionStore } from '../sessions/store.ts';
-import { type Admission, obstacleIn } from './admission.ts';
+import { type Admission, setupProblemIn } from './admission.ts';
 import { briefCause } from './causes.ts';
 import { MarkerCleanup } from './marker-cleanup.ts';
 import { Provisioner } from './provisioner.ts';
@@ -47,13 +48,15 @@ export interface Enforcement {
  * are. docs/guides/set-up-sign-in.md, "What happens when parts fail", lists the cases.
  */
 export class Operator {
+  readonly #listeners = new Listeners();
+  /** Calls a listener whenever a pass has renewed {@link enforcement}. */
+  readonly onPass = this.#listeners.add;
   readonly #store: SessionStore;
   readonly #rules: Omit<Rules, 'now'>;
   readonly #markers: MarkerCleanup;
   readonly #logger: Logger;
   readonly #admission: OperatorOptions['admission'];
   readonly #directives: () => string | undefined;
-  readonly #listeners = new Set<() => void>();
   #enforcement: Enforcement = {};
   /** Undefined until the admission policy was found. */
   #admitted: Admission | undefined;
@@ -64,7 +67,7 @@ export class Operator {
   #isWoken = false;
   #isStopped = false;
   #reported = '';
-  #obstacle: string | undefined;
+  #setupProblem: string | undefined;
 
   constructor({ store, sources, settings = {}, logger, admission, directives = () => undefined }: OperatorOptions) {
     this.#store = store;
@@ -81,13 +84,13 @@ export class Operator {
   }
 
   /** What an administrator must correct before people can sign in, if that is known. Everybody may read it. */
-  get obstacle(): string | undefined {
-    return this.isReady ? undefined : this.#obstacle;
+  get setupProblem(): string | undefined {
+    return this.isReady ? undefined : this.#setupProblem;
   }
 
   /** Why it is not ready, also if that is no mistake in the cluster's setup. Only for those who may read the memberlist. */
   get cause(): string | undefined {
-    return this.isReady ? undefined : (this.#obstacle ?? (this.#reported || 'it waits for the API server'));
+    return this.isReady ? undefined : (this.#setupProblem ?? (this.#reported || 'it waits for the API server'));
   }
 
   /** What an administrator should correct, although people can sign in. */
@@ -102,11 +105,6 @@ export class Operator {
 
   get enforcement(): Enforcement {
     return this.#enforcement;
-  }
-
-  /** Calls a listener whenever a pass has renewed {@link enforcement}. */
-  onPass(listener: () => void): void {
-    this.#listeners.add(listener);
   }
 
   /** Starts a pass now, or after the present one. */
@@ -205,18 +203,14 @@ export class Operator {
     const undeleted = failure === undefined ? kept : briefCause(failure);
     const isEnforced = undeleted === undefined && !hasConflict;
     this.#enforcement = { checksum: isEnforced ? checksum : former.checksum, undeleted };
-    this.#notify();
+    this.#listeners.notify();
   }
 
   /** For a pass that cannot look at the sessions. */
   #giveUp(problem: KubernetesProblem): number {
-    this.#enforcement = { ...this.#enforcement, unread: this.#obstacle ?? briefCause(problem) };
-    this.#notify();
+    this.#enforcement = { ...this.#enforcement, unread: this.#setupProblem ?? briefCause(problem) };
+    this.#listeners.notify();
     return this.#report(problem);
-  }
-
-  #notify(): void {
-    for (const listener of this.#listeners) listener();
   }
 
   /** @returns a problem until the admission policy was found once */
@@ -228,7 +222,7 @@ export class Operator {
 
   async #admit(): Promise<KubernetesProblem | undefined> {
     const admitted = await this.#admission();
-    this.#obstacle = admitted.ok ? undefined : obstacleIn(admitted.error, this.#rules.settings);
+    this.#setupProblem = admitted.ok ? undefined : setupProblemIn(admitted.error, this.#rules.settings);
     if (!admitted.ok) return this.#admitted === undefined ? admitted.error : undefined;
     for (const warning of admitted.value.warnings) {
       if (!this.warnings.includes(warning)) this.#logger.warn({ code: 'ADMISSION_OUTDATED' }, warning);

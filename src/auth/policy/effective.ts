@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
 import { nodeId } from '../../base/brands.ts';
+import { Listeners } from '../../base/listeners.ts';
 import { AUTH_IDENTITY, nodeIdentity } from '../../base/node-identity.ts';
 import type { AuthConfig } from '../../config/auth.ts';
 import type { Directive } from '../../store/directive.ts';
@@ -42,10 +43,12 @@ interface Provider {
 
 /** The identity sources of an auth server, as its configuration, its users file and the policy define them at each moment. */
 export class EffectiveSources {
+  readonly #listeners = new Listeners();
+  /** Calls a listener when sessions may have lost a grant. */
+  readonly onChange = this.#listeners.add;
   readonly #options: EffectiveOptions;
   readonly #policy: PolicyInForce;
   readonly #proven;
-  readonly #listeners = new Set<() => void>();
   readonly #tokens: readonly IdentitySource[];
   readonly #keys: IdentitySource;
   readonly #tailscale: readonly IdentitySource[];
@@ -113,8 +116,8 @@ export class EffectiveSources {
   }
 
   /** Why no new login can succeed, or none at the provider. */
-  get obstacle(): string | undefined {
-    if (this.#provider !== undefined) return this.#provider.check.obstacle;
+  get loginProblem(): string | undefined {
+    if (this.#provider !== undefined) return this.#provider.check.loginProblem;
     const hasUsers = this.#policy.policy !== undefined || this.#tokens.length + this.#tailscale.length > 0;
     return hasUsers
       ? undefined
@@ -124,11 +127,6 @@ export class EffectiveSources {
   /** For `/readyz`. */
   get warnings(): readonly string[] {
     return [...(this.#provider?.check.warnings ?? []), ...(this.problem === undefined ? [] : [this.problem])];
-  }
-
-  /** Calls a listener when sessions may have lost a grant. */
-  onChange(listener: () => void): void {
-    this.#listeners.add(listener);
   }
 
   /** Those by which the policy selects this cluster. */
@@ -169,7 +167,7 @@ export class EffectiveSources {
     this.#access = withUsersFile(ofPolicy, usersFile?.current ?? NO_ACCESS);
     this.#use(config.oidc ?? (policy?.oidc && { ...policy.oidc, ...config.oidcOverrides }));
     if (held.isLoaded) this.#warnOfClaims();
-    for (const listener of this.#listeners) listener();
+    this.#listeners.notify();
   }
 
   #warnOfClaims(): void {

@@ -6,7 +6,7 @@ import { type Grant, isForSessions } from '../identity/grants.ts';
 import type { Identity } from '../identity/identity.ts';
 import { allGrantsOf } from '../identity/listed-users.ts';
 import { OidcSource } from '../identity/oidc.ts';
-import { chooseGrants, type Wish } from '../identity/wish.ts';
+import { type AccessRequest, chooseGrants } from '../identity/requested-access.ts';
 import { accessAt, type LocatedGrant } from './effective-access.ts';
 import type { Policy } from './file.ts';
 import type { Place } from './file-scope.ts';
@@ -31,8 +31,8 @@ export function explain(policy: Policy, person: Person, place: Place): Result<Ex
   const identity = identify(policy, person, place);
   if (!identity.ok) return identity;
   const grants = identity.value.grants.map((grant, index) => ({ ...(grant as LocatedGrant), index }));
-  const isChosen = (index: number, wish: Wish): boolean =>
-    chosen(grants, wish).some((grant) => 'index' in grant && grant.index === index);
+  const isChosen = (index: number, requested: AccessRequest): boolean =>
+    chosen(grants, requested).some((grant) => 'index' in grant && grant.index === index);
   const explained = ({ index, ...grant }: (typeof grants)[number]): ExplainedGrant => {
     const { role } = grant;
     if (!isForSessions(grant)) return grant;
@@ -65,9 +65,9 @@ function identify(policy: Policy, person: Person, place: Place): Result<Identifi
   }
 }
 
-function chosen(grants: readonly Grant[], wish: Wish): readonly Grant[] {
+function chosen(grants: readonly Grant[], requested: AccessRequest): readonly Grant[] {
   try {
-    return chooseGrants(grants, wish).grants;
+    return chooseGrants(grants, requested).grants;
   } catch (error) {
     if (error instanceof HttpError) return [];
     throw error;

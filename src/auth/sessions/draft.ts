@@ -3,7 +3,13 @@ import { formatDuration } from '../../base/duration.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { type Grant, isGrantable, LEAST_PERIOD } from '../identity/grants.ts';
 import type { Identity } from '../identity/identity.ts';
-import { type Choice, chooseGrants, isElevation, unavailableGrant, type Wish } from '../identity/wish.ts';
+import {
+  type AccessRequest,
+  type Choice,
+  chooseGrants,
+  isElevation,
+  unavailableGrant,
+} from '../identity/requested-access.ts';
 import { impersonationOf, omissionsOf } from '../impersonation/names.ts';
 import { NO_ROLE, type RefusedGrant, type SignInSpec, type StoredGrant, timestamp } from './sign-in.ts';
 
@@ -35,12 +41,12 @@ export interface Draft extends Choice, Pick<SignInSpec, 'reason' | 'impersonatio
  */
 export async function draftSession(
   identity: Identity,
-  wish: Wish,
+  requested: AccessRequest,
   { impersonation: setting, grantableRoles }: SessionSettings,
   canImpersonate: boolean,
 ): Promise<Draft> {
   const { impersonation, problem } = await impersonationFor(identity, setting, canImpersonate);
-  const { grants, refused } = chooseGrants(identity.grants, wish, (grant) => {
+  const { grants, refused } = chooseGrants(identity.grants, requested, (grant) => {
     if (grant.role !== undefined) return isGrantable(grant, grantableRoles) ? undefined : NOT_GRANTABLE;
     return impersonation === undefined
       ? (problem ?? 'this cluster does not impersonate (--auth-impersonate)')
@@ -53,7 +59,7 @@ export async function draftSession(
   const isSaid = problem === undefined || refused.some(({ message }) => message === problem);
   const { grants: fitting, refused: excess } = withinLimits(grants);
   const all = [...(isSaid ? [] : [{ message: problem }]), ...refused, ...excess];
-  return { grants: fitting, refused: all.slice(0, MAX_REFUSALS), reason: wish.reason, impersonation };
+  return { grants: fitting, refused: all.slice(0, MAX_REFUSALS), reason: requested.reason, impersonation };
 }
 
 async function impersonationFor(

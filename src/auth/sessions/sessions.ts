@@ -4,7 +4,7 @@ import { HttpError } from '../../http/middleware/errors.ts';
 import { type Answered, CONFLICT, NOT_FOUND } from '../../kubernetes/client.ts';
 import { allows, type Grant } from '../identity/grants.ts';
 import type { Identity, LoggedInUser } from '../identity/identity.ts';
-import { isElevation, type Wish } from '../identity/wish.ts';
+import { type AccessRequest, isElevation } from '../identity/requested-access.ts';
 import { type Binding, runningBindings, withOnly } from './bindings.ts';
 import { type Draft, draftSession, forReleasedDefinition, type SessionSettings, SIGN_IN_MS, specOf } from './draft.ts';
 import { LoginQuota } from './login-quota.ts';
@@ -23,9 +23,9 @@ const LEAST_TOKEN_S = 600;
 type Owner = Pick<Identity, 'source' | 'subject' | 'login'>;
 
 /** Where the session of a login is, or would be. */
-interface Place {
+interface Slot {
   readonly name: string;
-  readonly former: SignIn | undefined;
+  readonly previous: SignIn | undefined;
   readonly isMarked: boolean;
   /** Whether the login has had a session that was ended before it expired. */
   readonly hasEnded: boolean;
@@ -37,22 +37,22 @@ export class Sessions {
   readonly #changed: () => void;
   readonly #settings: SessionSettings;
   readonly #canImpersonate: () => boolean;
-  readonly #obstacle: () => string | undefined;
+  readonly #setupProblem: () => string | undefined;
   readonly #quota = new LoginQuota();
 
   /**
    * @param changed is called when the operator has something to do
    * @param canImpersonate whether the cluster has the rights and the admission policy for the impersonation in the settings
-   * @param obstacle what an administrator must correct before people can sign in
+   * @param setupProblem what an administrator must correct before people can sign in
    */
   constructor(
     store: SessionStore,
     changed: () => void,
     settings: SessionSettings = {},
     canImpersonate = () => true,
-    obstacle: () => string | undefined = () => undefined,
+    setupProblem: () => string | undefined = () => undefined,
   ) {
-    this.#obstacle = obstacle;
+    this.#setupProblem = setupProblem;
     this.#settings = settings;
     this.#canImpersonate = canImpersonate;
     this.#store = store;
@@ -64,8 +64,8 @@ export class Sessions {
    *
    * @throws {HttpError} LOGIN_ENDED, or as `draftSession`
    */
-  async signIn(identity: Identity, wish: Wish): Promise<SignIn> {
-    return this.#change(identity, async (place) => this.#begin(identity, wish, place));
+  async signIn(identity: Identity, requested: AccessRequest): Promise<SignIn> {
+    return this.#change(identity, async (slot) => this.#begin(identity, requested, slot));
   }
 
   /**
@@ -76,13 +76,13 @@ export class Sessions {
    */
   async findOrSignIn(identity: Identity): Promise<{ readonly session: SignIn; readonly isNew: boolean }> {
     let isNew = false;
-    const session = await this.#change(identity, async (place) => {
-      const former = this.#presentAt(place);
-      isNew = former === undefined;
-      if (former === undefined) return this.#begin(identity, {}, place);
-      if (isLater(former, identity)) throw notSignedIn();
-      if (this.#mayUse(former, identity, identity.grants))
-        return place.isMarked ? ok(former) : this.#mark(identity, former);
+    const session = await this.#change(identity, async (slot) => {
+      const previous = this.#presentAt(slot);
+      isNew = previous === undefined;
+      if (previous === undefined) return this.#begin(identity, {}, slot);
+      if (isLater(previous, identity)) throw notSignedIn();
+      if (this.#mayUse(previous, identity, identity.grants))
+        return slot.isMarked ? ok(previous) : this.#mark(identity, previous);
       throw noLongerGranted();
     });
     return { session, isNew };
@@ -108,12 +108,12 @@ export class Sessions {
    * @throws {HttpError} as {@link findOrSignIn}
    */
   async preview(identity: Identity): Promise<SignIn | Draft> {
-    const place = await this.#locate(identity);
-    if (place.hasEnded) throw loginEnded();
-    const former = this.#presentAt(place);
-    if (former === undefined) return draftSession(identity, {}, this.#settings, this.#canImpersonate());
-    if (isLater(former, identity)) throw notSignedIn();
-    if (this.#mayUse(former, identity, identity.grants)) return former;
+    const slot = await this.#locate(identity);
+    if (slot.hasEnded) throw loginEnded();
+    const previous = this.#presentAt(slot);
+    if (previous === undefined) return draftSession(identity, {}, this.#settings, this.#canImpersonate());
+    if (isLater(previous, identity)) throw notSignedIn();
+    if (this.#mayUse(previous, identity, identity.grants)) return previous;
     throw noLongerGranted();
   }
 
@@ -138,13 +138,13 @@ export class Sessions {
 
   /** Ends the session of a login. */
   async signOut(owner: Owner): Promise<SignIn> {
-    return this.#change(owner, async (place) => {
-      const former = this.#presentAt(place);
-      if (former === undefined) throw notSignedIn();
-      const ended = await this.#store.end(former);
+    return this.#change(owner, async (slot) => {
+      const previous = this.#presentAt(slot);
+      if (previous === undefined) throw notSignedIn();
+      const ended = await this.#store.end(previous);
       if (!ended.ok) return ended;
       this.#changed();
-      return ok(former);
+      return ok(previous);
     });
   }
 
@@ -164,11 +164,11 @@ export class Sessions {
 
   /** Stores that a browser has logged out, and ends its session. */
   async logOut(user: LoggedInUser): Promise<void> {
-    const { former } = await this.#locate(user);
+    const { previous } = await this.#locate(user);
     const name = markerName('logout', user, user.login.id);
     await this.#answered(this.#store.mark('logout', name, { until: this.#markedUntil(user.login.until) }));
-    if (former === undefined) return;
-    await this.#answered(this.#store.end(former, { evenIfChanged: true }));
+    if (previous === undefined) return;
+    await this.#answered(this.#store.end(previous, { evenIfChanged: true }));
     this.#changed();
   }
 
@@ -208,27 +208,27 @@ export class Sessions {
     return claims !== undefined && id === login?.id ? running.some(isAllowed) : running.every(isAllowed);
   }
 
-  async #begin(identity: Identity, wish: Wish, place: Place): Answered<SignIn> {
+  async #begin(identity: Identity, requested: AccessRequest, slot: Slot): Answered<SignIn> {
     const { source, subject, basis, login, address } = identity;
-    const { name, former, hasEnded } = place;
-    const draft = await draftSession(identity, wish, this.#settings, this.#canImpersonate());
+    const { name, previous, hasEnded } = slot;
+    const draft = await draftSession(identity, requested, this.#settings, this.#canImpersonate());
     if (hasEnded) throw loginEnded();
-    if (former?.metadata.deletionTimestamp !== undefined) throw unavailable('your last session is being removed');
+    if (previous?.metadata.deletionTimestamp !== undefined) throw unavailable('your last session is being removed');
     if (name === nameFor(source, subject) && draft.grants.some(isElevation)) {
       throw new HttpError('INVALID_INPUT', 'An elevation needs a session of its own: send the header Muster-Login.');
     }
-    if (login?.until !== undefined && !place.isMarked) this.#quota.take(identity, this.#store.now);
+    if (login?.until !== undefined && !slot.isMarked) this.#quota.take(identity, this.#store.now);
     const save = async (content: Draft): Answered<SignIn> => {
       const refused = content.refused.length === 0 ? undefined : [...content.refused];
       const stored = { id: login?.id, key: login?.key, claims: basis, address, refused };
-      return this.#store.save(name, specOf(identity, content, this.#store.now), stored, former);
+      return this.#store.save(name, specOf(identity, content, this.#store.now), stored, previous);
     };
     let saved = await save(draft);
     if (!saved.ok && isDefinitionOutdated(saved.error)) saved = await save(forReleasedDefinition(draft));
     if (!saved.ok) return saved;
     const marked = await this.#mark(identity, saved.value);
     // Without its marker, the login could begin another session after the end of this one.
-    if (!marked.ok && former === undefined) await this.#store.end(saved.value, { evenIfChanged: true });
+    if (!marked.ok && previous === undefined) await this.#store.end(saved.value, { evenIfChanged: true });
     return marked;
   }
 
@@ -248,29 +248,30 @@ export class Sessions {
   }
 
   /** The marker decides, whatever the client says: so an ended login can not use the shared session instead. */
-  async #locate(owner: Owner): Promise<Place> {
+  async #locate(owner: Owner): Promise<Slot> {
     const { source, subject, login } = owner;
     const readMarker = async (): Promise<Marker | undefined> =>
       login?.until === undefined ? undefined : this.#answered(this.#store.marker(markerName('login', owner, login.id)));
     const marker = await readMarker();
     const own = login === undefined || login.isShared === true ? [] : [login.id];
     const name = marker?.session?.name ?? nameFor(source, subject, ...own);
-    const former = await this.#answered(this.#store.signIn(name));
-    if (marker === undefined) return { name, former, isMarked: false, hasEnded: false };
-    const hasEnded = former?.metadata.uid !== marker.session?.uid || former?.metadata.deletionTimestamp !== undefined;
+    const previous = await this.#answered(this.#store.signIn(name));
+    if (marker === undefined) return { name, previous, isMarked: false, hasEnded: false };
+    const hasEnded =
+      previous?.metadata.uid !== marker.session?.uid || previous?.metadata.deletionTimestamp !== undefined;
     // The session may have expired between the two requests, which also removes the marker.
     if (hasEnded && (await readMarker())?.uid !== marker.uid) return this.#locate(owner);
-    return { name, former, isMarked: true, hasEnded };
+    return { name, previous, isMarked: true, hasEnded };
   }
 
-  async #change(owner: Owner, change: (place: Place) => Answered<SignIn>): Promise<SignIn> {
+  async #change(owner: Owner, change: (slot: Slot) => Answered<SignIn>): Promise<SignIn> {
     for (let attempt = 1; ; attempt += 1) {
-      const place = await this.#locate(owner);
-      const changed = await change(place);
+      const slot = await this.#locate(owner);
+      const changed = await change(slot);
       const isOutdated = !changed.ok && [CONFLICT, NOT_FOUND].includes(changed.error.status ?? 0);
       if (isOutdated && attempt < ATTEMPTS) continue;
       const signIn = await this.#answered(changed);
-      if (signIn !== place.former) this.#changed();
+      if (signIn !== slot.previous) this.#changed();
       return signIn;
     }
   }
@@ -279,17 +280,19 @@ export class Sessions {
   async #answered<Value>(asked: Answered<Value> | Awaited<Answered<Value>>): Promise<Value> {
     const answer = await asked;
     if (answer.ok) return answer.value;
-    const obstacle = this.#obstacle();
-    if (obstacle === undefined) throw unavailable(answer.error.message);
-    throw new HttpError('API_SERVER_UNAVAILABLE', `This cluster is not set up: ${obstacle}`, { 'retry-after': '5' });
+    const setupProblem = this.#setupProblem();
+    if (setupProblem === undefined) throw unavailable(answer.error.message);
+    throw new HttpError('API_SERVER_UNAVAILABLE', `This cluster is not set up: ${setupProblem}`, {
+      'retry-after': '5',
+    });
   }
 
-  #presentAt({ former, hasEnded }: Place): SignIn | undefined {
-    return former !== undefined && !hasEnded && isPresent(former, this.#store.now) ? former : undefined;
+  #presentAt({ previous, hasEnded }: Slot): SignIn | undefined {
+    return previous !== undefined && !hasEnded && isPresent(previous, this.#store.now) ? previous : undefined;
   }
 }
 
-/** Whether a shared session began after a former one of the same login had ended. The machine of that login may be stolen. */
+/** Whether a shared session began after a previous one of the same login had ended. The machine of that login may be stolen. */
 function isLater(session: SignIn, { provenAt = unixMillis(Number.MAX_SAFE_INTEGER) }: Identity): boolean {
   return isShared(session) && Date.parse(session.metadata.creationTimestamp) > provenAt + SIGN_IN_MS;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { WISH } from '../../../src/auth/identity/wish.ts';
+import { ACCESS_REQUEST } from '../../../src/auth/identity/requested-access.ts';
 import { whyAccessIsUnknown } from '../../../src/login/earlier-releases.ts';
 import { type AccessFlags, notGranted, parseRequestedAccess } from '../../../src/login/requested-access.ts';
 
@@ -22,7 +22,7 @@ describe('the flags of muster login that choose grants', () => {
   ])('sends only the fields that are needed, which the server accepts: %#', (flags, body) => {
     const access = parseRequestedAccess(flags);
     expect(access.ok && JSON.parse(JSON.stringify(access.value))).toStrictEqual(body);
-    expect(WISH.parse(body)).toEqual(body);
+    expect(ACCESS_REQUEST.parse(body)).toEqual(body);
   });
 
   it.each<[AccessFlags, string]>([

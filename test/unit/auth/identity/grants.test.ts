@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { allows, GRANT, type Grant } from '../../../../src/auth/identity/grants.ts';
+import { ACCESS_REQUEST, type AccessRequest, chooseGrants } from '../../../../src/auth/identity/requested-access.ts';
 import { usersFileFor } from '../../../../src/auth/identity/users-file.ts';
-import { chooseGrants, WISH, type Wish } from '../../../../src/auth/identity/wish.ts';
 import { draftSession, type SessionSettings, specOf } from '../../../../src/auth/sessions/draft.ts';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { user } from '../../../helpers/session-cases.ts';
@@ -13,13 +13,17 @@ const NO_ROLE = GRANT.parse({ period: '8h' });
 const ELEVATION = { role: 'cluster-admin', reason: 'INC-12' };
 const LISTED = { grantableRoles: ['view', 'edit', 'cluster-admin'] };
 
-const chosen = (grants: readonly Grant[], wish: Wish = {}): string[] =>
-  chooseGrants(grants, wish).grants.map(({ role, period }) => `${role} ${period / 60_000}m`);
+const chosen = (grants: readonly Grant[], requested: AccessRequest = {}): string[] =>
+  chooseGrants(grants, requested).grants.map(({ role, period }) => `${role} ${period / 60_000}m`);
 const refusal = (code: string, text = '') => expect.objectContaining({ code, message: expect.stringContaining(text) });
-const draft = async (grants: readonly Grant[], wish: Wish = {}, settings: SessionSettings = {}, more = {}) =>
-  draftSession({ ...user('alice', ...grants), ...more }, wish, settings, true);
-const session = async (grants: readonly Grant[], wish: Wish = {}) =>
-  specOf(user('alice'), await draft(grants, wish, LISTED), unixMillis(0));
+const draft = async (
+  grants: readonly Grant[],
+  requested: AccessRequest = {},
+  settings: SessionSettings = {},
+  more = {},
+) => draftSession({ ...user('alice', ...grants), ...more }, requested, settings, true);
+const session = async (grants: readonly Grant[], requested: AccessRequest = {}) =>
+  specOf(user('alice'), await draft(grants, requested, LISTED), unixMillis(0));
 
 describe('a grant', () => {
   it.each([
@@ -112,9 +116,9 @@ describe('an elevation', () => {
   });
 
   it('adds to the ordinary grants, which keep their periods', () => {
-    const [grants, wish] = [[VIEW, EDIT, ADMIN], { ...ELEVATION, period: '30m' }];
-    expect(chosen(grants, wish)).toEqual(['view 240m', 'edit 60m', 'cluster-admin 30m']);
-    expect(chosen(grants, { ...wish, roles: ['edit'] })).toEqual(['edit 60m', 'cluster-admin 30m']);
+    const [grants, requested] = [[VIEW, EDIT, ADMIN], { ...ELEVATION, period: '30m' }];
+    expect(chosen(grants, requested)).toEqual(['view 240m', 'edit 60m', 'cluster-admin 30m']);
+    expect(chosen(grants, { ...requested, roles: ['edit'] })).toEqual(['edit 60m', 'cluster-admin 30m']);
   });
 
   it('is hidden from released auth servers, unless it is the longest grant', async () => {
@@ -130,6 +134,6 @@ describe('an elevation', () => {
   });
 
   it.each([' ', 'two\nlines', '\u001B[2J', 'x'.repeat(257)])('refuses the reason %j', (reason) => {
-    expect(WISH.safeParse({ reason }).success).toBe(false);
+    expect(ACCESS_REQUEST.safeParse({ reason }).success).toBe(false);
   });
 });

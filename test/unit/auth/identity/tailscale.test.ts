@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import type { FastifyRequest } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { IdentitySources } from '../../../../src/auth/identity/identity.ts';
+import { chooseGrants } from '../../../../src/auth/identity/requested-access.ts';
 import { TailscaleSource } from '../../../../src/auth/identity/tailscale.ts';
-import { chooseGrants } from '../../../../src/auth/identity/wish.ts';
 import { FakeCluster } from '../../../helpers/fake-cluster.ts';
 import { Replica, user } from '../../../helpers/session-cases.ts';
 

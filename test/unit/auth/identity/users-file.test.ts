@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import { describe, expect, it } from 'vitest';
 import { grantsFor } from '../../../../src/auth/identity/claim-rules.ts';
+import { chooseGrants } from '../../../../src/auth/identity/requested-access.ts';
 import { USERS_FILE, UsersFileSource } from '../../../../src/auth/identity/users-file.ts';
-import { chooseGrants } from '../../../../src/auth/identity/wish.ts';
 import { digestOf } from '../../../../src/security/tokens.ts';
 
 const TOKEN = 'secret-0123456789abcdef';

@@ -10,8 +10,8 @@ import { type Grant, isForSessions, LEAST_PERIOD, MAX_GRANTS, MOST_PERIOD } from
 const MAX_REASON = 256;
 const ROLE = z.string().max(253);
 
-/** What a user asks for at the sign-in. Default: all grants of the highest priority. */
-export const WISH = z.strictObject({
+/** The requested access in the body of a sign-in. Default: all grants of the highest priority. */
+export const ACCESS_REQUEST = z.strictObject({
   role: ROLE.optional(),
   roles: z.array(ROLE).min(1).max(MAX_GRANTS).optional(),
   period: z.string().optional(),
@@ -23,10 +23,10 @@ export const WISH = z.strictObject({
     .optional(),
 });
 
-export type Wish = z.infer<typeof WISH>;
+export type AccessRequest = z.infer<typeof ACCESS_REQUEST>;
 
 /** Says why this installation can not give a grant; undefined if it can. */
-type Obstacle = (grant: Grant) => string | undefined;
+type WhyUnavailable = (grant: Grant) => string | undefined;
 
 export interface Choice {
   /** The longest first. */
@@ -39,26 +39,30 @@ export interface Choice {
  *
  * @throws {HttpError} NO_GRANT, GRANT_UNAVAILABLE, REASON_REQUIRED, AMBIGUOUS_GRANT, PERIOD_TOO_SHORT or INVALID_INPUT
  */
-export function chooseGrants(given: readonly Grant[], wish: Wish, obstacle: Obstacle = () => undefined): Choice {
+export function chooseGrants(
+  given: readonly Grant[],
+  requested: AccessRequest,
+  whyUnavailable: WhyUnavailable = () => undefined,
+): Choice {
   const all = given.filter(isForSessions);
-  const roles = [...new Set([wish.role ?? [], wish.roles ?? []].flat())];
+  const roles = [...new Set([requested.role ?? [], requested.roles ?? []].flat())];
   const ordinary = all.filter((grant) => !isElevation(grant));
   const refused: RefusedGrant[] = [];
-  const best = (grants: readonly Grant[]): readonly Grant[] => bestOf(grants, obstacle, refused);
+  const best = (grants: readonly Grant[]): readonly Grant[] => bestOf(grants, whyUnavailable, refused);
 
   const elevations = roles.map((role) => withRole(all.filter(isElevation), role));
   const needsReason = roles.find((role, at) => elevations[at]?.length !== 0 && withRole(ordinary, role).length === 0);
-  if (wish.reason === undefined && needsReason !== undefined) {
+  if (requested.reason === undefined && needsReason !== undefined) {
     throw new HttpError('REASON_REQUIRED', `The role ${needsReason} needs a reason: add --reason "TEXT".`);
   }
-  const elevated = wish.reason === undefined ? [] : elevations.flatMap(best);
+  const elevated = requested.reason === undefined ? [] : elevations.flatMap(best);
   const named = roles.flatMap((role) => best(withRole(ordinary, role)));
   const onlyElevates = elevated.length > 0 && roles.every((role) => withRole(elevated, role).length > 0);
   const chosen = [...named, ...(roles.length === 0 || onlyElevates ? best(ordinary) : [])];
   const [first, ...others] = distinct([...chosen, ...elevated]);
   if (first === undefined) throw nothingFor(roles, all, refused);
 
-  const most = periodOf(wish);
+  const most = periodOf(requested);
   const shorten = (grant: Grant): Grant =>
     elevated.length > 0 && !isElevation(grant) ? grant : { ...grant, period: millis(Math.min(grant.period, most)) };
   const unknown = roles.filter((role) => withRole(all, role).length === 0);
@@ -82,11 +86,11 @@ function withRole(grants: readonly Grant[], role: string): readonly Grant[] {
 }
 
 /** The grants of the highest priority that this installation can give. Adds to `refused` what the user would have got elsewhere. */
-function bestOf(grants: readonly Grant[], obstacle: Obstacle, refused: RefusedGrant[]): readonly Grant[] {
-  const usable = grants.filter((grant) => obstacle(grant) === undefined);
+function bestOf(grants: readonly Grant[], whyUnavailable: WhyUnavailable, refused: RefusedGrant[]): readonly Grant[] {
+  const usable = grants.filter((grant) => whyUnavailable(grant) === undefined);
   const highest = usable.reduce((most, { priority }) => Math.max(most, priority), Number.NEGATIVE_INFINITY);
   for (const grant of grants) {
-    const message = grant.priority < highest ? undefined : obstacle(grant);
+    const message = grant.priority < highest ? undefined : whyUnavailable(grant);
     if (message !== undefined) refused.push({ role: grant.role, namespaces: grant.namespaces, message });
   }
   const best = distinct(usable.filter(({ priority }) => priority === highest));
@@ -121,7 +125,7 @@ function rankOf(grant: Grant): number {
   return grant.namespaces === undefined ? 0 : 1;
 }
 
-function periodOf({ period }: Wish): Millis {
+function periodOf({ period }: AccessRequest): Millis {
   if (period === undefined) return MOST_PERIOD;
   const wanted = parseDuration(period);
   if (!wanted.ok) throw new HttpError('INVALID_INPUT', `period: ${wanted.error}`);
