@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import { Listeners } from '../base/listeners.ts';
 import type { Result } from '../base/result.ts';
 import { everySecond } from '../net/every-second.ts';
 import { readSmallFile } from './read.ts';
@@ -35,10 +36,12 @@ export interface ReloadMetrics {
 
 /** A value that is loaded again when its files change. If the new content is invalid, the last valid value stays in use. */
 export class Reloaded<Value> {
+  readonly #listeners = new Listeners();
+  /** Calls back whenever a new value is in use. */
+  readonly onReload = this.#listeners.add;
   readonly #kind: ReloadKind<Value>;
   readonly #logger: Logger;
   readonly #metrics: ReloadMetrics;
-  readonly #listeners = new Set<() => void>();
   #source: Source<Value>;
   #unwatch: () => void;
   #current: Value;
@@ -73,11 +76,6 @@ export class Reloaded<Value> {
     const { name, unusable, warningOf } = this.#kind;
     if (this.#problem === undefined) return [warningOf?.(this.#current)?.problem ?? []].flat();
     return [`The changed ${name} is refused, and its former content stays in use: see ${unusable.code} in the log.`];
-  }
-
-  /** Calls back whenever a new value is in use. */
-  onReload(listener: () => void): void {
-    this.#listeners.add(listener);
   }
 
   /** Loads the value from another source from now on. Never rejects. */
@@ -123,7 +121,7 @@ export class Reloaded<Value> {
       this.#problem = undefined;
       if (isSame?.(value, this.#current) === true) return;
       this.#current = value;
-      for (const listener of this.#listeners) listener();
+      this.#listeners.notify();
       this.#metrics.httpReloads.inc({ what, result: 'ok' });
       this.#logger.info(reloaded(value), `reloaded the ${name}`);
       this.#warn();

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
 import type { NodeId } from '../base/brands.ts';
+import { Listeners } from '../base/listeners.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import type { DirectiveOutcome } from '../gossip/directive-messages.ts';
 import type { Revocations } from '../gossip/input.ts';
@@ -25,9 +26,10 @@ export interface NodeDirectivesOptions {
 
 /** The directives of a node: passes verified ones and the policy keys to the core, and reports changes. */
 export class NodeDirectives {
+  readonly #listeners = new Listeners<Directives>();
+  readonly onChange = this.#listeners.add;
   readonly verifier: DirectiveVerifier;
   readonly #options: NodeDirectivesOptions;
-  readonly #listeners = new Set<(directives: Directives) => void>();
   #keys: readonly string[];
   /** For the times without a core: those of the snapshot before the start, and the last ones after the stop. */
   #last: Directives = new DirectiveSet();
@@ -89,11 +91,6 @@ export class NodeDirectives {
     this.#options.driver.take({ kind: 'policyKeysChanged', keys });
   }
 
-  onChange(listener: (directives: Directives) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
-  }
-
   /** Must be called after the core has handled inputs. */
   noticeChange(): void {
     const { core } = this.#options.driver;
@@ -105,7 +102,7 @@ export class NodeDirectives {
     const { size: count, checksum } = this.#last;
     this.#options.logger.info({ code: 'DIRECTIVES_CHANGED', count, checksum }, 'the directives have changed');
     this.#passRevocations();
-    for (const listener of this.#listeners) listener(this.#last);
+    this.#listeners.notify(this.#last);
   }
 
   /** Reports the valid directives of a peer that the core is about to drop. */

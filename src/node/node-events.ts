@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import type { NodeId } from '../base/brands.ts';
+import { Listeners } from '../base/listeners.ts';
 import type { GossipEvent } from '../gossip/event.ts';
 import type { Sender, Turns } from '../net/turns.ts';
 import { recordGossipEvent } from '../observability/count-events.ts';
@@ -29,11 +30,12 @@ export interface NodeEventsOptions {
 
 /** Passes the events of the core to the metrics, the log, the journal and the listeners. */
 export class NodeEvents {
+  readonly #memberListeners = new Listeners<NodeId>();
+  readonly onMemberChanged = this.#memberListeners.add;
   readonly journal: Journal;
   readonly #options: NodeEventsOptions;
   readonly #sender: Sender;
   readonly #log: ReturnType<typeof createEventLog>;
-  readonly #memberListeners = new Set<(id: NodeId) => void>();
 
   constructor(options: NodeEventsOptions) {
     const { id, logger, clock, driver, bootstrap, peers } = options;
@@ -52,12 +54,8 @@ export class NodeEvents {
     const { id, turns } = this.#options;
     turns.take(this.#sender, () => this.#report(event));
     // Listeners read the present state. If the report waits, the next request could replace a change that was already acknowledged.
-    if (event.kind === 'memberChanged' && event.id === id && this.#sender.waiting.size > 0) this.#notify(id);
-  }
-
-  onMemberChanged(listener: (id: NodeId) => void): () => void {
-    this.#memberListeners.add(listener);
-    return () => this.#memberListeners.delete(listener);
+    if (event.kind === 'memberChanged' && event.id === id && this.#sender.waiting.size > 0)
+      this.#memberListeners.notify(id);
   }
 
   #report(event: GossipEvent): void {
@@ -72,10 +70,6 @@ export class NodeEvents {
     const expiresAt = record && signing?.verifier.validityOf(record.id)?.to;
     this.#log(event, this.journal.note(event, now, metadata?.ok === true ? metadata.value : undefined, expiresAt));
     if (kind !== 'memberChanged' && kind !== 'reachabilityChanged' && kind !== 'proofChanged') return;
-    this.#notify(event.id);
-  }
-
-  #notify(id: NodeId): void {
-    for (const listener of this.#memberListeners) listener(id);
+    this.#memberListeners.notify(event.id);
   }
 }

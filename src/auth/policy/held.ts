@@ -1,3 +1,4 @@
+import { Listeners } from '../../base/listeners.ts';
 import type { DirectiveOutcome } from '../../policy/api.ts';
 import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
 import { type Directive, hashOf, supersedes } from '../../store/directive.ts';
@@ -6,13 +7,15 @@ import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 /** How far a version may be ahead of the clock: as for the agent of a mesh with certificates. */
 const MAX_LEAD_MS = 3_600_000;
 
-/** @param added the directives that are new; empty if some were discarded, or the stored ones have been loaded */
-type Listener = (added: readonly Directive[]) => void;
-
 /** The directives that an auth server enforces. It verifies each one itself, wherever it comes from. */
 export class HeldDirectives {
+  readonly #listeners = new Listeners<readonly Directive[]>();
+  /**
+   * Calls a listener after each change of {@link current}, {@link trust} or {@link isLoaded}. The listener gets the directives that are new.
+   * It gets none if some were discarded, or if the stored ones have been loaded.
+   */
+  readonly onChange = this.#listeners.add;
   readonly #set = new DirectiveSet();
-  readonly #listeners = new Set<Listener>();
   readonly #now: () => number;
   #trust: PolicyTrust;
   #isLoaded = false;
@@ -39,16 +42,6 @@ export class HeldDirectives {
   }
 
   /**
-   * Calls a listener after each change of {@link current}, {@link trust} or {@link isLoaded}.
-   *
-   * @returns a function that ends the subscription
-   */
-  onChange(listener: Listener): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
-  }
-
-  /**
    * Verifies directives, and holds those that win. Never rejects.
    *
    * @param isStored skips the check of the clock, which they have passed before. A clock that was set back must undo no block.
@@ -65,7 +58,7 @@ export class HeldDirectives {
       return directive.version > latest ? 'ahead' : this.#set.add(directive);
     });
     const added = directives.filter((_, index) => outcomes[index] === 'added');
-    if (added.length > 0) this.#notify(added);
+    if (added.length > 0) this.#listeners.notify(added);
     return outcomes;
   }
 
@@ -74,13 +67,13 @@ export class HeldDirectives {
     if (keys.join() === this.#trust.keys.join()) return;
     this.#trust = { ...this.#trust, keys };
     this.#set.keepSigners(keys);
-    this.#notify([]);
+    this.#listeners.notify([]);
   }
 
   markLoaded(): void {
     if (this.#isLoaded) return;
     this.#isLoaded = true;
-    this.#notify([]);
+    this.#listeners.notify([]);
   }
 
   async #isSigned(directive: Directive): Promise<boolean> {
@@ -90,9 +83,5 @@ export class HeldDirectives {
       Buffer.compare(held.signature, directive.signature) === 0 &&
       hashOf(held) === hashOf(directive);
     return isHeld || verifyDirective(directive, this.#trust);
-  }
-
-  #notify(added: readonly Directive[]): void {
-    for (const listener of this.#listeners) listener(added);
   }
 }

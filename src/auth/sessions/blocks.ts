@@ -1,3 +1,4 @@
+import { Listeners } from '../../base/listeners.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { BlockIndex, type NamedUser } from '../../policy/block.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
@@ -31,8 +32,10 @@ interface TicketHolder {
 
 /** The blocks that an auth server enforces (docs/guides/offboarding.md). */
 export class Blocks {
+  readonly #listeners = new Listeners();
+  /** Calls a listener after each change of the directives, when this object has it. */
+  readonly onChange = this.#listeners.add;
   readonly #held: Held;
-  readonly #listeners = new Set<() => void>();
   #index: BlockIndex;
   /** The subjects of the blocks, by `person`. Made when a ticket needs it. */
   #subjects: ReadonlyMap<string, string> | undefined;
@@ -44,7 +47,7 @@ export class Blocks {
     held.onChange(() => {
       this.#index = new BlockIndex(held.current);
       this.#subjects = undefined;
-      for (const listener of this.#listeners) listener();
+      this.#listeners.notify();
     });
   }
 
@@ -94,11 +97,6 @@ export class Blocks {
     this.#when(() => this.#hasHolder(ticket), closed, end);
   }
 
-  /** Calls a listener after each change of the directives, when this object has it. */
-  onChange(listener: () => void): void {
-    this.#listeners.add(listener);
-  }
-
   #hasHolder({ username, person }: TicketHolder): boolean {
     this.#subjects ??= new Map(
       [...this.#index.subjects].flatMap((subject) => SOURCES.map((source) => [nameFor(source, subject), subject])),
@@ -109,10 +107,12 @@ export class Blocks {
   #when(isBlocked: () => boolean, closed: AbortSignal, end: () => void): void {
     if (closed.aborted) return;
     const check = (): void => {
-      if (isBlocked() && this.#listeners.delete(check)) end();
+      if (!isBlocked()) return;
+      stop();
+      end();
     };
-    this.#listeners.add(check);
-    closed.addEventListener('abort', () => this.#listeners.delete(check), { once: true });
+    const stop = this.onChange(check);
+    closed.addEventListener('abort', stop, { once: true });
     check();
   }
 }

@@ -5,6 +5,7 @@ import { LRUCache } from 'lru-cache';
 import type { Logger } from 'pino';
 import type { NodeId, UnixMillis } from '../../base/brands.ts';
 import { invariant } from '../../base/invariant.ts';
+import { Listeners } from '../../base/listeners.ts';
 import { err, type Result } from '../../base/result.ts';
 import { isPem } from '../../base/secrets.ts';
 import { forLog } from '../../base/text.ts';
@@ -62,11 +63,13 @@ const CERTIFICATE: ReloadKind<Loaded> = {
 
 /** The certificate of this node and the CAs of its mesh, read again when they change. */
 export class MeshTls {
+  readonly #listeners = new Listeners();
+  /** Calls back when the credentials have changed. */
+  readonly onChange = this.#listeners.add;
   /** Shared by all work for peers, so that the event loop is free in between. */
   readonly turns = new Turns();
   readonly revocationNotices = new RevocationNotices();
   readonly #options: MeshTlsOptions;
-  readonly #listeners = new Set<() => void>();
   #files: Reloaded<Loaded> | undefined;
   #reminder: NodeJS.Timeout | undefined;
   #wasRevoked = false;
@@ -89,7 +92,7 @@ export class MeshTls {
     this.#adopt();
     this.#files.onReload(() => {
       this.#adopt();
-      for (const listener of this.#listeners) listener();
+      this.#listeners.notify();
     });
   }
 
@@ -122,11 +125,6 @@ export class MeshTls {
 
   get isRenewalDue(): boolean {
     return this.#dueRenewals().length > 0;
-  }
-
-  /** Calls back when the credentials have changed. */
-  onChange(listener: () => void): void {
-    this.#listeners.add(listener);
   }
 
   /**
