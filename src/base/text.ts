@@ -50,10 +50,15 @@ export function shortMessage(message: string): string {
 /** An error with a message for the user, in which all text from outside is shortened already. */
 export class ExplainedError extends Error {}
 
+/** The message of anything that was thrown, unchanged. It may be long, or contain secrets and control characters. */
+export function rawMessageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
 /** The message of an error, safe to print. That of an {@link ExplainedError} stays whole, because it often ends with the remedy. */
 export function errorMessage(error: unknown): string {
   if (error instanceof ExplainedError) return withoutSecrets(error.message).replaceAll(UNPRINTABLE, '');
-  return shortMessage(error instanceof Error ? error.message : String(error));
+  return shortMessage(rawMessageOf(error));
 }
 
 function shortened(text: string, most: number): string {

@@ -1,6 +1,6 @@
 import type { Result } from '../base/result.ts';
 import { shownPath } from '../base/secrets.ts';
-import { quote, shortMessage } from '../base/text.ts';
+import { rawMessageOf, quote, shortMessage } from '../base/text.ts';
 import { ALL_SETTING_LIST } from './auth-settings.ts';
 import { Draft, type Settled, settle } from './draft.ts';
 import { readFileLayer } from './file.ts';
@@ -82,7 +82,7 @@ function readFile({ flags, env, readFile }: ConfigInput): Layer {
   } catch (error) {
     const isFlag = flags[flagAttribute(CONFIG_FILE.flag)] !== undefined;
     const source = isFlag ? CONFIG_FILE.flag : CONFIG_FILE.variable;
-    const reason = shortMessage(error instanceof Error ? error.message : String(error));
+    const reason = shortMessage(rawMessageOf(error));
     const message = `must name a file that can be read, got ${quote(shownPath(path))} (${reason})`;
     return { given: new Map(), problems: [{ code: 'MUSTER_CONFIG_FILE_UNREADABLE', source, message }] };
   }

@@ -1,7 +1,7 @@
 import { access, chmod, constants, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { err, ok, type Result } from '../base/result.ts';
-import { printable, short } from '../base/text.ts';
+import { rawMessageOf, printable, short } from '../base/text.ts';
 import { whenFree } from './in-use.ts';
 import { whileLocked } from './lock.ts';
 import { codeOf, readIfExists } from './read.ts';
@@ -139,5 +139,5 @@ function encodeLike(start: string, text: string): Buffer {
 }
 
 function notWritten(path: string, error: unknown): string {
-  return `${printable(path)} can not be written: ${short(error instanceof Error ? error.message : String(error))}`;
+  return `${printable(path)} can not be written: ${short(rawMessageOf(error))}`;
 }

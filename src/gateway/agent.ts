@@ -5,6 +5,7 @@ import { readSmallFile } from '../files/read.ts';
 import { HttpError } from '../http/middleware/errors.ts';
 import { JsonClient, type JsonRequest, type RequestError } from '../net/json-client.ts';
 import { firstTokenIn } from '../security/tokens.ts';
+import { rawMessageOf } from '../base/text.ts';
 
 const MEMBERLIST_PATH = `${API}/memberlist`;
 
@@ -36,7 +37,7 @@ export function agentClient(config: AuthConfig['agent'], ended: AbortSignal, tim
       const response = await agent.send({ ...request, headers: await agentCredentials(config) });
       return response.ok ? ok(response.value.body) : response;
     } catch (error) {
-      return err({ message: error instanceof Error ? error.message : String(error) });
+      return err({ message: rawMessageOf(error) });
     }
   };
 }

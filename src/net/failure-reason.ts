@@ -1,4 +1,4 @@
-import { shortMessage } from '../base/text.ts';
+import { rawMessageOf, shortMessage } from '../base/text.ts';
 import { type HttpProxy, ProxyError, proxyName } from './proxy.ts';
 
 const UNKNOWN_ISSUER =
@@ -88,5 +88,5 @@ export function failureReason(error: unknown, place: string, hasCa = false): str
   if (reason === undefined && UNKNOWN_AUTHORITY.has(code)) {
     return hasCa ? OTHER_AUTHORITY : UNKNOWN_ISSUER;
   }
-  return reason ?? shortMessage(cause instanceof Error ? cause.message : String(cause));
+  return reason ?? shortMessage(rawMessageOf(cause));
 }

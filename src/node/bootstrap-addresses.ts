@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
 import type { Logger } from 'pino';
-import { shortMessage } from '../base/text.ts';
+import { rawMessageOf, shortMessage } from '../base/text.ts';
 import type { GossipEvent } from '../gossip/event.ts';
 import type { BootstrapTarget } from '../gossip/input.ts';
 import type { MemberView } from '../gossip/view.ts';
@@ -77,7 +77,7 @@ export class BootstrapAddresses {
       }
       return addresses;
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error);
+      const problem = rawMessageOf(error);
       this.#options.logger.debug({ code: 'RESOLVE_FAILED', target, problem }, 'a bootstrap target can not be resolved');
       this.#resolved.set(target, `DNS: ${failureReason(error, target)}`);
       return [];

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { withoutSecrets } from '../base/secrets.ts';
-import { printable } from '../base/text.ts';
+import { rawMessageOf, printable } from '../base/text.ts';
 import { unknownVariables } from '../config/layer.ts';
 import { type ConfigProblem, formatProblem } from '../config/problem.ts';
 import { configFileOf } from '../config/read.ts';
@@ -119,7 +119,7 @@ export async function runService<Config extends ServiceConfig>(options: ServiceO
     unwatch();
     await service.stop();
   } catch (error) {
-    const reason = options.explain?.(error) ?? (error instanceof Error ? error.message : String(error));
+    const reason = options.explain?.(error) ?? rawMessageOf(error);
     process.stderr.write(`${command}: ${withoutSecrets(printable(reason))}\n`);
     return ExitCode.failed;
   }

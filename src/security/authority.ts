@@ -15,6 +15,7 @@ import {
 import type { NodeId } from '../base/brands.ts';
 import { nodeIdentity, STANDARD_IDENTITY } from '../base/node-identity.ts';
 import { err, ok, type Result } from '../base/result.ts';
+import { rawMessageOf } from '../base/text.ts';
 
 const P256 = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const SECOND_MS = 1_000;
@@ -94,7 +95,7 @@ export async function readAuthority(pem: KeyedCertificate): Promise<Result<Autho
     const signingKey = await webcrypto.subtle.importKey('pkcs8', der, P256, false, ['sign']);
     return ok({ certificate: new X509Certificate(certificate.raw), key: signingKey });
   } catch (error) {
-    return err(`ca.crt or ca.key is damaged: ${error instanceof Error ? error.message : String(error)}`);
+    return err(`ca.crt or ca.key is damaged: ${rawMessageOf(error)}`);
   }
 }
 

@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
 import { withoutSecrets } from '../base/secrets.ts';
-import { printable } from '../base/text.ts';
+import { rawMessageOf, printable } from '../base/text.ts';
 
 const STANDARD_ERROR = 2;
 
@@ -9,7 +9,7 @@ const STANDARD_ERROR = 2;
  * write is synchronous, so the process may exit right after it.
  */
 export function reportUnexpected(error: unknown): void {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = rawMessageOf(error);
   const stack = wantsStack(process.argv, process.env) && error instanceof Error ? `${error.stack}\n` : '';
   try {
     writeSync(STANDARD_ERROR, withoutSecrets(`muster: ${printable(message.replaceAll('\n', ' '))}\n${stack}`));

@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { err, ok, type Result } from '../base/result.ts';
-import { forLog } from '../base/text.ts';
+import { rawMessageOf, forLog } from '../base/text.ts';
 import type { DeltaAnswer, Diff, Heartbeat, Probe, ProbeAnswer } from '../gossip/messages.ts';
 import { BUCKETS } from '../store/fingerprint.ts';
 import {
@@ -131,7 +131,7 @@ function decode<Message>(
 function errorOf(error: unknown): WireError {
   if (error instanceof WireFault) return { code: error.code, detail: error.message };
   // protobufjs throws plain errors whose message says what is wrong and where.
-  return { code: 'malformed', detail: forLog(error instanceof Error ? error.message : String(error)) };
+  return { code: 'malformed', detail: forLog(rawMessageOf(error)) };
 }
 
 /** The fields of a `GossipStepRequest` or `GossipStepResponse`. */

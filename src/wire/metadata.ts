@@ -23,7 +23,7 @@ import {
   type PolicyState,
 } from '../base/metadata.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { forLog } from '../base/text.ts';
+import { rawMessageOf, forLog } from '../base/text.ts';
 
 /** The port if the metadata of a member have none: the default of `--api-port`. */
 const DEFAULT_API_PORT = 443;
@@ -139,7 +139,7 @@ export function decodeMetadata(bytes: Uint8Array): Result<NodeMetadata, Metadata
   try {
     content = decoder.decode(bytes);
   } catch (error) {
-    return refuse('malformed', error instanceof Error ? error.message : String(error));
+    return refuse('malformed', rawMessageOf(error));
   }
   if (!isMap(content)) return refuse('malformed', 'not a map');
   const apiEndpoint = content['apiEndpoint'] ?? '';

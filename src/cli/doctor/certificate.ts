@@ -5,6 +5,7 @@ import { createLogger } from '../../observability/logger.ts';
 import { createMetrics } from '../../observability/metrics.ts';
 import { nameConstraintWarnings } from '../../security/name-constraints.ts';
 import { type Finding, problem, warning } from './finding.ts';
+import { rawMessageOf } from '../../base/text.ts';
 
 /** Loads the certificate for gossip as an agent does. `tls` is undefined if there is none or it cannot be used. */
 export async function openCertificate({
@@ -25,7 +26,7 @@ export async function openCertificate({
   try {
     await tls.open();
   } catch (error) {
-    return { findings: [problem(what, error instanceof Error ? error.message : String(error))] };
+    return { findings: [problem(what, rawMessageOf(error))] };
   }
   const text = `valid until ${new Date(tls.expiresAt.certificate).toISOString().slice(0, 10)}`;
   const constraints = nameConstraintWarnings(tls.current.credentials.authorities).map((each) => warning(what, each));

@@ -1,7 +1,7 @@
 import { access, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
-import { printable, short } from '../../base/text.ts';
+import { rawMessageOf, printable, short } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readIfExists } from '../../files/read.ts';
 import type { KeyedCertificate } from '../../security/authority.ts';
@@ -98,5 +98,5 @@ async function exists(path: string): Promise<boolean> {
 }
 
 function notCreated(path: string, error: unknown): string {
-  return `${printable(path)} can not be created: ${short(error instanceof Error ? error.message : String(error))}`;
+  return `${printable(path)} can not be created: ${short(rawMessageOf(error))}`;
 }

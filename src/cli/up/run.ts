@@ -10,6 +10,7 @@ import { configInput } from '../../process/config-input.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { misconfigured } from '../../process/life-cycle.ts';
 import { AuthServerProcess } from './auth-server.ts';
+import { rawMessageOf } from '../../base/text.ts';
 
 /**
  * `muster up`: runs the agent in this process, and the auth server in a second one if the cluster has one.
@@ -50,7 +51,7 @@ async function whyNoAuthServer(draft: Draft): Promise<string | undefined> {
     await findAccess({}, process.env);
     return undefined;
   } catch (error) {
-    const cause = error instanceof Error ? error.message : String(error);
+    const cause = rawMessageOf(error);
     return `it would have no API server (${cause}): for sign-in, set auth.kubeconfig`;
   }
 }

@@ -7,6 +7,7 @@ import { readPem } from '../../files/read.ts';
 import { Reloaded, type ReloadKind, type Source } from '../../files/reloaded-file.ts';
 import type { ServerMetrics } from '../../observability/server-metrics.ts';
 import { KEY_EXCHANGE_GROUPS } from '../../security/credentials.ts';
+import { rawMessageOf } from '../../base/text.ts';
 
 /** A certificate chain and its private key, both in PEM. */
 export interface Certificate {
@@ -80,7 +81,7 @@ async function readCertificate(sources: Certificate): Promise<Certificate> {
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
       throw new Error('the key belongs to another certificate');
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = rawMessageOf(error);
     const [certName, keyName] = [sources.cert, sources.key].map((each) =>
       isPem(each) ? 'in the configuration' : each,
     );

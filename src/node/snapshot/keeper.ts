@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import type { Metrics } from '../../observability/metrics.ts';
 import { type Snapshot, writeSnapshot } from './snapshot.ts';
+import { rawMessageOf } from '../../base/text.ts';
 
 /** Least time between two writes. */
 const MIN_GAP_MS = 1_000;
@@ -73,7 +74,7 @@ export class SnapshotKeeper {
     } catch (error) {
       this.#metrics.snapshotWrites.inc({ result: 'failed' });
       if (!this.#failing) {
-        const problem = error instanceof Error ? error.message : String(error);
+        const problem = rawMessageOf(error);
         this.#logger.error({ code: 'SNAPSHOT_NOT_WRITTEN', problem }, 'the snapshot can not be written');
       }
       this.#failing = true;

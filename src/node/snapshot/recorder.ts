@@ -5,7 +5,7 @@ import { finished } from 'node:stream/promises';
 import type { Logger } from 'pino';
 import type { Now } from '../../base/brands.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { quote } from '../../base/text.ts';
+import { rawMessageOf, quote } from '../../base/text.ts';
 import { codeOf } from '../../files/read.ts';
 import type { Effect } from '../../gossip/effect.ts';
 import type { Input } from '../../gossip/input.ts';
@@ -56,7 +56,7 @@ export class Recorder {
 
   /** Records an exception of the core, as the last line. */
   threw(input: Input, now: Now, error: unknown): void {
-    this.#record(input, now, { threw: error instanceof Error ? error.message : String(error) });
+    this.#record(input, now, { threw: rawMessageOf(error) });
     this.#file.end();
   }
 

@@ -20,6 +20,7 @@ import { DEFAULT_WIRE_LIMITS, type WireLimits } from '../../wire/limits.ts';
 import { decodeMetadata, encodeMetadata } from '../../wire/metadata.ts';
 import { toJson } from '../../wire/recording.ts';
 import type { KeptMetadata } from '../own-metadata.ts';
+import { rawMessageOf } from '../../base/text.ts';
 
 const SNAPSHOT_FILE = 'snapshot.json';
 /** It stays when a field is added: after a rollback, the older agent ignores that field and keeps its members. */
@@ -155,11 +156,7 @@ export async function readSnapshot(
   } catch (error) {
     // ENOTDIR means that there is no snapshot either. The first write reports that the directory is unusable.
     if (codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR') return { kind: 'none' };
-    return {
-      kind: 'unusable',
-      code: 'SNAPSHOT_UNREADABLE',
-      problem: error instanceof Error ? error.message : String(error),
-    };
+    return { kind: 'unusable', code: 'SNAPSHOT_UNREADABLE', problem: rawMessageOf(error) };
   }
   const damaged = async (problem: string): Promise<SnapshotReading> => ({
     kind: 'unusable',
