@@ -1,8 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { Logger } from 'pino';
-import { millis } from '../base/brands.ts';
 import { HttpError, type HttpErrorCode } from '../http/middleware/errors.ts';
-import { LineLimiter } from '../observability/line-limiter.ts';
+import { LineLimiter, logAdmitted } from '../observability/line-limiter.ts';
 import type { Identity } from './identity/identity.ts';
 
 declare module 'fastify' {
@@ -24,20 +23,16 @@ const MAX_DETAIL = 500;
 
 /** Logs who was refused and why. Unauthenticated clients have a quota of lines of their own, so a flood hides no user. */
 export function logRefusals(app: FastifyInstance, logger: Logger): void {
-  const limiter = new LineLimiter(() => millis(performance.now()));
+  const limiter = new LineLimiter();
   app.decorateRequest('requester', null);
   app.addHook('onError', async ({ requester, ip: client, id: requestId }, _reply, error: unknown) => {
     if (!(error instanceof HttpError) || !isRefusal(error)) return;
     const suppressed = limiter.admitEach(requester === null ? 'clients' : 'users');
-    if (suppressed === undefined) return;
     const { source, subject, username, whyNotMore } = requester ?? {};
     const detail = error.code === 'NO_GRANT' ? whyNotMore?.slice(0, MAX_DETAIL) : undefined;
     const why = { reason: error.code, problem: error.message, detail };
     const who = { source, subject, username, client };
-    logger.warn(
-      { code: 'ACCESS_REFUSED', ...who, ...why, requestId, ...(suppressed > 0 ? { suppressed } : {}) },
-      'refused',
-    );
+    logAdmitted(logger, 'warn', suppressed, { code: 'ACCESS_REFUSED', ...who, ...why, requestId }, 'refused');
   });
 }
 

@@ -1,6 +1,6 @@
 import type { Result } from '../base/result.ts';
 import { shownPath } from '../base/secrets.ts';
-import { rawMessageOf, quote, shortMessage } from '../base/text.ts';
+import { quote, rawMessageOf, shortMessage } from '../base/text.ts';
 import { ALL_SETTING_LIST } from './auth-settings.ts';
 import { Draft, type Settled, settle } from './draft.ts';
 import { readFileLayer } from './file.ts';

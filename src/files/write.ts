@@ -1,7 +1,7 @@
 import { access, chmod, constants, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { err, ok, type Result } from '../base/result.ts';
-import { rawMessageOf, printable, short } from '../base/text.ts';
+import { printable, rawMessageOf, short } from '../base/text.ts';
 import { whenFree } from './in-use.ts';
 import { whileLocked } from './lock.ts';
 import { codeOf, readIfExists } from './read.ts';

@@ -1,11 +1,11 @@
 import { API } from '../auth/paths.ts';
 import { err, ok, type Result } from '../base/result.ts';
+import { rawMessageOf } from '../base/text.ts';
 import type { AuthConfig } from '../config/auth.ts';
 import { readSmallFile } from '../files/read.ts';
 import { HttpError } from '../http/middleware/errors.ts';
 import { JsonClient, type JsonRequest, type RequestError } from '../net/json-client.ts';
 import { firstTokenIn } from '../security/tokens.ts';
-import { rawMessageOf } from '../base/text.ts';
 
 const MEMBERLIST_PATH = `${API}/memberlist`;
 

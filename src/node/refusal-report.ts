@@ -3,7 +3,7 @@ import type { Millis } from '../base/brands.ts';
 import { forLog } from '../base/text.ts';
 import type { ProxyError } from '../net/proxy.ts';
 import { ProxyRefusal } from '../net/proxy-handshake.ts';
-import { LineLimiter } from '../observability/line-limiter.ts';
+import { LineLimiter, logAdmitted } from '../observability/line-limiter.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import type { Directive } from '../store/directive.ts';
 import type { DroppedRecord, WireErrorCode } from '../wire/refusal.ts';
@@ -44,8 +44,7 @@ export function createRefusalReport(logger: Logger, metrics: Metrics, monotonic:
   function warn(code: string, reason: string, remote: string, fields: object, text: string): void {
     const peer = hostOf(remote);
     const suppressed = limiter.admit(`${code} ${reason}`, [peer]);
-    if (suppressed === undefined) return;
-    logger.warn({ code, reason, peer, ...fields, ...(suppressed > 0 ? { suppressed } : {}) }, text);
+    logAdmitted(logger, 'warn', suppressed, { code, reason, peer, ...fields }, text);
   }
 
   return {

@@ -1,5 +1,6 @@
 import { LRUCache } from 'lru-cache';
-import type { Millis } from '../base/brands.ts';
+import type { Level, Logger } from 'pino';
+import { type Millis, millis } from '../base/brands.ts';
 
 /** Time in which each key may write one line. */
 const WINDOW_MS = 60_000;
@@ -26,7 +27,7 @@ export class LineLimiter {
   readonly #groups = new Map<string, { readonly since: number; lines: number }>();
 
   /** @param monotonic the monotonic clock */
-  constructor(monotonic: () => Millis) {
+  constructor(monotonic = (): Millis => millis(performance.now())) {
     this.#monotonic = monotonic;
   }
 
@@ -68,4 +69,27 @@ export class LineLimiter {
     written.lines += 1;
     return written.lines <= most ? 0 : undefined;
   }
+}
+
+/** Writes a line if a {@link LineLimiter} has admitted it. The line has the field `suppressed` only if that is above 0. */
+export function logAdmitted(
+  log: Logger,
+  level: Level,
+  suppressed: number | undefined,
+  fields: object,
+  text: string,
+): void {
+  if (suppressed !== undefined) log[level]({ ...fields, ...(suppressed > 0 && { suppressed }) }, text);
+}
+
+/** The group and the key of the line are as in {@link LineLimiter.admit}. */
+export type LimitedWarn = (group: string, about: readonly string[], fields: object, text: string) => void;
+
+/** Makes a function that writes warnings within a limiter of its own. Each line has the field `suppressed`, also with 0. */
+export function limitedWarnings(logger: Logger): LimitedWarn {
+  const limiter = new LineLimiter();
+  return (group, about, fields, text) => {
+    const suppressed = limiter.admit(group, about);
+    if (suppressed !== undefined) logger.warn({ ...fields, suppressed }, text);
+  };
 }

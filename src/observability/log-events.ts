@@ -3,7 +3,7 @@ import type { Millis, NodeId } from '../base/brands.ts';
 import { unreachable } from '../base/invariant.ts';
 import type { GossipEvent } from '../gossip/event.ts';
 import type { FieldChange } from './field-changes.ts';
-import { LineLimiter } from './line-limiter.ts';
+import { LineLimiter, logAdmitted } from './line-limiter.ts';
 
 /** The `code` field in the log line of each gossip event. Stable, since alerts and searches rely on it. */
 export const GOSSIP_LOG_CODES = {
@@ -38,6 +38,17 @@ const MAX_TEXT = 253;
 /** Changed fields in one line. A member may replace 64 labels at once. */
 const MAX_CHANGES = 16;
 
+/** The events that are limited only by their number, because each one reports another change of a member. */
+const MEMBER_EVENTS: ReadonlySet<GossipEvent['kind']> = new Set([
+  'memberChanged',
+  'reachabilityChanged',
+  'proofChanged',
+  'duplicateId',
+  'relaysChanged',
+]);
+
+type Line = readonly [level: Level, message: string, fields: object];
+
 /**
  * Writes gossip events to the log. Each event is one line with a constant message and the details in fields.
  *
@@ -61,149 +72,106 @@ export function createEventLog(
     return lastError === undefined ? {} : { lastError };
   };
 
-  return (event, changes = []) => {
-    const code = GOSSIP_LOG_CODES[event.kind];
-    /** @param suppressed result of the limiter */
-    const write = (level: Level, suppressed: number | undefined, fields: object, message: string): void => {
-      if (suppressed !== undefined) logger[level]({ code, ...fields, ...(suppressed > 0 && { suppressed }) }, message);
-    };
-    /** Warns once a minute for each value of `about`. */
-    const warnSometimes = (about: readonly string[], fields: object, message: string): void =>
-      write('warn', limiter.admit(code, about), fields, message);
-
+  function lineOf(event: GossipEvent, changes: readonly FieldChange[]): Line {
     switch (event.kind) {
       case 'memberChanged': {
         const { id, address, from, to, left, version } = event;
-        // A member may publish any number of versions, and an attacker may invent members.
-        const suppressed = from === to ? admitVersion(limiter, id, changes) : limiter.admitEach(code);
         const why = event.isOrphan === true ? { reason: 'relays_down' } : cause(id);
         const fields = { member: shown(id), address: shown(address), from, to, left, version, ...why };
         const changed = changes.length === 0 ? {} : { changes: changes.slice(0, MAX_CHANGES).map(shownChange) };
         const level = event.isRoutine === true && changes.length === 0 ? 'debug' : 'info';
-        write(level, suppressed, { ...fields, ...changed }, memberChange(event));
-        break;
+        return [level, memberChange(event), { ...fields, ...changed }];
       }
       case 'handshakeFinished':
-        logger.trace({ code, side: event.side, tookMs: event.took }, 'handshake finished');
-        break;
+        return ['trace', 'handshake finished', { side: event.side, tookMs: event.took }];
       case 'handshakeFailed': {
         const { peer, address, reason } = event;
         const named = peer === undefined ? {} : { peer: shown(peer) };
-        logger.debug({ code, ...named, address: shown(address), reason }, 'handshake failed');
-        break;
+        return ['debug', 'handshake failed', { ...named, address: shown(address), reason }];
       }
       case 'probed':
-        logger.debug({ code, member: shown(event.id), result: event.result }, 'an indirect probe has ended');
-        break;
+        return ['debug', 'an indirect probe has ended', { member: shown(event.id), result: event.result }];
       case 'probeServed':
-        logger.trace({ code, reached: event.reached }, 'served an indirect probe');
-        break;
+        return ['trace', 'served an indirect probe', { reached: event.reached }];
       case 'reachabilityChanged': {
         const { id, reachability } = event;
-        write(
-          'info',
-          limiter.admitEach(code),
-          { member: shown(id), reachability, ...cause(id) },
-          'the reachability of a member changed',
-        );
-        break;
+        return ['info', 'the reachability of a member changed', { member: shown(id), reachability, ...cause(id) }];
       }
-      case 'proofChanged': {
-        const { id, verified } = event;
-        write('info', limiter.admitEach(code), { member: shown(id), verified }, 'the CA of a member changed');
-        break;
-      }
+      case 'proofChanged':
+        return ['info', 'the CA of a member changed', { member: shown(event.id), verified: event.verified }];
       case 'broadcastSent':
-        logger.trace({ code, peers: event.peers, records: event.records }, 'sent a broadcast');
-        break;
+        return ['trace', 'sent a broadcast', { peers: event.peers, records: event.records }];
       case 'forgotten':
-        logger.info({ code, member: shown(event.id) }, 'an operator removed a dead member');
-        break;
+        return ['info', 'an operator removed a dead member', { member: shown(event.id) }];
       case 'accused': {
         const { id, state, failures } = event;
-        logger.warn(
-          { code, member: shown(id), state, failures, ...cause(id) },
-          'reported a member that does not answer',
-        );
-        break;
+        return ['warn', 'reported a member that does not answer', { member: shown(id), state, failures, ...cause(id) }];
       }
-      case 'refuted': {
-        const { version, of } = event;
-        write('info', limiter.admit(code, [of]), { version, of }, 'refuted a report about this node');
-        break;
-      }
+      case 'refuted':
+        return ['info', 'refuted a report about this node', { version: event.version, of: event.of }];
       case 'isolated':
-        logger.warn({ code, cycles: event.cycles }, 'isolated: no other node has sent anything');
-        break;
+        return ['warn', 'isolated: no other node has sent anything', { cycles: event.cycles }];
       case 'reconnected':
-        logger.info({ code, afterCycles: event.after }, 'reconnected');
-        break;
+        return ['info', 'reconnected', { afterCycles: event.after }];
       case 'lateCycle':
-        logger.warn({ code, lateMs: event.late }, 'a gossip cycle began late');
-        break;
+        return ['warn', 'a gossip cycle began late', { lateMs: event.late }];
       case 'duplicateId': {
         const addresses = event.addresses.map(shown);
-        write(
-          'error',
-          limiter.admitEach(code),
-          { member: shown(event.id), addresses },
-          'two live nodes have the same id',
-        );
-        break;
+        return ['error', 'two live nodes have the same id', { member: shown(event.id), addresses }];
       }
       case 'replicasDisagree':
-        logger.warn({ code, settings: event.settings }, 'the replicas of this member have different settings');
-        break;
+        return ['warn', 'the replicas of this member have different settings', { settings: event.settings }];
       case 'wrongPeer': {
         const [member, address, answeredBy] = [event.id, event.address, event.answeredBy].map(shown);
-        warnSometimes(
-          [event.id, event.answeredBy],
-          { member, address, answeredBy },
-          'another node answers at the address of a member: check which configuration file its host has, and the route of a load balancer',
-        );
-        break;
+        const message =
+          'another node answers at the address of a member: check which configuration file its host has, and the route of a load balancer';
+        return ['warn', message, { member, address, answeredBy }];
       }
-      case 'clockAhead': {
-        const of = shown(event.of);
-        warnSometimes([of], { of }, 'a peer refuses the record of this node: the clocks differ');
-        break;
-      }
+      case 'clockAhead':
+        return ['warn', 'a peer refuses the record of this node: the clocks differ', { of: shown(event.of) }];
       case 'messageRefused': {
-        const source = shown(event.source);
-        const fields = { source, reason: event.reason, detail: shown(event.detail) };
-        warnSometimes([source, event.reason], fields, 'refused a message');
-        break;
+        const { source, reason, detail } = event;
+        return ['warn', 'refused a message', { source: shown(source), reason, detail: shown(detail) }];
       }
       case 'recordRefused': {
-        const source = shown(event.source);
-        const fields = { source, reason: event.reason, member: shown(event.id) };
-        warnSometimes([source, event.reason], fields, 'refused a record');
-        break;
+        const { source, reason, id } = event;
+        return ['warn', 'refused a record', { source: shown(source), reason, member: shown(id) }];
       }
       case 'joined':
-        logger.info(
-          { code, target: shown(event.target), peer: shown(event.peer) },
-          'joined through a bootstrap target',
-        );
-        break;
+        return ['info', 'joined through a bootstrap target', { target: shown(event.target), peer: shown(event.peer) }];
       case 'joinFailed': {
-        const target = shown(event.target);
-        const fields = { target, attempts: event.attempts, causes: causesOf?.(event.target) };
-        warnSometimes([target], fields, 'no live node answered at a bootstrap target');
-        break;
+        const fields = { target: shown(event.target), attempts: event.attempts, causes: causesOf?.(event.target) };
+        return ['warn', 'no live node answered at a bootstrap target', fields];
       }
-      case 'relaysChanged': {
-        const relays = event.relays.map(shown);
-        write('info', limiter.admitEach(code), { relays }, 'this outbound member has other relays');
-        break;
-      }
+      case 'relaysChanged':
+        return ['info', 'this outbound member has other relays', { relays: event.relays.map(shown) }];
       case 'leaving':
-        logger.info({ code }, 'leaving the mesh');
-        break;
+        return ['info', 'leaving the mesh', {}];
       default:
-        unreachable(event);
+        return unreachable(event);
     }
+  }
+
+  return (event, changes = []) => {
+    const [level, message, fields] = lineOf(event, changes);
+    const code = GOSSIP_LOG_CODES[event.kind];
+    logAdmitted(logger, level, admit(limiter, event, changes), { code, ...fields }, message);
   };
+}
+
+/** Applies the limit of an event, if it has one. The result is as that of {@link LineLimiter.admit}. */
+function admit(limiter: LineLimiter, event: GossipEvent, changes: readonly FieldChange[]): number | undefined {
+  const { kind } = event;
+  const code = GOSSIP_LOG_CODES[kind];
+  // A member may publish any number of versions, and an attacker may invent members.
+  if (kind === 'memberChanged' && event.from === event.to) return admitVersion(limiter, event.id, changes);
+  if (MEMBER_EVENTS.has(kind)) return limiter.admitEach(code);
+  if (kind === 'refuted' || kind === 'clockAhead') return limiter.admit(code, [shown(event.of)]);
+  if (kind === 'wrongPeer') return limiter.admit(code, [event.id, event.answeredBy]);
+  if (kind === 'joinFailed') return limiter.admit(code, [shown(event.target)]);
+  if (kind === 'messageRefused' || kind === 'recordRefused')
+    return limiter.admit(code, [shown(event.source), event.reason]);
+  return 0;
 }
 
 function memberChange(event: Extract<GossipEvent, { kind: 'memberChanged' }>): string {

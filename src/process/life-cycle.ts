@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { withoutSecrets } from '../base/secrets.ts';
-import { rawMessageOf, printable } from '../base/text.ts';
+import { printable, rawMessageOf } from '../base/text.ts';
 import { unknownVariables } from '../config/layer.ts';
 import { type ConfigProblem, formatProblem } from '../config/problem.ts';
 import { configFileOf } from '../config/read.ts';

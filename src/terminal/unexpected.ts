@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
 import { withoutSecrets } from '../base/secrets.ts';
-import { rawMessageOf, printable } from '../base/text.ts';
+import { printable, rawMessageOf } from '../base/text.ts';
 
 const STANDARD_ERROR = 2;
 

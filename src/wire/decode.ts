@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { err, ok, type Result } from '../base/result.ts';
-import { rawMessageOf, forLog } from '../base/text.ts';
+import { forLog, rawMessageOf } from '../base/text.ts';
 import type { DeltaAnswer, Diff, Heartbeat, Probe, ProbeAnswer } from '../gossip/messages.ts';
 import { BUCKETS } from '../store/fingerprint.ts';
 import {

@@ -23,7 +23,7 @@ import {
   type PolicyState,
 } from '../base/metadata.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { rawMessageOf, forLog } from '../base/text.ts';
+import { forLog, rawMessageOf } from '../base/text.ts';
 
 /** The port if the metadata of a member have none: the default of `--api-port`. */
 const DEFAULT_API_PORT = 443;

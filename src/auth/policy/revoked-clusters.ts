@@ -1,7 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Logger } from 'pino';
-import { millis } from '../../base/brands.ts';
-import { LineLimiter } from '../../observability/line-limiter.ts';
+import { type LimitedWarn, limitedWarnings } from '../../observability/line-limiter.ts';
 import { declarerIn, type ServerMetrics } from '../../observability/server-metrics.ts';
 import { isRevoked, type ReportedRevocation, readmission, reportedRevocations } from '../../policy/revocation.ts';
 import type { HeldDirectives } from './held.ts';
@@ -27,12 +26,13 @@ export class RevokedClusters {
   readonly #options: RevokedClustersOptions;
   /** For each connection, the clusters that it rests on, with their oldest certificate. */
   readonly #open = new Map<Duplex, Map<string, Issued>>();
-  readonly #lines = new LineLimiter(() => millis(performance.now()));
+  readonly #warn: LimitedWarn;
   readonly #refusals;
   #reported: readonly ReportedRevocation[] | undefined;
 
   constructor(options: RevokedClustersOptions) {
     this.#options = options;
+    this.#warn = limitedWarnings(options.logger);
     const help = 'Tickets, statements and connections that were refused because their cluster is revoked.';
     this.#refusals = declarerIn(options.metrics.registry).counter('muster_revoked_refusals_total', help, ['use']);
     options.held.onChange(() => {
@@ -60,13 +60,9 @@ export class RevokedClusters {
    * @returns the reason, or undefined if it is accepted
    */
   refusal(use: Use, id: string, certificate?: Issued): string | undefined {
-    const { held, logger } = this.#options;
-    if (!isRevoked(held.current, id, certificate)) return undefined;
+    if (!isRevoked(this.#options.held.current, id, certificate)) return undefined;
     this.#refusals.inc({ use });
-    const suppressed = this.#lines.admit(use, [id]);
-    if (suppressed !== undefined) {
-      logger.warn({ code: 'REVOKED_CLUSTER_REFUSED', cluster: id, use, suppressed }, 'refused a revoked cluster');
-    }
+    this.#warn(use, [id], { code: 'REVOKED_CLUSTER_REFUSED', cluster: id, use }, 'refused a revoked cluster');
     return `the certificate of ${id} is revoked`;
   }
 

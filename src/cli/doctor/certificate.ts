@@ -1,11 +1,11 @@
 import { unixMillis } from '../../base/brands.ts';
+import { rawMessageOf } from '../../base/text.ts';
 import type { EffectiveConfig } from '../../config/effective.ts';
 import { MeshTls } from '../../node/tls/mesh-tls.ts';
 import { createLogger } from '../../observability/logger.ts';
 import { createMetrics } from '../../observability/metrics.ts';
 import { nameConstraintWarnings } from '../../security/name-constraints.ts';
 import { type Finding, problem, warning } from './finding.ts';
-import { rawMessageOf } from '../../base/text.ts';
 
 /** Loads the certificate for gossip as an agent does. `tls` is undefined if there is none or it cannot be used. */
 export async function openCertificate({

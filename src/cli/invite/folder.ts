@@ -1,7 +1,7 @@
 import { access, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
-import { rawMessageOf, printable, short } from '../../base/text.ts';
+import { printable, rawMessageOf, short } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readIfExists } from '../../files/read.ts';
 import type { KeyedCertificate } from '../../security/authority.ts';

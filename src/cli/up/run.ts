@@ -1,4 +1,5 @@
 import { runAgent } from '../../agent/agent.ts';
+import { rawMessageOf } from '../../base/text.ts';
 import { hasAuthServer, loadAuthConfig } from '../../config/auth.ts';
 import type { Draft } from '../../config/draft.ts';
 import { loadConfig } from '../../config/load.ts';
@@ -10,7 +11,6 @@ import { configInput } from '../../process/config-input.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { misconfigured } from '../../process/life-cycle.ts';
 import { AuthServerProcess } from './auth-server.ts';
-import { rawMessageOf } from '../../base/text.ts';
 
 /**
  * `muster up`: runs the agent in this process, and the auth server in a second one if the cluster has one.

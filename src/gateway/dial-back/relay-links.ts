@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
-import { millis, type NodeId, nodeId } from '../../base/brands.ts';
+import { type NodeId, nodeId } from '../../base/brands.ts';
 import { MAX_RELAYS } from '../../base/metadata.ts';
 import { errorMessage } from '../../base/text.ts';
 import type { AuthConfig } from '../../config/auth.ts';
 import type { Certificate } from '../../http/middleware/certificate.ts';
 import { withinLimits } from '../../net/limits.ts';
-import { LineLimiter } from '../../observability/line-limiter.ts';
+import { type LimitedWarn, limitedWarnings } from '../../observability/line-limiter.ts';
 import { declarerIn, type ServerMetrics } from '../../observability/server-metrics.ts';
 import type { FetchMemberlist } from '../agent.ts';
 import { isOnOneMachine, type Member, relaysTunnels, verifiedMembers } from '../tunnel/members.ts';
@@ -61,13 +61,14 @@ export class RelayLinks {
   readonly #opening = new Set<string>();
   readonly #failures = new Map<string, Failures>();
   readonly #closed = new AbortController();
-  readonly #lines = new LineLimiter(() => millis(performance.now()));
+  readonly #warn: LimitedWarn;
   readonly #linkCount;
   #timer: NodeJS.Timeout | undefined;
   #problem = 'it has just started';
 
   constructor(options: RelayLinksOptions) {
     this.#options = options;
+    this.#warn = limitedWarnings(options.logger);
     const { gauge } = declarerIn(options.metrics.registry);
     this.#linkCount = gauge('muster_tunnel_relays', 'Relays to which this outbound auth server has a control link.');
   }
@@ -209,18 +210,14 @@ export class RelayLinks {
     const delayMs = Math.min(FIRST_RETRY_MS * 2 ** (count - 1), LAST_RETRY_MS) * (1 - Math.random() / 2);
     this.#failures.set(relay, { count, retryAt: performance.now() + delayMs });
     this.#problem = reason;
-    const suppressed = this.#lines.admit('link', [relay]);
-    if (suppressed !== undefined) {
-      const fields = { code: 'TUNNEL_LINK_FAILED', relay, reason, suppressed };
-      this.#options.logger.warn(fields, 'a control link to a relay has failed');
-    }
+    this.#warn('link', [relay], { code: 'TUNNEL_LINK_FAILED', relay, reason }, 'a control link to a relay has failed');
     // All members of a relay lose it at the same time.
     this.#wake(0, Math.random() * FIRST_RETRY_MS);
   }
 
   /** Never rejects. */
   async #dialBack(route: Route, token: string, link: ControlLink): Promise<void> {
-    const { serve, logger } = this.#options;
+    const { serve } = this.#options;
     try {
       serve(await this.#ask(route, { kind: 'dial-back', token }));
     } catch (error) {
@@ -228,9 +225,9 @@ export class RelayLinks {
       // The gateway has taken another path.
       if (error instanceof RelayRefusal && error.status === 404) return;
       const relay = route.relay.id;
-      const suppressed = this.#closed.signal.aborted ? undefined : this.#lines.admit('dial-back', [relay]);
-      if (suppressed === undefined) return;
-      logger.warn({ code: 'DIAL_BACK_FAILED', relay, reason: errorMessage(error), suppressed }, 'could not dial back');
+      if (this.#closed.signal.aborted) return;
+      const fields = { code: 'DIAL_BACK_FAILED', relay, reason: errorMessage(error) };
+      this.#warn('dial-back', [relay], fields, 'could not dial back');
     }
   }
 

@@ -3,11 +3,11 @@ import { createSecureContext, type SecureContextOptions, type Server } from 'nod
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
 import { isPem } from '../../base/secrets.ts';
+import { rawMessageOf } from '../../base/text.ts';
 import { readPem } from '../../files/read.ts';
 import { Reloaded, type ReloadKind, type Source } from '../../files/reloaded-file.ts';
 import type { ServerMetrics } from '../../observability/server-metrics.ts';
 import { KEY_EXCHANGE_GROUPS } from '../../security/credentials.ts';
-import { rawMessageOf } from '../../base/text.ts';
 
 /** A certificate chain and its private key, both in PEM. */
 export interface Certificate {

@@ -1,10 +1,9 @@
 import type { Socket } from 'node:net';
 import type { FastifyInstance } from 'fastify';
 import type { Logger } from 'pino';
-import { type Millis, millis } from '../../base/brands.ts';
 import { type ConnectionEnd, Connections, REFUSAL_MS, remoteOf } from '../../net/connections.ts';
 import { connectionShare } from '../../net/descriptors.ts';
-import { LineLimiter } from '../../observability/line-limiter.ts';
+import { limitedWarnings } from '../../observability/line-limiter.ts';
 import { registerChunkedBodies } from './chunked-body.ts';
 import { endWithError } from './error-answers.ts';
 import { followRequests, isStreaming, unreadBytes } from './requests-in-progress.ts';
@@ -27,14 +26,12 @@ export function connectionKey(socket: Socket): string {
 
 /** All HTTP listeners of a node share these limits. */
 export function httpConnections(logger: Logger): Connections {
-  const lines = new LineLimiter((): Millis => millis(performance.now()));
+  const warn = limitedWarnings(logger);
   const connections = connectionShare(MAX_CONNECTIONS);
   const limits = { connections, unproven: MAX_UNUSED_CONNECTIONS, heldBytes: MAX_HELD_BYTES };
   const closed = (reason: ConnectionEnd, key: string): void => {
     const [remote] = key.split(' ', 1);
-    const suppressed = lines.admit(reason, []);
-    if (suppressed === undefined) return;
-    logger.warn({ code: 'HTTP_CONNECTION_CLOSED', reason, remote, suppressed }, 'closed an HTTP connection');
+    warn(reason, [], { code: 'HTTP_CONNECTION_CLOSED', reason, remote }, 'closed an HTTP connection');
   };
   return new Connections(limits, closed, connectionKey);
 }

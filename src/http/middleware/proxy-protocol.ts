@@ -2,20 +2,17 @@ import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { TLSSocket, Server as TlsServer } from 'node:tls';
 import type { Logger } from 'pino';
-import { millis } from '../../base/brands.ts';
 import { remoteOf } from '../../net/connections.ts';
 import { isProxyHeader, judgeFirstBytes, PROXY_HEADER_SENT, type Verdict } from '../../net/first-bytes.ts';
-import { LineLimiter } from '../../observability/line-limiter.ts';
+import { limitedWarnings } from '../../observability/line-limiter.ts';
 
 /** Logs, once a minute, that connections begin with a PROXY protocol header. Must come before other listeners for `connection` are added. */
 export function reportProxyHeaders(server: Server, logger: Logger): void {
-  const lines = new LineLimiter(() => millis(performance.now()));
+  const warn = limitedWarnings(logger);
   const report = (socket: Socket): void => {
     const reason = 'proxy_protocol';
-    const suppressed = lines.admit(reason, []);
-    if (suppressed === undefined) return;
-    const fields = { reason, remote: remoteOf(socket), detail: PROXY_HEADER_SENT, suppressed };
-    logger.warn({ code: 'HTTP_CONNECTION_CLOSED', ...fields }, 'closed an HTTP connection');
+    const fields = { code: 'HTTP_CONNECTION_CLOSED', reason, remote: remoteOf(socket), detail: PROXY_HEADER_SENT };
+    warn(reason, [], fields, 'closed an HTTP connection');
   };
   if (server instanceof TlsServer) {
     inspectBeforeTls(server, report);

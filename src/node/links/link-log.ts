@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Millis, NodeId } from '../../base/brands.ts';
 import { shortMessage } from '../../base/text.ts';
-import { LineLimiter } from '../../observability/line-limiter.ts';
+import { LineLimiter, logAdmitted } from '../../observability/line-limiter.ts';
 
 /** Logs the failures of links, once a minute for each peer. */
 export interface LinkLog {
@@ -13,14 +13,9 @@ export interface LinkLog {
 export function createLinkLog(logger: Logger, monotonic: () => Millis, level: 'info' | 'warn'): LinkLog {
   const limiter = new LineLimiter(monotonic);
 
-  function write(
-    line: { readonly code: string; readonly peer: NodeId; readonly address?: string },
-    cause: string,
-    message: string,
-  ): void {
+  function write(line: { code: string; peer: NodeId; address?: string }, cause: string, message: string): void {
     const suppressed = limiter.admit(line.code, [line.peer]);
-    if (suppressed !== undefined)
-      logger[level]({ ...line, cause: shortMessage(cause), ...(suppressed > 0 && { suppressed }) }, message);
+    logAdmitted(logger, level, suppressed, { ...line, cause: shortMessage(cause) }, message);
   }
 
   return {

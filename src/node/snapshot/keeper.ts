@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
+import { rawMessageOf } from '../../base/text.ts';
 import type { Metrics } from '../../observability/metrics.ts';
 import { type Snapshot, writeSnapshot } from './snapshot.ts';
-import { rawMessageOf } from '../../base/text.ts';
 
 /** Least time between two writes. */
 const MIN_GAP_MS = 1_000;

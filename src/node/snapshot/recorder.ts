@@ -5,7 +5,7 @@ import { finished } from 'node:stream/promises';
 import type { Logger } from 'pino';
 import type { Now } from '../../base/brands.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { rawMessageOf, quote } from '../../base/text.ts';
+import { quote, rawMessageOf } from '../../base/text.ts';
 import { codeOf } from '../../files/read.ts';
 import type { Effect } from '../../gossip/effect.ts';
 import type { Input } from '../../gossip/input.ts';

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { isVersion, type NodeId, nodeId, unixMillis, type Version } from '../../base/brands.ts';
 import { parseJson } from '../../base/json.ts';
 import { API_SERVER_STATUSES, isApiMessage, isKubernetesVersion, isUnixMillis } from '../../base/metadata.ts';
+import { rawMessageOf } from '../../base/text.ts';
 import { formatLimit, MAX_BYTES } from '../../files/limits.ts';
 import { codeOf, readBytes } from '../../files/read.ts';
 import { writeWhole } from '../../files/write.ts';
@@ -20,7 +21,6 @@ import { DEFAULT_WIRE_LIMITS, type WireLimits } from '../../wire/limits.ts';
 import { decodeMetadata, encodeMetadata } from '../../wire/metadata.ts';
 import { toJson } from '../../wire/recording.ts';
 import type { KeptMetadata } from '../own-metadata.ts';
-import { rawMessageOf } from '../../base/text.ts';
 
 const SNAPSHOT_FILE = 'snapshot.json';
 /** It stays when a field is added: after a rollback, the older agent ignores that field and keeps its members. */
