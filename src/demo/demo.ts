@@ -10,7 +10,7 @@ import { type DemoDisplay, linesDisplay } from './display.ts';
 import { type DemoFlags, type DemoRequest, parseDemoFlags } from './flags.ts';
 import { Fleet } from './fleet.ts';
 import { followFleet } from './follow.ts';
-import { Keyboard } from './keys.ts';
+import { readKeys } from './keys.ts';
 import { DemoNetwork } from './network.ts';
 import { type DemoNode, StartFailed } from './node.ts';
 import { DemoScreen } from './screen.ts';
@@ -45,9 +45,7 @@ export async function runDemo(flags: DemoFlags, program: string): Promise<ExitCo
   try {
     output.write(`Starting ${counted(request.nodes, 'agent')} …\n`);
     const nodes = await Promise.race([fleet.start(clusters), aborted(ended)]);
-    return nodes === undefined
-      ? ExitCode.ok
-      : await present({ fleet, nodes, hasKeys, network, request, output, ended });
+    return nodes === undefined ? ExitCode.ok : await present({ fleet, nodes, hasKeys, request, output, ended });
   } catch (error) {
     if (!(error instanceof StartFailed)) throw error;
     const code = failed(COMMAND, error.message);
@@ -65,37 +63,40 @@ interface DemoRun {
   readonly fleet: Fleet;
   readonly nodes: readonly DemoNode[];
   readonly hasKeys: boolean;
-  /** The proxies between the agents. When absent, they connect to each other directly. */
-  readonly network: DemoNetwork | undefined;
   readonly request: DemoRequest;
   readonly output: StandardOutput;
   readonly ended: AbortSignal;
 }
 
 /** Shows the fleet until the demo ends. */
-async function present({ fleet, nodes, hasKeys, network, request, output, ended }: DemoRun): Promise<ExitCode> {
+async function present({ fleet, nodes, hasKeys, request, output, ended }: DemoRun): Promise<ExitCode> {
   const { runFor } = request;
   const readyAt = performance.now();
-  const screen = hasKeys ? new DemoScreen(output) : undefined;
+  const screen = hasKeys ? new DemoScreen(output, nodes) : undefined;
   const display = screen ?? linesDisplay(output);
   if (!hasKeys) output.write(introduction(nodes));
   const finish = new AbortController();
   const over = AbortSignal.any([ended, finish.signal]);
-  let keyboard: Keyboard | undefined;
+  let closeKeys: (() => void) | undefined;
   try {
     if (screen !== undefined) {
-      const show = new DemoShow({ fleet, nodes, network, screen, quit: () => finish.abort() });
-      keyboard = new Keyboard(process.stdin, (command) => show.take(command));
+      const show = new DemoShow(fleet, screen, () => finish.abort());
+      closeKeys = readKeys((command) => show.take(command));
     }
-    sayWhoEnds(nodes, display, screen, () => {
-      if (!hasKeys) finish.abort();
-    });
+    const isNoneLeft = (): boolean => !hasKeys && nodes.every((node) => node.process === 'ended');
+    for (const node of nodes) {
+      node.onUnexpectedEnd = (how) => {
+        screen?.did(node.cluster.name, 'end');
+        display.say(`the agent of ${node.cluster.name} (pid ${node.pid}) has ended: ${how}`);
+        if (isNoneLeft()) finish.abort();
+      };
+    }
     const agreement = watchAgreement(nodes, display, over, readyAt);
     await (runFor === undefined ? aborted(over) : pause(runFor, over));
     const isQuit = over.aborted;
     finish.abort();
     if (ended.aborted) return ExitCode.ok;
-    if (!hasKeys && nodes.every((node) => node.process === 'ended')) return failed(COMMAND, 'no agent is left');
+    if (isNoneLeft()) return failed(COMMAND, 'no agent is left');
     if (runFor === undefined || isQuit || agreement.reached) return ExitCode.ok;
     return failed(
       COMMAND,
@@ -103,7 +104,7 @@ async function present({ fleet, nodes, hasKeys, network, request, output, ended 
     );
   } finally {
     finish.abort();
-    keyboard?.close();
+    closeKeys?.();
     display.close();
   }
 }
@@ -128,22 +129,6 @@ function watchAgreement(
     agreement.reached = true;
   });
   return agreement;
-}
-
-/** Reports each agent that ends unexpectedly. Calls `none` when no agent is left. */
-function sayWhoEnds(
-  nodes: readonly DemoNode[],
-  display: DemoDisplay,
-  screen: DemoScreen | undefined,
-  none: () => void,
-): void {
-  for (const node of nodes) {
-    node.onUnexpectedEnd(({ pid, how }) => {
-      screen?.did(node.cluster.name, 'end');
-      display.say(`the agent of ${node.cluster.name} (pid ${pid}) has ended: ${how}`);
-      if (nodes.every((other) => other.process === 'ended')) none();
-    });
-  }
 }
 
 /** URLs and process ids, for a demo without keys. */

@@ -10,18 +10,16 @@ const JOINED = 2;
 
 /** All nodes of a demo. {@link Fleet.stop} ends every process that was started. */
 export class Fleet {
+  /** The proxies between the agents. When absent, the agents connect to each other directly, and none can be cut off. */
+  readonly network: DemoNetwork | undefined;
   readonly #program: string;
-  readonly #network: DemoNetwork | undefined;
   #nodes: readonly DemoNode[] = [];
   #stopping = false;
 
-  /**
-   * @param program the entry point of the command `muster`
-   * @param network the proxies between the agents; when absent, they connect to each other directly
-   */
+  /** @param program the entry point of the command `muster` */
   constructor(program: string, network?: DemoNetwork) {
     this.#program = program;
-    this.#network = network;
+    this.network = network;
   }
 
   /**
@@ -34,7 +32,7 @@ export class Fleet {
     this.#nodes = await Promise.all(
       clusters.map(async (cluster) => {
         const certificate = await issue(cluster.name);
-        return new DemoNode({ program: this.#program, cluster, certificate, network: this.#network });
+        return new DemoNode({ program: this.#program, cluster, certificate, network: this.network });
       }),
     );
     const first = this.#nodes.slice(0, JOINED);

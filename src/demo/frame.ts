@@ -57,7 +57,7 @@ export function frameLines({ views, events, keys }: Scene, { columns, rows, colo
     styled(fit(`muster demo · ${count} on this machine, one for each imaginary cluster`), 'title', color),
     '',
     heading,
-    ...windowOf(table, keys.chosen, tableRows).map((line) => (typeof line === 'string' ? line : fit(line.more))),
+    ...windowOf(table, keys.chosen, tableRows, columns),
     ...footnotes.map((line) => styled(fit(line), 'faint', color)),
     '',
     styled(fit(keys.details), 'faint', color),
@@ -90,14 +90,10 @@ function keysLine(columns: number): string {
 }
 
 /** The lines around the selected one, and a line that counts the omitted ones. */
-function windowOf(
-  lines: readonly string[],
-  chosen: number,
-  room: number,
-): readonly (string | { readonly more: string })[] {
+function windowOf(lines: readonly string[], chosen: number, room: number, columns: number): readonly string[] {
   if (lines.length <= room) return lines;
   const shown = room - 1;
   const from = Math.max(0, Math.min(chosen - Math.floor(shown / 2), lines.length - shown));
   const more = `    … ${from} more above, ${lines.length - from - shown} below`;
-  return [...lines.slice(from, from + shown), { more }];
+  return [...lines.slice(from, from + shown), truncated(more, columns)];
 }

@@ -1,5 +1,4 @@
 import { emitKeypressEvents, type Key } from 'node:readline';
-import type { ReadStream } from 'node:tty';
 
 /** The command of a key. */
 export type DemoCommand =
@@ -79,42 +78,32 @@ export class Choice {
   }
 }
 
-/** Reads single key presses from a terminal. */
-export class Keyboard {
-  readonly #input: ReadStream;
-  readonly #asked: (command: DemoCommand) => void;
-
-  /** Puts the terminal into raw mode until {@link Keyboard.close}. If the process ends before that, Node.js restores the terminal. */
-  constructor(input: ReadStream, asked: (command: DemoCommand) => void) {
-    this.#input = input;
-    this.#asked = asked;
-    emitKeypressEvents(input);
-    input.setRawMode(true);
-    input.on('keypress', this.#pressed);
-    // The terminal was closed.
-    input.on('end', this.#quit);
-    // A shell changes the terminal mode while the demo is suspended, so raw mode is set again when it continues.
-    process.on('SIGCONT', this.#takeAgain);
-    input.resume();
-  }
-
-  /** Restores the terminal mode. */
-  close(): void {
-    process.off('SIGCONT', this.#takeAgain);
-    this.#input.off('keypress', this.#pressed);
-    this.#input.off('end', this.#quit);
-    this.#input.pause();
-    this.#input.setRawMode(false);
-  }
-
-  readonly #pressed = (text: string | undefined, key: Key): void => {
+/**
+ * Reads single key presses from standard input, which is in raw mode meanwhile. If the process ends first, Node.js restores the terminal.
+ *
+ * @returns a function that stops reading and restores the terminal mode
+ */
+export function readKeys(take: (command: DemoCommand) => void): () => void {
+  const { stdin } = process;
+  const pressed = (text: string | undefined, key: Key): void => {
     const command = commandOf(text, key);
-    if (command !== undefined) this.#asked(command);
+    if (command !== undefined) take(command);
   };
-
-  readonly #quit = (): void => this.#asked({ do: 'quit' });
-
-  readonly #takeAgain = (): void => {
-    this.#input.setRawMode(true);
+  const quit = (): void => take({ do: 'quit' });
+  const setRawMode = (): void => void stdin.setRawMode(true);
+  emitKeypressEvents(stdin);
+  setRawMode();
+  stdin.on('keypress', pressed);
+  // The terminal was closed.
+  stdin.on('end', quit);
+  // A shell changes the terminal mode while the demo is suspended, so raw mode is set again when it continues.
+  process.on('SIGCONT', setRawMode);
+  stdin.resume();
+  return () => {
+    process.off('SIGCONT', setRawMode);
+    stdin.off('keypress', pressed);
+    stdin.off('end', quit);
+    stdin.pause();
+    stdin.setRawMode(false);
   };
 }

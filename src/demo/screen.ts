@@ -1,7 +1,9 @@
 import { FullScreen } from '../terminal/full-screen.ts';
 import type { StandardOutput } from '../terminal/standard-output.ts';
 import { type DemoDisplay, stamped } from './display.ts';
-import { frameLines, type Scene } from './frame.ts';
+import { frameLines } from './frame.ts';
+import { Choice } from './keys.ts';
+import type { DemoNode } from './node.ts';
 import { DemoStory } from './story.ts';
 import type { View } from './view.ts';
 
@@ -12,6 +14,9 @@ const KEPT_EVENTS = 20;
 
 /** For a terminal with keys: a live table, and below it the changes that the agents notice. */
 export class DemoScreen implements DemoDisplay {
+  readonly choice: Choice;
+  showsHelp = false;
+  readonly #nodes: readonly DemoNode[];
   readonly #output: StandardOutput;
   readonly #screen: FullScreen;
   readonly #timer: NodeJS.Timeout;
@@ -20,19 +25,21 @@ export class DemoScreen implements DemoDisplay {
   #events: readonly string[] = [];
   #isOpen = true;
   #gathering: NodeJS.Timeout | undefined;
-  #keys: (() => Scene['keys']) | undefined;
 
-  constructor(output: StandardOutput) {
+  /** @param nodes at least one */
+  constructor(output: StandardOutput, nodes: readonly DemoNode[]) {
+    this.choice = new Choice(nodes.length);
+    this.#nodes = nodes;
     this.#output = output;
     this.#screen = new FullScreen(output);
     this.#timer = setInterval(() => this.draw(), REDRAW_MS);
     output.onResize(() => this.draw());
   }
 
-  /** Shows the state of the keys. `state` is called for each redraw. */
-  showKeys(state: () => Scene['keys']): void {
-    this.#keys = state;
-    this.draw();
+  get chosen(): DemoNode {
+    const node = this.#nodes[this.choice.at];
+    if (node === undefined) throw new Error('a node is chosen');
+    return node;
   }
 
   /** Records an action on a cluster. Reported delays are measured from now. */
@@ -53,9 +60,12 @@ export class DemoScreen implements DemoDisplay {
   }
 
   draw(): void {
-    if (!this.#isOpen || this.#views.length === 0 || this.#keys === undefined) return;
+    if (!this.#isOpen || this.#views.length === 0) return;
     const { columns = 80, rows = 24 } = this.#output.size() ?? {};
-    const scene = { views: this.#views, events: this.#events, keys: this.#keys() };
+    const { cluster, pid, addresses } = this.chosen;
+    const details = `${cluster.name}: its page is ${addresses.http.href}, its pid ${pid}`;
+    const keys = { chosen: this.choice.at, details, help: this.showsHelp };
+    const scene = { views: this.#views, events: this.#events, keys };
     this.#screen.draw(frameLines(scene, { columns, rows, color: this.#output.color }));
   }
 

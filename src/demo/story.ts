@@ -1,4 +1,4 @@
-import { stateIn, type View, witnesses } from './view.ts';
+import { observers, stateIn, type View } from './view.ts';
 
 type Property = 'state' | 'tier';
 type Say = (cluster: string, property: Property, at: number, text: string) => void;
@@ -89,7 +89,7 @@ export class DemoStory {
 
   /** Compares the current memberlists with the previous ones, and returns the new messages. */
   saw(views: readonly View[], now: number): string[] {
-    const able = witnesses(views);
+    const able = observers(views);
     for (const view of views) if (!able.includes(view)) this.#away.add(view.cluster.name);
     const lines: string[] = [];
     const say: Say = (cluster, property, at, text) => {
@@ -107,10 +107,10 @@ export class DemoStory {
   #report(name: string, others: readonly View[], now: number, say: Say): void {
     const all = others.length > 1 ? 'everywhere' : `at ${others[0]?.cluster.name}`;
     const states = new Map(others.map((view) => [view.cluster.name, stateIn(view, name) ?? UNLISTED]));
-    const state = rumourOf(this.#states, name).hear(states, now);
+    const state = propertyOf(this.#states, name).hear(states, now);
     if (state?.first !== undefined) say(name, 'state', state.at, `${state.first} says that ${name} is ${state.value}`);
     else if (state !== undefined) say(name, 'state', state.at, `${name} is ${state.value} ${all}`);
-    const tier = rumourOf(this.#tiers, name).hear(tiersOf(name, others), now);
+    const tier = propertyOf(this.#tiers, name).hear(tiersOf(name, others), now);
     if (tier?.first !== undefined)
       say(name, 'tier', tier.at, `${tier.first} knows that ${name} has tier=${tier.value}`);
     else if (tier !== undefined) say(name, 'tier', tier.at, `${name} has tier=${tier.value} ${all}`);
@@ -133,10 +133,10 @@ export class DemoStory {
   }
 }
 
-function rumourOf(rumours: Map<string, ObservedProperty>, name: string): ObservedProperty {
-  const rumour = rumours.get(name) ?? new ObservedProperty();
-  rumours.set(name, rumour);
-  return rumour;
+function propertyOf(properties: Map<string, ObservedProperty>, name: string): ObservedProperty {
+  const property = properties.get(name) ?? new ObservedProperty();
+  properties.set(name, property);
+  return property;
 }
 
 /** The tier of a cluster according to each observer that lists it. */

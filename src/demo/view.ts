@@ -41,7 +41,7 @@ export function viewText({ condition, members }: View): string {
 }
 
 /** The agents whose memberlists are current: they answer, and are neither paused nor cut off. */
-export function witnesses(views: readonly View[]): readonly View[] {
+export function observers(views: readonly View[]): readonly View[] {
   return views.filter(({ condition, process, isCut }) => condition === 'answers' && process === 'running' && !isCut);
 }
 
@@ -82,7 +82,7 @@ export function demoTable(
   views: readonly View[],
   options: { readonly width?: number | undefined; readonly color: boolean; readonly chosen: number },
 ): string[] {
-  const all = witnesses(views);
+  const all = observers(views);
   const digits = String(views.length).length;
   const rows = views.map((view, at): Cell[] => {
     const { name } = view.cluster;
@@ -124,7 +124,7 @@ function processCell({ process, isCut }: View): Cell {
 /** The state of a member according to the others: one state if they agree, else the worst one and how many agents show it. */
 function stateCell(name: string, others: readonly View[]): Cell {
   const states = others.map((view) => stateIn(view, name) ?? 'not listed');
-  const worst = ORDER_OF_NEWS.findLast((state) => states.includes(state));
+  const worst = ORDER_WITH_UNLISTED.findLast((state) => states.includes(state));
   if (worst === undefined) return { text: '-', style: 'faint' };
   const count = states.filter((state) => state === worst).length;
   return count === states.length
@@ -132,7 +132,7 @@ function stateCell(name: string, others: readonly View[]): Cell {
     : { text: `${worst} ${count}/${states.length}`, style: 'warning' };
 }
 
-const ORDER_OF_NEWS = ['not listed', ...ORDER] as const;
+const ORDER_WITH_UNLISTED = ['not listed', ...ORDER] as const;
 
 function showsCell(view: View, all: number): Cell {
   if (view.condition === 'ended') return { text: '-', style: 'faint' };
