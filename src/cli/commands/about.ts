@@ -42,8 +42,7 @@ Examples:
   muster manual > ~/.local/share/man/man1/muster.1`,
     )
     .action(async () => {
-      const { manualPage } = await import('../manual/page.ts');
-      const { MANUAL_SECTIONS } = await import('../manual/page.ts');
+      const { manualPage, MANUAL_SECTIONS } = await import('../manual/page.ts');
       standardOutput().write(manualPage(modelOf(program), version, MANUAL_SECTIONS));
     });
 }

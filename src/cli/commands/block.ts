@@ -37,10 +37,6 @@ Examples:
   muster unblock alice@example.com`,
     )
     .action(lazily(async () => (await import('../policy/block.ts')).runUnblock));
-  registerSessions(program);
-}
-
-function registerSessions(program: Command): void {
   program
     .command('sessions')
     .description('list who is signed in to which cluster')

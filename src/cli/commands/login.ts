@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import type { LoginFlags } from '../../login/login.ts';
-import type { ProxyFlags } from '../proxy/run.ts';
 import { collect, ENTRY_FILE, lazily } from './options.ts';
 
 /** Registers the commands with which people sign in to clusters. */
@@ -104,8 +103,5 @@ Examples:
   muster proxy
   muster proxy --context prod-us -- python report.py`,
     )
-    .action(async (command: readonly string[], flags: ProxyFlags) => {
-      const { runProxy } = await import('../proxy/run.ts');
-      process.exitCode = await runProxy(command, flags);
-    });
+    .action(lazily(async () => (await import('../proxy/run.ts')).runProxy));
 }

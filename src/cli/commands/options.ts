@@ -1,7 +1,6 @@
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Command, Option } from 'commander';
-import type { ExitCode } from '../../process/exit-code.ts';
 
 /** Adds the flag that selects the node, for commands that send requests to one. */
 export function withNode(command: Command): Command {
@@ -31,7 +30,7 @@ export const ENTRY_FILE = fileURLToPath(new URL(`../main${extname(import.meta.ur
 
 /** The action of a command whose modules are loaded when it runs. It gets the arguments and then the flags, and returns the exit code. */
 export function lazily<Given extends unknown[]>(
-  load: () => Promise<(...given: Given) => Promise<ExitCode>>,
+  load: () => Promise<(...given: Given) => Promise<number>>,
 ): (...given: Given) => Promise<void> {
   return async (...given) => {
     const run = await load();

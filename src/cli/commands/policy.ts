@@ -10,14 +10,6 @@ export function registerPolicy(program: Command): void {
       'after',
       '\nExamples:\n  muster policy check policy.yaml\n  muster policy apply policy.yaml\n  muster policy status',
     );
-  registerInit(policy);
-  registerPolicyRules(policy);
-  registerApply(policy);
-  registerStatus(policy);
-  registerRotate(policy);
-}
-
-function registerInit(policy: Command): void {
   policy
     .command('init')
     .description('create the policy key of a mesh that has none, or the next one')
@@ -34,83 +26,6 @@ Examples:
   muster policy init --dir acme --next`,
     )
     .action(lazily(async () => (await import('../policy/init.ts')).runPolicyInit));
-}
-
-function registerApply(policy: Command): void {
-  withPublishing(policy.command('apply'))
-    .description('sign a policy, and send it to all clusters')
-    .argument('<file>', 'the policy, or - for standard input')
-    .option('--dry-run', 'only show the difference from the policy in force')
-    .addHelpText(
-      'after',
-      `
-Checks the file, shows the difference from the policy in force, and sends it to
-any auth server. That needs no login. Blocks and revocations stay as they are.
-Fails if somebody else applies another policy at the same time.
-
-${PUBLISHING_HELP}
-
-Examples:
-  muster policy apply policy.yaml
-  muster policy apply policy.yaml --dry-run
-  printenv POLICY_KEY | muster policy apply policy.yaml --dir acme --key - --yes
-  muster policy apply policy.yaml --server localhost:8443`,
-    )
-    .action(lazily(async () => (await import('../policy/apply.ts')).runApply));
-}
-
-function registerStatus(policy: Command): void {
-  withPolicyKey(policy.command('status'))
-    .description('show what is in force, and name the clusters that do not enforce it')
-    .option('--show <policy|blocks|revocations>', 'print only this; or unblocks, readmissions')
-    .option('--wait <duration>', 'wait this long at most until all clusters enforce it')
-    .option('-o, --output <text|json|yaml>', 'output format; default text')
-    .addHelpText(
-      'after',
-      `
-Exits with 3 if a cluster lags, is down or cut off, does not obey the key, runs
-an earlier release or reports a problem. All clusters in the memberlist and in
-clusters.yaml count, except revoked ones. With --show, they do not matter.
-It also exits with 3 if only a retired key has signed something that is in force.
-
-Examples:
-  muster policy status
-  muster policy status --wait 2m -o json
-  muster policy status --show policy > policy.yaml
-  muster policy status --show blocks`,
-    )
-    .action(lazily(async () => (await import('../policy/status.ts')).runStatus));
-}
-
-function registerRotate(policy: Command): void {
-  withPublishing(policy.command('rotate'))
-    .description('sign the policy, all blocks and all revocations again with a new key')
-    .option('--from <public-key>', 'a former key whose file is not in the folder; repeatable', collect)
-    .option('--reviewed <file>', 'after a theft: sign only the entries of this output of "status -o yaml"')
-    .addHelpText(
-      'after',
-      `
-The new key is that of --key, or else policy.next.key. Give its public key to the
-clusters first, and remove the old one only after this command has succeeded: a
-cluster discards all that a removed key has signed.
-
-It reads the directives of all clusters that it reaches, verifies them, and shows
-them before it signs. It retires the old key: servers refuse what that signs
-later. When all clusters have them, policy.next.key becomes policy.key.
-Otherwise it exits with 3: run it again when they are back.
-
-With --reviewed it signs no policy: run "muster policy apply" afterwards.
-
-Examples:
-  muster policy init --next
-  muster policy rotate
-  muster policy rotate --reviewed reviewed.yaml`,
-    )
-    .action(lazily(async () => (await import('../policy/rotate.ts')).runRotate));
-}
-
-/** Registers `muster policy check` and `muster policy explain`, which also work offline. */
-function registerPolicyRules(policy: Command): void {
   policy
     .command('check')
     .description('check a policy for mistakes, without a key or a cluster')
@@ -140,4 +55,68 @@ Examples:
   muster policy explain policy.yaml --claims claims.json --dir acme`,
     )
     .action(lazily(async () => (await import('../policy/explain.ts')).runExplain));
+  withPublishing(policy.command('apply'))
+    .description('sign a policy, and send it to all clusters')
+    .argument('<file>', 'the policy, or - for standard input')
+    .option('--dry-run', 'only show the difference from the policy in force')
+    .addHelpText(
+      'after',
+      `
+Checks the file, shows the difference from the policy in force, and sends it to
+any auth server. That needs no login. Blocks and revocations stay as they are.
+Fails if somebody else applies another policy at the same time.
+
+${PUBLISHING_HELP}
+
+Examples:
+  muster policy apply policy.yaml
+  muster policy apply policy.yaml --dry-run
+  printenv POLICY_KEY | muster policy apply policy.yaml --dir acme --key - --yes
+  muster policy apply policy.yaml --server localhost:8443`,
+    )
+    .action(lazily(async () => (await import('../policy/apply.ts')).runApply));
+  withPolicyKey(policy.command('status'))
+    .description('show what is in force, and name the clusters that do not enforce it')
+    .option('--show <policy|blocks|revocations>', 'print only this; or unblocks, readmissions')
+    .option('--wait <duration>', 'wait this long at most until all clusters enforce it')
+    .option('-o, --output <text|json|yaml>', 'output format; default text')
+    .addHelpText(
+      'after',
+      `
+Exits with 3 if a cluster lags, is down or cut off, does not obey the key, runs
+an earlier release or reports a problem. All clusters in the memberlist and in
+clusters.yaml count, except revoked ones. With --show, they do not matter.
+It also exits with 3 if only a retired key has signed something that is in force.
+
+Examples:
+  muster policy status
+  muster policy status --wait 2m -o json
+  muster policy status --show policy > policy.yaml
+  muster policy status --show blocks`,
+    )
+    .action(lazily(async () => (await import('../policy/status.ts')).runStatus));
+  withPublishing(policy.command('rotate'))
+    .description('sign the policy, all blocks and all revocations again with a new key')
+    .option('--from <public-key>', 'a former key whose file is not in the folder; repeatable', collect)
+    .option('--reviewed <file>', 'after a theft: sign only the entries of this output of "status -o yaml"')
+    .addHelpText(
+      'after',
+      `
+The new key is that of --key, or else policy.next.key. Give its public key to the
+clusters first, and remove the old one only after this command has succeeded: a
+cluster discards all that a removed key has signed.
+
+It reads the directives of all clusters that it reaches, verifies them, and shows
+them before it signs. It retires the old key: servers refuse what that signs
+later. When all clusters have them, policy.next.key becomes policy.key.
+Otherwise it exits with 3: run it again when they are back.
+
+With --reviewed it signs no policy: run "muster policy apply" afterwards.
+
+Examples:
+  muster policy init --next
+  muster policy rotate
+  muster policy rotate --reviewed reviewed.yaml`,
+    )
+    .action(lazily(async () => (await import('../policy/rotate.ts')).runRotate));
 }

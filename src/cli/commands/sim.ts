@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { standardOutput } from '../../terminal/standard-output.ts';
+import { lazily } from './options.ts';
 
 type Flags = Readonly<Record<string, string | undefined>>;
 
@@ -13,34 +14,6 @@ export function registerSim(program: Command): void {
       'after',
       '\nExamples:\n  muster sim list\n  muster sim run crash --nodes 100\n  muster sim size --nodes 500',
     );
-  registerRun(sim);
-  sim
-    .command('list')
-    .description('list the built-in scenarios')
-    .addHelpText('after', '\nExamples:\n  muster sim list')
-    .action(async () => {
-      const { runSimList } = await import('../../../sim/cli/list.ts');
-      process.exitCode = await runSimList();
-    });
-  registerSize(sim);
-  registerFuzz(sim);
-  sim
-    .command('replay')
-    .description('replay a recording of `muster agent --record`, and exit with 1 if the effects differ')
-    .argument('<file>', 'the recording')
-    .addHelpText(
-      'after',
-      `
-Examples:
-  muster sim replay node-a.rec`,
-    )
-    .action(async (file: string) => {
-      const { runReplay } = await import('../../../sim/replay/cli.ts');
-      process.exitCode = runReplay({ file });
-    });
-}
-
-function registerRun(sim: Command): void {
   sim
     .command('run')
     .description('run a scenario and check it; exit with 1 if a check fails')
@@ -64,9 +37,11 @@ Examples:
       const { runSimRun } = await import('../../../sim/cli/run.ts');
       process.exitCode = await runSimRun({ scenario, flags, trace: trace === true });
     });
-}
-
-function registerSize(sim: Command): void {
+  sim
+    .command('list')
+    .description('list the built-in scenarios')
+    .addHelpText('after', '\nExamples:\n  muster sim list')
+    .action(lazily(async () => (await import('../../../sim/cli/list.ts')).runSimList));
   sim
     .command('size')
     .description('predict a mesh of this size: time to spread changes and to detect crashes, and traffic')
@@ -85,13 +60,7 @@ Examples:
   muster sim size --nodes 500 --interval 500ms --factor 4
   muster sim size --nodes 60 --network world --loss 2%`,
     )
-    .action(async (flags: Flags) => {
-      const { runSimSize } = await import('../../../sim/cli/size.ts');
-      process.exitCode = await runSimSize(flags);
-    });
-}
-
-function registerFuzz(sim: Command): void {
+    .action(lazily(async () => (await import('../../../sim/cli/size.ts')).runSimSize));
   sim
     .command('fuzz')
     .description('run random faults until an invariant is violated, and shrink the failure')
@@ -111,5 +80,19 @@ Examples:
     .action(async ({ wire, ...flags }: { readonly wire?: true } & Omit<Flags, 'wire'>) => {
       const { runSimFuzz } = await import('../../../sim/cli/fuzz.ts');
       process.exitCode = runSimFuzz({ flags, wire: wire === true });
+    });
+  sim
+    .command('replay')
+    .description('replay a recording of `muster agent --record`, and exit with 1 if the effects differ')
+    .argument('<file>', 'the recording')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  muster sim replay node-a.rec`,
+    )
+    .action(async (file: string) => {
+      const { runReplay } = await import('../../../sim/replay/cli.ts');
+      process.exitCode = runReplay({ file });
     });
 }
