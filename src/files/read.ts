@@ -105,7 +105,8 @@ export async function readInput(path: string, maxBytes: number): Promise<Result<
   }
 }
 
-async function bytesOf(stream: AsyncIterable<Buffer>, maxBytes: number): Promise<Buffer | undefined> {
+/** @returns undefined if the stream has more than `maxBytes` */
+export async function bytesOf(stream: AsyncIterable<Buffer>, maxBytes: number): Promise<Buffer | undefined> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of stream) {

@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import * as z from 'zod';
 import { type NodeId, nodeId, unixMillis } from '../../base/brands.ts';
+import { DAY_MS, HOUR_MS } from '../../base/duration.ts';
 import { STANDARD_IDENTITY } from '../../base/node-identity.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { isPem } from '../../base/secrets.ts';
@@ -101,9 +102,6 @@ function certificatesOfSecret(text: string): readonly string[] | undefined {
   const data = content.ok ? SECRET.safeParse(content.value).data?.data : undefined;
   return data && [data['gossip.crt'], data['ca.crt']].map((encoded) => Buffer.from(encoded, 'base64').toString());
 }
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 /** Describes a certificate in a few lines. They may contain unsafe characters. */
 function describeCertificate(certificate: X509Certificate, now: Date): readonly string[] {

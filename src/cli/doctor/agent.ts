@@ -77,10 +77,9 @@ function aboutApiServer({ status, message }: NodeInfo['apiServer'], state: NodeI
     return message === undefined ? { what, text } : warning(what, `${text}, but ${message}`);
   }
   if (status !== 'UNKNOWN') return problem(what, `${endpoint}: ${message ?? status}`);
-  if (musterVersion === undefined)
-    return { what, text: `${endpoint}: this agent is too old to check it`, isWarning: true };
+  if (musterVersion === undefined) return warning(what, `${endpoint}: this agent is too old to check it`);
   if (message === undefined) return problem(what, `${endpoint}: has not been checked yet`);
-  return { what, text: `${endpoint}: its health is unknown: ${message}`, isWarning: true };
+  return warning(what, `${endpoint}: its health is unknown: ${message}`);
 }
 
 function aboutVersions(members: readonly ListedMember[]): Finding {

@@ -52,15 +52,14 @@ export async function runEvents(flags: EventsFlags & MeshFlags): Promise<ExitCod
   if (!node.ok) return failed('muster events', node.error);
   const request = { ...parsed.value, node: node.value };
   const output = standardOutput();
-  const problem = await (request.follow ? followEvents : printEvents)(request, output);
-  return problem === undefined ? ExitCode.ok : failed('muster events', problem.message);
-}
-
-async function printEvents(request: EventsRequest, output: StandardOutput): Promise<RequestError | undefined> {
+  if (request.follow) {
+    const refused = await followEvents(request, output);
+    return refused === undefined ? ExitCode.ok : failed('muster events', refused.message);
+  }
   const fetched = await fetchEvents(request.node);
-  if (!fetched.ok) return fetched.error;
+  if (!fetched.ok) return failed('muster events', fetched.error.message);
   print(newest(fetched.value, request.last), request, output);
-  return undefined;
+  return ExitCode.ok;
 }
 
 /** Prints new events until a signal. While the node is unreachable, the command says so on standard error. */

@@ -10,7 +10,7 @@ import { given } from '../../config/read.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml, parseYamlWithProblems } from '../../config/yaml.ts';
-import { formatHostPort, parseTarget } from '../../net/address.ts';
+import { formatHostPort, parseHostPort, parseTarget } from '../../net/address.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
 import { stringifyYaml } from '../../terminal/document.ts';
 import { parseMeshName } from './flags.ts';
@@ -55,6 +55,12 @@ export interface InvitedCluster {
   readonly revoked?: true;
   /** The policy keys of its last invitation, and those that `muster policy init` has created since. No cluster gets a key from here. */
   readonly policyKeys?: readonly string[];
+}
+
+/** The `HOST:PORT` of a cluster's auth server. An outbound cluster has none. */
+export function authAddressesOf({ address = '', authHost, authPort: port }: InvitedCluster): readonly string[] {
+  const host = authHost ?? parseHostPort(address)?.host;
+  return host === undefined || port === undefined ? [] : [formatHostPort({ host, port })];
 }
 
 function textShape(rule: string, isValid: (text: string) => boolean): z.ZodString {

@@ -1,11 +1,11 @@
 /** How an invited cluster is reached, from the flags and its last invitation. */
+import { DAY_MS } from '../../base/duration.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { given } from '../../config/read.ts';
 import { formatHostPort, parseHostPort } from '../../net/address.ts';
 import type { InvitedCluster } from './cluster-list.ts';
 import { type Addresses, type GivenInvitation, type Invitation, type Reach, reachableFlags } from './flags.ts';
 
-const DAY_MS = 24 * 3_600_000;
 const FIRST_UNPRIVILEGED_PORT = 1_024;
 
 /**

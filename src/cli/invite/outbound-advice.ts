@@ -2,8 +2,7 @@
 
 import { short } from '../../base/text.ts';
 import { firstOf } from '../../fleet/relays.ts';
-import { formatHostPort, parseHostPort } from '../../net/address.ts';
-import type { ClusterList, InvitedCluster } from './cluster-list.ts';
+import { authAddressesOf, type ClusterList, type InvitedCluster } from './cluster-list.ts';
 import type { Invitation } from './flags.ts';
 
 const MAX_NAMES = 5;
@@ -51,11 +50,6 @@ function dialNotices(id: string, relays: readonly InvitedCluster[]): readonly st
     `${id} needs no open port. It dials ${names(gossip)}, and for sign-in ${names(auth)}`,
     'behind a proxy, set gossip.proxy in its file or Helm values, or MUSTER_GOSSIP_PROXY',
   ];
-}
-
-function authAddressesOf({ address = '', authHost, authPort: port }: InvitedCluster): readonly string[] {
-  const host = authHost ?? parseHostPort(address)?.host;
-  return host === undefined || port === undefined ? [] : [formatHostPort({ host, port })];
 }
 
 /** No error: the cluster may be invited later, or have a certificate of another CA. */

@@ -43,7 +43,11 @@ export async function mergeInto(
     const refusal = await consent(`Replace the entries with these names in ${where}?`);
     if (refusal !== undefined) return err(refusal);
   }
-  const gone = prune ? await findRemoved(read.value, mesh, node) : new Set<string>();
+  const { removed: gone = new Set<string>(), unclear = [] } = prune ? await findMissing(read.value, mesh, node) : {};
+  if (unclear.length > 0) {
+    const names = printable(unclear.join(', '));
+    warn(COMMAND, `not in the memberlist, but kept because this agent may not know them yet: ${names}`);
+  }
   // The files are not locked while the person or the agent is asked.
   const changed = await files.change((document) => {
     const plan = planMerge(document, entries);
@@ -92,20 +96,6 @@ export function replacementText({ kind, name, from, to }: Replacement): string {
 function explainUsers([first]: readonly string[]): void {
   if (first === undefined) return;
   warn(COMMAND, `new contexts have no user yet: run muster login, or kubectl config set-context ${first} --user=USER`);
-}
-
-/** @returns the ids of the members in a kubeconfig that were removed from the mesh */
-async function findRemoved(
-  document: KubeconfigDocument,
-  mesh: Mesh,
-  node: KubeconfigRequest['node'],
-): Promise<ReadonlySet<string>> {
-  const { removed, unclear } = await findMissing(document, mesh, node);
-  if (unclear.length > 0) {
-    const names = printable(unclear.join(', '));
-    warn(COMMAND, `not in the memberlist, but kept because this agent may not know them yet: ${names}`);
-  }
-  return removed;
 }
 
 /** Asks for confirmation. Returns undefined for yes, else an error message. */

@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { ExplainedError, errorMessage } from '../../base/text.ts';
 import { formatLimit } from '../../files/limits.ts';
+import { bytesOf } from '../../files/read.ts';
 import type { KubectlContext } from '../../login/proxy/serve.ts';
 import type { StandardOutput } from '../../terminal/standard-output.ts';
 
@@ -54,12 +55,7 @@ export async function runIn(
 
 /** @throws {Error} if it is too long */
 export async function readAll(from: Readable, what: string): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of from as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > MAX_BYTES) throw new ExplainedError(`${what} has more than ${formatLimit(MAX_BYTES)}`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+  const bytes = await bytesOf(from, MAX_BYTES);
+  if (bytes === undefined) throw new ExplainedError(`${what} has more than ${formatLimit(MAX_BYTES)}`);
+  return bytes;
 }

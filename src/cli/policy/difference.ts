@@ -1,6 +1,6 @@
 /** The difference between two policies, in the unified format. */
 import { structuredPatch } from 'diff';
-import { visible } from '../../terminal/text.ts';
+import { asLines, visible } from '../../terminal/text.ts';
 
 const CONTEXT_LINES = 3;
 /** Bounds time and memory. Beyond it, all lines are shown as replaced. */
@@ -10,14 +10,10 @@ const MAX_EDITS = 2_000;
 export function difference(before: string, after: string): readonly string[] {
   const [old, next] = [linesOf(before), linesOf(after)];
   const options = { context: CONTEXT_LINES, maxEditLength: MAX_EDITS };
-  const hunks = structuredPatch('', '', textOf(old), textOf(next), '', '', options)?.hunks ?? [
+  const hunks = structuredPatch('', '', asLines(old), asLines(next), '', '', options)?.hunks ?? [
     { newStart: 1, lines: [...old.map((line) => `-${line}`), ...next.map((line) => `+${line}`)] },
   ];
   return hunks.flatMap(({ newStart, lines }) => [`@@ line ${newStart}`].concat(lines.map(shownLine)));
-}
-
-function textOf(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join('');
 }
 
 export function linesOf(text: string): readonly string[] {

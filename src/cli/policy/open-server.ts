@@ -6,7 +6,6 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, quote, short } from '../../base/text.ts';
 import { SERVER_SEARCH } from '../../login/routes/login-routes.ts';
 import { authoritiesOfFile, isAuthServerOf, originOf } from '../../login/trust/trust.ts';
-import { formatHostPort, parseHostPort } from '../../net/address.ts';
 import { staggered } from '../../net/staggered.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
@@ -18,7 +17,7 @@ import { publicKeyOf } from '../../security/user-key.ts';
 import { type Directive, hashOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import { warn } from '../../terminal/complain.ts';
-import type { ClusterList, InvitedCluster } from '../invite/cluster-list.ts';
+import { authAddressesOf, type ClusterList, type InvitedCluster } from '../invite/cluster-list.ts';
 import { CA_CERTIFICATE, CLUSTER_LIST } from '../invite/folder.ts';
 import { byCause, namesOf } from './names.ts';
 
@@ -134,11 +133,8 @@ interface Candidate {
   readonly url: string;
 }
 
-function addressOf({ id, address = '', authHost, authPort }: InvitedCluster): Candidate[] {
-  const host = authHost ?? parseHostPort(address)?.host;
-  return host === undefined || authPort === undefined
-    ? []
-    : [{ id, url: `https://${formatHostPort({ host, port: authPort })}` }];
+function addressOf(cluster: InvitedCluster): Candidate[] {
+  return authAddressesOf(cluster).map((address) => ({ id: cluster.id, url: `https://${address}` }));
 }
 
 /** At an address, such as a forwarded port, the certificate says which cluster it is. */

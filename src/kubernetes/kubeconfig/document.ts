@@ -1,6 +1,6 @@
+import { isRecord } from '../../base/json.ts';
 import { EntryList, type Origin } from './entry-list.ts';
 import { KubeconfigFile } from './file.ts';
-import { isFields } from './yaml-edit.ts';
 
 /** A cluster and a context of a kubeconfig. */
 export interface Entry {
@@ -134,9 +134,9 @@ export class KubeconfigDocument {
     const origin = originOf(entry);
     const former = this.users.fieldsOf(user)['exec'];
     // kubectl writes the default when it saves the file.
-    const withoutInfo = isFields(former) && former['provideClusterInfo'] === false ? false : undefined;
+    const withoutInfo = isRecord(former) && former['provideClusterInfo'] === false ? false : undefined;
     const exec = {
-      ...(isFields(former) ? former : {}),
+      ...(isRecord(former) ? former : {}),
       apiVersion: 'client.authentication.k8s.io/v1',
       command,
       args,

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isRecord } from '../../base/json.ts';
 import type { Kind, KubeconfigFile } from './file.ts';
-import { type Fields, isFields, withoutRemoved } from './yaml-edit.ts';
+import { type Fields, withoutRemoved } from './yaml-edit.ts';
 
 /** Name of the extension that marks what Muster has written. kubectl keeps extensions that it does not know. */
 const EXTENSION = 'muster';
@@ -130,7 +131,7 @@ export class EntryList {
 
   #bodyAt(place: Place | undefined): Fields {
     const body = this.#entryAt(place)?.[this.#kind];
-    return isFields(body) ? body : {};
+    return isRecord(body) ? body : {};
   }
 }
 
@@ -155,6 +156,6 @@ function withMark(body: Fields, extension: Origin & Defaults): readonly unknown[
 
 /** The text of a field; empty if there is none. */
 function textIn(map: unknown, key: string): string {
-  const found = isFields(map) ? map[key] : undefined;
+  const found = isRecord(map) ? map[key] : undefined;
   return typeof found === 'string' ? found : '';
 }

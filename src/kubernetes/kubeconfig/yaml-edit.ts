@@ -10,6 +10,7 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
+import { isRecord } from '../../base/json.ts';
 
 /** A map of YAML as a value. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -32,14 +33,10 @@ const GAP = /(?:\s+|#.*)*/y;
 /** YAML 1.1 refuses these characters, or takes them for line ends. JSON does not escape them. */
 const UNSAFE = /[\u007F-\u009F\u2028\u2029\uFEFF\uFFFE\uFFFF]/g;
 
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /** A value without the fields and items that are undefined. */
 export function withoutRemoved(value: unknown): unknown {
   if (Array.isArray(value)) return value.filter((item) => item !== undefined).map(withoutRemoved);
-  if (!isFields(value)) return value;
+  if (!isRecord(value)) return value;
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
   return Object.fromEntries(fields.map(([key, field]) => [key, withoutRemoved(field)]));
 }
@@ -103,7 +100,7 @@ class Editor {
 
   /** Changes, removes and adds items. Returns false if the node has to be replaced instead. */
   #editCollection(node: ParsedNode | null, before: unknown, after: unknown): boolean {
-    if (!isCollection(node) || !(isSeq(node) ? Array.isArray(after) : isFields(after))) return false;
+    if (!isCollection(node) || !(isSeq(node) ? Array.isArray(after) : isRecord(after))) return false;
     const [former, fields] = [before as Fields, after as Fields];
     const items = this.#itemsOf(node);
     // The key `<<` has no value of its own.

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
+import { isRecord } from '../../base/json.ts';
 import { ok } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
 import type { Environment } from '../../config/layer.ts';
 import type { KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
-import { isFields } from '../../kubernetes/kubeconfig/yaml-edit.ts';
 import { keyOf, loginContextsOf, personalKubeconfigs, readKubeconfigs } from '../profile/kubeconfigs.ts';
 import type { Profile, Profiles, SignedInCluster } from '../profile/profile.ts';
 import { LoginRoutes } from './login-routes.ts';
@@ -140,7 +140,7 @@ function moveTunnels(
   const { users } = document;
   for (const name of users.names) {
     const [origin, { exec }] = [users.originOf(name), users.fieldsOf(name)];
-    if (origin?.mesh !== mesh || !changed.has(origin.member) || !isFields(exec)) continue;
+    if (origin?.mesh !== mesh || !changed.has(origin.member) || !isRecord(exec)) continue;
     // A login with deddb0c has not written this field.
     users.write(name, { exec: { ...exec, provideClusterInfo: true } }, origin);
   }
