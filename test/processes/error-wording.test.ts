@@ -44,10 +44,11 @@ async function startCluster(mesh: InvitedMesh, id: string, env: Record<string, s
   const auth = { bind: await closedAddress(), ...config['auth'], kubeconfig, usersFile: mesh.path('users') };
   const file = await mesh.write(`${id}.json`, JSON.stringify({ ...config, cluster, http, auth }));
   const up = new AuthProcess([file], ['up'], { env });
-  onTestFinished(async () => {
+  const stop = async (): Promise<void> => {
     up.kill('SIGKILL');
     await up.exited;
-  });
+  };
+  onTestFinished(stop);
   onTestFailed(() => void process.stderr.write(`${id}:\n${up.output}`));
   const { address = '' } = await up.ready();
   const sessions = (): number => [...api.objects.keys()].filter((path) => path.includes('/signins/')).length;
@@ -55,6 +56,7 @@ async function startCluster(mesh: InvitedMesh, id: string, env: Record<string, s
     agent: { url: new URL(`http://${http.bind}`) },
     url: `https://127.0.0.1:${address.split(':').at(-1)}`,
     sessions,
+    stop,
   };
 }
 
@@ -150,6 +152,9 @@ it.for([
     const doctor = await muster('doctor', '--config', 'kiosk.json');
     expect(doctor).toMatchObject({ code: 3, stdout: expect.stringMatching(/problem +revocation .*--undo kiosk"\n$/) });
     expect(doctor.stdout).not.toMatch(/problem +(?!revocation)\w/);
+    // Without its servers, only the refusal of a peer shows it.
+    await kiosk.stop();
+    expect((await muster('doctor', '--config', 'kiosk.json')).stdout).toMatch(/Is it running.*problem +revocation /s);
   },
 );
 

@@ -31,8 +31,8 @@ async function problemOf(url: string, options: { tls?: { ca: string } } = {}, ti
   const client = new JsonClient({ server: new URL(url), ...options }, ended.signal, timeoutMs);
   const answer = await client.send({ method: 'GET', path: '/' });
   if (answer.ok) return undefined;
-  const { respondent, status, message } = answer.error;
-  return { respondent, status, message };
+  const { respondent, status, message, retryAfter } = answer.error;
+  return { respondent, status, message, retryAfter };
 }
 
 describe.each(['https', 'http'])('a proxy that fails for an %s URL', (scheme) => {
