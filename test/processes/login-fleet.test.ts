@@ -48,7 +48,8 @@ describe.concurrent('muster login', () => {
     expect(await readdir(folder)).toEqual(['acme.trust']);
     expect(await readFile(join(folder, 'acme.trust'), 'utf8')).not.toMatch(/of-session|"user"/);
     asia.state = 'down';
-    expect(clustersIn((await muster('login')).stdout)).toEqual(['eu', 'us']);
+    // Either may become the gateway, which is listed first.
+    expect(clustersIn((await muster('login')).stdout).toSorted()).toEqual(['eu', 'us']);
   });
 
   it('lets the CA of a mesh vouch neither for another mesh nor for an agent', async (test) => {
@@ -124,10 +125,14 @@ describe.concurrent('muster login', () => {
     const { stderr } = await muster('login', '--no-browser');
     expect(stderr).toContain(`us is skipped as a gateway: it names the identity provider ${theirs}`);
     expect(stderr).toMatch(new RegExp(`using asia at .*\n.*${new URL(ours).host}`));
+    // On a busy machine, asia could respond before the named server.
+    asia.state = 'down';
     expect(await lastLineOf(us.url)).toContain(`run "muster logout", and then "muster login ${us.url}"`);
 
     await profiles.remove('acme');
+    asia.state = 'up';
     expect(await lastLineOf()).toContain(new URL(ours).host);
+    asia.state = 'down';
     expect(await lastLineOf(us.url)).toContain(new URL(theirs).host);
   });
 

@@ -4,7 +4,7 @@ import { connectionKey } from '../../http/middleware/connections.ts';
 import { HttpError, toHttpError } from '../../http/middleware/errors.ts';
 import type { Connections } from '../../net/connections.ts';
 import { declarerIn, type ServerMetrics } from '../../observability/server-metrics.ts';
-import { ESTABLISHED, establish, splice } from '../tunnel/connect.ts';
+import { ESTABLISHED, establish, splice } from '../forwarding.ts';
 import type { OwnCluster } from '../tunnel/remote.ts';
 import { ControlLink } from './control-link.ts';
 import { PendingDialBacks } from './pending-dial-backs.ts';

@@ -20,8 +20,8 @@ import { addressOf, type HttpProxy } from '../../net/dial.ts';
 import { declarerIn, type ServerMetrics } from '../../observability/server-metrics.ts';
 import type { PathOptions } from '../dial-back/paths.ts';
 import { RELAY_TARGET } from '../dial-back/request.ts';
-import { LINGER_MS } from '../forwarding.ts';
-import { connectToCluster, ESTABLISHED, establish, splice } from './connect.ts';
+import { ESTABLISHED, establish, LINGER_MS, splice } from '../forwarding.ts';
+import { connectToCluster } from './connect.ts';
 import { authoritiesOf, dialCluster, type OwnCluster } from './remote.ts';
 import { readTicket, type Ticket } from './ticket.ts';
 
