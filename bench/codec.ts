@@ -1,6 +1,6 @@
 import { nodeId, unixMillis } from '../src/base/brands.ts';
-import { decodeDiffRequest, decodeHeartbeatRequest } from '../src/wire/decode.ts';
-import { encodeDiffRequest, encodeHeartbeatRequest } from '../src/wire/encode.ts';
+import { decodeDiff, decodeHeartbeatRequest } from '../src/wire/decode.ts';
+import { encodeDiff, encodeHeartbeatRequest } from '../src/wire/encode.ts';
 import type { Bench } from './harness/bench.ts';
 import { type Contestant, compare } from './harness/compare.ts';
 import { loadedMethod, typeOf } from './harness/contract.ts';
@@ -23,12 +23,7 @@ export const codec: Bench = async ({ runs }) => {
         () => encodeHeartbeatRequest(heartbeat),
         decodeHeartbeatRequest,
       ),
-      ...contestants(
-        'delta',
-        { method: 'SendDiff', type: 'GossipDiffRequest' },
-        () => encodeDiffRequest(diff),
-        decodeDiffRequest,
-      ),
+      ...contestants('delta', { method: 'SendDiff', type: 'GossipDiffRequest' }, () => encodeDiff(diff), decodeDiff),
     ],
     runs,
   );

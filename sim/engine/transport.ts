@@ -4,16 +4,14 @@ import { recordBytes } from '../../src/store/delta.ts';
 import {
   type Decoding,
   decodeDeltaResponse,
-  decodeDiffRequest,
-  decodeDiffResponse,
+  decodeDiff,
   decodeHeartbeatRequest,
   decodeProbeRequest,
   decodeProbeResponse,
 } from '../../src/wire/decode.ts';
 import {
   encodeDeltaResponse,
-  encodeDiffRequest,
-  encodeDiffResponse,
+  encodeDiff,
   encodeHeartbeatRequest,
   encodeProbeRequest,
   encodeProbeResponse,
@@ -56,8 +54,8 @@ function coded<Message>(encode: (message: Message) => Buffer, decode: (bytes: Ui
 /** Encodes and decodes every message, so that the simulator also tests the wire format. */
 export const wireTransport: Transport = {
   heartbeat: coded(encodeHeartbeatRequest, decodeHeartbeatRequest),
-  diff: coded(encodeDiffRequest, decodeDiffRequest),
-  diffAnswer: coded(encodeDiffResponse, decodeDiffResponse),
+  diff: coded(encodeDiff, decodeDiff),
+  diffAnswer: coded(encodeDiff, decodeDiff),
   deltaAnswer: coded(encodeDeltaResponse, decodeDeltaResponse),
   probe: coded(encodeProbeRequest, decodeProbeRequest),
   probeAnswer: coded(encodeProbeResponse, decodeProbeResponse),

@@ -3,6 +3,7 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 import type { Logger } from 'pino';
 import { Listeners } from '../base/listeners.ts';
 import type { Result } from '../base/result.ts';
+import { rawMessageOf } from '../base/text.ts';
 import { everySecond } from '../net/every-second.ts';
 import { readSmallFile } from './read.ts';
 import { watchFiles } from './watch.ts';
@@ -126,7 +127,7 @@ export class Reloaded<Value> {
       this.#logger.info(reloaded(value), `reloaded the ${name}`);
       this.#warn();
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error);
+      const problem = rawMessageOf(error);
       this.#problem = problem;
       this.#stopRetries();
       // The file can become usable without a change: its permissions are corrected, or its certificate becomes valid.

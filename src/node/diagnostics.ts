@@ -1,11 +1,12 @@
 import type { NodeId, UnixMillis } from '../base/brands.ts';
 import type { ClusterObservations } from '../base/metadata.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
+import { given } from '../config/read.ts';
 import type { GossipCore } from '../gossip/core.ts';
 import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../gossip/view.ts';
 import type { MemberFigures, NodeFigures } from '../observability/metrics.ts';
 import type { Validity } from '../security/certificate.ts';
-import { metadataOf } from '../wire/metadata.ts';
+import { validMetadataOf } from '../wire/metadata.ts';
 import { relayFiguresOf } from './links/figures.ts';
 import type { MeshTls } from './tls/mesh-tls.ts';
 
@@ -37,8 +38,7 @@ export function figuresOf(
     relays: relayFiguresOf(views, status, config.relays),
     tombstones,
     ownVersion,
-    ...(lastContact === undefined ? {} : { lastContact }),
-    ...(certificate === undefined ? {} : { certificate }),
+    ...given({ lastContact, certificate }),
   };
 }
 
@@ -46,8 +46,7 @@ function memberFigures(
   { id, state, left, metadata, isLocal }: MemberView,
   certificateOf: (id: NodeId) => Validity | undefined,
 ): MemberFigures {
-  const decoded = metadataOf(metadata);
-  const published: ClusterObservations = decoded.ok ? decoded.value : {};
+  const published: ClusterObservations = validMetadataOf(metadata) ?? {};
   const { kubernetesVersion, musterVersion } = published;
   const isUp = state !== 'DEAD';
   const [isApiReady, isAuthReady] = [published.apiServer, published.authServer].map((health) =>

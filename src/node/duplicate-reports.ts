@@ -2,7 +2,7 @@ import type { NodeId } from '../base/brands.ts';
 import { MAX_LISTED_DUPLICATES } from '../gossip/duplicate-id.ts';
 import type { DuplicateId, MemberView } from '../gossip/view.ts';
 import { everySecond } from '../net/every-second.ts';
-import { metadataOf } from '../wire/metadata.ts';
+import { validMetadataOf } from '../wire/metadata.ts';
 
 interface DuplicateReportsOptions {
   readonly id: NodeId;
@@ -58,8 +58,7 @@ export class DuplicateReports {
 
   #readRecord(id: NodeId): void {
     const member = this.#options.member(id);
-    const metadata = member === undefined || member.state === 'DEAD' ? undefined : metadataOf(member.metadata);
-    if (member === undefined || metadata?.ok !== true || metadata.value.hasDuplicate !== true) {
+    if (member === undefined || member.state === 'DEAD' || validMetadataOf(member.metadata)?.hasDuplicate !== true) {
       this.#reported.delete(id);
     } else if (!this.#reported.has(id)) {
       const duplicate = { id, addresses: [member.address] };

@@ -7,7 +7,7 @@ import { recordGossipEvent } from '../observability/count-events.ts';
 import { Journal } from '../observability/journal.ts';
 import { createEventLog } from '../observability/log-events.ts';
 import type { Metrics } from '../observability/metrics.ts';
-import { metadataOf } from '../wire/metadata.ts';
+import { validMetadataOf } from '../wire/metadata.ts';
 import type { BootstrapAddresses } from './bootstrap-addresses.ts';
 import type { Clock } from './clock.ts';
 import type { CoreDriver } from './core-driver.ts';
@@ -66,9 +66,9 @@ export class NodeEvents {
     bootstrap.noteEvent(event);
     peers.noteEvent(event);
     const record = kind === 'memberChanged' ? driver.core?.record(event.id) : undefined;
-    const metadata = record && metadataOf(record.metadata);
+    const metadata = record && validMetadataOf(record.metadata);
     const expiresAt = record && signing?.verifier.validityOf(record.id)?.to;
-    this.#log(event, this.journal.note(event, now, metadata?.ok === true ? metadata.value : undefined, expiresAt));
+    this.#log(event, this.journal.note(event, now, metadata, expiresAt));
     if (kind !== 'memberChanged' && kind !== 'reachabilityChanged' && kind !== 'proofChanged') return;
     this.#memberListeners.notify(event.id);
   }

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { EffectiveConfig } from '../config/effective.ts';
 import type { Metrics } from '../observability/metrics.ts';
+import type { Tracing } from '../observability/tracing.ts';
 import type { Clock } from './clock.ts';
-import type { HandshakeTracing } from './grpc/handshake-tracing.ts';
 import type { Dns } from './resolver.ts';
 import type { Recorder } from './snapshot/recorder.ts';
 
@@ -18,5 +18,5 @@ export interface NodeOptions {
   /** Records the inputs and effects of the core for a replay. */
   readonly record?: Recorder | undefined;
   /** Creates a span for each handshake. */
-  readonly tracing?: HandshakeTracing | undefined;
+  readonly tracing?: Tracing | undefined;
 }

@@ -3,10 +3,10 @@ import type { Millis } from '../base/brands.ts';
 import type { Connection, Effect } from '../gossip/effect.ts';
 import type { ExchangeId, Input } from '../gossip/input.ts';
 import type { Envelope } from '../gossip/messages.ts';
+import type { Tracing } from '../observability/tracing.ts';
 import type { BootstrapAddresses } from './bootstrap-addresses.ts';
 import type { ClientPool } from './grpc/client-pool.ts';
 import type { CallHeaders } from './grpc/connection.ts';
-import type { HandshakeTracing } from './grpc/handshake-tracing.ts';
 import type { CallOutcome } from './grpc/outcome.ts';
 import type { GossipMethod, gossipService, Incoming } from './grpc/service.ts';
 import type { RefusalReport } from './refusal-report.ts';
@@ -41,7 +41,7 @@ export interface OutgoingCallsOptions {
   /** Deadline of every call. */
   readonly timeout: Millis;
   /** Creates a span for each handshake. */
-  readonly tracing?: HandshakeTracing | undefined;
+  readonly tracing?: Tracing | undefined;
   /** Receives the result of each request. It has reached the core at once, or when the promise resolves. */
   readonly input: (input: Input) => Promise<void> | undefined;
 }

@@ -128,22 +128,10 @@ export class OwnMetadata {
   }
 
   get toKeep(): KeptMetadata {
-    const { otherwise } = this;
-    const { apiServer, authServer, certificateAuthority, kubernetesVersion } = this.#observations;
-    return {
-      ...given({ authServer }),
-      ...(otherwise === undefined ? {} : { metadata: otherwise }),
-      ...(apiServer === undefined
-        ? {}
-        : {
-            apiServer: {
-              endpoint: this.#published.apiEndpoint,
-              ...apiServer,
-              certificateAuthority,
-              ...given({ kubernetesVersion }),
-            },
-          }),
-    };
+    const { apiServer: health, authServer, certificateAuthority, kubernetesVersion } = this.#observations;
+    const found = { certificateAuthority, ...given({ kubernetesVersion }) };
+    const apiServer = health && { endpoint: this.#published.apiEndpoint, ...health, ...found };
+    return given({ authServer, metadata: this.otherwise, apiServer });
   }
 
   /**

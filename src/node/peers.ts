@@ -7,11 +7,11 @@ import type { GossipEvent } from '../gossip/event.ts';
 import type { Input } from '../gossip/input.ts';
 import type { MemberView, NodeStatus } from '../gossip/view.ts';
 import type { Metrics } from '../observability/metrics.ts';
+import type { Tracing } from '../observability/tracing.ts';
 import { isOutboundAddress } from '../store/outbound-address.ts';
 import type { BootstrapAddresses } from './bootstrap-addresses.ts';
 import { ClientPool } from './grpc/client-pool.ts';
 import { GossipServer } from './grpc/gossip-server.ts';
-import type { HandshakeTracing } from './grpc/handshake-tracing.ts';
 import { gossipService, type Traffic } from './grpc/service.ts';
 import { createLinkLog } from './links/link-log.ts';
 import { MemberLinks, NO_LINK } from './links/member-links.ts';
@@ -37,7 +37,7 @@ export interface PeersOptions {
   readonly directives: DirectiveVerifier;
   readonly bootstrap: BootstrapAddresses;
   readonly report: RefusalReport;
-  readonly tracing: HandshakeTracing | undefined;
+  readonly tracing: Tracing | undefined;
   readonly members: () => readonly MemberView[];
   /** Passes an input to the core. */
   readonly input: (input: Input) => void;

@@ -22,24 +22,27 @@ interface OpenHandshake {
   calls: number;
 }
 
-/** Creates and exports the spans of a process. */
+/** The span of a call that a peer has made. */
+export interface ServedCall {
+  /** Runs the handler, so that what it starts belongs to the same trace. */
+  run(handle: () => void): void;
+  /** Has no effect after the first time. */
+  end(ok: boolean): void;
+}
+
+/** Creates and exports the spans of a process. All calls of one exchange of the core belong to one gossip handshake. */
 export class Tracing {
   /** Creates a span for each HTTP request. Must be the first plugin of the app. */
   readonly http: FastifyPluginCallback;
   readonly #provider: NodeTracerProvider;
   readonly #handshakes = new Map<number, OpenHandshake>();
 
-  private constructor(provider: NodeTracerProvider, http: FastifyPluginCallback) {
-    this.#provider = provider;
-    this.http = http;
-  }
-
   /**
    * Starts tracing as the standard environment variables of OpenTelemetry say.
    *
    * @param version of Muster
    */
-  static start(version: string): Tracing {
+  constructor(version: string) {
     const ours = resourceFromAttributes({ 'service.name': 'muster', 'service.version': version });
     const provider = new NodeTracerProvider({
       resource: defaultResource()
@@ -55,10 +58,11 @@ export class Tracing {
       requestHook: (span, { url }) => span.setAttribute('url.path', url.split('?', 1)[0] ?? ''),
     });
     http.setTracerProvider(provider);
-    return new Tracing(provider, http.plugin());
+    this.#provider = provider;
+    this.http = http.plugin();
   }
 
-  /** Counts a call of a handshake. The first one starts the span of the handshake. */
+  /** Must be called before each call of a handshake, with the address of the peer. The first one starts the span of the handshake. */
   begin(exchange: number, address: string): void {
     const open = this.#handshakes.get(exchange) ?? this.#open(exchange, address);
     open.calls += 1;
@@ -82,7 +86,7 @@ export class Tracing {
     return outcome;
   }
 
-  /** Ends the span of a handshake after its last call. */
+  /** Must be called after a call has ended and its follow-up calls have begun. The span of the handshake ends with its last call. */
   ended(exchange: number, problem: string | undefined): void {
     const open = this.#handshakes.get(exchange);
     if (open === undefined) return;
@@ -94,7 +98,7 @@ export class Tracing {
   }
 
   /** Starts the span of a call of a peer, below the span that its headers name. */
-  serve(path: string, headers: Readonly<Record<string, string | Buffer>>) {
+  serve(path: string, headers: Readonly<Record<string, string | Buffer>>): ServedCall {
     const remote = propagation.extract(ROOT_CONTEXT, headers);
     const span = startCall(path, SpanKind.SERVER, remote);
     return {

@@ -37,8 +37,8 @@ export function decodeHeartbeatRequest(bytes: Uint8Array, limits = DEFAULT_WIRE_
   }));
 }
 
-/** Reads a `GossipDiffResponse`, the answer to a heartbeat. */
-export function decodeDiffResponse(bytes: Uint8Array, limits = DEFAULT_WIRE_LIMITS): Decoding<Diff> {
+/** Reads a `GossipDiffResponse`, the response to a heartbeat, or a `GossipDiffRequest`, which has the same fields. */
+export function decodeDiff(bytes: Uint8Array, limits = DEFAULT_WIRE_LIMITS): Decoding<Diff> {
   return decode(bytes, limits, frame(readDiff), (arrival) => ({
     ...arrival.envelope(),
     delta: [...arrival.delta.values()],
@@ -52,11 +52,6 @@ export function decodeDiffResponse(bytes: Uint8Array, limits = DEFAULT_WIRE_LIMI
     ...(arrival.directiveSummary === undefined ? {} : { directiveSummary: arrival.directiveSummary }),
     ...(arrival.directives === undefined ? {} : { directives: arrival.directives.message }),
   }));
-}
-
-/** Reads a `GossipDiffRequest`, which has the same fields as a `GossipDiffResponse`. */
-export function decodeDiffRequest(bytes: Uint8Array, limits = DEFAULT_WIRE_LIMITS): Decoding<Diff> {
-  return decodeDiffResponse(bytes, limits);
 }
 
 /** Reads a `GossipDeltaResponse`, the answer to a diff. */

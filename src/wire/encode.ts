@@ -30,8 +30,8 @@ export function encodeHeartbeatRequest(message: Heartbeat): Buffer {
   return finish(writer.ldelim());
 }
 
-/** Writes a `GossipDiffResponse`, the answer to a heartbeat. */
-export function encodeDiffResponse(message: Diff): Buffer {
+/** Writes a `GossipDiffResponse`, the response to a heartbeat, or a `GossipDiffRequest`, which has the same fields. */
+export function encodeDiff(message: Diff): Buffer {
   const { delta, digest, fingerprint, inSync, pushOnly, scope, more, directPeers } = message;
   const writer = envelop(message).uint32(length(2)).fork();
   writeDelta(writer, delta);
@@ -45,11 +45,6 @@ export function encodeDiffResponse(message: Diff): Buffer {
   if (message.directiveSummary !== undefined) writeShortHash(writer.uint32(fixed64(22)), message.directiveSummary);
   if (message.directives !== undefined) writeDirectives(writer.uint32(length(23)), message.directives);
   return finish(writer.ldelim());
-}
-
-/** Writes a `GossipDiffRequest`, which has the same fields as a `GossipDiffResponse`. */
-export function encodeDiffRequest(message: Diff): Buffer {
-  return encodeDiffResponse(message);
 }
 
 /** Writes a `GossipDeltaResponse`, the answer to a diff. */

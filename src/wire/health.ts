@@ -1,12 +1,9 @@
 import protobuf from 'protobufjs/minimal.js';
-import { readMessage, readSpan, Span } from './fields.ts';
+import { readMessage, readSpan, Span, varint } from './fields.ts';
 
 /** The values of `grpc.health.v1.HealthCheckResponse.ServingStatus` that are used. */
 export const ServingStatus = { SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;
 export type ServingStatus = (typeof ServingStatus)[keyof typeof ServingStatus];
-
-/** The tag of field 1 with a varint. */
-const FIRST_VARINT = 0x08;
 
 /** Bytes of a service name that are read. A watch keeps the name while it is open, and longer names are unknown in any case. */
 const MAX_NAME_BYTES = 256;
@@ -35,5 +32,5 @@ export function decodeHealthRequest(bytes: Buffer): HealthRequest {
 
 /** Writes a `HealthCheckResponse`. */
 export function encodeHealthResponse(status: ServingStatus): Buffer {
-  return Buffer.from([FIRST_VARINT, status]);
+  return Buffer.from([varint(1), status]);
 }

@@ -167,6 +167,12 @@ export function metadataOf(bytes: Uint8Array): Result<NodeMetadata, MetadataErro
   return result;
 }
 
+/** {@link metadataOf} for callers that need no cause. Returns undefined if the metadata are invalid. */
+export function validMetadataOf(bytes: Uint8Array): NodeMetadata | undefined {
+  const metadata = metadataOf(bytes);
+  return metadata.ok ? metadata.value : undefined;
+}
+
 function readLabels(content: unknown): Result<NodeMetadata['labels'], MetadataError> {
   if (!isMap(content)) return refuse('labels_invalid', 'labels are not a map');
   const entries = Object.entries(content);

@@ -2,7 +2,7 @@ import type { ClusterObservations, NodeMetadata } from '../base/metadata.ts';
 import type { MetadataRules } from '../gossip/replica.ts';
 import type { RelayRules } from '../gossip/routes.ts';
 import { DEFAULT_WIRE_LIMITS } from './limits.ts';
-import { encodeMetadata, keysFrom, metadataOf } from './metadata.ts';
+import { encodeMetadata, keysFrom, validMetadataOf } from './metadata.ts';
 import { RELAY_RULES } from './relay-metadata.ts';
 
 /** The fields that follow from the configuration and the program of a replica. All others are observations. */
@@ -13,12 +13,12 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
   ...RELAY_RULES,
 
   differingSettings(ownBytes, heldBytes) {
-    const [own, held] = [decoded(ownBytes), decoded(heldBytes)];
+    const [own, held] = [validMetadataOf(ownBytes), validMetadataOf(heldBytes)];
     return SETTINGS.filter((name) => comparable(own?.[name]) !== comparable(held?.[name]));
   },
 
   contradicts(ownBytes, heldBytes) {
-    const [own, held] = [decoded(ownBytes), decoded(heldBytes)];
+    const [own, held] = [validMetadataOf(ownBytes), validMetadataOf(heldBytes)];
     if (own === undefined) return false;
     if (own.authServer !== undefined && own.authServer.status !== held?.authServer?.status) return true;
     if (statusOf(own) === undefined) return false;
@@ -29,7 +29,7 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
   },
 
   merge(ownBytes, heldBytes) {
-    const [own, held] = [decoded(ownBytes), decoded(heldBytes)];
+    const [own, held] = [validMetadataOf(ownBytes), validMetadataOf(heldBytes)];
     // What was found at one endpoint says nothing about another one.
     if (own === undefined || held?.apiEndpoint !== own.apiEndpoint) return ownBytes;
     const merged = encodeMetadata({ ...own, ...keptObservations(own, held), ...keptAuthServer(own, held) });
@@ -60,11 +60,6 @@ function keptAuthServer({ authServer: own, authUrl }: NodeMetadata, held: NodeMe
 /** Undefined before the first check. */
 function statusOf({ apiServer, apiServerUnknown }: ClusterObservations): string | undefined {
   return apiServerUnknown === undefined ? apiServer?.status : 'UNKNOWN';
-}
-
-function decoded(bytes: Uint8Array): NodeMetadata | undefined {
-  const metadata = metadataOf(bytes);
-  return metadata.ok ? metadata.value : undefined;
 }
 
 function comparable(value: NodeMetadata[(typeof SETTINGS)[number]]): string | number | boolean | undefined {

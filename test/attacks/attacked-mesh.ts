@@ -5,7 +5,7 @@ import { nodeId, unixMillis, type Version } from '../../src/base/brands.ts';
 import { signRecord } from '../../src/security/record-signature.ts';
 import { MAX_DELTA_RECORDS } from '../../src/store/delta.ts';
 import { MemberRecord, type PeerState } from '../../src/store/record.ts';
-import { encodeDiffRequest, encodeHeartbeatRequest, encodeProbeRequest } from '../../src/wire/encode.ts';
+import { encodeDiff, encodeHeartbeatRequest, encodeProbeRequest } from '../../src/wire/encode.ts';
 import { encodeMetadata } from '../../src/wire/metadata.ts';
 import { type AgentProcess, allHealthy, type MemberJson } from '../helpers/agent-process.ts';
 import { Agents } from '../helpers/agents.ts';
@@ -92,7 +92,7 @@ export class AttackedMesh {
       const part = delta.slice(at, at + MAX_DELTA_RECORDS);
       const message = { ...this.#envelope(source), delta: part, digest: new Map(), pushOnly: true };
       // A rejected message would make the test meaningless.
-      expectOk(await this.#clientOf(this.all[0]).call('SendDiff', encodeDiffRequest(message)));
+      expectOk(await this.#clientOf(this.all[0]).call('SendDiff', encodeDiff(message)));
     }
   }
 

@@ -6,7 +6,7 @@ import { nodeId, unixMillis, type Version } from '../../src/base/brands.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../src/gossip/config.ts';
 import { type Delta, DeltaBuilder } from '../../src/store/delta.ts';
 import { MemberRecord, type PeerState } from '../../src/store/record.ts';
-import { encodeDiffRequest, encodeHeartbeatRequest } from '../../src/wire/encode.ts';
+import { encodeDiff, encodeHeartbeatRequest } from '../../src/wire/encode.ts';
 import { encodeMetadata } from '../../src/wire/metadata.ts';
 import type { AgentProcess, LogLine, MemberJson } from '../helpers/agent-process.ts';
 import { Agents } from '../helpers/agents.ts';
@@ -164,7 +164,7 @@ export class WatchedMesh {
   async #pushDelta(delta: Delta): Promise<void> {
     const client = new RawGossip(this.target.gossip);
     const message = { source: nodeId('registrar'), mesh: this.name, delta, digest: new Map(), pushOnly: true };
-    const status = await client.call('SendDiff', encodeDiffRequest(message), ANSWER_MS).finally(() => client.close());
+    const status = await client.call('SendDiff', encodeDiff(message), ANSWER_MS).finally(() => client.close());
     if (status !== 'OK') throw new Error(`a change of members was answered with ${status}`);
   }
 }

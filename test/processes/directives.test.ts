@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { nodeId } from '../../src/base/brands.ts';
 import { directiveJson } from '../../src/policy/json.ts';
 import { type Directive, MAX_DIRECTIVE_BYTES } from '../../src/store/directive.ts';
-import { encodeDiffRequest, encodeStep } from '../../src/wire/encode.ts';
+import { encodeDiff, encodeStep } from '../../src/wire/encode.ts';
 import { makeCa } from '../helpers/certificates.ts';
 import { namesAt, startNode, untilAllHold, untilAllList } from '../helpers/directive-nodes.ts';
 import { eventually } from '../helpers/eventually.ts';
@@ -34,7 +34,7 @@ function largest(name: string): Directive {
 
 function broadcastOf(source: string, items: readonly Directive[]): Buffer {
   const empty = { delta: [], digest: new Map(), pushOnly: true };
-  return encodeDiffRequest({ source: nodeId(source), mesh: MESH, ...empty, directives: { items } });
+  return encodeDiff({ source: nodeId(source), mesh: MESH, ...empty, directives: { items } });
 }
 
 describe('directives between real nodes', () => {

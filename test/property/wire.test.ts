@@ -5,28 +5,21 @@ import { recordBytes } from '../../src/store/delta.ts';
 import { MemberRecord } from '../../src/store/record.ts';
 import {
   decodeDeltaResponse,
-  decodeDiffRequest,
-  decodeDiffResponse,
+  decodeDiff,
   decodeHeartbeatRequest,
   decodeStepRequest,
   decodeStepResponse,
 } from '../../src/wire/decode.ts';
-import {
-  encodeDeltaResponse,
-  encodeDiffRequest,
-  encodeDiffResponse,
-  encodeHeartbeatRequest,
-  encodeStep,
-} from '../../src/wire/encode.ts';
+import { encodeDeltaResponse, encodeDiff, encodeHeartbeatRequest, encodeStep } from '../../src/wire/encode.ts';
 import { decodeMetadata, encodeMetadata } from '../../src/wire/metadata.ts';
 import { deltaAnswers, diffs, heartbeats, metadatas, nodeIds, records, times } from '../helpers/arbitraries.ts';
 
-const DECODERS = [decodeHeartbeatRequest, decodeDiffResponse, decodeDiffRequest, decodeDeltaResponse];
+const DECODERS = [decodeHeartbeatRequest, decodeDiff, decodeDeltaResponse];
 const whole = <Message>(message: Message) => ({ ok: true, value: { message, refusals: [] } });
 
 const ownMessages = fc.oneof(
   heartbeats.map(encodeHeartbeatRequest),
-  diffs.map(encodeDiffRequest),
+  diffs.map(encodeDiff),
   deltaAnswers.map(encodeDeltaResponse),
 );
 const damaged = damagedOf(ownMessages);
@@ -67,8 +60,7 @@ describe('every message is the same after encoding and decoding', () => {
   test('diff, in both directions', () => {
     fc.assert(
       fc.property(diffs, (message) => {
-        expect(decodeDiffResponse(encodeDiffResponse(message))).toEqual(whole(message));
-        expect(decodeDiffRequest(encodeDiffRequest(message))).toEqual(whole(message));
+        expect(decodeDiff(encodeDiff(message))).toEqual(whole(message));
       }),
     );
   });
@@ -134,9 +126,9 @@ describe('no bytes make a decoder throw', () => {
 test('a damaged message that can be decoded is the same after encoding it again', () => {
   fc.assert(
     fc.property(damaged, (bytes) => {
-      const first = decodeDiffRequest(bytes);
+      const first = decodeDiff(bytes);
       if (!first.ok) return;
-      expect(decodeDiffRequest(encodeDiffRequest(first.value.message))).toEqual(whole(first.value.message));
+      expect(decodeDiff(encodeDiff(first.value.message))).toEqual(whole(first.value.message));
     }),
     { numRuns: 500 },
   );

@@ -90,7 +90,7 @@ Examples:
 async function startTracing(): Promise<Tracing | undefined> {
   if (!wantsTracing(process.env)) return undefined;
   const { Tracing } = await import('../../observability/tracing.ts');
-  return Tracing.start(version);
+  return new Tracing(version);
 }
 
 /** Registers `muster auth-server`, with a flag for each of its settings. */

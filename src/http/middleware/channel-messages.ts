@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseJson } from '../../base/json.ts';
 import { schemaProblems } from '../../config/schema-problems.ts';
 import { FILTER_NAMES } from '../../fleet/member-filters.ts';
 
@@ -55,12 +56,8 @@ export function messageParser(kinds: readonly string[]): (text: string) => Clien
     ...(kinds.includes('terminal') ? [z.object({ type: z.literal('terminal_input'), channel, payload: input })] : []),
   ]);
   return (text) => {
-    let content: unknown;
-    try {
-      content = JSON.parse(text);
-    } catch {
-      throw new ChannelError('BAD_MESSAGE', 400, 'the message is not JSON');
-    }
+    const content = parseJson(text);
+    if (content === undefined) throw new ChannelError('BAD_MESSAGE', 400, 'the message is not JSON');
     return parsePart(message, content, 'the message');
   };
 }

@@ -3,7 +3,7 @@ import { decodeStepResponse } from '../../wire/decode.ts';
 import { encodeStep } from '../../wire/encode.ts';
 import type { Step, StepMessage, StepRefusal } from '../../wire/step.ts';
 import { type GrpcCall, statusOf } from './call.ts';
-import type { GrpcConnection, Reply } from './connection.ts';
+import type { Answer, GrpcConnection, Reply } from './connection.ts';
 import { STREAM_STEPS } from './service.ts';
 
 /**
@@ -11,8 +11,6 @@ import { STREAM_STEPS } from './service.ts';
  * deadline included.
  */
 const NUMBERS = 127;
-
-type Answer = Extract<Reply, { ok: true }>;
 
 export interface Request {
   readonly step: Step;

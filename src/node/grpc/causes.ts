@@ -1,6 +1,6 @@
 /** The likely causes of a connection that does not reach an agent. They quote nothing that the other side has sent: it may be any host. */
 import { short } from '../../base/text.ts';
-import { BUSY_ALERT, isRefusal, PROXY_PROTOCOL } from './turn-away.ts';
+import { BUSY_ALERT, PROXY_PROTOCOL, refusalIn } from './turn-away.ts';
 
 const PASS_THROUGH = 'gossip needs a load balancer in TCP mode, or TLS passthrough';
 /** The types of TLS records with an alert and with a handshake message (RFC 8446, section 5.1). */
@@ -28,8 +28,9 @@ export const CAUSES = {
 export function firstBytesCause(head: Buffer): string | undefined {
   if (head.equals(BUSY_ALERT)) return CAUSES.busy;
   if (TLS_RECORDS.has(head[0])) return undefined;
-  if (isRefusal(head, PROXY_PROTOCOL)) return CAUSES.proxyProtocol;
-  return isRefusal(head, 'unexpected_tls') ? CAUSES.plaintextAgent : CAUSES.notTls;
+  const reason = refusalIn(head);
+  if (reason === PROXY_PROTOCOL) return CAUSES.proxyProtocol;
+  return reason === 'unexpected_tls' ? CAUSES.plaintextAgent : CAUSES.notTls;
 }
 
 /** The cause if a TLS server has failed the handshake. Agents finish it even with a peer that they refuse. */

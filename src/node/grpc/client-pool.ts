@@ -9,7 +9,7 @@ import { endpointOf, parsePeerAddress } from '../peer-address.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import { CallStream } from './call-stream.ts';
 import { ConnectLimits } from './connect-limits.ts';
-import { type CallHeaders, GrpcConnection, type Reply } from './connection.ts';
+import { type Answer, type CallHeaders, GrpcConnection, type Reply } from './connection.ts';
 import { LastErrors } from './last-errors.ts';
 import { type CallOutcome, decodedAnswer, failureOf } from './outcome.ts';
 import type { PeerRefusal } from './peer-socket.ts';
@@ -50,8 +50,6 @@ export interface CallOptions<Response> {
   readonly headers?: CallHeaders | undefined;
 }
 
-type Answer = Extract<Reply, { ok: true }>;
-
 interface Sent {
   readonly bytes: Buffer;
   readonly headers: CallHeaders | undefined;
@@ -82,7 +80,6 @@ export class ClientPool {
   #closed = false;
   readonly #timeout: Millis;
   readonly #options: ClientPoolOptions;
-  readonly #mayStream: boolean;
 
   /** @param timeout deadline of every call */
   constructor(timeout: Millis, options: ClientPoolOptions = {}) {
@@ -90,7 +87,6 @@ export class ClientPool {
     this.#options = options;
     this.#limits = new ConnectLimits(() => millis(performance.now()), options.isConfigured);
     this.#stale = new StaleConnections(timeout);
-    this.#mayStream = options.streams ?? true;
     const { tls } = options;
     tls?.onChange(() => this.#renew(tls));
     this.#stopChecks = everySecond(() => {
@@ -199,7 +195,7 @@ export class ClientPool {
     peer: Peer,
     { bytes, headers, late }: Sent,
   ): Promise<Reply> {
-    if (step === undefined || !this.#mayStream) {
+    if (step === undefined || this.#options.streams === false) {
       const reply = await peer.connection.ask(path, bytes, this.#timeout, headers);
       const saysNothing = waits === true && !reply.ok && reply.code === status.DEADLINE_EXCEEDED;
       return saysNothing ? reply : this.#note(address, peer, reply);

@@ -27,10 +27,11 @@ const IDLE_MS = 3_000;
 /** The result of a ping. */
 export type LinkState = 'alive' | 'silent' | 'closed';
 
-/** The result of a call: an answer or a gRPC status. `sender` is the node that the peer's certificate belongs to, if it uses TLS. */
-export type Reply =
-  | { readonly ok: true; readonly bytes: Buffer; readonly sender: NodeId | undefined }
-  | { readonly ok: false; readonly code: status; readonly detail: string };
+/** `sender` is the node that the peer's certificate belongs to, if it uses TLS. */
+export type Answer = { readonly ok: true; readonly bytes: Buffer; readonly sender: NodeId | undefined };
+
+/** The result of a call: a response or a gRPC status. */
+export type Reply = Answer | { readonly ok: false; readonly code: status; readonly detail: string };
 
 /** Headers of a call in addition to those of gRPC. */
 export type CallHeaders = Readonly<Record<string, string>>;

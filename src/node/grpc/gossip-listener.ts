@@ -40,8 +40,8 @@ export interface GossipListenerOptions {
  * are counted and cost no HTTP/2 session.
  */
 export class GossipListener {
+  readonly connections: Connections;
   readonly #server: Server;
-  readonly #connections: Connections;
   readonly #options: GossipListenerOptions;
   #gate: TlsGate | undefined;
   /** The relay of each link that this node has opened, by {@link remoteOf}. */
@@ -53,7 +53,7 @@ export class GossipListener {
     this.#server = createServer((socket) => this.#take(socket));
     // Errors of `accept`, such as too many open files, are temporary.
     this.#server.on('error', () => undefined);
-    this.#connections = new Connections(portLimits(options.relay), (reason, remote, socket) => {
+    this.connections = new Connections(portLimits(options.relay), (reason, remote, socket) => {
       options.refused(reason, remote, 'the connection was closed');
       if (options.tls !== undefined) signalBusy(socket);
     });
@@ -87,8 +87,8 @@ export class GossipListener {
     const remote = remoteOf(socket);
     this.#relays.set(remote, relay);
     socket.once('close', () => this.#relays.delete(remote));
-    this.#connections.add(socket, this.#options.measure(socket));
-    this.#connections.used(remote);
+    this.connections.add(socket, this.#options.measure(socket));
+    this.connections.used(remote);
     this.#options.accept(socket);
   }
 
@@ -97,19 +97,9 @@ export class GossipListener {
     this.#server.close();
   }
 
-  /** Called when a complete message has arrived over a connection. */
-  used(remote: string): void {
-    this.#connections.used(remote);
-  }
-
-  /** Called when a part of a message has arrived. */
-  received(): void {
-    this.#connections.received();
-  }
-
   /** Closes the remaining connections. */
   destroy(): void {
-    this.#connections.destroy();
+    this.connections.destroy();
     this.#gate?.close();
   }
 
@@ -118,19 +108,19 @@ export class GossipListener {
     if (this.#gate === undefined) {
       this.#checkPreface(socket);
     } else {
-      this.#connections.add(socket);
+      this.connections.add(socket);
       this.#gate.take(socket);
     }
   }
 
   #acceptLink(relay: LinkAcceptor, link: AcceptedSocket): LinkRefusal | undefined {
     const refusal = relay.accept(link);
-    if (refusal === undefined) this.#connections.release(remoteOf(link.socket));
+    if (refusal === undefined) this.connections.release(remoteOf(link.socket));
     return refusal;
   }
 
   #checkPreface(socket: Socket): void {
-    this.#connections.add(socket, this.#options.measure(socket));
+    this.connections.add(socket, this.#options.measure(socket));
     judgeFirstBytes(socket, prefaceVerdict, (isAccepted, head) => {
       if (isAccepted) {
         this.#options.accept(socket);

@@ -17,6 +17,7 @@ import type { CallId, Input } from '../../gossip/input.ts';
 import type { Diff, Envelope, Heartbeat, MessageRefusal, Probe } from '../../gossip/messages.ts';
 import type { HostPort } from '../../net/address.ts';
 import { remoteOf } from '../../net/connections.ts';
+import type { Tracing } from '../../observability/tracing.ts';
 import type { Delta } from '../../store/delta.ts';
 import { decodeStepRequest } from '../../wire/decode.ts';
 import { encodeStep, encodeStepRefusal } from '../../wire/encode.ts';
@@ -27,7 +28,7 @@ import type { MeshTls } from '../tls/mesh-tls.ts';
 import { sentBy } from '../tls/refusals.ts';
 import { NOBODY } from '../tls/tls-gate.ts';
 import { GossipListener, type LinkAcceptor } from './gossip-listener.ts';
-import { type HandshakeTracing, traceCalls } from './handshake-tracing.ts';
+import { traceCalls } from './handshake-tracing.ts';
 import { Health } from './health.ts';
 import { MeteredCalls } from './metered-calls.ts';
 import { SERVER_OPTIONS } from './options.ts';
@@ -66,7 +67,7 @@ export interface GossipServerOptions {
   readonly input: (input: Input) => Promise<void> | undefined;
   readonly refusedMessage: (reason: RuntimeRefusal, remote: string, detail: string) => void;
   readonly droppedRecords: (dropped: readonly DroppedRecord[], remote: string) => void;
-  readonly tracing?: HandshakeTracing | undefined;
+  readonly tracing?: Tracing | undefined;
   /** Whether to offer gRPC server reflection. Default: false. */
   readonly reflection?: boolean;
   /** Absent: the node accepts no links. */
@@ -100,7 +101,7 @@ export class GossipServer {
     this.#options = options;
     const calls = new MeteredCalls(
       {
-        used: (remote) => this.#listener.used(remote),
+        used: (remote) => this.#listener.connections.used(remote),
         refused: (reason, remote) => options.refusedMessage(reason, remote, 'the call was not finished'),
       },
       options.tls?.turns,
@@ -110,7 +111,7 @@ export class GossipServer {
     skipClosedStreams(
       this.#server,
       (remote) => calls.admit(remote),
-      () => this.#listener.received(),
+      () => this.#listener.connections.received(),
     );
     // grpc-js writes headers of strangers to standard error.
     setLogVerbosity(logVerbosity.NONE);

@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import type { ExchangeFailure } from '../../gossip/input.ts';
 import type { Envelope } from '../../gossip/messages.ts';
 import { sentBy } from '../tls/refusals.ts';
-import type { Reply } from './connection.ts';
+import type { Answer, Reply } from './connection.ts';
 import type { GossipMethod, Incoming } from './service.ts';
 
 /** `wasHeldBack`: no connection was tried, so `detail` says nothing about the peer. */
@@ -19,7 +19,7 @@ export type CallOutcome<Message> = { readonly ok: true; readonly answer: Incomin
 /** Decodes an answer, and checks that it is from the owner of the peer's certificate. */
 export function decodedAnswer<Response extends Envelope>(
   { responseDeserialize }: Pick<GossipMethod<never, Response>, 'responseDeserialize'>,
-  { bytes, sender }: Extract<Reply, { ok: true }>,
+  { bytes, sender }: Answer,
 ): Incoming<Response> {
   return sentBy(sender, responseDeserialize(bytes));
 }

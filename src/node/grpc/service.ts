@@ -5,16 +5,14 @@ import type { Delta } from '../../store/delta.ts';
 import {
   type Decoding,
   decodeDeltaResponse,
-  decodeDiffRequest,
-  decodeDiffResponse,
+  decodeDiff,
   decodeHeartbeatRequest,
   decodeProbeRequest,
   decodeProbeResponse,
 } from '../../wire/decode.ts';
 import {
   encodeDeltaResponse,
-  encodeDiffRequest,
-  encodeDiffResponse,
+  encodeDiff,
   encodeHeartbeatRequest,
   encodeProbeRequest,
   encodeProbeResponse,
@@ -96,20 +94,15 @@ export function gossipService(
   ): GossipMethod<Request, Response> {
     return {
       ...shapeOf(name),
-      requestSerialize: (message) => counted(request.encode(message)),
-      requestDeserialize: (bytes) => request.decode(countedIn(bytes)),
-      responseSerialize: (message) => counted(response.encode(message)),
-      responseDeserialize: (bytes) => response.decode(countedIn(bytes)),
+      requestSerialize: (message) => counted('sent', request.encode(message)),
+      requestDeserialize: (bytes) => request.decode(counted('received', bytes)),
+      responseSerialize: (message) => counted('sent', response.encode(message)),
+      responseDeserialize: (bytes) => response.decode(counted('received', bytes)),
     };
   }
 
-  function counted(bytes: Buffer): Buffer {
-    traffic.bytes('sent', bytes.length);
-    return bytes;
-  }
-
-  function countedIn(bytes: Buffer): Buffer {
-    traffic.bytes('received', bytes.length);
+  function counted(direction: Direction, bytes: Buffer): Buffer {
+    traffic.bytes(direction, bytes.length);
     return bytes;
   }
 
@@ -131,15 +124,14 @@ export function gossipService(
     };
   }
 
-  const diffRequest = withDelta({ encode: encodeDiffRequest, decode: decodeDiffRequest });
-  const diffResponse = withDelta({ encode: encodeDiffResponse, decode: decodeDiffResponse });
+  const diff = withDelta({ encode: encodeDiff, decode: decodeDiff });
   const deltaResponse = withDelta({ encode: encodeDeltaResponse, decode: decodeDeltaResponse });
   return {
     sendHeartbeat: {
-      ...method('SendHeartbeat', { encode: encodeHeartbeatRequest, decode: decodeHeartbeatRequest }, diffResponse),
+      ...method('SendHeartbeat', { encode: encodeHeartbeatRequest, decode: decodeHeartbeatRequest }, diff),
       step: 'heartbeat',
     },
-    sendDiff: { ...method('SendDiff', diffRequest, deltaResponse), step: 'diff' },
+    sendDiff: { ...method('SendDiff', diff, deltaResponse), step: 'diff' },
     probe: {
       ...method(
         'Probe',

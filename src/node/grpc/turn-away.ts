@@ -28,15 +28,10 @@ export function refusalFrames(reason: string): Buffer {
   return Buffer.concat([SETTINGS, head, body, Buffer.from(reason, 'latin1')]);
 }
 
-/** Whether the bytes are the {@link refusalFrames} with this reason. */
-export function isRefusal(bytes: Buffer, reason: string): boolean {
-  return bytes.equals(refusalFrames(reason));
-}
-
 /** The reason in complete {@link refusalFrames}; undefined for other bytes. */
 export function refusalIn(bytes: Buffer): string | undefined {
   const reason = bytes.toString('latin1', SETTINGS.length + FRAME_HEADER + GOAWAY_FIELDS);
-  return isRefusal(bytes, reason) ? reason : undefined;
+  return bytes.equals(refusalFrames(reason)) ? reason : undefined;
 }
 
 /** Closes a connection after its first bytes, and tells the peer why in plaintext, so that its log has the reason too. */

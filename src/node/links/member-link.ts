@@ -1,7 +1,7 @@
 import { status } from '@grpc/grpc-js';
 import { type Millis, millis } from '../../base/brands.ts';
 import { CallStream } from '../grpc/call-stream.ts';
-import { GrpcConnection, type Reply } from '../grpc/connection.ts';
+import { type Answer, GrpcConnection, type Reply } from '../grpc/connection.ts';
 import type { AcceptedSocket, ProvenPeer } from '../grpc/peer-socket.ts';
 import type { GossipMethod } from '../grpc/service.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
@@ -40,7 +40,7 @@ export class MemberLink {
   async call(
     { path, step }: Pick<GossipMethod<never, never>, 'path' | 'step'>,
     message: Buffer,
-    late: (answer: Extract<Reply, { ok: true }>) => void,
+    late: (answer: Answer) => void,
   ): Promise<Reply> {
     if (this.#connection.unsentBytes > MAX_UNSENT_BYTES) {
       return { ok: false, code: status.DEADLINE_EXCEEDED, detail: 'the member does not read from its link' };

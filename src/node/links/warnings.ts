@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import type { NodeId } from '../../base/brands.ts';
 import { shortMessage } from '../../base/text.ts';
 import type { MemberView, NodeStatus } from '../../gossip/view.ts';
-import { relayKeysOf } from './figures.ts';
+import { validMetadataOf } from '../../wire/metadata.ts';
 
 /** Members that one warning names. */
 const MAX_NAMED = 5;
@@ -31,7 +31,8 @@ export function outboundWarnings(state: OutboundState): readonly string[] {
 /** Names the live members that do not know outbound members. All others publish `relaysGossip`, also if they do not relay. */
 function tooOldWarning(members: readonly MemberView[]): readonly string[] {
   const old = members.filter(
-    (member) => member.outbound !== true && member.state !== 'DEAD' && relayKeysOf(member).relaysGossip === undefined,
+    ({ outbound, state, metadata }) =>
+      outbound !== true && state !== 'DEAD' && validMetadataOf(metadata)?.relaysGossip === undefined,
   );
   if (old.length === 0) return [];
   const names = old.slice(0, MAX_NAMED).map(({ id }) => `"${id}"`);
@@ -42,7 +43,8 @@ function tooOldWarning(members: readonly MemberView[]): readonly string[] {
 function whyNoLink(others: readonly MemberView[], { allowed, lastFailure }: OutboundState): string {
   if (others.length === 0) return 'it has not reached any member yet; JOIN_FAILED in its log has the cause';
   const relays = others.filter(
-    (member) => relayKeysOf(member).relaysGossip === true && (allowed.length === 0 || allowed.includes(member.id)),
+    ({ id, metadata }) =>
+      validMetadataOf(metadata)?.relaysGossip === true && (allowed.length === 0 || allowed.includes(id)),
   );
   if (relays.length === 0) {
     return allowed.length > 0
@@ -57,7 +59,7 @@ function whyNoLink(others: readonly MemberView[], { allowed, lastFailure }: Outb
 function relayWarning(id: NodeId, others: readonly MemberView[]): readonly string[] {
   const member = others.find((each) => each.id === id);
   if (member === undefined) return [`--relay names "${id}", which is not in the memberlist: check the id.`];
-  if (relayKeysOf(member).relaysGossip === true) return [];
+  if (validMetadataOf(member.metadata)?.relaysGossip === true) return [];
   return [`--relay names "${id}", which does not relay: it is outbound, replicated, too old, or runs with --no-relay.`];
 }
 

@@ -5,6 +5,7 @@ import { isVersion, type NodeId, nodeId, unixMillis, type Version } from '../../
 import { parseJson } from '../../base/json.ts';
 import { API_SERVER_STATUSES, isApiMessage, isKubernetesVersion, isUnixMillis } from '../../base/metadata.ts';
 import { rawMessageOf } from '../../base/text.ts';
+import { given } from '../../config/read.ts';
 import { formatLimit, MAX_BYTES } from '../../files/limits.ts';
 import { codeOf, readBytes } from '../../files/read.ts';
 import { writeWhole } from '../../files/write.ts';
@@ -177,17 +178,9 @@ export async function readSnapshot(
   }
   // Peers refuse a version that far ahead. The node starts without one and overtakes the record of itself that it finds in the mesh.
   const latest = now.getTime() + DEFAULT_GOSSIP_CONFIG.maxVersionLead;
-  const usable = nodeId === self && version <= latest;
-  const own = usable ? version : (0 as Version);
   const isOwn = nodeId === self;
-  const optional = {
-    ...(peers === undefined ? {} : { peers }),
-    ...(directives === undefined ? {} : { directives }),
-    ...(isOwn && metadata !== undefined ? { metadata } : {}),
-    ...(isOwn && localDeaths !== undefined ? { localDeaths } : {}),
-    ...(isOwn && apiServer !== undefined ? { apiServer } : {}),
-    ...(isOwn && authServer !== undefined ? { authServer } : {}),
-  };
+  const own = isOwn && version <= latest ? version : (0 as Version);
+  const optional = given({ peers, directives, ...(isOwn && { metadata, localDeaths, apiServer, authServer }) });
   return {
     kind: 'found',
     snapshot: { mesh, nodeId: self, version: own, records: validRecords(records, self, latest), ...optional },

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { nodeId } from '../../../src/base/brands.ts';
-import { encodeDiffResponse, encodeStep } from '../../../src/wire/encode.ts';
+import { encodeDiff, encodeStep } from '../../../src/wire/encode.ts';
 import { FRAME, frame, grpcMessage, settings } from '../frames.ts';
 import { kind } from '../kind.ts';
 
@@ -103,6 +103,6 @@ function answerWith(answer: Answer, mesh: string) {
 /** Valid steps that answer no request. */
 function smallAnswers(mesh: string): Buffer {
   const diff = { source: nodeId('guest'), mesh, delta: [], digest: new Map(), pushOnly: false };
-  const step = encodeStep({ number: 99, step: 'diff', message: encodeDiffResponse(diff) });
+  const step = encodeStep({ number: 99, step: 'diff', message: encodeDiff(diff) });
   return Buffer.concat(Array<Buffer>(2_000).fill(grpcMessage(step)));
 }

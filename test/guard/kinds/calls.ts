@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { nodeId } from '../../../src/base/brands.ts';
 import { TRANSPORT_MESSAGE_BYTES } from '../../../src/node/grpc/options.ts';
-import { encodeDiffRequest } from '../../../src/wire/encode.ts';
+import { encodeDiff } from '../../../src/wire/encode.ts';
 import { grpcMessage, METHODS } from '../frames.ts';
 import { kind } from '../kind.ts';
 import type { WatchedMesh } from '../watched-mesh.ts';
@@ -42,7 +42,7 @@ const BODIES = {
     const writer = protobuf.Writer.create();
     writer.uint32((2 << 3) | 2);
     writer.bytes(Buffer.concat(Array<Buffer>(Math.floor(size / invalidEntries.length)).fill(invalidEntries)));
-    return Buffer.concat([encodeDiffRequest(message), writer.finish()]);
+    return Buffer.concat([encodeDiff(message), writer.finish()]);
   },
   /** Decompresses to sixteen times `size`, in steps of a mebibyte. */
   gzip: (size: number) => Buffer.concat(Array<Buffer>(1 + 16 * Math.floor(size / MIB)).fill(mebibyteOfZeros)),

@@ -4,7 +4,7 @@ import type { Diff } from '../../../src/gossip/messages.ts';
 import { BUCKETS, Fingerprint } from '../../../src/store/fingerprint.ts';
 import { DigestEntry, MemberRecord, PEER_STATES } from '../../../src/store/record.ts';
 import {
-  decodeDiffRequest,
+  decodeDiff,
   decodeHeartbeatRequest,
   decodeProbeRequest,
   decodeProbeResponse,
@@ -13,8 +13,7 @@ import {
 } from '../../../src/wire/decode.ts';
 import {
   encodeDeltaResponse,
-  encodeDiffRequest,
-  encodeDiffResponse,
+  encodeDiff,
   encodeHeartbeatRequest,
   encodeProbeRequest,
   encodeProbeResponse,
@@ -126,8 +125,8 @@ describe('encoded messages, read by protobufjs', () => {
         directives: null,
       },
     };
-    expect(read('GossipDiffRequest', encodeDiffRequest(DIFF))).toEqual(shown);
-    expect(read('GossipDiffResponse', encodeDiffResponse(DIFF))).toEqual(shown);
+    expect(read('GossipDiffRequest', encodeDiff(DIFF))).toEqual(shown);
+    expect(read('GossipDiffResponse', encodeDiff(DIFF))).toEqual(shown);
   });
 
   test('delta, with has_delta', () => {
@@ -185,12 +184,13 @@ describe('a step on a stream', () => {
       number: 1,
       heartbeat: read('GossipHeartbeatRequest', heartbeat),
     });
-    expect(
-      read('GossipStepRequest', encodeStep({ number: 200, step: 'diff', message: encodeDiffRequest(DIFF) })),
-    ).toEqual({ number: 200, diff: read('GossipDiffRequest', encodeDiffRequest(DIFF)) });
-    expect(
-      read('GossipStepResponse', encodeStep({ number: 1, step: 'heartbeat', message: encodeDiffResponse(DIFF) })),
-    ).toEqual({ number: 1, heartbeat: read('GossipDiffResponse', encodeDiffResponse(DIFF)) });
+    expect(read('GossipStepRequest', encodeStep({ number: 200, step: 'diff', message: encodeDiff(DIFF) }))).toEqual({
+      number: 200,
+      diff: read('GossipDiffRequest', encodeDiff(DIFF)),
+    });
+    expect(read('GossipStepResponse', encodeStep({ number: 1, step: 'heartbeat', message: encodeDiff(DIFF) }))).toEqual(
+      { number: 1, heartbeat: read('GossipDiffResponse', encodeDiff(DIFF)) },
+    );
     expect(read('GossipStepResponse', encodeStep({ number: 2 ** 32 - 1, step: 'diff', message: delta }))).toEqual({
       number: 2 ** 32 - 1,
       diff: read('GossipDeltaResponse', delta),
@@ -303,7 +303,7 @@ describe('messages that protobufjs has encoded, decoded', () => {
         directive_summary: FINGERPRINT_SHOWN,
       },
     });
-    expect(decodeDiffRequest(bytes)).toEqual({ ok: true, value: { message: DIFF, refusals: [] } });
+    expect(decodeDiff(bytes)).toEqual({ ok: true, value: { message: DIFF, refusals: [] } });
   });
 
   test('a message without the optional fields', () => {
@@ -313,7 +313,7 @@ describe('messages that protobufjs has encoded, decoded', () => {
       gossip_diff_message: { version_map_digest: { a: entry } },
     });
     const dead = { version: 1, state: 'DEAD', left: false, address: 'a:1', metadataHash: Fingerprint.NONE };
-    expect(decodeDiffRequest(bytes)).toMatchObject({
+    expect(decodeDiff(bytes)).toMatchObject({
       value: { message: { source: 'elder', mesh: '', pushOnly: false, digest: new Map([['a', dead]]) } },
     });
   });

@@ -1,11 +1,6 @@
 import protobuf from 'protobufjs';
 import { describe, expect, test } from 'vitest';
-import {
-  decodeDeltaResponse,
-  decodeDiffRequest,
-  decodeDiffResponse,
-  decodeHeartbeatRequest,
-} from '../../../src/wire/decode.ts';
+import { decodeDeltaResponse, decodeDiff, decodeHeartbeatRequest } from '../../../src/wire/decode.ts';
 import { DEFAULT_WIRE_LIMITS } from '../../../src/wire/limits.ts';
 import { encodeMetadata } from '../../../src/wire/metadata.ts';
 import { write } from './reference.ts';
@@ -196,12 +191,10 @@ describe('field values', () => {
       digest: nothing,
     });
     const diff = { ...expected, delta: [], digest: nothing, pushOnly: false };
-    for (const decode of [decodeDiffRequest, decodeDiffResponse]) {
-      expect(decode(write('GossipDiffRequest', { envelope }))).toEqual({
-        ok: true,
-        value: { message: diff, refusals: [] },
-      });
-    }
+    expect(decodeDiff(write('GossipDiffRequest', { envelope }))).toEqual({
+      ok: true,
+      value: { message: diff, refusals: [] },
+    });
     expect(delta(write('GossipDeltaResponse', { envelope })).records).toEqual([]);
   });
 

@@ -1,7 +1,7 @@
 import protobuf from 'protobufjs';
 import { describe, expect, test } from 'vitest';
 import { forLog } from '../../../src/base/text.ts';
-import { decodeDiffRequest, decodeDiffResponse, decodeHeartbeatRequest } from '../../../src/wire/decode.ts';
+import { decodeDiff, decodeHeartbeatRequest } from '../../../src/wire/decode.ts';
 import { DEFAULT_WIRE_LIMITS } from '../../../src/wire/limits.ts';
 import { WIRE_STATUS } from '../../../src/wire/refusal.ts';
 import { write } from './reference.ts';
@@ -105,7 +105,7 @@ describe('unknown fields are skipped', () => {
       envelope: { srcId: 'sender', mesh: 'blue', protocol_version: 9 },
       gossip_diff_message: { fingerprint: '18446744073709551615', in_sync: true, push_only: true },
     });
-    expect(decodeDiffRequest(extended)).toMatchObject({ value: { message: { pushOnly: true, delta: [] } } });
+    expect(decodeDiff(extended)).toMatchObject({ value: { message: { pushOnly: true, delta: [] } } });
   });
 });
 
@@ -119,7 +119,7 @@ describe('limits', () => {
   test('metadata above maxDeltaBytes are refused', () => {
     const state_delta = Object.fromEntries(['a', 'b'].map((id) => [id, { data: Buffer.alloc(8) }]));
     const delta = write('GossipDiffRequest', { envelope: { srcId: 's' }, gossip_diff_message: { state_delta } });
-    expect(decodeDiffRequest(delta, { ...DEFAULT_WIRE_LIMITS, maxDeltaBytes: 15 })).toMatchObject({
+    expect(decodeDiff(delta, { ...DEFAULT_WIRE_LIMITS, maxDeltaBytes: 15 })).toMatchObject({
       error: { code: 'too_large' },
     });
   });
@@ -132,8 +132,8 @@ describe('limits', () => {
   test('the limit applies to each map, even if it arrives in two pieces', () => {
     const limits = { ...DEFAULT_WIRE_LIMITS, maxMembers: 3, maxRecords: 3 };
     expect(codeOf(Buffer.concat([digestOf(2), digestOf(2)]), limits)).toBe('too_many_members');
-    expect(decodeDiffRequest(deltaOf('abc'), limits).ok).toBe(true);
-    expect(decodeDiffRequest(deltaOf('abcd'), limits)).toMatchObject({ error: { code: 'too_many_members' } });
+    expect(decodeDiff(deltaOf('abc'), limits).ok).toBe(true);
+    expect(decodeDiff(deltaOf('abcd'), limits)).toMatchObject({ error: { code: 'too_many_members' } });
   });
 
   describe('too many entries are refused without reading past the limit', () => {
@@ -164,13 +164,13 @@ describe('limits', () => {
     });
     const atLimit = Buffer.concat([deltaOf('ab'), digest]);
     const aboveLimit = Buffer.concat([deltaOf('abc'), digest]);
-    for (const decode of [decodeDiffRequest, decodeDiffResponse]) {
-      expect(decode(atLimit, limits)).toMatchObject({ value: { refusals: [{ id: 'a' }, { id: 'b' }, { id: 'bad' }] } });
-      expect(decode(aboveLimit, limits)).toEqual({
-        ok: false,
-        error: { code: 'too_many_invalid_records', detail: 'more than 3 invalid records' },
-      });
-    }
+    expect(decodeDiff(atLimit, limits)).toMatchObject({
+      value: { refusals: [{ id: 'a' }, { id: 'b' }, { id: 'bad' }] },
+    });
+    expect(decodeDiff(aboveLimit, limits)).toEqual({
+      ok: false,
+      error: { code: 'too_many_invalid_records', detail: 'more than 3 invalid records' },
+    });
   });
 });
 
