@@ -1,11 +1,11 @@
-import { USERS_FILE } from '../src/auth/identity/users-file.ts';
+import { usersFileFor } from '../src/auth/identity/users-file.ts';
 import type { Result } from '../src/base/result.ts';
 import { parseKubeconfigText } from '../src/kubernetes/kubeconfig/parse.ts';
 import type { Bench } from './harness/bench.ts';
 import { type Figure, ratios } from './harness/figure.ts';
 
 const SUBJECTS = [
-  { what: 'users', count: 10_000, textOf: usersFile, parse: USERS_FILE.parse },
+  { what: 'users', count: 10_000, textOf: usersFile, parse: usersFileFor().parse },
   { what: 'contexts', count: 2_000, textOf: kubeconfig, parse: parseKubeconfigText },
 ] as const;
 
@@ -39,7 +39,7 @@ function cpuMs(parse: () => Result<unknown, string>, times = 1): number {
 
 function longestStep(text: string): number {
   let [longest, last] = [0, performance.now()];
-  for (const _ of USERS_FILE.parseInSteps?.(text) ?? []) {
+  for (const _ of usersFileFor().parseInSteps?.(text) ?? []) {
     longest = Math.max(longest, performance.now() - last);
     last = performance.now();
   }

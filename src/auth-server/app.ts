@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import { type CookieSecret, randomSecret } from '../auth/browser/cookie-secret.ts';
 import { registerLogin } from '../auth/browser/login.ts';
 import { Logouts } from '../auth/browser/logouts.ts';
-import { type PageProviderSetting, presentProvider } from '../auth/browser/provider-login.ts';
+import type { PageProviderSetting } from '../auth/browser/provider-login.ts';
 import { StoredPersons } from '../auth/browser/stored-persons.ts';
 import { registerWhoami } from '../auth/browser/whoami.ts';
 import { registerDiscovery, type ServerInfo } from '../auth/discovery.ts';
@@ -119,7 +119,7 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
     const signIns = new SignIns({ own: server.nodeId, client: clusters, sessions, tokens });
     const logouts = new Logouts(sessions);
     const persons = new StoredPersons(options.api, secret, logger);
-    const sweeping = setInterval(() => presentProvider(provider) && void persons.sweep(), SWEEP_MS).unref();
+    const sweeping = setInterval(() => provider?.() && void persons.sweep(), SWEEP_MS).unref();
     app.addHook('onClose', async () => clearInterval(sweeping));
     const shared = { sources, signIns, secure, secret, basePath, logger };
     const login = registerLogin(app, { ...shared, provider, logouts, persons });

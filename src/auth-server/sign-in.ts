@@ -1,5 +1,5 @@
 import { IdentitySources } from '../auth/identity/identity.ts';
-import type { Access } from '../auth/identity/users-file.ts';
+import type { Access } from '../auth/identity/parse-access.ts';
 import { checkAdmission } from '../auth/operator/admission.ts';
 import { CreationCheck } from '../auth/operator/creation-check.ts';
 import { Operator } from '../auth/operator/operator.ts';

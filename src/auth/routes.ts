@@ -8,7 +8,7 @@ import { HttpError } from '../http/middleware/errors.ts';
 import { acceptedType } from '../http/middleware/negotiation.ts';
 import { readBody } from '../http/middleware/validation.ts';
 import type { ClusterAccess } from './cluster-access.ts';
-import type { Identity } from './identity/identity.ts';
+import { checkGrants, type Identity } from './identity/identity.ts';
 import { ACCESS_REQUEST } from './identity/requested-access.ts';
 import type { Impersonation } from './impersonation/names.ts';
 import { API, LOGIN_PATH, OWN_SESSION } from './paths.ts';
@@ -57,7 +57,7 @@ export function registerSignIn(app: FastifyInstance, { sessions, cluster, issueT
 
   app.post(`${API}/ticket`, async (request) => {
     const identity = identityOf(request);
-    if (identity.grants.length === 0) throw new HttpError('NO_GRANT', 'You may not sign in here.');
+    checkGrants(identity);
     return { ticket: issueTicket(identity, unixMillis(Date.now() + SIGN_IN_MS)) };
   });
 

@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { onTestFinished } from 'vitest';
-import { type Access, USERS_FILE } from '../../src/auth/identity/users-file.ts';
+import type { Access } from '../../src/auth/identity/parse-access.ts';
+import { usersFileFor } from '../../src/auth/identity/users-file.ts';
 import { HeldDirectives } from '../../src/auth/policy/held.ts';
 import { Sessions } from '../../src/auth/sessions/sessions.ts';
 import { SessionStore } from '../../src/auth/sessions/store.ts';
@@ -43,7 +44,7 @@ export function startAuthApp(options: Partial<AuthAppOptions> & Pick<AuthAppOpti
 
 /** The content of a users file. */
 export function usersOf(content: object): Access {
-  const parsed = USERS_FILE.parse(JSON.stringify(content));
+  const parsed = usersFileFor().parse(JSON.stringify(content));
   if (!parsed.ok) throw new Error(parsed.error);
   return parsed.value;
 }

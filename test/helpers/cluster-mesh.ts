@@ -89,7 +89,7 @@ export async function startMesh({ api, trusted = ['eu'], users, agent, frontend,
     const current = usersOf({ users: users?.[id] ?? [ALICE] });
     const held = new HeldDirectives(POLICY_TRUST);
     held.markLoaded();
-    const sources = new IdentitySources([new UsersFileSource({ current })], new Blocks(held));
+    const sources = new IdentitySources({ current: [new UsersFileSource(() => current)] }, new Blocks(held));
     const watch = new SessionWatch(new SessionStore(store), sources);
     const app = startAuthApp({
       sources,

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkAdmission } from '../../src/auth/operator/admission.ts';
 import { causeOf } from '../../src/auth/operator/causes.ts';
-import type { RightsSettings } from '../../src/auth/operator/manifest.ts';
+import type { SessionSettings } from '../../src/auth/sessions/draft.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { findAccess } from '../../src/kubernetes/find-access.ts';
 import { eventually } from '../helpers/eventually.ts';
@@ -110,7 +110,7 @@ async function becomes(expected: string, read: () => Promise<string>): Promise<v
   await eventually({ what: expected, deadlineMs: 30_000, read, until: (response) => response.includes(expected) });
 }
 
-async function check(settings: RightsSettings) {
+async function check(settings: SessionSettings) {
   const admission = await checkAdmission(api, settings);
   if (!admission.ok) throw new Error(admission.error.message);
   return { ...admission.value, warnings: admission.value.warnings.join() };
@@ -325,7 +325,7 @@ describe('with impersonation, and only view grantable', () => {
     expect(await check(settings)).toEqual({ warnings: '', allowsImpersonation: true });
   });
 
-  it.each<[RightsSettings, string]>([
+  it.each<[SessionSettings, string]>([
     [{ impersonation: { prefix: 'oidc:' } }, 'may not let sessions impersonate names that begin with oidc:'],
     [{ impersonation: { prefix: 'muster' } }, 'may not let sessions impersonate names that begin with muster'],
     [{ impersonation: { prefix: 'muster:eu:' } }, 'may not bind roles to the group of a session'],
@@ -336,7 +336,7 @@ describe('with impersonation, and only view grantable', () => {
     });
   });
 
-  it.each<[RightsSettings, string]>([
+  it.each<[SessionSettings, string]>([
     [{ grantableRoles: ['view', 'auditor'] }, 'may not grant auditor'],
     [{ grantableRoles: undefined }, 'may not grant muster-view'],
   ])('start-up check: warns of a role that the cluster refuses, and keeps impersonation: %j', async (other, cause) => {

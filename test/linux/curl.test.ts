@@ -56,7 +56,7 @@ describe('curl -T - at the auth server', () => {
     ['signs in with the role in the body', '{"role":"edit"}', JSON_TYPE, 'edit'],
     ['takes an empty body without a media type for none', '', [], 'view'],
   ])('%s', async (_what, body, type, role) => {
-    const app = startAuthApp({ sources: new IdentitySources([new UsersFileSource({ current })]) });
+    const app = startAuthApp({ sources: new IdentitySources({ current: [new UsersFileSource(() => current)] }) });
     const response = await upload(app, '/login', body, ['-X', 'POST', '--oauth2-bearer', TOKEN, ...type]);
     expect(response).toMatchObject({ status: 202, body: { username: 'alice', role } });
   });

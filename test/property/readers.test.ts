@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { USERS_FILE } from '../../src/auth/identity/users-file.ts';
+import { usersFileFor } from '../../src/auth/identity/users-file.ts';
 import { ok, type Result } from '../../src/base/result.ts';
 import { contentOf, parseYaml } from '../../src/config/yaml.ts';
 import { piecesOf } from '../../src/config/yaml-pieces.ts';
@@ -93,7 +93,7 @@ describe('the YAML reader', () => {
   test('names a line for every users file that it refuses', () => {
     fc.assert(
       fc.property(scraps, (text) => {
-        const parsed = USERS_FILE.parse(`users:${text}`);
+        const parsed = usersFileFor().parse(`users:${text}`);
         expect(parsed.ok ? 'line 1' : parsed.error).toMatch(/^line [1-9]/);
       }),
       { numRuns: 1_000 },

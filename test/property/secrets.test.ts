@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { USERS_FILE } from '../../src/auth/identity/users-file.ts';
+import { usersFileFor } from '../../src/auth/identity/users-file.ts';
 import { shownPath, withoutSecrets } from '../../src/base/secrets.ts';
 import { ALL_SETTING_LIST } from '../../src/config/auth-settings.ts';
 import { flagAttribute } from '../../src/config/layer.ts';
@@ -120,7 +120,7 @@ describe('no message has 12 characters of a secret', () => {
       [
         configProblems({ file }),
         await kubeconfigProblems(file),
-        inspect([USERS_FILE.parse(file), TokenSet.parse(file)]),
+        inspect([usersFileFor().parse(file), TokenSet.parse(file)]),
       ].join('\n'),
     );
     expectNoLeak(secret, outputs);
@@ -146,8 +146,8 @@ describe('no message has 12 characters of a secret', () => {
 
   it.each(TOKENS)('slips around $name in the users file', (secret) => {
     const file = `users:\n  - name: ana\n    token: ${secret.text}\n    groups: [sre]\n`;
-    expect(USERS_FILE.parse(file).ok).toBe(true);
-    const results = slipsOf(file, secret.text).map((text) => USERS_FILE.parse(text));
+    expect(usersFileFor().parse(file).ok).toBe(true);
+    const results = slipsOf(file, secret.text).map((text) => usersFileFor().parse(text));
     expectNoLeak(
       secret,
       results.map((result) => (result.ok ? '' : result.error)),
@@ -189,7 +189,7 @@ describe('messages keep their place and cause', () => {
     expect(configProblems({ file: `http:\n  ${WORDS_TOKEN.text}:\n` })).toBe(
       'muster.yaml:2 http.(not shown): is not a setting',
     );
-    expect(inspect(USERS_FILE.parse(`users:\n- {name: ana, tokn: a, ${WORDS_TOKEN.text}}`))).toContain(
+    expect(inspect(usersFileFor().parse(`users:\n- {name: ana, tokn: a, ${WORDS_TOKEN.text}}`))).toContain(
       'users.0: Unrecognized keys: "tokn", (not shown)',
     );
   });

@@ -228,7 +228,7 @@ describe('a PROXY protocol header', () => {
       const write = (line: string): void => void lines.push(JSON.parse(line) as LogLine);
       const logger = createLogger({ level: 'info', format: 'json' }, { write });
       const app = startAuthApp({
-        sources: new IdentitySources([]),
+        sources: new IdentitySources({ current: [] }),
         logger,
         certificate: scheme === 'https' ? web : undefined,
       });

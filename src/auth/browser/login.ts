@@ -18,6 +18,7 @@ import { preferredRepresentation } from '../../http/middleware/negotiation.ts';
 import { askedPage, withBasePath } from '../../http/middleware/return-page.ts';
 import { sendErrorPage, sendPage } from '../../http/ui/page.ts';
 import {
+  checkGrants,
   hasLoginEnded,
   type Identity,
   type IdentitySources,
@@ -29,7 +30,7 @@ import { boundedPerson } from '../impersonation/names.ts';
 import { LoginQuota } from '../sessions/login-quota.ts';
 import type { CookieSecret } from './cookie-secret.ts';
 import type { Logouts } from './logouts.ts';
-import { type PageProviderSetting, presentProvider, registerProviderLogin } from './provider-login.ts';
+import { type PageProviderSetting, registerProviderLogin } from './provider-login.ts';
 import type { StoredPersons } from './stored-persons.ts';
 
 const LOGIN = '/login';
@@ -189,11 +190,11 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
   const toProvider = registerProviderLogin(app, provider, options, begin);
   const toLogin = async (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => {
     const page = askedPage(request);
-    if (presentProvider(provider) !== undefined) return toProvider(request, reply, page ?? '/');
+    if (provider?.() !== undefined) return toProvider(request, reply, page ?? '/');
     return reply.redirect(`${basePath}${LOGIN}${page === undefined ? '' : `?page=${encodeURIComponent(page)}`}`);
   };
   const sendForm = async (reply: FastifyReply, problem?: string): Promise<FastifyReply> => {
-    const issuer = presentProvider(provider)?.source.info.issuer;
+    const issuer = provider?.()?.source.info.issuer;
     const page = askedPage(reply.request);
     return sendPage(reply, 'login', { problem, page, provider: issuer && new URL(issuer).host });
   };
@@ -252,11 +253,6 @@ async function waitBriefly(work: Promise<unknown>): Promise<void> {
 function checkSize(begun: SessionCookie): SessionCookie {
   if (begun.cookie.length <= MAX_COOKIE) return begun;
   throw new HttpError('BAD_GRANT', 'More rules give you grants than a cookie can hold.');
-}
-
-/** @throws {HttpError} NO_GRANT */
-function checkGrants({ grants }: Identity): void {
-  if (grants.length === 0) throw new HttpError('NO_GRANT', 'You may not sign in here.');
 }
 
 /** Whether a person opens a page. The scripts of a page must get an error, because they can not follow a redirect to the provider. */

@@ -21,12 +21,8 @@ export interface PageProvider {
   readonly clientId: string;
 }
 
-/** A function for a provider that the policy may add, change or remove. */
-export type PageProviderSetting = PageProvider | (() => PageProvider | undefined) | undefined;
-
-export function presentProvider(setting: PageProviderSetting): PageProvider | undefined {
-  return typeof setting === 'function' ? setting() : setting;
-}
+/** Returns the present provider, which the policy may add, change or remove. */
+export type PageProviderSetting = (() => PageProvider | undefined) | undefined;
 
 interface PendingLogin extends PendingFlow {
   readonly page: string;
@@ -50,7 +46,7 @@ export function registerProviderLogin(
 ): (request: FastifyRequest, reply: FastifyReply, page: string) => Promise<FastifyReply> {
   const flows = new WeakMap<OidcSource, CodeFlow>();
   const present = (): { readonly source: OidcSource; readonly flow: CodeFlow } => {
-    const provider = presentProvider(setting);
+    const provider = setting?.();
     if (provider === undefined)
       throw new HttpError('NOT_FOUND', 'This auth server has no identity provider for its page.');
     const flow = flows.get(provider.source) ?? flowOf(provider);

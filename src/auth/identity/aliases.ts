@@ -2,7 +2,9 @@
  * An alias is a name of a user besides username and subject: the claim `email` or `sub`, or a public key. Only blocks use aliases. They are
  * part of the basis of an identity, so cookies, sessions and the statements of gateways have them.
  */
+
 import { subjectForms } from '../../policy/block.ts';
+import type { Claims } from './claim-rules.ts';
 
 /** The claims by which a rule names one person. */
 export const PERSONAL_CLAIMS: readonly string[] = ['email', 'sub'];
@@ -11,8 +13,6 @@ export const PERSONAL_CLAIMS: readonly string[] = ['email', 'sub'];
 const ALIASES = '#aliases';
 /** A cookie must hold them. */
 const MAX_ALIAS_LENGTH = 255;
-
-type Claims = Readonly<Record<string, unknown>>;
 
 /** What the basis of a provider's user needs so that {@link aliasesIn} finds all aliases. It is empty for most users. */
 export function aliasClaims(claims: Claims, { username, subject }: Record<'username' | 'subject', string>): Claims {

@@ -25,7 +25,7 @@ export const CLAIM_RULE = z.strictObject({
 
 export type ClaimRule = z.infer<typeof CLAIM_RULE>;
 
-type Claims = Readonly<Record<string, unknown>>;
+export type Claims = Readonly<Record<string, unknown>>;
 
 /**
  * The claims that rules may rely on. At some providers anybody can enter the address of somebody else, so `email` stays only if it is verified.

@@ -1,12 +1,10 @@
 import type { OidcConfig } from '../../config/auth.ts';
 import { GROUP_OVERAGE, hasGroupOverage } from '../../security/group-overage.ts';
-import { type ClaimRule, grantsFor, isEmailVerified, reliableClaims } from './claim-rules.ts';
+import { type ClaimRule, type Claims, grantsFor, isEmailVerified, reliableClaims } from './claim-rules.ts';
 import type { Person } from './identity.ts';
 
 /** A longer name, or one with other characters, is not shown. */
 const READABLE = /^[\p{L}\p{N}\p{P}\p{S} ]{1,253}$/u;
-
-type Claims = Readonly<Record<string, unknown>>;
 
 /** Which claims say what. */
 export type ClaimSettings = Partial<

@@ -17,7 +17,7 @@ export interface Identity {
   readonly username: string;
   readonly grants: readonly Grant[];
   /** The grants by the checks of deddb0c, if those differ. They count only for a session that an auth server of deddb0c has begun. */
-  readonly formerGrants?: readonly Grant[];
+  readonly earlierReleaseGrants?: readonly Grant[];
   /** Helps an administrator to see why no further rule fits. Only for the log. */
   readonly whyNotMore?: string;
   /** When the user has proven this identity; absent if every request proves it anew. */
@@ -67,6 +67,11 @@ export function knownUserOf({ source, subject, username, basis = {}, login }: Id
   return { source, subject, username, basis, login };
 }
 
+/** @throws {HttpError} NO_GRANT */
+export function checkGrants({ grants }: Identity): void {
+  if (grants.length === 0) throw new HttpError('NO_GRANT', 'You may not sign in here.');
+}
+
 /** What clients need to know to sign in with a source. */
 export type SourceInfo =
   | { readonly type: 'token' | 'key' | 'tailscale' }
@@ -93,27 +98,19 @@ export interface IdentitySource {
   personOf?(user: KnownUser): Person | undefined;
 }
 
-/** Sources that the policy may change. */
-interface SourceList {
-  readonly current: readonly IdentitySource[];
-}
-
 /** All identity sources of an auth server. Every user passes through here, so this is where a block wins over all grants. */
 export class IdentitySources {
   readonly blocks: Blocks;
-  readonly #list: SourceList;
+  readonly #list: { readonly current: readonly IdentitySource[] };
 
-  constructor(sources: readonly IdentitySource[] | SourceList, blocks = new Blocks()) {
+  /** @param list the sources, which the policy may change */
+  constructor(list: { readonly current: readonly IdentitySource[] }, blocks = new Blocks()) {
     this.blocks = blocks;
-    this.#list = 'current' in sources ? sources : { current: sources };
-  }
-
-  get #sources(): readonly IdentitySource[] {
-    return this.#list.current;
+    this.#list = list;
   }
 
   get info(): readonly SourceInfo[] {
-    return this.#sources.map(({ info }) => info);
+    return this.#list.current.map(({ info }) => info);
   }
 
   /**
@@ -124,7 +121,7 @@ export class IdentitySources {
   async find(request: FastifyRequest): Promise<Identity | undefined> {
     // The policy may bring the source of these credentials.
     if (request.headers.authorization !== undefined) this.blocks.checkLoaded();
-    for (const source of this.#sources) {
+    for (const source of this.#list.current) {
       const identity = await source.identify(request);
       if (identity === undefined) continue;
       request.requester = identity;
@@ -158,14 +155,14 @@ export class IdentitySources {
     if (!this.blocks.isLoaded) return true;
     const { spec } = session;
     const { claims } = loginOf(session);
-    const source = this.#sources.find(({ name }) => name === spec.source);
+    const source = this.#list.current.find(({ name }) => name === spec.source);
     if (source === undefined) return false;
     return claims === undefined ? source.isGranted(spec) : allows(source.grantsOf({ ...spec, basis: claims }), spec);
   }
 
   /** As {@link isGranted}, but also asks the sources that know grants only on request. Never rejects. */
   async isGrantedNow(session: SignIn): Promise<boolean> {
-    const source = this.#sources.find(({ name }) => name === session.spec.source);
+    const source = this.#list.current.find(({ name }) => name === session.spec.source);
     return this.isGranted(session) && (await source?.hasLostGrant?.(session)) !== true;
   }
 
@@ -173,7 +170,7 @@ export class IdentitySources {
   personOf(session: SignIn): Person | undefined {
     if (!this.blocks.isLoaded) return undefined;
     const { spec } = session;
-    const source = this.#sources.find(({ name }) => name === spec.source);
+    const source = this.#list.current.find(({ name }) => name === spec.source);
     return source?.personOf?.({ ...spec, basis: loginOf(session).claims ?? {} });
   }
 
@@ -187,7 +184,7 @@ export class IdentitySources {
     const { source, subject, username, basis, login } = user;
     // No browser logs in with a key. A gateway could name any, because it is public.
     if (source === 'file' && 'publicKey' in basis) return undefined;
-    const known = this.#sources.find(({ name }) => name === source);
+    const known = this.#list.current.find(({ name }) => name === source);
     const grants = known?.grantsOf(user) ?? [];
     if (grants.length === 0) return undefined;
     return { source, subject, username, basis, login, grants, person: known?.personOf?.(user) };

@@ -130,7 +130,7 @@ export class OidcSource implements IdentitySource {
       username,
       person: personOf(claims, settings),
       grants: grantsFor(rules, reliable),
-      formerGrants: grantsFor(rules, reliableClaims(claims, true)),
+      earlierReleaseGrants: grantsFor(rules, reliableClaims(claims, true)),
       whyNotMore: whyNotMore(claims, settings, rules),
       provenAt: unixMillis((claims.iat ?? 0) * 1_000),
       basis: { ...basisOf(rules, reliable), ...aliasClaims(claims, { username, subject }) },

@@ -9,37 +9,28 @@ import type { Identity, IdentitySource } from './identity.ts';
 import { ListedUsers } from './listed-users.ts';
 import { type Access, parseAccess } from './parse-access.ts';
 
-export type { Access };
-
-export const USERS_FILE: FileKind<Access> = {
-  name: 'users file',
-  what: 'users',
-  maxBytes: MAX_BYTES.users,
-  // Half of a file is often a valid one, without the other users or without the namespaces of a grant.
-  settleMs: 500,
-  parse: (text) => atOnce(parseAccess(text)),
-  parseInSteps: parseAccess,
-  reloaded: ({ byName }) => ({ code: 'USERS_RELOADED', count: byName.size }),
-  unusable: { code: 'USERS_UNUSABLE' },
-  warningOf: ({ negationLine: line }) =>
-    line === undefined
-      ? undefined
-      : { code: 'NEGATION_DROPPED', problem: `line ${line} of the users file: ${NEGATION_DROPPED}` },
-};
-
-/** The users file of an installation with `auth.grantableRoles`. */
-export function usersFileFor(grantableRoles: readonly string[] | undefined): FileKind<Access> {
-  const parseInSteps = (text: string) => parseAccess(text, grantableRoles);
-  return { ...USERS_FILE, parse: (text) => atOnce(parseInSteps(text)), parseInSteps };
+/** @param grantableRoles `auth.grantableRoles` of the installation */
+export function usersFileFor(grantableRoles?: readonly string[]): FileKind<Access> {
+  return {
+    name: 'users file',
+    what: 'users',
+    maxBytes: MAX_BYTES.users,
+    // Half of a file is often a valid one, without the other users or without the namespaces of a grant.
+    settleMs: 500,
+    parse: (text) => atOnce(parseAccess(text, grantableRoles)),
+    parseInSteps: (text) => parseAccess(text, grantableRoles),
+    reloaded: ({ byName }) => ({ code: 'USERS_RELOADED', count: byName.size }),
+    unusable: { code: 'USERS_UNUSABLE' },
+    warningOf: ({ negationLine: line }) =>
+      line === undefined
+        ? undefined
+        : { code: 'NEGATION_DROPPED', problem: `line ${line} of the users file: ${NEGATION_DROPPED}` },
+  };
 }
 
 /** Users with bearer tokens, from a file that may change. */
 export class UsersFileSource extends ListedUsers implements IdentitySource {
   readonly info = { type: 'token' } as const;
-
-  constructor(file: { readonly current: Access }) {
-    super(() => file.current);
-  }
 
   async identify({ headers }: FastifyRequest): Promise<Identity | undefined> {
     const token = bearerToken(headers.authorization ?? '');

@@ -4,7 +4,7 @@ import { ok } from '../../base/result.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { ExpiringMap } from '../../http/middleware/expiring-map.ts';
 import { type Answered, type KubernetesApi, parsed } from '../../kubernetes/client.ts';
-import { ACCOUNTS, accountOf, impersonationOfSession, LABEL, SESSIONS_NAMESPACE } from '../sessions/objects.ts';
+import { ACCOUNTS, accountInToken, accountOf, impersonationOfSession, LABEL } from '../sessions/objects.ts';
 import { isName } from '../sessions/sign-in.ts';
 import { SessionStore } from '../sessions/store.ts';
 import type { Impersonation } from './names.ts';
@@ -13,7 +13,6 @@ const MAX_ACCOUNTS = 1_000;
 /** Only to free memory: a session with other names has another account. */
 const REMEMBERED_MS = 10 * 60_000;
 
-const ACCOUNT_IN_CLAIMS = new RegExp(`"system:serviceaccount:${SESSIONS_NAMESPACE}:([^"]+)"`);
 const LISTED = z.object({
   items: z.array(z.object({ metadata: z.object({ labels: z.record(z.string(), z.string()).optional() }) })),
 });
@@ -34,8 +33,7 @@ export class ImpersonationHeaders {
    * @throws {HttpError} API_SERVER_UNAVAILABLE, because without them the audit log would not name the person
    */
   async of(token: string): Promise<OutgoingHttpHeaders> {
-    const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
-    const account = ACCOUNT_IN_CLAIMS.exec(claims)?.[1] ?? '';
+    const account = accountInToken(token) ?? '';
     if (!isName(account)) return {};
     const now = performance.now();
     const known = this.#known.get(account, now);

@@ -8,10 +8,10 @@ import {
   type KubernetesProblem,
   NOT_FOUND,
 } from '../../kubernetes/client.ts';
+import type { SessionSettings } from '../sessions/draft.ts';
 import { ACCOUNTS } from '../sessions/objects.ts';
 import { nameFor } from '../sessions/sign-in.ts';
 import { API_VERSION, SIGN_INS } from '../sessions/store.ts';
-import type { RightsSettings } from './manifest.ts';
 import { findMismatch } from './rights-check.ts';
 
 const FORBIDDEN = 403;
@@ -46,7 +46,7 @@ export interface Admission {
  *
  * @returns a problem with the status 404 if the manifests are missing
  */
-export async function checkAdmission(api: KubernetesApi, settings: RightsSettings = {}): Answered<Admission> {
+export async function checkAdmission(api: KubernetesApi, settings: SessionSettings = {}): Answered<Admission> {
   const remedy = remedyFor(settings);
   const missing = (what: string): Result<never, KubernetesProblem> =>
     err({ status: NOT_FOUND, message: `${what}; ${remedy}` });
@@ -81,14 +81,14 @@ export async function checkAdmission(api: KubernetesApi, settings: RightsSetting
 }
 
 /** The cause and remedy for a problem of {@link checkAdmission} that waiting does not solve. It has no addresses or accounts. */
-export function setupProblemIn({ status, message }: KubernetesProblem, settings: RightsSettings): string | undefined {
+export function setupProblemIn({ status, message }: KubernetesProblem, settings: SessionSettings): string | undefined {
   const remedy = remedyFor(settings);
   if (status === FORBIDDEN) return `the API server does not let the auth server create SignIns; ${remedy}`;
   return message.endsWith(remedy) ? message : undefined;
 }
 
 /** The settings have only characters that a shell leaves alone. */
-function remedyFor({ impersonation, grantableRoles = [] }: RightsSettings): string {
+function remedyFor({ impersonation, grantableRoles = [] }: SessionSettings): string {
   const flags = [
     ...(impersonation === undefined
       ? []

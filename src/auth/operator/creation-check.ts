@@ -7,12 +7,12 @@ import {
   type KubernetesProblem,
 } from '../../kubernetes/client.ts';
 import { bindingsOf } from '../sessions/bindings.ts';
+import type { SessionSettings } from '../sessions/draft.ts';
 import { accountObjectsOf, bindingObjectOf } from '../sessions/objects.ts';
 import { nameFor, type SignIn } from '../sessions/sign-in.ts';
 import { API_VERSION, SIGN_INS } from '../sessions/store.ts';
 import { CHECK_SPEC } from './admission.ts';
 import { briefCause } from './causes.ts';
-import type { RightsSettings } from './manifest.ts';
 
 /** Time between two checks. */
 const LOOK_MS = 30_000;
@@ -22,7 +22,7 @@ type Request = Parameters<KubernetesApi['send']>[0];
 
 interface CreationCheckOptions {
   readonly api: KubernetesApi;
-  readonly settings: RightsSettings;
+  readonly settings: SessionSettings;
   /** Whether the operator is ready. Until then it names the cause itself. */
   readonly isReady: () => boolean;
   readonly logger: Logger;

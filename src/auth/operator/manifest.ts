@@ -1,17 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { readSmallFile } from '../../files/read.ts';
+import type { SessionSettings } from '../sessions/draft.ts';
 
 /** The build has a copy at the same place. */
 const SOURCE = new URL('../../../deploy/helm/muster/files/auth-server.yaml', import.meta.url);
 
-/** The settings on which the auth server's rights in its cluster depend. */
-export interface RightsSettings {
-  readonly impersonation?: { readonly prefix: string } | undefined;
-  readonly grantableRoles?: readonly string[] | undefined;
-}
-
 /** deploy/auth-server.yaml for these settings. The chart's templates/auth-server.yaml makes the same replacements. */
-export async function renderManifest({ impersonation, grantableRoles = [] }: RightsSettings): Promise<string> {
+export async function renderManifest({ impersonation, grantableRoles = [] }: SessionSettings): Promise<string> {
   let text = await readSmallFile(fileURLToPath(SOURCE), 'manifest');
   // JSON is a literal in both YAML and CEL.
   const set = (key: string, setting: string, value: unknown): void => {

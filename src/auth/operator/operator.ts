@@ -1,7 +1,6 @@
 import type { Logger } from 'pino';
 import { Listeners } from '../../base/listeners.ts';
 import { type Answered, CONFLICT, isTemporary, type KubernetesProblem } from '../../kubernetes/client.ts';
-import type { SessionSettings } from '../sessions/draft.ts';
 import type { SignIn } from '../sessions/sign-in.ts';
 import type { SessionStore } from '../sessions/store.ts';
 import { type Admission, setupProblemIn } from './admission.ts';
@@ -18,10 +17,8 @@ const SOON_MS = 1_000;
 /** Time until the next pass after a problem. */
 const RETRY_MS = 5_000;
 
-interface OperatorOptions {
+interface OperatorOptions extends Omit<Rules, 'now'> {
   readonly store: SessionStore;
-  readonly sources: Rules['sources'];
-  readonly settings?: SessionSettings;
   readonly logger: Logger;
   /**
    * Whether only auth servers can write sessions. Nobody gets a role before that is certain. It is no condition of the start, because `muster
@@ -52,11 +49,9 @@ export class Operator {
   /** Calls a listener whenever a pass has renewed {@link enforcement}. */
   readonly onPass = this.#listeners.add;
   readonly #store: SessionStore;
-  readonly #rules: Omit<Rules, 'now'>;
+  readonly #options: OperatorOptions;
   readonly #markers: MarkerCleanup;
   readonly #logger: Logger;
-  readonly #admission: OperatorOptions['admission'];
-  readonly #directives: () => string | undefined;
   #enforcement: Enforcement = {};
   /** Undefined until the admission policy was found. */
   #admitted: Admission | undefined;
@@ -69,13 +64,11 @@ export class Operator {
   #reported = '';
   #setupProblem: string | undefined;
 
-  constructor({ store, sources, settings = {}, logger, admission, directives = () => undefined }: OperatorOptions) {
-    this.#store = store;
-    this.#rules = { sources, settings };
-    this.#markers = new MarkerCleanup(store);
-    this.#logger = logger;
-    this.#admission = admission;
-    this.#directives = directives;
+  constructor(options: OperatorOptions) {
+    this.#options = options;
+    this.#store = options.store;
+    this.#markers = new MarkerCleanup(options.store);
+    this.#logger = options.logger;
   }
 
   /** Whether the admission policy was found, so that people can sign in. */
@@ -140,7 +133,7 @@ export class Operator {
    */
   async pass(): Promise<number> {
     // Before the lists: a session that begins later is not in them.
-    const checksum = this.#directives();
+    const checksum = this.#options.directives?.();
     const refusal = await this.#checkAdmission();
     if (refusal !== undefined) return this.#giveUp(refusal);
     // First the objects: whatever has no session in the later list has lost it, and is not about to get it.
@@ -150,7 +143,7 @@ export class Operator {
     if (!objects.ok) return this.#giveUp(objects.error);
     if (!listed.ok) return this.#giveUp(listed.error);
 
-    const verdicts = judge(listed.value, { ...this.#rules, now: this.#store.now });
+    const verdicts = judge(listed.value, { ...this.#options, now: this.#store.now });
     const live = verdicts.filter(({ reasonToEnd }) => reasonToEnd === undefined);
     const removal = new Removal(this.#store, objects.value);
     for (const { signIn, reasonToEnd } of verdicts) {
@@ -221,8 +214,8 @@ export class Operator {
   }
 
   async #admit(): Promise<KubernetesProblem | undefined> {
-    const admitted = await this.#admission();
-    this.#setupProblem = admitted.ok ? undefined : setupProblemIn(admitted.error, this.#rules.settings);
+    const admitted = await this.#options.admission();
+    this.#setupProblem = admitted.ok ? undefined : setupProblemIn(admitted.error, this.#options.settings);
     if (!admitted.ok) return this.#admitted === undefined ? admitted.error : undefined;
     for (const warning of admitted.value.warnings) {
       if (!this.warnings.includes(warning)) this.#logger.warn({ code: 'ADMISSION_OUTDATED' }, warning);

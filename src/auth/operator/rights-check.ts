@@ -1,9 +1,9 @@
 /** Finds out by dry runs whether RBAC and the admission policy allow the auth server what its settings need, and refuse the rest. */
 import { ok } from '../../base/result.ts';
 import { type Answered, isTemporary, type KubernetesApi } from '../../kubernetes/client.ts';
+import type { SessionSettings } from '../sessions/draft.ts';
 import { LABEL, SESSIONS_NAMESPACE } from '../sessions/objects.ts';
 import { nameFor } from '../sessions/sign-in.ts';
-import type { RightsSettings } from './manifest.ts';
 
 const RBAC = 'rbac.authorization.k8s.io';
 const NAME = nameFor('check');
@@ -32,7 +32,7 @@ interface Mismatch {
 }
 
 /** @returns the first difference from the settings, or undefined if there is none */
-export async function findMismatch(api: KubernetesApi, settings: RightsSettings): Answered<Mismatch | undefined> {
+export async function findMismatch(api: KubernetesApi, settings: SessionSettings): Answered<Mismatch | undefined> {
   const { impersonation, grantableRoles } = settings;
   // Administrators may then have added roles to the RBAC themselves.
   if (impersonation === undefined && grantableRoles === undefined) return ok(undefined);

@@ -1,25 +1,19 @@
 import type { Logger } from 'pino';
 import { err, type Result } from '../../base/result.ts';
-import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
+import { verifyDirective } from '../../policy/signature.ts';
 import { type Directive, supersedes } from '../../store/directive.ts';
-import type { Directives } from '../../store/directive-set.ts';
 import { type Policy, parsePolicy } from './file.ts';
-
-/** What is read of `HeldDirectives`. */
-export interface Held {
-  readonly current: Directives;
-  readonly trust: PolicyTrust;
-}
+import type { HeldDirectives } from './held.ts';
 
 /** The policy in force: the latest signed one that this release can parse. */
 export class PolicyInForce {
-  readonly #held: Held;
+  readonly #held: HeldDirectives;
   readonly #logger: Pick<Logger, 'info' | 'warn' | 'error'>;
   #seen: Directive | undefined;
   #inForce: { readonly directive: Directive; readonly policy: Policy } | undefined;
   #problem: string | undefined;
 
-  constructor(held: Held, logger: Pick<Logger, 'info' | 'warn' | 'error'>) {
+  constructor(held: HeldDirectives, logger: Pick<Logger, 'info' | 'warn' | 'error'>) {
     this.#held = held;
     this.#logger = logger;
   }

@@ -9,25 +9,26 @@ import type { PageProvider } from '../browser/provider-login.ts';
 import type { IdentitySource } from '../identity/identity.ts';
 import { KeySource } from '../identity/keys.ts';
 import { OidcSource, type ProviderSettings } from '../identity/oidc.ts';
+import type { Access } from '../identity/parse-access.ts';
 import { RequestProofs } from '../identity/proofs.ts';
 import { checkProviderFiles, ProviderCheck } from '../identity/provider-check.ts';
 import { TailscaleSource } from '../identity/tailscale.ts';
-import { type Access, UsersFileSource } from '../identity/users-file.ts';
+import { UsersFileSource } from '../identity/users-file.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { accessAt, NO_ACCESS, withUsersFile } from './effective-access.ts';
-import { type Held, PolicyInForce } from './effective-policy.ts';
+import { PolicyInForce } from './effective-policy.ts';
 import { isInScope } from './file-scope.ts';
 import { claimWarning } from './file-warnings.ts';
+import type { HeldDirectives } from './held.ts';
 
-type Settings = Pick<AuthConfig, 'mesh' | 'nodeId' | 'oidc' | 'tailscale' | 'grantableRoles'> & {
-  readonly labels: Readonly<Record<string, string>>;
-  /** The local settings of the provider in a configuration without an issuer. */
-  readonly oidcOverrides?: Partial<ProviderSettings>;
-};
+type Settings = Pick<
+  AuthConfig,
+  'mesh' | 'nodeId' | 'oidc' | 'oidcOverrides' | 'tailscale' | 'grantableRoles' | 'labels'
+>;
 
 interface EffectiveOptions {
   readonly config: Settings;
-  readonly held: Held & { readonly isLoaded: boolean; onChange(listener: () => void): unknown };
+  readonly held: HeldDirectives;
   readonly usersFile?: { readonly current: Access; onReload(listener: () => void): unknown } | undefined;
   readonly sessions: Pick<Sessions, 'findByKey'>;
   readonly logger: Logger;
@@ -68,12 +69,7 @@ export class EffectiveSources {
     this.#labels = config.labels;
     this.#policy = new PolicyInForce(held, logger);
     this.#proven = { server, sessions, now: Date.now, proofs: new RequestProofs(server, Date.now) };
-    const present = {
-      get current(): Access {
-        return users();
-      },
-    };
-    this.#tokens = usersFile === undefined ? [] : [new UsersFileSource(present)];
+    this.#tokens = usersFile === undefined ? [] : [new UsersFileSource(users)];
     this.#keys = new KeySource({ ...this.#proven, mesh, users });
     this.#tailscale = tailscale === undefined ? [] : [new TailscaleSource(tailscale, ended, grantableRoles)];
     this.#update();

@@ -13,6 +13,7 @@ import { portionsOf } from '../../policy/api.ts';
 import type { PolicyTrust } from '../../policy/signature.ts';
 import { type Directive, supersedes } from '../../store/directive.ts';
 import { API_VERSION } from '../sessions/store.ts';
+import type { PolicyInForce } from './effective-policy.ts';
 import type { HeldDirectives } from './held.ts';
 import { directivesIn, FORMER_POLICY, isOwnObject, MAX_OBJECT_BYTES, placeOf, textOf } from './storage-objects.ts';
 
@@ -41,16 +42,11 @@ interface Known extends z.infer<typeof OBJECT> {
   readonly others: readonly Directive[];
 }
 
-/** The policy that stays in force while the latest one is unusable. */
-export interface FormerPolicy {
-  readonly fallback: Directive | undefined;
-  restore(directive: Directive): Promise<void>;
-}
-
 interface StorageOptions {
   readonly api: KubernetesApi;
   readonly held: HeldDirectives;
-  readonly former?: FormerPolicy;
+  /** Has the policy that stays in force while the latest one is unusable. */
+  readonly former?: Pick<PolicyInForce, 'fallback' | 'restore'>;
   /** Called after each pass. */
   readonly passed: () => void;
   readonly logger: Logger;

@@ -1,22 +1,15 @@
 import { Listeners } from '../../base/listeners.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { BlockIndex, type NamedUser } from '../../policy/block.ts';
-import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import { aliasesIn } from '../identity/aliases.ts';
 import { BLOCKED_MESSAGE } from '../paths.ts';
+import { HeldDirectives } from '../policy/held.ts';
 import { nameFor } from './sign-in.ts';
 
 /** The names of all identity sources. */
 const SOURCES = ['oidc', 'file', 'tailscale'];
 /** Id tokens and sessions have their time in whole seconds. */
 const ROUNDING_MS = 1_000;
-
-/** As `HeldDirectives`. */
-interface Held {
-  readonly current: Directives;
-  readonly isLoaded: boolean;
-  onChange(listener: () => void): unknown;
-}
 
 /** A user as an identity, a cookie or a session describes one. */
 interface CheckedUser extends Pick<NamedUser, 'username' | 'subject'> {
@@ -35,13 +28,13 @@ export class Blocks {
   readonly #listeners = new Listeners();
   /** Calls a listener after each change of the directives, when this object has it. */
   readonly onChange = this.#listeners.add;
-  readonly #held: Held;
+  readonly #held: HeldDirectives;
   #index: BlockIndex;
   /** The subjects of the blocks, by `person`. Made when a ticket needs it. */
   #subjects: ReadonlyMap<string, string> | undefined;
 
   /** @param held default: there are no blocks */
-  constructor(held: Held = { current: new DirectiveSet(), isLoaded: true, onChange: () => undefined }) {
+  constructor(held = new HeldDirectives({ mesh: '', keys: [] })) {
     this.#held = held;
     this.#index = new BlockIndex(held.current);
     held.onChange(() => {

@@ -3,13 +3,7 @@ import { formatDuration } from '../../base/duration.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { type Grant, isGrantable, LEAST_PERIOD } from '../identity/grants.ts';
 import type { Identity } from '../identity/identity.ts';
-import {
-  type AccessRequest,
-  type Choice,
-  chooseGrants,
-  isElevation,
-  unavailableGrant,
-} from '../identity/requested-access.ts';
+import { type AccessRequest, type Choice, chooseGrants, isElevation } from '../identity/requested-access.ts';
 import { impersonationOf, omissionsOf } from '../impersonation/names.ts';
 import { NO_ROLE, type RefusedGrant, type SignInSpec, type StoredGrant, timestamp } from './sign-in.ts';
 
@@ -18,14 +12,13 @@ export const SIGN_IN_MS = 10 * 60_000;
 const MAX_GRANTS_OF_SESSION = 64;
 const MAX_BINDINGS = 200;
 /** They are stored in an annotation. */
-const MAX_REFUSALS = 20;
+export const MAX_REFUSALS = 20;
 
 export const NOT_GRANTABLE = 'auth.grantableRoles of this cluster does not list the role';
-const REMEDY = 'its operator must apply the manifest, as the log of its auth server says';
-const OUTDATED_DEFINITION = `this cluster defines SignIn as an earlier release did; ${REMEDY}`;
+export const REMEDY = 'its operator must apply the manifest, as the log of its auth server says';
 const TOO_MANY = `a session has at most ${MAX_GRANTS_OF_SESSION} grants and ${MAX_BINDINGS} bindings`;
 
-/** What an installation allows. */
+/** What an installation allows. The auth server's rights in its cluster depend on it. */
 export interface SessionSettings {
   readonly impersonation?: { readonly prefix: string } | undefined;
   readonly grantableRoles?: readonly string[] | undefined;
@@ -97,23 +90,7 @@ function bindingCount({ namespaces }: Grant): number {
   return namespaces?.length ?? 1;
 }
 
-/**
- * Reduces a draft to what the `SignIn` of deddb0c can hold: one ordinary grant.
- *
- * @throws {HttpError} GRANT_UNAVAILABLE for an elevation, whose reason would be lost, and without any role
- */
-export function forReleasedDefinition({ grants, refused, impersonation }: Draft): Draft {
-  const elevation = grants.find(isElevation);
-  const [main, ...others] = grants.filter(({ role }) => role !== undefined);
-  if (main === undefined || elevation !== undefined) {
-    throw unavailableGrant({ role: elevation?.role, message: OUTDATED_DEFINITION });
-  }
-  const lost = [...(impersonation === undefined ? [] : [{}]), ...others];
-  const refusals = lost.map((grant) => refusalOf(grant, OUTDATED_DEFINITION));
-  return { grants: [main], refused: [...refusals, ...refused].slice(0, MAX_REFUSALS) };
-}
-
-function refusalOf({ role, namespaces }: Pick<Grant, 'role' | 'namespaces'>, message: string): RefusedGrant {
+export function refusalOf({ role, namespaces }: Pick<Grant, 'role' | 'namespaces'>, message: string): RefusedGrant {
   return { role, namespaces, message };
 }
 

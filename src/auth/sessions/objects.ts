@@ -36,13 +36,19 @@ export function accountOf(signIn: SignIn): string {
   return name;
 }
 
+/** The service account of a session that a token names; undefined for other tokens. It verifies nothing. */
+export function accountInToken(token: string): string | undefined {
+  const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
+  return new RegExp(`"system:serviceaccount:${SESSIONS_NAMESPACE}:([^"]+)"`).exec(claims)?.[1];
+}
+
 function rightsOf(spec: SignInSpec): readonly string[] {
-  if (hasReleasedNames(spec)) return [spec.role, ...(spec.namespaces ?? [])];
+  if (hasOnePlainGrant(spec)) return [spec.role, ...(spec.namespaces ?? [])];
   return [JSON.stringify([bindingsOf(spec).map(labelOf).toSorted(), spec.impersonation])];
 }
 
 /** An auth server of deddb0c creates the same objects for such a session. */
-function hasReleasedNames({ grants, impersonation }: SignInSpec): boolean {
+function hasOnePlainGrant({ grants, impersonation }: SignInSpec): boolean {
   return grants === undefined && impersonation === undefined;
 }
 
@@ -74,7 +80,7 @@ export function bindingObjectOf(signIn: SignIn, binding: Binding): SessionObject
   const { role, namespace } = binding;
   if (role === undefined) return undefined;
   const account = accountOf(signIn);
-  const name = hasReleasedNames(signIn.spec) ? account : nameFor(account, labelOf(binding));
+  const name = hasOnePlainGrant(signIn.spec) ? account : nameFor(account, labelOf(binding));
   const prefix = signIn.spec.impersonation?.prefix;
   const group = prefix === undefined ? [] : [{ apiGroup: GROUP, kind: 'Group', name: sessionGroup(prefix, account) }];
   const collection = namespace === undefined ? CLUSTER_BINDINGS : `${RBAC}/namespaces/${namespace}/rolebindings`;

@@ -1,7 +1,7 @@
 import { type UnixMillis, unixMillis } from '../../base/brands.ts';
 import type { IdentitySources } from '../identity/identity.ts';
 import { runningBindings, withOnly } from './bindings.ts';
-import { accountOf, SESSIONS_NAMESPACE } from './objects.ts';
+import { accountInToken, accountOf } from './objects.ts';
 import { isName, isPresent, loginOf, type SignIn } from './sign-in.ts';
 import { hasLostBindingSince } from './status.ts';
 import type { SessionStore } from './store.ts';
@@ -59,8 +59,7 @@ export class SessionWatch {
   /** Calls `end` when the session of a token has ended. Tokens that are not those of a session are ignored. */
   followToken(token: string, closed: AbortSignal, end: () => void): void {
     // The API server verifies the token. Whoever forges the name gets no stream.
-    const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
-    const account = new RegExp(`"system:serviceaccount:${SESSIONS_NAMESPACE}:([^"]+)"`).exec(claims)?.[1];
+    const account = accountInToken(token);
     if (account !== undefined) this.#followAccount(account, closed, end);
   }
 

@@ -6,13 +6,14 @@ import { allows, type Grant } from '../identity/grants.ts';
 import type { Identity, LoggedInUser } from '../identity/identity.ts';
 import { type AccessRequest, isElevation } from '../identity/requested-access.ts';
 import { type Binding, runningBindings, withOnly } from './bindings.ts';
-import { type Draft, draftSession, forReleasedDefinition, type SessionSettings, SIGN_IN_MS, specOf } from './draft.ts';
+import { type Draft, draftSession, type SessionSettings, SIGN_IN_MS, specOf } from './draft.ts';
+import { saveForAnyDefinition } from './earlier-releases.ts';
 import { LoginQuota } from './login-quota.ts';
 import { type Marker, markerName } from './markers.ts';
 import { ACCOUNTS, accountOf, pathOf } from './objects.ts';
 import { endOf, isPresent, isShared, loginOf, nameFor, type SignIn, timestamp } from './sign-in.ts';
 import { isProvided } from './status.ts';
-import { type IssuedToken, isDefinitionOutdated, type SessionStore } from './store.ts';
+import type { IssuedToken, SessionStore } from './store.ts';
 
 /** Attempts to change a session that others change at the same time. */
 const ATTEMPTS = 5;
@@ -80,10 +81,8 @@ export class Sessions {
       const previous = this.#presentAt(slot);
       isNew = previous === undefined;
       if (previous === undefined) return this.#begin(identity, {}, slot);
-      if (isLater(previous, identity)) throw notSignedIn();
-      if (this.#mayUse(previous, identity, identity.grants))
-        return slot.isMarked ? ok(previous) : this.#mark(identity, previous);
-      throw noLongerGranted();
+      this.#checkReusable(previous, identity);
+      return slot.isMarked ? ok(previous) : this.#mark(identity, previous);
     });
     return { session, isNew };
   }
@@ -96,8 +95,8 @@ export class Sessions {
   async find(identity: Identity): Promise<SignIn> {
     const found = this.#presentAt(await this.#locate(identity));
     if (found === undefined || isLater(found, identity)) throw notSignedIn();
-    const { grants, formerGrants = grants } = identity;
-    if (!this.#mayUse(found, identity, loginOf(found).claims === undefined ? formerGrants : grants))
+    const { grants, earlierReleaseGrants = grants } = identity;
+    if (!this.#mayUse(found, identity, loginOf(found).claims === undefined ? earlierReleaseGrants : grants))
       throw notSignedIn();
     return found;
   }
@@ -112,9 +111,8 @@ export class Sessions {
     if (slot.hasEnded) throw loginEnded();
     const previous = this.#presentAt(slot);
     if (previous === undefined) return draftSession(identity, {}, this.#settings, this.#canImpersonate());
-    if (isLater(previous, identity)) throw notSignedIn();
-    if (this.#mayUse(previous, identity, identity.grants)) return previous;
-    throw noLongerGranted();
+    this.#checkReusable(previous, identity);
+    return previous;
   }
 
   /** The present sessions of all users, and the number of service accounts that have outlasted their sessions. */
@@ -197,6 +195,13 @@ export class Sessions {
     return { token, expirationTimestamp: isCut ? timestamp(end) : expirationTimestamp };
   }
 
+  /** @throws {HttpError} NOT_SIGNED_IN or NO_GRANT if a login may not go on with the present session */
+  #checkReusable(session: SignIn, identity: Identity): void {
+    if (isLater(session, identity)) throw notSignedIn();
+    if (this.#mayUse(session, identity, identity.grants)) return;
+    throw new HttpError('NO_GRANT', 'You have a session with a role that is not granted any more: end it first.');
+  }
+
   /**
    * Whether a user may use a session. If the rules have lost only some of its grants, the operator removes those by the stored claims. That
    * does not hold without claims, or with those of another login.
@@ -223,8 +228,7 @@ export class Sessions {
       const stored = { id: login?.id, key: login?.key, claims: basis, address, refused };
       return this.#store.save(name, specOf(identity, content, this.#store.now), stored, previous);
     };
-    let saved = await save(draft);
-    if (!saved.ok && isDefinitionOutdated(saved.error)) saved = await save(forReleasedDefinition(draft));
+    const saved = await saveForAnyDefinition(draft, save);
     if (!saved.ok) return saved;
     const marked = await this.#mark(identity, saved.value);
     // Without its marker, the login could begin another session after the end of this one.
@@ -299,10 +303,6 @@ function isLater(session: SignIn, { provenAt = unixMillis(Number.MAX_SAFE_INTEGE
 
 function loginEnded(): HttpError {
   return new HttpError('LOGIN_ENDED', 'Your session in this cluster has been ended. Log in again.');
-}
-
-function noLongerGranted(): HttpError {
-  return new HttpError('NO_GRANT', 'You have a session with a role that is not granted any more: end it first.');
 }
 
 function notSignedIn(): HttpError {

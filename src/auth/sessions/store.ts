@@ -1,25 +1,9 @@
 import * as z from 'zod';
 import { err, ok } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import {
-  type Answered,
-  allowing,
-  CONFLICT,
-  type KubernetesApi,
-  type KubernetesProblem,
-  NOT_FOUND,
-  parsed,
-} from '../../kubernetes/client.ts';
+import { type Answered, allowing, CONFLICT, type KubernetesApi, NOT_FOUND, parsed } from '../../kubernetes/client.ts';
 import { MARKER_CONTENT, MARKER_LABEL, type Marker, type MarkerContent, type MarkerKind } from './markers.ts';
-import {
-  ACCOUNTS,
-  CLUSTER_ROLES,
-  COLLECTIONS,
-  LABEL,
-  pathOfListed,
-  SESSIONS_NAMESPACE,
-  type SessionObject,
-} from './objects.ts';
+import { ACCOUNTS, CLUSTER_ROLES, COLLECTIONS, LABEL, pathOfListed, type SessionObject } from './objects.ts';
 import {
   isName,
   LOGIN_ANNOTATION,
@@ -57,11 +41,6 @@ const FINALIZED = z.object({ metadata: z.object({ finalizers: z.array(z.string()
 const TOKEN = z.object({ status: z.object({ token: z.string(), expirationTimestamp: z.string() }) });
 
 export type IssuedToken = z.infer<typeof TOKEN>['status'];
-
-/** Whether a `SignIn` was not saved because the cluster has the definition of deddb0c. */
-export function isDefinitionOutdated({ status, message }: KubernetesProblem): boolean {
-  return status === 400 && message.includes('unknown field');
-}
 
 /** The objects of all sessions in the API server. */
 export class SessionStore {
@@ -165,7 +144,7 @@ export class SessionStore {
 
   /** Creates a token of a service account. Kubernetes does not keep it, and neither does the auth server. */
   async issueToken(account: string, seconds: number): Answered<IssuedToken> {
-    const path = `/api/v1/namespaces/${SESSIONS_NAMESPACE}/serviceaccounts/${account}/token`;
+    const path = `${ACCOUNTS}/${account}/token`;
     const answer = await this.#api.send({ method: 'POST', path, body: { spec: { expirationSeconds: seconds } } });
     const token = parsed(TOKEN, answer);
     return token.ok ? ok(token.value.status) : token;

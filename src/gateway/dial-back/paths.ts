@@ -43,11 +43,8 @@ export async function connectByDialBack(member: Member, origin: Origin, options:
   const others = member.state.tunnelRelays.filter((each) => own === undefined || each !== config.nodeId);
   if (own === undefined && others.length === 0) throw await withoutLink(id, fetchMemberlist);
 
-  const through = (relayId: string, open: Attempt): Attempt => {
-    return async (signal) => secured(id, relayId, open, { config, signal });
-  };
   const pathOf = (record: Member): Attempt =>
-    through(record.id, async (signal) => {
+    secured(id, record.id, config, async (signal) => {
       const certificate = options.certificate();
       if (record.id === config.nodeId || certificate === undefined) {
         throw new HttpError('CLUSTER_UNREACHABLE', `${config.nodeId} has no link to ${id}`);
@@ -57,7 +54,7 @@ export async function connectByDialBack(member: Member, origin: Origin, options:
   const throughOthers: Attempt = async (signal) =>
     firstPath((await liveRelays(others, fetchMemberlist)).map(pathOf), signal);
   const attempts = [
-    ...(own === undefined ? [] : [through(config.nodeId, async (signal) => own.dialBack(id, signal))]),
+    ...(own === undefined ? [] : [secured(id, config.nodeId, config, async (signal) => own.dialBack(id, signal))]),
     ...(others.length === 0 ? [] : [throughOthers]),
   ];
   return firstPath(attempts).catch((error: unknown) => {
@@ -84,13 +81,8 @@ async function liveRelays(ids: readonly string[], fetchMemberlist: FetchMemberli
   return live.toSorted((a, b) => Number(b.peerState === 'HEALTHY') - Number(a.peerState === 'HEALTHY'));
 }
 
-/** Opens a path, and TLS inside it. So the relay can neither read the tunnel nor lead it to another member. */
-async function secured(
-  id: string,
-  relay: string,
-  open: Attempt,
-  { config, signal }: { readonly config: OwnCluster; readonly signal: AbortSignal },
-): Promise<Socket> {
+/** Adds TLS inside a path. So the relay can neither read the tunnel nor lead it to another member. */
+function secured(id: string, relay: string, config: OwnCluster, open: Attempt): Attempt {
   const handshake = async (tls: TlsOptions, limit: AbortSignal): Promise<Socket> => {
     const socket = startTls(await open(limit), '', { ...tls, servername: '' }).on('error', () => undefined);
     await once(socket, 'secureConnect', { signal: limit }).catch((error: unknown) => {
@@ -99,11 +91,12 @@ async function secured(
     });
     return socket;
   };
-  return withinLimits({ timeoutMs: PATH_MS, signal }, async (limit) =>
-    connectWithTls(id, config, async (tls) => handshake(tls, limit)),
-  ).catch((error: unknown) => {
-    throw error instanceof Overdue ? new HttpError('CLUSTER_TIMEOUT', `${relay} gives ${error.message}`) : error;
-  });
+  return async (signal) =>
+    withinLimits({ timeoutMs: PATH_MS, signal }, async (limit) =>
+      connectWithTls(id, config, async (tls) => handshake(tls, limit)),
+    ).catch((error: unknown) => {
+      throw error instanceof Overdue ? new HttpError('CLUSTER_TIMEOUT', `${relay} gives ${error.message}`) : error;
+    });
 }
 
 async function withoutLink(id: string, fetchMemberlist: FetchMemberlist): Promise<HttpError> {

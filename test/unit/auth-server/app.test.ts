@@ -19,7 +19,7 @@ function setUp(grants: readonly object[] = GRANTS) {
   const current = usersOf({ users: [{ name: 'alice', token: 'alice-0123456789', grants }] });
   const lines: string[] = [];
   const app = startAuthApp({
-    sources: new IdentitySources([new UsersFileSource({ current })]),
+    sources: new IdentitySources({ current: [new UsersFileSource(() => current)] }),
     server: { mesh: 'acme', nodeId: 'prod-eu', meshCa: '-----BEGIN CERTIFICATE-----', trustedGateways: [] },
     sessions: new Sessions(new SessionStore(cluster), () => undefined),
     cluster: async () => ({ name: 'prod-eu', server: 'https://api.example.com', ca: 'PEM' }),

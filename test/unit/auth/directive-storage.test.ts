@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { PolicyInForce } from '../../../src/auth/policy/effective-policy.ts';
 import { HeldDirectives } from '../../../src/auth/policy/held.ts';
-import { DirectiveStorage, type FormerPolicy } from '../../../src/auth/policy/storage.ts';
+import { DirectiveStorage } from '../../../src/auth/policy/storage.ts';
 import { createLogger } from '../../../src/observability/logger.ts';
 import { directiveJson } from '../../../src/policy/json.ts';
 import { type Directive, MAX_DIRECTIVE_BYTES } from '../../../src/store/directive.ts';
@@ -11,7 +12,7 @@ const [author, other] = [new PolicyAuthor(), new PolicyAuthor()];
 
 interface ReplicaOptions {
   readonly authors?: readonly PolicyAuthor[];
-  readonly former?: FormerPolicy;
+  readonly former?: Pick<PolicyInForce, 'fallback' | 'restore'>;
   readonly now?: () => number;
 }
 

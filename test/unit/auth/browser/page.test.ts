@@ -45,8 +45,10 @@ async function setUp({ agent, issuer, basePath = '' }: { agent: string; issuer?:
           now: Date.now,
         });
   const app = startAuthApp({
-    sources: new IdentitySources([...(oidc === undefined ? [] : [oidc]), new UsersFileSource(users)]),
-    provider: oidc && { source: oidc, clientId: 'muster-page' },
+    sources: new IdentitySources({
+      current: [...(oidc === undefined ? [] : [oidc]), new UsersFileSource(() => users.current)],
+    }),
+    provider: () => oidc && { source: oidc, clientId: 'muster-page' },
     secret: () => 'of all replicas',
     agent: { url: agent, tokenFile: join(folder, 'tokens'), basePath },
   });

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { describe, expect, it } from 'vitest';
 import { IdentitySources, knownUserOf } from '../../../../src/auth/identity/identity.ts';
 import { KeySource } from '../../../../src/auth/identity/keys.ts';
-import { USERS_FILE, UsersFileSource } from '../../../../src/auth/identity/users-file.ts';
+import { UsersFileSource, usersFileFor } from '../../../../src/auth/identity/users-file.ts';
 import { LOGINS_PER_HOUR } from '../../../../src/auth/sessions/login-quota.ts';
 import { Sessions } from '../../../../src/auth/sessions/sessions.ts';
 import { SessionStore } from '../../../../src/auth/sessions/store.ts';
@@ -24,7 +24,7 @@ function setUp(content: object = { users: [BOT] }) {
   const clock = { now: Date.now() };
   const sessions = new Sessions(new SessionStore(new FakeCluster()), () => undefined);
   const options = { mesh: 'acme', server: SERVER, users: () => file.current, sessions, now: () => clock.now };
-  const sources = new IdentitySources([new UsersFileSource(file), new KeySource(options)]);
+  const sources = new IdentitySources({ current: [new UsersFileSource(() => file.current), new KeySource(options)] });
   const app = startAuthApp({ sources, sessions });
   const inject = async (line: string, headers: Record<string, string>, payload?: object) => {
     const [method, path] = line.split(' ') as ['GET' | 'POST', string];
@@ -161,7 +161,7 @@ describe('sign-in with a key', () => {
 
 /** The keys of a users file whose user has this entry, or the error. */
 function keysOf(entry: string): readonly string[] | string {
-  const file = USERS_FILE.parse(`users:\n  - name: a\n    ${entry}\n`);
+  const file = usersFileFor().parse(`users:\n  - name: a\n    ${entry}\n`);
   return file.ok ? [...file.value.byKey.keys()] : file.error;
 }
 

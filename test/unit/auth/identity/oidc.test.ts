@@ -2,7 +2,7 @@ import { calculateJwkThumbprint, exportJWK, generateKeyPair } from 'jose';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { IdentitySources } from '../../../../src/auth/identity/identity.ts';
 import { OidcSource } from '../../../../src/auth/identity/oidc.ts';
-import { USERS_FILE } from '../../../../src/auth/identity/users-file.ts';
+import { usersFileFor } from '../../../../src/auth/identity/users-file.ts';
 import { Sessions } from '../../../../src/auth/sessions/sessions.ts';
 import { SessionStore } from '../../../../src/auth/sessions/store.ts';
 import { createLogger } from '../../../../src/observability/logger.ts';
@@ -56,7 +56,7 @@ function setUp(
     now: () => clock,
   });
   const app = startAuthApp({
-    sources: new IdentitySources([source]),
+    sources: new IdentitySources({ current: [source] }),
     sessions,
     logger: createLogger({ level: 'info', format: 'json' }, { write: (line) => used.push(JSON.parse(line)) }),
   });
@@ -286,6 +286,6 @@ describe('sign-in with OpenID Connect', () => {
 
   it('accepts no rule that everybody fulfils', () => {
     const grants = [{ role: 'view', period: '1h' }];
-    expect(USERS_FILE.parse(JSON.stringify({ rules: [{ when: {}, grants }] }))).toMatchObject({ ok: false });
+    expect(usersFileFor().parse(JSON.stringify({ rules: [{ when: {}, grants }] }))).toMatchObject({ ok: false });
   });
 });

@@ -63,7 +63,7 @@ describe('sign-in with Tailscale', () => {
 
   it('asks again whether the machine of a session has its grant, and ends nothing without a response', async () => {
     const session = await new Replica(new FakeCluster()).sessions.signIn((await identify()) ?? user('nobody'), {});
-    const sources = new IdentitySources([source]);
+    const sources = new IdentitySources({ current: [source] });
     expect(await sources.isGrantedNow(session)).toBe(true);
     answer = { ...ALICE, CapMap: null };
     expect(await sources.isGrantedNow(session)).toBe(false);

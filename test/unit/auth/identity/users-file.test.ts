@@ -2,18 +2,18 @@ import type { FastifyRequest } from 'fastify';
 import { describe, expect, it } from 'vitest';
 import { grantsFor } from '../../../../src/auth/identity/claim-rules.ts';
 import { chooseGrants } from '../../../../src/auth/identity/requested-access.ts';
-import { USERS_FILE, UsersFileSource } from '../../../../src/auth/identity/users-file.ts';
+import { UsersFileSource, usersFileFor } from '../../../../src/auth/identity/users-file.ts';
 import { digestOf } from '../../../../src/security/tokens.ts';
 
 const TOKEN = 'secret-0123456789abcdef';
 const grants = [{ role: 'view', period: '1h' }];
-const parse = (...users: readonly object[]) => USERS_FILE.parse(JSON.stringify({ users }));
+const parse = (...users: readonly object[]) => usersFileFor().parse(JSON.stringify({ users }));
 
 function contentOf(text: string) {
-  const file = USERS_FILE.parse(text);
+  const file = usersFileFor().parse(text);
   if (!file.ok) throw new Error(file.error);
   const identify = async (token = TOKEN) =>
-    new UsersFileSource({ current: file.value }).identify({
+    new UsersFileSource(() => file.value).identify({
       headers: { authorization: `Bearer ${token}` },
     } as FastifyRequest);
   return { users: [...file.value.byName.values()], rules: file.value.rules, identify };
@@ -32,7 +32,7 @@ describe('the users file', () => {
   });
 
   it.each([
-    ['a user without a name', USERS_FILE.parse(`users:\n- token: ${TOKEN}`), /^the user on line 2 has no name$/],
+    ['a user without a name', usersFileFor().parse(`users:\n- token: ${TOKEN}`), /^the user on line 2 has no name$/],
     ['a short token', parse({ name: 'a', token: 'short' }), /users\.0\.token: must be 16/],
     [
       'a token and a digest',
@@ -42,11 +42,15 @@ describe('the users file', () => {
     ['the same name twice', parse({ name: 'a', token: TOKEN }, { name: 'a', token: `${TOKEN}x` }), /same name/],
     ['the same token twice', parse({ name: 'a', token: TOKEN }, { name: 'b', token: TOKEN }), /same token/],
     ['a wrong grant', parse({ name: 'a', token: TOKEN, grants: [{ role: 'edit', period: '1h' }] }), /grants\.0\.names/],
-    ['broken YAML', USERS_FILE.parse(`users:\n  - name: a\n   token: ${TOKEN}\n`), /^line \d is not valid YAML: \w/],
-    ['an alias', USERS_FILE.parse(`users: &${TOKEN} []\nmore: *${TOKEN}\n`), /^line 2: Aliases are not supported/],
+    [
+      'broken YAML',
+      usersFileFor().parse(`users:\n  - name: a\n   token: ${TOKEN}\n`),
+      /^line \d is not valid YAML: \w/,
+    ],
+    ['an alias', usersFileFor().parse(`users: &${TOKEN} []\nmore: *${TOKEN}\n`), /^line 2: Aliases are not supported/],
     ['two groups without brackets', parse({ name: 'a', token: TOKEN, groups: 'dev, ops' }), /groups: has a comma/],
-    ['a misspelt key', USERS_FILE.parse(`users:\n- name: a\n  token: ${TOKEN}\n  grant: []`), /^line 4: .*"grant"/],
-    ['a token in typographic quotes', USERS_FILE.parse(`users:\n- token: “${TOKEN}”`), /^line 2 .*Typographic/],
+    ['a misspelt key', usersFileFor().parse(`users:\n- name: a\n  token: ${TOKEN}\n  grant: []`), /^line 4: .*"grant"/],
+    ['a token in typographic quotes', usersFileFor().parse(`users:\n- token: “${TOKEN}”`), /^line 2 .*Typographic/],
   ])('refuses %s, and never quotes a token', (_what, outcome, problem) => {
     expect(outcome.ok ? '' : outcome.error).toMatch(problem);
     expect(JSON.stringify(outcome)).not.toContain(TOKEN);
@@ -75,7 +79,7 @@ describe('the users file', () => {
   });
 
   it('refuses an empty file, which is still being written, and names the place of an error behind an emptied item', () => {
-    expect(USERS_FILE.parse('\n')).toMatchObject({ error: expect.stringContaining('it is empty') });
+    expect(usersFileFor().parse('\n')).toMatchObject({ error: expect.stringContaining('it is empty') });
     expect(parse({ name: 'a', token: null }, { name: 'b', token: 'short' })).toMatchObject({
       error: expect.stringMatching(/^line 1: users\.1\.token/),
     });
@@ -87,10 +91,10 @@ describe('the users file', () => {
       { when: { groups: 'platform' }, grants: [{ role: 'edit', period: '1h', namespaces: ['shop'] }] },
       { when: { groups: 'b' }, grants: [{ role: 'admin', period: '1h', namespaces: ['shop'] }] },
     ];
-    const file = USERS_FILE.parse(JSON.stringify({ users, rules }));
+    const file = usersFileFor().parse(JSON.stringify({ users, rules }));
     if (!file.ok) throw new Error(file.error);
     const headers = { authorization: `Bearer ${TOKEN}` };
-    const identity = await new UsersFileSource({ current: file.value }).identify({ headers } as FastifyRequest);
+    const identity = await new UsersFileSource(() => file.value).identify({ headers } as FastifyRequest);
     expect(identity?.grants.map(({ role }) => role)).toEqual(['view', 'edit']);
   });
 });
@@ -152,20 +156,20 @@ describe('a long users file', () => {
     const users = Array.from({ length: 1_000 }, (_, at) => ({ name: `u${at}`, token: `${TOKEN}-${at}` }));
     expect(contentOf(JSON.stringify({ users })).users).toHaveLength(1_000);
     expect(
-      USERS_FILE.parse(JSON.stringify({ users: [...users, { name: 'b', token: '1' }] }, null, '\t')),
+      usersFileFor().parse(JSON.stringify({ users: [...users, { name: 'b', token: '1' }] }, null, '\t')),
     ).toMatchObject({
       error: expect.stringMatching(/^line 4005: users\.1000\.token: must be 16/),
     });
   });
 
   it('is refused at its first line with tabs', () => {
-    expect(USERS_FILE.parse(fileOf(1_000).replaceAll('  ', '\t'))).toMatchObject({
+    expect(usersFileFor().parse(fileOf(1_000).replaceAll('  ', '\t'))).toMatchObject({
       error: 'line 2 is not valid YAML: Tabs are not allowed as indentation',
     });
   });
 
   it('is parsed in steps, between which the server works', () => {
-    expect([...(USERS_FILE.parseInSteps?.(fileOf(1_000)) ?? [])].length).toBeGreaterThan(2);
+    expect([...(usersFileFor().parseInSteps?.(fileOf(1_000)) ?? [])].length).toBeGreaterThan(2);
   });
 
   it.each([
@@ -175,6 +179,6 @@ describe('a long users file', () => {
     ['users: []\n', /^line 2002.* (?:twice|repeated)/],
     ['---\nusers: []\n', /^line 2002 is not valid YAML: the file must be one document$/],
   ])('is refused with the line of %j at its end', (end, problem) => {
-    expect(USERS_FILE.parse(fileOf(1_000) + end)).toEqual({ ok: false, error: expect.stringMatching(problem) });
+    expect(usersFileFor().parse(fileOf(1_000) + end)).toEqual({ ok: false, error: expect.stringMatching(problem) });
   });
 });

@@ -29,7 +29,7 @@ function serverFor(user: Identity, { isLoaded = true } = {}) {
     isGranted: () => true,
     grantsOf: () => grants,
   };
-  const sources = new IdentitySources([source], new Blocks(held));
+  const sources = new IdentitySources({ current: [source] }, new Blocks(held));
   return { held, sources, replica: new Replica(new FakeCluster(), { sources }) };
 }
 

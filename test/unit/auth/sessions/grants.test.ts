@@ -23,16 +23,18 @@ beforeEach(() => {
   file = { grants: [VIEW, TEAMS, ADMIN], groups: ['pay', 'shop'] };
 });
 
-const sources = new IdentitySources([
-  {
-    name: 'file',
-    info: { type: 'token' },
-    identify: async () => undefined,
-    isGranted: (spec) => allows(file.grants, spec),
-    grantsOf: () => file.grants,
-    personOf: () => ({ name: 'bob', groups: file.groups }),
-  },
-]);
+const sources = new IdentitySources({
+  current: [
+    {
+      name: 'file',
+      info: { type: 'token' },
+      identify: async () => undefined,
+      isGranted: (spec) => allows(file.grants, spec),
+      grantsOf: () => file.grants,
+      personOf: () => ({ name: 'bob', groups: file.groups }),
+    },
+  ],
+});
 const bob = (): Identity => ({ ...loggedIn(named(user('bob', ...file.grants), ...file.groups), 'laptop'), basis: {} });
 const replica = (settings: SessionSettings = ELEVATING): Replica => new Replica(cluster, { sources, settings });
 const wait = async (ms: number): Promise<void> => {

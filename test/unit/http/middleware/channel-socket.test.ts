@@ -17,7 +17,7 @@ const dev = { decoded: { labels: { env: 'dev' } } };
 
 async function startAuthServer(agent: string) {
   const current = usersOf({ users: [{ name: 'alice', token: TOKEN, grants: [{ role: 'view', period: '1h' }] }] });
-  const sources = new IdentitySources([new UsersFileSource({ current })]);
+  const sources = new IdentitySources({ current: [new UsersFileSource(() => current)] });
   const app = startAuthApp({ sources, agent: { url: `http://${agent}` } });
   return { app, address: new URL(await app.listen({ host: '127.0.0.1', port: 0 })).host };
 }
