@@ -8,8 +8,8 @@ import { watchFiles } from '../files/watch.ts';
 import { authoritiesOf } from '../gateway/tunnel/remote.ts';
 import { CertificateSource } from '../http/middleware/certificate.ts';
 import { declarerIn, type ServerMetrics } from '../observability/server-metrics.ts';
+import { warnOfNameConstraints } from '../security/certificate.ts';
 import { parseCertificates } from '../security/credentials.ts';
-import { warnOfNameConstraints } from '../security/name-constraints.ts';
 
 /**
  * Opens the certificate that the mesh's CA has issued to the auth server, if it has one.

@@ -1,4 +1,4 @@
-import { isRecord } from '../base/json.ts';
+import { isRecord, parseJson } from '../base/json.ts';
 
 /** Takes some milliseconds to parse. */
 const PIECE_LENGTH = 1 << 14;
@@ -17,7 +17,7 @@ export interface Piece {
  * parses such a file in pieces. Lists in brackets stay whole, unless the whole text is JSON.
  */
 export function piecesOf(text: string, length = PIECE_LENGTH): Iterable<Piece> {
-  return text.length > length && isJsonMap(text) ? piecesOfJson(text, length) : piecesOfBlocks(text, length);
+  return text.length > length && isRecord(parseJson(text)) ? piecesOfJson(text, length) : piecesOfBlocks(text, length);
 }
 
 /** In valid YAML only the next item begins with `- ` at the indentation of a list. */
@@ -66,12 +66,4 @@ function* piecesOfJson(text: string, length: number): Generator<Piece, void> {
     }
   }
   yield { ...piece, text: head + text.slice(start) };
-}
-
-function isJsonMap(text: string): boolean {
-  try {
-    return isRecord(JSON.parse(text));
-  } catch {
-    return false;
-  }
 }

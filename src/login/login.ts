@@ -2,8 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { resolve } from 'node:path';
-import type { LabelSelector } from '../base/label-selector.ts';
-import { parseLabelSelector } from '../base/label-selector-parser.ts';
+import { type LabelSelector, parseLabelSelector } from '../base/label-selector.ts';
 import { ExplainedError, escapedJson, printable } from '../base/text.ts';
 import { KubeconfigFiles } from '../kubernetes/kubeconfig/files.ts';
 import { findClusters, type Scope } from './clusters.ts';

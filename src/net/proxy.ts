@@ -125,7 +125,7 @@ export function forwardProxyOf(proxy: HttpProxy | undefined): HttpProxy | undefi
  * Whether the value of `NO_PROXY` exempts a server, by the rules of Go (golang.org/x/net/http/httpproxy), which kubectl follows. As in curl,
  * spaces separate entries too, and a final dot does not count. An entry that means nothing is ignored, and no name is resolved.
  */
-export function isExempt(server: HostPort, list: string): boolean {
+function isExempt(server: HostPort, list: string): boolean {
   return list.split(/[\s,]+/).some((entry) => entry === '*' || matches(server, entry));
 }
 

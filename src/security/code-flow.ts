@@ -210,7 +210,7 @@ function refusalAt({ searchParams }: URL): ProviderRefusal | undefined {
  *
  * @param secret of the client, which a provider may quote
  */
-export async function refusalIn(response: Response, secret: string | undefined): Promise<ProviderRefusal> {
+async function refusalIn(response: Response, secret: string | undefined): Promise<ProviderRefusal> {
   const text = await response.text();
   const said = OAUTH_ERROR.safeParse(jsonIn(text)).data;
   const hidden = (words: string): string => (secret === undefined ? words : words.replaceAll(secret, NOT_SHOWN));

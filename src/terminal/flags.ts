@@ -1,7 +1,6 @@
 import type { Millis } from '../base/brands.ts';
 import { DAY_MS, parseDuration } from '../base/duration.ts';
-import type { LabelSelector } from '../base/label-selector.ts';
-import { parseLabelSelector } from '../base/label-selector-parser.ts';
+import { type LabelSelector, parseLabelSelector } from '../base/label-selector.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { quote } from '../base/text.ts';
 import { type ShownState, STATES } from '../fleet/member-state.ts';

@@ -154,7 +154,7 @@ describe('muster members without an answer', () => {
       () => undefined,
       async (base) => {
         const fetched = await fetchMemberlist({ url: new URL(base) }, {}, { timeout: 200 });
-        expect(fetched).toMatchObject({ ok: false, error: { kind: 'unreachable' } });
+        expect(fetched.ok || fetched.error.respondent).toBeUndefined();
         expect(fetched.ok ? '' : fetched.error.message).toContain('no answer within 0.2 s');
       },
     );

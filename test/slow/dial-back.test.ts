@@ -62,7 +62,10 @@ describe('the control links of an outbound auth server', () => {
     const warning = expect.stringMatching(
       /^no link to a relay, .*: no live member of us has an auth server that relays$/,
     );
-    await vi.waitFor(async () => expect(await readiness()).toEqual({ status: 'ready', warnings: [warning] }), HANG_MS);
+    await vi.waitFor(
+      async () => expect(await readiness()).toEqual({ status: 'ready', warnings: [warning], signInError: warning }),
+      HANG_MS,
+    );
     await mesh.start('us');
     await mesh.linked('store', 'us');
     expect(await readiness()).toEqual({ status: 'ready' });

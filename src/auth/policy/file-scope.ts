@@ -1,6 +1,5 @@
 import * as z from 'zod';
-import { formatSelector, type LabelSelector, selects } from '../../base/label-selector.ts';
-import { parseLabelSelector } from '../../base/label-selector-parser.ts';
+import { formatSelector, type LabelSelector, parseLabelSelector, selects } from '../../base/label-selector.ts';
 import { withoutSecrets } from '../../base/secrets.ts';
 import { quote } from '../../base/text.ts';
 import { NODE_IDS } from '../../config/kinds.ts';

@@ -4,7 +4,7 @@ import type { EffectiveConfig } from '../../config/effective.ts';
 import { MeshTls } from '../../node/tls/mesh-tls.ts';
 import { createLogger } from '../../observability/logger.ts';
 import { createMetrics } from '../../observability/metrics.ts';
-import { nameConstraintWarnings } from '../../security/name-constraints.ts';
+import { nameConstraintWarnings } from '../../security/certificate.ts';
 import { type Finding, problem, warning } from './finding.ts';
 
 /** Loads the certificate for gossip as an agent does. `tls` is undefined if there is none or it cannot be used. */

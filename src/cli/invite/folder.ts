@@ -1,4 +1,5 @@
-import { access, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printable, rawMessageOf, short } from '../../base/text.ts';
@@ -59,7 +60,7 @@ export async function createFolder(
  */
 export async function findFolder(within: string): Promise<Result<string, string>> {
   const candidates = [within, ...(await readdir(within)).map((name) => join(within, name))];
-  const hasKey = await Promise.all(candidates.map(async (path) => exists(join(path, CA_KEY))));
+  const hasKey = candidates.map((path) => existsSync(join(path, CA_KEY)));
   const [found, ...others] = candidates.filter((_, at) => hasKey[at]);
   if (found === undefined) {
     return err(`must name the folder that "muster init" created, because no folder here has a ${CA_KEY}`);
@@ -88,13 +89,6 @@ export async function readPolicyKeys(folder: string): Promise<Result<FolderKeys,
     keys.set(name, publicKeyOf(key.value));
   }
   return ok({ present: keys.get(POLICY_KEY), next: keys.get(NEXT_POLICY_KEY) });
-}
-
-async function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }
 
 function notCreated(path: string, error: unknown): string {

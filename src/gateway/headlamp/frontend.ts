@@ -1,9 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestAsyncHookHandler } from 'fastify';
+import type { Logger } from 'pino';
+import { HEADLAMP_PATH } from '../../auth/paths.ts';
 import type { Result } from '../../base/result.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../http/middleware/negotiation.ts';
 import { StaticFiles } from '../../http/middleware/static-files.ts';
+import type { ClusterClient } from '../proxy/client.ts';
 import { INDEX, pageOf, readIndex } from './index-page.ts';
 
 const NONCE_BYTES = 16;
@@ -72,4 +75,34 @@ function policyWith(nonce: string): string {
     "base-uri 'none'",
     "frame-ancestors 'none'",
   ].join(';');
+}
+
+interface HeadlampOptions {
+  readonly frontend: Frontend;
+  readonly clusters: Pick<ClusterClient, 'clusterIds'>;
+  /** Refuses those who have not logged in. */
+  readonly admit: onRequestAsyncHookHandler;
+  readonly logger: Logger;
+}
+
+/**
+ * Serves the frontend of Headlamp, and what it asks of its own server at the start. It does without the rest: a 404 tells it what this server
+ * can not do.
+ */
+export function registerHeadlamp(app: FastifyInstance, { frontend, clusters, admit, logger }: HeadlampOptions): void {
+  const { problem } = frontend;
+  if (problem !== undefined) {
+    logger.warn({ code: 'HEADLAMP_UNUSABLE', problem }, `Headlamp would show a blank page, because ${problem}`);
+  }
+  const route = { config: { access: 'open' }, onRequest: admit } as const;
+  app.get(`${HEADLAMP_PATH}/config`, route, async () => {
+    const ids = await clusters.clusterIds();
+    return { clusters: ids.map((name) => ({ name, auth_type: '', meta_data: { source: 'cluster_inventory' } })) };
+  });
+  app.get(`${HEADLAMP_PATH}/plugins`, route, async () => []);
+  for (const path of [HEADLAMP_PATH, `${HEADLAMP_PATH}/*`]) {
+    app.get<{ Params: { readonly '*'?: string } }>(path, route, async (request, reply) =>
+      frontend.send(request.params['*'] ?? '', request, reply),
+    );
+  }
 }

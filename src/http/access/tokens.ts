@@ -1,5 +1,6 @@
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { ok, type Result } from '../../base/result.ts';
-import type { FileKind } from '../../files/reloaded-file.ts';
+import type { FileKind, ReloadedFile } from '../../files/reloaded-file.ts';
 import { digestOf, findByDigest, writtenTokens } from '../../security/tokens.ts';
 import type { Rights } from './principal.ts';
 
@@ -51,3 +52,21 @@ export const TOKEN_FILE: FileKind<TokenSet> = {
   reloaded: ({ size }) => ({ code: 'HTTP_TOKENS_RELOADED', count: size }),
   unusable: { code: 'HTTP_TOKENS_UNUSABLE' },
 };
+
+/** Closes the connection of a request whose token is removed from the token file. A watch is authenticated only when it begins. */
+export function closeRevokedRequests(app: FastifyInstance, tokens: ReloadedFile<TokenSet>): void {
+  const open = new Set<FastifyRequest>();
+  app.addHook('preHandler', (request, reply, done) => {
+    if (request.principal && !request.raw.socket.destroyed && reply.raw.socket !== null) {
+      open.add(request);
+      reply.raw.once('close', () => open.delete(request));
+    }
+    done();
+  });
+  tokens.onReload(() => {
+    for (const { principal, raw } of open) {
+      if (principal?.token === undefined) continue;
+      if (tokens.current.findDigest(Buffer.from(principal.token, 'base64url')) === undefined) raw.socket.destroy();
+    }
+  });
+}

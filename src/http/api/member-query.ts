@@ -1,5 +1,4 @@
-import { formatSelector, type LabelSelector, selects } from '../../base/label-selector.ts';
-import { parseLabelSelector } from '../../base/label-selector-parser.ts';
+import { formatSelector, type LabelSelector, parseLabelSelector, selects } from '../../base/label-selector.ts';
 import { API_STATUSES, apiServerOf, type ShownApiStatus } from '../../fleet/api-server.ts';
 import type { JudgedMember } from '../../fleet/fleet.ts';
 import { type Filters, filterEntries, parseFilters, passes } from '../../fleet/member-filters.ts';

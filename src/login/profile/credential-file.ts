@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { parseJson } from '../../base/json.ts';
 import { printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readTextSync } from '../../files/read.ts';
@@ -191,19 +192,11 @@ interface ExecInfo {
 /** @param cluster the id of the cluster that it asks for */
 export function callerOf(env: Environment, cluster: string): Caller {
   const info = env['KUBERNETES_EXEC_INFO'] || undefined;
-  const spec = execInfoIn(info)?.spec;
+  const spec = (parseJson(info ?? '') as ExecInfo | null | undefined)?.spec;
   const own = { info, hasTerminal: spec?.interactive === true };
   if (env[THROUGH_PROXY.name] === THROUGH_PROXY.value) return { ...own, tunnel: null };
   if (!spec?.cluster) return { ...own, tunnel: undefined };
   const proxy = String(spec.cluster['proxy-url']);
   const isTunnel = proxy.startsWith('https:') && URL.parse(proxy)?.username === encodeURIComponent(cluster);
   return { ...own, tunnel: isTunnel ? proxy : null };
-}
-
-function execInfoIn(info: string | undefined): ExecInfo | null {
-  try {
-    return JSON.parse(info ?? 'null') as ExecInfo | null;
-  } catch {
-    return null;
-  }
 }

@@ -21,9 +21,9 @@ import {
   checkNodeCertificate,
   type Validity,
   validityOf,
+  warnOfNameConstraints,
 } from '../../security/certificate.ts';
 import { type Credentials, type PemCredentials, parseCredentials } from '../../security/credentials.ts';
-import { warnOfNameConstraints } from '../../security/name-constraints.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { RevocationNotices } from './refusals.ts';
 

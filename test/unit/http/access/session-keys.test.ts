@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SESSION_KEY_FILE, type SessionKeys } from '../../../../src/http/access/session-keys.ts';
-import { Sessions } from '../../../../src/http/access/sessions.ts';
+import { SESSION_KEY_FILE, type SessionKeys, Sessions } from '../../../../src/http/access/sessions.ts';
 
 const OLD = 'old-'.padEnd(43, '0123456789');
 const NEW = 'new-'.padEnd(43, '0123456789');

@@ -1,7 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatSelector, type LabelSelector, type Requirement, selects } from '../../../../src/base/label-selector.ts';
-import { parseLabelSelector } from '../../../../src/base/label-selector-parser.ts';
+import {
+  formatSelector,
+  type LabelSelector,
+  parseLabelSelector,
+  type Requirement,
+  selects,
+} from '../../../../src/base/label-selector.ts';
 import { SELECTOR_PATTERN } from '../../../../src/http/api/label-patterns.ts';
 
 function parsed(text: string): LabelSelector {
