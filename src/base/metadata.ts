@@ -72,8 +72,8 @@ export const CHECKSUM = /^[0-9a-f]{16}$/;
 export interface ClusterObservations {
   readonly apiServer?: ApiServerHealth;
   /**
-   * In place of `apiServer` if the API server refuses the checks: why, and the remedy. It is not a status of `apiServer`, because released
-   * agents drop a record, and set aside a snapshot, with a status that they do not know.
+   * In place of `apiServer` if the API server refuses the checks: why, and the remedy. It is not a status of `apiServer`, because agents
+   * of deddb0c drop a record, and set aside a snapshot, with a status that they do not know.
    */
   readonly apiServerUnknown?: string;
   /** `gitVersion` of the API server's `/version`, such as `v1.31.1+k3s1`. The last known one while the API server is down. */

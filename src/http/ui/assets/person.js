@@ -173,7 +173,7 @@ function link(text, href) {
 /** @returns {Promise<{ username: string, subject: string, headlamp?: string } | undefined>} */
 async function whoami() {
   const response = await fetch(`${server}/api/v1alpha1/whoami`).catch(() => undefined);
-  // An auth server of an earlier release.
+  // An auth server of deddb0c responds in this way.
   if (response?.status === 404) masthead.remove();
   return response?.ok === true ? response.json().catch(() => undefined) : undefined;
 }
