@@ -67,7 +67,7 @@ describe.each([
     for (const method of ['GET', 'POST'] as const) {
       expect(await client.send({ method, path: '/a?b=c', ...(method === 'POST' && { body: {} }) })).toEqual({
         ok: true,
-        value: { status: 200, body: { method, url: '/a?b=c', host: url.host, leaked: null } },
+        value: { status: 200, asOf: expect.any(Number), body: { method, url: '/a?b=c', host: url.host, leaked: null } },
       });
     }
   });
