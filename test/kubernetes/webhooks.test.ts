@@ -166,7 +166,7 @@ test('sign-in is shown as failing while a webhook refuses new sessions, and reco
   await breakWebhook('CREATE');
   const message = `no session can be created: ${WEBHOOK}`;
   await soon(published).toMatchObject({ authServer: { status: 'NOT_READY', message } });
-  expect(await readiness()).toEqual({ status: 'ready', warnings: [message] });
+  expect(await readiness()).toEqual({ status: 'ready', warnings: [message], signInError: message });
   const doctor = await muster('admin', 'doctor', '--config', path('eu.yaml'));
   expect(doctor).toMatchObject({ code: 3, stdout: expect.stringContaining(message) });
   expect(up.output).toContain('SESSION_CREATION_FAILS');
