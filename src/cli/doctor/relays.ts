@@ -95,13 +95,17 @@ function aboutWays(outbound: readonly KnownMember[], relays: Relays, host: Host)
   return [
     ...worstFirst
       .slice(0, MAX_WAYS)
-      .map(({ finding, members }) => ({ ...finding, text: `${namesOf(members)}: ${finding.text}` })),
-    ...rest.slice(0, 1).map(({ finding }) => ({ ...finding, text: others })),
+      .map(({ finding, members }) => saying(finding, `${namesOf(members)}: ${finding.text}`)),
+    ...rest.slice(0, 1).map(({ finding }) => saying(finding, others)),
   ];
 }
 
 function severityOf({ isProblem, isWarning }: Finding): number {
   return 2 * Number(isProblem === true) + Number(isWarning === true);
+}
+
+function saying(finding: Finding, text: string): Finding {
+  return { ...finding, text };
 }
 
 /** The text follows the names of the members. A dead one is a problem, as a peer is that can not be reached. */

@@ -1,8 +1,8 @@
 import type { JWTPayload } from 'jose';
 import * as z from 'zod';
 import { short, shortMessage } from '../../base/text.ts';
-import { type Credentials } from '../../remote/auth-server/auth-api.ts';
-import { type SignInInfo } from '../../remote/auth-server/responses.ts';
+import type { Credentials } from '../../remote/auth-server/auth-api.ts';
+import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { KEY_SCHEME } from '../../security/key-assertion.ts';
 import { createProof, type ProofKey } from '../../security/request-proof.ts';
 
