@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { parsePolicy } from '../../../../src/auth/policy/file.ts';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../../../src/base/node-identity.ts';
+import { short } from '../../../../src/base/text.ts';
 import { type InviteFlags, parseInviteFlags, parseMeshName } from '../../../../src/cli/invite/flags.ts';
 import { createFolder, findFolder } from '../../../../src/cli/invite/folder.ts';
 import { firstUserFiles } from '../../../../src/cli/invite/init.ts';
@@ -549,7 +550,9 @@ describe('muster invite', () => {
     expect(none.ok ? '' : none.error).toMatch(/because no folder here has a ca.key$/);
     await createFolder(join(parent, 'lab'), 'lab', await createAuthority('lab', NOW));
     const several = await findFolder(parent);
-    expect(several.ok ? '' : several.error).toMatch(/because several here have a ca.key: .*acme, .*lab$/);
+    // The temporary folder of macOS is so long that the list is shortened.
+    const names = short(`${join(parent, 'acme')}, ${join(parent, 'lab')}`);
+    expect(several.ok ? '' : several.error).toContain(`because several here have a ca.key: ${names}`);
   });
 
   it.each([
