@@ -3,6 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { readStoredValue, updateStoredValue } from '../../src/auth/policy/stored-values.ts';
+import { KubernetesClient } from '../../src/kubernetes/client.ts';
+import { findAccess } from '../../src/kubernetes/find-access.ts';
 import { DIRECTIVES_PATH } from '../../src/policy/api.ts';
 import { BLOCK_KIND, blockContent } from '../../src/policy/block.ts';
 import { directiveJson } from '../../src/policy/json.ts';
@@ -76,7 +79,17 @@ test('directives survive the loss of agent and auth server with empty disks', as
   first.kill('SIGTERM');
   await first.exited;
 
-  await up();
+  // Two pods write a value at once, with the rights of the manifest.
+  const client = new KubernetesClient(await findAccess({ kubeconfig }, {}), new AbortController().signal);
+  const append = async (letter: string) => updateStoredValue(client, 'letters', (stored) => stored + letter);
+  for (const letters of ['ab', 'cd']) await Promise.all(letters.split('').map(append));
+
+  const second = await up();
   await untilEnforced(held.checksum);
   expect((await published())?.policy?.problem).toBeUndefined();
+  expect(await readStoredValue(client, 'letters')).toEqual({
+    ok: true,
+    value: expect.stringMatching(/^(ab|ba)(cd|dc)$/),
+  });
+  expect(second.output).not.toContain('STORED_DIRECTIVES_IGNORED');
 });

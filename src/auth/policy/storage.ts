@@ -1,23 +1,32 @@
 import type { Logger } from 'pino';
-import * as z from 'zod';
 import { err, ok } from '../../base/result.ts';
 import {
   type Answered,
   CONFLICT,
   type KubernetesApi,
   type KubernetesProblem,
-  NOT_FOUND,
   parsed,
 } from '../../kubernetes/client.ts';
 import { portionsOf } from '../../policy/api.ts';
 import type { PolicyTrust } from '../../policy/signature.ts';
 import { type Directive, supersedes } from '../../store/directive.ts';
-import { API_VERSION } from '../sessions/store.ts';
 import type { PolicyInForce } from './effective-policy.ts';
 import type { HeldDirectives } from './held.ts';
-import { directivesIn, FORMER_POLICY, isOwnObject, MAX_OBJECT_BYTES, placeOf, textOf } from './storage-objects.ts';
+import {
+  COLLECTION,
+  directivesIn,
+  FORMER_POLICY,
+  isOwnObject,
+  isRefused,
+  MAX_ATTEMPTS,
+  MAX_OBJECT_BYTES,
+  OBJECT_LIST,
+  placeOf,
+  type StoredObject,
+  saveObject,
+  textOf,
+} from './storage-objects.ts';
 
-const COLLECTION = `/apis/${API_VERSION}/directivesets`;
 /** Objects in one response. */
 const PAGE = 16;
 /** Time between two reads, which find what a replica has stored or an administrator has deleted. */
@@ -25,19 +34,12 @@ const LOOK_MS = 60_000;
 const RETRY_MS = 1_000;
 /** Time until the next attempt if the rights are missing. */
 const REFUSED_MS = 10_000;
-/** Conflicts in a row after which a pass gives up. */
-const MAX_ATTEMPTS = 5;
-const FORBIDDEN = 403;
 
 const NO_RIGHTS =
   'the directives are enforced but not stored in the cluster: upgrade the chart, or run "muster auth-server --config FILE --print-manifest | kubectl apply -f -"';
 
-const METADATA = z.looseObject({ name: z.string(), resourceVersion: z.string() });
-const OBJECT = z.object({ metadata: METADATA, directives: z.string().catch('') });
-const LIST = z.object({ metadata: z.object({ continue: z.string().optional() }), items: z.array(OBJECT) });
-
 /** An object as it was last read or written. */
-interface Known extends z.infer<typeof OBJECT> {
+interface Known extends StoredObject {
   /** Its directives that the held ones do not stand for: those of other keys, and the former policy. */
   readonly others: readonly Directive[];
 }
@@ -141,7 +143,7 @@ export class DirectiveStorage {
     let next = '';
     do {
       const path = `${COLLECTION}?limit=${PAGE}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`;
-      const listed = parsed(LIST, await api.send({ method: 'GET', path }));
+      const listed = parsed(OBJECT_LIST, await api.send({ method: 'GET', path }));
       if (!listed.ok) return listed;
       for (const object of listed.value.items.filter(({ metadata }) => isOwnObject(metadata.name))) {
         const { name, resourceVersion } = object.metadata;
@@ -156,7 +158,7 @@ export class DirectiveStorage {
     return ok(undefined);
   }
 
-  async #merge(object: z.infer<typeof OBJECT>): Promise<Known> {
+  async #merge(object: StoredObject): Promise<Known> {
     const { held, logger } = this.#options;
     const { name } = object.metadata;
     const { directives, damaged } = directivesIn(object.directives);
@@ -188,17 +190,7 @@ export class DirectiveStorage {
         tooLarge = name;
         continue;
       }
-      const body = {
-        apiVersion: API_VERSION,
-        kind: 'DirectiveSet',
-        metadata: before?.metadata ?? { name },
-        directives,
-      };
-      const place = before === undefined ? ({ method: 'POST', path: COLLECTION } as const) : undefined;
-      const sent = await this.#options.api.send({ method: 'PUT', path: `${COLLECTION}/${name}`, ...place, body });
-      const saved = parsed(OBJECT, sent);
-      // Somebody has deleted the object.
-      if (!saved.ok && saved.error.status === NOT_FOUND && before) return err({ ...saved.error, status: CONFLICT });
+      const saved = await saveObject(this.#options.api, name, directives, before);
       if (!saved.ok) return saved;
       this.#known.set(name, { ...saved.value, others });
     }
@@ -235,9 +227,8 @@ export class DirectiveStorage {
   /** Logs a problem when it begins, changes and ends. */
   #note(failure: KubernetesProblem | undefined): void {
     const { held, logger } = this.#options;
-    const isRefused = failure?.status === FORBIDDEN || failure?.status === NOT_FOUND;
     const what = held.isLoaded ? 'the directives can not be stored' : 'the stored directives can not be read';
-    const problem = failure && (isRefused ? NO_RIGHTS : `${what}: ${failure.message}`);
+    const problem = failure && (isRefused(failure) ? NO_RIGHTS : `${what}: ${failure.message}`);
     if (problem !== this.#problem && !this.#isStopped) {
       if (problem === undefined) logger.info({ code: 'DIRECTIVES_STORED' }, 'the directives are stored again');
       else logger.warn({ code: 'DIRECTIVES_NOT_STORED', problem: failure?.message }, problem);
