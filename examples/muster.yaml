@@ -15,8 +15,11 @@ mesh: default
 # Whether several agents with this id and advertised address run at once, as one member. Default: false.
 replicated: false
 
+# Whether the agent of an outbound cluster may overlap with its successor, as in a rolling update. Needs outbound. Default: false.
+rollingUpdate: false
+
 # Whether this cluster only dials out. It opens no gossip port, and others reach it through its relays. Needs gossip.tls and
-# gossip.bootstrapPeers, and rules out replicated, gossip.advertise, cluster.authUrl and cluster.authPublicUrl. Default: false.
+# gossip.bootstrapPeers, and rules out gossip.advertise, cluster.authUrl and cluster.authPublicUrl. Default: false.
 outbound: false
 
 # Members among which an outbound cluster chooses its two relays, such as [prod-eu, prod-us]. Default: all members that relay.

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import type { Logger } from 'pino';
-import type { EffectiveConfig } from '../config/effective.ts';
+import { type EffectiveConfig, isReplica } from '../config/effective.ts';
 import type { FlagValues } from '../config/layer.ts';
 import { AGENT_CONFIG } from '../config/load.ts';
 import { formatProblem } from '../config/problem.ts';
@@ -148,7 +148,7 @@ async function openAgent(
       policy.update();
       void http.reload();
     },
-    stopping: config.replicated ? 'stopping this replica' : 'leaving the mesh and stopping',
+    stopping: isReplica(config) ? 'stopping this replica' : 'leaving the mesh and stopping',
     stop: async () => {
       apiServer.stop();
       authServer.stop();
@@ -187,7 +187,7 @@ function warnOfGaps(config: EffectiveConfig, node: MusterNode, logger: Logger): 
   if (node.metadata.apiEndpoint === '' && !config.outbound) {
     logger.warn({ code: 'NO_API_ENDPOINT' }, '--api-endpoint is not set: other clusters see an empty endpoint');
   }
-  if (config.replicated && config.sources['gossip.advertise'].kind === 'default') {
+  if (config.replicated && !config.outbound && config.sources['gossip.advertise'].kind === 'default') {
     logger.warn(
       { code: 'REPLICA_ADDRESS_GUESSED', address: node.address },
       '--gossip-advertise is not set: replicas are one member only if all advertise the same address',

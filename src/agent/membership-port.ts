@@ -1,5 +1,5 @@
 import type { NodeMetadata } from '../base/metadata.ts';
-import type { EffectiveConfig } from '../config/effective.ts';
+import { type EffectiveConfig, isReplica } from '../config/effective.ts';
 import type { MembershipPort, ShownMember } from '../fleet/port.ts';
 import type { MemberView } from '../gossip/view.ts';
 import type { ControlPort } from '../http/api/control/control-port.ts';
@@ -34,10 +34,10 @@ export function membershipPort(
 }
 
 /** Adapts a node to the interface that the control API expects. */
-export function controlPort(node: MusterNode, { replicated, outbound }: EffectiveConfig): ControlPort {
+export function controlPort(node: MusterNode, config: EffectiveConfig): ControlPort {
   return {
-    isReplica: replicated,
-    isOutbound: outbound,
+    isReplica: isReplica(config),
+    isOutbound: config.outbound,
     metadata: () => node.metadata,
     setMetadata: (metadata) => node.setMetadata(metadata),
     join: (targets) => node.join(targets),

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import type { EffectiveConfig } from '../config/effective.ts';
+import { type EffectiveConfig, isReplica } from '../config/effective.ts';
 import type { HttpServer } from '../http/server.ts';
 import type { MusterNode } from '../node/muster-node.ts';
 
@@ -26,7 +26,7 @@ export async function shutDown(
   const acknowledged = await Promise.race([node.leave(), expiry]);
   if (acknowledged === 'late')
     logger.warn({ code: 'DRAIN_TIMEOUT', unfinished: 'leave' }, 'the leave did not finish in time');
-  else if (!config.replicated) logger.info({ code: 'LEFT', acknowledged }, 'left the mesh');
+  else if (!isReplica(config)) logger.info({ code: 'LEFT', acknowledged }, 'left the mesh');
 
   if ((await Promise.race([http.close(), expiry])) === 'late') {
     logger.warn(

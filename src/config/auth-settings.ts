@@ -221,6 +221,7 @@ const SHARED_KEYS = [
   'nodeId',
   'mesh',
   'replicated',
+  'rollingUpdate',
   'outbound',
   'relays',
   'noRelay',

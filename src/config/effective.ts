@@ -50,8 +50,14 @@ export interface HttpConfig extends Group<'http.'> {
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 
+/** Whether other agents with the same id may run beside this one, for good or during a rolling update. */
+export function isReplica(config: Pick<EffectiveConfig, 'replicated' | 'rollingUpdate'>): boolean {
+  return config.replicated || config.rollingUpdate;
+}
+
 /** The settings of the gossip core. Those that are not configurable have their defaults. */
-export function toGossipConfig({ mesh, gossip, replicated, relays }: EffectiveConfig): GossipConfig {
+export function toGossipConfig(config: EffectiveConfig): GossipConfig {
+  const { mesh, gossip, relays } = config;
   return Object.freeze({
     ...DEFAULT_GOSSIP_CONFIG,
     mesh,
@@ -62,7 +68,7 @@ export function toGossipConfig({ mesh, gossip, replicated, relays }: EffectiveCo
     deadRetention: gossip.deadRetention,
     leftRetention: gossip.leftRetention,
     tombstoneTtl: millis(Math.max(gossip.deadRetention, gossip.leftRetention) + DAY),
-    ...(replicated ? { replicated } : {}),
+    ...(isReplica(config) ? { replicated: true as const } : {}),
     ...(relays.length > 0 ? { allowedRelays: relays } : {}),
     // A certificate needs a correct clock too.
     ...(gossip.tls.cert === undefined ? {} : { signed: true as const, maxVersionLead: millis(HOUR) }),

@@ -59,7 +59,6 @@ export function outboundAuthProblems(draft: Draft): ConfigProblem[] {
 
 function sharedProblems(draft: Draft): ConfigProblem[] {
   return [
-    ...ruledOut(draft, 'replicated', 'the link to a relay ends in one process'),
     ...ruledOut(draft, 'cluster.authUrl', THROUGH_GATEWAY),
     ...ruledOut(draft, 'cluster.authPublicUrl', THROUGH_GATEWAY),
     ...relayProblems(draft),
@@ -70,6 +69,10 @@ function relayProblems(draft: Draft): ConfigProblem[] {
   const [id, relays = []] = [draft.find('nodeId'), draft.find('relays')];
   if (relays.length > 0 && !mayBeSet(draft, 'outbound')) {
     return draft.problem('MUSTER_CONFIG_INCOMPLETE', 'relays', `needs ${OUTBOUND} too`);
+  }
+  if (draft.find('rollingUpdate') === true && !mayBeSet(draft, 'outbound')) {
+    const instead = `a reachable cluster uses ${ALL_SETTINGS.replicated.flag}`;
+    return draft.problem('MUSTER_CONFIG_INCOMPLETE', 'rollingUpdate', `needs ${OUTBOUND} too: ${instead}`);
   }
   if (id === undefined || !relays.includes(id)) return [];
   return draft.problem('MUSTER_CONFIG_CONFLICT', 'relays', `must name other members than this one, got ${quote(id)}`);

@@ -43,6 +43,14 @@ export const SETTINGS = {
     summary: 'Whether several agents with this id and advertised address run at once, as one member.',
     advice: 'For the pods of a Deployment. A replica announces no leave when it stops.',
   },
+  rollingUpdate: {
+    flag: '--rolling-update',
+    kind: YES_NO,
+    defaultText: 'false',
+    summary: 'Whether the agent of an outbound cluster may overlap with its successor, as in a rolling update.',
+    advice:
+      'It is a replica, but reports a lasting overlap as a duplicate id, unless --replicated is set. Needs --outbound.',
+  },
   outbound: {
     flag: '--outbound',
     kind: YES_NO,

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../base/brands.ts';
-import type { EffectiveConfig } from '../../config/effective.ts';
+import { type EffectiveConfig, isReplica } from '../../config/effective.ts';
 import type { GossipCore } from '../../gossip/core.ts';
 import type { CoreSetup } from '../../gossip/parts.ts';
 import { rejoinAddresses } from '../../gossip/reconnect.ts';
@@ -79,7 +79,7 @@ async function read({ config, logger, directives, verifier, now }: RestoreOption
 
 function restoreMetadata({ config, logger, metadata: own }: RestoreOptions, kept: KeptMetadata): void {
   const { metadata, ...observed } = kept;
-  if (config.replicated && metadata !== undefined) {
+  if (isReplica(config) && metadata !== undefined) {
     logger.warn(
       { code: 'METADATA_NOT_RESTORED', ...metadata },
       'a replica publishes only its configuration, not the metadata that were set before the restart',

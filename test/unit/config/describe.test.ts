@@ -10,6 +10,7 @@ describe('the table of settings', () => {
       '--node-id MUSTER_NODE_ID nodeId',
       '--mesh MUSTER_MESH mesh',
       '--replicated MUSTER_REPLICATED replicated',
+      '--rolling-update MUSTER_ROLLING_UPDATE rollingUpdate',
       '--outbound MUSTER_OUTBOUND outbound',
       '--relay MUSTER_RELAYS relays',
       '--no-relay MUSTER_NO_RELAY noRelay',

@@ -73,6 +73,7 @@ const TEXTS: Readonly<Record<Exclude<SettingKey, 'relays'>, fc.Arbitrary<string>
   'cluster.apiCaFile': name,
   'cluster.apiTokenFile': name,
   replicated: fc.constantFrom('true', 'false'),
+  rollingUpdate: fc.constant('false'),
   outbound: fc.constant('false'),
   noRelay: fc.constantFrom('true', 'false'),
   'cluster.apiCheckUrl': webHost.map((text) => `https://${text}/readyz`),

@@ -17,6 +17,7 @@ describe('defaults', () => {
       mesh: 'default',
       policy: { keys: [] },
       replicated: false,
+      rollingUpdate: false,
       outbound: false,
       relays: [],
       noRelay: false,

@@ -100,7 +100,7 @@ describe('a member is a relay', () => {
 describe('conflicts with --outbound', () => {
   it.each<[FlagValues, RegExp]>([
     [NO_CERTIFICATES, /^--outbound: needs certificates/],
-    [{ replicated: true }, /^--replicated: must not be set with --outbound/],
+    [{ rollingUpdate: true, outbound: 'false' }, /^--rolling-update: needs --outbound too/],
     [{ authUrl: 'https://a.example' }, /^--auth-url: must not be set with --outbound/],
     [{ authPublicUrl: 'https://a.example' }, /^--auth-public-url: must not be set with --outbound/],
     [{ relay: ['eu', 'store'] }, /^--relay: must name other members than this one, got "store"/],
