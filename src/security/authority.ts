@@ -16,6 +16,7 @@ import type { NodeId } from '../base/brands.ts';
 import { nodeIdentity, STANDARD_IDENTITY } from '../base/node-identity.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { rawMessageOf } from '../base/text.ts';
+import { extensionSerial } from './certificate.ts';
 
 const P256 = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const SECOND_MS = 1_000;
@@ -137,6 +138,28 @@ export async function issueCertificate(
     ],
   });
   return toPem(certificate, keys.privateKey);
+}
+
+/** Issues a certificate that differs from another one only in its end and its serial number. The caller checks who has issued that one. */
+export async function extendCertificate(
+  authority: Authority,
+  { raw }: ParsedCertificate,
+  notAfter: Date,
+  now: Date,
+): Promise<ParsedCertificate> {
+  const { subjectName, publicKey, notBefore, extensions } = new X509Certificate(raw);
+  const extension = await X509CertificateGenerator.create({
+    serialNumber: extensionSerial(now),
+    issuer: authority.certificate.subjectName,
+    subject: subjectName,
+    publicKey,
+    signingKey: authority.key,
+    signingAlgorithm: P256,
+    notBefore,
+    notAfter,
+    extensions,
+  });
+  return new ParsedCertificate(Buffer.from(extension.rawData));
 }
 
 async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {

@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { randomBytes, X509Certificate } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
 import type { Logger } from 'pino';
 import { type NodeId, nodeId, type UnixMillis, unixMillis } from '../base/brands.ts';
@@ -52,6 +52,24 @@ export interface CertifiedNode {
 
 export function validityOf({ validFrom, validTo }: X509Certificate): Validity {
   return { from: unixMillis(Date.parse(validFrom)), to: unixMillis(Date.parse(validTo)) };
+}
+
+/**
+ * An extension keeps the start of its certificate, so its serial number says when it was issued: this mark, 6 bytes with the wall time in
+ * milliseconds, and 9 random bytes.
+ */
+const EXTENSION_MARK = '4D555354';
+const EXTENSION_SERIAL = new RegExp(`^${EXTENSION_MARK}([0-9A-F]{12})[0-9A-F]{18}$`);
+
+/** In hexadecimal. */
+export function extensionSerial(now: Date): string {
+  return EXTENSION_MARK + now.getTime().toString(16).padStart(12, '0') + randomBytes(9).toString('hex');
+}
+
+/** When `muster renew` has issued a certificate. It is undefined for one that is no extension. */
+export function extendedAt({ serialNumber }: X509Certificate): UnixMillis | undefined {
+  const time = EXTENSION_SERIAL.exec(serialNumber)?.[1];
+  return time === undefined ? undefined : unixMillis(Number.parseInt(time, 16));
 }
 
 export interface CertificateDemands {

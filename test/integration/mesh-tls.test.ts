@@ -516,7 +516,7 @@ describe('a mesh with certificates', () => {
     expect(a.node.warnings()).toEqual([]);
     a.clock.aheadMs = 0.7 * day;
     expect(a.node.warnings()).toEqual([
-      expect.stringMatching(/^The certificate for gossip expires on .*: renew it, such as with "muster invite a"\.$/),
+      expect.stringMatching(/^The certificate for gossip expires on .*: renew it, such as with "muster renew"\.$/),
     ]);
     a.node.configureTls(await renewed('a', a.clock.aheadMs));
     await eventually({

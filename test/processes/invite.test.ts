@@ -216,7 +216,7 @@ test('muster doctor: still checks the peers when a valid certificate has to be r
   await writeFile(file, issued.value.config);
   const env = { MUSTER_HTTP_BIND: `127.0.0.1:${web}`, MUSTER_API_ENDPOINT: `http://127.0.0.1:${web}` };
   const { stdout } = await runMuster(['doctor', '--config', file], { env });
-  expect(stdout).toContain('renew it, such as with "muster invite c0"');
+  expect(stdout).toContain('renew it, such as with "muster renew"');
   expect(stdout).toContain(`problem  peer          127.0.0.1:${other} can not be reached from here`);
 });
 

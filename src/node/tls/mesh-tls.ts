@@ -19,6 +19,7 @@ import {
   type CertificateProblem,
   type CertifiedNode,
   checkNodeCertificate,
+  extendedAt,
   type Validity,
   validityOf,
   warnOfNameConstraints,
@@ -210,15 +211,15 @@ export class MeshTls {
     clearTimeout(this.#reminder);
   }
 
-  /** A certificate is due when a third of its lifetime is left. Tools such as cert-manager have renewed it before that. */
+  /** A certificate is due when a third of its lifetime is left, counted from its last extension. Tools such as cert-manager have renewed it before that. */
   #renewals(): readonly { readonly dueAt: number; readonly to: number; readonly warning: string }[] {
     const { certificate, issuer } = this.current.credentials;
     const [own, ca] = [validityOf(certificate), validityOf(issuer)];
     return [
       {
         to: own.to,
-        dueAt: own.to - (own.to - own.from) / 3,
-        warning: `The certificate for gossip expires on ${isoTime(own.to)}: renew it, such as with "muster invite ${this.#options.id}".`,
+        dueAt: own.to - (own.to - (extendedAt(certificate) ?? own.from)) / 3,
+        warning: `The certificate for gossip expires on ${isoTime(own.to)}: renew it, such as with "muster renew".`,
       },
       {
         to: ca.to,
