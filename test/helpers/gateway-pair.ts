@@ -70,8 +70,8 @@ async function startCluster(folder: string, id: string, options: ClusterOptions,
   const usersFile = await file('users.yaml', { users });
   const changed = {
     ...config,
-    // A release refuses this key.
-    ...(build.program !== undefined && { policy: undefined }),
+    // A release refuses these keys.
+    ...(build.program !== undefined && { policy: undefined, rollingUpdate: undefined }),
     http: { bind: `127.0.0.1:${http}` },
     cluster: { ...config.cluster, apiEndpoint: apiServer },
     auth: { bind: `127.0.0.1:${port}`, ...config.auth, kubeconfig, usersFile, trustedGateways: ['eu'] },

@@ -120,9 +120,11 @@ async function addCluster(
   const issued = await issueCertificate(authority, { mesh, id }, validity);
   const host = invitation.outbound ? OWN_MACHINE : invitation.authHost;
   const auth = await issueCertificate(authority, { mesh, id, identity: AUTH_IDENTITY, host }, validity);
+  const rollingUpdate = invitation.outbound && (former === undefined || former.rollingUpdate === true);
   const entry = {
     id,
     ...listedReach(invitation),
+    ...(rollingUpdate && { rollingUpdate }),
     notBefore: validity.notBefore.toISOString(),
     notAfter: validity.notAfter.toISOString(),
     ...(given.secret && { secretName: given.secret.name }),
@@ -132,7 +134,7 @@ async function addCluster(
   const peers = [...new Set(after.clusters.flatMap(({ address }) => address ?? []))];
   const { authorities, folderKeys } = authority;
   const policyKeys = offeredKeys(folderKeys, given);
-  const membership = { mesh, peers, issued, auth, notAfter: validity.notAfter, authorities, policyKeys };
+  const membership = { mesh, peers, issued, auth, notAfter: validity.notAfter, authorities, policyKeys, rollingUpdate };
   const { secret, output, mayDropKeys } = given;
   const fresh = secret ? renderValues(invitation, secret, membership) : renderMemberConfig(invitation, membership);
   const replaced = mayDropKeys ? ['policy.keys'] : [];

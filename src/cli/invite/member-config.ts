@@ -7,6 +7,9 @@ import type { Addresses, Invitation, SecretTarget } from './flags.ts';
 const AUTH_START = `# The auth server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.
 auth:
   # usersFile: /etc/muster/users.yaml`;
+const ROLLING_UPDATE = `# At an upgrade of the Helm chart, the old pod serves until the new one has reached a relay.
+rollingUpdate: true
+`;
 
 /** What an invited cluster gets from its mesh. */
 export interface Membership {
@@ -22,6 +25,8 @@ export interface Membership {
   readonly authorities: string;
   /** The public keys whose policy the cluster obeys. */
   readonly policyKeys: readonly string[];
+  /** Whether an outbound cluster gets this setting. */
+  readonly rollingUpdate: boolean;
 }
 
 /** The configuration file of an invited cluster, with its keys. */
@@ -57,11 +62,15 @@ kubernetes:
 type TlsSections = Readonly<Record<'gossipTls' | 'authTls', string>>;
 
 /** Text is in double quotes, so that YAML 1.1 does not read an id such as `no` as false. */
-function settings(invitation: Invitation, { mesh, peers, policyKeys }: Membership, tls: TlsSections): string {
+function settings(
+  invitation: Invitation,
+  { mesh, peers, policyKeys, rollingUpdate }: Membership,
+  tls: TlsSections,
+): string {
   const peerList = yamlList(peers, '    ');
   return `nodeId: ${JSON.stringify(invitation.id)}
 mesh: ${JSON.stringify(mesh)}
-${invitation.outbound ? outboundSettings(invitation.relays, peerList, tls) : reachableSettings(invitation, peerList, tls)}${policySection(policyKeys)}`;
+${invitation.outbound ? outboundSettings(invitation.relays, rollingUpdate, peerList, tls) : reachableSettings(invitation, peerList, tls)}${policySection(policyKeys)}`;
 }
 
 function policySection(keys: readonly string[]): string {
@@ -75,7 +84,12 @@ ${yamlList(keys, '    ')}
 }
 
 /** It has no section without a value: Helm would take that as null, and drop the defaults of the chart. */
-function outboundSettings(relays: readonly string[], peerList: string, { gossipTls, authTls }: TlsSections): string {
+function outboundSettings(
+  relays: readonly string[],
+  rollingUpdate: boolean,
+  peerList: string,
+  { gossipTls, authTls }: TlsSections,
+): string {
   const relayList = `# It chooses its relays only among these clusters.\nrelays:\n${yamlList(relays, '  ')}\n`;
   const auth = `
 ${AUTH_START}
@@ -83,7 +97,7 @@ ${authTls}`;
   return `
 # This cluster only dials out. Others reach it through its relays.
 outbound: true
-${relays.length === 0 ? '' : relayList}
+${rollingUpdate ? ROLLING_UPDATE : ''}${relays.length === 0 ? '' : relayList}
 gossip:
   # Set this if the cluster reaches others only through a proxy.
   # proxy: http://proxy.example.com:3128

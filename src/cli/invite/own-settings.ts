@@ -37,8 +37,11 @@ export async function withOwnSettings(
   const isSameCluster = ['nodeId', 'mesh'].every((key) => String(old?.get(key)) === fresh?.get(key));
   if (!(isSameCluster && isMap(fresh?.contents) && isMap(old?.contents))) return { config, policyKeys: [] };
   const policyKeys = policyKeysOf(old);
-  const kept = copyMissing(old.contents, fresh.contents, [...writtenBy(former), ...replaced], '');
-  if (kept.length === 0) return { config, policyKeys };
+  // The user may have turned it off or deleted it, for a chart that refuses it.
+  const isRollingChanged = old.get('rollingUpdate') !== true && fresh.delete('rollingUpdate');
+  const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : ['rollingUpdate'])];
+  const kept = copyMissing(old.contents, fresh.contents, skipped, '');
+  if (kept.length === 0) return { config: isRollingChanged ? fresh.toString({ lineWidth: 0 }) : config, policyKeys };
   return {
     config: fresh.toString({ lineWidth: 0 }),
     policyKeys,

@@ -55,6 +55,7 @@ describe('muster invite --outbound', () => {
       nodeId: 'store-2',
       mesh: 'acme',
       outbound: true,
+      rollingUpdate: true,
       gossip: { bootstrapPeers: ['eu.example.com:7946', 'us.example.com:7946'], tls: expect.any(Object) },
       auth: { tls: expect.any(Object) },
     });
@@ -82,6 +83,7 @@ describe('muster invite --outbound', () => {
       nodeId: 'store',
       mesh: 'acme',
       outbound: true,
+      rollingUpdate: true,
       relays: ['eu'],
       gossip: { bootstrapPeers: ['eu.example.com:7946'] },
       kubernetes: { existingSecret: 'muster-keys' },
@@ -94,7 +96,7 @@ describe('muster invite --outbound', () => {
     await invite('store', OUTBOUND);
     const { file } = await invite('us', { host: 'us.example.com' });
     expect(file).not.toMatch(/store|invalid/);
-    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true });
+    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true, rollingUpdate: true });
   });
 
   it('fails and changes nothing if no other cluster is reachable', async () => {
@@ -150,9 +152,9 @@ describe('the renewal of an outbound cluster', () => {
 
   it('takes other relays, or any relay with an empty --relay', async () => {
     await invite('store', { relay: ['ap', 'us'] });
-    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true, relays: ['ap', 'us'] });
+    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true, rollingUpdate: true, relays: ['ap', 'us'] });
     expect((await invite('store', { relay: [''] })).settings).not.toHaveProperty('relays');
-    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true });
+    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true, rollingUpdate: true });
   });
 
   it('keeps the comments among its relays', async () => {
@@ -176,6 +178,38 @@ describe('the renewal of an outbound cluster', () => {
     expect(back.file).not.toContain('store.example.com');
     expect(back.notices).toContainEqual(expect.stringMatching(/^store was reachable at store.example.com:7946/));
     expect(await entryOf('store')).toEqual({ id: 'store', outbound: true });
+  });
+});
+
+describe('rollingUpdate in the file of an outbound cluster', () => {
+  beforeEach(async () => inviteReachable('eu'));
+
+  it('stays at a further invitation, and goes when the cluster becomes reachable', async () => {
+    const output = join(parent, 'store.yaml');
+    await invite('store', { ...OUTBOUND, output });
+    expect((await invite('store')).settings).toHaveProperty('rollingUpdate', true);
+    expect((await invite('store', { output })).settings).toHaveProperty('rollingUpdate', true);
+    expect((await invite('store', { host: 'store.example.com', output })).file).not.toContain('rollingUpdate');
+    expect(await readFile(list, 'utf8')).not.toContain('rollingUpdate');
+  });
+
+  it('is not added for a cluster that ae4f214 has invited, but stays if the user has added it', async () => {
+    const output = join(parent, 'store.yaml');
+    await invite('store', OUTBOUND);
+    await writeFile(list, (await readFile(list, 'utf8')).replace(/ *rollingUpdate: true\n/, ''));
+    const { file } = await invite('store', { ...OUTBOUND, output });
+    expect(file).not.toContain('rollingUpdate');
+    await writeFile(output, `${file}rollingUpdate: true\n`);
+    expect((await invite('store', { output })).settings).toHaveProperty('rollingUpdate', true);
+  });
+
+  it.each([
+    ['rollingUpdate: false', false],
+    ['', undefined],
+  ])('does not return to a file in which the user has replaced it with "%s"', async (line, value) => {
+    const output = join(parent, 'store.yaml');
+    await writeFile(output, (await invite('store', OUTBOUND)).file.replace('rollingUpdate: true', line));
+    expect((await invite('store', { output })).settings['rollingUpdate']).toBe(value);
   });
 });
 
