@@ -253,8 +253,39 @@ describe('the Helm chart of an outbound cluster', () => {
     expect(policy?.['policyTypes']).toEqual(['Ingress']);
   });
 
-  it('ends the old pod before it starts the new one', () => {
-    expect(find(manifests, 'Deployment')?.spec).toMatchObject({ replicas: 1, strategy: { type: 'Recreate' } });
+  it('rollingUpdate: starts the new pod first, and counts it as ready when both containers have reached a relay', () => {
+    const strategy = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
+    expect(find(manifests, 'Deployment')?.spec).toMatchObject({ replicas: 1, strategy });
+    const container = {
+      env: expect.arrayContaining([{ name: 'MUSTER_ROLLING_UPDATE', value: 'true' }]),
+      readinessProbe: { httpGet: { path: '/readyz/linked' } },
+    };
+    expect(containersOf(manifests)).toMatchObject([container, container]);
+    // The pod that is being replaced reads the same file, and may be one of ae4f214.
+    expect(settingsOf(manifests)).not.toContain('rollingUpdate');
+  });
+
+  it.each(['rollingUpdate=false', 'kubernetes.dataVolume.persistentVolumeClaim.claimName=muster'])(
+    'ends the old pod before it starts the new one with %s',
+    async (value) => {
+      const single = await render(outbound, ...set(SIGN_IN), '--set', value);
+      expect(find(single, 'Deployment')?.spec).toMatchObject({ replicas: 1, strategy: { type: 'Recreate' } });
+      expect(JSON.stringify(single)).not.toMatch(/MUSTER_ROLLING_UPDATE|readyz\/linked/);
+    },
+  );
+
+  it('notes: say that a shared volume turns rollingUpdate off', async () => {
+    expect(await notes(outbound, ...set('dataVolume.hostPath.path=/data'))).toContain('rollingUpdate is off');
+  });
+
+  it('may have replicas, which are ready when they have reached a relay', async () => {
+    const replicas = await render(outbound, ...set('replicas=2'), '--set=rollingUpdate=false');
+    expect(parse(settingsOf(replicas))).toMatchObject({ outbound: true, replicated: true });
+    expect(containersOf(replicas)).toMatchObject([{ readinessProbe: { httpGet: { path: '/readyz/linked' } } }]);
+  });
+
+  it('rollingUpdate: is refused for a reachable cluster', async () => {
+    await expect(render(invited, '--set=rollingUpdate=true')).rejects.toThrow(/only for a cluster with outbound: true/);
   });
 
   it('gives the agent a configuration that it accepts, and lets the kubelet reach the auth server', async () => {
@@ -290,8 +321,6 @@ describe('the Helm chart of an outbound cluster', () => {
   });
 
   it.each([
-    ['kubernetes.replicas=2', /an outbound cluster cannot have replicas/],
-    ['replicated=true', /an outbound cluster cannot have replicas/],
     ['gossip.advertise=store.example.com:7946', /gossip\.advertise and outbound exclude/],
     ['cluster.authUrl=https://store.example.com', /cluster\.authUrl and outbound exclude/],
     ['cluster.authPublicUrl=https://store.example.com', /cluster\.authPublicUrl and outbound exclude/],

@@ -26,6 +26,9 @@ cluster:
   apiCheckUrl: https://kubernetes.default.svc/readyz
 dataDir: /var/lib/muster
 drainTimeout: 25s
+# For an outbound cluster: the old pod serves until the new one has reached a relay, so that `helm upgrade` works through Muster.
+# `muster invite` sets it for a new cluster.
+# rollingUpdate: true
 
 # Everything that is not a setting of the agent.
 kubernetes:
@@ -45,7 +48,7 @@ kubernetes:
   existingSecret: ""
 
   # With more than one, the pods are one member of the mesh (the setting `replicated`), upgrades replace one pod after the other, and
-  # a PodDisruptionBudget lets Kubernetes evict only so many at once. Such a member can neither be outbound nor relay for one that is.
+  # a PodDisruptionBudget lets Kubernetes evict only so many at once. Such a member cannot relay for outbound clusters.
   replicas: 1
   disruptionBudget:
     enabled: true
@@ -156,7 +159,7 @@ kubernetes:
       grafana_dashboard: "1"
 
   # The volume for dataDir, such as {persistentVolumeClaim: {claimName: muster}}. Default: an emptyDir, which lasts as long as the pod.
-  # Replicas cannot share a volume.
+  # Pods cannot share a volume, so replicas refuse one, and it turns rollingUpdate off.
   dataVolume: {}
 
   # About 100 clusters need 90 MiB.

@@ -26,8 +26,10 @@
 {{- toYaml (.Values.kubernetes.containerSecurityContext | default $standard) }}
 {{- end }}
 
-{{/* The probes of a container: (dict "port" "auth" "scheme" "HTTPS"). A start may take two minutes on a node that is busy. */}}
+{{/* The probes of a container: (list $ (dict "port" "auth" "scheme" "HTTPS")). A start may take two minutes on a node that is busy. */}}
 {{- define "muster.probes" -}}
+{{- $needsLink := and (first .).Values.outbound (include "muster.overlaps" (first .)) }}
+{{- with last . -}}
 startupProbe:
   httpGet: {{ merge (dict "path" "/livez") . | toJson }}
   periodSeconds: 2
@@ -37,9 +39,10 @@ livenessProbe:
   httpGet: {{ merge (dict "path" "/livez") . | toJson }}
   timeoutSeconds: 5
 readinessProbe:
-  httpGet: {{ merge (dict "path" "/readyz") . | toJson }}
+  httpGet: {{ merge (dict "path" ($needsLink | empty | ternary "/readyz" "/readyz/linked")) . | toJson }}
   periodSeconds: 5
   timeoutSeconds: 5
+{{- end }}
 {{- end }}
 
 {{/* The port of a HOST:PORT setting: (list "http.bind" "127.0.0.1:8080"). */}}
@@ -91,14 +94,24 @@ readinessProbe:
 {{- dig "replicas" 1 .Values.kubernetes | int }}
 {{- end }}
 
-{{/* Whether several pods may run at once. */}}
+{{/* Whether several pods may run for good. */}}
 {{- define "muster.isReplicated" -}}
-{{- if or .Values.replicated (gt (include "muster.replicas" . | int) 1) }}
-{{- if .Values.outbound }}
-{{- fail "an outbound cluster cannot have replicas, because its link to a relay ends in one pod: set kubernetes.replicas to 1 and remove replicated, or invite the cluster with --host" }}
+{{- if or .Values.replicated (gt (include "muster.replicas" . | int) 1) }}yes{{ end }}
 {{- end }}
-{{- "yes" }}
+
+{{/* Whether dataVolume outlasts a pod, so that two pods would share it. */}}
+{{- define "muster.hasSharedVolume" -}}
+{{- if omit (.Values.kubernetes.dataVolume | default dict) "emptyDir" "ephemeral" }}yes{{ end }}
 {{- end }}
+
+{{/* Whether rollingUpdate applies. A shared volume turns it off and is no error, because `muster invite` sets the value unasked. */}}
+{{- define "muster.isRolling" -}}
+{{- if and .Values.rollingUpdate (not (include "muster.hasSharedVolume" .)) }}yes{{ end }}
+{{- end }}
+
+{{/* Whether a new pod starts before the old one ends. */}}
+{{- define "muster.overlaps" -}}
+{{- or (include "muster.isReplicated" .) (include "muster.isRolling" .) }}
 {{- end }}
 
 {{/* The variables of both containers for kubernetes.proxy. Gossip ignores HTTPS_PROXY, so it gets a variable of its own. */}}

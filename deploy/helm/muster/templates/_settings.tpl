@@ -42,6 +42,8 @@
 {{- end }}
 {{- else if .Values.relays }}
 {{- fail "relays is only for a cluster with outbound: true" }}
+{{- else if .Values.rollingUpdate }}
+{{- fail "rollingUpdate is only for a cluster with outbound: true. A reachable cluster that is no relay can have kubernetes.replicas" }}
 {{- end }}
 {{- end }}
 
@@ -52,7 +54,7 @@
 {{- end }}
 {{- $_ := required "nodeId is missing: pass the file that `muster invite` has printed, with -f" .Values.nodeId }}
 {{- include "muster.checkOutbound" . }}
-{{- $settings := omit .Values "kubernetes" "global" "enabled" "nameOverride" "fullnameOverride" | deepCopy }}
+{{- $settings := omit .Values "kubernetes" "global" "enabled" "nameOverride" "fullnameOverride" "rollingUpdate" | deepCopy }}
 {{- $hasAuthServer := include "muster.hasAuthServer" . }}
 {{- with $provider := include "muster.keyProvider" . }}
 {{- range $use := ternary (list "gossip" "auth") (list "gossip") (or $hasAuthServer $.Values.kubernetes.existingSecret | empty | not) }}

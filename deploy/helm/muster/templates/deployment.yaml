@@ -2,8 +2,10 @@
 {{- $name := include "muster.name" . }}
 {{- $hasAuthServer := include "muster.hasAuthServer" . }}
 {{- $headlamp := include "muster.headlamp" . | fromYaml }}
+{{- /* Not in the file, which also reaches the pod that an upgrade has yet to replace. That of ae4f214 could not restart with it. */}}
+{{- $rolling := include "muster.isRolling" . | empty | ternary list (list (dict "name" "MUSTER_ROLLING_UPDATE" "value" "true")) }}
 {{- with .Values.kubernetes }}
-{{- if and (include "muster.isReplicated" $) (omit (.dataVolume | default dict) "emptyDir" "ephemeral") }}
+{{- if and (include "muster.isReplicated" $) (include "muster.hasSharedVolume" $) }}
 {{- fail "replicas cannot share kubernetes.dataVolume: remove it, or use an emptyDir or ephemeral volume" }}
 {{- end }}
 apiVersion: apps/v1
@@ -12,7 +14,7 @@ metadata: {{- include "muster.metadata" (list $ $name) | nindent 2 }}
 spec:
   replicas: {{ include "muster.replicas" $ }}
   strategy:
-    {{- if include "muster.isReplicated" $ }}
+    {{- if include "muster.overlaps" $ }}
     type: RollingUpdate
     rollingUpdate:
       maxSurge: 1
@@ -54,7 +56,7 @@ spec:
           {{- $config := dict "name" "MUSTER_CONFIG" "value" "/etc/muster/muster.yaml" }}
           {{- /* An image may set both, and a variable overrides the file. Empty ones count as not set. */}}
           {{- $env := list $config (dict "name" "MUSTER_GOSSIP_BIND") (dict "name" "MUSTER_HTTP_BIND") }}
-          env: {{- include "muster.env" (list $ $env .extraEnv) | nindent 12 }}
+          env: {{- include "muster.env" (list $ (concat $env $rolling) .extraEnv) | nindent 12 }}
           ports:
             {{- if not $.Values.outbound }}
             - name: gossip
@@ -64,7 +66,7 @@ spec:
               containerPort: {{ $metricsPort }}
             - name: http
               containerPort: {{ include "muster.port" (list "http.bind" $.Values.http.bind) }}
-          {{- include "muster.probes" (dict "port" "metrics") | nindent 10 }}
+          {{- include "muster.probes" (list $ (dict "port" "metrics")) | nindent 10 }}
           securityContext: {{- include "muster.containerSecurity" $ | nindent 12 }}
           resources: {{- toYaml .resources | nindent 12 }}
           volumeMounts:
@@ -85,11 +87,11 @@ spec:
           {{- /* Not in the file, which also reaches the pods that an upgrade has yet to replace. */}}
           {{- $env = append $env (dict "name" "MUSTER_HEADLAMP" "value" "/var/lib/muster-headlamp/frontend") }}
           {{- end }}
-          env: {{- include "muster.env" (list $ $env .authServer.extraEnv) | nindent 12 }}
+          env: {{- include "muster.env" (list $ (concat $env $rolling) .authServer.extraEnv) | nindent 12 }}
           ports:
             - name: auth
               containerPort: {{ include "muster.openPort" (list "auth.bind" (($.Values.auth).bind | default "0.0.0.0:8443")) }}
-          {{- include "muster.probes" (dict "port" "auth" "scheme" "HTTPS") | nindent 10 }}
+          {{- include "muster.probes" (list $ (dict "port" "auth" "scheme" "HTTPS")) | nindent 10 }}
           securityContext: {{- include "muster.containerSecurity" $ | nindent 12 }}
           resources: {{- toYaml .authServer.resources | nindent 12 }}
           volumeMounts:
