@@ -29,6 +29,7 @@ import { type Reloaded, RunningConfig } from '../process/reload.ts';
 import { version } from '../process/version.ts';
 import { monitorApiServer } from './api-server/open.ts';
 import { AuthServerMonitor } from './auth-server/monitor.ts';
+import { joinKnownAddresses } from './known-addresses.ts';
 import { controlPort, membershipPort } from './membership-port.ts';
 import { AgentPolicy } from './policy.ts';
 import { shutDown } from './shutdown.ts';
@@ -104,7 +105,8 @@ async function openAgent(
   const current = (): EffectiveConfig => running.current;
   const reported = { node, config, meshCa: () => current().gossip.tls.ca, now: () => systemClock().wall };
   const tunnels = publishTunnels(reported);
-  const policy = new AgentPolicy({ ...reported, current, metrics, logger });
+  const known = joinKnownAddresses(reported);
+  const policy = new AgentPolicy({ ...reported, known, current, metrics, logger });
   const authServer = new AuthServerMonitor({ ...reported, logger });
   const reloadWarnings = (): readonly string[] =>
     running.problems.slice(0, 1).map((problem) => `The changed configuration is not in use: ${formatProblem(problem)}`);
@@ -112,7 +114,7 @@ async function openAgent(
     port: membershipPort(node, config, () => [...reloadWarnings(), ...node.warnings(), ...http.warnings()]),
     control: controlPort(node, config),
     directives: policy.port,
-    reports: [tunnels, authServer.reports, policy.reports],
+    reports: [tunnels, known, authServer.reports, policy.reports],
     metrics,
     logger,
     now: () => systemClock().wall,

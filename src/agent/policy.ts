@@ -8,7 +8,7 @@ import { HttpError } from '../http/middleware/errors.ts';
 import type { MusterNode } from '../node/muster-node.ts';
 import { logDirectives } from '../observability/log-directives.ts';
 import type { Metrics } from '../observability/metrics.ts';
-import { POLICY_REPORT } from '../security/reports.ts';
+import { type AddressReport, POLICY_REPORT } from '../security/reports.ts';
 import { DirectiveFeed } from './directive-feed.ts';
 import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
@@ -25,6 +25,8 @@ interface AgentPolicyOptions extends ReportTrust {
   readonly config: EffectiveConfig;
   /** Returns the configuration after the last reload. */
   readonly current: () => Pick<EffectiveConfig, 'cluster' | 'policy'>;
+  /** The reports on known addresses. */
+  readonly known?: { readonly current: readonly AddressReport[] };
   readonly metrics: Pick<Metrics, 'directives' | 'policyLagging'>;
   readonly logger: Logger;
 }
@@ -57,6 +59,7 @@ export class AgentPolicy {
         labels: node.metadata.labels,
         configuredLabels: current().cluster.labels,
         isRevoked: node.isRevokedByPeers,
+        storedAddresses: options.known?.current.find(({ isStored }) => isStored)?.addresses,
       }),
     };
     node.onDirectives(() => this.update());

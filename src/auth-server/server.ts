@@ -19,6 +19,7 @@ import { openDialBack } from './dial-back.ts';
 import { keepDirectives } from './directives.ts';
 import { signInHealth } from './health.ts';
 import { openHttp } from './http.ts';
+import { keepAddresses } from './known-addresses.ts';
 import { openSignIn } from './sign-in.ts';
 
 interface AuthServerOptions {
@@ -88,6 +89,7 @@ export class AuthServer {
     dialBack.start();
     directives.start();
     startReports();
+    keepAddresses(context);
     const meshCa = new MeshCaCheck(config.meshCa, logger);
     return new AuthServer({
       address,

@@ -51,7 +51,7 @@ export class BootstrapAddresses {
 
   /** Notes targets that the operator has given. */
   configure(targets: readonly BootstrapTarget[]): void {
-    for (const { target } of targets) this.#configured.add(target);
+    for (const { target, origin } of targets) if (origin === 'configured') this.#configured.add(target);
   }
 
   /** Whether an address is from a target of the operator. Those of the snapshot were announced by members. */

@@ -1,4 +1,4 @@
-/** The requests between an auth server and the agent of its cluster. Nobody else sends them. */
+/** The requests between an auth server and the agent of its cluster. Only `muster doctor` also reads the state. */
 import * as z from 'zod';
 import { DIRECTIVE_JSON } from './json.ts';
 
@@ -30,6 +30,8 @@ export const AGENT_STATE = z.object({
   configuredLabels: LABELS.optional(),
   /** Whether peers refuse the agent as revoked. */
   isRevoked: z.boolean().optional(),
+  /** The gossip addresses that the auth server has stored in the cluster, for `muster doctor`. */
+  storedAddresses: z.array(z.string()).optional(),
 });
 
 export type AgentState = z.infer<typeof AGENT_STATE>;

@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import { MAX_ID_BYTES, PLAIN_NAME } from '../base/brands.ts';
 import { CHECKSUM, isApiMessage, MAX_RELAYS } from '../base/metadata.ts';
+import { parseHostPort } from '../net/address.ts';
 import { statementKind } from './statement.ts';
 
 /** How long an agent publishes what a report says. The lease outlasts a restart of the auth server. */
@@ -86,4 +87,31 @@ export const POLICY_REPORT = reportKind({
   unsigned: 'withoutCertificate',
   subject: 'the policy',
   consequence: 'this cluster seems to enforce no directives',
+});
+
+/** As many as an agent tries in one round. */
+export const MAX_KNOWN_ADDRESSES = 16;
+
+/** `host:port`. The longest DNS name has 253 characters. */
+export const GOSSIP_ADDRESS = z
+  .string()
+  .max(261)
+  .refine((text) => parseHostPort(text) !== undefined);
+
+const ADDRESSES = z.object({
+  addresses: z.array(GOSSIP_ADDRESS).max(MAX_KNOWN_ADDRESSES),
+  /** Whether they are stored in the cluster, where the next pod finds them. */
+  isStored: z.boolean(),
+});
+
+export type AddressReport = z.infer<typeof ADDRESSES>;
+
+/** The agent dials these addresses, so a read token must not be enough to send them. An agent of ae4f214 does not have the route. */
+export const ADDRESS_REPORT = reportKind({
+  path: '/api/v1alpha1/local/addresses',
+  context: 'muster-address-report-v1',
+  content: ADDRESSES,
+  unsigned: 'never',
+  subject: 'known addresses',
+  consequence: 'it joins only by its bootstrap addresses',
 });

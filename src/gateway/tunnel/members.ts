@@ -9,10 +9,12 @@ const MEMBER = z.object({
   verified: z.boolean().optional(),
   outbound: z.boolean().optional(),
   orphaned: z.boolean().optional(),
+  certificateIssuedAt: z.string().optional(),
   left: z.boolean().optional(),
   state: z.object({
     authUrl: z.string().optional(),
     apiPort: z.number(),
+    relaysGossip: z.boolean().optional(),
     relaysTunnels: z.boolean().optional(),
     relays: z.array(z.string()).default([]),
     tunnelRelays: z.array(z.string()).default([]),

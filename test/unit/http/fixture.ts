@@ -8,7 +8,7 @@ import type { ControlPort } from '../../../src/http/api/control/control-port.ts'
 import { createHttpApp, type HttpAppOptions } from '../../../src/http/app.ts';
 import type { JournalEntry } from '../../../src/observability/journal.ts';
 import { createMetrics } from '../../../src/observability/metrics.ts';
-import { POLICY_REPORT, SIGN_IN_REPORT, TUNNEL_REPORT } from '../../../src/security/reports.ts';
+import { ADDRESS_REPORT, POLICY_REPORT, SIGN_IN_REPORT, TUNNEL_REPORT } from '../../../src/security/reports.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
 import { outboundAddress } from '../../../src/store/outbound-address.ts';
 
@@ -184,7 +184,10 @@ export function setUp(options: Partial<HttpAppOptions> = {}) {
     },
     port,
     control,
-    reports: [TUNNEL_REPORT, SIGN_IN_REPORT, POLICY_REPORT].map((kind) => ({ kind, take: async () => undefined })),
+    reports: [TUNNEL_REPORT, SIGN_IN_REPORT, POLICY_REPORT, ADDRESS_REPORT].map((kind) => ({
+      kind,
+      take: async () => undefined,
+    })),
     metrics,
     logger: pino({ level: 'debug', base: null }, sink),
     now: (): UnixMillis => unixMillis(clock.wall),

@@ -144,6 +144,7 @@ describe('the OpenAPI document', () => {
       'POST /login',
       'POST /logout',
       `PUT ${WRITE_PATH}`,
+      'PUT /api/v1alpha1/local/addresses',
       'PUT /api/v1alpha1/local/directives',
       'PUT /api/v1alpha1/local/policy',
       'PUT /api/v1alpha1/local/sign-in',

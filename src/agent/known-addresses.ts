@@ -1,0 +1,25 @@
+import type { MusterNode } from '../node/muster-node.ts';
+import { ADDRESS_REPORT } from '../security/reports.ts';
+import { ReportLeases, type ReportTrust } from './report-leases.ts';
+
+interface KnownAddressOptions extends ReportTrust {
+  readonly node: Pick<MusterNode, 'join' | 'listening' | 'members'>;
+}
+
+/**
+ * Joins by the addresses that the auth server has kept in the cluster, as by those of a snapshot. Only the first report counts: what changes
+ * in later ones comes from the memberlist of this agent.
+ */
+export function joinKnownAddresses(options: KnownAddressOptions) {
+  const { node } = options;
+  let hasJoined = false;
+  const reports = new ReportLeases(ADDRESS_REPORT, options, () => {
+    const [report] = reports.current;
+    if (hasJoined || report === undefined || !node.listening) return;
+    hasJoined = true;
+    const listed = new Set(node.members().map(({ address }) => address));
+    const unknown = report.addresses.filter((address) => !listed.has(address));
+    if (unknown.length > 0) node.join(unknown.map((target) => ({ target, origin: 'snapshot' })));
+  });
+  return reports;
+}
