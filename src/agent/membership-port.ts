@@ -53,6 +53,7 @@ function shown(node: MusterNode, member: MemberView): ShownMember {
     ...member,
     decoded: metadata.ok ? metadata.value : NOTHING,
     lastError: node.lastErrorOf(member),
+    certificate: node.certificateDerOf(member.id),
     certificateIssuedAt: certificate?.from,
     certificateExpiresAt: certificate?.to,
   };

@@ -4,6 +4,9 @@ export const MEMBERLIST_PATH = '/api/v1alpha1/memberlist';
 /** The latest changes, as JSON and as a page. */
 export const EVENTS_PATH = '/api/v1alpha1/events';
 
+/** The certificates of the members. */
+export const CERTIFICATES_PATH = '/api/v1alpha1/certificates';
+
 /** Pages of single members, followed by the percent-encoded id. */
 export const MEMBERS_PATH = '/members/';
 

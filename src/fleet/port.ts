@@ -9,6 +9,8 @@ export interface ShownMember extends MemberView {
   /** Why the last call of this node has failed, if the member is indirect, suspected or dead. */
   readonly lastError?: string | undefined;
   readonly via?: NodeId | undefined;
+  /** Its certificate for gossip, in DER. */
+  readonly certificate?: Uint8Array | undefined;
   /** When its certificate for gossip became valid. */
   readonly certificateIssuedAt?: UnixMillis | undefined;
   /** When that certificate expires, or its CA if that is earlier. It is absent in a mesh without certificates. */

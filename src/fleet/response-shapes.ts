@@ -163,6 +163,8 @@ export const MEMBER = z.object({
   ...VERDICT.shape,
 });
 
+export const MEMBER_CERTIFICATES = z.array(z.object({ id, certificate: text.describe('DER in base64.') }));
+
 /** The response of `/readyz`. */
 export const READINESS = z.object({
   status: z.enum(['ready', 'not_ready']),

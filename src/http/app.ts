@@ -15,6 +15,7 @@ import {
 } from './api/control/auth-server-routes.ts';
 import type { ControlPort } from './api/control/control-port.ts';
 import { registerControl } from './api/control/register.ts';
+import { registerCertificates } from './api/routes/certificates.ts';
 import { registerEvents } from './api/routes/events.ts';
 import { registerInfo } from './api/routes/info.ts';
 import { registerMemberlist } from './api/routes/memberlist.ts';
@@ -80,6 +81,7 @@ export function createHttpApp(options: HttpAppOptions): FastifyInstance {
     registerMemberlist(app, { ...context, etagNonce, watch: serverSentWatch(hub) });
     registerMembers(app, context);
     registerEvents(app, context);
+    registerCertificates(app, context);
     registerAssets(app);
     registerInfo(app, context);
     registerControl(app, { port, control: options.control, logger, now });

@@ -2,6 +2,7 @@
  * The only place that opens connections; the lint rules refuse it anywhere else. Whatever decides the way to a server belongs here, so that
  * it holds for all clients. `failureReason` puts the errors of this module into words.
  */
+import type { X509Certificate } from 'node:crypto';
 import dns, { type LookupAddress } from 'node:dns';
 import { once } from 'node:events';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
@@ -35,7 +36,10 @@ const UNUSABLE: ReadonlySet<unknown> = new Set(['ENETUNREACH', 'EADDRNOTAVAIL', 
  * An absent option has the default of Node.js, with two exceptions: `servername` is the host, unless that is an IP address, and without `ca`
  * the authorities of the system are trusted too.
  */
-export type TlsOptions = Omit<ConnectionOptions, 'host' | 'port' | 'path' | 'socket' | 'lookup' | 'timeout'>;
+export type TlsOptions = Omit<ConnectionOptions, 'host' | 'port' | 'path' | 'socket' | 'lookup' | 'timeout'> & {
+  /** Decides on the certificate of a server in place of all other checks if it has expired. Default: it is refused. */
+  readonly acceptsExpired?: ((certificate: X509Certificate) => boolean) | undefined;
+};
 
 /** How a server is reached. */
 export interface Route {
@@ -162,9 +166,22 @@ async function open(address: HostPort, route: Route, signal: AbortSignal, hop?: 
     : tunnel(proxy, address, route, signal));
   if (tls === undefined) return socket;
   onStep?.({ kind: 'tls', hop });
-  return ready(startTls(socket, address.host, tls), 'secureConnect', signal).catch((error: Error) => {
+  return secured(socket, address.host, tls, signal).catch((error: Error) => {
     throw inTlsHandshake(error, forwardProxyOf(proxy));
   });
+}
+
+async function secured(connection: Socket, host: string, tls: TlsOptions, signal: AbortSignal): Promise<Socket> {
+  const { acceptsExpired } = tls;
+  if (acceptsExpired === undefined) return ready(startTls(connection, host, tls), 'secureConnect', signal);
+  // Node.js calls no hook for a certificate that OpenSSL refuses. Nothing is sent before the check below.
+  const socket = startTls(connection, host, { ...tls, rejectUnauthorized: false });
+  await ready(socket, 'secureConnect', signal);
+  if (socket.authorized) return socket;
+  const [code, certificate] = [String(socket.authorizationError), socket.getPeerX509Certificate()];
+  if (code === 'CERT_HAS_EXPIRED' && certificate !== undefined && acceptsExpired(certificate)) return socket;
+  socket.destroy();
+  throw Object.assign(new Error(code), { code });
 }
 
 /** Races the addresses of a name. `autoSelectFamily` of Node.js ends each attempt when the next one begins, so it never reaches a far server. */

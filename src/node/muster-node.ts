@@ -213,6 +213,12 @@ export class MusterNode {
     return this.#signing?.verifier.validityOf(id);
   }
 
+  /** The certificate of this node, or that with which a member has signed its record. Undefined in plaintext. */
+  certificateDerOf(id: NodeId): Uint8Array | undefined {
+    if (id === this.id) return this.#tls?.current.credentials.certificate.raw;
+    return this.#driver.core?.record(id)?.proof?.certificate;
+  }
+
   /**
    * Calls a listener whenever the record or the displayed state of a member has changed, and when the member was removed. {@link member}
    * already returns the new state then. After several changes in one step of the core, the listener may be called several times for the

@@ -16,7 +16,10 @@ declare module 'fastify' {
 
 const TICKET = `POST ${API}/ticket`;
 /** The routes for users that a proof by a policy key opens too. */
-const OPENED_BY_PROOF: ReadonlySet<string> = new Set([`GET ${API}/memberlist`, `GET ${API}/sessions`, TICKET]);
+const OPENED_BY_PROOF: ReadonlySet<string> = new Set([
+  ...['certificates', 'memberlist', 'sessions'].map((name) => `GET ${API}/${name}`),
+  TICKET,
+]);
 const TICKET_MS = 600_000;
 
 export interface PolicyRoutesOptions {

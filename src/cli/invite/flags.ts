@@ -134,7 +134,7 @@ export function parseInviteFlags(id: string, flags: InviteFlags): Parsed<InviteA
     outbound: readOutbound(flags),
     relays: readRelays(id, flags),
     noRelay: ok(flags.noRelay === true),
-    days: readIfGiven(wholeNumber(1, MAX_DAYS), '--days', flags.days),
+    days: parseDays(flags.days),
     dir: ok(flags.dir),
     output: readIfGiven(FILE, '--output', flags.output === '-' ? undefined : flags.output),
     secret: readSecretTarget(flags),
@@ -144,6 +144,10 @@ export function parseInviteFlags(id: string, flags: InviteFlags): Parsed<InviteA
     }),
     mayDropKeys: ok(flags.dropPolicyKeys === true),
   });
+}
+
+export function parseDays(days: string | undefined): Parsed<number | undefined> {
+  return readIfGiven(wholeNumber(1, MAX_DAYS), '--days', days);
 }
 
 /** Validates the name of a mesh with certificates. It is the trust domain of a SPIFFE ID, which has no capital letters. */

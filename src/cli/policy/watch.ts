@@ -1,5 +1,6 @@
 /** Follows the memberlist until the clusters publish what the server holds. */
 import { ExplainedError } from '../../base/text.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { pause } from '../../terminal/poll.ts';
@@ -12,6 +13,7 @@ const LONGEST_PAUSE_MS = 1_000;
 
 export interface View {
   readonly directives: Directives;
+  readonly members: readonly ListedMember[];
   readonly clusters: readonly ClusterCoverage[];
 }
 
@@ -31,7 +33,7 @@ export async function watch(
   context: PolicyContext,
   first: Directives,
   waitMs: number,
-  isDone: (view: View) => boolean,
+  isDone: (view: View) => boolean | Promise<boolean>,
 ): Promise<View> {
   const deadline = performance.now() + waitMs;
   const checksums = new Set([first.checksum]);
@@ -46,8 +48,12 @@ export async function watch(
         directives = await readDirectives(context).catch(() => directives);
         checksums.add(directives.checksum);
       }
-      const view = { directives, clusters: coverageOf(members.value, { ...expected, directives }) };
-      if (left <= 0 || isDone(view)) return view;
+      const view = {
+        directives,
+        members: members.value,
+        clusters: coverageOf(members.value, { ...expected, directives }),
+      };
+      if ((await isDone(view)) || left <= 0) return view;
     } else if (left <= 0) {
       throw new ExplainedError(`${context.id} does not list the clusters: ${members.error.message}`);
     }

@@ -21,7 +21,9 @@ const PATHS = [
   '/',
   '/assets/*',
   '/members/*',
-  ...['events', 'local/info', 'local/metadata', 'memberlist', 'sd/prometheus'].map((name) => `${API}/${name}`),
+  ...['certificates', 'events', 'local/info', 'local/metadata', 'memberlist', 'sd/prometheus'].map(
+    (name) => `${API}/${name}`,
+  ),
 ];
 
 /** Fields that decide the answer. The agent gets no others of a client, because it trusts this server. */

@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { API, AUTH_SERVER, OWN_SESSION } from '../../auth/paths.ts';
@@ -13,8 +14,9 @@ import type {
   RequestError,
   Requested,
 } from '../../net/json-client.ts';
-import { tlsTo } from '../../security/certificate.ts';
+import { checkNodeCertificate, tlsTo, validityOf } from '../../security/certificate.ts';
 import { CLOCK_NOISE_MS, clockDifference, LOGIN_CLOCK_MS } from '../../security/clock.ts';
+import { parseCertificates } from '../../security/credentials.ts';
 import type { Directive } from '../../store/directive.ts';
 import {
   ENDED_SESSIONS,
@@ -86,6 +88,12 @@ export abstract class AuthServerClient {
   async members() {
     const { RECEIVED_MEMBER } = await import('../agent/shapes.ts');
     return this.#request({ method: 'GET', path: '/memberlist' }, z.array(RECEIVED_MEMBER));
+  }
+
+  /** Lists the certificates in the records of the members. */
+  async certificates() {
+    const { MEMBER_CERTIFICATES } = await import('../../fleet/response-shapes.ts');
+    return this.#request({ method: 'GET', path: '/certificates' }, MEMBER_CERTIFICATES);
   }
 
   /** Gets a ticket for tunnels to the auth servers of other clusters; undefined if the server gives none. */
@@ -197,6 +205,8 @@ export interface AuthServerAddress {
   readonly ca?: string | undefined;
   /** The gateway that leads to it, with the ticket. Absent if this machine reaches it directly. */
   readonly proxy?: string | undefined;
+  /** The start of a certificate that is accepted even after its end, as wall time in milliseconds. */
+  readonly mayHaveExpired?: number | undefined;
 }
 
 /** The identity in the certificate of a cluster's auth server. */
@@ -210,12 +220,20 @@ export function identityOf(mesh: string, id: string): string {
  * @param whyRevoked gives the cause if a certificate with this validity is refused
  */
 export function routeToAuthServer(
-  { url, mesh, id, ca, proxy }: AuthServerAddress,
+  { url, mesh, id, ca, proxy, mayHaveExpired }: AuthServerAddress,
   whyRevoked: (validity: { readonly from: number }) => string | undefined,
 ): JsonServer {
+  const acceptsExpired = (certificate: X509Certificate): boolean => {
+    const authorities = parseCertificates(ca ?? '') ?? [];
+    const validity = validityOf(certificate);
+    const demands = { authorities, mesh, identity: AUTH_IDENTITY, id: nodeId(id), at: validity.to };
+    const isRight = validity.from === mayHaveExpired && checkNodeCertificate(certificate, demands).ok;
+    return isRight && whyRevoked(validity) === undefined;
+  };
+  const lenience = mayHaveExpired === undefined ? {} : { acceptsExpired };
   return {
     server: new URL(url),
-    tls: ca === undefined ? {} : tlsTo(identityOf(mesh, id), ca, whyRevoked),
+    tls: ca === undefined ? {} : { ...tlsTo(identityOf(mesh, id), ca, whyRevoked), ...lenience },
     proxy: proxy === undefined ? undefined : { url: proxy, target: AUTH_SERVER },
   };
 }

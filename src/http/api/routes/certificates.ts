@@ -1,0 +1,24 @@
+import type { FastifyInstance, FastifySchema } from 'fastify';
+import { CERTIFICATES_PATH } from '../../../fleet/paths.ts';
+import { MEMBER_CERTIFICATES } from '../../../fleet/response-shapes.ts';
+import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
+
+const SCHEMA: FastifySchema = {
+  summary: 'Lists the certificates with which the members have signed their records',
+  tags: ['members'],
+  response: { 200: MEMBER_CERTIFICATES },
+};
+
+/** Serves `muster renew` the certificates that its folder lacks. Dead members count, since their certificate may have expired. */
+export function registerCertificates(app: FastifyInstance, { port, responses }: RouteContext): void {
+  const list = () =>
+    port
+      .members()
+      .flatMap(({ id, certificate }) =>
+        certificate === undefined ? [] : [{ id, certificate: Buffer.from(certificate).toString('base64') }],
+      );
+  app.get(CERTIFICATES_PATH, { config: { access: 'read' }, schema: SCHEMA }, async (request, reply) => {
+    const response = responses.get(request, 'certificates', () => jsonResponse(list()));
+    return sendShared(request, reply.header('cache-control', 'no-store'), response);
+  });
+}
