@@ -7,12 +7,15 @@ import { readContent } from './json.ts';
 /** The kind of the directive. Its name is the id of the cluster. */
 export const REVOCATION = 'revocation';
 
+/** Set by `muster remove`. It changes only what commands and logins show, so a node of ae4f214, which ignores it, refuses the same. */
+const removed = z.literal(true).optional().catch(undefined);
+
 /** Times are wall times in milliseconds. */
 const CONTENT = z.union([
   /** `issued`: the start of the latest certificate that the author knew of. */
-  z.object({ revoked: z.literal(true), issued: z.int().optional() }),
+  z.object({ revoked: z.literal(true), issued: z.int().optional(), removed }),
   /** `from`: certificates that start earlier stay revoked. */
-  z.object({ revoked: z.literal(false), from: z.int() }),
+  z.object({ revoked: z.literal(false), from: z.int(), removed }),
 ]);
 
 export type Revocation = z.infer<typeof CONTENT>;
@@ -42,6 +45,25 @@ export function isRevoked(directives: Directives, id: string, certificate?: { re
   return revocation.revoked || (certificate !== undefined && certificate.from < revocation.from);
 }
 
+/** Whether `muster remove` has signed the directive of an id. A new cluster may have the id since. */
+export function wasRemoved(directives: Directives, id: string): boolean {
+  const directive = directives.get(REVOCATION, id);
+  return directive !== undefined && revocationOf(directive).removed === true;
+}
+
+/** The latest start of a certificate that must stay refused, whatever replaces the directive of this id; 0 without one. */
+export function refusedUpTo(directives: Directives, id: string): number {
+  const directive = directives.get(REVOCATION, id);
+  if (directive === undefined) return 0;
+  const revocation = revocationOf(directive);
+  return revocation.revoked ? (revocation.issued ?? directive.version) : revocation.from - 1;
+}
+
+/** The revoked ids that reports name: a removed cluster has no auth server that somebody must stop. */
+export function revokedInReports(directives: Directives): readonly NodeId[] {
+  return revocationsOf(directives).revoked.filter((id) => !wasRemoved(directives, id));
+}
+
 /** The ids whose revocation stands, and those whose revocation was undone, each sorted. */
 export function revocationsOf(directives: Directives): Record<'revoked' | 'readmitted', readonly NodeId[]> {
   const ids = [...directives.values()]
@@ -57,6 +79,8 @@ export function revocationsOf(directives: Directives): Record<'revoked' | 'readm
 export interface ReportedRevocation {
   readonly id: string;
   readonly from?: number | undefined;
+  /** Only without `from`: the cluster was also removed. */
+  readonly removed?: true | undefined;
   /** That of the directive. */
   readonly version: number;
 }
@@ -70,6 +94,7 @@ export function reportedRevocations(directives: Directives): readonly ReportedRe
         id: directive.name,
         version: directive.version,
         from: revocation.revoked ? undefined : revocation.from,
+        removed: revocation.revoked ? revocation.removed : undefined,
       };
     });
 }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { collect, lazily, PUBLISHING_HELP, withPublishing } from './options.ts';
+import { CA_HELP, collect, lazily, PUBLISHING_HELP, withPublishing } from './options.ts';
 
 /** Registers `muster block`, `muster unblock` and `muster sessions`. */
 export function registerBlock(program: Command): void {
@@ -47,6 +47,7 @@ Examples:
     .option('--dir <folder>', 'the folder with ca.crt and clusters.yaml; default: the only one here')
     .option('--key <file>', 'the policy key, or - for standard input; default: policy.key in the folder')
     .option('--server <server>', 'id, URL or HOST:PORT of the auth server to use; default: any of clusters.yaml')
+    .option('--ca <file>', CA_HELP)
     .option('--mesh <name>', 'use your login to this mesh, not a policy key')
     .addHelpText(
       'after',

@@ -14,6 +14,7 @@ export function registerPolicy(program: Command): void {
     .command('init')
     .description('create the policy key of a mesh that has none, or the next one')
     .option('--dir <folder>', 'the folder of the mesh; default: the only one here')
+    .option('--key <file>', 'in a mesh without a folder: the file to create')
     .option('--next', 'create policy.next.key, to replace the key with "muster policy rotate"')
     .addHelpText(
       'after',
@@ -23,7 +24,8 @@ has it decides who may sign in to each cluster that has its public key.
 
 Examples:
   muster policy init --dir acme
-  muster policy init --dir acme --next`,
+  muster policy init --dir acme --next
+  muster policy init --key policy.key`,
     )
     .action(lazily(async () => (await import('../policy/init.ts')).runPolicyInit));
   policy
@@ -72,12 +74,14 @@ Examples:
   muster policy apply policy.yaml
   muster policy apply policy.yaml --dry-run
   printenv POLICY_KEY | muster policy apply policy.yaml --dir acme --key - --yes
-  muster policy apply policy.yaml --server localhost:8443`,
+  muster policy apply policy.yaml --server localhost:8443
+  muster policy apply policy.yaml --server https://muster.eu.example.com:8443 \\
+    --ca ca.crt --key policy.key`,
     )
     .action(lazily(async () => (await import('../policy/apply.ts')).runApply));
   withPolicyKey(policy.command('status'))
     .description('show what is in force, and name the clusters that do not enforce it')
-    .option('--show <policy|blocks|revocations>', 'print only this; or unblocks, readmissions')
+    .option('--show <policy|blocks|revocations>', 'print only this; or unblocks, readmissions, removals')
     .option('--wait <duration>', 'wait this long at most until all clusters enforce it')
     .option('-o, --output <text|json|yaml>', 'output format; default text')
     .addHelpText(
@@ -85,8 +89,9 @@ Examples:
       `
 Exits with 3 if a cluster lags, is down or cut off, does not obey the key, runs
 an earlier release or reports a problem. All clusters in the memberlist and in
-clusters.yaml count, except revoked ones. With --show, they do not matter.
-It also exits with 3 if only a retired key has signed something that is in force.
+clusters.yaml count, except revoked and removed ones. With --show, they do not
+matter. It also exits with 3 if only a retired key has signed something that is
+in force.
 
 Examples:
   muster policy status

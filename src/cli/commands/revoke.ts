@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { collect, lazily, PUBLISHING_HELP, withPublishing } from './options.ts';
 
-/** Registers `muster revoke`. */
+/** Registers `muster revoke` and `muster remove`. */
 export function registerRevoke(program: Command): void {
   withPublishing(program.command('revoke'))
     .description('make all clusters refuse the certificates of one, and remove it from the mesh')
@@ -23,4 +23,27 @@ Examples:
   muster revoke store-17 --undo`,
     )
     .action(lazily(async () => (await import('../policy/revoke.ts')).runRevoke));
+
+  withPublishing(program.command('remove'), 'how long to wait for it to stop, and then for all clusters; default 30s')
+    .description('retire a stopped cluster for good, and refuse its certificates')
+    .argument('<id>', 'name of the cluster')
+    .addHelpText(
+      'after',
+      `
+Stop the cluster first. It leaves all memberlists, clusters.yaml and the reports,
+and the next login removes its context. "muster invite" can use the name again.
+
+A revoked cluster stays revoked. A cluster whose certificates are not from
+"muster invite" is revoked too, because its issuer could renew them.
+
+Each removed name keeps one of the 10,000 directives that a mesh can hold, so
+give short-lived clusters names that you use again.
+
+${PUBLISHING_HELP}
+
+Examples:
+  muster remove store-17
+  helm uninstall muster --namespace muster && muster remove ci-3 --yes`,
+    )
+    .action(lazily(async () => (await import('../policy/remove.ts')).runRemove));
 }

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Document, isMap, isNode, isSeq, visit, type YAMLMap } from 'yaml';
+import { type Document, isCollection, isMap, isNode, isSeq, visit, type YAMLMap } from 'yaml';
 import * as z from 'zod';
 import { type NodeId, nodeId } from '../../base/brands.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { nearest, quote, short } from '../../base/text.ts';
-import { isPlaceholder } from '../../config/kinds.ts';
+import { isPlaceholder, LABELS } from '../../config/kinds.ts';
 import { splitAtCommas } from '../../config/layer.ts';
 import { given } from '../../config/read.ts';
 import { SETTINGS } from '../../config/settings.ts';
@@ -16,7 +16,7 @@ import { stringifyYaml } from '../../terminal/document.ts';
 import { parseMeshName } from './flags.ts';
 
 const HEADER = `# The clusters that were invited to this mesh. "muster invite" gives their addresses to each further cluster.
-# Delete a cluster here after you have removed it from the mesh.
+# "muster remove ID" deletes a cluster here.
 `;
 
 const TIME_RULE = 'must be a time with its zone, such as 2030-01-31T12:00:00Z';
@@ -48,6 +48,8 @@ export interface InvitedCluster {
   readonly relays?: readonly NodeId[];
   /** Whether the file of an outbound cluster has this setting. Only its first invitation adds it, since ae4f214 refuses such a file. */
   readonly rollingUpdate?: true;
+  /** Those of `muster invite --label`. */
+  readonly labels?: Readonly<Record<string, string>>;
   /** Validity of the latest certificate. */
   readonly notBefore: string;
   readonly notAfter: string;
@@ -100,6 +102,16 @@ const relaysShape = z
 
 export const policyKeysShape = z.array(z.string().refine((text) => parsePublicKey(text).ok));
 
+/** An empty map is the same as none. */
+export const labelsShape = z
+  .record(z.string(), z.string())
+  .nullable()
+  .transform((labels) => Object.entries(labels ?? {}).map(([name, text]) => ({ at: 'labels', name, text })))
+  .refine((labels) => LABELS.read(labels, quote).ok)
+  .transform((labels) =>
+    labels.length > 0 ? Object.fromEntries(labels.map(({ name, text }) => [name, text])) : undefined,
+  );
+
 const clusterKeys = {
   id: idShape,
   address: textShape('must be HOST:PORT', (text) => parseTarget(text).ok && !isPlaceholder(text)).optional(),
@@ -133,7 +145,8 @@ const clusterShape = z
     // ae4f214 takes other values as notes of the user, so they get only a warning (list-warnings.ts).
     const revoked = switchShape.safeParse(cluster['revoked']).data;
     const policyKeys = policyKeysShape.safeParse(cluster['policyKeys']).data;
-    const common = { id, notBefore, notAfter, ...given({ secretName, revoked, policyKeys }) };
+    const labels = labelsShape.safeParse(cluster['labels']).data;
+    const common = { id, notBefore, notAfter, ...given({ secretName, revoked, policyKeys, labels }) };
     if (outbound) {
       const misplaced = (['address', ...REACHABLE_KEYS] as const).find((key) => cluster[key] !== undefined);
       if (misplaced !== undefined) complain(misplaced, 'must not be set for an outbound cluster');
@@ -198,7 +211,7 @@ export function formatClusterList(list: ClusterList): string {
 }
 
 /**
- * Writes changed or new clusters into the text of a list. The comments and keys that the user has added stay.
+ * Writes changed, new or deleted clusters into the text of a list. The comments and keys that the user has added stay.
  *
  * @param wanted the list with these changes
  * @param changed the id of the cluster; default: all
@@ -215,6 +228,9 @@ export function editClusterList(text: string, wanted: ClusterList, changed?: str
   });
   const clusters = document.get('clusters', true);
   if (isSeq(clusters)) {
+    if (changed !== undefined && !wanted.clusters.some(({ id }) => id === changed)) {
+      clusters.items = clusters.items.filter((item) => !isMap(item) || String(item.get('id')) !== changed);
+    }
     for (const [at, cluster] of wanted.clusters.entries()) {
       if (changed !== undefined && cluster.id !== changed) continue;
       const former = clusters.items[at];
@@ -236,11 +252,18 @@ function editCluster(former: YAMLMap, cluster: InvitedCluster): void {
   for (const key of ['revoked', 'rollingUpdate'] as const) {
     if (cluster[key] === undefined && /^true$/i.test(String(former.get(key)))) former.delete(key);
   }
+  const labels = former.get('labels');
+  if (cluster.labels === undefined && isMap(labels) && labelsShape.safeParse(asTexts(labels)).success)
+    former.delete('labels');
   for (const [key, value] of Object.entries(cluster)) {
     // A new list would lose the comments of the old one.
     const old = former.get(key);
-    if (!(isSeq(old) && isDeepStrictEqual(old.toJSON(), value))) former.set(key, value);
+    if (!(isCollection(old) && isDeepStrictEqual(old.toJSON(), value))) former.set(key, value);
   }
+}
+
+function asTexts({ items }: YAMLMap): Readonly<Record<string, string>> {
+  return Object.fromEntries(items.map(({ key, value }) => [String(key), String(value)]));
 }
 
 /** The list as one cluster may see it: without the others that are revoked. */

@@ -13,6 +13,8 @@ import { formatClusterList } from './cluster-list.ts';
 export const CA_CERTIFICATE = 'ca.crt';
 export const CA_KEY = 'ca.key';
 export const CLUSTER_LIST = 'clusters.yaml';
+/** Exists after `muster remove`. */
+export const REMOVALS = 'removals.json';
 export const POLICY_KEY = 'policy.key';
 /** Exists during a rotation. */
 export const NEXT_POLICY_KEY = 'policy.next.key';

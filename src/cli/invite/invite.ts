@@ -1,5 +1,5 @@
 import { fchmodSync, fstatSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { AUTH_IDENTITY } from '../../base/node-identity.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
@@ -21,6 +21,7 @@ import { type Membership, renderMemberConfig, renderSecret, renderValues } from 
 import { nobodyToDialProblem, outboundNotices } from './outbound-advice.ts';
 import { withOwnSettings } from './own-settings.ts';
 import { changeOfKeys, offeredKeys } from './policy-keys.ts';
+import { readRemoval } from './removals.ts';
 import { targetProblem } from './targets.ts';
 
 const COMMAND = 'muster invite';
@@ -115,7 +116,15 @@ async function addCluster(
     nobodyToDialProblem(before, invitation) ??
     daysProblem(days, now, authority);
   if (problem !== undefined) return err(problem);
-  const validity = validityOf(days, now, former && new Date(former.notBefore));
+  const removal = await readRemoval(dirname(listPath), id);
+  if (!removal.ok) return removal;
+  const { refusedUpTo, revoked: wasRevoked } = removal.value ?? {};
+  const earlier = [former?.notBefore, refusedUpTo].flatMap((time) => (time === undefined ? [] : [Date.parse(time)]));
+  const validity = validityOf(days, now, new Date(Math.max(0, ...earlier)));
+  const start = validity.notBefore.toISOString();
+  const lateStart = `${id} was removed, and only certificates from ${start} on are accepted: check the clock of this machine`;
+  if (validity.notBefore >= validity.notAfter) return err(lateStart);
+  const revoked = former === undefined ? wasRevoked : former.revoked;
   const { mesh } = list.value;
   const issued = await issueCertificate(authority, { mesh, id }, validity);
   const host = invitation.outbound ? OWN_MACHINE : invitation.authHost;
@@ -125,10 +134,11 @@ async function addCluster(
     id,
     ...listedReach(invitation),
     ...(rollingUpdate && { rollingUpdate }),
-    notBefore: validity.notBefore.toISOString(),
+    notBefore: start,
     notAfter: validity.notAfter.toISOString(),
     ...(given.secret && { secretName: given.secret.name }),
-    ...(former?.revoked && { revoked: former.revoked }),
+    ...(revoked && { revoked }),
+    ...(former?.labels && { labels: former.labels }),
   };
   const after = withoutRevoked(withCluster(list.value, entry), id);
   const peers = [...new Set(after.clusters.flatMap(({ address }) => address ?? []))];
@@ -150,7 +160,8 @@ async function addCluster(
     meshNotice(mesh, authority),
     ...(invitation.outbound ? [] : [...portNotices(invitation), bootstrapNotice(before, given)]),
     ...outboundNotices(before, after, invitation),
-    former?.revoked && `${id} is revoked. To readmit it with these keys, run "muster revoke --undo ${id}"`,
+    refusedUpTo !== undefined && validity.notBefore > now ? lateStart : undefined,
+    revoked && `${id} is revoked. To readmit it with these keys, run "muster revoke --undo ${id}"`,
     keys.value.notice,
     own?.notice,
   ];

@@ -4,11 +4,11 @@ import { nearest, printable, quote, short } from '../../base/text.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
 import { warn } from '../../terminal/complain.ts';
-import { policyKeysShape, switchShape } from './cluster-list.ts';
+import { labelsShape, policyKeysShape, switchShape } from './cluster-list.ts';
 
 const MAX_WARNINGS = 10;
 /** A misspelling of any other key makes the list invalid. */
-const KEYS = ['revoked', 'secretName', 'policyKeys'];
+const KEYS = ['revoked', 'secretName', 'policyKeys', 'labels'];
 const OUTLINE = z.looseObject({ clusters: z.array(z.looseObject({}).catch({})).catch([]) });
 
 interface Slip {
@@ -48,6 +48,9 @@ function problemOf(key: string, value: unknown, cluster: Readonly<Record<string,
   }
   if (key === 'policyKeys' && !policyKeysShape.safeParse(value).success) {
     return 'policyKeys is ignored, because it is not a list of public keys';
+  }
+  if (key === 'labels' && !labelsShape.safeParse(value).success) {
+    return 'labels is ignored, because it is not a map of labels as Kubernetes allows them';
   }
   const meant = meantKey(key);
   if (meant === undefined || Object.hasOwn(cluster, meant)) return undefined;

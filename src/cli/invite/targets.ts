@@ -4,7 +4,16 @@ import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { printable } from '../../base/text.ts';
 import type { InviteArguments } from './flags.ts';
-import { CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, FIRST_POLICY, NEXT_POLICY_KEY, POLICY_KEY, USER_KEY } from './folder.ts';
+import {
+  CA_CERTIFICATE,
+  CA_KEY,
+  CLUSTER_LIST,
+  FIRST_POLICY,
+  NEXT_POLICY_KEY,
+  POLICY_KEY,
+  REMOVALS,
+  USER_KEY,
+} from './folder.ts';
 
 /**
  * Returns an error message, safe to print, if a file would replace the other output or a file of the mesh, under any name.
@@ -20,6 +29,7 @@ export async function targetProblem(
     CA_KEY,
     CLUSTER_LIST,
     `${CLUSTER_LIST}.lock`,
+    REMOVALS,
     POLICY_KEY,
     NEXT_POLICY_KEY,
     USER_KEY,

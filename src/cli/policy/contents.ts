@@ -1,5 +1,6 @@
 /** What a set of directives says, for people and scripts. */
 import { shortKey } from '../../base/metadata.ts';
+import { given } from '../../config/read.ts';
 import { BLOCK_KIND, readBlock } from '../../policy/block.ts';
 import { RETIREMENT } from '../../policy/retirement.ts';
 import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
@@ -41,12 +42,25 @@ export function contentsOf(directives: Directives) {
     blocks: users.flatMap(({ blocked, entry }) => (blocked ? [entry] : [])),
     unblocks: users.flatMap(({ blocked, entry }) => (blocked ? [] : [entry])),
     revocations: clusters.flatMap(({ id, revocation, version, signer }) =>
-      revocation.revoked ? [{ id, issued: revocation.issued, version, signer }] : [],
+      revocation.revoked
+        ? [{ id, issued: revocation.issued, ...given({ removed: revocation.removed }), version, signer }]
+        : [],
     ),
-    readmissions: clusters.flatMap(({ id, revocation, version, signer }) =>
-      revocation.revoked ? [] : [{ id, from: revocation.from, version, signer }],
-    ),
+    readmissions: admittedFrom(directives, false),
   };
+}
+
+/** The removals after which the id may be invited again. A cluster that is removed and revoked is among the revocations. */
+export function removalsOf(directives: Directives) {
+  return admittedFrom(directives, true);
+}
+
+function admittedFrom(directives: Directives, isRemoval: boolean) {
+  return ofKind(directives, REVOCATION).flatMap((each) => {
+    const [revocation, { name: id, version, signer }] = [revocationOf(each), each];
+    if (revocation.revoked || (revocation.removed === true) !== isRemoval) return [];
+    return [{ id, from: revocation.from, version, signer }];
+  });
 }
 
 /** `2030-01-31 12:00:00 by key 3kq9Zx1A` */
@@ -65,8 +79,13 @@ export function summaryOfDirective(directive: Pick<Directive, 'kind' | 'name' | 
   }
   if (kind === REVOCATION) {
     const revocation = revocationOf(directive);
-    const start = revocation.revoked ? '' : ` with certificates from ${dateTime(new Date(revocation.from))}`;
-    return visible(`${revocation.revoked ? 'revoke' : 'readmit'} ${name}${start}`);
+    if (revocation.revoked) return visible(`${revocation.removed ? 'remove and revoke' : 'revoke'} ${name}`);
+    const from = dateTime(new Date(revocation.from));
+    return visible(
+      revocation.removed
+        ? `remove ${name} with certificates before ${from}`
+        : `readmit ${name} with certificates from ${from}`,
+    );
   }
   return visible(kind === RETIREMENT ? `retirement of the key ${shortKey(name)}` : `${kind} ${name}`.trim());
 }

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Millis } from '../../base/brands.ts';
 import { err, ok } from '../../base/result.ts';
+import { fullnessWarning } from '../../policy/capacity.ts';
 import { retirementOf } from '../../policy/retirement.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { nodeAccess } from '../../remote/agent/node-access.ts';
@@ -11,17 +12,18 @@ import { publicKeyOf } from '../../security/user-key.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { allValid, parseTimeLimit } from '../../terminal/flags.ts';
 import type { InvitedCluster } from '../invite/cluster-list.ts';
-import { CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
+import { CA_CERTIFICATE, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import type { Asking } from './ask-all.ts';
 import { type MeshClock, meshClock } from './clock.ts';
 import { findMeshFolder, keyIn, keysInFolder, noFolder, readClusterList, readPolicyKey } from './folder.ts';
-import { type Opened, openAgent, openAuthServer } from './open-server.ts';
+import { isRemovedEntry, openAgent, openAuthServer } from './open-server.ts';
 
 /** The flags of `withPolicyKey` and `withPublishing`. */
 export interface PolicyFlags {
   readonly dir?: string | undefined;
   readonly key?: string | undefined;
   readonly server?: string | undefined;
+  readonly ca?: string | undefined;
   readonly http?: string | undefined;
   readonly yes?: boolean | undefined;
   readonly timeout?: string | undefined;
@@ -31,7 +33,7 @@ export interface PolicyContext extends Asking {
   /** As typed, for messages: `muster block`. */
   readonly command: string;
   readonly folder: string | undefined;
-  /** From clusters.yaml. */
+  /** From clusters.yaml, without the removed clusters that an older copy still has. */
   readonly invited: readonly InvitedCluster[];
   /** The public keys of `key` and of the keys in the folder, except retired ones. No server can add to them. */
   readonly ownKeys: readonly string[];
@@ -56,14 +58,20 @@ export async function withPolicyContext(
     timeout: parseTimeLimit('--timeout', flags.timeout ?? '15s'),
     agent: flags.http === undefined ? ok(undefined) : nodeAccess({ http: flags.http }, process.env),
     one: flags.http === undefined || flags.server === undefined ? ok(true) : err('give either --server or --http'),
+    ca: flags.http === undefined || flags.ca === undefined ? ok(true) : err('--ca is for --server, not for --http'),
   });
   if (!parsed.ok) return misused(parsed.error);
   const { timeout, agent } = parsed.value;
   return attempt(command, async (ended) => {
     setMaxListeners(0, ended);
-    const folder = await findMeshFolder(flags.dir);
+    // These three say all, and a folder that happens to be here may be that of another mesh.
+    const isComplete = [flags.server, flags.ca, flags.key].every((flag) => flag !== undefined);
+    const folder = isComplete ? flags.dir : await findMeshFolder(flags.dir);
     const hasList = folder !== undefined && existsSync(join(folder, CLUSTER_LIST));
-    if (!hasList && agent === undefined) throw noFolder(flags.dir, 'use --http');
+    const caFile = flags.ca ?? (hasList ? join(folder, CA_CERTIFICATE) : undefined);
+    if (!hasList && agent === undefined && (caFile === undefined || flags.server === undefined)) {
+      throw noFolder(flags.dir);
+    }
     const list = hasList ? await readClusterList(folder) : undefined;
     const key = await readPolicyKey(folder, flags.key);
     const ownKeys = [...new Set([publicKeyOf(key), ...(folder === undefined ? [] : await keysInFolder(folder))])];
@@ -73,10 +81,10 @@ export async function withPolicyContext(
     const hasSpare = mayUseFolderKey && flags.key !== undefined && folder !== undefined;
     const spareKey = hasSpare ? await keyIn(join(folder, POLICY_KEY)) : undefined;
     const requirements = { key, spareKey, excluding, refused };
-    let opened: Opened;
-    if (agent !== undefined) opened = await openAgent(agent, list?.mesh, requirements, ended);
-    else if (list === undefined || folder === undefined) throw noFolder(flags.dir, 'use --http');
-    else opened = await openAuthServer(command, { folder, list, named: flags.server }, requirements, ended);
+    const opened =
+      agent === undefined
+        ? await openAuthServer(command, { caFile, list, named: flags.server }, requirements, ended)
+        : await openAgent(agent, list?.mesh, requirements, ended);
     const isInUse = (publicKey: string): boolean => retirementOf(opened.directives, publicKey) === undefined;
     // Until a rotation is complete, policy.key is the retired key. A block must not wait for that.
     const isRotating = flags.key === undefined && folder !== undefined && !isInUse(publicKeyOf(key));
@@ -85,7 +93,7 @@ export async function withPolicyContext(
       ...opened,
       command,
       folder,
-      invited,
+      invited: invited.filter((cluster) => !isRemovedEntry(opened.directives, cluster)),
       key: nextKey !== undefined && opened.keys.includes(publicKeyOf(nextKey)) ? nextKey : key,
       ownKeys: ownKeys.filter(isInUse),
       isConfirmed: flags.yes === true,
@@ -94,6 +102,8 @@ export async function withPolicyContext(
     };
     const clockProblem = opened.server.clockProblem(opened.id);
     if (clockProblem !== undefined) warn(command, clockProblem);
+    const fullness = fullnessWarning(opened.directives.size);
+    if (fullness !== undefined) warn(command, `warning: ${fullness}`);
     return action({ ...context, clock: await meshClock(context, excluding) });
   });
 }

@@ -4,7 +4,7 @@ import { shortKey } from '../../base/metadata.ts';
 import { short, shortMessage } from '../../base/text.ts';
 import { authServerPresence } from '../../fleet/auth-server.ts';
 import { BlockIndex } from '../../policy/block.ts';
-import { isRevoked, revocationsOf } from '../../policy/revocation.ts';
+import { isRevoked, revokedInReports } from '../../policy/revocation.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { counted } from '../../terminal/text.ts';
@@ -62,11 +62,9 @@ function judge(
   signers: readonly string[],
   checksums: ReadonlySet<string>,
 ): Omit<ClusterCoverage, 'id'> {
-  const forGood = 'if that is for good,';
-  if (member === undefined)
-    return { state: 'absent', cause: `not started yet, or down for long; ${forGood} delete it from clusters.yaml` };
-  if (member.left === true)
-    return { state: 'left', cause: `stopped, and catches up when it returns; ${forGood} run "muster revoke ID"` };
+  const forGood = 'if that is for good, run "muster remove ID"';
+  if (member === undefined) return { state: 'absent', cause: `not started yet, or down for long; ${forGood}` };
+  if (member.left === true) return { state: 'left', cause: `stopped, and catches up when it returns; ${forGood}` };
   const down = { state: 'down', cause: 'down or cut off, and catches up when it returns' } as const;
   if (member.peerState === 'DEAD') return down;
   const { policy } = member.state;
@@ -105,7 +103,7 @@ export function coverageLines(clusters: readonly ClusterCoverage[], lead = 'In f
 
 /** Names the clusters in which a blocked user may still sign in, although they do not count against {@link isComplete}. */
 export function coverageNotes(clusters: readonly ClusterCoverage[], directives: Directives): readonly string[] {
-  const { revoked } = revocationsOf(directives);
+  const revoked = revokedInReports(directives);
   const older = clusters.filter(({ state, matchesAliases }) => state === 'current' && matchesAliases === false);
   const notes = [];
   if (older.length > 0 && new BlockIndex(directives).standing.size > 0) {

@@ -52,7 +52,9 @@ export async function runExplain(path: string | undefined, flags: ExplainFlags):
   const problem = isInputShared ? 'only one file can be the standard input' : personProblem(flags);
   if (problem !== undefined) return misused([problem]);
   const byHand = { id: flags.cluster ?? '', labels: labels.value };
-  const hasPolicyContext = [flags.dir, flags.key, flags.server, flags.http].some((flag) => flag !== undefined);
+  const hasPolicyContext = [flags.dir, flags.key, flags.server, flags.ca, flags.http].some(
+    (flag) => flag !== undefined,
+  );
 
   return attempt(COMMAND, async () => {
     const file = path === undefined ? undefined : (await readPolicyFile(path)).policy;

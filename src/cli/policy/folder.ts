@@ -30,11 +30,10 @@ export async function findMeshFolder(dir: string | undefined): Promise<string | 
   );
 }
 
-/** @param otherwise what to do in a mesh without certificates, which has no such folder */
-export function noFolder(dir: string | undefined, otherwise: string): ExplainedError {
+export function noFolder(dir: string | undefined): ExplainedError {
   const cause = dir === undefined ? `no folder here has a ${CLUSTER_LIST}` : `${short(dir)} has no ${CLUSTER_LIST}`;
   return new ExplainedError(
-    `--dir must name the folder that "muster init" created, because ${cause}; in a mesh without certificates, ${otherwise}`,
+    `--dir must name the folder that "muster init" created, because ${cause}; with a CA of your own, give --server URL, --ca FILE and --key FILE; in a mesh without certificates, use --http`,
   );
 }
 

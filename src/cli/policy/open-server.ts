@@ -1,13 +1,13 @@
 /** Finds a server that obeys the key, and reads what it holds. */
 
 import type { KeyObject } from 'node:crypto';
-import { join } from 'node:path';
+import { basename } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
-import { ExplainedError, quote, short } from '../../base/text.ts';
+import { ExplainedError, printable, quote, short } from '../../base/text.ts';
 import { SERVER_SEARCH } from '../../login/routes/login-routes.ts';
 import { authoritiesOfFile, isAuthServerOf, originOf } from '../../login/trust/trust.ts';
 import { staggered } from '../../net/staggered.ts';
-import { isRevoked } from '../../policy/revocation.ts';
+import { isRevoked, refusedUpTo, wasRemoved } from '../../policy/revocation.ts';
 import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
@@ -20,6 +20,7 @@ import { warn } from '../../terminal/complain.ts';
 import { authAddressesOf, type ClusterList, type InvitedCluster } from '../invite/cluster-list.ts';
 import { CA_CERTIFICATE, CLUSTER_LIST } from '../invite/folder.ts';
 import { byCause, namesOf } from './names.ts';
+import { whyReportedRevoked } from './reported-revocation.ts';
 
 /** How long the search goes on for a server that reaches more of the mesh. */
 const SECOND_OPINION_MS = 3_000;
@@ -61,23 +62,30 @@ export async function openAgent(
   throw new ExplainedError(`the agent of --http can not be used: ${opened.error}`);
 }
 
+interface ServerSources {
+  readonly caFile: string | undefined;
+  /** Absent without a folder. */
+  readonly list: ClusterList | undefined;
+  /** The value of `--server`. */
+  readonly named: string | undefined;
+}
+
 /** @throws {Error} */
 export async function openAuthServer(
   command: string,
-  { folder, list, named }: { readonly folder: string; readonly list: ClusterList; readonly named: string | undefined },
+  { caFile, list, named }: ServerSources,
   requirements: Requirements,
   ended: AbortSignal,
 ): Promise<Opened> {
-  const { mesh } = list;
-  const ca = (await authoritiesOfFile(join(folder, CA_CERTIFICATE))) ?? '';
-  const candidates =
-    named === undefined
-      ? list.clusters.filter(({ id }) => !requirements.refused.has(id)).flatMap(addressOf)
-      : [await namedServer(named, list, ca, ended)];
+  const ca = (await authoritiesOfFile(caFile)) ?? '';
+  const listed = list?.clusters ?? [];
+  const chosen = named === undefined ? undefined : await namedServer(named, list, ca, ended);
+  const mesh = chosen?.mesh ?? list?.mesh ?? '';
+  const candidates = chosen ? [chosen] : listed.filter(({ id }) => !requirements.refused.has(id)).flatMap(addressOf);
   const advice = 'name an auth server with --server, or an agent with --http';
   if (candidates.length === 0) {
     throw new ExplainedError(
-      asOnlyReachable(list, requirements) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`,
+      asOnlyReachable(listed, requirements) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`,
     );
   }
   let tried = 0;
@@ -90,27 +98,38 @@ export async function openAuthServer(
     const opened = await openWithAnyKey(serverFor, { mesh, id }, requirements);
     if (!opened.ok) return opened;
     const usable = { ...opened.value, authServer: { url, ca } };
-    if (2 * reachOf(usable) > sizeOf(usable, list)) return ok(usable);
+    // No list vouches for this server, and a revoked cluster does not get its own revocation.
+    const why = listed.some((cluster) => cluster.id === id)
+      ? undefined
+      : await whyReportedRevoked(usable, requirements.excluding, ended);
+    if (why !== undefined) return err(why);
+    if (2 * reachOf(usable) > sizeOf(usable, listed)) return ok(usable);
     // What a cut-off cluster gets would stay there.
     if (cutOff.push(usable) === 1) setTimeout(() => enough.abort(), SECOND_OPINION_MS).unref();
     return err('it reaches no more than half of the clusters');
   };
   const signal = AbortSignal.any([ended, enough.signal]);
   const { winner, failures } = await staggered(candidates, tryOne, { ...SERVER_SEARCH, signal });
-  const isTrusted = (one: Opened): boolean => !cutOff.some(({ directives }) => isRevoked(directives, one.id));
+  const isTrusted = (one: Opened): boolean =>
+    !cutOff.some(({ directives }) => isRevoked(directives, one.id, one.server.certificate));
   const found = winner?.value ?? cutOff.filter(isTrusted).toSorted((a, b) => reachOf(b) - reachOf(a))[0];
   const before = found === undefined ? tried : candidates.findIndex(({ id }) => id === found.id);
+  const removed = listed.filter((cluster) => found !== undefined && isRemovedEntry(found.directives, cluster));
   const causes = candidates
     .slice(0, before)
+    .filter(({ id }) => !removed.some((cluster) => cluster.id === id))
     .map((each) => [each.id, failures.get(each) ?? 'it does not respond in time'] as const);
   for (const { names, cause } of byCause(causes)) warn(command, `passed over ${names}: ${cause}`);
   if (found !== undefined) return found;
-  const remedy = `a cluster must run an auth server that ${CA_CERTIFICATE} verifies, and have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key`;
+  const remedy = `a cluster must run an auth server that ${printable(basename(caFile ?? CA_CERTIFICATE))} verifies, and have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key`;
   throw new ExplainedError(`no auth server can be used: ${remedy}${named === undefined ? `. Or ${advice}` : ''}`);
 }
 
 /** For a list without candidates. Undefined unless that is because of the cluster that the command is about. */
-function asOnlyReachable({ clusters }: ClusterList, { excluding, refused }: Requirements): string | undefined {
+function asOnlyReachable(
+  clusters: readonly InvitedCluster[],
+  { excluding, refused }: Requirements,
+): string | undefined {
   if (!clusters.flatMap(addressOf).some(({ id }) => id === excluding)) return undefined;
   const others = clusters.map(({ id }) => id).filter((id) => !refused.has(id));
   const loss = others.length === 0 ? '' : `, and without it ${namesOf(others)} would be cut off`;
@@ -123,9 +142,15 @@ function reachOf({ members }: Opened): number {
 }
 
 /** A server that has never met the others knows only itself. */
-function sizeOf({ members }: Opened, { clusters }: ClusterList): number {
+function sizeOf({ members, directives }: Opened, listed: readonly InvitedCluster[]): number {
   const staying = members.filter(({ left }) => left !== true);
-  return Math.max(staying.length, clusters.filter(({ revoked }) => revoked !== true).length);
+  const expected = listed.filter((cluster) => cluster.revoked !== true && !isRemovedEntry(directives, cluster));
+  return Math.max(staying.length, expected.length);
+}
+
+/** Whether an entry of clusters.yaml is from before `muster remove` of its id, as in the copy of a colleague. */
+export function isRemovedEntry(directives: Directives, { id, notBefore }: InvitedCluster): boolean {
+  return wasRemoved(directives, id) && Date.parse(notBefore) <= refusedUpTo(directives, id);
 }
 
 interface Candidate {
@@ -137,24 +162,29 @@ function addressOf(cluster: InvitedCluster): Candidate[] {
   return authAddressesOf(cluster).map((address) => ({ id: cluster.id, url: `https://${address}` }));
 }
 
-/** At an address, such as a forwarded port, the certificate says which cluster it is. */
-async function namedServer(named: string, list: ClusterList, ca: string, ended: AbortSignal): Promise<Candidate> {
-  const listed = list.clusters.find(({ id }) => id === named);
-  if (listed !== undefined) {
+/** At an address, such as a forwarded port, the certificate says which cluster it is and, without a list, of which mesh. */
+async function namedServer(
+  named: string,
+  list: ClusterList | undefined,
+  ca: string,
+  ended: AbortSignal,
+): Promise<Candidate & { readonly mesh: string }> {
+  const listed = list?.clusters.find(({ id }) => id === named);
+  if (list !== undefined && listed !== undefined) {
     const [candidate] = addressOf(listed);
-    if (candidate !== undefined) return candidate;
+    if (candidate !== undefined) return { ...candidate, mesh: list.mesh };
     throw new ExplainedError(`--server: ${named} is outbound; forward the port of its auth server, and give that`);
   }
   const url = originOf(/^[^/]+:\d+$/.test(named) ? `https://${named}` : named);
   if (url?.startsWith('https:') !== true) {
-    throw new ExplainedError(
-      `--server must be an id in ${CLUSTER_LIST}, an https:// URL or HOST:PORT, got ${quote(named)}`,
-    );
+    const id = list === undefined ? '' : `an id in ${CLUSTER_LIST}, `;
+    throw new ExplainedError(`--server must be ${id}an https:// URL or HOST:PORT, got ${quote(named)}`);
   }
   const info = await fetchSignInInfo(url, { ca }, ended, 'it');
   if (!info.ok) throw new ExplainedError(`--server: ${info.error.message}`);
-  if (isAuthServerOf(list.mesh, info.value)) return { id: info.value.cluster, url };
-  throw new ExplainedError(`--server: ${url} has no certificate of an auth server of the mesh ${list.mesh}`);
+  const { mesh } = list ?? info.value;
+  if (isAuthServerOf(mesh, info.value)) return { id: info.value.cluster, url, mesh };
+  throw new ExplainedError(`--server: ${url} has no certificate of an auth server of the mesh ${mesh}`);
 }
 
 async function openWithAnyKey(
@@ -188,7 +218,7 @@ async function open(
   if (directives.size < new DirectiveSet(held.value.directives).size) {
     return err('it has sent directives whose signature is invalid');
   }
-  if (isRevoked(directives, id)) return err('it is revoked');
+  if (isRevoked(directives, id, server.certificate)) return err('it is revoked');
   const members = await server.members();
   if (!members.ok) return err(members.error.message);
   return ok({ server, mesh, id: expected.id ?? short(id), keys, directives, members: members.value });

@@ -8,9 +8,11 @@ import { MAX_BYTES } from '../../files/limits.ts';
 import { readSmallFile } from '../../files/read.ts';
 import { BLOCK_KIND, blockContent, blockName } from '../../policy/block.ts';
 import { DIRECTIVE_JSON } from '../../policy/json.ts';
-import { REVOCATION, revocationContent } from '../../policy/revocation.ts';
 import { MAX_DIRECTIVES, slotOf } from '../../store/directive.ts';
+import type { Directives } from '../../store/directive-set.ts';
+import { removalsOf } from './contents.ts';
 import type { Draft } from './publish.ts';
+import { revocationDraft } from './revocations.ts';
 
 const TIME = z.int().min(0);
 /** `status` prints them for the reader. The thief may have chosen them. */
@@ -23,6 +25,7 @@ const ID = z
   });
 
 const USER = z.strictObject({ ...IGNORED, name: NAME, subjects: z.array(z.string()), since: z.number().min(0) });
+const ADMISSION = z.strictObject({ ...IGNORED, id: ID, from: TIME });
 const listOf = <Item extends z.ZodType>(item: Item) => z.array(item).max(MAX_DIRECTIVES);
 
 const FILE = z.object({
@@ -30,13 +33,18 @@ const FILE = z.object({
   blocks: listOf(USER),
   unblocks: listOf(USER),
   // An entry that was moved here from `readmissions` has `from`.
-  revocations: listOf(z.strictObject({ ...IGNORED, id: ID, issued: TIME.optional(), from: TIME.optional() })),
-  readmissions: listOf(z.strictObject({ ...IGNORED, id: ID, from: TIME })),
+  revocations: listOf(
+    ADMISSION.partial({ from: true }).extend({ issued: TIME.optional(), removed: z.literal(true).optional() }),
+  ),
+  readmissions: listOf(ADMISSION),
+  removals: listOf(ADMISSION).optional(),
 });
 
 export interface Reviewed {
   readonly mesh: string;
   readonly drafts: readonly Draft[];
+  /** `muster policy status` prints no removals, so a file without that list keeps those in force. */
+  readonly keepsRemovals: boolean;
 }
 
 /** @throws {Error} with the line and the cause */
@@ -60,24 +68,29 @@ export async function readReviewed(path: string): Promise<Reviewed> {
     if (slots.has(slotOf(draft))) throw invalid(`${quote(draft.name)} has two entries; delete one`);
     slots.add(slotOf(draft));
   }
-  return { mesh: parsed.data.mesh, drafts };
+  return { mesh: parsed.data.mesh, drafts, keepsRemovals: parsed.data.removals === undefined };
 }
 
-function draftsOf({ blocks, unblocks, revocations, readmissions }: z.infer<typeof FILE>): readonly Draft[] {
+/** The entries of a file, and the removals in force that it keeps. */
+export function reviewedDrafts({ drafts, keepsRemovals }: Reviewed, held: Directives): readonly Draft[] {
+  const listed = new Set(drafts.map(slotOf));
+  const kept = keepsRemovals ? removalsOf(held).map(removalDraft) : [];
+  return [...drafts, ...kept.filter((draft) => !listed.has(slotOf(draft)))];
+}
+
+function draftsOf(file: z.infer<typeof FILE>): readonly Draft[] {
+  const { blocks, unblocks, revocations, readmissions, removals = [] } = file;
   return [
     ...blocks.map((each) => blockDraft(true, each)),
     ...unblocks.map((each) => blockDraft(false, each)),
-    ...revocations.map(({ id, issued }) => ({
-      kind: REVOCATION,
-      name: id,
-      content: revocationContent({ revoked: true, issued }),
-    })),
-    ...readmissions.map(({ id, from }) => ({
-      kind: REVOCATION,
-      name: id,
-      content: revocationContent({ revoked: false, from }),
-    })),
+    ...revocations.map(({ id, issued, removed }) => revocationDraft(id, { revoked: true, issued, removed })),
+    ...readmissions.map(({ id, from }) => revocationDraft(id, { revoked: false, from })),
+    ...removals.map(removalDraft),
   ];
+}
+
+function removalDraft({ id, from }: z.infer<typeof ADMISSION>): Draft {
+  return revocationDraft(id, { revoked: false, from, removed: true });
 }
 
 function blockDraft(blocked: boolean, { name, subjects, since }: z.infer<typeof USER>): Draft {

@@ -1,12 +1,11 @@
 import { join } from 'node:path';
 import { ok, type Result } from '../../base/result.ts';
-import { ExplainedError, errorMessage, nearest, printable, quote } from '../../base/text.ts';
-import { SETTINGS } from '../../config/settings.ts';
+import { ExplainedError, errorMessage, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { whileLocked } from '../../files/lock.ts';
 import { readIfExists, readSmallFile } from '../../files/read.ts';
 import { replaceLocked } from '../../files/write.ts';
-import { isRevoked, REVOCATION, type Revocation, revocationContent, revocationOf } from '../../policy/revocation.ts';
+import { REVOCATION, type Revocation, revocationOf } from '../../policy/revocation.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { validityOf } from '../../security/certificate.ts';
 import { parseCertificates } from '../../security/credentials.ts';
@@ -15,12 +14,10 @@ import { dateTime } from '../../terminal/time.ts';
 import { editClusterList, parseClusterList, withCluster } from '../invite/cluster-list.ts';
 import { CLUSTER_LIST } from '../invite/folder.ts';
 import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
-import { namesOf } from './names.ts';
 import { publish, report, say } from './publish.ts';
+import { idProblem, latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
 
 const COMMAND = 'muster revoke';
-/** A certificate of `muster invite` starts an hour before it is issued, in whole seconds. */
-const BACKDATED_MS = 3_601_000;
 
 interface RevokeFlags extends PolicyFlags {
   readonly undo?: boolean;
@@ -31,10 +28,8 @@ interface RevokeFlags extends PolicyFlags {
 /** `muster revoke`: makes all clusters refuse one, or readmits it. */
 export async function runRevoke(id: string, flags: RevokeFlags): Promise<ExitCode> {
   const { undo = false, force = false, cert = [] } = flags;
-  const { kind } = SETTINGS.nodeId;
-  if (!kind.read([{ at: 'id', text: id }], quote).ok || id !== id.trim()) {
-    return misused([`the id must be ${kind.expects}, got ${quote(id)}`]);
-  }
+  const problem = idProblem(id);
+  if (problem !== undefined) return misused([problem]);
   if (cert.length > 0 && !undo) return misused(['--cert needs --undo: a revocation is for all certificates of an id']);
   const action = async (context: PolicyContext): Promise<ExitCode> => {
     const code = await (undo ? readmit(context, id, cert, force) : revoke(context, id, force));
@@ -54,34 +49,11 @@ async function revoke(context: PolicyContext, id: string, isForced: boolean): Pr
     say(`${id} is revoked already.`);
     return report(context, { kind: REVOCATION, name: id });
   }
-  const ids = [...context.invited, ...context.members].map((each) => each.id);
-  if (!isForced && !ids.includes(id)) {
-    const meant = ids.find((each) => each.toLowerCase() === id.toLowerCase()) ?? nearest(id, ids);
-    const hint = meant === undefined ? '.' : `; did you mean ${printable(meant)}?`;
-    throw new ExplainedError(
-      `${id} is neither in ${CLUSTER_LIST} nor in the memberlist${hint} Nothing was sent. To revoke this id anyway, add --force`,
-    );
-  }
-  const stranded = strandedBy(context, id);
-  if (stranded.length > 0) {
-    const remedy = 'they are cut off until they reach another one; "muster invite ID --relay OTHER" allows that';
-    warn(COMMAND, `${id} is the only relay of ${namesOf(stranded)}: ${remedy}`);
-  }
-  // This copy of the list may lack the latest invitation.
-  const issued = Math.max(latest, context.clock.now() - BACKDATED_MS, previous?.revoked === false ? previous.from : 0);
-  const strands = stranded.length === 0 ? '' : `, and strand ${namesOf(stranded)}`;
+  const unknown = isForced ? undefined : whyUnknown(context, id);
+  if (unknown !== undefined) throw new ExplainedError(`${unknown} To revoke this id anyway, add --force`);
+  const strands = warnOfStranded(context, id);
+  const issued = latestStart(context, id);
   return send(context, id, { revoked: true, issued }, `Revoke all certificates of ${id}${strands}?`);
-}
-
-/** The outbound clusters that have no other relay for gossip or for tunnels, or may choose none. */
-function strandedBy({ members, invited, directives }: PolicyContext, id: string): readonly string[] {
-  const isOnly = (relays: readonly string[] = []): boolean =>
-    relays.includes(id) && relays.every((relay) => relay === id || isRevoked(directives, relay));
-  const linked = members.filter(
-    ({ left, state }) => left !== true && (isOnly(state.relays) || isOnly(state.tunnelRelays)),
-  );
-  const ids = [...linked, ...invited.filter(({ relays }) => isOnly(relays))].map((each) => each.id);
-  return [...new Set(ids)].filter((each) => each !== id && !isRevoked(directives, each)).toSorted();
 }
 
 /** @param files with the new certificates; default: those of the latest invitation */
@@ -98,7 +70,11 @@ async function readmit(
     throw new ExplainedError(`${id} is not revoked; "muster policy status" lists those that are`);
   const previous = revocationOf(directive);
   if (!previous.revoked) {
-    say(`${id} is readmitted already.`);
+    say(
+      previous.removed
+        ? `${id} was removed, and is not revoked: a new invitation is enough.`
+        : `${id} is readmitted already.`,
+    );
     return report(others, { kind: REVOCATION, name: id });
   }
   const notBefore = context.invited.find((cluster) => cluster.id === id)?.notBefore;
@@ -148,7 +124,7 @@ async function earliestStart(files: readonly string[], id: string): Promise<numb
 }
 
 async function send(context: PolicyContext, id: string, revocation: Revocation, question: string): Promise<ExitCode> {
-  return publish(context, { kind: REVOCATION, name: id, content: revocationContent(revocation) }, question);
+  return publish(context, revocationDraft(id, revocation), question);
 }
 
 /** So later commands do not send to the cluster, and invitations omit its address. A CI job may have a list that it cannot change. */

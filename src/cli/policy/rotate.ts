@@ -24,7 +24,7 @@ import { byCause, namesOf } from './names.ts';
 import { verified } from './open-server.ts';
 import { askToSend, type Draft, deliver, hasContent, reportView, say, send } from './publish.ts';
 import { bySlot } from './retired-keys.ts';
-import { type Reviewed, readReviewed } from './reviewed.ts';
+import { type Reviewed, readReviewed, reviewedDrafts } from './reviewed.ts';
 import { reinstatement, replacing, retirements, signedAgain } from './rotation-plan.ts';
 
 const COMMAND = 'muster policy rotate';
@@ -204,7 +204,8 @@ function showAll(held: Directives, own: string): readonly UnsignedDirective[] {
 }
 
 /** Shows how the file differs from what is in force, and returns its entries. What the new key has signed is later than the file, and stays. */
-function showReviewed(held: Directives, own: string, { drafts }: Reviewed): readonly Draft[] {
+function showReviewed(held: Directives, own: string, reviewed: Reviewed): readonly Draft[] {
+  const drafts = reviewedDrafts(reviewed, held);
   const listed = new Set(drafts.map(slotOf));
   const lines = bySlot(drafts).flatMap((draft) => {
     const found = held.get(draft.kind, draft.name);

@@ -9,7 +9,7 @@ import { err, ok } from '../../base/result.ts';
 import { ExplainedError, quote, shortMessage } from '../../base/text.ts';
 import { Profiles } from '../../login/profile/profile.ts';
 import { BlockIndex, blockName, comparableName, namesOfUser } from '../../policy/block.ts';
-import { revocationsOf } from '../../policy/revocation.ts';
+import { revokedInReports } from '../../policy/revocation.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { documentText } from '../../terminal/document.ts';
@@ -26,7 +26,7 @@ import { type ClusterFilter, listWithKey, listWithLogin, type SessionLists } fro
 const COMMAND = 'muster sessions';
 const FORMS = ['table', 'wide', 'json', 'yaml'] as const;
 
-interface SessionsFlags extends Pick<PolicyFlags, 'dir' | 'key' | 'server'> {
+interface SessionsFlags extends Pick<PolicyFlags, 'dir' | 'key' | 'server' | 'ca'> {
   readonly mesh?: string | undefined;
   readonly user?: string | undefined;
   readonly cluster?: readonly string[] | undefined;
@@ -38,11 +38,14 @@ type Row = ListedSession & { readonly cluster: string };
 
 export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
   const { mesh, cluster: ids = [] } = flags;
-  const namesKey = (flags.dir ?? flags.key ?? flags.server) !== undefined;
+  const namesKey = (flags.dir ?? flags.key ?? flags.server ?? flags.ca) !== undefined;
   const parsed = allValid({
     form: parseOutput(flags.output, FORMS),
     selector: parseSelector(flags.selector),
-    one: mesh === undefined || !namesKey ? ok(true) : err('--mesh uses a login: leave out --dir, --key and --server'),
+    one:
+      mesh === undefined || !namesKey
+        ? ok(true)
+        : err('--mesh uses a login: leave out --dir, --key, --server and --ca'),
   });
   if (!parsed.ok) return misused(parsed.error);
   const { form, selector } = parsed.value;
@@ -53,14 +56,16 @@ export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
     if (namesKey || (mesh === undefined && (await hasKeyHere()))) {
       return withPolicyContext(COMMAND, flags, async (context) => {
         const lists = await listWithKey(context, isWanted);
-        const code = show(lists, revocationsOf(context.directives).revoked, flags, form);
+        const code = show(lists, revokedInReports(context.directives), flags, form);
         warnOfBlocked(lists, new BlockIndex(context.directives));
         return code;
       });
     }
     const profile = (await new Profiles().all()).find((each) => mesh === undefined || each.mesh === mesh);
     if (profile !== undefined) {
-      const revoked = (profile.revoked ?? []).filter(({ from }) => from === undefined).map(({ id }) => id);
+      const revoked = (profile.revoked ?? [])
+        .filter(({ from, removed }) => from === undefined && !removed)
+        .map(({ id }) => id);
       return show(await listWithLogin(profile, isWanted, ended), revoked, flags, form);
     }
     const which = mesh === undefined ? '' : ` to ${quote(mesh)}`;

@@ -10,7 +10,7 @@ import { allValid, parseOutput, parseTimeLimit } from '../../terminal/flags.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { counted } from '../../terminal/text.ts';
 import { dateTime } from '../../terminal/time.ts';
-import { contentsOf, policyIn, signedBy } from './contents.ts';
+import { contentsOf, policyIn, removalsOf, signedBy } from './contents.ts';
 import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
 import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { linesOf, shownLine } from './difference.ts';
@@ -20,7 +20,7 @@ import { watch } from './watch.ts';
 
 /** Without `--wait`. A change that is spreading right now is no lag. */
 const SETTLE_MS = 3_000;
-const PARTS = ['policy', 'blocks', 'unblocks', 'revocations', 'readmissions'] as const;
+const PARTS = ['policy', 'blocks', 'unblocks', 'revocations', 'readmissions', 'removals'] as const;
 
 interface StatusFlags extends PolicyFlags {
   readonly show?: string;
@@ -84,8 +84,8 @@ function summaryOf(directives: Directives, retiredKeys: readonly string[]): read
 }
 
 function show(directives: Directives, part: (typeof PARTS)[number], form: DocumentForm | 'text'): ExitCode {
-  const contents = contentsOf(directives);
-  const { policy, revocations, readmissions } = contents;
+  const contents = { ...contentsOf(directives), removals: removalsOf(directives) };
+  const { policy, revocations } = contents;
   if (form !== 'text') {
     sayDocument(contents[part], form);
   } else if (part === 'blocks' || part === 'unblocks') {
@@ -98,10 +98,10 @@ function show(directives: Directives, part: (typeof PARTS)[number], form: Docume
       ['CLUSTER', 'SIGNED'],
       revocations.map((each) => [each.id, signedBy(each)]),
     );
-  } else if (part === 'readmissions') {
+  } else if (part === 'readmissions' || part === 'removals') {
     sayTable(
       ['CLUSTER', 'SIGNED', 'CERTIFICATES FROM'],
-      readmissions.map((each) => [each.id, signedBy(each), dateTime(new Date(each.from))]),
+      contents[part].map((each) => [each.id, signedBy(each), dateTime(new Date(each.from))]),
     );
   } else {
     if (policy === null) throw new ExplainedError('no policy is in force');

@@ -3,6 +3,7 @@ import { isRecord } from '../../base/json.ts';
 import { ok, type Result } from '../../base/result.ts';
 import type { Entry, KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
+import { removeMembers } from '../../kubernetes/kubeconfig/merge.ts';
 import { namesForLogin, signedInNames } from '../../kubernetes/kubeconfig/names.ts';
 import { CREDENTIAL_COMMAND, LOGIN_DIR, profileFolder } from './credential-file.ts';
 import { personalKubeconfigs, usesOnlyProxy } from './kubeconfigs.ts';
@@ -25,13 +26,33 @@ export function loginKubeconfigs(previous: readonly [string, ...string[]] | unde
   return [resolve(first), ...others.map((path) => resolve(path))];
 }
 
-/** Runs {@link addLogins} on files. */
+interface WrittenContexts {
+  /** By the id of their cluster. */
+  readonly contexts: ReadonlyMap<string, LoginContext>;
+  /** The names of the entries that were deleted. */
+  readonly deleted: ReadonlySet<string>;
+  readonly current: string;
+}
+
+/**
+ * Runs {@link addLogins} on files.
+ *
+ * @param removed the clusters whose entries are deleted
+ */
 export async function writeContexts(
   files: KubeconfigFiles,
   entries: readonly Entry[],
   program: readonly string[],
-): Promise<Result<ReadonlyMap<string, LoginContext>, string>> {
-  const changed = await files.change((document) => ok(addLogins(document, entries, program)));
+  removed: { readonly mesh: string; readonly ids: ReadonlySet<string> } = { mesh: '', ids: new Set() },
+): Promise<Result<WrittenContexts, string>> {
+  const changed = await files.change((document) => {
+    const contexts = addLogins(document, entries, program);
+    return ok({
+      contexts,
+      deleted: removeMembers(document, removed.mesh, removed.ids),
+      current: document.currentContext,
+    });
+  });
   return changed.ok ? ok(changed.value.value) : changed;
 }
 

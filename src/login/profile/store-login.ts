@@ -34,6 +34,7 @@ export async function storeLogin(login: NewLogin, { warn }: Invocation): Promise
   const { profile, entries, kubeconfig, command } = login;
   const { mesh } = profile;
   const profiles = new Profiles();
+  const removed = { mesh, ids: removedIds(login) };
   // Of several logins at once, each replaces the one that was stored before it.
   const store = async (previous: Profile | undefined) => {
     const isSame = await isSameUser(previous?.user, profile.user);
@@ -43,23 +44,39 @@ export async function storeLogin(login: NewLogin, { warn }: Invocation): Promise
       const whole = merged(login, isSame ? previous : undefined);
       const kept = whole.clusters.filter((cluster) => !profile.clusters.includes(cluster));
       await profiles.save({ ...whole, signedInAt }, kept);
-      const own = await writeContexts(new KubeconfigFiles([profiles.kubeconfigOf(mesh)]), entries, command);
-      const written = own.ok ? await writeContexts(kubeconfig, entries, command) : own;
+      const own = await writeContexts(new KubeconfigFiles([profiles.kubeconfigOf(mesh)]), entries, command, removed);
+      const written = own.ok ? await writeContexts(kubeconfig, entries, command, removed) : own;
       if (!written.ok) throw new ExplainedError(written.error);
-      return { previous, isSame, contexts: written.value };
+      return { previous, isSame, ...written.value };
     } catch (error) {
       await restore().catch((other: unknown) => warn(shortMessage(String(other))));
       throw error;
     }
   };
-  const { previous, isSame, contexts } = await profiles.whileLocked(mesh, store).catch(async (error: unknown) => {
-    const fresh = login.signedIn.filter(({ isNew }) => isNew).map(({ cluster }) => cluster);
-    await endSessions({ ...profile, clusters: fresh }, warn);
-    throw error;
-  });
+  const { previous, isSame, contexts, deleted, current } = await profiles
+    .whileLocked(mesh, store)
+    .catch(async (error: unknown) => {
+      const fresh = login.signedIn.filter(({ isNew }) => isNew).map(({ cluster }) => cluster);
+      await endSessions({ ...profile, clusters: fresh }, warn);
+      throw error;
+    });
+  if (deleted.has(current)) {
+    warn(
+      `the cluster of your current context ${printable(current)} was removed; choose another with "kubectl config use-context"`,
+    );
+  }
   if (previous !== undefined)
     await endReplaced(login, previous, isSame, (line) => warn(`a former session is not ended: ${line}`));
   return contexts;
+}
+
+/**
+ * The clusters that `muster remove` has retired, unless a new one has the id. A missing member alone proves nothing, since the server may
+ * have just started. An auth server of ae4f214 reports a removal as it does a readmission.
+ */
+function removedIds({ profile: { revoked = [] }, members }: NewLogin): ReadonlySet<string> {
+  const gone = revoked.filter(({ id, from, removed }) => removed ?? (from !== undefined && members?.has(id) === false));
+  return new Set(gone.map(({ id }) => id));
 }
 
 /** Notes which clusters have refused a login that has begun no session, if the same user is signed in elsewhere. */

@@ -16,6 +16,7 @@ import type { Directives } from '../../store/directive-set.ts';
 import { bearerHeader, type NodeAccess } from '../agent/node-access.ts';
 import { type AuthServerAddress, AuthServerClient, routeToAuthServer, tunnelTurn } from './client.ts';
 import type { Held } from './held.ts';
+import { READINESS } from './probes.ts';
 
 const MAX_RESPONSE_BYTES = 32 << 20;
 const UNAUTHENTICATED = 401;
@@ -35,6 +36,7 @@ export class PolicyServer extends AuthServerClient {
   readonly #headersFor: HeadersFor;
   readonly #route: Route;
   readonly #ended: AbortSignal;
+  #certificate: { readonly from: number } | undefined;
 
   private constructor(server: JsonServer, headersFor: HeadersFor, route: Route, ended: AbortSignal) {
     super(new JsonClient({ ...server, maxResponseBytes: MAX_RESPONSE_BYTES }, ended));
@@ -51,17 +53,30 @@ export class PolicyServer extends AuthServerClient {
     directives?: Directives,
   ): PolicyServer {
     const { mesh, id, proxy } = address;
-    const server = routeToAuthServer(address, (validity) =>
-      directives && isRevoked(directives, id, validity) ? 'its certificate is revoked' : undefined,
-    );
+    const route = routeToAuthServer(address, (validity) => {
+      server.#certificate = validity;
+      return directives && isRevoked(directives, id, validity) ? 'its certificate is revoked' : undefined;
+    });
     const prove: HeadersFor = ({ method, path }, now) =>
       policyProofHeaders(key, { mesh, server: id, method, path }, now);
-    return new PolicyServer(server, prove, proxy === undefined ? 'direct' : 'tunnel', ended);
+    const server: PolicyServer = new PolicyServer(route, prove, proxy === undefined ? 'direct' : 'tunnel', ended);
+    return server;
   }
 
   /** An agent gets no proof: nothing shows which cluster it belongs to, so it could ask for one that opens another. */
   static ofAgent(agent: NodeAccess, ended: AbortSignal): PolicyServer {
     return new PolicyServer({ server: agent.url }, () => bearerHeader(agent), 'agent', ended);
+  }
+
+  /** The validity of the certificate that an auth server has last presented. */
+  get certificate(): { readonly from: number } | undefined {
+    return this.#certificate;
+  }
+
+  /** Empty if the server is not ready. */
+  async readiness() {
+    const response = await this.client.send({ method: 'GET', path: '/readyz' });
+    return (response.ok ? READINESS.safeParse(response.value.body).data : undefined) ?? {};
   }
 
   /** @returns the directives, or the cause, safe to print */

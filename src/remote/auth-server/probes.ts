@@ -4,7 +4,7 @@ import { API } from '../../auth/paths.ts';
 import { ok } from '../../base/result.ts';
 import { JsonClient, type JsonServer, type Requested } from '../../net/json-client.ts';
 
-const READINESS = z.object({ warnings: z.array(z.string()).optional(), revoked: z.boolean().optional() });
+export const READINESS = z.object({ warnings: z.array(z.string()).optional(), revoked: z.boolean().optional() });
 const NAMES = z.object({ mesh: z.string(), cluster: z.string() });
 
 /** Asks the auth server of this host whether it is ready. Its certificate is not checked, because it has the name that others use. */

@@ -10,6 +10,7 @@ const MAX_AUTHORITY = 65_536;
 export const REPORTED_REVOCATION = z.object({
   id: z.string().regex(NAME),
   from: z.number().optional(),
+  removed: z.literal(true).optional(),
   version: z.number(),
 });
 

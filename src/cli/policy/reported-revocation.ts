@@ -1,0 +1,57 @@
+/** Finds out without clusters.yaml whether a server is revoked. */
+import { offersSignIn } from '../../fleet/auth-server.ts';
+import { saysRevoked } from '../../fleet/earlier-sentences.ts';
+import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
+import { isAuthServerOf } from '../../login/trust/trust.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
+import { fetchSignInInfo } from '../../remote/auth-server/auth-api.ts';
+import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
+import { whyRevoked, withReport } from '../../remote/auth-server/revocations.ts';
+
+const OTHER_SERVERS = 3;
+/** Short, because this machine may reach none of the other servers. */
+const REPORTS_MS = 1_000;
+
+interface Suspect {
+  readonly server: PolicyServer;
+  readonly mesh: string;
+  readonly id: string;
+  readonly authServer: { readonly ca: string };
+  readonly members: readonly ListedMember[];
+}
+
+/**
+ * Asks some other auth servers of its memberlist. If they do not decide, the server says whether its peers refuse it. One stolen cluster
+ * must not prevent its revocation by accusing the server, so a majority decides, and the server's word counts only if it is cut off.
+ *
+ * @param excluding the cluster that the command is about, which is not believed
+ * @returns the cause, safe to print; undefined if it is not known to be revoked
+ */
+export async function whyReportedRevoked(
+  { server, mesh, id, authServer: { ca }, members }: Suspect,
+  excluding: string | undefined,
+  ended: AbortSignal,
+): Promise<string | undefined> {
+  const peers = members.filter((member) => member.id !== id && member.id !== excluding && member.left !== true);
+  const urls = peers
+    .filter((member) => member.outbound !== true && offersSignIn(member))
+    .toSorted((a, b) => Number(b.peerState === 'HEALTHY') - Number(a.peerState === 'HEALTHY'))
+    .map(authUrlOf)
+    .filter((url) => URL.canParse(url))
+    .slice(0, OTHER_SERVERS);
+  const over = new AbortController();
+  const timer = setTimeout(() => over.abort(), REPORTS_MS);
+  const signal = AbortSignal.any([ended, over.signal]);
+  const responses = await Promise.all(urls.map(async (url) => fetchSignInInfo(url, { ca }, signal)));
+  clearTimeout(timer);
+  const reports = responses
+    .flatMap((info) => (info.ok && isAuthServerOf(mesh, info.value) ? [info.value] : []))
+    .filter(({ cluster, revoked }) => cluster !== id && cluster !== excluding && revoked !== undefined);
+  const causes = reports.flatMap(
+    ({ cluster, revoked = [] }) => whyRevoked(withReport([], cluster, revoked), id, server.certificate) ?? [],
+  );
+  if (2 * causes.length !== reports.length) return 2 * causes.length > reports.length ? causes[0] : undefined;
+  const hasOnlyExcluded = peers.length === 0 && members.some((member) => member.id === excluding);
+  if (hasOnlyExcluded || peers.some(({ peerState }) => peerState === 'HEALTHY')) return undefined;
+  return saysRevoked(await server.readiness()) ? 'it is revoked' : undefined;
+}
