@@ -11,6 +11,7 @@ import type { BootstrapTarget } from '../gossip/input.ts';
 import type { MemberView, NodeStatus } from '../gossip/view.ts';
 import { Turns } from '../net/turns.ts';
 import type { JournalEntry } from '../observability/journal.ts';
+import { fullnessWarning } from '../policy/capacity.ts';
 import type { Validity } from '../security/certificate.ts';
 import type { Directive } from '../store/directive.ts';
 import type { Directives } from '../store/directive-set.ts';
@@ -280,7 +281,13 @@ export class MusterNode {
   /** Problems that keep this node from working, or will do so if nobody acts, each in a sentence with text from peers. */
   warnings(): readonly string[] {
     const [status, peers] = [this.status(), this.#peers];
-    return [...warningsOf(status, peers.refusal), ...peers.linkWarnings(status), ...(this.#tls?.warnings ?? [])];
+    const fullness = fullnessWarning(this.#directives.current.size);
+    return [
+      ...warningsOf(status, peers.refusal),
+      ...peers.linkWarnings(status),
+      ...(this.#tls?.warnings ?? []),
+      ...(fullness === undefined ? [] : [fullness]),
+    ];
   }
 
   /** Whether a directive or a peer says that the certificate of this node is revoked. */

@@ -10,6 +10,7 @@ import { SETTINGS } from '../../config/settings.ts';
 import { formatHostPort, isUnspecified, parseHostPort } from '../../net/address.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
 import { allValid, eachValid } from '../../terminal/flags.ts';
+import { type LabelChanges, parseLabelChanges } from './labels.ts';
 
 /** The unparsed flags of `muster invite`. */
 export interface InviteFlags {
@@ -17,6 +18,7 @@ export interface InviteFlags {
   readonly outbound?: boolean;
   readonly relay?: readonly string[];
   readonly noRelay?: boolean;
+  readonly label?: readonly string[];
   readonly dir?: string;
   readonly gossipPort?: string;
   readonly gossipBindPort?: string;
@@ -95,6 +97,7 @@ export interface InviteArguments extends GivenInvitation {
   /** The public keys that the cluster obeys beside those of the folder. */
   readonly furtherKeys: readonly string[];
   readonly mayDropKeys: boolean;
+  readonly labels: LabelChanges;
 }
 
 /** A value, or one line per problem, safe to print. */
@@ -143,6 +146,7 @@ export function parseInviteFlags(id: string, flags: InviteFlags): Parsed<InviteA
       return key.ok ? key : err(`--policy-key: ${key.error}`);
     }),
     mayDropKeys: ok(flags.dropPolicyKeys === true),
+    labels: parseLabelChanges(flags.label),
   });
 }
 

@@ -16,6 +16,7 @@ import { editClusterList, type InvitedCluster, parseClusterList, withCluster, wi
 import { type InviteArguments, type InviteFlags, parseInviteFlags } from './flags.ts';
 import { CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, type FolderKeys, findFolder, readPolicyKeys } from './folder.ts';
 import { completed, listedReach, portNotices } from './invitation.ts';
+import { changedLabels, labelNotices, labelsProblem } from './labels.ts';
 import { warnOfSlips } from './list-warnings.ts';
 import { type Membership, renderMemberConfig, renderSecret, renderValues } from './member-config.ts';
 import { nobodyToDialProblem, outboundNotices } from './outbound-advice.ts';
@@ -29,6 +30,8 @@ const STANDARD_OUTPUT = 1;
 const OWNER_ONLY = 0o600;
 /** The hosts in the certificate of an outbound auth server: people reach it directly only on its machine, or by `kubectl port-forward`. */
 const OWN_MACHINE = ['localhost', '127.0.0.1'];
+/** What an invitation may have written into the file of a removed cluster. A new cluster with its name must not inherit that. */
+const OF_REMOVED_CLUSTER = ['cluster.labels', 'cluster.authUrl', 'relays', 'noRelay'];
 
 /** What `muster invite` prints. */
 interface Invited {
@@ -111,9 +114,11 @@ async function addCluster(
   const invitation = completion.value;
   const { id, days } = invitation;
   const before = withoutRevoked(list.value, id);
+  const labels = changedLabels(former?.labels, given.labels);
   const problem =
     (former && (keysInValuesProblem(former, given) ?? datesProblem(former, days, now, listPath))) ??
     nobodyToDialProblem(before, invitation) ??
+    labelsProblem(labels, invitation.outbound) ??
     daysProblem(days, now, authority);
   if (problem !== undefined) return err(problem);
   const removal = await readRemoval(dirname(listPath), id);
@@ -138,16 +143,30 @@ async function addCluster(
     notAfter: validity.notAfter.toISOString(),
     ...(given.secret && { secretName: given.secret.name }),
     ...(revoked && { revoked }),
-    ...(former?.labels && { labels: former.labels }),
+    ...(Object.keys(labels).length > 0 && { labels }),
   };
   const after = withoutRevoked(withCluster(list.value, entry), id);
   const peers = [...new Set(after.clusters.flatMap(({ address }) => address ?? []))];
   const { authorities, folderKeys } = authority;
   const policyKeys = offeredKeys(folderKeys, given);
-  const membership = { mesh, peers, issued, auth, notAfter: validity.notAfter, authorities, policyKeys, rollingUpdate };
+  const membership = {
+    mesh,
+    peers,
+    issued,
+    auth,
+    notAfter: validity.notAfter,
+    authorities,
+    policyKeys,
+    rollingUpdate,
+    labels,
+  };
   const { secret, output, mayDropKeys } = given;
   const fresh = secret ? renderValues(invitation, secret, membership) : renderMemberConfig(invitation, membership);
-  const replaced = mayDropKeys ? ['policy.keys'] : [];
+  const replaced = [
+    ...(mayDropKeys ? ['policy.keys'] : []),
+    ...given.labels.dropped.map((key) => `cluster.labels.${key}`),
+    ...(former === undefined && removal.value !== undefined ? OF_REMOVED_CLUSTER : []),
+  ];
   const own = output === undefined ? undefined : await withOwnSettings(fresh, output, former, replaced);
   const config = own?.config ?? fresh;
   const keys = changeOfKeys(folderKeys, given, { listed: former?.policyKeys, inFile: own?.policyKeys ?? [] });
@@ -163,6 +182,7 @@ async function addCluster(
     refusedUpTo !== undefined && validity.notBefore > now ? lateStart : undefined,
     revoked && `${id} is revoked. To readmit it with these keys, run "muster revoke --undo ${id}"`,
     keys.value.notice,
+    ...labelNotices(given.labels, former?.labels, own?.labels),
     own?.notice,
   ];
   // The file with the keys comes last because only the list can be restored: the former file may be the only copy of its keys.

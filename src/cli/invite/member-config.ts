@@ -3,6 +3,7 @@ import { formatHostPort } from '../../net/address.ts';
 import type { KeyedCertificate } from '../../security/authority.ts';
 import { renewalCommand } from './advice.ts';
 import type { Addresses, Invitation, SecretTarget } from './flags.ts';
+import type { Labels } from './labels.ts';
 
 const AUTH_START = `# The auth server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.
 auth:
@@ -27,6 +28,7 @@ export interface Membership {
   readonly policyKeys: readonly string[];
   /** Whether an outbound cluster gets this setting. */
   readonly rollingUpdate: boolean;
+  readonly labels: Labels;
 }
 
 /** The configuration file of an invited cluster, with its keys. */
@@ -64,13 +66,23 @@ type TlsSections = Readonly<Record<'gossipTls' | 'authTls', string>>;
 /** Text is in double quotes, so that YAML 1.1 does not read an id such as `no` as false. */
 function settings(
   invitation: Invitation,
-  { mesh, peers, policyKeys, rollingUpdate }: Membership,
+  { mesh, peers, policyKeys, rollingUpdate, labels }: Membership,
   tls: TlsSections,
 ): string {
   const peerList = yamlList(peers, '    ');
+  const labelMap = labelSetting(labels);
+  const reach = invitation.outbound
+    ? `${labelMap && `\ncluster:\n${labelMap}`}${outboundSettings(invitation.relays, rollingUpdate, peerList, tls)}`
+    : reachableSettings(invitation, labelMap, peerList, tls);
   return `nodeId: ${JSON.stringify(invitation.id)}
 mesh: ${JSON.stringify(mesh)}
-${invitation.outbound ? outboundSettings(invitation.relays, rollingUpdate, peerList, tls) : reachableSettings(invitation, peerList, tls)}${policySection(policyKeys)}`;
+${reach}${policySection(policyKeys)}`;
+}
+
+function labelSetting(labels: Labels): string {
+  const lines = Object.entries(labels).map(([key, value]) => `    ${JSON.stringify(key)}: ${JSON.stringify(value)}\n`);
+  if (lines.length === 0) return '';
+  return `  # The policy selects the cluster by these. Change them with "muster invite --label".\n  labels:\n${lines.join('')}`;
 }
 
 function policySection(keys: readonly string[]): string {
@@ -117,6 +129,7 @@ function reachableSettings(
     authBindPort,
     noRelay,
   }: Addresses & { readonly noRelay: boolean },
+  labelMap: string,
   peerList: string,
   { gossipTls, authTls }: TlsSections,
 ): string {
@@ -127,7 +140,7 @@ cluster:
   # apiEndpoint: https://api.example.com:6443
   # Port at which the cluster's auth server is reached.
   apiPort: ${authPort}
-${authHost === host ? '' : `  authUrl: ${authUrl}\n`}
+${authHost === host ? '' : `  authUrl: ${authUrl}\n`}${labelMap}
 gossip:
   bind: ${bindAddress(host, gossipBindPort)}
   # Address at which the other clusters reach this one.

@@ -9,6 +9,7 @@ import { MAX_BYTES } from '../../files/limits.ts';
 import { readIfExists } from '../../files/read.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
 import type { InvitedCluster } from './cluster-list.ts';
+import type { Labels } from './labels.ts';
 
 const KEYS = ['gossip.tls.cert', 'gossip.tls.key', 'gossip.tls.ca', 'auth.tls.cert', 'auth.tls.key'];
 const ADDRESSES = ['cluster.apiPort', 'gossip.bind', 'gossip.advertise', 'auth.bind'];
@@ -17,6 +18,7 @@ interface Merged {
   readonly config: string;
   /** Those of the existing file. */
   readonly policyKeys: readonly string[];
+  readonly labels?: Labels;
   /** Safe to print. */
   readonly notice?: string;
 }
@@ -36,15 +38,17 @@ export async function withOwnSettings(
   const [fresh, old] = [documentOf(config), await readDocument(path)];
   const isSameCluster = ['nodeId', 'mesh'].every((key) => String(old?.get(key)) === fresh?.get(key));
   if (!(isSameCluster && isMap(fresh?.contents) && isMap(old?.contents))) return { config, policyKeys: [] };
-  const policyKeys = policyKeysOf(old);
+  const [policyKeys, labels] = [policyKeysOf(old), labelsOf(old)];
   // The user may have turned it off or deleted it, for a chart that refuses it.
   const isRollingChanged = old.get('rollingUpdate') !== true && fresh.delete('rollingUpdate');
   const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : ['rollingUpdate'])];
   const kept = copyMissing(old.contents, fresh.contents, skipped, '');
-  if (kept.length === 0) return { config: isRollingChanged ? fresh.toString({ lineWidth: 0 }) : config, policyKeys };
+  if (kept.length === 0)
+    return { config: isRollingChanged ? fresh.toString({ lineWidth: 0 }) : config, policyKeys, labels };
   return {
     config: fresh.toString({ lineWidth: 0 }),
     policyKeys,
+    labels,
     notice: `kept your settings in ${printable(path)}: ${kept.map((key) => short(key)).join(', ')}`,
   };
 }
@@ -79,6 +83,11 @@ function copyMissing(from: YAMLMap, to: YAMLMap, skipped: readonly string[], pre
     to.items.push(pair);
     return [path];
   });
+}
+
+function labelsOf(document: Document): Labels {
+  const labels = document.getIn(['cluster', 'labels']);
+  return Object.fromEntries(isMap(labels) ? labels.items.map(({ key, value }) => [String(key), String(value)]) : []);
 }
 
 function policyKeysOf(document: Document): readonly string[] {

@@ -14,6 +14,7 @@ import { replaceLocked } from '../../files/write.ts';
 import type { Revocation } from '../../policy/revocation.ts';
 import { editClusterList, parseClusterList } from './cluster-list.ts';
 import { CLUSTER_LIST, REMOVALS } from './folder.ts';
+import { deleteRecorded } from './recorded-certificates.ts';
 
 const SECOND_MS = 1_000;
 
@@ -35,9 +36,10 @@ export async function readRemoval(folder: string, id: string): Promise<Result<Re
 }
 
 /**
- * Notes a removal, and deletes the cluster from the list, unless it was invited again meanwhile.
+ * Notes a removal, and deletes the cluster from the list and its certificates from the folder, unless it was invited again meanwhile.
  *
  * @returns an error message, safe to print
+ * @throws {Error} from `node:fs`
  */
 export async function recordRemoval(folder: string, id: string, removal: Revocation): Promise<Result<unknown, string>> {
   const [listPath, path] = [join(folder, CLUSTER_LIST), join(folder, REMOVALS)];
@@ -55,6 +57,7 @@ export async function recordRemoval(folder: string, id: string, removal: Revocat
     const list = parseClusterList(text.value);
     if (!list.ok) return err(`${printable(listPath)} ${list.error}`);
     const clusters = list.value.clusters.filter((each) => each.id !== id || Date.parse(each.notBefore) > upTo);
+    if (!clusters.some((each) => each.id === id)) await deleteRecorded(folder, id);
     if (clusters.length === list.value.clusters.length) return ok(undefined);
     return replaceLocked(listPath, text.value, editClusterList(text.value, { ...list.value, clusters }, id));
   });
