@@ -88,6 +88,7 @@ class FileReader {
   #group(map: YAMLMap, prefix: string): void {
     for (const { name, value, line } of this.#entries(map, prefix.slice(0, -1))) {
       const key = prefix + name;
+      if (key === 'kubernetes' && isOnlyForChart(value)) continue;
       // A dot in a name does not make it a path: `gossip.factor: 3` is not a setting.
       const setting = name.includes('.') ? undefined : this.#settings.get(key);
       if (setting !== undefined) this.#setting(setting, value, line);
@@ -189,6 +190,14 @@ class FileReader {
   #lineOf(value: unknown, otherwise: number): number {
     return isNode(value) ? lineIn(this.#document, value) : otherwise;
   }
+}
+
+/**
+ * Whether the section `kubernetes` has only the value that `muster invite` writes for the Helm chart into a file that also serves `muster up`.
+ * Any other value stays an error: without the chart, the agent would lack what it provides.
+ */
+function isOnlyForChart(section: unknown): boolean {
+  return isMap(section) && section.items.length === 1 && section.has('rollingUpdate');
 }
 
 /** Whether a value is empty: nothing after the colon, `~` or `null`. */

@@ -265,27 +265,30 @@ describe('the Helm chart of an outbound cluster', () => {
     expect(settingsOf(manifests)).not.toContain('rollingUpdate');
   });
 
-  it.each(['rollingUpdate=false', 'kubernetes.dataVolume.persistentVolumeClaim.claimName=muster'])(
-    'ends the old pod before it starts the new one with %s',
-    async (value) => {
-      const single = await render(outbound, ...set(SIGN_IN), '--set', value);
-      expect(find(single, 'Deployment')?.spec).toMatchObject({ replicas: 1, strategy: { type: 'Recreate' } });
-      expect(JSON.stringify(single)).not.toMatch(/MUSTER_ROLLING_UPDATE|readyz\/linked/);
-    },
-  );
+  it.each([
+    'kubernetes.rollingUpdate=false',
+    'rollingUpdate=false',
+    'kubernetes.dataVolume.persistentVolumeClaim.claimName=muster',
+  ])('ends the old pod before it starts the new one with %s', async (value) => {
+    const single = await render(outbound, ...set(SIGN_IN), '--set', value);
+    expect(find(single, 'Deployment')?.spec).toMatchObject({ replicas: 1, strategy: { type: 'Recreate' } });
+    expect(JSON.stringify(single)).not.toMatch(/MUSTER_ROLLING_UPDATE|readyz\/linked/);
+  });
 
   it('notes: say that a shared volume turns rollingUpdate off', async () => {
     expect(await notes(outbound, ...set('dataVolume.hostPath.path=/data'))).toContain('rollingUpdate is off');
   });
 
   it('may have replicas, which are ready when they have reached a relay', async () => {
-    const replicas = await render(outbound, ...set('replicas=2'), '--set=rollingUpdate=false');
+    const replicas = await render(outbound, ...set('replicas=2', 'rollingUpdate=false'));
     expect(parse(settingsOf(replicas))).toMatchObject({ outbound: true, replicated: true });
     expect(containersOf(replicas)).toMatchObject([{ readinessProbe: { httpGet: { path: '/readyz/linked' } } }]);
   });
 
   it('rollingUpdate: is refused for a reachable cluster', async () => {
-    await expect(render(invited, '--set=rollingUpdate=true')).rejects.toThrow(/only for a cluster with outbound: true/);
+    await expect(render(invited, ...set('rollingUpdate=true'))).rejects.toThrow(
+      /only for a cluster with outbound: true/,
+    );
   });
 
   it('gives the agent a configuration that it accepts, and lets the kubelet reach the auth server', async () => {

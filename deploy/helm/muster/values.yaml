@@ -26,9 +26,6 @@ cluster:
   apiCheckUrl: https://kubernetes.default.svc/readyz
 dataDir: /var/lib/muster
 drainTimeout: 25s
-# For an outbound cluster: the old pod serves until the new one has reached a relay, so that `helm upgrade` works through Muster.
-# `muster invite` sets it for a new cluster.
-# rollingUpdate: true
 
 # Everything that is not a setting of the agent.
 kubernetes:
@@ -46,6 +43,10 @@ kubernetes:
   # A Secret with the certificates and keys, in place of those in gossip.tls and auth.tls. `muster invite --secret-file` writes it. Its keys
   # are ca.crt, gossip.crt, gossip.key and, for an auth server, auth.crt and auth.key.
   existingSecret: ""
+
+  # For an outbound cluster: the old pod serves until the new one has reached a relay, so that `helm upgrade` works through Muster.
+  # `muster invite` sets it for a new cluster.
+  rollingUpdate: false
 
   # With more than one, the pods are one member of the mesh (the setting `replicated`), upgrades replace one pod after the other, and
   # a PodDisruptionBudget lets Kubernetes evict only so many at once. Such a member cannot relay for outbound clusters.

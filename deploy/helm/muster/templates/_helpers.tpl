@@ -104,9 +104,14 @@ readinessProbe:
 {{- if omit (.Values.kubernetes.dataVolume | default dict) "emptyDir" "ephemeral" }}yes{{ end }}
 {{- end }}
 
-{{/* Whether rollingUpdate applies. A shared volume turns it off and is no error, because `muster invite` sets the value unasked. */}}
+{{/* Whether the values ask for a rolling update. The agent's own setting, at the top level, wins. */}}
+{{- define "muster.wantsRolling" -}}
+{{- if kindIs "bool" .Values.rollingUpdate | ternary .Values.rollingUpdate .Values.kubernetes.rollingUpdate }}yes{{ end }}
+{{- end }}
+
+{{/* Whether it applies. A shared volume turns it off and is no error, because `muster invite` sets the value unasked. */}}
 {{- define "muster.isRolling" -}}
-{{- if and .Values.rollingUpdate (not (include "muster.hasSharedVolume" .)) }}yes{{ end }}
+{{- if and (include "muster.wantsRolling" .) (not (include "muster.hasSharedVolume" .)) }}yes{{ end }}
 {{- end }}
 
 {{/* Whether a new pod starts before the old one ends. */}}

@@ -42,8 +42,8 @@
 {{- end }}
 {{- else if .Values.relays }}
 {{- fail "relays is only for a cluster with outbound: true" }}
-{{- else if .Values.rollingUpdate }}
-{{- fail "rollingUpdate is only for a cluster with outbound: true. A reachable cluster that is no relay can have kubernetes.replicas" }}
+{{- else if include "muster.wantsRolling" . }}
+{{- fail "kubernetes.rollingUpdate is only for a cluster with outbound: true. A reachable cluster that is no relay can have kubernetes.replicas" }}
 {{- end }}
 {{- end }}
 
