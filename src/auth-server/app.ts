@@ -26,7 +26,7 @@ import { connectionKey } from '../http/middleware/connections.ts';
 import { registerDrain } from '../http/middleware/drain.ts';
 import { FairJobQueue } from '../http/middleware/fair-job-queue.ts';
 import { refuseForeignPages } from '../http/middleware/origin.ts';
-import { registerMetrics, registerProbes } from '../http/middleware/probes.ts';
+import { registerLinkProbe, registerMetrics, registerProbes } from '../http/middleware/probes.ts';
 import type { ClientOf } from '../http/middleware/rate-limit.ts';
 import { createServer } from '../http/middleware/server.ts';
 import { registerAssets } from '../http/ui/asset-routes.ts';
@@ -57,6 +57,8 @@ export interface AuthAppOptions extends SignInOptions {
   /** Why they cannot, with the remedy, if that is known. */
   readonly notReadyCause?: () => string | undefined;
   readonly problems?: () => ReadinessProblems;
+  /** Present if the cluster is outbound. */
+  readonly links?: { readonly hasLinked: boolean } | undefined;
   readonly agent: AuthConfig['agent'];
   readonly clusters: ClusterClient;
   /** The users who have come through a tunnel, by `connectionKey`. They share the address of the gateway. */
@@ -102,12 +104,12 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
       if (accessOf(request) === 'open' || request.policyKey !== null) return;
       request.identity = await sources.identify(request);
     });
-    registerProbes(app, () => ({
-      ...(isReady()
-        ? { status: 'ready' }
-        : { status: 'not_ready', reason: 'api_server_pending', message: options.notReadyCause?.() }),
-      ...options.problems?.(),
-    }));
+    const readiness = () =>
+      isReady()
+        ? ({ status: 'ready' } as const)
+        : ({ status: 'not_ready', reason: 'api_server_pending', message: options.notReadyCause?.() } as const);
+    registerProbes(app, () => ({ ...readiness(), ...options.problems?.() }));
+    registerLinkProbe(app, readiness, () => options.links?.hasLinked ?? true);
     registerMetrics(app, metrics, new FairJobQueue());
     registerDiscovery(app, server, sources, options.oidc ?? (() => server.oidc));
     registerSignIn(app, options);

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { MAX_RELAYS } from '../base/metadata.ts';
 import { TunnelRelay } from '../gateway/dial-back/relay.ts';
 import { RelayLinks } from '../gateway/dial-back/relay-links.ts';
@@ -16,7 +17,12 @@ export interface DialBack {
   readonly links: RelayLinks | undefined;
   /** Call it when the HTTP server listens. */
   readonly start: () => void;
-  /** @param closeServer finishes the requests in progress */
+  /**
+   * A replica first withdraws its links, and serves its open tunnels until they close or its drain timeout ends. So the Helm that replaces
+   * its pod can finish.
+   *
+   * @param closeServer finishes the requests in progress
+   */
   readonly stop: (closeServer: () => Promise<unknown>) => Promise<void>;
 }
 
@@ -55,6 +61,10 @@ export function openDialBack(context: ServerContext, accept: (socket: Socket) =>
       if (relay !== undefined) report.set({ relaysTunnels: true, tunnelRelays: [] });
     },
     stop: async (closeServer) => {
+      if (config.replica !== undefined) {
+        const drained = links?.withdraw().then(async () => Promise.all(dialledBack.values()));
+        await Promise.race([drained, delay(config.replica.drainTimeout, undefined, { ref: false })]);
+      }
       links?.close();
       relay?.close();
       await closeServer();

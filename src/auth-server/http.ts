@@ -4,6 +4,7 @@ import { ApiServerAccess } from '../auth/cluster-access.ts';
 import { ImpersonationHeaders } from '../auth/impersonation/headers.ts';
 import { nameFor } from '../auth/sessions/sign-in.ts';
 import type { TunnelRelay } from '../gateway/dial-back/relay.ts';
+import type { RelayLinks } from '../gateway/dial-back/relay-links.ts';
 import type { Frontend } from '../gateway/headlamp/frontend.ts';
 import { ClusterClient } from '../gateway/proxy/client.ts';
 import { Gateway } from '../gateway/tunnel/gateway.ts';
@@ -16,6 +17,7 @@ interface HttpOptions extends ServerContext {
   readonly signIn: SignInParts;
   readonly frontend: Frontend | undefined;
   readonly relay: TunnelRelay | undefined;
+  readonly links: RelayLinks | undefined;
   readonly problems: () => ReadinessProblems;
 }
 
@@ -47,6 +49,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly app: Fa
     isReady: () => operator.isReady && held.isLoaded,
     notReadyCause: () => operator.setupProblem,
     problems,
+    links: options.links,
     agent: config.agent,
     clusters: new ClusterClient({
       ...paths,

@@ -79,7 +79,14 @@ export class AuthServer {
     const parts = [...ofSignIn, certificate, publicCertificate?.source, dialBack.links];
     const allWarnings = () => [...parts.flatMap((part) => part?.warnings ?? []), ...(warnings?.() ?? [])];
     const { problems, startReports } = signInHealth(context, signIn, directives, dialBack, allWarnings);
-    const { app } = await openHttp({ ...context, signIn, frontend, relay: dialBack.relay, problems });
+    const { app } = await openHttp({
+      ...context,
+      signIn,
+      frontend,
+      relay: dialBack.relay,
+      links: dialBack.links,
+      problems,
+    });
     if (publicCertificate !== undefined)
       serveByName(app.server as never, publicCertificate.name, publicCertificate.source);
     const address = await listen(app, config.bind);

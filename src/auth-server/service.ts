@@ -8,7 +8,7 @@ import type { RunningConfig } from '../process/reload.ts';
 import { version } from '../process/version.ts';
 import { AuthServer } from './server.ts';
 
-/** How long the requests in progress may take after a signal. */
+/** How long the requests in progress may take after a signal, or after a replica has drained its tunnels. */
 const STOP_MS = 4_000;
 const RELOAD_WARNING =
   'the changed configuration is refused, and the former one stays in use: see RELOAD_REFUSED in the log';
@@ -34,6 +34,6 @@ export async function openAuthServer(running: RunningConfig<AuthConfig>, logger:
     },
     stopping: 'stopping',
     // Clients that never finish and agents that never respond must not keep the process alive.
-    stop: async () => Promise.race([server.stop(), delay(STOP_MS)]),
+    stop: async () => Promise.race([server.stop(), delay((config.replica?.drainTimeout ?? 0) + STOP_MS)]),
   };
 }

@@ -238,6 +238,7 @@ const SHARED_KEYS = [
   'cluster.authPublicUrl',
   'cluster.labels',
   'policy.keys',
+  'drainTimeout',
   'log.level',
   'log.format',
 ] as const;

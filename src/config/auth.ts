@@ -33,6 +33,8 @@ export interface AuthConfig {
   readonly outbound: boolean;
   /** The only members that an outbound cluster may choose as relays; empty for all. */
   readonly relays: readonly NodeId[];
+  /** Present if the cluster is outbound and other auth servers may have its id: for good, or only during a rolling update. */
+  readonly replica?: { readonly isLasting: boolean; readonly drainTimeout: number };
   /** Whether the auth server relays tunnels to outbound clusters. */
   readonly isRelay: boolean;
   /** The `--gossip-proxy` of an outbound cluster, through which it also reaches all other auth servers. */
@@ -149,8 +151,13 @@ function alters(key: string, draft: Draft, other: Draft): boolean {
   return !isDeepStrictEqual(own, mixed);
 }
 
-/** Only the auth server of an outbound cluster uses the proxy of the agent, and only a policy uses the labels. */
+function isOutboundReplica(draft: Draft): boolean {
+  return draft.find('outbound') === true && (draft.find('replicated') === true || draft.find('rollingUpdate') === true);
+}
+
+/** Only the auth server of an outbound cluster uses the proxy of the agent, only its replicas drain, and only a policy uses the labels. */
 function isUsed(key: string, draft: Draft): boolean {
+  if (key === 'drainTimeout') return isOutboundReplica(draft);
   if (key === 'cluster.labels') return hasPolicyKeys(draft);
   return key !== 'gossip.proxy' || draft.find('outbound') === true;
 }
@@ -173,6 +180,9 @@ function assemble(draft: Draft): AuthConfig {
       publicUrl: draft.find('cluster.authPublicUrl'),
       publicTls: keyPairOf(draft.group('auth.publicTls.')),
       meshCa,
+      replica: isOutboundReplica(draft)
+        ? { isLasting: draft.get('replicated'), drainTimeout: draft.get('drainTimeout') }
+        : undefined,
       meshProxy: outbound ? draft.find('gossip.proxy') : undefined,
       warnings: warnings.length > 0 ? warnings : undefined,
       // ae4f214 takes an empty list as not set. This release does the same, and warns.

@@ -100,7 +100,8 @@ export const SETTINGS = {
     kind: duration(millis(SECOND), millis(10 * MINUTE)),
     defaultText: '25s',
     summary: 'How long the agent may take to leave, finish requests and stop after a signal.',
-    advice: 'Keep it below the time after which the process is killed: 30s in Kubernetes.',
+    advice:
+      'The auth server of an outbound replica keeps open tunnels for as long. Keep it 5s below the time after which the process is killed: 30s in Kubernetes.',
   },
   'log.level': {
     flag: '--log-level',

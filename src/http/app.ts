@@ -33,7 +33,7 @@ import { type DirectivesPort, registerDirectives } from './middleware/directive-
 import { registerDrain } from './middleware/drain.ts';
 import { FairJobQueue } from './middleware/fair-job-queue.ts';
 import { refuseEmbedding } from './middleware/origin.ts';
-import { registerMetrics, registerProbes } from './middleware/probes.ts';
+import { registerLinkProbe, registerMetrics, registerProbes } from './middleware/probes.ts';
 import { createServer, type ServerOptions } from './middleware/server.ts';
 import { registerAssets } from './ui/asset-routes.ts';
 import { registerViews, sendErrorPage } from './ui/page.ts';
@@ -90,6 +90,11 @@ export function createHttpApp(options: HttpAppOptions): FastifyInstance {
     registerServiceDiscovery(app, context);
     registerArgoGenerator(app, context);
     registerProbes(app, () => readinessOf(port), READINESS);
+    registerLinkProbe(
+      app,
+      () => readinessOf(port),
+      () => port.status().linkedRelays?.length !== 0,
+    );
     if (options.metricsHere ?? true) registerMetrics(app, metrics, turns);
     if (authentication !== undefined) registerLogin(app, { authentication, metrics, secure, basePath });
     app.get('/', { schema: { hide: true } }, async ({ url }, reply) =>
@@ -113,6 +118,11 @@ export function createMetricsApp({
   registerCompression(app);
   app.after(() => {
     registerProbes(app, () => readinessOf(port));
+    registerLinkProbe(
+      app,
+      () => readinessOf(port),
+      () => port.status().linkedRelays?.length !== 0,
+    );
     registerMetrics(app, metrics, new FairJobQueue());
     registerDrain(app);
   });

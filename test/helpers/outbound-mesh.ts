@@ -140,9 +140,12 @@ export class OutboundMesh {
     const address = outbound ? outboundAddress(nodeId(id)) : await listen(front.server);
     const relays = [...this.records.values()].filter((each) => each.outbound !== true).map((each) => each.id);
     const state = { apiPort: 8443, ...(outbound ? { relays: relays.slice(0, 2) } : { authUrl: `https://${address}` }) };
-    const record: MemberRecord = { id, address, verified: true, peerState: 'HEALTHY', outbound, state };
+    // Replicas share their record and their cluster.
+    const isSibling = config.replica !== undefined;
+    const fresh: MemberRecord = { id, address, verified: true, peerState: 'HEALTHY', outbound, state };
+    const record = (isSibling ? this.records.get(id) : undefined) ?? fresh;
     this.records.set(id, record);
-    const store = new FakeCluster();
+    const store = (isSibling ? this.#stores.get(`Bearer auth-server-${id}`) : undefined) ?? new FakeCluster();
     store.serverTime = unixMillis(Date.now());
     this.#stores.set(`Bearer auth-server-${id}`, store);
     const credentials = async () => ({ token: `auth-server-${id}` });

@@ -3,11 +3,13 @@ import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AUTH_SERVER } from '../../src/auth/paths.ts';
+import { nodeId } from '../../src/base/brands.ts';
 import { TunnelRelay } from '../../src/gateway/dial-back/relay.ts';
 import { startTls } from '../../src/net/dial.ts';
 import { ask, BEARER, ca, PASSWORD, TOKEN } from '../helpers/cluster-mesh.ts';
 import { eventually } from '../helpers/eventually.ts';
-import { get, hasMetric, OutboundMesh, signIn, tunnelThrough } from '../helpers/outbound-mesh.ts';
+import { get, hasMetric, type MeshMember, OutboundMesh, signIn, tunnelThrough } from '../helpers/outbound-mesh.ts';
+import { HANG_MS } from '../helpers/patience.ts';
 
 /** `eu` relays for the outbound cluster `store`. `asia` is only a gateway. */
 async function startMesh() {
@@ -109,5 +111,49 @@ describe('dial-back', () => {
     expect(await refusal()).toBe('502 no relay leads to store: its auth server has no link');
     Object.assign(store.record, { peerState: 'DEAD', orphaned: true });
     expect(await refusal()).toBe('503 the relays of store are down');
+  });
+});
+
+describe('a rolling update of an outbound auth server', () => {
+  const pod = (drainTimeout: number) => ({ outbound: true, replica: { isLasting: false, drainTimeout } });
+  const linkProbe = async (member: MeshMember) => (await ask(member, '/readyz/linked')).status;
+  const linked = async (member: MeshMember) =>
+    eventually({ what: 'the pod is ready', read: async () => linkProbe(member), until: (status) => status === 200 });
+
+  it('keeps tunnels on the old pod until it stops, and there until they close, while new ones take the new pod', async () => {
+    const mesh = await OutboundMesh.open();
+    const eu = await mesh.start('eu');
+    const old = await mesh.start('store', pod(HANG_MS));
+    await linked(old);
+    const ticket = await signIn(old);
+    const next = await mesh.start('store', pod(0));
+    await linked(next);
+    const helm = await tunnelThrough(eu, ticket);
+    await hasMetric(old, 'muster_tunnels_open 1');
+
+    const stopped = old.stop();
+    expect(await get(await tunnelThrough(eu, ticket), '/version')).toContain('200 OK');
+    await hasMetric(next, 'muster_tunnels_open 1');
+    expect(await get(helm, '/version')).toContain('200 OK');
+    helm.destroy();
+    await stopped;
+    expect([eu, old, next].flatMap(({ lines }) => lines.filter(({ level }) => level !== 'info'))).toEqual([]);
+  });
+
+  it('is not ready without a control link, unlike /readyz, and ends open tunnels at its drain timeout', async () => {
+    const mesh = await OutboundMesh.open();
+    const eu = await mesh.start('eu');
+    const cutOff = await mesh.start('store', { ...pod(0), relays: [nodeId('us')] });
+    await eventually({
+      what: '/readyz passes',
+      read: async () => ask(cutOff, '/readyz'),
+      until: ({ status }) => status === 200,
+    });
+    expect(await linkProbe(cutOff)).toBe(503);
+
+    const store = await mesh.start('store', pod(50));
+    await linked(store);
+    const tunnel = await tunnelThrough(eu, await signIn(store));
+    await Promise.all([new Promise((closed) => tunnel.resume().once('close', closed)), store.stop()]);
   });
 });

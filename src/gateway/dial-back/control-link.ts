@@ -9,7 +9,7 @@ const MAX_LINE_CHARACTERS = 256;
 const MAX_UNSENT_BYTES = 64 << 10;
 
 /**
- * - `ping`: either end is alive.
+ * - `ping`: either end is alive. A replica also acknowledges `dial` with it.
  * - `dial TOKEN`: the relay asks for a dial-back.
  * - `failed TOKEN`: the member could not dial back.
  * - `replaced`: the relay has a newer link of the member, and closes this one.

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { type NodeId, nodeId } from '../../base/brands.ts';
@@ -29,7 +29,7 @@ const MAX_DIALLING = 256;
 
 interface RelayLinksOptions {
   /** Read for each connection, because it may change. */
-  readonly config: OwnCluster & Pick<AuthConfig, 'relays'>;
+  readonly config: OwnCluster & Pick<AuthConfig, 'relays' | 'replica'>;
   readonly fetchMemberlist: FetchMemberlist;
   readonly certificate: () => Certificate;
   /** Gets each dial-back. A gateway begins a TLS handshake on it. */
@@ -60,11 +60,16 @@ export class RelayLinks {
   readonly #links = new Map<string, { readonly link: ControlLink; route: Route }>();
   readonly #opening = new Set<string>();
   readonly #failures = new Map<string, Failures>();
+  /** The first ends the links, and the second also the dial-backs that are being opened. */
+  readonly #withdrawn = new AbortController();
   readonly #closed = new AbortController();
+  readonly #dialBacks = new Set<Promise<void>>();
+  readonly #process = { id: randomUUID(), startedAt: performance.now() };
   readonly #warn: LimitedWarn;
   readonly #linkCount;
   #timer: NodeJS.Timeout | undefined;
   #problem = 'it has just started';
+  #hasLinked = false;
 
   constructor(options: RelayLinksOptions) {
     this.#options = options;
@@ -78,6 +83,11 @@ export class RelayLinks {
     return this.#links.size > 0 ? [] : [`no link to a relay, so nobody reaches this auth server: ${this.#problem}`];
   }
 
+  /** Whether a relay has ever accepted a link of this process. */
+  get hasLinked(): boolean {
+    return this.#hasLinked;
+  }
+
   start(): void {
     void this.#reconcile();
   }
@@ -87,11 +97,18 @@ export class RelayLinks {
     for (const { route } of this.#links.values()) void this.#open(route);
   }
 
-  /** Closes the links. Dial-backs belong to the HTTP server. */
-  close(): void {
-    this.#closed.abort();
+  /** Closes the links, so that relays ask other replicas. Resolves when the dial-backs that they have asked for are served. */
+  async withdraw(): Promise<void> {
+    this.#withdrawn.abort();
     clearTimeout(this.#timer);
     for (const { link } of this.#links.values()) link.close();
+    await Promise.all(this.#dialBacks);
+  }
+
+  /** Closes the links, and opens no more dial-backs. The open ones belong to the HTTP server. */
+  close(): void {
+    void this.withdraw();
+    this.#closed.abort();
   }
 
   /** Opens the links that are missing, and closes those that are too many. Never rejects. */
@@ -99,7 +116,7 @@ export class RelayLinks {
     const routes = await this.#readRoutes().catch((error: unknown) => {
       this.#problem = errorMessage(error);
     });
-    if (this.#closed.signal.aborted) return;
+    if (this.#withdrawn.signal.aborted) return;
     if (routes === undefined) return this.#wake(0);
     for (const id of this.#failures.keys()) if (!routes.has(id)) this.#failures.delete(id);
     for (const [id, held] of this.#links) held.route = routes.get(id) ?? held.route;
@@ -130,7 +147,7 @@ export class RelayLinks {
     if (!members.some(({ id, state }) => id === config.nodeId && state.relays.length > 0)) {
       throw new Error('its agent has no relay');
     }
-    const relays = rankedRelays(config.nodeId, config.relays, members);
+    const relays = rankedRelays(config.nodeId, config.relays, members, config.replica !== undefined);
     if (relays.length === 0) {
       const among = config.relays.length === 0 ? '' : ` of ${config.relays.join(', ')}`;
       throw new Error(`no live member${among} has an auth server that relays`);
@@ -145,7 +162,7 @@ export class RelayLinks {
     const retries = [...this.#failures.values()].map(({ retryAt }) => Math.ceil(retryAt - now)).filter((ms) => ms > 0);
     const delayMs = Math.min(POLL_MS[Math.min(liveLinks, MAX_RELAYS)] ?? 0, mostMs, ...retries);
     clearTimeout(this.#timer);
-    if (!this.#closed.signal.aborted) this.#timer = setTimeout(() => this.start(), delayMs).unref();
+    if (!this.#withdrawn.signal.aborted) this.#timer = setTimeout(() => this.start(), delayMs).unref();
   }
 
   /** Never rejects. */
@@ -153,13 +170,20 @@ export class RelayLinks {
     const { id } = route.relay;
     if (this.#opening.has(id)) return;
     this.#opening.add(id);
-    const socket = await this.#ask(route, { kind: 'link' }).catch((error: unknown) =>
+    const socket = await this.#ask(route, this.#linkRequest(), this.#withdrawn.signal).catch((error: unknown) =>
       this.#failed(id, errorMessage(error)),
     );
     this.#opening.delete(id);
     if (socket === undefined) return;
-    if (this.#closed.signal.aborted) socket.destroy();
+    if (this.#withdrawn.signal.aborted) socket.destroy();
     else this.#adopt(route, socket);
+  }
+
+  #linkRequest(): RelayRequest {
+    const { replica } = this.#options.config;
+    if (replica === undefined) return { kind: 'link' };
+    const uptimeMs = Math.round(performance.now() - this.#process.startedAt);
+    return { kind: 'link', replica: { process: this.#process.id, uptimeMs, isLasting: replica.isLasting } };
   }
 
   #adopt(route: Route, socket: Socket): void {
@@ -172,7 +196,13 @@ export class RelayLinks {
         if (verb !== 'dial' || dialling.has(token)) return;
         if (dialling.size >= MAX_DIALLING) return link.send('failed', token);
         dialling.add(token);
-        void this.#dialBack(this.#links.get(id)?.route ?? route, token, link).finally(() => dialling.delete(token));
+        // The relay then waits longer before it asks another replica.
+        if (this.#options.config.replica !== undefined) link.send('ping');
+        const dialBack = this.#dialBack(this.#links.get(id)?.route ?? route, token, link).finally(() => {
+          dialling.delete(token);
+          this.#dialBacks.delete(dialBack);
+        });
+        this.#dialBacks.add(dialBack);
       },
       closed: (reason) => {
         if (this.#links.get(id)?.link !== link) return;
@@ -186,6 +216,7 @@ export class RelayLinks {
     });
     const former = this.#links.get(id);
     this.#links.set(id, { link, route });
+    this.#hasLinked = true;
     former?.link.close();
     this.#publish();
     this.#options.logger.info({ code: 'TUNNEL_LINK_OPENED', relay: id }, 'opened a control link to a relay');
@@ -199,13 +230,13 @@ export class RelayLinks {
   }
 
   #publish(): void {
-    if (this.#closed.signal.aborted) return;
+    if (this.#withdrawn.signal.aborted) return;
     this.#linkCount.set(this.#links.size);
     this.#options.changed([...this.#links.keys()].slice(-MAX_RELAYS).map(nodeId));
   }
 
   #failed(relay: string, reason: string): undefined {
-    if (this.#closed.signal.aborted) return;
+    if (this.#withdrawn.signal.aborted) return;
     const count = (this.#failures.get(relay)?.count ?? 0) + 1;
     const delayMs = Math.min(FIRST_RETRY_MS * 2 ** (count - 1), LAST_RETRY_MS) * (1 - Math.random() / 2);
     this.#failures.set(relay, { count, retryAt: performance.now() + delayMs });
@@ -219,21 +250,21 @@ export class RelayLinks {
   async #dialBack(route: Route, token: string, link: ControlLink): Promise<void> {
     const { serve } = this.#options;
     try {
-      serve(await this.#ask(route, { kind: 'dial-back', token }));
+      serve(await this.#ask(route, { kind: 'dial-back', token }, this.#closed.signal));
     } catch (error) {
       link.send('failed', token);
       // The gateway has taken another path.
       if (error instanceof RelayRefusal && error.status === 404) return;
       const relay = route.relay.id;
-      if (this.#closed.signal.aborted) return;
+      if (this.#withdrawn.signal.aborted) return;
       const fields = { code: 'DIAL_BACK_FAILED', relay, reason: errorMessage(error) };
       this.#warn('dial-back', [relay], fields, 'could not dial back');
     }
   }
 
-  async #ask({ relay, allowsLocal }: Route, request: RelayRequest): Promise<Socket> {
+  async #ask({ relay, allowsLocal }: Route, request: RelayRequest, cancelled: AbortSignal): Promise<Socket> {
     const { config, certificate } = this.#options;
-    return withinLimits({ timeoutMs: REQUEST_MS, signal: this.#closed.signal }, async (signal) =>
+    return withinLimits({ timeoutMs: REQUEST_MS, signal: cancelled }, async (signal) =>
       askRelay(relay, request, { config, allowsLocal, certificate: certificate(), signal }),
     );
   }
@@ -244,11 +275,18 @@ export class RelayLinks {
  * the others by rendezvous hashing, which spreads the members evenly.
  *
  * @param allowed empty for all
+ * @param isReplica puts the relays in the member's record first, so that its replicas agree and one relay sees them all
  */
-export function rankedRelays(own: string, allowed: readonly string[], members: readonly Member[]): Member[] {
-  const ofGossip = members.find(({ id }) => id === own)?.state.relays ?? [];
+export function rankedRelays(
+  own: string,
+  allowed: readonly string[],
+  members: readonly Member[],
+  isReplica = false,
+): Member[] {
+  const state = members.find(({ id }) => id === own)?.state;
+  const preferred = [isReplica ? state?.tunnelRelays : [], state?.relays];
   const rankOf = ({ id }: Member): string =>
-    `${ofGossip.includes(id) ? 0 : 1}${createHash('sha256').update(`${own}\n${id}`).digest('hex')}`;
+    `${preferred.map((ids) => (ids?.includes(id) ? 0 : 1)).join('')}${createHash('sha256').update(`${own}\n${id}`).digest('hex')}`;
   return members
     .filter((member) => relaysTunnels(member) && (allowed.length === 0 || allowed.includes(member.id)))
     .map((member) => ({ member, rank: rankOf(member) }))

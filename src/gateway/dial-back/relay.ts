@@ -1,14 +1,17 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import type { Logger } from 'pino';
 import { connectionKey } from '../../http/middleware/connections.ts';
 import { HttpError, toHttpError } from '../../http/middleware/errors.ts';
 import type { Connections } from '../../net/connections.ts';
+import { type LimitedWarn, limitedWarnings } from '../../observability/line-limiter.ts';
 import { declarerIn, type ServerMetrics } from '../../observability/server-metrics.ts';
 import { ESTABLISHED, establish, splice } from '../forwarding.ts';
 import type { OwnCluster } from '../tunnel/remote.ts';
 import { ControlLink } from './control-link.ts';
+import { HeldLinks } from './held-links.ts';
 import { PendingDialBacks } from './pending-dial-backs.ts';
-import { readRelayRequest } from './request.ts';
+import { type LinkingReplica, readRelayRequest } from './request.ts';
 
 interface TunnelRelayOptions {
   /** Read for each request, because it may change. */
@@ -16,6 +19,7 @@ interface TunnelRelayOptions {
   /** Those of the HTTP server. */
   readonly connections: Connections;
   readonly metrics: Pick<ServerMetrics, 'registry'>;
+  readonly logger: Logger;
 }
 
 /**
@@ -25,13 +29,15 @@ interface TunnelRelayOptions {
 export class TunnelRelay {
   readonly #options: TunnelRelayOptions;
   /** By member. */
-  readonly #links = new Map<string, ControlLink>();
+  readonly #links = new Map<string, HeldLinks>();
+  readonly #warn: LimitedWarn;
   readonly #pending: PendingDialBacks;
   readonly #metrics;
   #isClosed = false;
 
   constructor(options: TunnelRelayOptions) {
     this.#options = options;
+    this.#warn = limitedWarnings(options.logger);
     this.#pending = new PendingDialBacks(options.config.nodeId);
     const { counter, gauge } = declarerIn(options.metrics.registry);
     this.#metrics = {
@@ -51,13 +57,17 @@ export class TunnelRelay {
    * @throws {HttpError} CLUSTER_UNREACHABLE, CLUSTER_TIMEOUT or TOO_BUSY
    */
   async dialBack(member: string, signal: AbortSignal): Promise<Socket> {
-    const link = this.#links.get(member);
-    if (link === undefined) throw this.#noLink(member);
+    const links = this.#links.get(member);
+    if (links === undefined) throw this.#noLink(member);
     const { pending, ended } = this.#metrics;
+    let asked = '';
     try {
       const socket = await this.#pending.wait(member, signal, (token) => {
         pending.set(this.#pending.size);
-        link.send('dial', token);
+        asked = token;
+        links.ask(token, () => {
+          this.#pending.of(member).get(token)?.(links.all.length > 0 ? this.#failed(member) : this.#noLink(member));
+        });
       });
       await establish(socket);
       if (socket.destroyed) throw this.#failed(member);
@@ -67,6 +77,7 @@ export class TunnelRelay {
       ended.inc({ result: signal.aborted ? 'cancelled' : toHttpError(error).code });
       throw error;
     } finally {
+      links.forget(asked);
       pending.set(this.#pending.size);
     }
   }
@@ -85,7 +96,7 @@ export class TunnelRelay {
     connections.used(connectionKey(socket), { isUpgrade: true });
     switch (request.kind) {
       case 'link':
-        return this.#addLink(request.client, socket);
+        return this.#addLink(request.client, request.replica, socket);
       case 'dial-back':
         return this.#takeDialBack(request.client, request.token, socket);
       case 'path':
@@ -96,31 +107,30 @@ export class TunnelRelay {
   /** Closes the links, and refuses new ones. The HTTP server closes the dial-backs. */
   close(): void {
     this.#isClosed = true;
-    for (const link of this.#links.values()) link.close();
+    for (const links of this.#links.values()) for (const link of links.all) link.close();
   }
 
-  #addLink(member: string, socket: Socket): void {
+  #addLink(member: string, replica: LinkingReplica | undefined, socket: Socket): void {
     const key = connectionKey(socket);
     socket.write(ESTABLISHED);
-    const link = new ControlLink(socket, {
+    const links = this.#links.get(member) ?? new HeldLinks();
+    const link: ControlLink = new ControlLink(socket, {
       message: (verb, token) => {
         // When there are too many connections, the least recently used are closed.
         this.#options.connections.used(key);
-        if (verb === 'failed') this.#pending.of(member).get(token)?.(this.#failed(member));
+        links.receive(link, verb, token);
+        if (!links.hasLastingOverlap) return;
+        const message = 'several auth servers keep using one id; tunnels go to the one that has run longest';
+        this.#warn('overlap', [member], { code: 'TUNNEL_LINKS_OVERLAP', member }, message);
       },
       closed: () => {
-        if (this.#links.get(member) !== link) return;
-        this.#links.delete(member);
+        links.remove(link);
+        if (links.all.length === 0 && this.#links.get(member) === links) this.#links.delete(member);
         this.#metrics.links.set(this.#links.size);
-        for (const settle of this.#pending.of(member).values()) settle(this.#noLink(member));
       },
     });
-    const former = this.#links.get(member);
-    this.#metrics.links.set(this.#links.set(member, link).size);
-    former?.send('replaced');
-    former?.close();
-    // The former link may have lost them.
-    for (const token of this.#pending.of(member).keys()) link.send('dial', token);
+    this.#metrics.links.set(this.#links.set(member, links).size);
+    links.add(link, replica);
   }
 
   #takeDialBack(member: string, token: string, socket: Socket): void {

@@ -23,9 +23,21 @@ const RELAY = { host: 'relay.muster.internal', port: 443 };
 export const RELAY_TARGET = `${RELAY.host}:${RELAY.port}`;
 const SCHEME = 'Muster';
 
+const REPLICA = z.object({
+  /** Random, and the same in all links of one process. */
+  process: z.string().max(64),
+  /** For how long the process has run. A duration needs no clocks that agree. */
+  uptimeMs: z.number().nonnegative(),
+  /** Whether replicas run side by side for good, and not only during a rolling update. */
+  isLasting: z.boolean(),
+});
+
+/** What an auth server says of itself if others with its id may have links too. A relay of ae4f214 ignores it. */
+export type LinkingReplica = z.infer<typeof REPLICA>;
+
 const REQUEST = z.discriminatedUnion('kind', [
   /** The connection becomes the control link of the client. */
-  z.object({ kind: z.literal('link') }),
+  z.object({ kind: z.literal('link'), replica: REPLICA.optional() }),
   /** It is the dial-back that the relay has asked the client for. */
   z.object({ kind: z.literal('dial-back'), token: z.string() }),
   /** It is to lead to an outbound member. */

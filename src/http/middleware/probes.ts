@@ -1,4 +1,4 @@
-import type { FastifyInstance, FastifySchema } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifySchema } from 'fastify';
 import { subscriberOf } from '../../net/client-network.ts';
 import type { ServerMetrics } from '../../observability/server-metrics.ts';
 import type { FairJobQueue } from './fair-job-queue.ts';
@@ -24,11 +24,28 @@ export function registerProbes(app: FastifyInstance, readiness: () => Readiness,
     );
   }
   const ready = { summary: 'Readiness probe', tags: ['probes'], response: { 200: shape, 503: shape } };
-  app.get('/readyz', { schema: ready }, async (_request, reply) => {
+  app.get('/readyz', { schema: ready }, async (_request, reply) => sendReadiness(reply, readiness()));
+}
+
+/**
+ * Serves the readiness probe of a rolling update. It passes if `/readyz` does and the server has reached a relay. A later loss of the relays
+ * does not fail it: Kubernetes would remove the pod that has worked before one that never has.
+ *
+ * @param isLinked true if the server has a link to a relay, or needs none
+ */
+export function registerLinkProbe(app: FastifyInstance, readiness: () => Readiness, isLinked: () => boolean): void {
+  let hasLinked = false;
+  app.get('/readyz/linked', { schema: LINKED }, async (_request, reply) => {
+    hasLinked ||= isLinked();
     const answer = readiness();
-    const status = answer.status === 'ready' ? 200 : 503;
-    return reply.code(status).header('cache-control', UNCACHED).send(answer);
+    const isWaiting = answer.status === 'ready' && !hasLinked;
+    return sendReadiness(reply, isWaiting ? { status: 'not_ready', reason: 'link_pending' } : answer);
   });
+}
+
+function sendReadiness(reply: FastifyReply, answer: Readiness): FastifyReply {
+  const status = answer.status === 'ready' ? 200 : 503;
+  return reply.code(status).header('cache-control', UNCACHED).send(answer);
 }
 
 /** Serves the metrics to everybody. */
@@ -47,6 +64,18 @@ const LIVE: FastifySchema = {
   summary: 'Liveness probe',
   tags: ['probes'],
   response: { 200: { type: 'object', required: ['status'], properties: { status: { const: 'ok' } } } },
+};
+
+const VERDICT = {
+  type: 'object',
+  required: ['status'],
+  properties: { status: { enum: ['ready', 'not_ready'] }, reason: { type: 'string' } },
+};
+
+const LINKED: FastifySchema = {
+  summary: 'Readiness probe that also waits for the first link to a relay',
+  tags: ['probes'],
+  response: { 200: VERDICT, 503: VERDICT },
 };
 
 const METRICS: FastifySchema = {

@@ -64,6 +64,20 @@ describe('the health endpoints', () => {
     expect(answer.json()).toStrictEqual(body);
   });
 
+  it('/readyz/linked waits for the first link of an outbound member, and /readyz does not', async () => {
+    const { app, port } = setUp();
+    const probe = async (status: Parameters<typeof nodeStatus>[0], url = '/readyz/linked') => {
+      port.currentStatus = nodeStatus(status);
+      const answer = await app.inject(url);
+      return [answer.statusCode, answer.json<{ reason?: string }>().reason];
+    };
+    expect(await probe({ linkedRelays: [] })).toEqual([503, 'link_pending']);
+    expect(await probe({ linkedRelays: [] }, '/readyz')).toEqual([200, undefined]);
+    expect(await probe({ linkedRelays: [nodeId('eu')] })).toEqual([200, undefined]);
+    expect(await probe({ linkedRelays: [] })).toEqual([200, undefined]);
+    expect(await probe({ linkedRelays: [], leaving: true })).toEqual([503, 'leaving']);
+  });
+
   it('/readyz has the other address of its own id as duplicateAddresses', async () => {
     const { app, port } = setUp();
     const own = { id: nodeId(port.nodeId), addresses: ['own:1', 'other:1'] };

@@ -23,6 +23,13 @@ describe('the choice of relays for tunnels', () => {
     for (const { id } of RELAYS) expect(ranked('store', [store(id), ...RELAYS])[0]).toBe(id);
   });
 
+  it('prefers the relays of its siblings if it is a replica', () => {
+    const members = [member('store', { relays: ['a'], tunnelRelays: ['c', 'd'] }, { outbound: true }), ...RELAYS];
+    const ids = rankedRelays('store', [], members, true).map(({ id }) => id);
+    expect(ids.slice(2)).toEqual(['a', 'b']);
+    expect(ranked('store', members)[0]).toBe('a');
+  });
+
   it('spreads members evenly, and keeps its order when a relay goes', () => {
     const orders = Array.from({ length: 200 }, (_, index) => ranked(`store-${index}`, RELAYS));
     for (const { id } of RELAYS) expect(orders.filter(([first]) => first === id).length).toBeGreaterThan(30);

@@ -115,6 +115,7 @@ const REQUESTS: readonly {
   { path: '/healthz', status: 200 },
   { path: '/livez', status: 200 },
   { path: '/readyz', status: 200 },
+  { path: '/readyz/linked', status: 200 },
   { path: '/metrics', status: 200 },
 ];
 
