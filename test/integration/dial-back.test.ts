@@ -114,12 +114,12 @@ describe('dial-back', () => {
   });
 });
 
-describe('a rolling update of an outbound auth server', () => {
-  const pod = (drainTimeout: number) => ({ outbound: true, replica: { isLasting: false, drainTimeout } });
-  const linkProbe = async (member: MeshMember) => (await ask(member, '/readyz/linked')).status;
-  const linked = async (member: MeshMember) =>
-    eventually({ what: 'the pod is ready', read: async () => linkProbe(member), until: (status) => status === 200 });
+const pod = (drainTimeout: number) => ({ outbound: true, replica: { isLasting: false, drainTimeout } });
+const linkProbe = async (member: MeshMember) => (await ask(member, '/readyz/linked')).status;
+const linked = async (member: MeshMember) =>
+  eventually({ what: 'the pod is ready', read: async () => linkProbe(member), until: (status) => status === 200 });
 
+describe('a rolling update of an outbound auth server', () => {
   it('keeps tunnels on the old pod until it stops, and there until they close, while new ones take the new pod', async () => {
     const mesh = await OutboundMesh.open();
     const eu = await mesh.start('eu');

@@ -8,8 +8,8 @@ import type { Labels } from './labels.ts';
 const AUTH_START = `# The auth server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.
 auth:
   # usersFile: /etc/muster/users.yaml`;
-const ROLLING_UPDATE = `# At an upgrade of the Helm chart, the old pod serves until the new one has reached a relay.
-rollingUpdate: true
+const ROLLING_UPDATE = `  # For the Helm chart: at an upgrade, the old pod serves until the new one has reached a relay.
+  rollingUpdate: true
 `;
 
 /** What an invited cluster gets from its mesh. */
@@ -26,7 +26,7 @@ export interface Membership {
   readonly authorities: string;
   /** The public keys whose policy the cluster obeys. */
   readonly policyKeys: readonly string[];
-  /** Whether an outbound cluster gets this setting. */
+  /** Whether an outbound cluster gets `kubernetes.rollingUpdate`. */
   readonly rollingUpdate: boolean;
   readonly labels: Labels;
 }
@@ -37,13 +37,14 @@ export function renderMemberConfig(invitation: Invitation, membership: Membershi
   const { mesh, issued, auth, notAfter, authorities } = membership;
   const gossipTls = tlsSection({ cert: issued.certificate, key: issued.key, ca: authorities });
   const authTls = tlsSection({ cert: auth.certificate, key: auth.key });
+  const chartValues = membership.rollingUpdate ? `\nkubernetes:\n${ROLLING_UPDATE}` : '';
   return `# Configuration of ${id} in the mesh ${mesh}, for: muster up FILE
 #
 # Keep this file secret: it contains the private keys of ${id}.
 # The certificates expire on ${notAfter.toISOString().slice(0, 10)}. To replace them, and this file:
 #   ${renewalCommand(id, undefined)}
 
-${settings(invitation, membership, { gossipTls, authTls })}`;
+${settings(invitation, membership, { gossipTls, authTls })}${chartValues}`;
 }
 
 /** The Helm values of an invited cluster whose keys are in a Secret. */
@@ -58,21 +59,17 @@ export function renderValues(invitation: Invitation, secret: SecretTarget, membe
 ${settings(invitation, membership, { gossipTls: '', authTls: '' })}
 kubernetes:
   existingSecret: ${JSON.stringify(secret.name)}
-`;
+${membership.rollingUpdate ? ROLLING_UPDATE : ''}`;
 }
 
 type TlsSections = Readonly<Record<'gossipTls' | 'authTls', string>>;
 
 /** Text is in double quotes, so that YAML 1.1 does not read an id such as `no` as false. */
-function settings(
-  invitation: Invitation,
-  { mesh, peers, policyKeys, rollingUpdate, labels }: Membership,
-  tls: TlsSections,
-): string {
+function settings(invitation: Invitation, { mesh, peers, policyKeys, labels }: Membership, tls: TlsSections): string {
   const peerList = yamlList(peers, '    ');
   const labelMap = labelSetting(labels);
   const reach = invitation.outbound
-    ? `${labelMap && `\ncluster:\n${labelMap}`}${outboundSettings(invitation.relays, rollingUpdate, peerList, tls)}`
+    ? `${labelMap && `\ncluster:\n${labelMap}`}${outboundSettings(invitation.relays, peerList, tls)}`
     : reachableSettings(invitation, labelMap, peerList, tls);
   return `nodeId: ${JSON.stringify(invitation.id)}
 mesh: ${JSON.stringify(mesh)}
@@ -96,12 +93,7 @@ ${yamlList(keys, '    ')}
 }
 
 /** It has no section without a value: Helm would take that as null, and drop the defaults of the chart. */
-function outboundSettings(
-  relays: readonly string[],
-  rollingUpdate: boolean,
-  peerList: string,
-  { gossipTls, authTls }: TlsSections,
-): string {
+function outboundSettings(relays: readonly string[], peerList: string, { gossipTls, authTls }: TlsSections): string {
   const relayList = `# It chooses its relays only among these clusters.\nrelays:\n${yamlList(relays, '  ')}\n`;
   const auth = `
 ${AUTH_START}
@@ -109,7 +101,7 @@ ${authTls}`;
   return `
 # This cluster only dials out. Others reach it through its relays.
 outbound: true
-${rollingUpdate ? ROLLING_UPDATE : ''}${relays.length === 0 ? '' : relayList}
+${relays.length === 0 ? '' : relayList}
 gossip:
   # Set this if the cluster reaches others only through a proxy.
   # proxy: http://proxy.example.com:3128

@@ -12,6 +12,7 @@ import type { InvitedCluster } from './cluster-list.ts';
 import type { Labels } from './labels.ts';
 
 const KEYS = ['gossip.tls.cert', 'gossip.tls.key', 'gossip.tls.ca', 'auth.tls.cert', 'auth.tls.key'];
+const ROLLING_UPDATE = ['kubernetes', 'rollingUpdate'];
 const ADDRESSES = ['cluster.apiPort', 'gossip.bind', 'gossip.advertise', 'auth.bind'];
 
 interface Merged {
@@ -40,8 +41,9 @@ export async function withOwnSettings(
   if (!(isSameCluster && isMap(fresh?.contents) && isMap(old?.contents))) return { config, policyKeys: [] };
   const [policyKeys, labels] = [policyKeysOf(old), labelsOf(old)];
   // The user may have turned it off or deleted it, for a chart that refuses it.
-  const isRollingChanged = old.get('rollingUpdate') !== true && fresh.delete('rollingUpdate');
-  const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : ['rollingUpdate'])];
+  const isRollingChanged = old.getIn(ROLLING_UPDATE) !== true && fresh.hasIn(ROLLING_UPDATE);
+  if (isRollingChanged) fresh.deleteIn(fresh.hasIn(['kubernetes', 'existingSecret']) ? ROLLING_UPDATE : ['kubernetes']);
+  const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : [ROLLING_UPDATE.join('.')])];
   const kept = copyMissing(old.contents, fresh.contents, skipped, '');
   if (kept.length === 0)
     return { config: isRollingChanged ? fresh.toString({ lineWidth: 0 }) : config, policyKeys, labels };

@@ -55,11 +55,11 @@ describe('muster invite --outbound', () => {
       nodeId: 'store-2',
       mesh: 'acme',
       outbound: true,
-      rollingUpdate: true,
+      kubernetes: { rollingUpdate: true },
       gossip: { bootstrapPeers: ['eu.example.com:7946', 'us.example.com:7946'], tls: expect.any(Object) },
       auth: { tls: expect.any(Object) },
     });
-    expect(configOf({ file })).toMatchObject({ outbound: true, isRelay: false });
+    expect(configOf({ file })).toMatchObject({ outbound: true, isRelay: false, rollingUpdate: false });
     const proxied = configOf({ file: file.replace('# proxy:', 'proxy:') });
     expect(proxied.gossip.proxy?.address).toEqual({ host: 'proxy.example.com', port: 3128 });
   });
@@ -83,12 +83,12 @@ describe('muster invite --outbound', () => {
       nodeId: 'store',
       mesh: 'acme',
       outbound: true,
-      rollingUpdate: true,
       relays: ['eu'],
       gossip: { bootstrapPeers: ['eu.example.com:7946'] },
-      kubernetes: { existingSecret: 'muster-keys' },
+      kubernetes: { existingSecret: 'muster-keys', rollingUpdate: true },
     });
     expect(await readFile(secretFile, 'utf8')).toContain('auth.key: ');
+    expect(() => configOf({ file: JSON.stringify(settings) })).toThrow('kubernetes');
   });
 
   it('puts the cluster into the bootstrap list of nobody', async () => {
@@ -187,8 +187,8 @@ describe('rollingUpdate in the file of an outbound cluster', () => {
   it('stays at a further invitation, and goes when the cluster becomes reachable', async () => {
     const output = join(parent, 'store.yaml');
     await invite('store', { ...OUTBOUND, output });
-    expect((await invite('store')).settings).toHaveProperty('rollingUpdate', true);
-    expect((await invite('store', { output })).settings).toHaveProperty('rollingUpdate', true);
+    expect((await invite('store')).settings).toHaveProperty('kubernetes.rollingUpdate', true);
+    expect((await invite('store', { output })).settings).toHaveProperty('kubernetes.rollingUpdate', true);
     expect((await invite('store', { host: 'store.example.com', output })).file).not.toContain('rollingUpdate');
     expect(await readFile(list, 'utf8')).not.toContain('rollingUpdate');
   });
@@ -199,17 +199,17 @@ describe('rollingUpdate in the file of an outbound cluster', () => {
     await writeFile(list, (await readFile(list, 'utf8')).replace(/ *rollingUpdate: true\n/, ''));
     const { file } = await invite('store', { ...OUTBOUND, output });
     expect(file).not.toContain('rollingUpdate');
-    await writeFile(output, `${file}rollingUpdate: true\n`);
-    expect((await invite('store', { output })).settings).toHaveProperty('rollingUpdate', true);
+    await writeFile(output, `${file}kubernetes:\n  rollingUpdate: true\n`);
+    expect((await invite('store', { output })).settings).toHaveProperty('kubernetes.rollingUpdate', true);
   });
 
   it.each([
-    ['rollingUpdate: false', false],
+    ['rollingUpdate: false', { rollingUpdate: false }],
     ['', undefined],
   ])('does not return to a file in which the user has replaced it with "%s"', async (line, value) => {
     const output = join(parent, 'store.yaml');
     await writeFile(output, (await invite('store', OUTBOUND)).file.replace('rollingUpdate: true', line));
-    expect((await invite('store', { output })).settings['rollingUpdate']).toBe(value);
+    expect((await invite('store', { output })).settings['kubernetes']).toEqual(value);
   });
 });
 
