@@ -44,6 +44,8 @@ interface ClusterOptions {
   readonly invitedBy?: ProgramOptions;
   /** Makes it outbound, with this only relay. */
   readonly relay?: string;
+  /** Further top-level settings. */
+  readonly settings?: object;
 }
 
 /** Starts the agent and the auth server of a cluster. */
@@ -70,8 +72,9 @@ async function startCluster(folder: string, id: string, options: ClusterOptions,
   const usersFile = await file('users.yaml', { users });
   const changed = {
     ...config,
+    ...options.settings,
     // A release refuses these keys.
-    ...(build.program !== undefined && { policy: undefined, rollingUpdate: undefined }),
+    ...(build.program !== undefined && { policy: undefined, kubernetes: undefined }),
     http: { bind: `127.0.0.1:${http}` },
     cluster: { ...config.cluster, apiEndpoint: apiServer },
     auth: { bind: `127.0.0.1:${port}`, ...config.auth, kubeconfig, usersFile, trustedGateways: ['eu'] },
@@ -145,6 +148,24 @@ export async function addOutbound(
     });
   }
   return store;
+}
+
+/** Starts a second agent and auth server with the file of a cluster, as a rolling update does. */
+export async function addSuccessor(cluster: Cluster, defer: Defer): Promise<Cluster> {
+  const [http = 0, port = 0] = await reservePorts(2);
+  const config = parse(await readFile(join(cluster.folder, `${cluster.id}-muster.yaml`), 'utf8')) as {
+    readonly auth: object;
+  };
+  const file = join(cluster.folder, `${cluster.id}-successor.yaml`);
+  const binds = { http: { bind: `127.0.0.1:${http}` }, auth: { ...config.auth, bind: `127.0.0.1:${port}` } };
+  await writeFile(file, JSON.stringify({ ...config, ...binds }));
+  const up = new AuthProcess([file], ['up']);
+  defer(async () => {
+    up.kill('SIGTERM');
+    await up.exited;
+  });
+  await up.ready();
+  return { ...cluster, agent: `http://127.0.0.1:${http}`, port, up };
 }
 
 /** Asks the gateway of one cluster for a tunnel to the API server of another. One that does not list sessions can not refuse it. */

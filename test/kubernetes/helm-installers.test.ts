@@ -193,6 +193,24 @@ describe('names', () => {
   });
 });
 
+test('rollingUpdate: an installed release changes its strategy in both directions, also by a rollback', async () => {
+  const values = { nodeId: 'store', outbound: true, gossip: { bootstrapPeers: ['eu.example.com:7946'] } };
+  const flags = [CHART, '--namespace=shop', '--values', await write('store.json', values)];
+  const strategyAfter = async (...args: readonly string[]): Promise<unknown> => {
+    await helm(...args);
+    return JSON.parse(
+      await kubectl('get', 'deployment/store', '--namespace=shop', '--output=jsonpath={.spec.strategy}'),
+    );
+  };
+  const recreate = { type: 'Recreate' };
+  const rolling = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
+  await helm('install', 'store', ...flags);
+  expect(await strategyAfter('upgrade', 'store', ...flags, '--set=kubernetes.rollingUpdate=true')).toEqual(rolling);
+  expect(await strategyAfter('upgrade', 'store', ...flags)).toEqual(recreate);
+  expect(await strategyAfter('rollback', 'store', '2', '--namespace=shop')).toEqual(rolling);
+  expect(await strategyAfter('rollback', 'store', '1', '--namespace=shop')).toEqual(recreate);
+});
+
 test.each([
   ['0.2.0+0123456789ab', '0.2.0+build.1', 'muster-0.2.0_0123456789ab', '0.2.0_build.1'],
   [`0.2.0-${'a'.repeat(49)}+0123456789ab`, `${'1'.repeat(62)}.1`, `muster-0.2.0-${'a'.repeat(49)}`, '1'.repeat(62)],

@@ -7,7 +7,7 @@ import { unixMillis } from '../../src/base/brands.ts';
 import { cookiesOf, PASSWORD, type Sent } from '../helpers/cluster-mesh.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { FakeCluster } from '../helpers/fake-cluster.ts';
-import { addOutbound, type Cluster, openTunnel, startPair } from '../helpers/gateway-pair.ts';
+import { addOutbound, addSuccessor, type Cluster, openTunnel, startPair } from '../helpers/gateway-pair.ts';
 import { mixedBuilds, programOf, upgradedReleases } from '../helpers/release.ts';
 
 const users = [{ name: 'alice', token: PASSWORD, grants: [{ role: 'view', period: '1h' }] }];
@@ -98,3 +98,42 @@ test.for(mixedBuilds().filter((builds) => !builds.includes('deddb0c')))(
     await expectTunnels(pair, store, apiServer);
   },
 );
+
+test('upgrade: a rolling update ends well at a relay of ae4f214, which keeps only the newest link', async () => {
+  const target = new FakeCluster();
+  target.serverTime = unixMillis(Date.now());
+  const apiServer = await target.listen();
+  const reachable = { apiServer: await new FakeCluster().listen() };
+  const pair = await startPair({ ...reachable, build: await programOf('ae4f214') }, reachable, onTestFinished);
+  const old = await addOutbound(pair, { apiServer, users, settings: { rollingUpdate: true } }, onTestFinished);
+  const signedIn = await ask(old, '/api/v1alpha1/login', { headers: { authorization: `Bearer ${PASSWORD}` } });
+  const { ticket } = JSON.parse(signedIn.text) as { readonly ticket: string };
+  const open = () => openTunnel([pair[0], old], new URL(apiServer).host, onTestFinished, ticket);
+  const helm = open();
+  expect(String(await once(helm, 'data'))).toMatch(/^HTTP\/1\.1 200 /);
+
+  const next = await addSuccessor(old, onTestFinished);
+  await eventually({
+    what: 'the new pod is ready',
+    read: async () => [
+      await fetch(`${next.agent}/readyz/linked`),
+      await ask(next, '/readyz/linked', { method: 'GET' }),
+    ],
+    until: (responses) => responses.every(({ status }) => status === 200),
+  });
+  old.up.kill('SIGTERM');
+  await eventually({
+    what: 'the old agent has stopped',
+    read: async () => fetch(`${old.agent}/livez`).catch(() => undefined),
+    until: (response) => response === undefined,
+  });
+  helm.write('GET /apis/muster.internal/v1alpha1/signins HTTP/1.1\r\nHost: api\r\n\r\n');
+  expect(String(await once(helm, 'data'))).toMatch(/^HTTP\/1\.1 200 /);
+  helm.destroy();
+  await old.up.exited;
+  await eventually({
+    what: 'the ticket of the old pod leads to the new one',
+    read: async () => String(await once(open(), 'data')),
+    until: (response) => response.startsWith('HTTP/1.1 200 '),
+  });
+});
