@@ -55,6 +55,7 @@ export class AgentPolicy {
       },
       checksum: () => node.directives.checksum,
       feed: this.#feed,
+      extend: (offered) => node.extendCertificate(offered),
       state: () => ({
         labels: node.metadata.labels,
         configuredLabels: current().cluster.labels,

@@ -9,6 +9,7 @@ import { logDirectives } from '../observability/log-directives.ts';
 import { FEED_WAIT_MS } from '../policy/feed.ts';
 import { POLICY_REPORT } from '../security/reports.ts';
 import type { ServerContext } from './context.ts';
+import { ClusterExtensions } from './extensions.ts';
 import { ReportSender } from './report-sender.ts';
 import type { SignInParts } from './sign-in.ts';
 
@@ -23,13 +24,17 @@ export interface KeptDirectives {
   readonly warnings: readonly string[];
   /** The warning among them that peers refuse the agent of this cluster as revoked. */
   readonly revocation: string | undefined;
+  /** The warning among them that the certificate of the auth server has expired. */
+  readonly expiry: string | undefined;
   /** Call it before `ended` aborts. */
   readonly stop: () => Promise<void>;
 }
 
 /** Wires the directives of an auth server to its cluster and its agent, and reports what it enforces. */
 export function keepDirectives(context: ServerContext, { effective: policy, operator }: SignInParts): KeptDirectives {
-  const { held, config, logger, ended } = context;
+  const { held, config, certificate, logger, ended } = context;
+  const extensions =
+    certificate && config.meshCa !== undefined ? new ClusterExtensions(context, certificate) : undefined;
   const hasKeys = (): boolean => held.trust.keys.length > 0;
   let hasStopped = false;
   let enforced: string | undefined;
@@ -60,6 +65,7 @@ export function keepDirectives(context: ServerContext, { effective: policy, oper
       review();
       if (!isNewAgent) return;
       report.renew();
+      extensions?.wake();
       void agent.look();
     },
   });
@@ -76,14 +82,20 @@ export function keepDirectives(context: ServerContext, { effective: policy, oper
         wake();
       });
       operator.onPass(review);
+      // `muster renew` waits for a report with the extension.
+      certificate?.onReload(() => report.renew());
+      extensions?.start();
       wake();
       void agent.follow();
     },
     get warnings() {
-      return [agent.revocation, ...problems()].filter((warning) => warning !== undefined);
+      return [agent.revocation, ...problems(), extensions?.expiry].filter((warning) => warning !== undefined);
     },
     get revocation() {
       return agent.revocation;
+    },
+    get expiry() {
+      return extensions?.expiry;
     },
     stop: async () => {
       hasStopped = true;

@@ -28,6 +28,7 @@ export function signInHealth(
     operator.cause ??
     (held.isLoaded ? undefined : (directives.warnings[0] ?? 'it has not read the stored directives yet')) ??
     revoked.warnings[0] ??
+    directives.expiry ??
     creation.warnings[0] ??
     dialBack.links?.warnings[0] ??
     effective.loginProblem;

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import { sharedSecret } from '../auth/browser/cookie-secret.ts';
 import { ApiServerAccess } from '../auth/cluster-access.ts';
@@ -9,6 +10,7 @@ import type { Frontend } from '../gateway/headlamp/frontend.ts';
 import { ClusterClient } from '../gateway/proxy/client.ts';
 import { Gateway } from '../gateway/tunnel/gateway.ts';
 import { signTicket } from '../gateway/tunnel/ticket.ts';
+import { extensionsOf, longestOf } from '../policy/extension.ts';
 import { createAuthApp, type ReadinessProblems } from './app.ts';
 import type { ServerContext } from './context.ts';
 import type { SignInParts } from './sign-in.ts';
@@ -68,6 +70,10 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly app: Fa
     apiServer: access.server,
     proxy: access.proxy,
     blocks,
+    extensionOf: (id, expired, authorities) => {
+      const own = certificate && new X509Certificate(certificate.current.cert);
+      return longestOf(expired, [own, extensionsOf(held.current, id).authServer], authorities);
+    },
   });
   gateway.listen();
   app.addHook('onClose', async () => gateway.close());

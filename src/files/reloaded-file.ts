@@ -92,6 +92,12 @@ export class Reloaded<Value> {
     await this.#enqueue();
   }
 
+  /** Uses a value that does not come from the files. The source decides whether it outlasts their next change. */
+  replace(value: Value): void {
+    this.#current = value;
+    this.#listeners.notify();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#unwatch();
@@ -121,8 +127,7 @@ export class Reloaded<Value> {
       const value = await this.#source.load();
       this.#problem = undefined;
       if (isSame?.(value, this.#current) === true) return;
-      this.#current = value;
-      this.#listeners.notify();
+      this.replace(value);
       this.#metrics.httpReloads.inc({ what, result: 'ok' });
       this.#logger.info(reloaded(value), `reloaded the ${name}`);
       this.#warn();

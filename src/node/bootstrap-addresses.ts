@@ -54,6 +54,11 @@ export class BootstrapAddresses {
     for (const { target, origin } of targets) if (origin === 'configured') this.#configured.add(target);
   }
 
+  /** The targets of the operator, and all others that the core has tried. */
+  get targets(): readonly string[] {
+    return [...new Set([...this.#configured, ...this.#resolved.keys()])];
+  }
+
   /** Whether an address is from a target of the operator. Those of the snapshot were announced by members. */
   isConfigured(address: string): boolean {
     return this.#addresses.peek(address)?.isConfigured === true;

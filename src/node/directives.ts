@@ -55,6 +55,10 @@ export class NodeDirectives {
     return this.#options.driver.core?.directives ?? this.#last;
   }
 
+  get hasKeys(): boolean {
+    return this.#keys.length > 0;
+  }
+
   /** Their part of a core's setup. */
   get setup(): Pick<CoreSetup, 'policyKeys' | 'directives' | 'revocations'> {
     if (this.#keys.length === 0) return {};

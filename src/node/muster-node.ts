@@ -1,4 +1,4 @@
-import { randomInt } from 'node:crypto';
+import { randomInt, type X509Certificate } from 'node:crypto';
 import type { Millis, NodeId, UnixMillis } from '../base/brands.ts';
 import type { ClusterObservations, ClusterSettings } from '../base/metadata.ts';
 import { seededRandom } from '../base/random.ts';
@@ -22,6 +22,7 @@ import { CoreDriver } from './core-driver.ts';
 import { figuresOf, warningsOf } from './diagnostics.ts';
 import { NodeDirectives } from './directives.ts';
 import { DuplicateReports } from './duplicate-reports.ts';
+import { NodeExtensions } from './extensions/node-extensions.ts';
 import { NodeEvents } from './node-events.ts';
 import type { NodeOptions } from './options.ts';
 import { OwnMetadata, roleOf } from './own-metadata.ts';
@@ -49,6 +50,7 @@ export class MusterNode {
   readonly #events: NodeEvents;
   readonly #duplicates: DuplicateReports;
   readonly #directives: NodeDirectives;
+  readonly #extensions: NodeExtensions | undefined;
   readonly #left: Promise<number>;
   #resolveLeft: (acknowledged: number) => void = () => undefined;
   readonly #firstRound: Promise<void>;
@@ -99,6 +101,9 @@ export class MusterNode {
     this.#directives.onChange(() => this.#keeper?.writeNow());
     this.#signing = tls && createSigning(tls, config.mesh, this.#driver, report);
     this.#directives.onChange(() => tls?.noticeRevocation());
+    const members = (): readonly MemberView[] => this.members();
+    this.#extensions =
+      tls && new NodeExtensions({ config, tls, directives: this.#directives, bootstrap, members, logger });
     // The signature needs a version within the validity of the new certificate.
     tls?.onChange(() => this.#publishMetadata(this.certificateOf(this.id)));
     this.#peers = new Peers({
@@ -161,7 +166,7 @@ export class MusterNode {
    */
   async start(): Promise<void> {
     const { config, logger, metrics } = this.#options;
-    await this.#tls?.open();
+    await this.#extensions?.open();
     const now = this.#clock().wall;
     const restored = await restore({
       config,
@@ -171,6 +176,7 @@ export class MusterNode {
       verifier: this.#signing?.verifier,
       now,
     });
+    this.#extensions?.start(restored.setup.bootstrap);
     const port = await this.#peers.listen();
     this.#address = advertisedAddress(config.gossip.advertise, port);
     const seed = this.#options.seed ?? randomInt(2 ** 31);
@@ -283,6 +289,7 @@ export class MusterNode {
     const [status, peers] = [this.status(), this.#peers];
     const fullness = fullnessWarning(this.#directives.current.size);
     return [
+      ...(this.#extensions?.warnings ?? []),
       ...warningsOf(status, peers.refusal),
       ...peers.linkWarnings(status),
       ...(this.#tls?.warnings ?? []),
@@ -337,6 +344,12 @@ export class MusterNode {
     this.#tls?.configure(sources);
   }
 
+  /** Takes a certificate if it extends that of this node, and returns the extension in use. */
+  extendCertificate(offered: X509Certificate | undefined): X509Certificate | undefined {
+    this.#tls?.extend([offered]);
+    return this.#tls?.extension;
+  }
+
   /** Adds bootstrap targets and contacts them. */
   join(targets: readonly BootstrapTarget[]): void {
     this.#bootstrap.configure(targets);
@@ -381,6 +394,7 @@ export class MusterNode {
     this.#driver.stop();
     this.#peers.stopCalling();
     this.#tls?.close();
+    await this.#extensions?.stop();
     await this.#keeper?.close();
     await this.#options.record?.close();
   }

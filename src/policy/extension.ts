@@ -1,7 +1,7 @@
 /** Extensions of certificates, which `muster renew` issues (docs/protocol/extensions.md). */
 import { X509Certificate } from 'node:crypto';
 import * as z from 'zod';
-import { unixMillis } from '../base/brands.ts';
+import { type UnixMillis, unixMillis } from '../base/brands.ts';
 import { issuerOf, validityOf } from '../security/certificate.ts';
 import { hasOwnCurve } from '../security/signature.ts';
 import type { Directives } from '../store/directive-set.ts';
@@ -9,6 +9,9 @@ import { readContent } from './json.ts';
 
 /** The kind of the directive. Its name is the id of the cluster. */
 export const EXTENSION = 'certificate';
+
+/** A GET shows the extension that an agent uses, and a PUT offers it one. Both have the body {@link EXTENSIONS_JSON}. */
+export const EXTENSION_PATH = '/api/v1alpha1/local/extension';
 
 /** A TLS handshake between agents has no room for a larger certificate. */
 export const MAX_EXTENSION_BYTES = 4_096;
@@ -60,7 +63,8 @@ export function parseExtension(der: Uint8Array): X509Certificate | undefined {
 
 /**
  * Whether a CA of the mesh has signed a certificate that differs from another one only by a later end. Both have the same start, so a
- * revocation or a newer certificate refuses both or neither. Either may have expired.
+ * revocation or a newer certificate refuses both or neither. Both have the same issuer, since another CA may be a stolen one that is being
+ * replaced. Either may have expired.
  */
 export function isExtensionOf(
   extension: X509Certificate,
@@ -71,6 +75,7 @@ export function isExtensionOf(
   return (
     later.from === earlier.from &&
     later.to > earlier.to &&
+    extension.issuer === original.issuer &&
     extension.subject === original.subject &&
     extension.subjectAltName === original.subjectAltName &&
     extension.ca === original.ca &&
@@ -91,6 +96,21 @@ export function longestOf(
     if (candidate !== undefined && isExtensionOf(candidate, longest, authorities)) longest = candidate;
   }
   return longest;
+}
+
+/** Of two certificates of one server, the one that starts later, and then ends later. */
+export function newerOf(
+  one: X509Certificate | undefined,
+  other: X509Certificate | undefined,
+): X509Certificate | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  const [a, b] = [validityOf(one), validityOf(other)];
+  return (a.from - b.from || a.to - b.to) >= 0 ? one : other;
+}
+
+/** The time at which to check a certificate that may have expired. */
+export function lastValidTime(certificate: X509Certificate, now: UnixMillis): UnixMillis {
+  return unixMillis(Math.min(now, validityOf(certificate).to));
 }
 
 /** Node.js calls the extended key usage `keyUsage`, and leaves it out if the certificate has none. */

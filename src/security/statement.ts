@@ -3,7 +3,7 @@ import type * as z from 'zod';
 import type { NodeId, UnixMillis } from '../base/brands.ts';
 import { AUTH_IDENTITY } from '../base/node-identity.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { checkNodeCertificate, type Validity } from './certificate.ts';
+import { checkNodeCertificate, type Validity, validityOf } from './certificate.ts';
 import { type PemCredentials, parseCertificates } from './credentials.ts';
 import { hasOwnCurve, signParts, verifyParts } from './signature.ts';
 
@@ -13,11 +13,15 @@ const EMPTY = Buffer.alloc(0);
 /** To parse a certificate and its key takes longer than to sign. */
 const parsed = new WeakMap<Certificate, { readonly der: Buffer; readonly key: KeyObject }>();
 
-interface StatementRules {
+export interface StatementRules {
   /** CAs of the mesh, in PEM. */
   readonly ca: string;
   readonly mesh: string;
   readonly at: UnixMillis;
+  /** Returns a known extension of a certificate that has expired. What its key has signed then stays valid. */
+  readonly extensionOf?:
+    | ((id: NodeId, expired: X509Certificate, authorities: readonly X509Certificate[]) => X509Certificate)
+    | undefined;
 }
 
 /** The cluster whose auth server has signed a statement, and the validity of its certificate. The reader checks for a revocation. */
@@ -40,12 +44,21 @@ let lastChecked: Checked | undefined;
 function signerOf(der: Buffer, rules: StatementRules): Checked | undefined {
   const { ca, mesh, at } = rules;
   const last = lastChecked;
-  const isSame = last?.der.equals(der) === true && last.rules.ca === ca && last.rules.mesh === mesh;
+  const isSame =
+    last?.der.equals(der) === true &&
+    last.rules.ca === ca &&
+    last.rules.mesh === mesh &&
+    last.rules.extensionOf === rules.extensionOf;
   if (isSame && at >= last.rules.at && at < last.validity.to) return last;
   if (hasOwnCurve(der)) return undefined;
   const certificate = new X509Certificate(der);
   const authorities = parseCertificates(ca) ?? [];
-  const node = checkNodeCertificate(certificate, { authorities, mesh, identity: AUTH_IDENTITY, at });
+  const demands = { authorities, mesh, identity: AUTH_IDENTITY, at };
+  const { to } = validityOf(certificate);
+  let node = checkNodeCertificate(certificate, at > to ? { ...demands, at: to } : demands);
+  if (node.ok && at > to) {
+    node = checkNodeCertificate(rules.extensionOf?.(node.value.id, certificate, authorities) ?? certificate, demands);
+  }
   if (!node.ok) return undefined;
   lastChecked = { der, key: certificate.publicKey, rules, issuer: node.value.id, validity: node.value.validity };
   return lastChecked;

@@ -1,18 +1,25 @@
+import type { X509Certificate } from 'node:crypto';
 import { unixMillis } from '../../base/brands.ts';
 import { rawMessageOf } from '../../base/text.ts';
 import type { EffectiveConfig } from '../../config/effective.ts';
+import { readKeptExtension } from '../../node/extensions/kept.ts';
 import { MeshTls } from '../../node/tls/mesh-tls.ts';
 import { createLogger } from '../../observability/logger.ts';
 import { createMetrics } from '../../observability/metrics.ts';
+import { EXTENSION_PATH, EXTENSIONS_JSON } from '../../policy/extension.ts';
+import type { NodeAccess } from '../../remote/agent/node-access.ts';
+import { requestJson } from '../../remote/agent/request.ts';
 import { nameConstraintWarnings } from '../../security/certificate.ts';
 import { type Finding, problem, warning } from './finding.ts';
 
-/** Loads the certificate for gossip as an agent does. `tls` is undefined if there is none or it cannot be used. */
-export async function openCertificate({
-  mesh,
-  nodeId,
-  gossip,
-}: EffectiveConfig): Promise<{ readonly tls?: MeshTls; readonly findings: readonly Finding[] }> {
+/**
+ * Loads the certificate for gossip as an agent does, with the extension that the running agent uses or has kept. `tls` is undefined if there
+ * is none or it cannot be used.
+ */
+export async function openCertificate(
+  { mesh, nodeId, gossip, policy, dataDir }: EffectiveConfig,
+  agent: NodeAccess,
+): Promise<{ readonly tls?: MeshTls; readonly findings: readonly Finding[] }> {
   const what = 'certificate';
   if (gossip.tls.cert === undefined) return { findings: [{ what, text: 'none: gossip is not encrypted' }] };
   const tls = new MeshTls({
@@ -24,11 +31,23 @@ export async function openCertificate({
     now: () => unixMillis(Date.now()),
   });
   try {
-    await tls.open();
+    await tls.open({ mayHaveExpired: true, kept: await readKeptExtension(dataDir) });
+    if (policy.keys.length > 0 || tls.hasExpired) tls.extend([await fetchExtension(agent)]);
+    tls.requireUnexpired();
   } catch (error) {
-    return { findings: [problem(what, rawMessageOf(error))] };
+    const remedy = tls.hasExpired && policy.keys.length > 0 ? '. "muster renew" extends it without a new file' : '';
+    tls.close();
+    return { findings: [problem(what, rawMessageOf(error) + remedy)] };
   }
-  const text = `valid until ${new Date(tls.expiresAt.certificate).toISOString().slice(0, 10)}`;
+  const until = new Date(tls.expiresAt.certificate).toISOString().slice(0, 10);
+  const text = `valid until ${until}${tls.extension === undefined ? '' : ', by an extension'}`;
   const constraints = nameConstraintWarnings(tls.current.credentials.authorities).map((each) => warning(what, each));
   return { tls, findings: [{ what, text }, ...tls.warnings.map((each) => problem(what, each)), ...constraints] };
+}
+
+/** The check of the agent reports why it does not respond. */
+async function fetchExtension(agent: NodeAccess): Promise<X509Certificate | undefined> {
+  const expected = { shape: EXTENSIONS_JSON, name: 'its extension' };
+  const response = await requestJson(agent, { method: 'GET', path: EXTENSION_PATH }, expected);
+  return response.ok ? response.value.value.agent : undefined;
 }

@@ -66,7 +66,7 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   }
   show(unknownVariables(process.env).map((each) => ({ what: 'settings', text: formatProblem(each), isWarning: true })));
   show(checkProxies(process.env, config.gossip.proxy));
-  const { tls, findings } = await openCertificate(config);
+  const { tls, findings } = await openCertificate(config, node.value);
   show(findings);
   show(await checkClock(config.cluster.apiEndpoint));
   const { draft } = readSettings(input, []);

@@ -18,6 +18,7 @@ import { isAnswering } from '../../http/middleware/requests-in-progress.ts';
 import type { Connections } from '../../net/connections.ts';
 import { addressOf, type HttpProxy } from '../../net/dial.ts';
 import { declarerIn, type ServerMetrics } from '../../observability/server-metrics.ts';
+import type { StatementRules } from '../../security/statement.ts';
 import type { PathOptions } from '../dial-back/paths.ts';
 import { RELAY_TARGET } from '../dial-back/request.ts';
 import { ESTABLISHED, establish, LINGER_MS, splice } from '../forwarding.ts';
@@ -32,6 +33,8 @@ const SESSION_ENDED = 'Your session has ended';
 const LOG_IN_OR_RESTART = 'run "muster login", or restart this program if it began before your last login';
 
 interface GatewayOptions extends PathOptions {
+  /** A ticket may outlast the certificate that has signed it. */
+  readonly extensionOf?: StatementRules['extensionOf'];
   /** Read for each tunnel, because it may change. */
   readonly config: OwnCluster & Pick<AuthConfig, 'tailscale'>;
   /** The URLs that kubeconfigs of users have for the API server of this cluster. */
@@ -168,7 +171,7 @@ export class Gateway {
     const rules = { ca: await authoritiesOf(config), mesh: config.mesh, at: unixMillis(Date.now()) };
     // Only Muster asks for an auth server, and it reads the present ticket.
     const remedy = url === AUTH_SERVER ? 'run "muster login"' : LOG_IN_OR_RESTART;
-    const ticket = await readTicket(text, rules);
+    const ticket = await readTicket(text, { ...rules, extensionOf: this.#options.extensionOf });
     if (!ticket.ok) {
       throw badTicket(ticket.error === 'expired' ? SESSION_ENDED : 'This needs a ticket of the mesh', remedy);
     }

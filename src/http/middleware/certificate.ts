@@ -28,6 +28,9 @@ const CERTIFICATE: ReloadKind<Certificate> = {
 
 /** A certificate and its matching key, each from a file or from the configuration. */
 export class CertificateSource extends Reloaded<Certificate> {
+  /** Decides what is used when the files have been read again. It must not reject. */
+  adapt = async (loaded: Certificate): Promise<Certificate> => Promise.resolve(loaded);
+
   /**
    * @param sources each in PEM, or the path of its file
    * @param other how a second certificate of the process is reported
@@ -41,8 +44,15 @@ export class CertificateSource extends Reloaded<Certificate> {
       readonly expiry: ServerMetrics['httpCertificateExpiry'];
     },
   ): Promise<CertificateSource> {
-    const source = sourceOf(sources);
-    const opened = new CertificateSource(source, await source.load(), { ...CERTIFICATE, ...other }, logger, metrics);
+    const first = await readCertificate(sources);
+    const source = sourceOf(sources, async (loaded) => opened.adapt(loaded));
+    const opened: CertificateSource = new CertificateSource(
+      source,
+      first,
+      { ...CERTIFICATE, ...other },
+      logger,
+      metrics,
+    );
     const expiry = other?.expiry ?? metrics.httpCertificateExpiry;
     const setExpiry = (): void => expiry.set(Date.parse(new X509Certificate(opened.current.cert).validTo) / 1_000);
     setExpiry();
@@ -57,7 +67,7 @@ export class CertificateSource extends Reloaded<Certificate> {
 
   /** Uses other files, or what the configuration contains now. Never rejects. */
   async configure(sources: Certificate): Promise<void> {
-    await this.use(sourceOf(sources));
+    await this.use(sourceOf(sources, async (loaded) => this.adapt(loaded)));
   }
 }
 
@@ -66,10 +76,10 @@ export function httpsOptions({ cert, key }: Certificate): SecureContextOptions {
   return { cert, key, minVersion: 'TLSv1.2', ecdhCurve: KEY_EXCHANGE_GROUPS };
 }
 
-function sourceOf(sources: Certificate): Source<Certificate> {
+function sourceOf(sources: Certificate, adapt: CertificateSource['adapt']): Source<Certificate> {
   return {
     paths: [sources.cert, sources.key].filter((each) => !isPem(each)),
-    load: async () => readCertificate(sources),
+    load: async () => adapt(await readCertificate(sources)),
   };
 }
 

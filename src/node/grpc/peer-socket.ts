@@ -9,6 +9,7 @@ import { GOSSIP_KEEP_ALIVE_MS } from '../../net/keep-alive.ts';
 import { ProxyError } from '../../net/proxy.ts';
 import { TargetRefused } from '../../net/proxy-handshake.ts';
 import type { CertificateRefusal, CertifiedNode } from '../../security/certificate.ts';
+import { formatPeerAddress } from '../peer-address.ts';
 import { lookUp } from '../resolver.ts';
 import { HandshakeStream } from '../tls/handshake-stream.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
@@ -45,6 +46,8 @@ export interface PeerSocketOptions {
   readonly tls?: MeshTls | undefined;
   /** What to offer by ALPN. Default: `h2`. */
   readonly protocols?: readonly string[];
+  /** Only for the exchange of extensions. */
+  readonly acceptsExpired?: boolean;
   /** The certificate of the peer is not valid, or the peer refuses that of this node. The connection then ends. */
   readonly distrusted?: (reason: PeerRefusal, detail: string) => void;
   /** The proxy has opened no tunnel. */
@@ -93,7 +96,7 @@ export class PeerSocket {
       onStep: (step: DialStep) => this.#begin(step),
     };
     dial({ host: ip, port: target.port }, { ...route, signal: this.#dialing.signal })
-      .then((socket) => this.#secure(socket, target.host))
+      .then((socket) => this.#secure(socket, target))
       .catch((error: Error) => this.fail(error));
   }
 
@@ -186,8 +189,8 @@ export class PeerSocket {
   }
 
   /** Makes the TLS handshake, if the mesh has certificates, and checks that a node of the mesh has answered. */
-  #secure(connection: Socket, host: string): void {
-    const { tls, protocols = ['h2'] } = this.#options;
+  #secure(connection: Socket, place: HostPort): void {
+    const { tls, ip, protocols = ['h2'] } = this.#options;
     if (this.#isDestroyed) {
       connection.destroy();
       return;
@@ -206,7 +209,7 @@ export class PeerSocket {
       if (cause !== undefined && !this.#isDestroyed) this.#events.failed(cause);
     });
     const stream = new HandshakeStream(connection, tls.turns);
-    const socket = startTls(stream, host, {
+    const socket = startTls(stream, place.host, {
       secureContext: tls.current.context,
       ALPNProtocols: [...protocols],
       // `MeshTls` checks the certificate. It names a node and not an address.
@@ -218,10 +221,13 @@ export class PeerSocket {
       const certificate = socket.getPeerX509Certificate();
       // A server without a certificate has failed the handshake.
       if (certificate === undefined) return;
-      const checked = tls.check(certificate);
+      const checked = tls.check(certificate, this.#options.acceptsExpired);
       stream.secured(checked.ok ? checked.value.id : undefined);
       if (!checked.ok) {
         const { code, detail } = checked.error;
+        if (code === 'certificate_expired') {
+          tls.expiredPeers.notify({ address: formatPeerAddress({ place, ip }), certificate });
+        }
         // Every node has a URI in its certificate, whichever CA has issued it.
         const isForeign =
           code === 'certificate_unknown_issuer' && certificate.subjectAltName?.includes('URI:') !== true;

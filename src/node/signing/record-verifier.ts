@@ -245,7 +245,7 @@ export class RecordVerifier {
     if (record.id === self) return undefined;
     const node = { id: record.id, validity };
     if (tls.isRevoked(node)) return 'certificate_revoked';
-    return tls.accept(node) ? undefined : 'certificate_replaced';
+    return tls.accept(node, known.value.der) ? undefined : 'certificate_replaced';
   }
 
   /** Checks the certificate of a record, which must have been valid when its member published the version. */

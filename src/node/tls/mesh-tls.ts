@@ -1,7 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
-import { LRUCache } from 'lru-cache';
 import type { Logger } from 'pino';
 import type { NodeId, UnixMillis } from '../../base/brands.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -14,27 +13,29 @@ import { readPem } from '../../files/read.ts';
 import { Reloaded, type ReloadKind, type Source } from '../../files/reloaded-file.ts';
 import { Turns } from '../../net/turns.ts';
 import type { Metrics } from '../../observability/metrics.ts';
+import { extensionsOf, lastValidTime, longestOf } from '../../policy/extension.ts';
 import { isRevoked, readmission } from '../../policy/revocation.ts';
 import {
   type CertificateProblem,
   type CertifiedNode,
   checkNodeCertificate,
   extendedAt,
-  type Validity,
   validityOf,
   warnOfNameConstraints,
 } from '../../security/certificate.ts';
-import { type Credentials, type PemCredentials, parseCredentials } from '../../security/credentials.ts';
+import {
+  type Credentials,
+  type PemCredentials,
+  parseCertificates,
+  parseCredentials,
+} from '../../security/credentials.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { RevocationNotices } from './refusals.ts';
+import { type ShownCertificate, ShownCertificates } from './shown-certificates.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** To replace a CA, every cluster needs new certificates, three times. */
 const CA_WARNING_MS = 180 * DAY_MS;
-/** As many as a mesh has members. */
-const MAX_NEWEST = 10_000;
-/** How long connections may use a certificate after its node has shown a newer one. */
-const REPLACED_MS = 60_000;
 const CHECK_CLOCK = 'If that time is still to come, the clock of this host is ahead: correct it instead.';
 
 export interface MeshTlsOptions {
@@ -48,8 +49,17 @@ export interface MeshTlsOptions {
   readonly directives?: () => Directives;
 }
 
+interface OpenOptions {
+  /** Whether the caller looks for an extension. */
+  readonly mayHaveExpired?: boolean;
+  /** An extension from an earlier process. */
+  readonly kept?: X509Certificate | undefined;
+}
+
 interface Loaded {
+  /** With the certificate in use, which may be an extension of that in the file. */
   readonly pem: PemCredentials;
+  readonly isExtended: boolean;
   readonly credentials: Credentials;
   /** Shared by all connections, since creating one takes 1.6 ms. */
   readonly context: SecureContext;
@@ -71,12 +81,13 @@ export class MeshTls {
   /** Shared by all work for peers, so that the event loop is free in between. */
   readonly turns = new Turns();
   readonly revocationNotices = new RevocationNotices();
+  /** Is notified of each peer that this node has dialled, and whose certificate has expired. */
+  readonly expiredPeers = new Listeners<{ readonly address: string; readonly certificate: X509Certificate }>();
   readonly #options: MeshTlsOptions;
   #files: Reloaded<Loaded> | undefined;
   #reminder: NodeJS.Timeout | undefined;
   #wasRevoked = false;
-  /** The certificate of each node that was issued last, among those that this node has accepted, and when it first did so. */
-  readonly #newest = new LRUCache<NodeId, Validity & { readonly since: UnixMillis }>({ max: MAX_NEWEST });
+  readonly #shown = new ShownCertificates();
 
   constructor(options: MeshTlsOptions) {
     this.#options = options;
@@ -87,10 +98,10 @@ export class MeshTls {
    *
    * @throws {Error} if the files cannot be read or used, with the reason in one line
    */
-  async open(): Promise<void> {
+  async open(options: OpenOptions = {}): Promise<void> {
     const { sources, logger, metrics } = this.#options;
-    const source = this.#sourceOf(sources);
-    this.#files = new Reloaded(source, await source.load(), CERTIFICATE, logger, metrics);
+    const first = this.#parse(await readCredentials(sources), [options.kept], options.mayHaveExpired);
+    this.#files = new Reloaded(this.#sourceOf(sources), first, CERTIFICATE, logger, metrics);
     this.#adopt();
     this.#files.onReload(() => {
       this.#adopt();
@@ -118,6 +129,45 @@ export class MeshTls {
     return { certificate: validityOf(certificate).to, ca: validityOf(issuer).to };
   }
 
+  get hasExpired(): boolean {
+    return this.#files !== undefined && this.now() > this.expiresAt.certificate;
+  }
+
+  /** The certificate in use, if it is an extension of that in the file. */
+  get extension(): X509Certificate | undefined {
+    const loaded = this.#files?.current;
+    return loaded?.isExtended === true ? loaded.credentials.certificate : undefined;
+  }
+
+  /** @throws {Error} if the certificate has expired, as {@link open} does by default */
+  requireUnexpired(): void {
+    if (this.hasExpired) this.#parse(this.current.pem, []);
+  }
+
+  /**
+   * Uses the longest valid extension of this node's certificate among the candidates and in its directive.
+   *
+   * @returns whether there is one
+   */
+  extend(candidates: readonly (X509Certificate | undefined)[]): boolean {
+    if (this.#files === undefined) return false;
+    const { pem, credentials } = this.current;
+    const longest = this.#longest(credentials.certificate, candidates, credentials.authorities);
+    if (longest === credentials.certificate || !this.#checkNode(longest, this.now()).ok) return false;
+    this.#files.replace({ ...this.#parse({ ...pem, cert: longest.toString() }, [], true), isExtended: true });
+    const fields = { code: 'GOSSIP_CERTIFICATE_EXTENDED', validTo: longest.validTo };
+    this.#options.logger.info(fields, 'the certificate for gossip was extended');
+    return true;
+  }
+
+  /** The longest valid extension of a peer's certificate that the peer has used, or that its directive has. */
+  extensionFor(peer: ShownCertificate): X509Certificate | undefined {
+    const { authorities } = this.current.credentials;
+    const candidates = [this.#shown.longestOf(peer, authorities), this.#offeredTo(peer.id)];
+    const longest = longestOf(peer.certificate, candidates, authorities);
+    return longest !== peer.certificate && this.#checkNode(longest, this.now()).ok ? longest : undefined;
+  }
+
   /** What has to be replaced soon, and why new files are not used, each in a sentence. */
   get warnings(): readonly string[] {
     const problem = this.#files?.problem;
@@ -132,25 +182,34 @@ export class MeshTls {
   /**
    * Checks the certificate of a peer.
    *
+   * @param acceptsExpired only for the exchange of extensions
    * @returns that node, or a problem whose detail begins with the names in the certificate
    */
-  check(certificate: X509Certificate): Result<CertifiedNode, CertificateProblem> {
-    const checked = this.#check(certificate);
+  check(certificate: X509Certificate, acceptsExpired = false): Result<CertifiedNode, CertificateProblem> {
+    const checked = this.#check(certificate, acceptsExpired);
     if (checked.ok) return checked;
     const { code, detail } = checked.error;
     const names = forLog(certificate.subjectAltName ?? 'without a name');
     return err({ code, detail: `the certificate of the peer (${names}) ${detail}` });
   }
 
-  #check(certificate: X509Certificate): Result<CertifiedNode, CertificateProblem> {
-    const { mesh, now } = this.#options;
+  /** Checks the peer of an open connection against the present CAs. It may have used an extension since the TLS handshake. */
+  checkAgain(peer: ShownCertificate): Result<CertifiedNode, CertificateProblem> {
+    return this.check(this.#shown.longestOf(peer, this.current.credentials.authorities));
+  }
+
+  #checkNode(certificate: X509Certificate, at: UnixMillis): Result<CertifiedNode, CertificateProblem> {
     const { authorities, identity } = this.current.credentials;
-    const checked = checkNodeCertificate(certificate, { authorities, mesh, identity, at: now() });
+    return checkNodeCertificate(certificate, { authorities, mesh: this.#options.mesh, identity, at });
+  }
+
+  #check(certificate: X509Certificate, acceptsExpired: boolean): Result<CertifiedNode, CertificateProblem> {
+    const checked = this.#checkNode(certificate, acceptsExpired ? lastValidTime(certificate, this.now()) : this.now());
     if (!checked.ok) return checked;
     if (this.isRevoked(checked.value)) {
       return err({ code: 'certificate_revoked', detail: `was revoked with "muster revoke ${checked.value.id}"` });
     }
-    if (this.accept(checked.value)) return checked;
+    if (acceptsExpired ? !this.isReplaced(checked.value) : this.accept(checked.value, certificate.raw)) return checked;
     const detail = `was replaced: "${checked.value.id}" has used one that was issued later`;
     return err({ code: 'certificate_replaced', detail });
   }
@@ -161,17 +220,13 @@ export class MeshTls {
    *
    * @returns whether the certificate is accepted
    */
-  accept({ id, validity }: CertifiedNode): boolean {
-    const newest = this.#newest.peek(id);
-    if (newest !== undefined && validity.from < newest.from) return false;
-    const since = newest?.from === validity.from ? newest.since : this.now();
-    this.#newest.set(id, { ...validity, since });
-    return true;
+  accept(node: CertifiedNode, der: Uint8Array): boolean {
+    return this.#shown.accept(node, der, this.now());
   }
 
   /** Whether the node has used a certificate that was issued later. */
-  isReplaced({ id, validity }: CertifiedNode): boolean {
-    return validity.from < (this.#newest.peek(id)?.from ?? 0);
+  isReplaced(node: CertifiedNode): boolean {
+    return this.#shown.isReplaced(node);
   }
 
   isRevoked({ id, validity }: CertifiedNode): boolean {
@@ -186,14 +241,14 @@ export class MeshTls {
     this.#wasRevoked = warning !== undefined;
   }
 
-  /** Whether a connection with this certificate must close: it or its CA has expired, it is revoked, or it was replaced a minute ago. */
-  isOver(node: CertifiedNode): boolean {
-    if (this.isRevoked(node)) return true;
-    const { id, validity } = node;
-    const { from, to } = validity;
-    const newest = this.#newest.peek(id);
+  /**
+   * Whether a connection with this certificate must close: it is revoked, it was replaced a minute ago, or it or its CA has expired. An
+   * extension that its node has used keeps the connection open.
+   */
+  isOver(peer: ShownCertificate): boolean {
     const now = this.now();
-    return now > to || (newest !== undefined && from < newest.from && now - newest.since > REPLACED_MS);
+    if (this.isRevoked(peer) || this.#shown.isLongReplaced(peer, now)) return true;
+    return now > peer.validity.to && now > this.#shown.endOf(peer, this.current.credentials.authorities);
   }
 
   /** Applies the settings of a new configuration. To do without certificates, a node needs a restart. */
@@ -250,7 +305,8 @@ export class MeshTls {
   #adopt(): void {
     this.revocationNotices.clear();
     this.noticeRevocation();
-    this.accept({ id: this.#options.id, validity: validityOf(this.current.credentials.certificate) });
+    const { certificate } = this.current.credentials;
+    this.accept({ id: this.#options.id, validity: validityOf(certificate) }, certificate.raw);
     warnOfNameConstraints(this.current.credentials.authorities, this.#options.logger);
     this.#remind();
   }
@@ -265,27 +321,61 @@ export class MeshTls {
     this.#reminder = setTimeout(() => this.#remind(), wait).unref();
   }
 
-  #sourceOf({ cert = '', key = '', ca = '' }: GossipTls): Source<Loaded> {
-    return { paths: [cert, key, ca].filter((each) => !isPem(each)), load: async () => this.#load({ cert, key, ca }) };
+  #sourceOf(sources: GossipTls): Source<Loaded> {
+    const { cert = '', key = '', ca = '' } = sources;
+    const load = async (): Promise<Loaded> => this.#loadAgain(await readCredentials(sources));
+    return { paths: [cert, key, ca].filter((each) => !isPem(each)), load };
   }
 
-  /** @param sources each in PEM, or the path of its file */
-  async #load(sources: PemCredentials): Promise<Loaded> {
-    const { mesh, id, now } = this.#options;
-    const pem = {
-      cert: await readPem(sources.cert, 'certificate'),
-      key: await readPem(sources.key, 'private key'),
-      ca: await readPem(sources.ca, 'certificate authority'),
-    };
-    const parsed = parseCredentials(pem, { mesh, identity: this.#options.sources.identity, id, at: now() });
-    if (!parsed.ok) throw new Error(parsed.error);
-    const credentials = parsed.value;
+  /** The certificate in use stays if it extends that in the file. It may have expired meanwhile, unlike a new one. */
+  #loadAgain(pem: PemCredentials): Loaded {
+    const present = this.current.credentials;
+    const loaded = this.#parse(pem, [present.certificate], true);
+    if (!loaded.credentials.certificate.raw.equals(present.certificate.raw)) this.#parse(loaded.pem, []);
     // A rollback can bring an older certificate back.
-    if (this.#files !== undefined && issuedAt(credentials) < issuedAt(this.current.credentials)) {
+    if (issuedAt(loaded.credentials) < issuedAt(present)) {
       throw new Error('it was issued before the present one, so peers would refuse it');
     }
-    return { pem, credentials, context: createSecureContext(credentials.tls) };
+    return loaded;
   }
+
+  /** @throws {Error} if the credentials cannot be used */
+  #parse(file: PemCredentials, extensions: readonly (X509Certificate | undefined)[], mayHaveExpired = false): Loaded {
+    const { mesh, id, now, sources } = this.#options;
+    const [first] = parseCertificates(file.cert) ?? [];
+    const longest = first && this.#longest(first, extensions, parseCertificates(file.ca) ?? []);
+    const pem = longest === undefined || longest === first ? file : { ...file, cert: longest.toString() };
+    const at = longest !== undefined && mayHaveExpired ? lastValidTime(longest, now()) : now();
+    const parsed = parseCredentials(pem, { mesh, identity: sources.identity, id, at });
+    if (!parsed.ok) throw new Error(parsed.error);
+    const credentials = parsed.value;
+    return { pem, isExtended: longest !== first, credentials, context: createSecureContext(credentials.tls) };
+  }
+
+  /** A revoked certificate gets no further extension. */
+  #longest(
+    own: X509Certificate,
+    candidates: readonly (X509Certificate | undefined)[],
+    authorities: readonly X509Certificate[],
+  ): X509Certificate {
+    const isRevoked = this.isRevoked({ id: this.id, validity: validityOf(own) });
+    const inUse = this.#files?.current.credentials.certificate;
+    return longestOf(own, isRevoked ? [inUse] : [...candidates, this.#offeredTo(this.id)], authorities);
+  }
+
+  #offeredTo(id: NodeId): X509Certificate | undefined {
+    const directives = this.#options.directives?.();
+    return directives && extensionsOf(directives, id).agent;
+  }
+}
+
+/** @param sources each in PEM, or the path of its file */
+async function readCredentials({ cert = '', key = '', ca = '' }: GossipTls): Promise<PemCredentials> {
+  return {
+    cert: await readPem(cert, 'certificate'),
+    key: await readPem(key, 'private key'),
+    ca: await readPem(ca, 'certificate authority'),
+  };
 }
 
 function isoTime(time: UnixMillis): string {

@@ -8,6 +8,7 @@ import type { Incoming } from '../grpc/service.ts';
 /** What to do about the refusals that a new certificate does not end. */
 const REMEDIES: ReadonlyMap<string, string> = new Map([
   ['certificate_unknown_issuer', 'compare --gossip-tls-ca of both nodes'],
+  ['certificate_expired', 'extend it with "muster renew", or replace it by a new one'],
   ['certificate_not_yet_valid', 'compare the clocks of both hosts'],
   ['certificate_identity', 'compare --mesh and --gossip-tls-identity of both nodes'],
 ]);

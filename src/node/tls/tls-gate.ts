@@ -7,6 +7,7 @@ import { remoteOf } from '../../net/connections.ts';
 import { everySecond } from '../../net/every-second.ts';
 import { isProxyHeader, judgeFirstBytes, PROXY_HEADER_SENT, type Verdict } from '../../net/first-bytes.ts';
 import type { CertificateRefusal } from '../../security/certificate.ts';
+import { EXTENSION_PROTOCOL, serveExchange } from '../extensions/protocol.ts';
 import type { AcceptedSocket, ProvenPeer } from '../grpc/peer-socket.ts';
 import { PROXY_PROTOCOL, refusalFrames, turnAway } from '../grpc/turn-away.ts';
 import { LINK_PROTOCOL, LINK_REFUSALS, type LinkRefusal } from '../links/protocol.ts';
@@ -77,7 +78,7 @@ export class TlsGate {
     this.#options = options;
     this.#server = createServer({
       ...tls.current.credentials.tls,
-      ALPNProtocols: options.acceptLink === undefined ? ['h2'] : [LINK_PROTOCOL, 'h2'],
+      ALPNProtocols: [EXTENSION_PROTOCOL, ...(options.acceptLink === undefined ? [] : [LINK_PROTOCOL]), 'h2'],
       requestCert: true,
       // `#admit` decides. Node.js would accept other certificates, and close the connection without a reason.
       rejectUnauthorized: false,
@@ -145,7 +146,12 @@ export class TlsGate {
     // Node.js forwards them only from a socket directly beneath.
     Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
     socket.on('error', ignore);
-    const guest = this.#check(socket);
+    const isExchange = socket.alpnProtocol === EXTENSION_PROTOCOL;
+    const guest = this.#check(socket, isExchange);
+    if (guest !== undefined && isExchange) {
+      this.#exchange(guest, stream);
+      return;
+    }
     stream.secured(guest?.id);
     if (guest === undefined) return;
     const remote = remoteOf(socket);
@@ -159,14 +165,22 @@ export class TlsGate {
     if (refusal !== undefined) this.#refuse(socket, refusal, `"${guest.id}": ${LINK_REFUSALS.get(refusal)}`);
   }
 
+  /** The handshake counts as a failed one and nothing is read, unless this node waits for an extension itself. */
+  #exchange(guest: Guest, stream: HandshakeStream): void {
+    const { tls } = this.#options;
+    const { hasExpired } = tls;
+    stream.secured(hasExpired ? guest.id : undefined);
+    serveExchange(guest.socket, tls, tls.extensionFor(guest), hasExpired);
+  }
+
   /** Refuses a peer without a valid certificate. */
-  #check(socket: TLSSocket): Guest | undefined {
+  #check(socket: TLSSocket, acceptsExpired: boolean): Guest | undefined {
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) {
       this.#refuse(socket, 'no_certificate', `the peer has shown no certificate, so ${NOT_GOSSIP}`);
       return undefined;
     }
-    const checked = this.#options.tls.check(certificate);
+    const checked = this.#options.tls.check(certificate, acceptsExpired);
     if (checked.ok) return { socket, certificate, ...checked.value };
     this.#refuse(socket, checked.error.code, checked.error.detail);
     return undefined;
@@ -191,8 +205,8 @@ export class TlsGate {
   /** Closes the connections whose certificate the new CAs have not issued. */
   async #checkAll(): Promise<void> {
     let checks = 0;
-    for (const { socket, certificate } of this.#guests.values()) {
-      if (!this.#options.tls.check(certificate).ok) socket.destroy();
+    for (const guest of this.#guests.values()) {
+      if (!this.#options.tls.checkAgain(guest).ok) guest.socket.destroy();
       checks += 1;
       if (checks % CHECKS_AT_ONCE === 0) await nextTurn();
     }

@@ -1,7 +1,10 @@
+import type { X509Certificate } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
+import { EXTENSION_PATH, EXTENSIONS_JSON, extensionsJson } from '../../../policy/extension.ts';
 import { AGENT_STATE_PATH, type AgentState, FEED_PATH } from '../../../policy/feed.ts';
 import { HttpError } from '../../middleware/errors.ts';
+import { readBody } from '../../middleware/validation.ts';
 
 /** This size is enough for a certificate and a signature of RSA with 8,192 bits. */
 const MAX_REPORT_BYTES = 16 << 10;
@@ -24,12 +27,14 @@ export interface AuthServerPort {
     end(): void;
   };
   readonly state: () => AgentState;
+  /** Takes a certificate if it extends that of the agent, and returns the extension in use. */
+  readonly extend?: (offered: X509Certificate | undefined) => X509Certificate | undefined;
 }
 
 /** The routes by which an auth server follows the directives of its agent, and reports to it. The OpenAPI document leaves them out. */
 export function registerAuthServerRoutes(
   app: FastifyInstance,
-  { feed, state }: AuthServerPort,
+  { feed, state, extend }: AuthServerPort,
   reports: readonly ReportReceiver[],
 ): void {
   app.addHook('preClose', async () => feed.end());
@@ -39,6 +44,13 @@ export function registerAuthServerRoutes(
   );
   app.get(AGENT_STATE_PATH, options, async (_request, reply) =>
     reply.header('cache-control', 'no-store').send(state()),
+  );
+  app.get(EXTENSION_PATH, options, async (_request, reply) =>
+    reply.header('cache-control', 'no-store').send(extensionsJson({ agent: extend?.(undefined) })),
+  );
+  // An extension needs no right to write, because the CA has signed it.
+  app.put(EXTENSION_PATH, { ...options, bodyLimit: MAX_REPORT_BYTES }, async ({ body }) =>
+    extensionsJson({ agent: extend?.(readBody(EXTENSIONS_JSON, body).agent) }),
   );
   // A report needs no right to write, because its signature shows who has sent it.
   const reportOptions = { ...options, bodyLimit: MAX_REPORT_BYTES, schema: { hide: true, body: REPORT_BODY } };

@@ -1,0 +1,21 @@
+/** The extension in the data directory. It is public, and nothing trusts the file: its reader checks the certificate. */
+import type { X509Certificate } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readPem } from '../../files/read.ts';
+import { writeWhole } from '../../files/write.ts';
+import { parseCertificates } from '../../security/credentials.ts';
+
+const FILE = 'extension.crt';
+
+/** Never rejects. */
+export async function readKeptExtension(dataDir: string | undefined): Promise<X509Certificate | undefined> {
+  if (dataDir === undefined) return undefined;
+  return parseCertificates(await readPem(join(dataDir, FILE), 'extension').catch(() => ''))?.[0];
+}
+
+/** @throws {Error} from `node:fs` */
+export async function keepExtension(dataDir: string, extension: X509Certificate): Promise<void> {
+  await mkdir(dataDir, { recursive: true });
+  await writeWhole(join(dataDir, FILE), extension.toString());
+}

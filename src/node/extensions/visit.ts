@@ -1,0 +1,59 @@
+import type { Socket } from 'node:net';
+import type { HttpProxy } from '../../net/dial.ts';
+import { PeerSocket } from '../grpc/peer-socket.ts';
+import { parsePeerAddress } from '../peer-address.ts';
+import type { MeshTls } from '../tls/mesh-tls.ts';
+import { refusedCertificate } from '../tls/refusals.ts';
+import { EXCHANGE_TIMEOUT_MS, EXTENSION_PROTOCOL, NO_EXTENSION, readMessage } from './protocol.ts';
+
+export interface VisitOptions {
+  readonly tls: MeshTls;
+  readonly proxy: HttpProxy | undefined;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * The client's side of an exchange: takes the extension that a peer has for this node, and gives the peer its own if its certificate has
+ * expired. Never rejects.
+ *
+ * @returns why this node has got no extension, safe to print; undefined if it has
+ */
+export async function visit(address: string, { tls, proxy, signal }: VisitOptions): Promise<string | undefined> {
+  const parsed = parsePeerAddress(address);
+  if (parsed === undefined || signal.aborted) return 'it cannot be dialled';
+  return new Promise((resolve) => {
+    const abort = (): void => end('this node has stopped');
+    const end = (cause: string | undefined): void => {
+      signal.removeEventListener('abort', abort);
+      cancelDeadline();
+      connection.destroy();
+      resolve(cause);
+    };
+    const ready = (socket: Socket): void => {
+      const { peer } = connection;
+      if (peer === undefined || !('alpnProtocol' in socket) || socket.alpnProtocol !== EXTENSION_PROTOCOL) {
+        end('the agent is of an earlier release, which hands out no extensions');
+        return;
+      }
+      const gift = tls.now() > peer.validity.to ? tls.extensionFor(peer) : undefined;
+      const sent = new Promise((done) => (gift === undefined ? done(undefined) : socket.write(gift.raw, done)));
+      readMessage(socket, (message) => {
+        // First, since the peer may close the connection at once.
+        const isTaken = typeof message === 'object' && tls.extend([message]);
+        const cause = isTaken ? undefined : causeOf(typeof message === 'string' ? message : undefined, tls);
+        if (gift === undefined) end(cause);
+        else void sent.then(() => end(cause));
+      });
+    };
+    // With `h2` an agent of ae4f214 finishes the handshake too, so the cause is known.
+    const options = { tls, proxy, ip: parsed.ip, protocols: [EXTENSION_PROTOCOL, 'h2'], acceptsExpired: true };
+    const connection = new PeerSocket(parsed.place, options, { ready, failed: end });
+    const cancelDeadline = connection.deadlines.start(EXCHANGE_TIMEOUT_MS, () => end(connection.timeoutCause));
+    signal.addEventListener('abort', abort);
+  });
+}
+
+function causeOf(refusal: string | undefined, tls: MeshTls): string {
+  if (refusal === undefined) return 'it has sent no extension of this certificate';
+  return refusal === NO_EXTENSION ? 'it has no extension' : refusedCertificate(refusal, tls.id);
+}

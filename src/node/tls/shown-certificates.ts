@@ -1,0 +1,71 @@
+import { X509Certificate } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
+import type { NodeId, UnixMillis } from '../../base/brands.ts';
+import { isExtensionOf } from '../../policy/extension.ts';
+import type { CertifiedNode, Validity } from '../../security/certificate.ts';
+
+/** As many as a mesh has members. */
+const MAX_NODES = 10_000;
+/** How long connections may use a certificate after its node has shown a newer one. */
+const REPLACED_MS = 60_000;
+
+/** A node with the certificate by which it has proven its id. */
+export interface ShownCertificate extends CertifiedNode {
+  readonly certificate: X509Certificate;
+}
+
+interface Newest extends Validity {
+  readonly der: Uint8Array;
+  /** When a certificate with this start was first accepted. */
+  readonly since: UnixMillis;
+}
+
+interface Comparison {
+  readonly newest: Newest;
+  readonly authorities: readonly X509Certificate[];
+  readonly longest: X509Certificate;
+}
+
+/** The newest valid certificate that each node has shown, in a TLS handshake or a record: the one that starts last, and then ends last. */
+export class ShownCertificates {
+  readonly #newest = new LRUCache<NodeId, Newest>({ max: MAX_NODES });
+  /** A connection that has outlasted its certificate is checked each second. */
+  readonly #compared = new WeakMap<X509Certificate, Comparison>();
+
+  /** @returns false if the node has used a certificate that was issued later */
+  accept(node: CertifiedNode, der: Uint8Array, now: UnixMillis): boolean {
+    if (this.isReplaced(node)) return false;
+    const { id, validity } = node;
+    const newest = this.#newest.get(id);
+    if (newest?.from !== validity.from) this.#newest.set(id, { ...validity, der, since: now });
+    else if (validity.to > newest.to) this.#newest.set(id, { ...validity, der, since: newest.since });
+    return true;
+  }
+
+  isReplaced({ id, validity }: CertifiedNode): boolean {
+    return validity.from < (this.#newest.peek(id)?.from ?? 0);
+  }
+
+  /** Whether connections with a replaced certificate have had their time. */
+  isLongReplaced(node: CertifiedNode, now: UnixMillis): boolean {
+    return this.isReplaced(node) && now - (this.#newest.peek(node.id)?.since ?? now) > REPLACED_MS;
+  }
+
+  /** The extension of a certificate that its node has shown, or else that certificate. */
+  longestOf({ id, certificate, validity }: ShownCertificate, authorities: readonly X509Certificate[]): X509Certificate {
+    const newest = this.#newest.peek(id);
+    if (newest === undefined || newest.from !== validity.from || newest.to <= validity.to) return certificate;
+    const last = this.#compared.get(certificate);
+    if (last?.newest === newest && last.authorities === authorities) return last.longest;
+    const shown = new X509Certificate(newest.der);
+    const longest = isExtensionOf(shown, certificate, authorities) ? shown : certificate;
+    this.#compared.set(certificate, { newest, authorities, longest });
+    return longest;
+  }
+
+  /** When {@link longestOf} or its CA expires. */
+  endOf(peer: ShownCertificate, authorities: readonly X509Certificate[]): UnixMillis {
+    const isExtended = this.longestOf(peer, authorities) !== peer.certificate;
+    return (isExtended ? this.#newest.peek(peer.id)?.to : undefined) ?? peer.validity.to;
+  }
+}
