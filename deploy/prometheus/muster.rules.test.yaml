@@ -148,29 +148,29 @@ tests:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
               summary: The certificate of a expires in 23h 40m 0s
-              description: Replace the files; the node notices by itself.
+              description: Run `muster renew` if `muster invite` has issued it. Otherwise replace the files; the node notices by itself.
           - exp_labels: { severity: warning, job: muster, instance: b }
             exp_annotations:
               summary: The certificate of b has expired
-              description: Replace the files; the node notices by itself.
+              description: Run `muster renew` if `muster invite` has issued it. Otherwise replace the files; the node notices by itself.
       - alertname: MusterGossipCertificateExpires
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
               summary: The certificate with which a takes part in the mesh, or its CA, has to be replaced soon
-              description: /readyz says which and until when. The node notices new files by itself.
+              description: /readyz says which and until when. Run `muster renew`, or replace the files; the node notices by itself.
           - exp_labels: { severity: critical, job: muster, instance: a }
             exp_annotations:
               summary: The certificate with which a takes part in the mesh expires in 23h 40m 0s
-              description: All other nodes refuse it afterwards. The node notices new files by itself.
+              description: All other nodes refuse it afterwards. Run `muster renew`, or replace the files; the node notices by itself.
       - alertname: ClusterCertificateExpires
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, member: eu }
             exp_annotations:
               summary: The certificate with which eu takes part in the mesh expires in 23h 40m 0s
-              description: All other nodes refuse it afterwards. Invite the cluster again, or look why your own CA does not renew its certificate.
+              description: All other nodes refuse it afterwards. Run `muster renew`, or look why your own CA does not renew its certificate.
       - alertname: MusterMembersSuspected
         eval_time: 20m
         exp_alerts:

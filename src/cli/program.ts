@@ -5,7 +5,7 @@ import { type StandardOutput, standardOutput } from '../terminal/standard-output
 import { registerCompletion, registerManual, registerVersion } from './commands/about.ts';
 import { registerAgent, registerAuthServer, registerDemo, registerDoctor, registerUp } from './commands/agent.ts';
 import { registerBlock } from './commands/block.ts';
-import { registerCert, registerInvite } from './commands/certificates.ts';
+import { registerCert, registerInvite, registerRenew } from './commands/certificates.ts';
 import { registerControl, registerLabel } from './commands/control.ts';
 import { registerDescribe, registerEvents, registerInfo, registerMembers, registerWait } from './commands/inspect.ts';
 import { registerKeys } from './commands/keys.ts';
@@ -51,6 +51,7 @@ export function buildProgram(): Command {
   registerSync(program);
   registerAuthServer(program);
   registerInvite(program);
+  registerRenew(program);
   registerCert(program);
   registerDemo(program);
   registerSim(program);

@@ -17,7 +17,7 @@ import { runMuster } from './program.ts';
 const PROGRAM = resolve(process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js');
 
 /** Starts the agent and the auth server of an invited cluster. */
-async function startCluster(mesh: InvitedMesh, id: string, env: Record<string, string>) {
+export async function startCluster(mesh: InvitedMesh, id: string, env: Record<string, string> = {}) {
   const config = parse(await readFile(mesh.path(`${id}.yaml`), 'utf8')) as Record<string, object>;
   const api = new FakeCluster();
   api.serverTime = unixMillis(Date.now());

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { collect, lazily, plainOption } from './options.ts';
+import { collect, lazily, plainOption, withPublishing } from './options.ts';
 
 /** Registers `muster init` and `muster invite`, which set up a mesh with certificates. */
 export function registerInvite(program: Command): void {
@@ -31,6 +31,7 @@ Examples:
     .option('--outbound', 'in place of --host: the cluster only dials out, and needs no open port')
     .option('--relay <id>', 'a relay that an outbound cluster may choose; repeatable; default: any', collect)
     .addOption(plainOption('--no-relay', 'the cluster does not relay for outbound ones'))
+    .option('--label <key=value>', 'a label of the cluster; KEY- drops one; repeatable', collect)
     .option('--dir <folder>', 'the folder that `muster init` created; default: the only one here')
     .option('--gossip-port <port>', 'port of the agent for other clusters; default 7946')
     .option('--gossip-bind-port <port>', 'port on which the agent listens; default: that of --gossip-port')
@@ -63,8 +64,10 @@ only its owner can read. Standard output gets Helm values that may go into git.
 An outbound cluster is reached through two clusters that have a --host, its
 relays. Invite those first.
 
-To renew the certificates, invite the cluster again. It keeps its hosts, ports,
-relays and days, unless you give others: --outbound makes it outbound, --host
+"muster renew" extends the certificates, and needs no new file.
+
+To replace the keys, invite the cluster again. It keeps its hosts, ports, relays,
+labels and days, unless you give others: --outbound makes it outbound, --host
 makes it reachable, and --relay "" allows any relay again. Invite the first
 cluster again after the other reachable ones: until then its only bootstrap peer
 is itself. If the file of --output exists, the settings that you have added to it
@@ -79,11 +82,43 @@ Examples:
   muster invite prod-ap --host gossip.ap.example.com --gossip-port 443 \\
     --gossip-bind-port 7946 --auth-host login.ap.example.com -o prod-ap.yaml
   muster invite store-17 --outbound --output store-17.yaml
+  muster invite store-18 --outbound --label env=prod --output store-18.yaml
   muster up prod-eu.yaml
-  muster invite prod-eu --output renewed.yaml
+  muster invite prod-eu --output prod-eu-new.yaml
   muster invite prod-eu --secret-file prod-eu-keys.yaml --output values.yaml`,
     )
     .action(lazily(async () => (await import('../invite/invite.ts')).runInvite));
+}
+
+/** Registers `muster renew`. */
+export function registerRenew(program: Command): void {
+  const renew = program
+    .command('renew')
+    .description('extend the certificates of the invited clusters, without new keys or files')
+    .argument('[id...]', 'the clusters; default: all in clusters.yaml')
+    .option('-l, --selector <selector>', 'only clusters whose labels match, as in kubectl')
+    .option('--days <count>', 'how long they are valid from now, 1 to 3649; default: as long as last time')
+    .option('--ca-key <file>', 'the key of the CA, or - for standard input; default: ca.key in the folder')
+    .option('--dry-run', 'only show what would be extended');
+  withPublishing(renew)
+    .addHelpText(
+      'after',
+      `
+It signs the same keys and names with a later end, never beyond that of the CA,
+and sends only these public certificates. A cluster whose certificate has expired
+returns by itself. It skips revoked and removed clusters, and never shortens a
+certificate. A stolen key is extended too, unless you run "muster revoke" first.
+
+Exits with 3 if some clusters do not use their extensions. They are named, and
+those that are down or cut off get them when they return.
+
+Examples:
+  muster renew
+  muster renew store-17 --days 90
+  muster renew --selector env=prod --dry-run
+  printenv CA_KEY | muster renew --dir acme --ca-key - --yes`,
+    )
+    .action(lazily(async () => (await import('../renew/renew.ts')).runRenew));
 }
 
 /** Registers `muster cert` with its subcommand. */

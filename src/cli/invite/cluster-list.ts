@@ -53,6 +53,8 @@ export interface InvitedCluster {
   /** Validity of the latest certificate. */
   readonly notBefore: string;
   readonly notAfter: string;
+  /** When `muster renew` has extended it to `notAfter`. */
+  readonly renewedAt?: string;
   /** The Secret that has its keys; absent if they are in its configuration. */
   readonly secretName?: string;
   /** Set by `muster revoke`, until `--undo`. No command sends to it, and no other cluster gets its address. */
@@ -146,7 +148,8 @@ const clusterShape = z
     const revoked = switchShape.safeParse(cluster['revoked']).data;
     const policyKeys = policyKeysShape.safeParse(cluster['policyKeys']).data;
     const labels = labelsShape.safeParse(cluster['labels']).data;
-    const common = { id, notBefore, notAfter, ...given({ secretName, revoked, policyKeys, labels }) };
+    const renewedAt = timeShape.safeParse(cluster['renewedAt']).data;
+    const common = { id, notBefore, notAfter, ...given({ renewedAt, secretName, revoked, policyKeys, labels }) };
     if (outbound) {
       const misplaced = (['address', ...REACHABLE_KEYS] as const).find((key) => cluster[key] !== undefined);
       if (misplaced !== undefined) complain(misplaced, 'must not be set for an outbound cluster');
@@ -252,6 +255,8 @@ function editCluster(former: YAMLMap, cluster: InvitedCluster): void {
   for (const key of ['revoked', 'rollingUpdate'] as const) {
     if (cluster[key] === undefined && /^true$/i.test(String(former.get(key)))) former.delete(key);
   }
+  if (cluster.renewedAt === undefined && timeShape.safeParse(former.get('renewedAt')).success)
+    former.delete('renewedAt');
   const labels = former.get('labels');
   if (cluster.labels === undefined && isMap(labels) && labelsShape.safeParse(asTexts(labels)).success)
     former.delete('labels');

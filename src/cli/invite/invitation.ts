@@ -94,6 +94,7 @@ export function portNotices(addresses: Addresses): readonly string[] {
   return notices;
 }
 
-function daysOf({ notBefore, notAfter }: InvitedCluster): number {
-  return Math.round((Date.parse(notAfter) - Date.parse(notBefore)) / DAY_MS);
+/** The lifetime that the last invitation or renewal has given. An invitation by ae4f214 leaves an earlier `renewedAt` in the list. */
+export function daysOf({ notBefore, notAfter, renewedAt = notBefore }: InvitedCluster): number {
+  return Math.round((Date.parse(notAfter) - Math.max(Date.parse(notBefore), Date.parse(renewedAt))) / DAY_MS);
 }

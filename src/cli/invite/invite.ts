@@ -22,6 +22,7 @@ import { type Membership, renderMemberConfig, renderSecret, renderValues } from 
 import { nobodyToDialProblem, outboundNotices } from './outbound-advice.ts';
 import { withOwnSettings } from './own-settings.ts';
 import { changeOfKeys, offeredKeys } from './policy-keys.ts';
+import { recordCertificates } from './recorded-certificates.ts';
 import { readRemoval } from './removals.ts';
 import { targetProblem } from './targets.ts';
 
@@ -188,7 +189,11 @@ async function addCluster(
   // The file with the keys comes last because only the list can be restored: the former file may be the only copy of its keys.
   let saved = output === undefined ? ok(undefined) : await writePrivateFile(output, config);
   if (saved.ok && secret) saved = await writePrivateFile(secret.file, renderSecret(id, secret, membership));
-  if (saved.ok) return ok({ config, notices: notices.filter((notice) => notice !== undefined) });
+  if (saved.ok) {
+    const certificates = { agent: issued.certificate, authServer: auth.certificate };
+    notices.push(await recordCertificates(dirname(listPath), id, certificates));
+    return ok({ config, notices: notices.filter((notice) => notice !== undefined) });
+  }
   const restored = await replaceLocked(listPath, extendedText, listText.value);
   return err(restored.ok ? saved.error : `${saved.error}; ${restored.error}`);
 }

@@ -35,6 +35,8 @@ export interface PolicyContext extends Asking {
   readonly folder: string | undefined;
   /** From clusters.yaml, without the removed clusters that an older copy still has. */
   readonly invited: readonly InvitedCluster[];
+  /** The ids of those removed clusters. */
+  readonly removed: readonly string[];
   /** The public keys of `key` and of the keys in the folder, except retired ones. No server can add to them. */
   readonly ownKeys: readonly string[];
   readonly isConfirmed: boolean;
@@ -42,17 +44,21 @@ export interface PolicyContext extends Asking {
   readonly clock: MeshClock;
 }
 
-/**
- * Runs a command with a server that obeys the key, and reports what it throws.
- *
- * @param excluding the id of a cluster that must not be used as the server
- * @param mayUseFolderKey whether a server that does not obey `--key` is read with the key of the folder
- */
+interface ContextOptions {
+  /** The id of a cluster that must not be used as the server. */
+  readonly excluding?: string;
+  /** Whether a server that does not obey `--key` is read with the key of the folder. */
+  readonly mayUseFolderKey?: boolean;
+  /** Whether the certificate of a server's listed invitation may have expired. Only for a command that sends public data. */
+  readonly acceptsExpired?: boolean;
+}
+
+/** Runs a command with a server that obeys the key, and reports what it throws. */
 export async function withPolicyContext(
   command: string,
   flags: PolicyFlags,
   action: (context: PolicyContext) => Promise<ExitCode>,
-  { excluding, mayUseFolderKey = false }: { readonly excluding?: string; readonly mayUseFolderKey?: boolean } = {},
+  { excluding, mayUseFolderKey = false, acceptsExpired }: ContextOptions = {},
 ): Promise<ExitCode> {
   const parsed = allValid({
     timeout: parseTimeLimit('--timeout', flags.timeout ?? '15s'),
@@ -80,7 +86,7 @@ export async function withPolicyContext(
     if (excluding !== undefined) refused.set(excluding, 'it is the cluster that this command is about; use another');
     const hasSpare = mayUseFolderKey && flags.key !== undefined && folder !== undefined;
     const spareKey = hasSpare ? await keyIn(join(folder, POLICY_KEY)) : undefined;
-    const requirements = { key, spareKey, excluding, refused };
+    const requirements = { key, spareKey, excluding, refused, acceptsExpired };
     const opened =
       agent === undefined
         ? await openAuthServer(command, { caFile, list, named: flags.server }, requirements, ended)
@@ -94,6 +100,7 @@ export async function withPolicyContext(
       command,
       folder,
       invited: invited.filter((cluster) => !isRemovedEntry(opened.directives, cluster)),
+      removed: invited.filter((cluster) => isRemovedEntry(opened.directives, cluster)).map(({ id }) => id),
       key: nextKey !== undefined && opened.keys.includes(publicKeyOf(nextKey)) ? nextKey : key,
       ownKeys: ownKeys.filter(isInUse),
       isConfirmed: flags.yes === true,

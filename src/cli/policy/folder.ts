@@ -3,12 +3,16 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ExplainedError, short } from '../../base/text.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { Result } from '../../base/result.ts';
+import { ExplainedError, errorMessage, short } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
-import { readSmallFile } from '../../files/read.ts';
+import { whileLocked } from '../../files/lock.ts';
+import { readIfExists, readSmallFile } from '../../files/read.ts';
+import { replaceLocked } from '../../files/write.ts';
 import { readKeyFile } from '../../login/credentials/key-file.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
-import { type ClusterList, parseClusterList } from '../invite/cluster-list.ts';
+import { type ClusterList, editClusterList, parseClusterList } from '../invite/cluster-list.ts';
 import { CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import { warnOfSlips } from '../invite/list-warnings.ts';
 
@@ -45,6 +49,30 @@ export async function readClusterList(folder: string): Promise<ClusterList> {
   const list = parseClusterList(text);
   if (!list.ok) throw new ExplainedError(`${path} ${list.error}`);
   return list.value;
+}
+
+/**
+ * Changes entries of the list while it is locked. The comments and keys that the user has added stay.
+ *
+ * @param changed the id of the only cluster that changes
+ * @returns why it was not written
+ */
+export async function changeClusterList(
+  folder: string,
+  change: (list: ClusterList) => Promise<ClusterList>,
+  changed?: string,
+): Promise<string | undefined> {
+  const path = join(folder, CLUSTER_LIST);
+  const edit = async (): Promise<Result<unknown, string>> => {
+    const text = await readIfExists(path, MAX_BYTES.clusterList);
+    if (!text.ok || text.value === undefined) return text;
+    const list = parseClusterList(text.value);
+    if (!list.ok) return list;
+    const wanted = await change(list.value);
+    if (isDeepStrictEqual(wanted, list.value)) return list;
+    return replaceLocked(path, text.value, editClusterList(text.value, wanted, changed));
+  };
+  return whileLocked(path, edit).then((result) => (result.ok ? undefined : result.error), errorMessage);
 }
 
 /**

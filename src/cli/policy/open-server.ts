@@ -48,6 +48,7 @@ interface Requirements {
   readonly excluding?: string | undefined;
   /** The clusters that must not be used as the server, with the cause. */
   readonly refused: ReadonlyMap<string, string>;
+  readonly acceptsExpired?: boolean | undefined;
 }
 
 /** @throws {Error} */
@@ -93,8 +94,10 @@ export async function openAuthServer(
   const enough = new AbortController();
   const tryOne = async ({ id, url }: Candidate): Promise<Result<Opened, string>> => {
     tried += 1;
+    const invited = requirements.acceptsExpired === true ? listed.find((cluster) => cluster.id === id) : undefined;
+    const address = { url, mesh, id, ca, mayHaveExpired: invited && Date.parse(invited.notBefore) };
     // The server that is found must outlive the search, so it gets the signal of the command.
-    const serverFor = (key: KeyObject) => PolicyServer.ofAuthServer({ url, mesh, id, ca }, key, ended);
+    const serverFor = (key: KeyObject) => PolicyServer.ofAuthServer(address, key, ended);
     const opened = await openWithAnyKey(serverFor, { mesh, id }, requirements);
     if (!opened.ok) return opened;
     const usable = { ...opened.value, authServer: { url, ca } };

@@ -1,19 +1,16 @@
 import { join } from 'node:path';
-import { ok, type Result } from '../../base/result.ts';
-import { ExplainedError, errorMessage, printable } from '../../base/text.ts';
-import { MAX_BYTES } from '../../files/limits.ts';
-import { whileLocked } from '../../files/lock.ts';
-import { readIfExists, readSmallFile } from '../../files/read.ts';
-import { replaceLocked } from '../../files/write.ts';
+import { ExplainedError, printable } from '../../base/text.ts';
+import { readSmallFile } from '../../files/read.ts';
 import { REVOCATION, type Revocation, revocationOf } from '../../policy/revocation.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { validityOf } from '../../security/certificate.ts';
 import { parseCertificates } from '../../security/credentials.ts';
 import { misused, warn } from '../../terminal/complain.ts';
 import { dateTime } from '../../terminal/time.ts';
-import { editClusterList, parseClusterList, withCluster } from '../invite/cluster-list.ts';
+import { type ClusterList, withCluster } from '../invite/cluster-list.ts';
 import { CLUSTER_LIST } from '../invite/folder.ts';
 import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
+import { changeClusterList } from './folder.ts';
 import { publish, report, say } from './publish.ts';
 import { idProblem, latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
 
@@ -132,18 +129,13 @@ async function markInList({ folder, invited }: PolicyContext, id: string, isMark
   const listed = invited.find((cluster) => cluster.id === id);
   if (folder === undefined || listed === undefined || (listed.revoked === true) === isMarked) return;
   const path = join(folder, CLUSTER_LIST);
-  const mark = async (): Promise<Result<unknown, string>> => {
-    const text = await readIfExists(path, MAX_BYTES.clusterList);
-    if (!text.ok || text.value === undefined) return text;
-    const list = parseClusterList(text.value);
-    if (!list.ok) return list;
-    const present = list.value.clusters.find((cluster) => cluster.id === id);
-    if (present === undefined) return ok(undefined);
+  const mark = async (list: ClusterList): Promise<ClusterList> => {
+    const present = list.clusters.find((cluster) => cluster.id === id);
+    if (present === undefined) return list;
     const { revoked: _, ...unmarked } = present;
-    const wanted = withCluster(list.value, isMarked ? { ...unmarked, revoked: true } : unmarked);
-    return replaceLocked(path, text.value, editClusterList(text.value, wanted, id));
+    return withCluster(list, isMarked ? { ...unmarked, revoked: true } : unmarked);
   };
-  const problem = await whileLocked(path, mark).then((result) => (result.ok ? undefined : result.error), errorMessage);
+  const problem = await changeClusterList(folder, mark, id);
   const change = isMarked ? `add "revoked: true" to ${id}` : `delete "revoked" of ${id}`;
   if (problem !== undefined) warn(COMMAND, `${change} in ${printable(path)} yourself: ${problem}`);
 }

@@ -221,7 +221,7 @@ groups:
           severity: warning
         annotations:
           summary: The certificate of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}
-          description: Replace the files; the node notices by itself.
+          description: Run `muster renew` if `muster invite` has issued it. Otherwise replace the files; the node notices by itself.
 
       - alert: MusterGossipCertificateExpires
         expr: muster_gossip_certificate_renewal_due == 1
@@ -230,7 +230,7 @@ groups:
           severity: warning
         annotations:
           summary: The certificate with which {{ $labels.instance }} takes part in the mesh, or its CA, has to be replaced soon
-          description: /readyz says which and until when. The node notices new files by itself.
+          description: /readyz says which and until when. Run `muster renew`, or replace the files; the node notices by itself.
 
       - alert: MusterGossipCertificateExpires
         expr: (muster_gossip_certificate_expiry_timestamp_seconds > 0) - time() < 7 * 24 * 3600
@@ -238,7 +238,7 @@ groups:
           severity: critical
         annotations:
           summary: The certificate with which {{ $labels.instance }} takes part in the mesh {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}
-          description: All other nodes refuse it afterwards. The node notices new files by itself.
+          description: All other nodes refuse it afterwards. Run `muster renew`, or replace the files; the node notices by itself.
 
       # Also for clusters whose agents are not scraped. After a renewal, agents with an old connection still know the old certificate.
       - alert: ClusterCertificateExpires
@@ -248,4 +248,4 @@ groups:
           severity: warning
         annotations:
           summary: The certificate with which {{ $labels.member }} takes part in the mesh expires in {{ $value | humanizeDuration }}
-          description: All other nodes refuse it afterwards. Invite the cluster again, or look why your own CA does not renew its certificate.
+          description: All other nodes refuse it afterwards. Run `muster renew`, or look why your own CA does not renew its certificate.

@@ -53,7 +53,8 @@ async function inviteAndEdit(edit: (text: string) => string): Promise<void> {
 }
 
 async function filesOfMesh(): Promise<readonly string[]> {
-  return Promise.all((await readdir(folder)).map(async (name) => readFile(join(folder, name), 'utf8')));
+  const files = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
+  return Promise.all(files.map(async ({ parentPath, name }) => readFile(join(parentPath, name), 'utf8')));
 }
 
 describe('muster init', () => {

@@ -1,7 +1,7 @@
 import { AjvCompiler } from '@fastify/ajv-compiler';
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import { EVENTS_PATH as EVENTS, LOCAL_INFO_PATH as INFO } from '../../../../src/fleet/paths.ts';
+import { CERTIFICATES_PATH, EVENTS_PATH as EVENTS, LOCAL_INFO_PATH as INFO } from '../../../../src/fleet/paths.ts';
 import { MEMBERLIST, member, NOON, nodeStatus, setUp } from '../fixture.ts';
 import { setUpSecured, WRITE_PATH } from '../secured.ts';
 
@@ -86,6 +86,7 @@ const REQUESTS: readonly {
   { path: MEMBERLIST, query: 'peerState=none', status: 400 },
   { path: MEMBERLIST, query: 'labelSelector=,', status: 400 },
   { path: MEMBERLIST, query: 'watch=maybe', status: 400 },
+  { path: CERTIFICATES_PATH, status: 200 },
   { path: EVENTS, status: 200 },
   { path: EVENTS, accept: 'text/html', status: 200 },
   { path: INFO, status: 200 },
