@@ -163,7 +163,7 @@ export const MEMBER = z.object({
   ...VERDICT.shape,
 });
 
-export const MEMBER_CERTIFICATES = z.array(z.object({ id, certificate: text.describe('DER in base64.') }));
+export const MEMBER_CERTIFICATES = z.array(z.object({ id, certificate: z.string().describe('DER in base64.') }));
 
 /** The response of `/readyz`. */
 export const READINESS = z.object({

@@ -10,6 +10,7 @@ import { dialUrl, type HttpProxy } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
 import { parseExtension } from '../../policy/extension.ts';
 import { tunnelTurn } from '../../remote/auth-server/client.ts';
+import { warn } from '../../terminal/complain.ts';
 import { authAddressesOf, type InvitedCluster } from '../invite/cluster-list.ts';
 import { type Asking, askAll } from '../policy/ask-all.ts';
 
@@ -29,6 +30,13 @@ export async function certificatesInRecords(context: Asking): Promise<ReadonlyMa
         if (other?.ok === true) listed = other;
         return ok(undefined);
       },
+    );
+  }
+  if (!listed.ok) {
+    const remedy = 'if it runs an earlier release, upgrade one reachable cluster first';
+    warn(
+      'muster renew',
+      `${context.id} does not list the certificates of the members: ${listed.error.message}; ${remedy}`,
     );
   }
   return new Map(
