@@ -32,16 +32,21 @@ export const accuracy: CheckerFactory = (world) => {
   const isSettled = (host: Host, links: Links): boolean =>
     isHere(host) && world.now - host.since >= window && links.reachedByMost(host, window);
 
-  /** The host with this id, if it is the only one, is settled, and the observer has reached it all the time. */
-  const wronged = (observer: Host, id: string, links: Links): Host | undefined => {
-    const owner = onlyOwner(world, id);
-    if (owner === undefined || !isSettled(owner, links) || !isSettled(observer, links)) return undefined;
+  /** The host with this id, if it is the only one or an outbound replica, is settled, and the observer has reached it all the time. */
+  const wronged = (observer: Host, id: string, links: Links): Host | undefined =>
+    world
+      .hostsOf(id)
+      .filter((owner) => (owner.isReplica && owner.role === 'outbound') || onlyOwner(world, id) === owner)
+      .find((owner) => isWronged(observer, owner, links));
+
+  const isWronged = (observer: Host, owner: Host, links: Links): boolean => {
+    if (!isSettled(owner, links) || !isSettled(observer, links)) return false;
     // After a change of its role, a member is lost until it has joined again.
-    if (observer.life?.core.record(owner.id)?.address !== owner.advertised) return undefined;
+    if (observer.life?.core.record(owner.id)?.address !== owner.advertised) return false;
     const isGood = (one: Host, other: Host): boolean => one === other || world.now - links.since(one, other) >= window;
     const ownEntries = entries(owner, links);
     const isConnected = entries(observer, links).some((one) => ownEntries.some((other) => isGood(one, other)));
-    return isConnected && isGood(observer, owner) ? owner : undefined;
+    return isConnected && isGood(observer, owner);
   };
 
   /** Where a host takes part in gossip: itself, or the settled relays to which it has had a good link all the time. */
@@ -73,7 +78,7 @@ export const accuracy: CheckerFactory = (world) => {
         }
         if (to !== 'SUSPECTED_DEAD' || from === 'SUSPECTED_DEAD') continue;
         const suspected = wronged(host, id, forSuspicion);
-        if (suspected === undefined || reasons.given(suspected)) continue;
+        if (suspected === undefined || world.hostsOf(id).some((owner) => reasons.given(owner))) continue;
         throw new Violation('accuracy', at, host.name, id, 'it is suspected, and no node had a reason for that');
       }
     },

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../src/base/brands.ts';
 import { compareRecords, type MemberRecord, sameBytes, severity } from '../../src/store/record.ts';
+import { RELAY_RULES } from '../../src/wire/relay-metadata.ts';
 import { metadataOf } from '../engine/identity.ts';
 import type { World } from '../engine/world.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
@@ -7,7 +8,7 @@ import { type CheckerFactory, Violation } from './checker.ts';
 /**
  * After all faults have ended, all live nodes show each other as HEALTHY, hold the same records of each other, and show no other member as
  * alive. Their records of a dead member may have different versions, but equal versions must have equal contents. The record of a member with replicas has the
- * metadata of each one that runs. If no relay runs, outbound members count as dead.
+ * metadata of each one that runs, and names a relay of each outbound one. If no relay runs, outbound members count as dead.
  */
 export const agreement: CheckerFactory = (world) => ({
   invariant: 'agreement',
@@ -43,7 +44,12 @@ export const agreement: CheckerFactory = (world) => ({
     }
     for (const replica of live.filter(({ isReplica }) => isReplica)) {
       const held = replica.life?.core.record(replica.id);
-      if (held !== undefined && sameBytes(held.metadata, metadataOf(replica))) continue;
+      const relays = held === undefined ? [] : RELAY_RULES.relaysOf(held.metadata);
+      if (replica.role === 'outbound' && replica.life?.core.status().hasSynced !== true) {
+        const why = 'this replica has no link to a relay that the record names';
+        throw new Violation('agreement', world.now, replica.name, replica.id, why);
+      }
+      if (held !== undefined && sameBytes(held.metadata, RELAY_RULES.withRelays(metadataOf(replica), relays))) continue;
       throw new Violation(
         'agreement',
         world.now,

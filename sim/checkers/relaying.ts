@@ -67,7 +67,7 @@ export const relaying: CheckerFactory = (world) => {
 function checkCall({ at, host, life, input }: Step, effect: Effect): void {
   const wrong = (why: string): Violation => new Violation('relaying', at, host.name, undefined, why);
   if (effect.kind === 'openLink' && host.role !== 'outbound') throw wrong('it is reachable and opens a link');
-  if (!('address' in effect) || !isOutboundAddress(effect.address) || life.links.has(effect.address)) return;
+  if (!('address' in effect) || !isOutboundAddress(effect.address) || life.linksTo(effect.address).length > 0) return;
   // A late cycle runs before the input that it has delayed.
   if (input.kind === 'linkClosed' && outboundAddress(input.peer) === effect.address) return;
   throw wrong(`it calls ${effect.address} without a link`);

@@ -40,7 +40,7 @@ export function runSimFuzz({ flags, wire }: SimFuzzOptions): number {
     print(`run ${run} of ${runs} failed; shrinking it …`);
   };
   const found = findFailure({
-    nodes: { ...nodes, outbound: 'sometimes', directives: 'sometimes' },
+    nodes: { ...nodes, outbound: 'sometimes', replicas: true, directives: 'sometimes' },
     seed,
     runs,
     wire,

@@ -13,6 +13,8 @@ interface Caller {
   readonly host: Host;
   readonly life: NodeProcess;
   readonly call: OpenCall;
+  /** The link that carries this copy of the request. */
+  readonly link?: LinkEnd;
 }
 
 /** The effects that end a call at the called node. */
@@ -70,11 +72,12 @@ export class Calls {
     }
   }
 
-  /** A link has ended, and with it the calls that the relay made over it. */
+  /** A link has ended, and with it the calls that the relay made over no other. */
   failOver(end: LinkEnd): void {
     const { host, life } = end;
     for (const call of life.calls.values()) {
-      if (call.link === end) this.#failAtOnce({ host, life, call });
+      const isLost = call.links?.includes(end) === true && call.links.every(({ state }) => state === 'closed');
+      if (isLost) this.#failAtOnce({ host, life, call });
     }
   }
 
@@ -83,8 +86,8 @@ export class Calls {
     const { exchange, address } = effect;
     const connection = effect.kind === 'sendHeartbeat' ? effect.connection : 'pooled';
     const mayBeLate = effect.kind !== 'sendProbe' && connection === 'pooled';
-    const link = life.links.get(address);
-    const call: OpenCall = { exchange, deadline: this.#setup.now() + this.#setup.timeout, mayBeLate, link };
+    const links = life.linksTo(address);
+    const call: OpenCall = { exchange, deadline: this.#setup.now() + this.#setup.timeout, mayBeLate, links };
     life.calls.set(exchange, call);
     const expire = (deadline: number): void => {
       if (call.deadline > deadline) this.#setup.later(call.deadline - deadline, () => expire(call.deadline));
@@ -92,9 +95,11 @@ export class Calls {
     };
     const { deadline } = call;
     this.#setup.later(this.#setup.timeout, () => expire(deadline));
-    if (link !== undefined) {
-      this.#allowForDistance({ host, life, call }, link.other().host, address, 0);
-      this.#request({ host, life, call }, link.other().host, effect);
+    if (links.length > 0) {
+      for (const link of links) {
+        this.#allowForDistance({ host, life, call }, link.other().host, address, 0);
+        this.#request({ host, life, call, link }, link.other().host, effect);
+      }
     } else if (isOutboundAddress(address)) {
       this.#failAtOnce({ host, life, call });
     } else {
@@ -168,7 +173,7 @@ export class Calls {
     { bytes, message }: Parcel<Message>,
     toInput: (call: CallId, message: Message) => Input,
   ): void {
-    const far = caller.call.link?.other();
+    const far = caller.link?.other();
     const served = far?.life ?? target.life;
     if (message === undefined || served === undefined) return;
     const copies = this.#setup.network.duplicates() ? 2 : 1;
@@ -185,10 +190,10 @@ export class Calls {
     }
   }
 
-  #answer(from: Host, { host, life, call }: Caller, answer: Answer): void {
+  #answer(from: Host, { host, life, call, link }: Caller, answer: Answer): void {
     const { transport } = this.#setup;
     const { exchange } = call;
-    if (call.link?.state === 'closed' || call.link?.other().state === 'closed') return;
+    if (link?.state === 'closed' || link?.other().state === 'closed') return;
     const send = (bytes: number, input: Input): void => {
       const travel = this.#setup.network.send(from, host, bytes);
       if (travel !== undefined) this.#setup.later(travel, () => this.#conclude(host, life, call, input));

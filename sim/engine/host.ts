@@ -13,6 +13,10 @@ import type { NodeClock } from './node-clock.ts';
 export const ROLES = ['relay', 'no-relay', 'outbound'] as const;
 export type Role = (typeof ROLES)[number];
 
+/** Kinds of replicas that only dial out: `outbound` ones run side by side for good, `rolling` ones only during a rolling update. */
+export const REPLICA_KINDS = ['outbound', 'rolling'] as const;
+export type ReplicaKind = (typeof REPLICA_KINDS)[number];
+
 /** One end of a link between an outbound member and a relay. */
 export interface LinkEnd {
   readonly host: Host;
@@ -39,8 +43,8 @@ export interface OpenCall {
   deadline: number;
   /** Whether an answer is still accepted after the deadline, as over a stream. At most one is. */
   mayBeLate: boolean;
-  /** The relay's end of the link that carries the call. */
-  readonly link?: LinkEnd | undefined;
+  /** The relay's ends of the links that carry the call. */
+  readonly links?: readonly LinkEnd[];
 }
 
 /** One run of a node's process: from its start to its crash, its leave or the end of the simulation. */
@@ -59,6 +63,8 @@ export class NodeProcess {
   readonly roundTrips = new Map<string, number>();
   /** Open links: those of an outbound member by the id of the relay, and those of a relay by the address of the member. */
   readonly links = new Map<string, LinkEnd>();
+  /** The links of replicas at a relay. They are not in {@link links}, since a member may have several. */
+  readonly replicaLinks = new Set<LinkEnd>();
   /** Inputs that arrived while the process was paused. */
   readonly held: (() => void)[] = [];
   /** Whether the graceful leave is complete. */
@@ -71,6 +77,13 @@ export class NodeProcess {
     this.startedAt = startedAt;
     this.known = known;
   }
+
+  /** The open links with this key. */
+  linksTo(key: string): readonly LinkEnd[] {
+    const single = this.links.get(key);
+    const ofReplicas = [...this.replicaLinks].filter((end) => end.key === key);
+    return single === undefined ? ofReplicas : [single, ...ofReplicas];
+  }
 }
 
 /** A machine with an address and clocks. A node may run on it. */
@@ -82,8 +95,10 @@ export class Host {
   reachableAt: string;
   /** It changes only while no node runs. */
   role: Role;
-  /** It is one of the replicas of a member, and advertises the address of their balancer. */
+  /** It is one of the replicas of a member, and advertises the address of their balancer unless it is outbound. */
   isReplica = false;
+  /** It is a replica that overlaps with others only during a rolling update. */
+  isRolling = false;
   /** A load balancer accepts and then closes the connections that the host would refuse. */
   hasBalancer = false;
   readonly region: string;

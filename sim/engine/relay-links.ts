@@ -71,12 +71,12 @@ export class RelayLinks {
 
   /** A process has ended, and its machine closes its links. */
   ended(life: NodeProcess): void {
-    for (const end of life.links.values()) this.#shut(end);
+    for (const end of [...life.links.values(), ...life.replicaLinks]) this.#shut(end);
   }
 
   /** The load balancer of a relay ends its links. */
   dropped(life: NodeProcess): void {
-    for (const end of life.links.values()) this.#lose(end);
+    for (const end of [...life.links.values(), ...life.replicaLinks]) this.#lose(end);
   }
 
   /** The member's end opens first: as the TLS client, it sends the last message of the handshake. */
@@ -90,15 +90,18 @@ export class RelayLinks {
     this.#ping(member, since);
   }
 
-  /** The newest link to a peer replaces an open one. */
+  /** The newest link to a peer replaces an open one, except that a relay keeps those of all replicas. */
   #begin(end: LinkEnd): void {
     if (end.state !== 'opening') return;
-    const replaced = end.life.links.get(end.key);
+    const peer = end.other().host;
+    const replaced = peer.isReplica ? undefined : end.life.links.get(end.key);
     if (replaced !== undefined) this.#shut(replaced);
     end.state = 'open';
-    end.life.links.set(end.key, end);
-    end.life.roundTrips.set(end.key, this.#setup.network.roundTrip(end.host, end.other().host));
-    this.#setup.takeIn(end.host, end.life, { kind: 'linkOpened', peer: end.other().host.id });
+    if (peer.isReplica) end.life.replicaLinks.add(end);
+    else end.life.links.set(end.key, end);
+    end.life.roundTrips.set(end.key, this.#setup.network.roundTrip(end.host, peer));
+    const opened = { kind: 'linkOpened', peer: peer.id } as const;
+    this.#setup.takeIn(end.host, end.life, peer.isReplica ? { ...opened, isReplica: true } : opened);
   }
 
   /** Pings take no time and are not lost on a link that works in both directions. A machine that no longer knows the link resets it. */
@@ -127,13 +130,14 @@ export class RelayLinks {
       end.state = 'closed';
       if (!wasOpen) return;
       this.#shut(end);
+      if (end.life.linksTo(end.key).length > 0) return;
       this.#setup.takeIn(end.host, end.life, { kind: 'linkClosed', peer: end.other().host.id });
     });
   }
 
   #shut(end: LinkEnd): void {
     end.state = 'closed';
-    end.life.links.delete(end.key);
+    if (!end.life.replicaLinks.delete(end)) end.life.links.delete(end.key);
     this.#setup.failCalls(end);
     this.#send(end, () => this.#lose(end.other()));
   }

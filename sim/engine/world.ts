@@ -14,7 +14,7 @@ import { METADATA_RULES } from '../../src/wire/replica-metadata.ts';
 import { Authors } from './authors.ts';
 import { Balancer } from './balancer.ts';
 import { Calls } from './calls.ts';
-import { Host, NodeProcess, type Role } from './host.ts';
+import { Host, NodeProcess, type ReplicaKind, type Role } from './host.ts';
 import { identityOf, metadataOf } from './identity.ts';
 import type { LatencyModel } from './latency.ts';
 import { Liar } from './liar.ts';
@@ -185,14 +185,17 @@ export class World {
     return host;
   }
 
-  /** Adds a host behind the address of a member. It has the newest labels of that member's replicas. */
-  addReplica(name: string, id: string, join: readonly string[]): Host {
+  /** Adds a host behind the address of a member, or with a `kind` an outbound one. It has the newest labels of that member's hosts. */
+  addReplica(name: string, id: string, join: readonly string[], kind?: ReplicaKind): Host {
     const advertised = `service-of-${id}:7946`;
+    const labelsSet = Math.max(0, ...this.hostsOf(id).map((sibling) => sibling.labelsSet));
+    const host = this.addHost(name, { id, join, advertised, role: kind === undefined ? 'no-relay' : 'outbound' });
+    host.isReplica = true;
+    host.isRolling = kind === 'rolling';
+    host.labelsSet = labelsSet;
+    if (kind !== undefined) return host;
     const balancer = this.#balancers.get(advertised) ?? new Balancer(seededRandom(this.#options.seed ^ 0xba1a));
     this.#balancers.set(advertised, balancer);
-    const host = this.addHost(name, { id, join, advertised, role: 'no-relay' });
-    host.isReplica = true;
-    host.labelsSet = Math.max(0, ...balancer.replicas.map(({ labelsSet }) => labelsSet));
     balancer.replicas.push(host);
     return host;
   }
@@ -224,7 +227,9 @@ export class World {
     this.#lives += 1;
     const core = new GossipCore({
       ...setup,
-      config: host.isReplica ? { ...this.config, replicated: true } : this.config,
+      config: host.isReplica
+        ? { ...this.config, replicated: true, ...(host.isRolling && { rollingUpdate: true }) }
+        : this.config,
       metadataRules: METADATA_RULES,
       policyKeys: host.policyKeys,
       directives: host.disk?.directives ?? [],

@@ -1,5 +1,5 @@
 import type { PolicyKey } from '../engine/authors.ts';
-import type { Role } from '../engine/host.ts';
+import type { ReplicaKind, Role } from '../engine/host.ts';
 
 /**
  * An action on a mesh. Hosts have the names of the scenario (`n0`, `n1`, …). Shares are 0 to 1, times ms. `sim/scenario/action.ts` has
@@ -28,11 +28,13 @@ export type Action =
   /** Adds a node on a new host with the id and the role of another live node. */
   | { readonly kind: 'twin'; readonly host: string; readonly of: string }
   /** Adds a replica on a new host. The letters of the host's name are the id of its member. */
-  | { readonly kind: 'replica'; readonly host: string }
+  | { readonly kind: 'replica'; readonly host: string; readonly role?: ReplicaKind }
   /** Adds a node that advertises an unreachable address. */
   | { readonly kind: 'misadvertise'; readonly host: string }
   /** Somebody gets the private key of a node, and lies in its name. */
   | { readonly kind: 'compromise'; readonly host: string }
+  /** The operator forgets the member of a host, at the first running node that shows it as dead. */
+  | { readonly kind: 'forget'; readonly host: string }
   /** Signs this many blocks, or with 0 the policy, and submits them to a node. */
   | { readonly kind: 'publish'; readonly host: string; readonly blocks: number; readonly key: PolicyKey }
   /** Replaces the policy keys of a host. */

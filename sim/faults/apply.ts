@@ -40,13 +40,16 @@ export function apply(world: World, action: Action, { join }: ApplyOptions): voi
       break;
     case 'replica':
       if (!world.hosts.has(action.host))
-        world.start(world.addReplica(action.host, action.host.replace(/\d+$/, ''), join).name);
+        world.start(world.addReplica(action.host, action.host.replace(/\d+$/, ''), join, action.role).name);
       break;
     case 'misadvertise':
       addHost(world, action.host, { join, advertised: `nowhere-of-${action.host}:7946` });
       break;
     case 'compromise':
       if (runs(world, action.host)) world.compromise(action.host);
+      break;
+    case 'forget':
+      forget(world, action.host);
       break;
     case 'publish':
       if (runs(world, action.host)) publish(world, action);
@@ -112,6 +115,13 @@ function restart(world: World, action: Extract<Action, { kind: 'restart' }>): vo
   if (action.role !== undefined && !host.isReplica) host.role = action.role;
   host.labelsSet += 1;
   world.start(host.name);
+}
+
+function forget(world: World, name: string): void {
+  const id = world.hosts.get(name)?.id;
+  if (id === undefined) return;
+  const operator = world.live().find(({ life }) => life?.core.shown(id) === 'DEAD');
+  if (operator !== undefined) world.send(operator.name, { kind: 'forget', id });
 }
 
 function setClock(world: World, { host, ahead }: Extract<Action, { kind: 'clock' }>): void {

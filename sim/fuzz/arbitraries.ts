@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { LATENCY_MODELS } from '../engine/latency.ts';
 import type { FuzzCase } from './case.ts';
 import { withDirectives } from './directive-actions.ts';
-import { expand, type Fault, faults, outboundFaults, RARITIES } from './fault.ts';
+import { expand, type Fault, faults, outboundFaults, RARITIES, replicaFaults } from './fault.ts';
 
 /** The range of cases to generate. */
 export interface CaseRange {
@@ -13,6 +13,8 @@ export interface CaseRange {
   readonly only?: keyof typeof RARITIES;
   /** Whether meshes have outbound members. Default: never. */
   readonly outbound?: 'always' | 'sometimes';
+  /** Whether the meshes with outbound members also have outbound replicas. Default: they do not. */
+  readonly replicas?: true;
   /** Whether directives are published and forged. Default: never. */
   readonly directives?: 'always' | 'sometimes';
 }
@@ -51,12 +53,14 @@ function meshCases(range: CaseRange): fc.Arbitrary<FuzzCase> {
 /** Meshes in which all but a few hosts only dial out. */
 function outboundCases(range: CaseRange): fc.Arbitrary<FuzzCase> {
   const roles = fc.record({ moreRelays: fc.nat({ max: 2 }), noRelay: fc.nat({ max: 2 }), signed: fc.boolean() });
-  return fc.tuple(plainCases(range, outboundFaults), roles).map(([{ actions, ...mesh }, drawn]) => {
-    const free = Math.max(0, mesh.nodes - mesh.bootstraps);
-    const outbound = Math.min(free, Math.max(1, free - drawn.moreRelays - drawn.noRelay));
-    const noRelay = Math.min(drawn.noRelay, free - outbound);
-    return Object.assign(mesh, { outbound, noRelay, signed: drawn.signed, actions });
-  });
+  return fc
+    .tuple(plainCases(range, range.replicas ? replicaFaults : outboundFaults), roles)
+    .map(([{ actions, ...mesh }, drawn]) => {
+      const free = Math.max(0, mesh.nodes - mesh.bootstraps);
+      const outbound = Math.min(free, Math.max(1, free - drawn.moreRelays - drawn.noRelay));
+      const noRelay = Math.min(drawn.noRelay, free - outbound);
+      return Object.assign(mesh, { outbound, noRelay, signed: drawn.signed, actions });
+    });
 }
 
 function plainCases({ least, most, only }: CaseRange, anyFault: fc.Arbitrary<Fault>): fc.Arbitrary<FuzzCase> {

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { ROLES } from '../engine/host.ts';
+import { REPLICA_KINDS, ROLES } from '../engine/host.ts';
 import { LATENCY_MODELS } from '../engine/latency.ts';
 import type { Action, Timed } from '../faults/action.ts';
 
@@ -55,6 +55,22 @@ const loss = fc.record({
   kind: oneOf('loss'),
   share: fc.constantFrom(0.01, 0.05, 0.1, 0.2, 0.4),
   hosts: fc.oneof(fc.constant<number[]>([]), picks),
+});
+
+/**
+ * An outbound member with replicas joins, and its pods are replaced one after the other. Each new pod may have new labels, and meets a
+ * mishap before the old one ends.
+ */
+const rollout = fc.record({
+  kind: oneOf('rollout'),
+  role: oneOf(...REPLICA_KINDS),
+  pods: fc.integer({ min: 1, max: 3 }),
+  replaced: fc.nat({ max: 4 }),
+  overlap: fc.constantFrom(3_000, 500, 20_000),
+  relabels: yes,
+  ending: oneOf('leave', 'crash', 'vanish'),
+  mishap: oneOf('none', 'none', 'isolate', 'sever', 'pause', 'crash'),
+  relay: fc.nat({ max: 2 }),
 });
 
 /** Rare kinds of faults, which can be generated alone. */
@@ -140,9 +156,12 @@ export const outboundFaults = fc.oneof(
   },
 );
 
+/** The same, with outbound replicas and their rollouts. */
+export const replicaFaults = fc.oneof({ weight: 4, arbitrary: outboundFaults }, { weight: 1, arbitrary: rollout });
+
 type ValueOf<Made> = Made extends fc.Arbitrary<infer Value> ? Value : never;
 
-export type Fault = ValueOf<typeof outboundFaults | typeof rivals>;
+export type Fault = ValueOf<typeof replicaFaults | typeof rivals>;
 
 /**
  * Converts a fault into actions.
@@ -188,6 +207,8 @@ export function expand(
         { at, action: { kind: 'crash', host, withMachine: happening.withMachine } },
         { at: at + happening.lasts, action: { kind: 'restart', host, disk: happening.disk } },
       ]);
+    case 'rollout':
+      return rolloutActions(happening, at, `shop${String.fromCodePoint(0x61 + number)}`, name(happening.relay));
     case 'misadvertise':
       return now({ kind: 'misadvertise', host: `m${number}` });
     case 'twin':
@@ -266,6 +287,34 @@ export function expand(
       ];
     }
   }
+}
+
+function rolloutActions(happening: ValueOf<typeof rollout>, from: number, id: string, relay: string): readonly Timed[] {
+  const { role, pods, replaced, overlap, relabels, ending, mishap } = happening;
+  const first = Array.from({ length: pods }, (_, index): Timed => {
+    return { at: from, action: { kind: 'replica', host: `${id}${index}`, role } };
+  });
+  const steps = Array.from({ length: replaced }, (_, index): readonly Timed[] => {
+    const [old, host, at] = [`${id}${index}`, `${id}${index + pods}`, from + 5_000 + index * (overlap + 2_000)];
+    const mishaps: Record<typeof mishap, readonly Action[]> = {
+      none: [],
+      isolate: [{ kind: 'isolate', host, way: 'both' }],
+      sever: [{ kind: 'sever', host, other: relay }],
+      pause: [{ kind: 'pause', host: old }],
+      crash: [{ kind: 'crash', host: relay, withMachine: false }],
+    };
+    const start: readonly Action[] = [
+      { kind: 'replica', host, role },
+      ...(relabels ? [{ kind: 'relabel', host } as const] : []),
+      ...(index === 0 ? mishaps[mishap] : []),
+    ];
+    const end: Action =
+      ending === 'leave'
+        ? { kind: 'leave', host: old }
+        : { kind: 'crash', host: old, withMachine: ending === 'vanish' };
+    return [...start.map((action) => ({ at, action })), { at: at + overlap, action: end }];
+  });
+  return [...first, ...steps.flat()];
 }
 
 function groupsOf(names: readonly string[], parts: number, split: number): readonly (readonly string[])[] {

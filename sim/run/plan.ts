@@ -60,6 +60,10 @@ export function actionsOf(
       const { verb, hosts, ...how } = deed;
       return named(hosts).map((host) => Object.assign({ kind: verb, host }, how));
     }
+    case 'replica': {
+      const { verb, hosts, ...how } = deed;
+      return named(hosts).map((host) => Object.assign({ kind: verb, host }, how));
+    }
     case 'clock':
       return named(deed.hosts).map((host) => ({ kind: 'clock', host, ahead: deed.ahead }));
     case 'publish':

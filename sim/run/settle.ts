@@ -10,7 +10,8 @@ export const SETTLE_CYCLES = 60;
 
 /**
  * Ends all faults, waits until the mesh has settled, and checks the invariants that must hold then. It repairs the network, ends lies, resumes paused
- * processes, and stops nodes with a duplicate id (all but the first) or an unreachable advertised address. Replicas all get the newest labels.
+ * processes, and stops nodes with a duplicate id (all but the first) or an unreachable advertised address. A rolling update that has not
+ * ended counts as a duplicate. Replicas all get the newest labels.
  *
  * @throws {Violation} when an invariant is violated
  */
@@ -20,7 +21,8 @@ export function settle(world: World, checkers: readonly Checker[]): void {
   for (const host of world.hosts.values()) {
     host.liar = undefined;
     if (host.life === undefined) continue;
-    if (!host.isReplica && (ids.has(host.id) || host.isMisplaced)) world.crash(host.name);
+    const isDuplicate = ids.has(host.id) && (!host.isReplica || host.isRolling);
+    if (isDuplicate || (!host.isReplica && host.isMisplaced)) world.crash(host.name);
     else world.resume(host.name);
     while (host.isReplica && world.hostsOf(host.id).some(({ labelsSet }) => labelsSet > host.labelsSet))
       world.relabel(host.name);

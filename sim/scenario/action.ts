@@ -1,7 +1,7 @@
 import type { Millis } from '../../src/base/brands.ts';
 import { MAX_DIRECTIVES } from '../../src/store/directive.ts';
 import { POLICY_KEYS, type PolicyKey } from '../engine/authors.ts';
-import { ROLES, type Role } from '../engine/host.ts';
+import { REPLICA_KINDS, type ReplicaKind, ROLES, type Role } from '../engine/host.ts';
 import { type HostPlace, type HostSet, parseHosts, parsePlace, placesOf } from './hosts.ts';
 import { Expected, type Words } from './words.ts';
 
@@ -18,6 +18,7 @@ const SIMPLE = [
   'misadvertise',
   'compromise',
   'forge',
+  'forget',
 ] as const;
 
 /** The action of a step: like an action in `sim/faults/action.ts`, but with sets of hosts instead of names. */
@@ -31,7 +32,8 @@ export type ScenarioAction =
       readonly role?: Role;
     }
   | { readonly verb: 'join'; readonly hosts: HostSet; readonly role?: Role }
-  | { readonly verb: Exclude<(typeof SIMPLE)[number], 'join'>; readonly hosts: HostSet }
+  | { readonly verb: 'replica'; readonly hosts: HostSet; readonly role?: ReplicaKind }
+  | { readonly verb: Exclude<(typeof SIMPLE)[number], 'join' | 'replica'>; readonly hosts: HostSet }
   | { readonly verb: 'clock'; readonly hosts: HostSet; readonly ahead: number }
   /** 0 blocks stand for the policy. */
   | { readonly verb: 'publish'; readonly hosts: HostSet; readonly blocks: number; readonly key: PolicyKey }
@@ -106,6 +108,8 @@ function parseVerb(words: Words): ScenarioAction {
     }
     case 'join':
       return { verb, hosts: anyHosts(words), ...role(words) };
+    case 'replica':
+      return { verb, hosts: anyHosts(words), ...(words.takeIf('as') ? { role: words.choice(REPLICA_KINDS) } : {}) };
     case 'clock':
       return { verb, hosts: anyHosts(words), ahead: clockError(words) };
     case 'publish':

@@ -6,7 +6,7 @@ import { Expected, type Words } from './words.ts';
 
 /** The protocol settings that a scenario can change. */
 export type Settings = Partial<
-  Omit<GossipConfig, 'mesh' | 'signed' | 'replicated' | 'allowedRelays' | 'earlyVerdicts'>
+  Omit<GossipConfig, 'mesh' | 'signed' | 'replicated' | 'rollingUpdate' | 'allowedRelays' | 'earlyVerdicts'>
 > & {
   /** The deadline of a call. Default: the gossip interval. */
   readonly rpcTimeout?: Millis;

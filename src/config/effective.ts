@@ -69,6 +69,7 @@ export function toGossipConfig(config: EffectiveConfig): GossipConfig {
     leftRetention: gossip.leftRetention,
     tombstoneTtl: millis(Math.max(gossip.deadRetention, gossip.leftRetention) + DAY),
     ...(isReplica(config) ? { replicated: true as const } : {}),
+    ...(config.rollingUpdate && !config.replicated ? { rollingUpdate: true as const } : {}),
     ...(relays.length > 0 ? { allowedRelays: relays } : {}),
     // A certificate needs a correct clock too.
     ...(gossip.tls.cert === undefined ? {} : { signed: true as const, maxVersionLead: millis(HOUR) }),

@@ -61,6 +61,8 @@ export interface GossipConfig {
   readonly signed?: true;
   /** Other nodes with this node's id and address are replicas of the same member (docs/protocol/replicas.md). Default: they are duplicates. */
   readonly replicated?: true;
+  /** The replicas overlap only briefly, so a lasting overlap is reported as a duplicate id. Only with `replicated`. */
+  readonly rollingUpdate?: true;
   /** The only members that an outbound member may choose as relays (docs/protocol/outbound.md). Default: all that relay. */
   readonly allowedRelays?: readonly NodeId[];
 }

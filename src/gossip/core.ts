@@ -131,7 +131,7 @@ export class GossipCore {
         this.#contactAfterDisconnect(input.address);
         break;
       case 'linkOpened':
-        this.#linkOpened(input.peer);
+        this.#linkOpened(input.peer, input.isReplica === true);
         break;
       case 'linkClosed':
         this.#linkClosed(input.peer);
@@ -200,18 +200,19 @@ export class GossipCore {
   }
 
   status(): NodeStatus {
-    const { table, detector, own, replica, joiner, gracefulLeave } = this.#parts;
+    const { table, detector, own, replica, joiner, gracefulLeave, links, directives } = this.#parts;
     const { isOutbound, isRelay, linked } = table.routes;
+    const hasSynced = links?.hasNamedLink === true && directives.hasSynced;
     return {
       firstRoundTried: joiner.firstRoundTried,
       leaving: gracefulLeave.hasStarted || this.#isStopping,
       isolated: detector.isolated,
       waitingFor: joiner.waitingFor(),
-      duplicateIds: [...own.duplicate(), ...table.duplicates()],
+      duplicateIds: [...(replica?.duplicate() ?? own.duplicate()), ...table.duplicates()],
       wrongPeers: table.wrongPeers(),
       clockDifference: own.clockDifference,
       ...(replica === undefined ? {} : { disputedSettings: replica.disputedSettings }),
-      ...(isOutbound ? { linkedRelays: [...linked].toSorted() } : {}),
+      ...(isOutbound ? { linkedRelays: [...linked].toSorted(), hasSynced } : {}),
       ...(isRelay ? { linkedMembers: linked.size } : {}),
     };
   }
@@ -226,10 +227,11 @@ export class GossipCore {
     return this.#parts.table.localDeaths();
   }
 
-  #update(metadata: Uint8Array): void {
+  #update(given: Uint8Array): void {
     const { context, membership, own, replica, broadcasts, links } = this.#parts;
+    const metadata = links?.complete(given) ?? given;
     broadcasts.preferDirect(context.self, () => {
-      if (replica === undefined) membership.setOwn(own.publish({ metadata: links?.complete(metadata) ?? metadata }));
+      if (replica === undefined) membership.setOwn(own.publish({ metadata }));
       else replica.update(metadata);
     });
   }
@@ -240,16 +242,18 @@ export class GossipCore {
       gracefulLeave.start(isForGood);
     } else if (!this.#isStopping) {
       this.#isStopping = true;
+      replica.stop();
       context.emit({ kind: 'leaveFinished', acknowledged: 0 });
     }
   }
 
   /** An outbound node syncs with its relay at once: one of them may have restarted, or hold a report to refute. */
-  #linkOpened(peer: NodeId): void {
+  #linkOpened(peer: NodeId, isReplica: boolean): void {
     const { table, gracefulLeave, links, linkBroadcasts, handshakes } = this.#parts;
-    const { isRelay, linked } = table.routes;
+    const { isRelay, linked, replicated } = table.routes;
     if (isRelay) {
       linked.add(peer);
+      if (isReplica) replicated.add(peer);
       linkBroadcasts.opened(peer);
     } else if (links?.opened(peer) === true && !gracefulLeave.hasStarted) {
       handshakes.contact(peer);
@@ -260,6 +264,7 @@ export class GossipCore {
     const { table, links, linkBroadcasts } = this.#parts;
     links?.closed(peer);
     table.routes.linked.delete(peer);
+    table.routes.replicated.delete(peer);
     linkBroadcasts.closed(peer);
   }
 

@@ -132,8 +132,10 @@ export class DirectiveBroadcasts {
     const { table, peerKeys } = this.#parts;
     if (!table.routes.isRelay) return;
     for (const id of table.routes.linked) {
+      // The siblings of the replica that has sent a directive lack it.
+      const isReplicated = table.routes.replicated.has(id);
       const items = news.flatMap(({ item, source }) =>
-        source !== id && peerKeys.mayHave(id, [item.signer]) ? [item] : [],
+        (source !== id || isReplicated) && peerKeys.mayHave(id, [item.signer]) ? [item] : [],
       );
       if (items.length > 0) this.#forLinks.set(id, portionOf([...(this.#forLinks.get(id) ?? []), ...items]));
     }

@@ -17,6 +17,7 @@ export class DirectiveGossip {
   readonly #parts: DirectiveParts;
   readonly #syncs: DirectiveSyncs;
   readonly #broadcasts: DirectiveBroadcasts;
+  #hasAgreed = false;
 
   constructor(parts: Omit<DirectiveParts, 'peerKeys'>) {
     this.#parts = { ...parts, peerKeys: new PeerKeys(parts.table) };
@@ -27,6 +28,11 @@ export class DirectiveGossip {
   /** What this node adds to its response to a heartbeat. */
   get summary(): Pick<Diff, 'directiveSummary'> {
     return this.#hasKeys ? { directiveSummary: this.#parts.held.summary } : {};
+  }
+
+  /** True once this node has had all directives that some peer could give it. */
+  get hasSynced(): boolean {
+    return !this.#hasKeys || this.#hasAgreed || this.#syncs.hasFinished;
   }
 
   submit(items: readonly Directive[]): void {
@@ -42,6 +48,7 @@ export class DirectiveGossip {
   compare(address: string, { source, directiveSummary }: Diff): void {
     const { held, peerKeys } = this.#parts;
     if (!this.#hasKeys) return;
+    this.#hasAgreed ||= directiveSummary === undefined || directiveSummary === held.summary;
     if (directiveSummary === undefined) peerKeys.note(source, []);
     else if (directiveSummary === held.summary) peerKeys.note(source, held.keys);
     else this.#syncs.start(source, address, directiveSummary);

@@ -51,6 +51,9 @@ export class DirectiveSyncs {
   readonly #open = new Set<NodeId>();
   readonly #pauses = new WeakMap<object, Pause>();
 
+  /** Whether any sync has come to its end. */
+  hasFinished = false;
+
   constructor(parts: DirectiveParts) {
     this.#parts = parts;
   }
@@ -135,6 +138,7 @@ export class DirectiveSyncs {
 
   #finish(sync: Sync, theirs: ShortHash | undefined): void {
     const { context, held } = this.#parts;
+    this.hasFinished = true;
     const pause = sync.isExplained ? Number.POSITIVE_INFINITY : RETRY_FRUITLESS;
     this.#end(sync, held.summary + (theirs ?? '') === sync.summaries ? context.cycle + pause : 0);
   }

@@ -36,9 +36,10 @@ export type Input =
   /**
    * A link is ready for calls: at an outbound member the one to the relay `peer`, at a relay the one of the member `peer`, by its
    * certificate. A link that replaces an open one is reported again, and the end of the replaced one is not.
+   * `isReplica`, only at a relay: the member may have several links, and each call to it goes over all of them.
    */
-  | { readonly kind: 'linkOpened'; readonly peer: NodeId }
-  /** The link has ended, or an `openLink` has failed. Not reported after `closeLink`. */
+  | { readonly kind: 'linkOpened'; readonly peer: NodeId; readonly isReplica?: true }
+  /** The last link of the peer has ended, or an `openLink` has failed. Not reported after `closeLink`. */
   | { readonly kind: 'linkClosed'; readonly peer: NodeId }
   /** A bootstrap address was resolved to these addresses (`host:port`); none if the lookup failed. */
   | { readonly kind: 'resolved'; readonly target: string; readonly addresses: readonly string[] }

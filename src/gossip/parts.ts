@@ -66,8 +66,9 @@ export class CoreParts {
   readonly early: EarlyVerdicts;
   readonly contacts: Contacts;
   readonly own: OwnRecord;
-  /** Undefined unless this node is one of several replicas, like {@link siblings}. */
+  /** Undefined unless this node is one of several replicas. */
   readonly replica: Replica | undefined;
+  /** Only of a reachable replica. Outbound ones hear of each other through their relays. */
   readonly siblings: SiblingSync | undefined;
   readonly exchanges: Exchanges;
   readonly broadcasts: Broadcasts;
@@ -100,7 +101,9 @@ export class CoreParts {
     }
     const messages = new MessageBuilder(this.context, this.table, queue, this.replica);
     this.exchanges = new Exchanges(this.context, this.table, messages);
-    this.siblings = this.replica && new SiblingSync(this.context, this.table, this.detector, this.exchanges);
+    const hasAddress = !this.table.routes.isOutbound;
+    this.siblings =
+      this.replica && hasAddress ? new SiblingSync(this.context, this.table, this.detector, this.exchanges) : undefined;
     this.broadcasts = new Broadcasts(this.context, this.table, queue, this.exchanges);
     this.joiner = new Joiner(this.context, this.table, this.exchanges, bootstrap);
     this.gracefulLeave = new GracefulLeave(this.context, this.table, this.membership, this.own, this.exchanges);
@@ -111,7 +114,7 @@ export class CoreParts {
       own: this.own,
       exchanges: this.exchanges,
     };
-    this.links = this.table.routes.isOutbound ? new RelayLinks({ ...parts, rules }) : undefined;
+    this.links = this.table.routes.isOutbound ? new RelayLinks({ ...parts, rules, replica: this.replica }) : undefined;
     this.relayed = new RelayedMembers(this.context, this.table, this.detector, this.exchanges);
     this.linkBroadcasts = new LinkBroadcasts(this.context, this.table, this.exchanges);
     this.orphans = new Orphans(this.context, this.table, this.membership, this.detector);

@@ -7,6 +7,7 @@ import type { Exchanges } from './exchanges.ts';
 import type { MemberTable } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { OwnRecord } from './own-record.ts';
+import type { Replica } from './replica.ts';
 import type { RelayRules } from './routes.ts';
 
 // All times are in gossip intervals.
@@ -55,13 +56,14 @@ interface Parts {
   readonly own: OwnRecord;
   readonly exchanges: Exchanges;
   readonly rules: RelayRules;
+  readonly replica: Replica | undefined;
 }
 
 /** Chooses the relays of an outbound node, keeps a link to each, and publishes them (docs/protocol/outbound.md, "Choosing relays"). */
 export class RelayLinks {
   readonly #parts: Parts;
   readonly #attempts = new Map<NodeId, Attempts>();
-  /** The relays in the own record. */
+  /** The relays that this node has published last. The record of a replica may name those of a sibling. */
   #published: readonly NodeId[] = [];
   #plannedAt = Number.POSITIVE_INFINITY;
 
@@ -71,6 +73,11 @@ export class RelayLinks {
 
   get hasLink(): boolean {
     return this.#linked.size > 0;
+  }
+
+  /** True if a link is open to a relay that the own record names. */
+  get hasNamedLink(): boolean {
+    return this.#named.some((relay) => this.#linked.has(relay));
   }
 
   /** The metadata with the published relays. */
@@ -84,7 +91,8 @@ export class RelayLinks {
     attempts.isOpening = false;
     attempts.changedAt = this.#now;
     this.#linked.add(relay);
-    if (this.#linked.size > MAX_RELAYS || !this.#isEligible(relay)) this.#close(relay);
+    if (!this.#isEligible(relay)) this.#close(relay);
+    else if (this.#linked.size > MAX_RELAYS) this.#close(this.#displacedBy(relay));
     this.#choose();
     return this.#linked.has(relay);
   }
@@ -107,6 +115,7 @@ export class RelayLinks {
   review(): void {
     for (const relay of this.#linked) if (!this.#isEligible(relay)) this.#close(relay);
     this.#choose();
+    if (this.#parts.replica !== undefined) this.#follow();
     if (this.#linked.size < MAX_RELAYS) this.#open();
     if (this.#opening().length === 0) this.#publish();
   }
@@ -142,6 +151,21 @@ export class RelayLinks {
     const isExpected = this.hasLink && !this.#isDead(relay);
     attempts.expectedSince = isExpected ? Math.min(attempts.expectedSince, this.#now) : Number.POSITIVE_INFINITY;
     return this.#isEligible(relay) && !this.#hasPassed(DROP_AFTER, attempts.expectedSince);
+  }
+
+  /** A replica opens links to the relays in the member's record, so that all siblings come to have the same ones. */
+  #follow(): void {
+    for (const relay of this.#named) {
+      if (this.#linked.has(relay) || !this.#isEligible(relay) || this.#isDead(relay)) continue;
+      this.#tryIfDue(relay, MAX_SPARE_BACKOFF);
+    }
+  }
+
+  /** The link to close when one too many has opened: the new one, unless a replica has followed the record. */
+  #displacedBy(relay: NodeId): NodeId {
+    const named = this.#named;
+    if (this.#parts.replica === undefined || !named.includes(relay)) return relay;
+    return [...this.#linked].find((other) => !named.includes(other)) ?? relay;
   }
 
   /** Gossip over an open link reports the return of a dead relay. Without a link, only an attempt finds it. */
@@ -203,11 +227,12 @@ export class RelayLinks {
   }
 
   #publish(): void {
-    const { context, table, membership, own } = this.#parts;
+    const { context, table, membership, own, replica } = this.#parts;
     const relays = table.routes.ownRelays;
     if (areEqual(relays, this.#published)) return;
     this.#published = relays;
-    membership.setOwn(own.publish({ metadata: this.complete(own.record.metadata) }));
+    if (replica === undefined) membership.setOwn(own.publish({ metadata: this.complete(own.record.metadata) }));
+    else replica.update(this.complete(replica.metadata));
     context.report({ kind: 'relaysChanged', relays });
   }
 
@@ -238,6 +263,10 @@ export class RelayLinks {
 
   #hasPassed(intervals: number, since: number): boolean {
     return this.#now - since >= intervals * this.#parts.context.config.gossipInterval;
+  }
+
+  get #named(): readonly NodeId[] {
+    return this.#parts.rules.relaysOf(this.#parts.own.record.metadata);
   }
 
   get #linked(): Set<NodeId> {

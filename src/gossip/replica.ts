@@ -1,11 +1,18 @@
 import { type Millis, millis, type NodeId } from '../base/brands.ts';
+import { isOutboundAddress } from '../store/outbound-address.ts';
 import { compareClaims, type HashedClaim, hasOtherMetadata, type MemberRecord, sameBytes } from '../store/record.ts';
 import type { Context } from './context.ts';
 import type { Membership } from './membership.ts';
+import { OVERLAP_GAP, Overlap } from './overlap.ts';
 import type { OwnRecord } from './own-record.ts';
+import type { DuplicateId } from './view.ts';
 
 /** How long the member's record may have other settings than a replica before that replica publishes its own again. */
 const SETTINGS_PATIENCE = millis(30_000);
+/** The same for an outbound replica within {@link TOLERATED} of its start, so that its settings show soon after its predecessor has stopped. */
+const SUCCESSOR_PATIENCE = millis(5_000);
+/** The same for paths, in gossip intervals: until the next cycle, long before a relay without a link would suspect the member. */
+const PATHS_PATIENCE = 0.5;
 /** The same for observations. The sibling that has made them may have stopped, and then nothing else would correct them. */
 const OBSERVATIONS_PATIENCE = millis(300_000);
 /** How long replicas may disagree without a warning: a rollout, or the time until the kubelets have updated a ConfigMap in all pods. */
@@ -22,6 +29,12 @@ export interface MetadataRules {
   contradicts(own: Uint8Array, held: Uint8Array): boolean;
   /** The own metadata, with those observations of `held` that they do not contradict. */
   merge(own: Uint8Array, held: Uint8Array): Uint8Array;
+  /** The names of the paths that differ. The paths of an outbound member are its relays of both kinds, and its auth server if that is ready. */
+  differingPaths(own: Uint8Array, held: Uint8Array): readonly string[];
+  /** The own metadata, with those paths of a sibling that serve as well as the own ones, or better. */
+  withPaths(own: Uint8Array, sibling: Uint8Array): Uint8Array;
+  /** The metadata of a sibling, without the paths that this replica has lost in its change from `before` to `after`. */
+  withoutLostPaths(sibling: Uint8Array, before: Uint8Array, after: Uint8Array): Uint8Array;
 }
 
 /** A period in which the member's record had other settings than this replica again and again. */
@@ -40,6 +53,13 @@ export class Replica {
   readonly #own: OwnRecord;
   readonly #membership: Membership;
   readonly #rules: MetadataRules;
+  readonly #isOutbound: boolean;
+  readonly #startedAt: Millis;
+  /** Undefined unless the replicas overlap only in a rolling update. */
+  readonly #overlap: Overlap | undefined;
+  /** The latest metadata of a sibling, whose paths an outbound replica keeps in the record for some time. */
+  #sibling: { readonly metadata: Uint8Array; readonly until: number } | undefined;
+  #isStopped = false;
   /** What this replica would publish if it had no siblings. */
   #metadata: Uint8Array;
   #hasMetMember = false;
@@ -54,11 +74,19 @@ export class Replica {
     this.#membership = membership;
     this.#rules = rules;
     this.#metadata = own.record.metadata;
+    this.#isOutbound = isOutboundAddress(own.record.address);
+    this.#startedAt = context.now.monotonic;
+    this.#overlap = context.config.rollingUpdate && new Overlap(context.config.gossipInterval);
+  }
+
+  get metadata(): Uint8Array {
+    return this.#metadata;
   }
 
   /** True after the start, while the replica expects the member's record, from which it takes the observations of its siblings. */
   get isStarting(): boolean {
-    return !this.#hasMetMember && this.#context.cycle < this.#context.config.stalenessThreshold;
+    // An outbound replica starts its first handshake itself, however late that succeeds.
+    return !this.#hasMetMember && (this.#isOutbound || this.#context.cycle < this.#context.config.stalenessThreshold);
   }
 
   /** The settings about which the replicas have disagreed for too long; empty if there are none. */
@@ -67,6 +95,16 @@ export class Replica {
     return disagreement !== undefined && disagreement.lastAt - disagreement.since >= TOLERATED
       ? disagreement.settings
       : [];
+  }
+
+  /** Another running node with this id that is no sibling, or a sibling that has outlasted a rolling update. */
+  duplicate(): readonly DuplicateId[] {
+    return this.#overlap?.isLasting(this.#context.now.monotonic) === true ? [this.#clone] : this.#own.duplicate();
+  }
+
+  /** From now on an outbound replica only refutes. What it would publish is outdated, and its successor would have to correct it. */
+  stop(): void {
+    this.#isStopped = this.#isOutbound;
   }
 
   /** A handshake with another member has ended, so the member's record has arrived if there is one. */
@@ -90,6 +128,7 @@ export class Replica {
     const published = record.with({ state: 'HEALTHY', diedAfter: 0 });
     const order = compareClaims(published, this.#own.record);
     if (order > 0) this.#membership.setOwn(this.#own.adopt(published), false);
+    if (this.#isOutbound) this.#noteSibling(record, order);
     if (order !== 0 && this.isStarting) {
       this.#hasMetMember = true;
       // What a dead member has observed is outdated.
@@ -104,6 +143,11 @@ export class Replica {
   update(metadata: Uint8Array): void {
     const isRenewal = sameBytes(metadata, this.#metadata);
     if (this.#rules.differingSettings(metadata, this.#metadata).length > 0) this.#disagreement = undefined;
+    const sibling = this.#sibling;
+    this.#sibling = sibling && {
+      ...sibling,
+      metadata: this.#rules.withoutLostPaths(sibling.metadata, this.#metadata, metadata),
+    };
     this.#metadata = metadata;
     if (isRenewal) this.#publish(this.#merged());
     else this.#publishUnlessHeld(this.#merged());
@@ -111,17 +155,48 @@ export class Replica {
 
   /** Runs once per cycle: publishes this replica's metadata again if the record has differed from them for too long. */
   review(): void {
-    const held = this.#own.record.metadata;
-    const settings = this.#rules.differingSettings(this.#metadata, held);
-    if (settings.length > 0) this.#noteDisagreement(settings);
-    else if (!this.#rules.contradicts(this.#metadata, held)) {
+    const now = this.#context.now.monotonic;
+    if (this.#overlap?.isAnswerDue(now) === true) this.#publish(this.#merged());
+    const patience = this.#patience();
+    if (patience === undefined) {
       this.#difference = undefined;
       return;
     }
-    const now = this.#context.now.monotonic;
-    const patience = settings.length > 0 ? SETTINGS_PATIENCE : OBSERVATIONS_PATIENCE;
     if (this.#difference?.patience !== patience) this.#difference = { since: now, patience };
     if (now - this.#difference.since >= patience) this.#publishUnlessHeld(this.#merged());
+  }
+
+  /** How long the record may stay as it is; undefined if it agrees with this replica. Notes a disagreement. */
+  #patience(): Millis | undefined {
+    const { now, config } = this.#context;
+    const held = this.#own.record.metadata;
+    const settings = this.#rules.differingSettings(this.#metadata, held);
+    const paths = this.#isOutbound ? this.#rules.differingPaths(this.#merged(), held) : [];
+    if (settings.length + paths.length === 0) {
+      return this.#rules.contradicts(this.#metadata, held) ? OBSERVATIONS_PATIENCE : undefined;
+    }
+    this.#noteDisagreement([...settings, ...paths]);
+    if (!this.#isOutbound || this.disputedSettings.length > 0) return SETTINGS_PATIENCE;
+    if (paths.length > 0) return millis(PATHS_PATIENCE * config.gossipInterval);
+    return now.monotonic - this.#startedAt < TOLERATED ? SUCCESSOR_PATIENCE : SETTINGS_PATIENCE;
+  }
+
+  /** @param order how the record compares with the one that this replica had */
+  #noteSibling({ metadata, state }: MemberRecord, order: number): void {
+    const now = this.#context.now.monotonic;
+    if (order > 0 && this.#overlap?.siblingPublished(now) === true) {
+      this.#context.report({ kind: 'duplicateId', ...this.#clone });
+    }
+    if (order < 0 && !this.isStarting) return;
+    // The paths of a suspected record have failed.
+    if (state !== 'HEALTHY') this.#sibling = undefined;
+    else if (order !== 0) {
+      this.#sibling = { metadata, until: now + (this.#overlap === undefined ? OBSERVATIONS_PATIENCE : OVERLAP_GAP) };
+    }
+  }
+
+  get #clone(): DuplicateId {
+    return { id: this.#own.record.id, addresses: [this.#own.record.address] };
   }
 
   /** A replica never leaves, and a version from a wrong clock must not spread to the siblings. */
@@ -130,7 +205,10 @@ export class Replica {
   }
 
   #merged(held = this.#own.record): Uint8Array {
-    return this.#rules.merge(this.#metadata, held.metadata);
+    const merged = this.#rules.merge(this.#metadata, held.metadata);
+    const sibling = this.#sibling;
+    const mayRun = sibling !== undefined && this.#context.now.monotonic < sibling.until;
+    return mayRun ? this.#rules.withPaths(merged, sibling.metadata) : merged;
   }
 
   #publishUnlessHeld(metadata: Uint8Array): void {
@@ -138,7 +216,9 @@ export class Replica {
   }
 
   #publish(metadata: Uint8Array): void {
+    if (this.#isStopped) return;
     this.#difference = undefined;
+    this.#overlap?.published();
     this.#membership.setOwn(this.#own.publish({ metadata }));
   }
 

@@ -28,6 +28,8 @@ export class Routes {
   readonly isRelay: boolean;
   /** The other ends of the open links: relays at an outbound node, outbound members at a relay. */
   readonly linked = new Set<NodeId>();
+  /** The members that have opened a link as replicas. Only at a relay. */
+  readonly replicated = new Set<NodeId>();
   /** The relays of this outbound node. Only {@link MemberTable.setRelays} changes them. */
   ownRelays: readonly NodeId[] = [];
   readonly #self: NodeId;

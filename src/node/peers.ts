@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Millis, NodeId } from '../base/brands.ts';
 import { unreachable } from '../base/invariant.ts';
-import type { EffectiveConfig } from '../config/effective.ts';
+import { type EffectiveConfig, isReplica } from '../config/effective.ts';
 import type { Effect } from '../gossip/effect.ts';
 import type { GossipEvent } from '../gossip/event.ts';
 import type { Input } from '../gossip/input.ts';
@@ -79,7 +79,15 @@ export class Peers {
     const log = createLinkLog(logger, monotonic, config.outbound ? 'warn' : 'info');
     if (tls !== undefined && config.outbound) {
       const serve: GossipServer['serveLink'] = (socket, relay) => this.#server.serveLink(socket, relay);
-      this.#relayLinks = new RelayLinks({ ...dialing, tls, gossipInterval, log, serve, input });
+      this.#relayLinks = new RelayLinks({
+        ...dialing,
+        tls,
+        isReplica: isReplica(config),
+        gossipInterval,
+        log,
+        serve,
+        input,
+      });
       this.#oldMembers = new OldMembers(logger, options.members);
     } else if (tls !== undefined && config.isRelay) {
       const [capacity, { lastErrors }] = [linkCapacity(), this.#clients];

@@ -52,9 +52,10 @@ interface WireField<Value> {
   /**
    * - `setting`: it follows from the configuration or the program, so the replicas of a member must agree on it.
    * - `endpoint`: it was found at the API server, and is forgotten when the endpoint changes.
+   * - `links`: it names the relays to which a process has links. Outbound replicas may have different ones.
    * - `agent`: it is another finding of the agent.
    */
-  readonly source: 'setting' | 'endpoint' | 'agent';
+  readonly source: 'setting' | 'endpoint' | 'links' | 'agent';
   /** Returns undefined for an invalid value. */
   readonly read: (content: unknown) => Value | undefined;
   /** By default the value is written as it is. */
@@ -76,8 +77,8 @@ const OBSERVATIONS: { readonly [Key in keyof Observed]: WireField<Observed[Key]>
   hasAuthServer: { source: 'setting', read: readBoolean },
   relaysTunnels: { source: 'setting', read: readTrue },
   hasDuplicate: { source: 'agent', read: readTrue },
-  relays: { source: 'setting', read: readRelays, write: unlessEmpty },
-  tunnelRelays: { source: 'setting', read: readRelays, write: unlessEmpty },
+  relays: { source: 'links', read: readRelays, write: unlessEmpty },
+  tunnelRelays: { source: 'links', read: readRelays, write: unlessEmpty },
   authPublicUrl: { source: 'setting', read: textReader(isWebUrl) },
   tlsServerName: { source: 'setting', read: textReader(isServerName) },
   apiServer: { source: 'endpoint', read: readHealth, write: withoutEmptyMessage, refusal: 'is invalid' },

@@ -8,6 +8,9 @@ import { RELAY_RULES } from './relay-metadata.ts';
 /** The fields that follow from the configuration and the program of a replica. All others are observations. */
 const SETTINGS = ['apiEndpoint', 'apiPort', 'labels', ...keysFrom('setting')] as const;
 
+/** The fields by which others reach an outbound member and sign in to it. Any of its replicas may provide them. */
+const PATHS = ['relays', 'tunnelRelays', 'authServer'] as const;
+
 /** All that the core knows of metadata: the relays, and how replicas compare and combine theirs (docs/protocol/replicas.md). */
 export const METADATA_RULES: MetadataRules & RelayRules = {
   ...RELAY_RULES,
@@ -35,13 +38,48 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
     const merged = encodeMetadata({ ...own, ...keptObservations(own, held), ...keptAuthServer(own, held) });
     return merged.length <= DEFAULT_WIRE_LIMITS.maxMetadataBytes ? merged : ownBytes;
   },
+
+  differingPaths(ownBytes, heldBytes) {
+    return PATHS.filter((name) => pathsIn(ownBytes, name).join() !== pathsIn(heldBytes, name).join());
+  },
+
+  withPaths(ownBytes, siblingBytes) {
+    const [own, sibling] = [validMetadataOf(ownBytes), validMetadataOf(siblingBytes)];
+    const kept = PATHS.filter((name) => {
+      const [ours, theirs] = [pathsIn(ownBytes, name), pathsIn(siblingBytes, name)];
+      if (ours.length > theirs.length || ours.join() === theirs.join()) return false;
+      // One path in common is enough to reach this replica after the sibling has stopped.
+      return ours.length === 0 || ours.some((path) => theirs.includes(path));
+    });
+    if (own === undefined || kept.length === 0) return ownBytes;
+    const merged = encodeMetadata({ ...own, ...Object.fromEntries(kept.map((name) => [name, sibling?.[name]])) });
+    return merged.length <= DEFAULT_WIRE_LIMITS.maxMetadataBytes ? merged : ownBytes;
+  },
+
+  withoutLostPaths(siblingBytes, before, after) {
+    const sibling = validMetadataOf(siblingBytes);
+    const lost = PATHS.filter((name) =>
+      pathsIn(siblingBytes, name).some(
+        (path) => pathsIn(before, name).includes(path) && !pathsIn(after, name).includes(path),
+      ),
+    );
+    if (sibling === undefined || lost.length === 0) return siblingBytes;
+    return encodeMetadata({ ...sibling, ...Object.fromEntries(lost.map((name) => [name, undefined])) });
+  },
 };
+
+/** An auth server counts as one path while it is ready. */
+function pathsIn(bytes: Uint8Array, name: (typeof PATHS)[number]): readonly string[] {
+  const metadata = validMetadataOf(bytes);
+  if (name !== 'authServer') return metadata?.[name] ?? [];
+  return metadata?.authServer?.status === 'READY' ? [name] : [];
+}
 
 /** A replica that has not checked the API server yet keeps all observations. After that it keeps the time since which its own status holds. */
 function keptObservations(own: NodeMetadata, held: NodeMetadata): ClusterObservations {
   if (statusOf(own) === undefined) {
-    const { authServer: _, hasDuplicate: __, ...others } = held;
-    return Object.fromEntries(Object.entries(others).filter(([name]) => !SETTINGS.some((setting) => setting === name)));
+    const found: readonly string[] = keysFrom('endpoint');
+    return Object.fromEntries(Object.entries(held).filter(([name]) => found.includes(name)));
   }
   const { kubernetesVersion = held.kubernetesVersion } = own;
   const version = kubernetesVersion === undefined ? {} : { kubernetesVersion };

@@ -30,6 +30,16 @@ describe('simulations with random faults', () => {
     }
   });
 
+  it(`violate no invariant in 6 cases with outbound replicas and rollouts (seed ${SEED})`, () => {
+    const drawn = drawCases({ least: 3, most: 5, outbound: 'always', replicas: true }, SEED, 40);
+    const withReplicas = drawn.filter(({ actions }) => actions.some(({ action }) => action.kind === 'replica'));
+    expect(withReplicas.length).toBeGreaterThanOrEqual(6);
+    for (const fuzzCase of withReplicas.slice(0, 6)) {
+      const { failure } = runCase(parseCase(JSON.stringify(fuzzCase)));
+      expect(failure, `replay: muster sim fuzz --case '${JSON.stringify(fuzzCase)}'`).toBeUndefined();
+    }
+  });
+
   it(`violate no invariant in 6 cases with the production codec (seed ${SEED})`, () => {
     for (const fuzzCase of drawCases({ least: 3, most: 10 }, SEED, 6)) {
       const { failure } = runCase(fuzzCase, { wire: true });

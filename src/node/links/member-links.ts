@@ -3,6 +3,7 @@ import type { Millis, NodeId } from '../../base/brands.ts';
 import type { Input } from '../../gossip/input.ts';
 import type { Envelope } from '../../gossip/messages.ts';
 import { outboundAddress } from '../../store/outbound-address.ts';
+import type { Reply } from '../grpc/connection.ts';
 import type { LastErrors } from '../grpc/last-errors.ts';
 import { type CallOutcome, decodedAnswer, failureOf } from '../grpc/outcome.ts';
 import type { AcceptedSocket, ProvenPeer } from '../grpc/peer-socket.ts';
@@ -10,7 +11,14 @@ import type { GossipMethod, Incoming } from '../grpc/service.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import type { LinkLog } from './link-log.ts';
 import { MemberLink } from './member-link.ts';
-import { everyPunctualSecond, type LinkRefusal, silenceLimit, type Ticker } from './protocol.ts';
+import {
+  everyPunctualSecond,
+  type LinkRefusal,
+  MAX_REPLICA_LINKS,
+  REPLICA_LINK_PROTOCOL,
+  silenceLimit,
+  type Ticker,
+} from './protocol.ts';
 
 /** How often the open link of a member may be replaced within {@link CONTEST_MS}. Two agents with one id would never stop. */
 const MAX_REPLACEMENTS = 5;
@@ -23,7 +31,7 @@ export interface MemberLinksOptions {
   /** Deadline of every call. */
   readonly timeout: Millis;
   readonly gossipInterval: Millis;
-  /** Members that may have a link. */
+  /** Members that may have a link. Each further link of a replica counts as a member. */
   readonly capacity: number;
   readonly log: LinkLog;
   readonly lastErrors: LastErrors;
@@ -31,21 +39,28 @@ export interface MemberLinksOptions {
   readonly ticker?: Ticker;
 }
 
-/** The links of one member. It has at most three, however often it reconnects. */
+/** The links of one member. Apart from those of replicas it has at most three, however often it reconnects. */
 interface Member {
   open?: MemberLink | undefined;
   opening?: MemberLink | undefined;
   /** Closes after its running calls. */
   replaced?: MemberLink | undefined;
+  /** The links of its replicas, and whether each is open. */
+  readonly replicas: Map<MemberLink, boolean>;
 }
 
-/** The links that a relay has accepted. A link belongs to the id in its certificate, and the newest one of a member wins. */
+/**
+ * The links that a relay has accepted. A link belongs to the id in its certificate, and the newest one of a member wins. The links of
+ * replicas replace none (docs/protocol/replicas.md, "Outbound replicas").
+ */
 export class MemberLinks {
   readonly #options: MemberLinksOptions;
   /** By placeholder. */
   readonly #members = new Map<string, Member>();
   readonly #replacements: LRUCache<NodeId, number>;
   readonly #stopChecks: () => void;
+  /** The links of replicas beyond the first of each member. */
+  #furtherLinks = 0;
   #isStopped = false;
 
   constructor(options: MemberLinksOptions) {
@@ -53,13 +68,13 @@ export class MemberLinks {
     this.#replacements = new LRUCache({ max: 1_024, ttl: CONTEST_MS, noUpdateTTL: true });
     const limit = silenceLimit(options.gossipInterval);
     this.#stopChecks = (options.ticker ?? everyPunctualSecond)(() => {
-      for (const { open } of this.#members.values()) open?.check(limit);
+      for (const member of this.#members.values()) for (const link of openLinksOf(member)) link.check(limit);
     });
   }
 
-  /** Members with a link, also one that is not ready yet. */
+  /** Members with a link, also one that is not ready yet, and their further replicas. */
   get size(): number {
-    return this.#members.size;
+    return this.#members.size + this.#furtherLinks;
   }
 
   /** Takes the connection of a member, or returns why the caller must refuse it. */
@@ -68,17 +83,14 @@ export class MemberLinks {
       accepted.socket.destroy();
       return undefined;
     }
-    const { tls, timeout, capacity } = this.#options;
     const address = outboundAddress(accepted.peer.id);
-    const member = this.#members.get(address) ?? {};
-    if (!this.#members.has(address) && this.size >= capacity) return 'too_many_links';
+    const member: Member = this.#members.get(address) ?? { replicas: new Map() };
+    if ('alpnProtocol' in accepted.socket && accepted.socket.alpnProtocol === REPLICA_LINK_PROTOCOL) {
+      return this.#acceptReplica(address, member, accepted);
+    }
+    if (!this.#members.has(address) && this.size >= this.#options.capacity) return 'too_many_links';
     if (member.open !== undefined && !this.#mayReplace(member.open.peer, accepted.peer)) return 'link_contested';
-    const link: MemberLink = new MemberLink(accepted, {
-      tls,
-      timeout,
-      up: () => this.#opened(member, link),
-      ended: (cause) => this.#ended(address, member, link, cause),
-    });
+    const link = this.#begin(address, member, accepted);
     const overtaken = member.opening;
     member.opening = link;
     this.#members.set(address, member);
@@ -86,29 +98,60 @@ export class MemberLinks {
     return undefined;
   }
 
-  /** Calls a member at its placeholder. Never rejects: a failure is an outcome. */
+  /** Calls a member at its placeholder, over all its links. The first response counts. Never rejects: a failure is an outcome. */
   async call<Request, Response extends Envelope>(
     method: GossipMethod<Request, Response>,
     address: string,
     request: Request,
     late?: (answer: Incoming<Response>) => void,
   ): Promise<CallOutcome<Response>> {
-    const link = this.#members.get(address)?.open;
-    if (link === undefined) return { ok: false, reason: 'unreachable', detail: NO_LINK };
-    const reply = await link.call(method, method.requestSerialize(request), (answer) =>
-      late?.(decodedAnswer(method, answer)),
+    const links = openLinksOf(this.#members.get(address));
+    const message = method.requestSerialize(request);
+    const result = await firstSuccess(
+      links.map(async (link) => ({
+        link,
+        reply: await link.call(method, message, (answer) => late?.(decodedAnswer(method, answer))),
+      })),
     );
+    if (result === undefined) return { ok: false, reason: 'unreachable', detail: NO_LINK };
+    const { link, reply } = result;
     const outcome = reply.ok ? ({ ok: true, answer: decodedAnswer(method, reply) } as const) : failureOf(reply);
-    if (this.#members.get(address)?.open === link) this.#options.lastErrors.noteCall(address, outcome);
+    if (openLinksOf(this.#members.get(address)).includes(link)) this.#options.lastErrors.noteCall(address, outcome);
     return outcome;
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#stopChecks();
-    for (const { open, opening, replaced } of this.#members.values()) {
-      for (const link of [open, opening, replaced]) link?.destroy('this node has stopped');
+    for (const { open, opening, replaced, replicas } of this.#members.values()) {
+      for (const link of [open, opening, replaced, ...replicas.keys()]) link?.destroy('this node has stopped');
     }
+  }
+
+  #acceptReplica(address: string, member: Member, accepted: AcceptedSocket): LinkRefusal | undefined {
+    const { replicas } = member;
+    const isFull = replicas.size >= MAX_REPLICA_LINKS;
+    const needsRoom = replicas.size > 0 || !this.#members.has(address);
+    // A newer certificate always wins, so that a stolen key cannot hold all links.
+    const outdated = [...replicas.keys()].find(({ peer }) => peer.validity.from < accepted.peer.validity.from);
+    const isCrowded = isFull || (needsRoom && this.size >= this.#options.capacity);
+    if (isCrowded && outdated === undefined) return isFull ? 'too_many_replicas' : 'too_many_links';
+    if (replicas.size > 0) this.#furtherLinks += 1;
+    replicas.set(this.#begin(address, member, accepted), false);
+    this.#members.set(address, member);
+    if (isCrowded) outdated?.destroy('a replica with a newer certificate has opened a link');
+    return undefined;
+  }
+
+  #begin(address: string, member: Member, accepted: AcceptedSocket): MemberLink {
+    const { tls, timeout } = this.#options;
+    const link: MemberLink = new MemberLink(accepted, {
+      tls,
+      timeout,
+      up: () => this.#opened(member, link),
+      ended: (cause) => this.#ended(address, member, link, cause),
+    });
+    return link;
   }
 
   /** Counts a replacement. A newer certificate always wins, so that a stolen key cannot hold the link. */
@@ -120,6 +163,11 @@ export class MemberLinks {
   }
 
   #opened(member: Member, link: MemberLink): void {
+    if (member.replicas.has(link)) {
+      member.replicas.set(link, true);
+      this.#options.input({ kind: 'linkOpened', peer: link.peer.id, isReplica: true });
+      return;
+    }
     member.replaced?.destroy('the member has opened another link');
     member.replaced = member.open;
     member.open = link;
@@ -130,12 +178,34 @@ export class MemberLinks {
 
   #ended(address: string, member: Member, link: MemberLink, cause: string): void {
     const { log, lastErrors, input } = this.#options;
-    const wasOpen = link === member.open;
+    const wasOpen = openLinksOf(member).includes(link);
+    if (member.replicas.delete(link) && member.replicas.size > 0) this.#furtherLinks -= 1;
     for (const role of ['open', 'opening', 'replaced'] as const) if (member[role] === link) member[role] = undefined;
-    if ((member.open ?? member.opening ?? member.replaced) === undefined) this.#members.delete(address);
-    if (!wasOpen || this.#isStopped) return;
+    const hasLinks = (member.open ?? member.opening ?? member.replaced) !== undefined || member.replicas.size > 0;
+    if (!hasLinks) this.#members.delete(address);
+    if (!wasOpen || this.#isStopped || openLinksOf(member).length > 0) return;
     log.lost(link.peer.id, cause);
     lastErrors.note(address, `its link has ended: ${cause}`);
     input({ kind: 'linkClosed', peer: link.peer.id });
   }
+}
+
+function openLinksOf(member: Member | undefined): readonly MemberLink[] {
+  const ofReplicas = [...(member?.replicas ?? [])].flatMap(([link, isOpen]) => (isOpen ? [link] : []));
+  return member?.open === undefined ? ofReplicas : [member.open, ...ofReplicas];
+}
+
+/** The first call that succeeds, or else the last one that fails; undefined if there is none. */
+async function firstSuccess<Call extends { readonly reply: Reply }>(
+  calls: readonly Promise<Call>[],
+): Promise<Call | undefined> {
+  if (calls.length <= 1) return calls[0];
+  let open = calls.length;
+  return new Promise((resolve) => {
+    const take = (call: Call): void => {
+      open -= 1;
+      if (call.reply.ok || open === 0) resolve(call);
+    };
+    for (const call of calls) void call.then(take);
+  });
 }

@@ -8,6 +8,14 @@ import { everySecond } from '../../net/every-second.ts';
 /** The name of a link in ALPN. */
 export const LINK_PROTOCOL = 'muster-link/1';
 
+/** The name of a link that a replica opens. A relay of ae4f214 does not know it, and selects {@link LINK_PROTOCOL}. */
+export const REPLICA_LINK_PROTOCOL = 'muster-replica-link/1';
+/** In the order in which a relay prefers them. */
+export const LINK_PROTOCOLS: readonly string[] = [REPLICA_LINK_PROTOCOL, LINK_PROTOCOL];
+
+/** The links that a relay keeps for the replicas of one member. */
+export const MAX_REPLICA_LINKS = 8;
+
 /** How long it may take to open a link. */
 export const OPEN_TIMEOUT_MS = 5_000;
 
@@ -16,12 +24,14 @@ export const OPEN_TIMEOUT_MS = 5_000;
  *
  * - `too_many_links`: it carries as many members as it can.
  * - `link_contested`: the link of this member is open, and was replaced too often.
+ * - `too_many_replicas`: other replicas of this member have {@link MAX_REPLICA_LINKS} links.
  */
-export type LinkRefusal = 'too_many_links' | 'link_contested';
+export type LinkRefusal = 'too_many_links' | 'link_contested' | 'too_many_replicas';
 
 export const LINK_REFUSALS: ReadonlyMap<string, string> = new Map<LinkRefusal, string>([
   ['too_many_links', 'the relay has as many links as it can hold: raise its limit of open files, or add relays'],
   ['link_contested', 'another running agent with the same id holds the link: give each cluster its own invitation'],
+  ['too_many_replicas', `the relay keeps the links of ${MAX_REPLICA_LINKS} replicas of a member: run fewer pods`],
 ]);
 
 /** Seconds of silence after which a relay pings. It does not depend on the gossip interval, which may differ between the two ends. */

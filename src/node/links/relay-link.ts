@@ -7,13 +7,14 @@ import { PeerSocket, type PeerSocketOptions, type ProvenPeer } from '../grpc/pee
 import { refusalIn } from '../grpc/turn-away.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import { refusedCertificate } from '../tls/refusals.ts';
-import { LINK_PROTOCOL, LINK_REFUSALS, OPEN_TIMEOUT_MS, Silence } from './protocol.ts';
+import { LINK_PROTOCOL, LINK_PROTOCOLS, LINK_REFUSALS, OPEN_TIMEOUT_MS, Silence } from './protocol.ts';
 
 /** More than any refusal has. */
 const MAX_REFUSAL_BYTES = 256;
 
 export interface RelayLinkOptions extends PeerSocketOptions {
   readonly tls: MeshTls;
+  readonly isReplica?: boolean | undefined;
   /** The relay has accepted the link. The socket still has its HTTP/2 preface to read. */
   readonly opened: (socket: Socket) => void;
   /** The link has failed or ended. Not called after {@link RelayLink.destroy}. */
@@ -35,7 +36,7 @@ export class RelayLink {
     this.#socket = new PeerSocket(
       address,
       // With `h2` an agent that does not relay finishes the handshake too, so the cause is known.
-      { ...options, protocols: [LINK_PROTOCOL, 'h2'] },
+      { ...options, protocols: [...(options.isReplica === true ? LINK_PROTOCOLS : [LINK_PROTOCOL]), 'h2'] },
       { ready: (socket) => this.#awaitRelay(socket), failed: (cause) => this.#end(cause) },
     );
     this.#cancelDeadline = this.#socket.deadlines.start(OPEN_TIMEOUT_MS, () => this.#end(this.#socket.timeoutCause));
@@ -72,7 +73,7 @@ export class RelayLink {
     const id = this.peer?.id;
     if (id !== this.#relay) {
       this.#end(`"${id}" answers at the address of the relay: check the route of a load balancer in front of it`);
-    } else if (!('alpnProtocol' in socket) || socket.alpnProtocol !== LINK_PROTOCOL) {
+    } else if (!('alpnProtocol' in socket) || !LINK_PROTOCOLS.some((name) => name === socket.alpnProtocol)) {
       this.#end('the agent accepts no links: it runs with --no-relay, is replicated, or is too old');
     } else {
       judgeFirstBytes(socket, greetingVerdict, (isAccepted, head) => {

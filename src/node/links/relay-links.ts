@@ -13,9 +13,12 @@ import { RelayLink } from './relay-link.ts';
 
 /** The members of a relay with a new certificate renew their links within so many seconds. It accepts the old ones for a minute. */
 const RENEWAL_SPREAD_SECONDS = 5;
+/** By then the relay has the new link of a replica, and the calls over the replaced one have ended. */
+const REPLACED_SECONDS = 3;
 
 export interface RelayLinksOptions extends Pick<ClientPoolOptions, 'proxy' | 'proxyFailed' | 'distrusted'> {
   readonly tls: MeshTls;
+  readonly isReplica?: boolean;
   readonly gossipInterval: Millis;
   readonly log: LinkLog;
   /** Hands a link to the gRPC server. */
@@ -30,8 +33,10 @@ interface Relay {
   address: string;
   open?: RelayLink | undefined;
   opening?: RelayLink | undefined;
-  /** The link before a renewal. The relay closes it after its running calls. */
+  /** The link before a renewal. The relay closes it after its running calls, unless it takes it for the link of another replica. */
   replaced?: RelayLink | undefined;
+  /** Seconds until a replica closes that link itself. */
+  closeIn?: number | undefined;
   /** Seconds until the open link is renewed; undefined while its certificates are current. */
   renewIn?: number | undefined;
 }
@@ -78,7 +83,7 @@ export class RelayLinks {
   }
 
   #dial(relay: Relay): void {
-    const { tls, proxy, distrusted, proxyFailed } = this.#options;
+    const { tls, isReplica, proxy, distrusted, proxyFailed } = this.#options;
     const { id, address } = relay;
     relay.opening?.destroy();
     relay.opening = undefined;
@@ -90,6 +95,7 @@ export class RelayLinks {
     }
     const link: RelayLink = new RelayLink(id, place, {
       tls,
+      isReplica,
       proxy,
       distrusted: (reason, detail) => distrusted?.(reason, address, detail),
       proxyFailed: (error) => proxyFailed?.(address, error),
@@ -102,6 +108,7 @@ export class RelayLinks {
   #opened(relay: Relay, link: RelayLink, socket: Socket): void {
     relay.replaced?.destroy();
     relay.replaced = relay.open;
+    relay.closeIn = this.#options.isReplica === true ? REPLACED_SECONDS : undefined;
     relay.open = link;
     relay.opening = undefined;
     this.#options.serve(socket, relay.id);
@@ -139,6 +146,11 @@ export class RelayLinks {
       if (peer !== undefined && tls.isReplaced(peer)) relay.renewIn ??= renewalDelay();
       if (relay.renewIn !== undefined) relay.renewIn -= 1;
       if (relay.renewIn === 0) this.#dial(relay);
+      if (relay.closeIn !== undefined) relay.closeIn -= 1;
+      if (relay.closeIn === 0) {
+        relay.replaced?.destroy();
+        relay.replaced = undefined;
+      }
       for (const link of [relay.replaced, relay.open]) link?.check(silenceLimit(gossipInterval));
     }
   }
