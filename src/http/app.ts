@@ -93,7 +93,7 @@ export function createHttpApp(options: HttpAppOptions): FastifyInstance {
     registerLinkProbe(
       app,
       () => readinessOf(port),
-      () => port.status().linkedRelays?.length !== 0,
+      () => port.status().hasSynced !== false,
     );
     if (options.metricsHere ?? true) registerMetrics(app, metrics, turns);
     if (authentication !== undefined) registerLogin(app, { authentication, metrics, secure, basePath });
@@ -121,7 +121,7 @@ export function createMetricsApp({
     registerLinkProbe(
       app,
       () => readinessOf(port),
-      () => port.status().linkedRelays?.length !== 0,
+      () => port.status().hasSynced !== false,
     );
     registerMetrics(app, metrics, new FairJobQueue());
     registerDrain(app);

@@ -10,7 +10,7 @@ import type { CertificateRefusal } from '../../security/certificate.ts';
 import { EXTENSION_PROTOCOL, serveExchange } from '../extensions/protocol.ts';
 import type { AcceptedSocket, ProvenPeer } from '../grpc/peer-socket.ts';
 import { PROXY_PROTOCOL, refusalFrames, turnAway } from '../grpc/turn-away.ts';
-import { LINK_PROTOCOL, LINK_REFUSALS, type LinkRefusal } from '../links/protocol.ts';
+import { LINK_PROTOCOLS, LINK_REFUSALS, type LinkRefusal } from '../links/protocol.ts';
 import { FairHandshakes } from './fair-handshakes.ts';
 import { HandshakeStream, MAX_HANDSHAKE_BYTES, RECORD_HEAD_BYTES } from './handshake-stream.ts';
 import type { MeshTls } from './mesh-tls.ts';
@@ -78,7 +78,7 @@ export class TlsGate {
     this.#options = options;
     this.#server = createServer({
       ...tls.current.credentials.tls,
-      ALPNProtocols: [EXTENSION_PROTOCOL, ...(options.acceptLink === undefined ? [] : [LINK_PROTOCOL]), 'h2'],
+      ALPNProtocols: [EXTENSION_PROTOCOL, ...(options.acceptLink === undefined ? [] : LINK_PROTOCOLS), 'h2'],
       requestCert: true,
       // `#admit` decides. Node.js would accept other certificates, and close the connection without a reason.
       rejectUnauthorized: false,
@@ -157,7 +157,7 @@ export class TlsGate {
     const remote = remoteOf(socket);
     this.#guests.set(remote, guest);
     socket.once('close', () => this.#forget(remote, guest));
-    if (socket.alpnProtocol !== LINK_PROTOCOL) {
+    if (!LINK_PROTOCOLS.some((name) => name === socket.alpnProtocol)) {
       this.#options.accept(socket);
       return;
     }

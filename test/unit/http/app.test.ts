@@ -71,11 +71,12 @@ describe('the health endpoints', () => {
       const answer = await app.inject(url);
       return [answer.statusCode, answer.json<{ reason?: string }>().reason];
     };
-    expect(await probe({ linkedRelays: [] })).toEqual([503, 'link_pending']);
-    expect(await probe({ linkedRelays: [] }, '/readyz')).toEqual([200, undefined]);
-    expect(await probe({ linkedRelays: [nodeId('eu')] })).toEqual([200, undefined]);
-    expect(await probe({ linkedRelays: [] })).toEqual([200, undefined]);
-    expect(await probe({ linkedRelays: [], leaving: true })).toEqual([503, 'leaving']);
+    expect(await probe({ linkedRelays: [], hasSynced: false })).toEqual([503, 'link_pending']);
+    expect(await probe({ linkedRelays: [], hasSynced: false }, '/readyz')).toEqual([200, undefined]);
+    expect(await probe({ linkedRelays: [nodeId('eu')], hasSynced: false })).toEqual([503, 'link_pending']);
+    expect(await probe({ linkedRelays: [nodeId('eu')], hasSynced: true })).toEqual([200, undefined]);
+    expect(await probe({ linkedRelays: [], hasSynced: false })).toEqual([200, undefined]);
+    expect(await probe({ linkedRelays: [], hasSynced: false, leaving: true })).toEqual([503, 'leaving']);
   });
 
   it('/readyz has the other address of its own id as duplicateAddresses', async () => {
