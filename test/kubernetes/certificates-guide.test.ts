@@ -1,8 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { presentedAt } from '../../src/cli/renew/presented.ts';
 import { type Issued, makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { HANG_MS } from '../helpers/patience.ts';
 import type { ClusterFile } from './guide-cluster.ts';
 import { GuideMesh } from './guide-mesh.ts';
 import { GuidePage } from './guide-page.ts';
@@ -12,7 +14,7 @@ const page = new GuidePage('certificates.md');
 const mesh = GuideMesh.forAllTests();
 
 /** Runs a command that the page gives for `prod-eu` for each running cluster, and replaces their files one after the other. */
-async function forEveryCluster(command = page.block('Renew a certificate')): Promise<void> {
+async function forEveryCluster(command = page.block('Replace the keys of a cluster')): Promise<void> {
   await mesh.run(mesh.running.map(({ id }) => command.replaceAll('prod-eu', id)).join(''));
   for (const { id } of mesh.running) await mesh.install(id);
 }
@@ -44,10 +46,28 @@ async function memberIds(): Promise<readonly string[]> {
   return (members as readonly { readonly id: string }[]).map(({ id }) => id);
 }
 
-test('certificates.md, "Renew a certificate": the cluster uses the new one without a restart', async () => {
+test('certificates.md, "Renew a certificate": all clusters use later certificates, and a revoked one stays out', async () => {
+  const heading = 'Renew a certificate';
+  const endOf = async (id: string): Promise<number> => {
+    const presented = await presentedAt(mesh.cluster(id).authUrl, AbortSignal.timeout(HANG_MS));
+    return presented.ok ? Date.parse(presented.value.validTo) : Number.NaN;
+  };
+  const { stdout } = await mesh.run(page.block(heading, 'muster renew\n'));
+  expect(stdout).toMatch(/^Skipped lab: revoked$.*^Renewed in 3 of 3 clusters/ms);
+  const invitedUntil = Date.parse(new X509Certificate(mesh.cluster('prod-us').file.auth.tls.cert).validTo);
+  const renewedUntil = await endOf('prod-us');
+  expect(renewedUntil).toBeGreaterThan(invitedUntil);
+
+  const piped = await mesh.run(page.block(heading, 'CA_KEY'), 'admin', { CA_KEY: await mesh.read('acme/ca.key') });
+  expect(piped.stdout).toContain('Renewed in 1 of 1 cluster.');
+  expect(await endOf('prod-us')).toBe(renewedUntil);
+  await mesh.expectRevoked();
+});
+
+test('certificates.md, "Replace the keys of a cluster": the cluster uses the new one without a restart', async () => {
   const eu = mesh.cluster('prod-eu');
   const { tls } = eu.file.gossip;
-  await mesh.run(page.block('Renew a certificate'));
+  await mesh.run(page.block('Replace the keys of a cluster'));
   await mesh.install('prod-eu');
   await eventually({
     what: 'a peer refuses the older certificate',
@@ -77,7 +97,7 @@ test('certificates.md, "Replace the CA": keeps the policy, the block and the rev
   await expectOnlyCaOfFolder(previous);
 
   // An administrator overlooks that it is revoked.
-  await mesh.run(page.block('Renew a certificate').replaceAll('prod-eu', 'lab'));
+  await mesh.run(page.block('Replace the keys of a cluster').replaceAll('prod-eu', 'lab'));
   mesh.stolen.set('lab', parse(await mesh.read('lab.yaml')) as ClusterFile);
   await mesh.expectIntact();
 });
@@ -197,7 +217,7 @@ test('certificates.md, "Remove a cluster for good": a revoked or forgotten clust
   await staging.stop();
   await mesh.run(page.block(heading));
   mesh.stolen.set('staging', staging.file);
-  await mesh.run(page.block('Renew a certificate'));
+  await mesh.run(page.block('Replace the keys of a cluster'));
   expect(await mesh.read('prod-eu.yaml')).not.toContain(`:${staging.ports.gossip}"`);
 
   await mesh.untilWhole();

@@ -41,7 +41,7 @@ export function renderMemberConfig(invitation: Invitation, membership: Membershi
   return `# Configuration of ${id} in the mesh ${mesh}, for: muster up FILE
 #
 # Keep this file secret: it contains the private keys of ${id}.
-# The certificates expire on ${notAfter.toISOString().slice(0, 10)}. To replace them, and this file:
+# The certificates expire on ${notAfter.toISOString().slice(0, 10)}. "muster renew" extends them. To replace them, and this file:
 #   ${renewalCommand(id, undefined)}
 
 ${settings(invitation, membership, { gossipTls, authTls })}${chartValues}`;
@@ -53,7 +53,8 @@ export function renderValues(invitation: Invitation, secret: SecretTarget, membe
   const { mesh, notAfter } = membership;
   return `# Helm values of ${id} in the mesh ${mesh}. This file has no secrets, so it may go into git.
 #
-# The certificates in the Secret ${secret.name} expire on ${notAfter.toISOString().slice(0, 10)}. To replace the Secret, and this file:
+# The certificates in the Secret ${secret.name} expire on ${notAfter.toISOString().slice(0, 10)}. "muster renew" extends them.
+# To replace the Secret, and this file:
 #   ${renewalCommand(id, secret)}
 
 ${settings(invitation, membership, { gossipTls: '', authTls: '' })}
