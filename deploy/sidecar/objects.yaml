@@ -1,7 +1,10 @@
 # What the agent of patch.yaml needs in its namespace, beside the Secret with its configuration (docs/guides/sidecar.md).
 apiVersion: v1
 kind: Service
-metadata: { name: muster-agent }
+metadata:
+  name: muster-agent
+  # An outbound cluster needs no Service, and leaves it out by this label.
+  labels: { muster.internal/inbound: "true" }
 spec:
   type: LoadBalancer
   # Keeps the addresses of the peers, by which the agent limits connections.

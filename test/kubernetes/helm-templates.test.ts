@@ -635,8 +635,8 @@ describe('an upgrade of the Helm chart replaces the pod only if a setting change
     before = podOf(await render(invited, ...flags));
   });
 
-  // The values of a reachable cluster exclude these two, which have tests above.
-  it.each(ALL_SETTING_LIST.filter(({ key }) => key !== 'outbound' && key !== 'relays'))(
+  // The values of a reachable cluster exclude these three, which have tests above.
+  it.each(ALL_SETTING_LIST.filter(({ key }) => !['outbound', 'relays', 'rollingUpdate'].includes(key)))(
     '$key',
     async ({ key, kind, reloadable = [] }) => {
       const last = key === 'auth.impersonationPrefix' ? 'oidc:' : kind.rule?.enum?.at(-1);
