@@ -8,7 +8,7 @@ import { watchFiles } from '../files/watch.ts';
 import { authoritiesOf } from '../gateway/tunnel/remote.ts';
 import { CertificateSource } from '../http/middleware/certificate.ts';
 import { declarerIn, type ServerMetrics } from '../observability/server-metrics.ts';
-import { warnOfNameConstraints } from '../security/certificate.ts';
+import { validityOf, warnOfNameConstraints } from '../security/certificate.ts';
 import { parseCertificates } from '../security/credentials.ts';
 
 /**
@@ -24,6 +24,9 @@ export async function openMeshCertificate(
   if (config.tls === undefined) return undefined;
   const source = await CertificateSource.open(config.tls, logger, metrics);
   if (config.meshCa === undefined) return source;
+  // `ClusterExtensions` reports it, unless it finds an extension.
+  if (config.policy.keys.length > 0 && validityOf(new X509Certificate(source.current.cert)).to < Date.now())
+    return source;
   const problem = authCertificateProblem(source.current.cert, config, await authoritiesOf(config));
   if (problem !== undefined) {
     logger.warn(

@@ -67,6 +67,9 @@ export class Peers {
       if (reason === 'refused_by_peer') this.#refusal = { detail, at: monotonic() };
       report.message(reason, remote, detail);
     };
+    tls?.onChange(() => {
+      this.#refusal = undefined;
+    });
     const dialing = { proxy, proxyFailed: report.proxy, distrusted };
     this.#clients = new ClientPool(timeout, {
       ...dialing,

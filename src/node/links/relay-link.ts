@@ -59,7 +59,7 @@ export class RelayLink {
 
   /** Ends the link if none of the present CAs has issued the relay's certificate. */
   checkIssuer(): void {
-    const checked = this.peer && this.#options.tls.check(this.peer.certificate);
+    const checked = this.peer && this.#options.tls.checkAgain(this.peer);
     if (checked?.ok === false && checked.error.code !== 'certificate_replaced') this.#end(checked.error.detail);
   }
 
