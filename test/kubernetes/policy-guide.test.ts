@@ -77,6 +77,15 @@ test('policy.md, "Apply from Git and CI": a job without key files changes the po
   await mesh.expectIntact();
 });
 
+// test/processes/remove.test.ts has a mesh with another CA, which obeys the key of the first command.
+test('policy.md, "Work without a folder": a server, the CA and the key are enough', async () => {
+  const heading = 'Work without a folder';
+  expect((await mesh.run(page.block(heading, 'init'), 'no-folder')).stdout).toMatch(/policy:\n +keys:\n +- \S+/);
+  await mesh.run('cp ../admin/acme/policy.key fleet.key; cp ../admin/{acme/ca.crt,policy.yaml} .; echo "# new" >>policy.yaml', 'no-folder');
+  const apply = page.block(heading, 'apply').replace(/https:\S+/, mesh.cluster('prod-eu').authUrl);
+  expect((await mesh.run(apply, 'no-folder')).stdout).toContain('Sent to prod-eu.\nIn force in 3 of 3 clusters.');
+});
+
 test('policy.md, "Rotate the key": a job with the old key fails, and a late block outlasts that key', async () => {
   const old = await mesh.read('acme/policy.key');
   const next = await addNextKey(old);

@@ -221,6 +221,23 @@ test('policy rotate --reviewed: signs the file whole and nothing of the thief, w
   ]);
 });
 
+test.for([
+  ['keeps the removals, which status does not print', {}, [B, B]],
+  ['signs only the removals of a file that lists them', { removals: [{ id: 'ci', from: 7 }] }, [B, A]],
+] as const)('policy rotate --reviewed: %s', async ([, added, signers]) => {
+  const { agent, rotate, review, held } = await startRotation();
+  const removal = { revoked: false, from: 7, removed: true } as const;
+  const revoked = { revoked: true, issued: 8, removed: true } as const;
+  await agent.node.addDirectives([
+    ...['ci', 'other'].map((id) => sign(A, 'revocation', id, revocationContent(removal))),
+    sign(A, 'revocation', 'lab', revocationContent(revoked)),
+  ]);
+  expect(await rotate(await review((lists) => Object.assign(lists, added)))).toMatchObject({ code: 0 });
+  const found = ['ci', 'other', 'lab'].map((id) => held('revocation', id) as Directive);
+  expect(found.map(({ signer }) => signer)).toEqual([...signers, B].map(({ publicKey }) => publicKey));
+  expect(found.map(revocationOf)).toEqual([removal, removal, revoked]);
+});
+
 test.for<[string, (lists: Record<string, object[]>) => unknown, RegExp]>([
   ['a missing list', (lists) => delete lists['readmissions'], /readmissions: .*status -o yaml/],
   [

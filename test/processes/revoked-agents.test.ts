@@ -1,7 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { DirectiveSet } from '../../src/store/directive-set.ts';
 import { REVOCATION, type Revocation, revocationContent } from '../../src/policy/revocation.ts';
 import { makeCa } from '../helpers/certificates.ts';
 import { startNode, type TestNode, untilAllList } from '../helpers/directive-nodes.ts';
@@ -108,4 +109,12 @@ it('revocation: a node that gets only the readmission drops the record with the 
   thief.node.setMetadata({ ...thief.node.metadata, labels: { changed: 'yes' } });
   await untilRefusing(eu, 'RECORD_REFUSED');
   expect(idsAt(eu)).toBe('eu,other');
+});
+
+it('directives: a node warns when it holds 8,000 of its 10,000', async () => {
+  const { node } = await startNode('eu', { keys });
+  const size = vi.spyOn(DirectiveSet.prototype, 'size', 'get');
+  onTestFinished(() => size.mockRestore());
+  const warnings = [7_999, 8_000].map((count) => size.mockReturnValue(count) && node.warnings());
+  expect(warnings).toEqual([[], [expect.stringContaining('8000 of at most 10000 directives')]]);
 });

@@ -98,3 +98,33 @@ test.for(mixedBuilds())('upgrade: each command of %s works with an agent of %s',
   const known = commands.filter((command) => withPolicy || !POLICY_COMMAND.test(command));
   expect(known.filter((command) => !tried.some((line) => line.startsWith(command)))).toEqual([]);
 });
+
+test('muster remove: an agent of ae4f214 drops the cluster, also after a restart, and admits its next invitation', async () => {
+  const released = await programOf('ae4f214');
+  const mesh = await InvitedMesh.init({});
+  for (const id of ['eu', 'ci']) await mesh.invite(id, {});
+  const [first, ci] = await Promise.all([mesh.start('eu', released), mesh.start('ci', released)]);
+  await outputOf(['wait', '--for', 'healthy=2', '--http', first.http]);
+  ci.kill('SIGTERM');
+  await outputOf(['remove', 'ci', '--yes', '--dir', mesh.path('acme'), '--http', first.http]);
+  expect(await outputOf(['members', '-o', 'name', '--http', first.http])).toBe('eu\n');
+
+  first.kill('SIGTERM');
+  await Promise.all([first.exited, ci.exited]);
+  const eu = await mesh.start('eu', released);
+  const oldPod = await mesh.start('ci', released);
+  await eventually({
+    what: 'the old pod is refused',
+    read: async () => (await oldPod.get('/readyz')).text(),
+    until: (text) => text.includes('is revoked'),
+  });
+  expect(await outputOf(['members', '-o', 'name', '--http', eu.http])).toBe('eu\n');
+
+  oldPod.kill('SIGKILL');
+  await oldPod.exited;
+  const port = oldPod.gossip.split(':')[1] ?? '';
+  const flags = ['--host=127.0.0.1', `--gossip-port=${port}`, '--dir', mesh.path('acme'), '-o', mesh.path('ci.yaml')];
+  await outputOf(['invite', 'ci', ...flags]);
+  await mesh.start('ci', released);
+  await outputOf(['wait', '--for', 'healthy=2', '--http', eu.http]);
+});

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { shortKey } from '../../base/metadata.ts';
 import { err } from '../../base/result.ts';
 import { ExplainedError, errorMessage, printable, quote } from '../../base/text.ts';
+import { EXTENSION } from '../../policy/extension.ts';
 import { RETIREMENT, retirementOf } from '../../policy/retirement.ts';
 import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
 import { ExitCode } from '../../process/exit-code.ts';
@@ -224,6 +225,9 @@ function showReviewed(held: Directives, own: string, reviewed: Reviewed): readon
     ...bySlot(omitted).map((each) => `Not signed: ${summaryOfDirective(each)}, signed ${signedBy(each)}`),
   ];
   say(shown.length === 0 ? 'The new key has signed all entries of the file.' : shown.join('\n'));
+  if (omitted.some(({ kind }) => kind === EXTENSION)) {
+    say('Afterwards run "muster renew" again, for the clusters that have not got their extensions yet.');
+  }
   return drafts.filter(({ kind, name }) => held.get(kind, name)?.signer !== own);
 }
 
