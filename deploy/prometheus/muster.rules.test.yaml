@@ -279,6 +279,17 @@ tests:
         exp_samples:
           - { labels: '{instance="a"}', value: 1 }
 
+  - name: directives near their limit raise an alert
+    interval: 1m
+    input_series:
+      - { series: 'muster_directives{job="muster",instance="a"}', values: 8000x2 }
+      - { series: 'muster_directives{job="muster",instance="b"}', values: 7999x2 }
+    promql_expr_test:
+      - expr: 'count by (instance) (ALERTS{alertname="MusterDirectivesNearLimit",alertstate="firing"})'
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{instance="a"}', value: 1 }
+
   - name: a failed auth server raises an alert, unless its API server is the cause
     interval: 15s
     input_series:

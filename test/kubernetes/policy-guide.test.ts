@@ -81,7 +81,10 @@ test('policy.md, "Apply from Git and CI": a job without key files changes the po
 test('policy.md, "Work without a folder": a server, the CA and the key are enough', async () => {
   const heading = 'Work without a folder';
   expect((await mesh.run(page.block(heading, 'init'), 'no-folder')).stdout).toMatch(/policy:\n +keys:\n +- \S+/);
-  await mesh.run('cp ../admin/acme/policy.key fleet.key; cp ../admin/{acme/ca.crt,policy.yaml} .; echo "# new" >>policy.yaml', 'no-folder');
+  await mesh.run(
+    'cp ../admin/acme/policy.key fleet.key; cp ../admin/{acme/ca.crt,policy.yaml} .; echo "# new" >>policy.yaml',
+    'no-folder',
+  );
   const apply = page.block(heading, 'apply').replace(/https:\S+/, mesh.cluster('prod-eu').authUrl);
   expect((await mesh.run(apply, 'no-folder')).stdout).toContain('Sent to prod-eu.\nIn force in 3 of 3 clusters.');
 });

@@ -4,14 +4,14 @@ import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { revocationOf } from '../../src/policy/revocation.ts';
-import { newUserKey } from '../../src/security/user-key.ts';
-import { runInProcess } from '../helpers/in-process.ts';
-import { startAgent } from '../helpers/policy-cluster.ts';
 import { fetchMemberlist } from '../../src/remote/agent/agent-api.ts';
 import { fetchReadiness } from '../../src/remote/auth-server/probes.ts';
+import { newUserKey } from '../../src/security/user-key.ts';
 import { makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { runInProcess } from '../helpers/in-process.ts';
 import { InvitedMesh } from '../helpers/invited-mesh.ts';
+import { startAgent } from '../helpers/policy-cluster.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { runMuster } from '../helpers/program.ts';
 import { startCluster, startTunnelMesh } from '../helpers/tunnel-mesh.ts';
@@ -19,6 +19,7 @@ import { startCluster, startTunnelMesh } from '../helpers/tunnel-mesh.ts';
 /** The commands run in another folder. */
 const PROGRAM = resolve(process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js');
 const POLICY = 'rules: [{ when: { groups: staff }, grants: [{ role: view, period: 1h }] }]\n';
+const FAST = { MUSTER_GOSSIP_INTERVAL: '200ms' };
 
 type Cluster = Awaited<ReturnType<typeof startCluster>>;
 
@@ -40,9 +41,9 @@ async function untilRefused({ url }: Cluster): Promise<void> {
 }
 
 it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, and its name can be invited again', async () => {
-  const { mesh, muster, login, eu, kiosk } = await startTunnelMesh(() => ({}));
+  const { mesh, muster, login, eu, kiosk } = await startTunnelMesh(() => FAST);
   const kubeconfig = async () => readFile(mesh.path('.kube/config'), 'utf8');
-  expect(await kubeconfig()).toContain('name: kiosk');
+  expect(await kubeconfig()).toContain('name: "kiosk"');
   await cp(mesh.path('acme'), mesh.path('colleague/acme'), { recursive: true });
   await mesh.write('policy.yaml', POLICY);
 
@@ -63,7 +64,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect(await readFile(mesh.path('acme/clusters.yaml'), 'utf8')).not.toContain('kiosk');
   expect(await readdir(mesh.path('acme/certificates'))).toEqual(['eu.auth.crt', 'eu.gossip.crt']);
 
-  const oldPod = await startCluster(mesh, 'kiosk');
+  const oldPod = await startCluster(mesh, 'kiosk', FAST);
   const colleague = ['--dir', 'colleague/acme'];
   const reports = [
     await muster('policy', 'apply', 'policy.yaml', '--yes', ...colleague),
@@ -79,7 +80,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
     expect([code, stdout + stderr]).toEqual([0, expect.not.stringMatching(/kiosk|Readmi/)]);
   }
   expect(await kubeconfig()).not.toContain('kiosk');
-  expect(await kubeconfig()).toContain('name: eu');
+  expect(await kubeconfig()).toContain('name: "eu"');
   await untilRefused(oldPod);
   expect(await idsAt(eu)).toBe('eu');
   for (const path of ['/', '/metrics']) {
@@ -95,7 +96,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   await oldPod.stop();
 
   await muster('invite', 'kiosk', '--outbound', '--label', 'env=ci', '--output', 'kiosk.yaml');
-  await startCluster(mesh, 'kiosk');
+  await startCluster(mesh, 'kiosk', FAST);
   await eventually({
     what: 'the new kiosk has joined with its label',
     read: async () => (await membersAt(eu)).find(({ id }) => id === 'kiosk')?.state,
@@ -108,7 +109,11 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
   const mesh = await InvitedMesh.init({});
   await mkdir(mesh.path('laptop/home'), { recursive: true });
   const muster = async (...args: readonly string[]) =>
-    runMuster(args, { env: { HOME: mesh.path('laptop/home') }, inside: ['env', '-C', mesh.path('laptop')], program: PROGRAM });
+    runMuster(args, {
+      env: { HOME: mesh.path('laptop/home') },
+      inside: ['env', '-C', mesh.path('laptop')],
+      program: PROGRAM,
+    });
   const [ca, otherCa] = await Promise.all([makeCa(), makeCa()]);
   await Promise.all([
     mesh.write('laptop/ca.crt', ca.cert),
@@ -132,8 +137,11 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
     const [bind, tls] = [`127.0.0.1:${port}`, { ...(await issue('node')), ca: ca.cert }];
     const gossip = { bind, advertise: bind, bootstrapPeers: [`127.0.0.1:${first}`], tls };
     const auth = { bind: `127.0.0.1:${apiPort}`, tls: await issue('auth') };
-    await writeFile(mesh.path(`${id}.yaml`), stringify({ nodeId: id, mesh: 'corp', cluster: { apiPort }, gossip, auth, policy }));
-    return startCluster(mesh, id);
+    await writeFile(
+      mesh.path(`${id}.yaml`),
+      stringify({ nodeId: id, mesh: 'corp', cluster: { apiPort }, gossip, auth, policy }),
+    );
+    return startCluster(mesh, id, FAST);
   };
   const [eu, lab] = await Promise.all([start('eu', first, authPorts[0]), start('lab', second, authPorts[1])]);
   await eventually({
@@ -213,10 +221,16 @@ it('muster remove: no later command admits a certificate that was refused, and a
   expect(held()).toEqual(removal);
 
   await list(start - 86_400_000);
-  expect([await run('revoke', 'ci', '--undo', '--force'), await run('remove', 'ci')]).toMatchObject([{ code: 0 }, { code: 0 }]);
+  expect([await run('revoke', 'ci', '--undo', '--force'), await run('remove', 'ci')]).toMatchObject([
+    { code: 0 },
+    { code: 0 },
+  ]);
   expect(held()).toEqual(removal);
   await run('revoke', 'ci', '--force');
-  expect(await run('remove', 'ci')).toMatchObject({ code: 0, stdout: expect.stringContaining('ci is revoked, and stays so.') });
+  expect(await run('remove', 'ci')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('ci is revoked, and stays so.'),
+  });
   expect(held()).toEqual({ revoked: true, issued: start, removed: true });
   await run('revoke', 'ci', '--undo', '--force');
   expect(held()).toEqual({ revoked: false, from: start + 1 });
@@ -235,6 +249,9 @@ it('muster remove: says what to do in a mesh without a policy key', async () => 
   const { folder, list, run } = await startWithList();
   await list(0);
   await rm(join(folder, 'policy.key'));
-  expect(await run('remove', 'ci')).toMatchObject({ code: 1, stderr: expect.stringMatching(/policy init.*muster forget ci/) });
+  expect(await run('remove', 'ci')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/policy init.*muster forget ci/),
+  });
   expect(await readFile(join(folder, 'clusters.yaml'), 'utf8')).toContain('id: ci');
 });

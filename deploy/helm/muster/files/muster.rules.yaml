@@ -215,6 +215,14 @@ groups:
           summary: The cluster of {{ $labels.instance }} does not enforce the current policy, blocks and revocations
           description: Run `muster policy status`, and see /readyz of its auth server.
 
+      - alert: MusterDirectivesNearLimit
+        expr: muster_directives >= 8000
+        labels:
+          severity: warning
+        annotations:
+          summary: The mesh of {{ $labels.instance }} holds {{ $value }} of at most 10000 directives
+          description: At the limit no further user can be blocked. Use the names of removed clusters again.
+
       - alert: MusterCertificateExpires
         expr: (muster_http_certificate_expiry_timestamp_seconds > 0) - time() < 7 * 24 * 3600
         labels:

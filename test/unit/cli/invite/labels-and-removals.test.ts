@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +9,6 @@ import { createFolder } from '../../../../src/cli/invite/folder.ts';
 import { inviteCluster } from '../../../../src/cli/invite/invite.ts';
 import { recordRemoval } from '../../../../src/cli/invite/removals.ts';
 import { createAuthority } from '../../../../src/security/authority.ts';
-import { X509Certificate } from 'node:crypto';
 
 const NOW = Date.parse('2026-11-21T12:00:00Z');
 const HOUR_MS = 3_600_000;
