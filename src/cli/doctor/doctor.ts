@@ -24,6 +24,7 @@ import { checkPeers } from './peers.ts';
 import { checkPolicy } from './policy.ts';
 import { checkProxies } from './proxies.ts';
 import { checkRelays } from './relays.ts';
+import { checkWaysIn, keptForNextAgent } from './ways-in.ts';
 
 export interface DoctorFlags {
   readonly config?: string;
@@ -95,6 +96,8 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   } else if (tls !== undefined) {
     showOfPeers(await checkOutbound({ config, tls, hasAuthServer }, members));
   }
+  if (members.length > 1)
+    show(await checkWaysIn(config, members, await keptForNextAgent(config, node.value, hasAuthServer)));
   tls?.close();
   return isHealthy ? ExitCode.ok : ExitCode.unmet;
 }

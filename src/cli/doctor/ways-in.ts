@@ -1,0 +1,125 @@
+import { isIPv6 } from 'node:net';
+import { advertisedAddress } from '../../config/advertise.ts';
+import type { EffectiveConfig } from '../../config/effective.ts';
+import { readSmallFile } from '../../files/read.ts';
+import { formatHostPort } from '../../net/address.ts';
+import { endpointOf, parsePeerAddress } from '../../node/peer-address.ts';
+import { type Dns, resolveTarget } from '../../node/resolver.ts';
+import { AGENT_STATE, AGENT_STATE_PATH } from '../../policy/feed.ts';
+import type { NodeAccess } from '../../remote/agent/node-access.ts';
+import { requestJson } from '../../remote/agent/request.ts';
+import { isOutboundAddress } from '../../store/outbound-address.ts';
+import { type Finding, warning } from './finding.ts';
+import type { KnownMember } from './relays.ts';
+
+const WHAT = 'joining';
+const MOUNTS = '/proc/self/mountinfo';
+
+/** What a new agent of this cluster would start with, apart from its configuration. */
+interface Kept {
+  readonly hasAuthServer: boolean;
+  /** The addresses that the auth server has stored in the cluster. */
+  readonly stored: readonly string[];
+  readonly hasLastingSnapshot: boolean;
+  /** Default: the resolver of the system. */
+  readonly dns?: Dns;
+}
+
+/** Asks the agent what its auth server has stored, and looks at its data directory. */
+export async function keptForNextAgent(
+  { dataDir }: EffectiveConfig,
+  node: NodeAccess,
+  hasAuthServer: boolean,
+): Promise<Kept> {
+  const state = await requestJson(
+    node,
+    { method: 'GET', path: AGENT_STATE_PATH },
+    { shape: AGENT_STATE, name: 'its state' },
+  );
+  const isInPod = process.env['KUBERNETES_SERVICE_HOST'] !== undefined;
+  const mounts = isInPod ? await readSmallFile(MOUNTS, 'list of mounts').catch(() => '') : undefined;
+  return {
+    hasAuthServer,
+    stored: (state.ok ? state.value.value.storedAddresses : undefined) ?? [],
+    hasLastingSnapshot: dataDir !== undefined && (mounts === undefined || outlivesPod(dataDir, mounts)),
+  };
+}
+
+/**
+ * False for a folder in an `emptyDir`, in memory or in the container's own file system.
+ *
+ * @param mounts in the format of proc_pid_mountinfo(5)
+ */
+export function outlivesPod(folder: string, mounts: string): boolean {
+  const [nearest] = mounts
+    .split('\n')
+    .map((line) => ({ line, point: line.split(' ')[4] ?? '/' }))
+    .filter(({ point }) => `${folder}/`.startsWith(`${point}/`))
+    .toSorted((a, b) => b.point.length - a.point.length);
+  return nearest !== undefined && !/kubernetes\.io~empty-dir| - tmpfs /.test(nearest.line);
+}
+
+/**
+ * Warns if an agent that starts without its snapshot would depend on one address.
+ *
+ * @param members as the agent lists them; empty if it does not run
+ */
+export async function checkWaysIn(
+  config: EffectiveConfig,
+  members: readonly KnownMember[],
+  kept: Kept,
+): Promise<readonly Finding[]> {
+  const reachable = members.filter(({ isLocal, address }) => !isLocal && !isOutboundAddress(address));
+  // A reachable member with one reachable peer misses nobody while that peer is down: outbound members dial it.
+  if (kept.hasLastingSnapshot || reachable.length < (config.outbound ? 1 : 2)) return [];
+  const [first, second] = new Set([...kept.stored, ...(await configuredWays(config, reachable, kept))]);
+  if (second !== undefined) return [];
+  const risk =
+    first === undefined
+      ? 'knows no address of another member, and waits until one dials it'
+      : `can join only through ${first}, and is cut off while that is down`;
+  const others = reachable.filter(({ address }) => address !== first);
+  return [warning(WHAT, `without its snapshot, as in a new pod, this agent ${risk}: ${remedy(config, others, kept)}`)];
+}
+
+/** One address for each node that the bootstrap targets may lead to, without this one. */
+async function configuredWays(
+  { gossip }: EffectiveConfig,
+  members: readonly KnownMember[],
+  { dns }: Kept,
+): Promise<readonly string[]> {
+  const own = advertisedAddress(gossip.advertise, gossip.bind.port);
+  // The name of a member is one way, however many addresses its load balancer has.
+  const isAdvertised = (text: string): boolean => text === own || members.some(({ address }) => address === text);
+  const options = { dns, isProxied: gossip.proxy !== undefined, isAdvertised };
+  const ways = await Promise.all(
+    gossip.bootstrapPeers.map(async ({ target }) => {
+      const addresses = await resolveTarget(target, options).catch(() => []);
+      const endpoints = addresses.flatMap((address) => parsePeerAddress(address) ?? []).map(endpointOf);
+      // A node with two families of addresses is one way too.
+      const six = endpoints.filter(({ host }) => isIPv6(host));
+      return 2 * six.length > endpoints.length ? six : endpoints.filter((endpoint) => !six.includes(endpoint));
+    }),
+  );
+  return ways
+    .flat()
+    .map(formatHostPort)
+    .filter((address) => address !== own);
+}
+
+function remedy(
+  { outbound, relays, gossip }: EffectiveConfig,
+  others: readonly KnownMember[],
+  { hasAuthServer, stored }: Kept,
+): string {
+  if (outbound && others.length === 0) return 'invite a second reachable cluster';
+  const other = others.find(
+    ({ id, peerState }) => peerState !== 'DEAD' && (relays.length === 0 || relays.some((relay) => relay === id)),
+  );
+  if (other === undefined && relays.length > 0) return 'name a second relay in --relay and in gossip.bootstrapPeers';
+  const add = `add ${other?.address ?? 'another member'} to gossip.bootstrapPeers, or keep dataDir on a lasting volume`;
+  if (gossip.tls.ca === undefined || stored.length > 0) return add;
+  return hasAuthServer
+    ? `${add}. Its auth server has stored no addresses: upgrade it and its manifest, or see ADDRESSES_NOT_STORED in its log`
+    : `${add}. An auth server would store the addresses in the cluster`;
+}
