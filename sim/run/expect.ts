@@ -156,7 +156,8 @@ function stateJudge(
 ): ExpectationCheck {
   const who = membersOf(expectation.hosts, nodes);
   const by = membersOf(expectation.by ?? 'all', nodes);
-  const state = ({ healthy: 'HEALTHY', suspected: 'SUSPECTED_DEAD', dead: 'DEAD' } as const)[expectation.state];
+  const states = { healthy: 'HEALTHY', suspected: 'SUSPECTED_DEAD', dead: 'DEAD', nowhere: undefined } as const;
+  const state = states[expectation.state];
   let verdict: Omit<ExpectationResult, 'text'> = TOO_LATE;
   world.at(expectation.at, () => {
     const members = [...world.hosts.values()].filter(({ name }) => who(name));

@@ -39,10 +39,10 @@ type Condition =
     }
   /** Maximum number of times that a running node is shown in this state, counted once per member and version. */
   | { readonly kind: 'false'; readonly what: 'deaths' | 'suspicions'; readonly atMost: number }
-  /** At this time all live nodes, or those of `by`, show `hosts` in this state. */
+  /** At this time all live nodes, or those of `by`, show `hosts` in this state, or with `nowhere` do not list them. */
   | {
       readonly kind: 'shown';
-      readonly state: 'healthy' | 'suspected' | 'dead';
+      readonly state: 'healthy' | 'suspected' | 'dead' | 'nowhere';
       readonly hosts: HostSet;
       readonly by?: HostSet;
       readonly at: Millis;
@@ -102,7 +102,7 @@ function parseKind(words: Words): Condition {
       return { kind, state, hosts, ...by, ...(words.takeIf('from') ? { from: words.duration('a time') } : {}) };
     }
     case 'shown': {
-      const state = words.choice(['healthy', 'suspected', 'dead']);
+      const state = words.choice(['healthy', 'suspected', 'dead', 'nowhere']);
       return { kind, state, hosts: fixedHosts(words), ...observers(words), at: timeAfter('at', words) };
     }
     case 'stable':

@@ -92,6 +92,13 @@ export class Exchanges {
     this.sendDiff(this.#begin(purpose, id, record.address), this.#messages.push(delta, directPeers));
   }
 
+  /** Pushes the tombstones that did not fit into the first handshake with a peer. Runs once per cycle. */
+  pushTombstones(): void {
+    this.#messages.handover.turn((id, batch, acknowledged) =>
+      this.push(id, batch, { kind: 'tombstones', acknowledged }),
+    );
+  }
+
   /** Makes one call about directives. */
   sendDirectives(
     peer: NodeId,

@@ -282,7 +282,7 @@ export class Handshakes {
     if (source !== this.#context.self) this.#replica?.metMember();
     this.#detector.reached(source);
     this.#table.noteAnswer(source, exchange.address, source);
-    if (exchange.purpose.kind !== 'push' && exchange.purpose.kind !== 'linkPush') {
+    if (!['push', 'linkPush', 'tombstones'].includes(exchange.purpose.kind)) {
       this.#context.report({ kind: 'handshakeFinished', side: 'client', inSync, took });
     }
     this.#conclude(exchange, source);
@@ -351,6 +351,9 @@ export class Handshakes {
       }
       case 'linkPush':
         if (peer !== undefined) this.#linkBroadcasts.ended(peer);
+        break;
+      case 'tombstones':
+        if (source !== undefined) purpose.acknowledged();
         break;
       case 'linkLeave':
         this.#gracefulLeave.concludedOverLink();

@@ -11,6 +11,9 @@ import type { Orphans } from './orphans.ts';
 import type { OwnRecord } from './own-record.ts';
 import type { Replica } from './replica.ts';
 
+/** Peers from which a node takes further batches of tombstones. One of them is enough. */
+const MAX_GIVERS = 64;
+
 interface Parts {
   readonly context: Context;
   readonly table: MemberTable;
@@ -30,6 +33,8 @@ export class Intake {
   readonly #orphans: Orphans;
   readonly #own: OwnRecord;
   readonly #replica: Replica | undefined;
+  /** The peers that have begun a handover of tombstones in a handshake. */
+  readonly #givers = new Set<NodeId>();
 
   constructor(parts: Parts) {
     this.#context = parts.context;
@@ -55,8 +60,17 @@ export class Intake {
   /** The delta comes first, because it may add the sender as a member. */
   takeIn(message: Diff): void {
     this.absorb(message.delta, message.source, wasSentToAll(message, this.#table));
+    this.#inherit(message);
     this.markAlive(message.source);
     this.readClaims(message);
+  }
+
+  /** An ordinary broadcast makes no tombstone of an unknown member. */
+  #inherit({ delta, source, pushOnly }: Diff): void {
+    if (pushOnly && !this.#givers.has(source)) return;
+    for (const record of delta) {
+      if (this.#membership.inherit(record) && this.#givers.size < MAX_GIVERS) this.#givers.add(source);
+    }
   }
 
   /** Refutes a wrong entry about this node, and ends local verdicts on members that the digest lists as alive. */

@@ -55,6 +55,11 @@ export function deadFor(record: MemberRecord, now: UnixMillis): number {
   return age < DEATH_RESOLUTION * 1_000 ? 0 : age;
 }
 
+/** True if the member may have died so long ago that no node has its tombstone any more. */
+export function isOutdated({ version }: MemberRecord, now: UnixMillis, config: GossipConfig): boolean {
+  return now - version > config.tombstoneTtl;
+}
+
 /** How long a dead member stays in the memberlist, ms. */
 export function retentionOf(record: MemberRecord, config: GossipConfig): number {
   return record.left ? config.leftRetention : config.deadRetention;

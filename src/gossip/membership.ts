@@ -7,6 +7,7 @@ import type { Revocations } from './input.ts';
 import {
   deadFor,
   hasEarlyVerdicts,
+  isOutdated,
   livenessAfter,
   refutationTime,
   retentionOf,
@@ -90,6 +91,19 @@ export class Membership {
     }
     if (isEarlyDeath) this.#noteReportedDead(record);
     return !isDeath && (held === undefined || record.version > held.version) ? 'alive' : 'merged';
+  }
+
+  /**
+   * Keeps a tombstone that a peer hands over, unless the member is known. An outdated one would prevent nothing, and must not pass from node
+   * to node for ever.
+   *
+   * @returns false if the record is no such tombstone
+   */
+  inherit(record: MemberRecord): boolean {
+    const { id, version } = record;
+    if (!this.#isBuried(record) || this.#isOutdated(record) || version > this.#context.latestVersion) return false;
+    if (this.table.store.get(id) === undefined && !this.table.revoked.has(id)) this.#addTombstone(record);
+    return true;
   }
 
   /**
@@ -234,16 +248,20 @@ export class Membership {
 
   /** Why a record must not add its member to the memberlist (docs/protocol/membership.md, "Dead members and tombstones"). */
   #entryProblem(record: MemberRecord, source: NodeId): RecordRefusal | 'ignored' | undefined {
-    if (record.state === 'DEAD' && (record.forgotten || this.#isExpired(record))) return 'ignored';
+    if (this.#isBuried(record)) return 'ignored';
     // Only the member itself can prove that it is alive.
     if (record.state !== 'DEAD' && this.#isOutdated(record) && record.id !== source) return 'version_outdated';
     if (this.table.isFull && (record.state === 'DEAD' || !this.#buryOldest())) return 'too_many_members';
     return undefined;
   }
 
-  /** True if the member may have died so long ago that no node has its tombstone any more. */
-  #isOutdated({ version }: MemberRecord): boolean {
-    return this.#context.now.wall - version > this.#context.config.tombstoneTtl;
+  #isOutdated(record: MemberRecord): boolean {
+    return isOutdated(record, this.#context.now.wall, this.#context.config);
+  }
+
+  /** True for a death that no memberlist shows any more. */
+  #isBuried(record: MemberRecord): boolean {
+    return record.state === 'DEAD' && (record.forgotten || this.#isExpired(record));
   }
 
   #isExpired(record: MemberRecord): boolean {
@@ -272,13 +290,18 @@ export class Membership {
    * invented members could then push out all tombstones.
    */
   #rememberLeave(record: MemberRecord, source: NodeId): boolean {
-    if (!record.left || record.id !== source) return false;
+    if (!record.left || record.id !== source || !this.#addTombstone(record)) return false;
+    this.#queue.add(record.id, source);
+    return true;
+  }
+
+  /** @returns false if there is no room */
+  #addTombstone(record: MemberRecord): boolean {
     if (this.table.store.tombstones.size >= this.#context.config.maxTombstones) return false;
     this.table.change(record.id, () => {
       this.table.store.merge(record);
       this.table.store.addTombstone(record.id, this.#context.now.monotonic);
     });
-    this.#queue.add(record.id, source);
     return true;
   }
 

@@ -8,6 +8,7 @@ import type { Context } from './context.ts';
 import type { MemberTable } from './member-table.ts';
 import type { Diff, Heartbeat } from './messages.ts';
 import type { Replica } from './replica.ts';
+import { TombstoneHandover } from './tombstone-handover.ts';
 
 /** What a heartbeat contains. */
 export type Detail = 'fingerprint' | 'buckets' | 'digest';
@@ -31,6 +32,7 @@ const NOTHING: Digest = new Map();
  * nothing has changed, else the digest, or in a large mesh the fingerprints of the buckets.
  */
 export class MessageBuilder {
+  readonly handover: TombstoneHandover;
   readonly #context: Context;
   readonly #table: MemberTable;
   readonly #queue: BroadcastQueue;
@@ -45,6 +47,7 @@ export class MessageBuilder {
     this.#table = table;
     this.#queue = queue;
     this.#replica = replica;
+    this.handover = new TombstoneHandover(context, table);
   }
 
   /**
@@ -107,7 +110,7 @@ export class MessageBuilder {
     const scope = this.#portion(wanted);
     return {
       ...this.#empty(),
-      delta: this.delta(theirs, scope),
+      delta: this.handover.addTo(this.delta(theirs, scope), peer, theirs, wanted),
       digest: this.#digest(peer, scope),
       ...(scope === WHOLE ? {} : { scope }),
       ...(scope === wanted ? {} : { more: true }),

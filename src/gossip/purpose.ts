@@ -22,6 +22,8 @@ export type Purpose =
   | { readonly kind: 'linkPush' }
   /** Sends a broadcast. */
   | { readonly kind: 'push'; readonly broadcast: Broadcast }
+  /** Sends tombstones to a peer that has just started. */
+  | { readonly kind: 'tombstones'; readonly acknowledged: () => void }
   /** One call about directives. Its failure says nothing about the peer. */
   | { readonly kind: 'directives'; readonly ended: DirectivesEnded }
   | { readonly kind: 'leave' }

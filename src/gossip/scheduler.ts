@@ -134,6 +134,7 @@ export class Scheduler {
     orphans.turn();
     links?.turn();
     directives.turn();
+    exchanges.pushTombstones();
     joiner.tryDue();
     siblings?.tryDue();
     // Hundreds of outbound members must not all search for a dead one. Their relays do that.

@@ -15,6 +15,9 @@ const HOUR = 60 * MINUTE;
 const sinceOf = (mesh: VirtualMesh, observer: string, id: string): number =>
   (mesh.shown(observer, id)?.since ?? Number.NaN) - EPOCH;
 
+const forgotten = (id: string, version = EPOCH - HOUR): MemberRecord =>
+  recordOf({ id, version, state: 'DEAD' }).forgottenByAll();
+
 /** Messages and digest entries that a mesh of 20 sends in a minute. */
 function traffic(remembered: readonly MemberRecord[]): readonly [calls: number, entries: number] {
   const mesh = new VirtualMesh(1);
@@ -142,6 +145,53 @@ describe('a node that restarts', () => {
     mesh.start('n1', { remembered: old, join: ['n0:1'], config: LONG });
     mesh.run(30_000);
     for (const name of ['n0', 'n1']) expect(mesh.members(name).map(({ id }) => id)).toEqual(['n0', 'n1']);
+  });
+});
+
+describe('the handover of tombstones', () => {
+  const many = Array.from({ length: 300 }, (_, index) => forgotten(`ci-${index}`));
+
+  it.each(['n0', 'n1'])(
+    'gives all of them to a new process, in batches and then never again, if %s dials',
+    (dialling) => {
+      const mesh = new VirtualMesh(1);
+      mesh.start('n0', { remembered: many, join: dialling === 'n0' ? ['n1:1'] : [], config: LONG });
+      mesh.start('n1', { join: dialling === 'n1' ? ['n0:1'] : [], config: LONG });
+      const deltasDuring = (ms: number) =>
+        effectsDuring(mesh, ms).flatMap(({ effect }) =>
+          'message' in effect && 'delta' in effect.message ? [effect.message.delta.length] : [],
+        );
+      expect(Math.max(...deltasDuring(15_000))).toBeLessThanOrEqual(65);
+      expect(mesh.core('n1').tombstoneCount).toBe(many.length);
+      expect(mesh.members('n1').map(({ id }) => id)).toEqual(['n0', 'n1']);
+      expect(new Set(deltasDuring(15_000))).toEqual(new Set([0]));
+    },
+  );
+
+  it('neither sends nor takes one that is outdated, and replaces no other', () => {
+    const outdated = forgotten('old', EPOCH - tombstoneTtl - 1);
+    const mesh = new VirtualMesh(1);
+    mesh.start('n0', { remembered: [forgotten('recent'), outdated], config: LONG });
+    mesh.start('n1', { join: ['n0:1'], config: { ...LONG, maxTombstones: 2 } });
+    expect(JSON.stringify(effectsDuring(mesh, 3_000).map(({ effect }) => effect))).not.toContain('"old"');
+    mesh.poke('n1', receivedBroadcast([outdated, ...many], 'n0'));
+    const held = mesh.core('n1').otherRecords();
+    expect(held.map(({ id }) => id)).toEqual(['n0', 'recent', 'ci-0']);
+  });
+
+  it('hides no live member from a new node, if a peer hands over a tombstone of it', () => {
+    const mesh = formedMesh(3, 1, LONG);
+    mesh.run(10_000);
+    const record = mesh.core('n0').record(nodeId('n2'));
+    const remembered = record ? [record.died(record.diedAt).forgottenByAll()] : [];
+    mesh.start('liar', { remembered, config: LONG });
+    mesh.start('late', { join: ['liar:1'], config: LONG });
+    mesh.run(1_000);
+    expect(mesh.core('late').tombstoneCount).toBe(1);
+    mesh.poke('late', { kind: 'join', targets: [{ target: 'n0:1', origin: 'configured' }] });
+    mesh.run(5_000);
+    for (const name of mesh.ids()) expect(mesh.state(name, 'n2')).toBe('HEALTHY');
+    expect(mesh.changes.filter(({ id, to }) => id === 'n2' && (to === 'DEAD' || to === undefined))).toEqual([]);
   });
 });
 
