@@ -7,15 +7,19 @@ import { readContent } from './json.ts';
 /** The kind of the directive. Its name is the id of the cluster. */
 export const REVOCATION = 'revocation';
 
-/** Set by `muster remove`. It changes only what commands and logins show, so a node of ae4f214, which ignores it, refuses the same. */
-const removed = z.literal(true).optional().catch(undefined);
+/** Set by `muster remove`. They change only what commands and logins show, so a node of ae4f214, which ignores them, refuses the same. */
+const REMOVAL = {
+  removed: z.literal(true).optional().catch(undefined),
+  /** The gossip address of a reachable cluster, which others may still have as a bootstrap address. */
+  address: z.string().optional().catch(undefined),
+};
 
 /** Times are wall times in milliseconds. */
 const CONTENT = z.union([
   /** `issued`: the start of the latest certificate that the author knew of. */
-  z.object({ revoked: z.literal(true), issued: z.int().optional(), removed }),
+  z.object({ revoked: z.literal(true), issued: z.int().optional(), ...REMOVAL }),
   /** `from`: certificates that start earlier stay revoked. */
-  z.object({ revoked: z.literal(false), from: z.int(), removed }),
+  z.object({ revoked: z.literal(false), from: z.int(), ...REMOVAL }),
 ]);
 
 export type Revocation = z.infer<typeof CONTENT>;

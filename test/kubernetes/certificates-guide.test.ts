@@ -211,12 +211,32 @@ test('certificates.md, "Invite a cluster that only dials out": it joins, and fol
   await mesh.expectIntact();
 });
 
-test('certificates.md, "Remove a cluster for good": a revoked or forgotten cluster is neither listed nor awaited', async () => {
+test('certificates.md, "Give a cluster labels": the auth server has them, and a later invitation changes or drops one', async () => {
+  const heading = 'Give a cluster labels';
+  await mesh.run(page.block(heading));
+  expect(parse(await mesh.read('store-17.yaml'))).toHaveProperty('cluster.labels', { env: 'prod', region: 'eu' });
+  const changes = ['--label env=test', '--label region-'].map((flag) => page.inline(heading, flag)).join(' ');
+  await mesh.run(`muster invite store-17 ${changes} --output store-17.yaml`);
+  await mesh.install('store-17');
+  await eventually({
+    what: 'the memberlist has the labels',
+    read: async () => mesh.run('muster members -o name -l "env=test,!region"'),
+    until: ({ stdout }) => stdout === 'store-17\n',
+  });
+  // A cluster is current only if its auth server has the same labels as its agent.
+  await mesh.run('muster policy status --wait 60s');
+});
+
+test('certificates.md, "Remove a cluster for good": a removed or forgotten cluster is neither listed nor awaited', async () => {
   const heading = 'Remove a cluster for good';
   const [staging, store] = [mesh.cluster('staging'), mesh.cluster('store-17')];
   await staging.stop();
+  await mesh.run('cp -r acme ../colleague');
   await mesh.run(page.block(heading));
   mesh.stolen.set('staging', staging.file);
+  const reports = 'muster policy status --dir ../colleague --wait 60s; muster doctor --config prod-eu.yaml';
+  const { stdout, stderr } = await mesh.run(reports, 'admin', mesh.cluster('prod-eu').env);
+  expect(stdout + stderr).not.toMatch(new RegExp(`staging|:${staging.ports.gossip}\\b`));
   await mesh.run(page.block('Replace the keys of a cluster'));
   expect(await mesh.read('prod-eu.yaml')).not.toContain(`:${staging.ports.gossip}"`);
 

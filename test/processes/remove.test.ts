@@ -32,6 +32,11 @@ async function idsAt(cluster: Cluster): Promise<string> {
   return (await membersAt(cluster)).map(({ id }) => id).join();
 }
 
+/** The flags that take the place of a folder. */
+function at({ url }: Cluster, ca = 'ca.crt'): readonly string[] {
+  return ['--server', url, '--ca', ca, '--key', 'fleet.key'];
+}
+
 async function untilRefused({ url }: Cluster): Promise<void> {
   await eventually({
     what: 'its peers refuse it',
@@ -135,7 +140,7 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
         ],
       });
     const [bind, tls] = [`127.0.0.1:${port}`, { ...(await issue('node')), ca: ca.cert }];
-    const gossip = { bind, advertise: bind, bootstrapPeers: [`127.0.0.1:${first}`], tls };
+    const gossip = { bind, advertise: bind, bootstrapPeers: [first, second].map((each) => `127.0.0.1:${each}`), tls };
     const auth = { bind: `127.0.0.1:${apiPort}`, tls: await issue('auth') };
     await writeFile(
       mesh.path(`${id}.yaml`),
@@ -149,7 +154,6 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
     read: async () => [...(await membersAt(eu)), ...(await membersAt(lab))],
     until: (members) => members.filter(({ state }) => state.authUrl !== undefined).length === 4,
   });
-  const at = ({ url }: Cluster, file = 'ca.crt') => ['--server', url, '--ca', file, '--key', 'fleet.key'];
 
   expect(await muster('policy', 'apply', 'policy.yaml', '--yes', ...at(eu))).toMatchObject({
     code: 0,
@@ -179,6 +183,9 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
     code: 0,
     stdout: expect.stringMatching(/^lab is also revoked: .*\nIn force in 1 of 1 cluster.\nlab is removed.\n$/s),
   });
+  const doctor = await muster('doctor', '--config', mesh.path('eu.json'));
+  expect(doctor.stdout).toMatch(/^ok +policy/m);
+  expect(doctor.stdout).not.toMatch(/^\w+ +peer /m);
   const renewed = await start('lab', second, authPorts[1]);
   await untilRefused(renewed);
   const [after, throughRevoked] = await Promise.all([

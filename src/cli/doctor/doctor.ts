@@ -24,6 +24,7 @@ import { checkPeers } from './peers.ts';
 import { checkPolicy } from './policy.ts';
 import { checkProxies } from './proxies.ts';
 import { checkRelays } from './relays.ts';
+import { withoutRemovedPeers } from './removed-peers.ts';
 import { checkWaysIn, keptForNextAgent } from './ways-in.ts';
 
 export interface DoctorFlags {
@@ -91,7 +92,7 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   // Without a valid certificate every peer refuses the connection.
   const isRefused = config.gossip.tls.cert !== undefined && tls === undefined;
   if (!config.outbound) {
-    if (!isRefused) showOfPeers(await checkPeers(config, tls, members));
+    if (!isRefused) showOfPeers(await checkPeers(await withoutRemovedPeers(config, node.value), tls, members));
     show(checkRelays(members, { ...config, hasAuthServer, isRunning: true }));
   } else if (tls !== undefined) {
     showOfPeers(await checkOutbound({ config, tls, hasAuthServer }, members));

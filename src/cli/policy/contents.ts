@@ -43,7 +43,15 @@ export function contentsOf(directives: Directives) {
     unblocks: users.flatMap(({ blocked, entry }) => (blocked ? [] : [entry])),
     revocations: clusters.flatMap(({ id, revocation, version, signer }) =>
       revocation.revoked
-        ? [{ id, issued: revocation.issued, ...given({ removed: revocation.removed }), version, signer }]
+        ? [
+            {
+              id,
+              issued: revocation.issued,
+              ...given({ removed: revocation.removed, address: revocation.address }),
+              version,
+              signer,
+            },
+          ]
         : [],
     ),
     readmissions: admittedFrom(directives, false),
@@ -59,7 +67,7 @@ function admittedFrom(directives: Directives, isRemoval: boolean) {
   return ofKind(directives, REVOCATION).flatMap((each) => {
     const [revocation, { name: id, version, signer }] = [revocationOf(each), each];
     if (revocation.revoked || (revocation.removed === true) !== isRemoval) return [];
-    return [{ id, from: revocation.from, version, signer }];
+    return [{ id, from: revocation.from, ...given({ address: revocation.address }), version, signer }];
   });
 }
 

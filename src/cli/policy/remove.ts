@@ -53,10 +53,9 @@ async function remove(opened: PolicyContext, id: string): Promise<ExitCode> {
   const strands = warnOfStranded(context, id);
   const cause = whyForGood(context, id);
   const start = latestStart(context, id);
-  const removal: Revocation =
-    cause === undefined
-      ? { revoked: false, from: start + 1, removed: true }
-      : { revoked: true, issued: start, removed: true };
+  const refusal: Revocation =
+    cause === undefined ? { revoked: false, from: start + 1 } : { revoked: true, issued: start };
+  const removal: Revocation = { ...refusal, removed: true, address: addressOf(context, id) };
   if (cause !== undefined)
     say(`${cause} To use the name again, give it new keys and run "muster revoke --undo ${id}".`);
   else if (start > context.clock.now()) {
@@ -98,6 +97,11 @@ async function untilStopped(context: PolicyContext, id: string): Promise<readonl
     warn(COMMAND, `the relays of ${id} are down, so it may still run: make sure that its auth server is stopped`);
   }
   return members;
+}
+
+function addressOf({ invited, members }: PolicyContext, id: string): string | undefined {
+  const member = members.find((each) => each.id === id && each.outbound !== true);
+  return invited.find((cluster) => cluster.id === id)?.address ?? member?.address;
 }
 
 /** A sentence if later certificates of the id must be refused too. */

@@ -25,7 +25,7 @@ const ID = z
   });
 
 const USER = z.strictObject({ ...IGNORED, name: NAME, subjects: z.array(z.string()), since: z.number().min(0) });
-const ADMISSION = z.strictObject({ ...IGNORED, id: ID, from: TIME });
+const ADMISSION = z.strictObject({ ...IGNORED, id: ID, from: TIME, address: z.string().max(300).optional() });
 const listOf = <Item extends z.ZodType>(item: Item) => z.array(item).max(MAX_DIRECTIVES);
 
 const FILE = z.object({
@@ -83,14 +83,16 @@ function draftsOf(file: z.infer<typeof FILE>): readonly Draft[] {
   return [
     ...blocks.map((each) => blockDraft(true, each)),
     ...unblocks.map((each) => blockDraft(false, each)),
-    ...revocations.map(({ id, issued, removed }) => revocationDraft(id, { revoked: true, issued, removed })),
+    ...revocations.map(({ id, issued, removed, address }) =>
+      revocationDraft(id, { revoked: true, issued, removed, address }),
+    ),
     ...readmissions.map(({ id, from }) => revocationDraft(id, { revoked: false, from })),
     ...removals.map(removalDraft),
   ];
 }
 
-function removalDraft({ id, from }: z.infer<typeof ADMISSION>): Draft {
-  return revocationDraft(id, { revoked: false, from, removed: true });
+function removalDraft({ id, from, address }: z.infer<typeof ADMISSION>): Draft {
+  return revocationDraft(id, { revoked: false, from, removed: true, address });
 }
 
 function blockDraft(blocked: boolean, { name, subjects, since }: z.infer<typeof USER>): Draft {
