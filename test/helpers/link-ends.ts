@@ -100,7 +100,7 @@ type Relay = Awaited<ReturnType<typeof startRelay>>;
 
 export async function startMember(
   id = 'edge',
-  { credentials, proxy }: { credentials?: Issued; proxy?: HttpProxy } = {},
+  { credentials, proxy, isReplica = false }: { credentials?: Issued; proxy?: HttpProxy; isReplica?: boolean } = {},
 ) {
   const end = await endOf(id, credentials);
   const behaviour = { answersAs: id, isHolding: false, calls: 0 };
@@ -126,6 +126,7 @@ export async function startMember(
   const links = new RelayLinks({
     ...end.options,
     proxy,
+    isReplica,
     serve: (socket, relay) => {
       sockets.push(socket);
       server.serveLink(socket, relay);

@@ -209,6 +209,54 @@ describe('liveness of a link', () => {
   });
 });
 
+describe('links of replicas', () => {
+  const startReplica = async () => startMember('edge', { isReplica: true });
+
+  test('replace no link, get every call, and the member is linked while one is open', async () => {
+    const { relay, member: single } = await linked();
+    const [first, second] = [await startReplica(), await startReplica()];
+    for (const replica of [first, second]) expect(await replica.link(relay)).toBeUndefined();
+    for (const silent of [single, second]) silent.behaviour.isHolding = true;
+    expect(await relay.call('edge')).toBe('edge');
+    await until(() => expect([single, first, second].map(({ behaviour }) => behaviour.calls)).toEqual([1, 1, 1]));
+    second.behaviour.isHolding = false;
+    for (const gone of [single, first]) gone.links.stop();
+    expect(await relay.call('edge')).toBe('edge');
+    await until(() => expect(relay.links.size).toBe(1));
+    expect(relay.inputs).not.toContain('linkClosed edge');
+    second.links.stop();
+    await until(() => expect([relay.inputs.at(-1), relay.links.size]).toEqual(['linkClosed edge', 0]));
+    expect(await relay.call('edge')).toBe('unreachable');
+  });
+
+  test('are at most eight, and a newer certificate takes the place of an older one', async () => {
+    const relay = await startRelay();
+    for (let count = 0; count < 8; count += 1) expect(await (await startReplica()).link(relay)).toBeUndefined();
+    expect(await (await startReplica()).link(relay)).toContain('the links of 8 replicas');
+    const renewed = await startMember('edge', {
+      isReplica: true,
+      credentials: await certificateOf('edge', ca, 60_000),
+    });
+    expect([await renewed.link(relay), relay.links.size]).toEqual([undefined, 8]);
+  });
+
+  test('count against the capacity of the relay', async () => {
+    const relay = await startRelay('hub', { capacity: 1 });
+    expect(await (await startReplica()).link(relay)).toBeUndefined();
+    expect(await (await startReplica()).link(relay)).toContain('as many links as it can hold');
+  });
+
+  test('a replica closes its previous link itself after a renewal', async () => {
+    const [relay, replica] = [await startRelay(), await startReplica()];
+    await replica.link(relay);
+    replica.tls.configure(sourcesOf(await certificateOf('edge', ca, 60_000), ca));
+    await until(() => expect([replica.inputs.length, relay.inputs.length]).toEqual([2, 2]));
+    replica.tick(3);
+    await until(() => expect(relay.links.size).toBe(1));
+    expect([await relay.call('edge'), relay.inputs]).toEqual(['edge', ['linkOpened edge', 'linkOpened edge']]);
+  });
+});
+
 describe('certificates of a link', () => {
   test('after a renewal at the member, the new link opens before the old one closes, which finishes its calls', async () => {
     const { relay, member } = await linked();

@@ -1,9 +1,11 @@
-import { beforeAll, test } from 'vitest';
-import { AgentProcess } from '../helpers/agent-process.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { AgentProcess, type MemberJson } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
-import { tlsSettings } from '../helpers/certificates.ts';
+import { type Issued, tlsSettings } from '../helpers/certificates.ts';
+import { eventually } from '../helpers/eventually.ts';
+import { HANG_MS } from '../helpers/patience.ts';
 import type { ProgramOptions } from '../helpers/program.ts';
-import { buildRelease, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
+import { buildRelease, programIn, programOf, RELEASE_BUILD_MS } from '../helpers/release.ts';
 import { expectOneMember, Replicas } from '../helpers/replicas.ts';
 
 /** The last release without `--replicated`. */
@@ -28,5 +30,46 @@ test.for(['certificates', 'plaintext'])(
       await peer.exited;
     });
     await expectOneMember(await Replicas.open(context, agents), await peer.ready());
+  },
+);
+
+test.for(['today', 'ae4f214'])(
+  'an outbound agent of ae4f214 is replaced by a rolling update at a relay of %s',
+  { timeout: RELEASE_BUILD_MS },
+  async (build, context) => {
+    const agents = agentsOf(context);
+    const start = async (id: string, of: string, ...flags: readonly string[]): Promise<AgentProcess> => {
+      const options = { ...(await programOf(of)), env: tlsSettings(certificates[id] ?? ca, ca) };
+      return agents.add(new AgentProcess(id, ['--mesh', agents.mesh, ...flags], options)).ready();
+    };
+    const ca = await agents.ca;
+    const certificates: Record<string, Issued> = { hq: await agents.certify('hq'), shop: await agents.certify('shop') };
+    const hq = await start('hq', build);
+    const outbound = ['--outbound', '--join', hq.gossip];
+    const isShown = (revision?: string) => (members: readonly MemberJson[]) =>
+      members.some(
+        ({ id, peerState, state }) =>
+          id === 'shop' &&
+          peerState === 'HEALTHY' &&
+          state.relays?.length === 1 &&
+          state.labels['revision'] === revision,
+      );
+    const replace = async (old: AgentProcess, revision: string): Promise<AgentProcess> => {
+      const pod = await start('shop', 'today', ...outbound, '--rolling-update', '--label', `revision=${revision}`);
+      const read = async (): Promise<number> => (await pod.get('/readyz/linked')).status;
+      await eventually({ what: 'the new pod has a link', read, until: (status) => status === 200 });
+      old.kill('SIGTERM');
+      await old.exited;
+      await hq.waitFor(isShown(revision), HANG_MS, `revision ${revision}`);
+      return pod;
+    };
+    const single = await start('shop', 'ae4f214', ...outbound);
+    await hq.waitFor(isShown(), HANG_MS, 'the first pod');
+    const first = await replace(single, '1');
+    if (build !== 'today') return;
+    const shown = hq.statesOf('shop');
+    await replace(first, '2');
+    await hq.handshakes(1);
+    expect([hq.statesOf('shop'), first.logged('LINK_LOST')]).toEqual([shown, []]);
   },
 );

@@ -97,6 +97,16 @@ describe('a member is a relay', () => {
   });
 });
 
+it.each<[FlagValues, boolean[]]>([
+  [{}, [false, false]],
+  [{ replicated: true }, [true, false]],
+  [{ rollingUpdate: true }, [true, true]],
+  [{ replicated: true, rollingUpdate: true }, [true, false]],
+])('whether an outbound agent with %j is a replica, and reports a lasting overlap', (flags, expected) => {
+  const { replicated, rollingUpdate } = toGossipConfig(configOf({ flags: { ...AGENT, ...OUTBOUND, ...flags } }));
+  expect([replicated === true, rollingUpdate === true]).toEqual(expected);
+});
+
 describe('conflicts with --outbound', () => {
   it.each<[FlagValues, RegExp]>([
     [NO_CERTIFICATES, /^--outbound: needs certificates/],
