@@ -19,9 +19,9 @@ import { mergePatch } from './merge-patch.ts';
 const DEFAULTS: ClusterSettings = { apiEndpoint: '', apiPort: 8443, labels: {} };
 
 const REPLICA_METADATA =
-  'This agent is a replica (--replicated), and its siblings would undo the change. Change the configuration of all replicas.';
+  'This agent is a replica (--replicated or --rolling-update), and its siblings would undo the change. Change the configuration of all replicas.';
 const REPLICA_LEAVE =
-  'This agent is a replica (--replicated), and its siblings would undo the leave. Stop all replicas, then run "muster forget" on another member.';
+  'This agent is a replica (--replicated or --rolling-update), and its siblings would undo the leave. Stop all replicas, then run "muster forget" on another member.';
 
 interface ControlOptions {
   readonly port: MembershipPort;
