@@ -9,6 +9,7 @@ import { readStoredValue } from '../../src/auth/policy/stored-values.ts';
 import { nodeId, unixMillis } from '../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../src/base/node-identity.ts';
 import type { FlagValues } from '../../src/config/layer.ts';
+import { signTicket } from '../../src/gateway/tunnel/ticket.ts';
 import { systemClock } from '../../src/node/clock.ts';
 import { EXTENSION_PROTOCOL } from '../../src/node/extensions/protocol.ts';
 import { refusalIn } from '../../src/node/grpc/turn-away.ts';
@@ -43,6 +44,7 @@ async function start(id: string, file: Issued, flags: FlagValues = {}, clock = {
   const node = localNode({
     id,
     mesh: MESH,
+    log: () => undefined,
     clock: () => ({ ...systemClock(), wall: unixMillis(Date.now() + clock.aheadMs) }),
     flags: { gossipInterval: '100ms', rpcTimeout: `${HANG_MS}ms`, policyKey: keys, ...tlsFlags(file), ...flags },
   });
@@ -74,6 +76,18 @@ async function shows(observer: MusterNode, { id }: MusterNode, certificate: X509
     read: () => [observer.member(id)?.state, observer.certificateOf(id)?.to],
     until: ([state, end]) => state === 'HEALTHY' && end === endOf(certificate),
   });
+}
+
+/** Asks a gateway for a tunnel to a cluster that does not exist. */
+async function isTicketRefused(url: string, ticket: string): Promise<boolean> {
+  const socket = connect({ host: '127.0.0.1', port: Number(new URL(url).port), rejectUnauthorized: false });
+  const credentials = Buffer.from(`nowhere:${ticket}`).toString('base64');
+  socket.write(
+    `CONNECT nowhere:443 HTTP/1.1\r\nHost: nowhere:443\r\nProxy-Authorization: Basic ${credentials}\r\n\r\n`,
+  );
+  const [response] = await once(socket, 'data');
+  socket.destroy();
+  return String(response).startsWith('HTTP/1.1 407');
 }
 
 const garbage = (id: string) => author.sign(id, { kind: EXTENSION, version: Date.now() + 5_000 });
@@ -133,27 +147,28 @@ describe('a running agent', () => {
   });
 });
 
-describe('the certificates of a node', () => {
-  async function open(file: Issued, clock = { aheadMs: 0 }) {
-    const sources = (pem: Issued) => ({ ...pem, ca: ca.cert, identity: STANDARD_IDENTITY });
-    const tls = new MeshTls({
-      mesh: MESH,
-      id: nodeId('eu'),
-      sources: sources(file),
-      logger: createLogger({ level: 'silent', format: 'json' }),
-      metrics: createMetrics({ version: 'test', process: false }),
-      now: () => unixMillis(Date.now() + clock.aheadMs),
-    });
-    await tls.open();
-    onTestFinished(() => tls.close());
-    const endAfter = async (pem: Issued): Promise<number> => {
-      tls.configure(sources(pem));
-      await tls.reload();
-      return tls.expiresAt.certificate;
-    };
-    return { tls, endAfter };
-  }
+const sources = (pem: Issued) => ({ ...pem, ca: ca.cert, identity: STANDARD_IDENTITY });
 
+async function open(file: Issued, clock = { aheadMs: 0 }) {
+  const tls = new MeshTls({
+    mesh: MESH,
+    id: nodeId('eu'),
+    sources: sources(file),
+    logger: createLogger({ level: 'silent', format: 'json' }),
+    metrics: createMetrics({ version: 'test', process: false }),
+    now: () => unixMillis(Date.now() + clock.aheadMs),
+  });
+  await tls.open();
+  onTestFinished(() => tls.close());
+  const endAfter = async (pem: Issued): Promise<number> => {
+    tls.configure(sources(pem));
+    await tls.reload();
+    return tls.expiresAt.certificate;
+  };
+  return { tls, endAfter };
+}
+
+describe('the certificates of a node', () => {
   test('keep the extension when the expired first file is read again, and yield to a longer file and to a new key', async () => {
     const clock = { aheadMs: 0 };
     const file = await ca.issue('eu', DAY_MS);
@@ -258,9 +273,12 @@ test('an auth server keeps both extensions in its cluster, for new pods with exp
     read,
     until: (codes) => codes.includes('AUTH_CERTIFICATE_EXPIRED'),
   });
+  const ticket = signTicket({ person: 'p', username: 'alice', until: Date.now() + DAY_MS, session: null }, authFile);
+  expect(await isTicketRefused(first.server.url, ticket)).toBe(true);
   const extensions = { agent: await ca.extend(file, DAY_MS), authServer: await ca.extend(authFile, DAY_MS) };
   await first.agent.node.addDirectives([renewal(author, CLUSTER, extensions)]);
   await presents(first.server.url, extensions.authServer);
+  expect(await isTicketRefused(first.server.url, ticket)).toBe(false);
   await eventually({
     what: 'both are stored',
     read: async () => readStoredValue(cluster, 'certificates'),

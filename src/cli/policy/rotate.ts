@@ -186,7 +186,7 @@ function reinstaterOf(own: string, held: Directives, { files }: OldKeys): KeyObj
  * @throws {ExplainedError}
  */
 function checkNotEmptied({ id, keys }: PolicyContext, held: Directives, { trusted }: OldKeys): void {
-  if (trusted.length === 0 || [...held.values()].some(({ kind }) => kind !== RETIREMENT)) return;
+  if (trusted.length === 0 || [...held.values()].some(({ kind }) => kind !== RETIREMENT && kind !== EXTENSION)) return;
   const found = 'the clusters hold no policy, block or revocation';
   if (trusted.some((key) => keys.includes(key))) {
     warn(COMMAND, `warning: ${found}`);

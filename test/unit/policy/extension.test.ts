@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { X509Certificate as Readable, X509CertificateGenerator } from '@peculiar/x509';
 import { describe, expect, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { signedAgain } from '../../../src/cli/policy/rotation-plan.ts';
 import { readTicket, signTicket } from '../../../src/gateway/tunnel/ticket.ts';
 import { EXTENSION, extensionsOf, isExtensionOf, longestOf } from '../../../src/policy/extension.ts';
 import { createAuthority, issueCertificate, readAuthority } from '../../../src/security/authority.ts';
@@ -67,6 +68,13 @@ describe('an extension', async () => {
 test.each(['', '[]', '{"agent":7}', '{"agent":"AAAA"}', '{"agent":"%"}'])('the directive %j offers nothing', (text) => {
   const directive = new PolicyAuthor().sign('eu', { kind: EXTENSION, content: Buffer.from(text) });
   expect(extensionsOf(new DirectiveSet([directive]), 'eu').agent).toBeUndefined();
+});
+
+test('a rotation signs the extensions again', async () => {
+  const ca = await TestAuthority.create();
+  const directive = renewal(new PolicyAuthor(), 'eu', { agent: await ca.extend(await ca.issue('eu', 0), DAY_MS) });
+  const signed = signedAgain(new DirectiveSet([directive]), new PolicyAuthor().publicKey);
+  expect(signed).toEqual([{ kind: EXTENSION, name: 'eu', content: directive.content, version: directive.version + 1 }]);
 });
 
 test('a ticket outlasts the certificate that has signed it only by a valid extension of that certificate', async () => {
