@@ -72,6 +72,12 @@ export function extendedAt({ serialNumber }: X509Certificate): UnixMillis | unde
   return time === undefined ? undefined : unixMillis(Number.parseInt(time, 16));
 }
 
+/** A certificate is due when a third of its lifetime is left, counted from its last extension. Tools such as cert-manager renew it before. */
+export function renewalDueAt(certificate: X509Certificate): number {
+  const { from, to } = validityOf(certificate);
+  return to - (to - (extendedAt(certificate) ?? from)) / 3;
+}
+
 export interface CertificateDemands {
   /** The CAs of the mesh. Certificates among them that are no CA are ignored. */
   readonly authorities: readonly X509Certificate[];

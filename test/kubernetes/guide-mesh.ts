@@ -16,7 +16,7 @@ import { type ClusterFile, GuideCluster } from './guide-cluster.ts';
 const PROGRAM = resolve(process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js');
 /** The administrator answers "yes" to each question. */
 const MUSTER = `#!/bin/sh
-case "$1 $2" in block*|unblock*|revoke*|remove*|"policy apply"|"policy rotate") set -- "$@" --yes;; esac
+case "$1 $2" in block*|unblock*|revoke*|renew*|remove*|"policy apply"|"policy rotate") set -- "$@" --yes;; esac
 exec "${process.execPath}" "${PROGRAM}" "$@"
 `;
 

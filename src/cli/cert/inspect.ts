@@ -7,13 +7,16 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { isPem } from '../../base/secrets.ts';
 import type { Layer } from '../../config/layer.ts';
 import { contentOf, parseYaml } from '../../config/yaml.ts';
-import { checkNodeCertificate } from '../../security/certificate.ts';
+import { checkNodeCertificate, renewalDueAt } from '../../security/certificate.ts';
 import { parseCertificates, privateKeyOf } from '../../security/credentials.ts';
 
 const SECRET = z.object({
   kind: z.literal('Secret'),
   data: z.object({ 'gossip.crt': z.base64(), 'ca.crt': z.base64() }),
 });
+
+const DUE =
+  'It is due for "muster renew". A renewal does not change this file: "muster members -o wide" shows the end in use.';
 
 /** The node whose certificate is checked, as far as it is known. */
 interface Owner {
@@ -74,6 +77,7 @@ export function inspect({ cert, ca: authorities }: Certificates, owner: Owner, n
   const lines = [...cert, ...authorities].flatMap((each) => describeCertificate(each, now).concat(''));
   const [certificate] = cert;
   if (certificate === undefined) return { lines: lines.slice(0, -1), isRefused: false };
+  if (now.getTime() >= renewalDueAt(certificate)) lines.push(DUE);
   if (authorities.length === 0) {
     const hint = 'Name the file for --gossip-tls-ca too, to see whether agents accept the certificate.';
     return { lines: [...lines, hint], isRefused: false };

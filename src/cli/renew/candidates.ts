@@ -2,6 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Result } from '../../base/result.ts';
 import { extensionsOf } from '../../policy/extension.ts';
+import { validityOf } from '../../security/certificate.ts';
 import type { InvitedCluster } from '../invite/cluster-list.ts';
 import { CERTIFICATE_USERS, type CertificateUser, readRecorded } from '../invite/recorded-certificates.ts';
 import type { Asking } from '../policy/ask-all.ts';
@@ -30,7 +31,7 @@ export async function findCandidates(
   const lacking = (user: CertificateUser): readonly InvitedCluster[] =>
     [...candidates.values()]
       .filter((each) => user === 'agent' || mayHaveAuthServer(each.member))
-      .filter((each) => knownCertificate(each, user, renewing) === undefined)
+      .filter((each) => isLacking(each, user, renewing))
       .map(({ cluster }) => cluster);
   const addAll = (user: CertificateUser, presented: ReadonlyMap<string, Result<X509Certificate, string>>): void => {
     for (const [id, result] of presented) if (result.ok) add(id, user, result.value);
@@ -43,4 +44,11 @@ export async function findCandidates(
   const [, presented] = await Promise.all([askAgents(), certificatesOfAuthServers(context, lacking('authServer'))]);
   addAll('authServer', presented);
   return [...candidates.values()];
+}
+
+/** The folder also lacks the certificate of an agent that uses a longer one, which a colleague has issued. */
+function isLacking(candidate: Candidate, user: CertificateUser, renewing: Renewing): boolean {
+  const known = knownCertificate(candidate, user, renewing);
+  const shownEnd = Date.parse(candidate.member?.certificateExpiresAt ?? '');
+  return known === undefined || (user === 'agent' && shownEnd > validityOf(known).to);
 }

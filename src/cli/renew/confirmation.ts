@@ -1,23 +1,20 @@
 /** Finds out which clusters use their extensions. To hold the directive is not enough: an agent of ae4f214 holds it and ignores it. */
+import type { X509Certificate } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import { type Extensions, isExtensionOf } from '../../policy/extension.ts';
+import { isExtensionOf } from '../../policy/extension.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { validityOf } from '../../security/certificate.ts';
 import { CERTIFICATES_FOLDER } from '../invite/recorded-certificates.ts';
 import type { PolicyContext } from '../policy/context.ts';
 import type { ClusterCoverage } from '../policy/coverage.ts';
 import { readDirectives, type View, watch } from '../policy/watch.ts';
-import { mayHaveAuthServer, type Plan, type Renewing } from './plan.ts';
+import { mayHaveAuthServer, type Renewing } from './plan.ts';
 import { certificatesOfAuthServers } from './presented.ts';
+import type { Renewal } from './renewal.ts';
 
 /** The last round of TLS handshakes may end so long after `--timeout`. */
 const LAST_ROUND_MS = 5_000;
 const UPGRADE = `if it runs an earlier release, upgrade it or give it its files in ${CERTIFICATES_FOLDER}/`;
-
-export interface Renewal extends Plan {
-  /** What the cluster should use. */
-  readonly wanted: Extensions;
-}
 
 interface Judgement extends ClusterCoverage {
   /** Whether the cluster may confirm soon. */
@@ -33,7 +30,7 @@ export async function confirmations(
   const ended = AbortSignal.any([context.ended, AbortSignal.timeout(context.timeout + LAST_ROUND_MS)]);
   setMaxListeners(0, ended);
   const wanted = new Map(renewals.map((each) => [each.cluster.id, each.wanted.authServer]));
-  const isWanted: Parameters<typeof certificatesOfAuthServers>[2] = (id, certificate) => {
+  const isWanted = (id: string, certificate: X509Certificate): boolean => {
     const own = wanted.get(id);
     return own !== undefined && (certificate.raw.equals(own.raw) || isExtensionOf(certificate, own, [ca]));
   };

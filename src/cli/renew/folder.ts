@@ -12,7 +12,7 @@ import type { InvitedCluster } from '../invite/cluster-list.ts';
 import { CA_CERTIFICATE, CA_KEY, CLUSTER_LIST } from '../invite/folder.ts';
 import { recordCertificates } from '../invite/recorded-certificates.ts';
 import { changeClusterList } from '../policy/folder.ts';
-import type { Renewal } from './confirmation.ts';
+import type { Renewal } from './renewal.ts';
 
 /**
  * @param keyFile the value of `--ca-key`

@@ -58,7 +58,7 @@ export function knownCertificate(
   return first && longestOf(first, others, [renewing.ca]);
 }
 
-/** An absent member may have one, and so may one of deddb0c. */
+/** Nothing is known of a cluster that is no member. */
 export function mayHaveAuthServer(member: ListedMember | undefined): boolean {
   return member === undefined || authServerPresence(member) !== 'none';
 }
@@ -71,8 +71,8 @@ export function isRefused(cluster: InvitedCluster, directives: Directives): bool
 /** @returns the cause if nothing is sent for the cluster, safe to print */
 export function planFor(candidate: Candidate, renewing: Renewing): Result<Plan, string> {
   const { cluster, member } = candidate;
-  const obstacle = otherInvitation(candidate, renewing);
-  if (obstacle !== undefined) return err(obstacle);
+  const cause = otherInvitation(candidate, renewing);
+  if (cause !== undefined) return err(cause);
   const [agent, authServer] = CERTIFICATE_USERS.map((user) => knownCertificate(candidate, user, renewing));
   if (agent === undefined) return err(whyUnknown(candidate, 'agent', renewing));
   const isLacking = authServer === undefined && mayHaveAuthServer(member);

@@ -5,11 +5,11 @@ import { formatSelector, type LabelSelector, selects } from '../../base/label-se
 import { err, ok } from '../../base/result.ts';
 import { ExplainedError, errorMessage, nearest, printable, quote } from '../../base/text.ts';
 import { portionsOf } from '../../policy/api.ts';
-import { EXTENSION, extensionContent } from '../../policy/extension.ts';
+import { EXTENSION } from '../../policy/extension.ts';
 import { signDirective } from '../../policy/signature.ts';
 import { ExitCode } from '../../process/exit-code.ts';
-import { type Authority, extendCertificate } from '../../security/authority.ts';
-import { extendedAt, validityOf } from '../../security/certificate.ts';
+import type { Authority } from '../../security/authority.ts';
+import { validityOf } from '../../security/certificate.ts';
 import { hashOf } from '../../store/directive.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { allValid, parseSelector } from '../../terminal/flags.ts';
@@ -21,13 +21,14 @@ import { type PolicyContext, type PolicyFlags, withPolicyContext } from '../poli
 import { type ClusterCoverage, coverageLines, isComplete } from '../policy/coverage.ts';
 import { findMeshFolder } from '../policy/folder.ts';
 import { byCause, namesOf } from '../policy/names.ts';
-import { askToSend, type Draft, hasContent, say, send } from '../policy/publish.ts';
+import { askToSend, type Draft, say, send } from '../policy/publish.ts';
 import { replacing } from '../policy/rotation-plan.ts';
 import { readDirectives } from '../policy/watch.ts';
 import { findCandidates } from './candidates.ts';
-import { confirmations, type Renewal } from './confirmation.ts';
+import { confirmations } from './confirmation.ts';
 import { readCa, recordRenewals } from './folder.ts';
-import { isRefused, type Plan, planFor, type Renewing } from './plan.ts';
+import { isRefused, type Plan, planFor } from './plan.ts';
+import { draftFor, extend, type Renewal } from './renewal.ts';
 
 const COMMAND = 'muster renew';
 const STANDARD_INPUT: ReadonlySet<string | undefined> = new Set(['-', '/dev/stdin']);
@@ -145,35 +146,13 @@ function select(
   throw new ExplainedError(`there is no cluster to renew${matching}; nothing was sent`);
 }
 
-/** The extensions stay in this process until the user has agreed. */
-async function extend(plan: Plan, authority: Authority, { now }: Renewing): Promise<Renewal> {
-  const extended = async (certificate: X509Certificate | undefined) =>
-    certificate === undefined || validityOf(certificate).to >= plan.until
-      ? certificate
-      : extendCertificate(authority, certificate, new Date(plan.until), new Date(now));
-  return {
-    ...plan,
-    wanted: { agent: await extended(plan.known.agent), authServer: await extended(plan.known.authServer) },
-  };
-}
-
-/** @returns undefined if the mesh holds the directive, or if the certificates of the invitation last long enough */
-function draftFor({ directives, ownKeys }: PolicyContext, { cluster, wanted }: Renewal): Draft | undefined {
-  if ([wanted.agent, wanted.authServer].every((each) => each === undefined || extendedAt(each) === undefined)) {
-    return undefined;
-  }
-  const draft = { kind: EXTENSION, name: cluster.id, content: extensionContent(wanted) };
-  const held = directives.get(EXTENSION, cluster.id);
-  return held !== undefined && hasContent(held, draft) && ownKeys.includes(held.signer) ? undefined : draft;
-}
-
 function show(renewals: readonly Renewal[], drafts: readonly Draft[], unplanned: readonly ClusterCoverage[]): void {
   const sent = new Set(drafts.map(({ name }) => name));
-  const leads = renewals.map(({ cluster: { id }, until }) => {
-    return [id, `${sent.has(id) ? 'Extend' : 'Already valid'} until ${dayOf(until)}`] as const;
-  });
   const groups = new Map<string, string[]>();
-  for (const [id, lead] of leads) groups.set(lead, [...(groups.get(lead) ?? []), id]);
+  for (const { cluster, until } of renewals) {
+    const lead = `${sent.has(cluster.id) ? 'Extend' : 'Already valid'} until ${dayOf(until)}`;
+    groups.set(lead, [...(groups.get(lead) ?? []), cluster.id]);
+  }
   const causes = [...unplanned, ...renewals.map(({ cluster, lack }) => ({ id: cluster.id, cause: lack }))].flatMap(
     ({ id, cause }) => (cause === undefined ? [] : [[id, cause] as const]),
   );

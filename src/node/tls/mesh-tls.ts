@@ -19,7 +19,7 @@ import {
   type CertificateProblem,
   type CertifiedNode,
   checkNodeCertificate,
-  extendedAt,
+  renewalDueAt,
   validityOf,
   warnOfNameConstraints,
 } from '../../security/certificate.ts';
@@ -266,14 +266,13 @@ export class MeshTls {
     clearTimeout(this.#reminder);
   }
 
-  /** A certificate is due when a third of its lifetime is left, counted from its last extension. Tools such as cert-manager have renewed it before that. */
   #renewals(): readonly { readonly dueAt: number; readonly to: number; readonly warning: string }[] {
     const { certificate, issuer } = this.current.credentials;
     const [own, ca] = [validityOf(certificate), validityOf(issuer)];
     return [
       {
         to: own.to,
-        dueAt: own.to - (own.to - (extendedAt(certificate) ?? own.from)) / 3,
+        dueAt: renewalDueAt(certificate),
         warning: `The certificate for gossip expires on ${isoTime(own.to)}: renew it, such as with "muster renew".`,
       },
       {

@@ -53,6 +53,11 @@ describe('muster cert inspect', () => {
     expect(expired).toMatch(/expired 24 hours ago\n[^]*Agents refuse the certificate: it expired on /);
   });
 
+  it('names muster renew when a third of the lifetime is left', () => {
+    expect(reportOn(issued.cert, { now: new Date('2026-11-22T00:00:00Z') })).not.toContain('muster renew');
+    expect(reportOn(issued.cert, { now: new Date('2026-11-24T00:00:00Z') })).toContain('due for "muster renew"');
+  });
+
   it('says that the private key is missing, or belongs to another certificate', () => {
     for (const key of [null, ca.key]) {
       expect(reportOn(configOf('c1', { key }))).toMatch(
