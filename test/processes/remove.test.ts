@@ -19,7 +19,6 @@ import { startCluster, startTunnelMesh } from '../helpers/tunnel-mesh.ts';
 /** The commands run in another folder. */
 const PROGRAM = resolve(process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js');
 const POLICY = 'rules: [{ when: { groups: staff }, grants: [{ role: view, period: 1h }] }]\n';
-const FAST = { MUSTER_GOSSIP_INTERVAL: '200ms' };
 
 type Cluster = Awaited<ReturnType<typeof startCluster>>;
 
@@ -46,7 +45,7 @@ async function untilRefused({ url }: Cluster): Promise<void> {
 }
 
 it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, and its name can be invited again', async () => {
-  const { mesh, muster, login, eu, kiosk } = await startTunnelMesh(() => FAST);
+  const { mesh, muster, login, eu, kiosk } = await startTunnelMesh(() => ({}));
   const kubeconfig = async () => readFile(mesh.path('.kube/config'), 'utf8');
   expect(await kubeconfig()).toContain('name: "kiosk"');
   await cp(mesh.path('acme'), mesh.path('colleague/acme'), { recursive: true });
@@ -69,7 +68,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect(await readFile(mesh.path('acme/clusters.yaml'), 'utf8')).not.toContain('kiosk');
   expect(await readdir(mesh.path('acme/certificates'))).toEqual(['eu.auth.crt', 'eu.gossip.crt']);
 
-  const oldPod = await startCluster(mesh, 'kiosk', FAST);
+  const oldPod = await startCluster(mesh, 'kiosk');
   const colleague = ['--dir', 'colleague/acme'];
   const reports = [
     await muster('policy', 'apply', 'policy.yaml', '--yes', ...colleague),
@@ -101,7 +100,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   await oldPod.stop();
 
   await muster('invite', 'kiosk', '--outbound', '--label', 'env=ci', '--output', 'kiosk.yaml');
-  await startCluster(mesh, 'kiosk', FAST);
+  await startCluster(mesh, 'kiosk');
   await eventually({
     what: 'the new kiosk has joined with its label',
     read: async () => (await membersAt(eu)).find(({ id }) => id === 'kiosk')?.state,
@@ -146,7 +145,7 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
       mesh.path(`${id}.yaml`),
       stringify({ nodeId: id, mesh: 'corp', cluster: { apiPort }, gossip, auth, policy }),
     );
-    return startCluster(mesh, id, FAST);
+    return startCluster(mesh, id);
   };
   const [eu, lab] = await Promise.all([start('eu', first, authPorts[0]), start('lab', second, authPorts[1])]);
   await eventually({
@@ -159,8 +158,9 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
     code: 0,
     stdout: expect.stringContaining('In force in 2 of 2 clusters.'),
   });
-  const [block, status, explain, sessions, untrusted, incomplete] = await Promise.all([
-    muster('block', 'mallory', '--yes', ...at(eu)),
+  const block = await muster('block', 'mallory', '--yes', ...at(eu));
+  expect(block.stdout).toContain('In force in 2 of 2 clusters.');
+  const [status, explain, sessions, untrusted, incomplete] = await Promise.all([
     muster('policy', 'status', '--show', 'policy', ...at(lab)),
     muster('policy', 'explain', '--claim', 'groups=staff', ...at(eu)),
     muster('sessions', ...at(eu)),
