@@ -3,7 +3,7 @@ import { ADDRESS_REPORT } from '../security/reports.ts';
 import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
 interface KnownAddressOptions extends ReportTrust {
-  readonly node: Pick<MusterNode, 'join' | 'listening' | 'members'>;
+  readonly node: Pick<MusterNode, 'certificateOf' | 'join' | 'listening' | 'members'>;
 }
 
 /**
@@ -11,9 +11,11 @@ interface KnownAddressOptions extends ReportTrust {
  * in later ones comes from the memberlist of this agent.
  */
 export function joinKnownAddresses(options: KnownAddressOptions) {
-  const { node } = options;
+  const { node, config, now } = options;
+  // A cluster that has missed a renewal needs the addresses to ask for its extensions, and both its certificates have expired.
+  const mayHaveExpired = (): boolean => now() > (node.certificateOf(config.nodeId)?.to ?? Number.POSITIVE_INFINITY);
   let hasJoined = false;
-  const reports = new ReportLeases(ADDRESS_REPORT, options, () => {
+  const reports = new ReportLeases(ADDRESS_REPORT, { ...options, mayHaveExpired }, () => {
     const [report] = reports.current;
     if (hasJoined || report === undefined || !node.listening) return;
     hasJoined = true;

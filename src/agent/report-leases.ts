@@ -15,6 +15,8 @@ export interface ReportTrust {
   readonly meshCa: () => string | undefined;
   /** Wall time. */
   readonly now: () => UnixMillis;
+  /** Whether the certificate of the auth server may have expired. Default: no. */
+  readonly mayHaveExpired?: () => boolean;
 }
 
 interface Lease<Content> {
@@ -66,7 +68,7 @@ export class ReportLeases<Content> {
   }
 
   async #verify(text: string): Promise<Result<Report<Content>, string>> {
-    const { config, meshCa, now } = this.#trust;
+    const { config, meshCa, now, mayHaveExpired } = this.#trust;
     const { unsigned, shape, read } = this.kind;
     const source = meshCa();
     if (source === undefined) {
@@ -75,7 +77,7 @@ export class ReportLeases<Content> {
     }
     const ca = await readPem(source, 'certificate authority').catch(() => undefined);
     if (ca === undefined) return err('This agent can not read --gossip-tls-ca, so it can not verify a report.');
-    const report = await read(text, { ca, mesh: config.mesh, at: now() });
+    const report = await read(text, { ca, mesh: config.mesh, at: now(), mayHaveExpired: mayHaveExpired?.() });
     if (report.ok && report.value.issuer === config.nodeId) return ok(report.value);
     if (!report.ok && report.error === 'expired') {
       return err('The report has expired: compare the clocks of agent and auth server.');

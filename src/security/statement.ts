@@ -22,6 +22,8 @@ export interface StatementRules {
   readonly extensionOf?:
     | ((id: NodeId, expired: X509Certificate, authorities: readonly X509Certificate[]) => X509Certificate)
     | undefined;
+  /** Accepts a certificate that has expired. */
+  readonly mayHaveExpired?: boolean | undefined;
 }
 
 /** The cluster whose auth server has signed a statement, and the validity of its certificate. The reader checks for a revocation. */
@@ -37,7 +39,7 @@ interface Checked extends Signer {
   readonly rules: StatementRules;
 }
 
-/** An agent gets up to three reports with the same certificate every 5 s, and to check it takes longer than to verify them. */
+/** An agent gets up to four reports with the same certificate every 5 s, and to check it takes longer than to verify them. */
 let lastChecked: Checked | undefined;
 
 /** @throws {Error} if the bytes are no certificate */
@@ -56,7 +58,7 @@ function signerOf(der: Buffer, rules: StatementRules): Checked | undefined {
   const demands = { authorities, mesh, identity: AUTH_IDENTITY, at };
   const { to } = validityOf(certificate);
   let node = checkNodeCertificate(certificate, at > to ? { ...demands, at: to } : demands);
-  if (node.ok && at > to) {
+  if (node.ok && at > to && rules.mayHaveExpired !== true) {
     node = checkNodeCertificate(rules.extensionOf?.(node.value.id, certificate, authorities) ?? certificate, demands);
   }
   if (!node.ok) return undefined;

@@ -7,9 +7,9 @@ import type { MemberView } from '../../../src/gossip/view.ts';
 import { REVOCATION, type Revocation, revocationContent } from '../../../src/policy/revocation.ts';
 import { ADDRESS_REPORT, type AddressReport } from '../../../src/security/reports.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
-import { issueAuthCertificates } from '../../helpers/auth-servers.ts';
+import { DAY_MS, TestAuthority } from '../../helpers/extensions.ts';
 import { FakeCluster } from '../../helpers/fake-cluster.ts';
-import { PolicyAuthor } from '../../helpers/policy-author.ts';
+import { MESH, PolicyAuthor } from '../../helpers/policy-author.ts';
 
 const ISSUED = Date.UTC(2026, 0, 1);
 const MINUTE = 60_000;
@@ -126,31 +126,46 @@ test('known addresses: a damaged value is ignored and replaced', async () => {
   expect(await podOf(cluster).sees([])).toEqual(BOTH);
 });
 
-test('known addresses: an agent dials the unlisted ones of the first report that its own auth server has signed', async () => {
-  const { ca, credentials } = await issueAuthCertificates();
+/** The agent `eu`, which lists itself, and the targets that it dials. */
+function agentOf(meshCa: string | undefined, expiresInMs = DAY_MS) {
   const joined: unknown[] = [];
-  const agentWith = (meshCa: string | undefined) => {
-    const leases = joinKnownAddresses({
-      node: {
-        listening: true,
-        members: () => [{ address: 'eu:7946' } as MemberView],
-        join: (targets) => void joined.push(...targets),
-      },
-      config: { mesh: 'acme', nodeId: nodeId('eu') },
-      meshCa: () => meshCa,
-      now: () => unixMillis(Date.now()),
-    });
-    onTestFinished(() => leases.stop());
-    return leases;
-  };
-  const report = { ...BOTH, startedAt: 1, sequence: 1, until: Date.now() + MINUTE };
-  const agent = agentWith(ca.cert);
-  expect(await agentWith(undefined).take(JSON.stringify(report))).toMatch(/no certificates/);
-  for (const forged of [JSON.stringify(report), ADDRESS_REPORT.sign(report, credentials.us)]) {
-    expect(await agent.take(forged)).toMatch(/not signed/);
+  const leases = joinKnownAddresses({
+    node: {
+      listening: true,
+      certificateOf: () => ({ from: unixMillis(0), to: unixMillis(Date.now() + expiresInMs) }),
+      members: () => [{ address: 'eu:7946' } as MemberView],
+      join: (targets) => void joined.push(...targets),
+    },
+    config: { mesh: MESH, nodeId: nodeId('eu') },
+    meshCa: () => meshCa,
+    now: () => unixMillis(Date.now()),
+  });
+  onTestFinished(() => leases.stop());
+  return { leases, joined };
+}
+
+const ca = await TestAuthority.create();
+const authServer = async (id: string, endMs: number) => ca.issue(id, endMs, { isAuthServer: true });
+const reportOf = (changes = {}) => ({ ...BOTH, startedAt: 1, sequence: 1, until: Date.now() + DAY_MS, ...changes });
+
+test('known addresses: an agent dials the unlisted ones of the first report that its own auth server has signed', async () => {
+  const { leases, joined } = agentOf(ca.cert);
+  const unsigned = JSON.stringify(reportOf());
+  expect(await agentOf(undefined).leases.take(unsigned)).toMatch(/no certificates/);
+  for (const forged of [unsigned, ADDRESS_REPORT.sign(reportOf(), await authServer('us', DAY_MS))]) {
+    expect(await leases.take(forged)).toMatch(/not signed/);
   }
   expect(joined).toEqual([]);
-  await agent.take(ADDRESS_REPORT.sign(report, credentials.eu));
-  await agent.take(ADDRESS_REPORT.sign({ ...report, sequence: 2, addresses: ['later:7946'] }, credentials.eu));
+  const own = await authServer('eu', DAY_MS);
+  await leases.take(ADDRESS_REPORT.sign(reportOf(), own));
+  await leases.take(ADDRESS_REPORT.sign(reportOf({ sequence: 2, addresses: ['later:7946'] }), own));
   expect(joined).toEqual([{ target: 'hq:7946', origin: 'snapshot' }]);
+});
+
+test('known addresses: only an agent whose own certificate has expired takes them with an expired signature', async () => {
+  const report = ADDRESS_REPORT.sign(reportOf(), await authServer('eu', -DAY_MS));
+  const { leases, joined } = agentOf(ca.cert, -DAY_MS);
+  expect(await leases.take(report)).toBeUndefined();
+  expect(joined).toHaveLength(1);
+  expect(await agentOf(ca.cert).leases.take(report)).toMatch(/not signed/);
 });
