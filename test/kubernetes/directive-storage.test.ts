@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFailed, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { readStoredValue, updateStoredValue } from '../../src/auth/policy/stored-values.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
@@ -13,21 +13,84 @@ import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { MAX_DIRECTIVE_BYTES } from '../../src/store/directive.ts';
 import { DirectiveSet } from '../../src/store/directive-set.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
+import { FakeCluster } from '../helpers/fake-cluster.ts';
 import { outputOf } from '../helpers/invited-mesh.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 import { MESH, PolicyAuthor } from '../helpers/policy-author.ts';
 import { reservePorts } from '../helpers/ports.ts';
+import { runMuster } from '../helpers/program.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
 
-test('directives survive the loss of agent and auth server with empty disks', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'muster-directives-'));
-  onTestFinished(async () => rm(folder, { recursive: true }));
-  const api = await ApiServer.start();
-  onTestFinished(async () => api.stop());
-  const [file, kubeconfig] = [join(folder, 'prod-eu.yaml'), join(folder, 'kubeconfig')];
-  await prepareForAuthServer(api, kubeconfig);
+let folder: string;
+let api: ApiServer;
+/** That of the auth server, with the rights of the manifest. */
+let kubeconfig: string;
 
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'muster-directives-'));
+  api = await ApiServer.start();
+  kubeconfig = join(folder, 'kubeconfig');
+  await prepareForAuthServer(api, kubeconfig);
+});
+afterAll(async () => {
+  await api.stop();
+  await rm(folder, { recursive: true });
+});
+
+async function up(file: string): Promise<AuthProcess> {
+  const started = new AuthProcess([file], ['up']);
+  onTestFailed(() => void process.stderr.write(started.output));
+  onTestFinished(() => started.kill('SIGKILL'));
+  return started.ready();
+}
+
+test('a new pod of an outbound cluster links to a relay that its file does not name, while the only one there is down', async () => {
+  const dir = ['--dir', join(folder, 'fleet')];
+  await outputOf(['init', 'fleet', ...dir]);
+  async function invite(id: string) {
+    const [gossip, auth, http] = await reservePorts(3);
+    const isStore = id === 'store';
+    const reach = isStore ? ['--outbound'] : ['--host=127.0.0.1', `--gossip-port=${gossip}`, `--auth-port=${auth}`];
+    const invited = parse(await outputOf(['invite', id, ...dir, ...reach])) as Record<string, object>;
+    const [file, ofRelay] = [join(folder, `${id}.yaml`), join(folder, `${id}.kubeconfig`)];
+    const clusters = [{ name: id, cluster: { server: await new FakeCluster().listen() } }];
+    const contexts = [{ name: id, context: { cluster: id } }];
+    await writeFile(ofRelay, JSON.stringify({ 'current-context': id, contexts, clusters }));
+    const settings = {
+      ...invited,
+      gossip: { ...invited['gossip'], ...(!isStore && { bind: `127.0.0.1:${gossip}` }) },
+      http: { bind: `127.0.0.1:${http}` },
+      auth: { ...invited['auth'], bind: `127.0.0.1:${auth}`, kubeconfig: isStore ? kubeconfig : ofRelay },
+    };
+    await writeFile(file, JSON.stringify(settings));
+    const get = async (path: string): Promise<unknown> =>
+      (await fetch(`http://127.0.0.1:${http}/api/v1alpha1/${path}`)).json();
+    return { file, address: `127.0.0.1:${gossip}`, get };
+  }
+  const [hq, store, backup] = [await invite('hq'), await invite('store'), await invite('backup')];
+  const stopping = await Promise.all([up(hq.file), up(store.file)]);
+  const stores = async (...storedAddresses: readonly string[]) =>
+    expect.poll(async () => store.get('local/state'), { timeout: HANG_MS }).toMatchObject({ storedAddresses });
+  const doctor = async () => (await runMuster(['doctor', '--config', store.file])).stdout;
+  await expect.poll(async () => store.get('memberlist'), { timeout: HANG_MS }).toHaveLength(2);
+  expect(await doctor()).toMatch(/^warning +joining .* only through 127.* invite a second reachable cluster$/m);
+  await up(backup.file);
+  await stores(backup.address, hq.address);
+  expect(await doctor()).not.toContain('joining');
+
+  for (const each of stopping) {
+    each.kill('SIGTERM');
+    await each.exited;
+  }
+  await up(store.file);
+  await expect
+    .poll(async () => backup.get('memberlist?id=store'), { timeout: HANG_MS })
+    .toMatchObject([{ peerState: 'HEALTHY', state: { relays: ['backup'], tunnelRelays: ['backup'] } }]);
+});
+
+test('directives survive the loss of agent and auth server with empty disks', async () => {
+  const file = join(folder, 'prod-eu.yaml');
   const author = new PolicyAuthor();
   const [gossip, auth, http] = await reservePorts(3);
   const dir = ['--dir', join(folder, MESH)];
@@ -46,12 +109,6 @@ test('directives survive the loss of agent and auth server with empty disks', as
     policy: { keys: [author.publicKey] },
   };
   await writeFile(file, JSON.stringify(settings));
-  const up = async (): Promise<AuthProcess> => {
-    const started = new AuthProcess([file], ['up']);
-    onTestFailed(() => void process.stderr.write(started.output));
-    onTestFinished(() => started.kill('SIGKILL'));
-    return started.ready();
-  };
   const agent = `http://127.0.0.1:${http}`;
   const published = async () =>
     ((await (await fetch(`${agent}/api/v1alpha1/memberlist`)).json()) as readonly ListedMember[])[0]?.state;
@@ -70,7 +127,7 @@ test('directives survive the loss of agent and auth server with empty disks', as
   const block = (name: string) =>
     author.sign(name, { kind: BLOCK_KIND, content: blockContent({ blocked: true, subjects: [], since: Date.now() }) });
 
-  const first = await up();
+  const first = await up(file);
   const largest = Buffer.from('rules: []\n'.padEnd(MAX_DIRECTIVE_BYTES, '#'));
   // More objects than one page of the list has.
   const blocks = Array.from({ length: 40 }, (_, index) => block(`user-${index}@example.com`));
@@ -84,7 +141,7 @@ test('directives survive the loss of agent and auth server with empty disks', as
   const append = async (letter: string) => updateStoredValue(client, 'letters', (stored) => stored + letter);
   for (const letters of ['ab', 'cd']) await Promise.all(letters.split('').map(append));
 
-  const second = await up();
+  const second = await up(file);
   await untilEnforced(held.checksum);
   expect((await published())?.policy?.problem).toBeUndefined();
   expect(await readStoredValue(client, 'letters')).toEqual({

@@ -68,10 +68,10 @@ relays. Invite those first.
 
 To replace the keys, invite the cluster again. It keeps its hosts, ports, relays,
 labels and days, unless you give others: --outbound makes it outbound, --host
-makes it reachable, and --relay "" allows any relay again. Invite the first
-cluster again after the other reachable ones: until then its only bootstrap peer
-is itself. If the file of --output exists, the settings that you have added to it
-stay.
+makes it reachable, and --relay "" allows any relay again. If the first cluster
+runs no auth server, invite it again after the other reachable ones: until then
+it knows only its own address. If the file of --output exists, the settings that
+you have added to it stay.
 
 The command refuses to take a policy key away from a cluster, unless a key of
 "muster policy init" has replaced it as policy.key, or you give --drop-policy-keys.

@@ -23,12 +23,12 @@ export function bootstrapNotice(
   const [first, second] = before.clusters.filter(({ outbound }) => !outbound);
   if (second !== undefined) return undefined;
   if (first === undefined || first.id === id) {
-    return `${id} is the first cluster, so its only bootstrap peer is itself. If you invite others with --host, invite it again after them`;
+    return `${id} is the first cluster, so its only bootstrap peer is itself. Its auth server stores the addresses of later ones. If it runs none, invite it again after them`;
   }
   const folder = dir === undefined ? '' : ` --dir ${shellWord(dir)}`;
   const secret = first.secretName === undefined ? undefined : { name: first.secretName };
   const command = `${renewalCommand(first.id, secret)}${folder} --output ${first.id}-new.yaml`;
-  return printable(`${first.id} has only itself as a bootstrap peer. To add ${id}, replace its file: ${command}`);
+  return printable(`${first.id} has only itself as a bootstrap peer. Its auth server stores the address of ${id}. If it runs none, replace its file: ${command}`);
 }
 
 /** Returns an error message, safe to print, if keys would go into values that had none, and that may be in git. */

@@ -98,7 +98,7 @@ function secondPeerNotices(before: ClusterList, after: ClusterList, id: string):
   const waiting = outboundOf(after, id).map((cluster) => cluster.id);
   if (first === undefined || second !== undefined || reachableOf(after).length < 2 || waiting.length === 0) return [];
   return [
-    `invite ${names(waiting)} again to add ${id} as a bootstrap peer; until then they join only through ${first.id}`,
+    `${first.id} is the only bootstrap peer of ${names(waiting)}. An auth server there stores the address of ${id}; invite those again that run none`,
   ];
 }
 
