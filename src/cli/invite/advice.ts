@@ -28,7 +28,9 @@ export function bootstrapNotice(
   const folder = dir === undefined ? '' : ` --dir ${shellWord(dir)}`;
   const secret = first.secretName === undefined ? undefined : { name: first.secretName };
   const command = `${renewalCommand(first.id, secret)}${folder} --output ${first.id}-new.yaml`;
-  return printable(`${first.id} has only itself as a bootstrap peer. Its auth server stores the address of ${id}. If it runs none, replace its file: ${command}`);
+  return printable(
+    `${first.id} has only itself as a bootstrap peer. Its auth server stores the address of ${id}. If it runs none, replace its file: ${command}`,
+  );
 }
 
 /** Returns an error message, safe to print, if keys would go into values that had none, and that may be in git. */

@@ -240,7 +240,9 @@ describe('the notices about outbound clusters', () => {
     ]);
     expect((await invite('us', { host: 'us.example.com' })).notices).toEqual([
       expect.stringMatching(/^eu has only itself as a bootstrap peer/),
-      expect.stringMatching(/^eu is the only bootstrap peer of store.* address of us; invite those again that run none$/),
+      expect.stringMatching(
+        /^eu is the only bootstrap peer of store.* address of us; invite those again that run none$/,
+      ),
     ]);
   });
 
