@@ -231,6 +231,12 @@ describe('an agent that starts with an expired certificate', () => {
     const hq = await start('hq', files.hq, { hasAuthServer: 'true' });
     const eu = await start('eu', files.eu, { join: [hq.address] });
     const [ofHq, ofEu] = [await ca.extend(files.hq, DAY_MS), await ca.extend(files.eu, DAY_MS)];
+    // After this, eu asks nobody any more, so only a gossip connection can lead it to hq.
+    await eventually({
+      what: 'eu has asked hq in vain',
+      read: () => eu.warnings()[0],
+      until: (warning) => warning?.includes('it has no extension') === true,
+    });
     await eu.addDirectives([renewal(author, 'hq', { agent: ofHq }), renewal(author, 'eu', { agent: ofEu })]);
     await shows(eu, hq, ofHq);
     await shows(hq, eu, ofEu);
