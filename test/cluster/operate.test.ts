@@ -17,10 +17,12 @@ import { DEADLINE_MS, Terminal } from './lab/terminal.ts';
 const PAGE = 'guides/operate-a-fleet.md';
 const UPGRADE = 'Upgrade a cluster';
 /** The fleet must be installed, renewed and upgraded once in this time. */
-const LIFETIME_MS = 210_000;
+const LIFETIME_MS = 200_000;
 const CHART = 'deploy/helm/muster';
 const AUTH_SERVER = '--set kubernetes.authServer.enabled=true';
 const STORE = 'kubectl --context store-17 --namespace muster';
+const ALL_SIGNED_IN = /^hq +alice [^]*^backup +alice [^]*^store-17 +alice /m;
+const ONE_ADDRESS = /^warning +joining .*muster\.hq\.example\.com/m;
 
 const laptop = Terminal.open('operate');
 const [hqNode, backupNode, storeNode] = [new Node('main'), new Node('spare'), new Node('shop')];
@@ -172,6 +174,7 @@ test('renew: agents, auth servers, tunnels and logins go on past the first expir
   expect(since.getTime(), 'the first certificates are still valid').toBeLessThan(firstExpiry);
 
   // The second relay is installed meanwhile.
+  expect(await laptop.run(documented('Keep a second way in', 'doctor'))).toMatch(ONE_ADDRESS);
   await laptop.run(documented('Keep a second way in', 'muster invite'));
   await backup.install(AUTH_SERVER);
   backup.expose('10.77.0.142');
@@ -182,7 +185,7 @@ test('renew: agents, auth servers, tunnels and logins go on past the first expir
   await store.admin('kubectl create configmap after-the-expiry');
   await watch.prints(/after-the-expiry/);
   await expectNoLossSince(since);
-  expect(await laptop.run('muster login')).toMatch(/^backup +alice [^]*^hq +alice [^]*^store-17 +alice /m);
+  expect(await laptop.run('muster login')).toMatch(ALL_SIGNED_IN);
 });
 
 test('upgrade: helm upgrade --wait through Muster succeeds five times in a row, and nobody shows the store as dead or stopped', async () => {
@@ -218,9 +221,8 @@ test.for([
 });
 
 test('a second way in: doctor warns only where a new pod would know one address', async () => {
-  const oneAddress = /^warning .*muster\.hq\.example\.com/m;
-  expect(await laptop.run(documented('Keep a second way in', 'doctor'))).not.toMatch(oneAddress);
-  expect(await kiosk.admin('kubectl exec deployment/muster -- muster doctor')).toMatch(oneAddress);
+  expect(await laptop.run(documented('Keep a second way in', 'doctor'))).not.toMatch(ONE_ADDRESS);
+  expect(await kiosk.admin('kubectl exec deployment/muster -- muster doctor')).toMatch(ONE_ADDRESS);
 });
 
 test('a second way in: a new pod of the store links to the second relay while hq is down', async () => {
@@ -237,7 +239,7 @@ test('renew: after every pod was deleted, all return from their first Secrets', 
   await Promise.all([hq.start(), kiosk.start()]);
   await Promise.all([hq.ready(), kiosk.ready()]);
   for (const { id } of clusters) await kiosk.shows(id, 'healthy', isHealthy);
-  await laptop.until('muster login', /^backup +alice [^]*^hq +alice [^]*^store-17 +alice /m);
+  await laptop.until('muster login', ALL_SIGNED_IN);
   expect(await laptop.run('kubectl --context hq get nodes --output name')).toBe('node/main\n');
 });
 
