@@ -225,12 +225,13 @@ test('a second way in: doctor warns only where a new pod would know one address'
   expect(await kiosk.admin('kubectl exec deployment/muster -- muster doctor')).toMatch(ONE_ADDRESS);
 });
 
+const isLinked = (member: MemberJson | undefined) =>
+  isHealthy(member) && member?.state.tunnelRelays?.includes('backup') === true;
+
 test('a second way in: a new pod of the store links to the second relay while hq is down', async () => {
   await Promise.all(clusters.map(async (cluster) => cluster.stop()));
   await Promise.all([backup.start(), store.start()]);
   await Promise.all([backup.ready(), store.ready()]);
-  const isLinked = (member: MemberJson | undefined) =>
-    isHealthy(member) && member?.state.tunnelRelays?.includes('backup') === true;
   await backup.shows('store-17', 'linked to it', isLinked);
   expect(await laptop.until(`${STORE} get nodes --output name`)).toBe('node/shop\n');
 });

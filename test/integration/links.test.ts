@@ -209,9 +209,9 @@ describe('liveness of a link', () => {
   });
 });
 
-describe('links of replicas', () => {
-  const startReplica = async () => startMember('edge', { isReplica: true });
+const startReplica = async () => startMember('edge', { isReplica: true });
 
+describe('links of replicas', () => {
   test('replace no link, get every call, and the member is linked while one is open', async () => {
     const { relay, member: single } = await linked();
     const [first, second] = [await startReplica(), await startReplica()];

@@ -33,6 +33,12 @@ test.for(['certificates', 'plaintext'])(
   },
 );
 
+const isShown = (revision?: string) => (members: readonly MemberJson[]) =>
+  members.some(
+    ({ id, peerState, state }) =>
+      id === 'shop' && peerState === 'HEALTHY' && state.relays?.length === 1 && state.labels['revision'] === revision,
+  );
+
 test.for(['today', 'ae4f214'])(
   'an outbound agent of ae4f214 is replaced by a rolling update at a relay of %s',
   { timeout: RELEASE_BUILD_MS },
@@ -46,14 +52,6 @@ test.for(['today', 'ae4f214'])(
     const certificates: Record<string, Issued> = { hq: await agents.certify('hq'), shop: await agents.certify('shop') };
     const hq = await start('hq', build);
     const outbound = ['--outbound', '--join', hq.gossip];
-    const isShown = (revision?: string) => (members: readonly MemberJson[]) =>
-      members.some(
-        ({ id, peerState, state }) =>
-          id === 'shop' &&
-          peerState === 'HEALTHY' &&
-          state.relays?.length === 1 &&
-          state.labels['revision'] === revision,
-      );
     const replace = async (old: AgentProcess, revision: string): Promise<AgentProcess> => {
       const pod = await start('shop', 'today', ...outbound, '--rolling-update', '--label', `revision=${revision}`);
       const read = async (): Promise<number> => (await pod.get('/readyz/linked')).status;

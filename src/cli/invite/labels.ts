@@ -15,11 +15,12 @@ export interface LabelChanges {
   readonly dropped: readonly string[];
 }
 
+const isDrop = (item: string): boolean => item.endsWith('-') && labelKeyProblem(item.slice(0, -1)) === undefined;
+
 /** Reads `KEY=VALUE` as the agent does, and `KEY-` as `kubectl label` does. */
 export function parseLabelChanges(texts: readonly string[] = []): Result<LabelChanges, readonly string[]> {
   // An unset variable in a script must not pass for "no labels".
   const items = texts.flatMap((text) => (text.trim() === '' ? [text] : splitAtCommas(text)));
-  const isDrop = (item: string): boolean => item.endsWith('-') && labelKeyProblem(item.slice(0, -1)) === undefined;
   const dropped = items.filter(isDrop).map((item) => item.slice(0, -1));
   const set = LABELS.read(
     items.filter((item) => !isDrop(item)).map((text) => ({ at: '--label', text })),

@@ -155,16 +155,17 @@ describe.each<ReplicaKind>(['rolling', 'outbound'])('outbound replicas (%s)', (k
   });
 });
 
-describe('outbound replicas that run side by side', () => {
-  function pair(kind: ReplicaKind, relays?: number): Shop {
-    const shop = serving(kind, relays);
-    shop.start('pod1');
-    shop.observe('pod1', SERVING);
-    shop.run(3);
-    return shop;
-  }
-  const duplicates = (shop: Shop) => ['pod0', 'pod1'].map((pod) => shop.core(pod)?.status().duplicateIds);
+function pair(kind: ReplicaKind, relays?: number): Shop {
+  const shop = serving(kind, relays);
+  shop.start('pod1');
+  shop.observe('pod1', SERVING);
+  shop.run(3);
+  return shop;
+}
 
+const duplicates = (shop: Shop) => ['pod0', 'pod1'].map((pod) => shop.core(pod)?.status().duplicateIds);
+
+describe('outbound replicas that run side by side', () => {
   it('raise no version while they are idle, and are no duplicates', () => {
     const shop = pair('outbound');
     const { version } = shop;

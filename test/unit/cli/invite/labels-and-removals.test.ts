@@ -43,6 +43,8 @@ async function edit(path: string, change: (text: string) => string): Promise<voi
   await writeFile(path, change(await readFile(path, 'utf8')));
 }
 
+const many = (count: number, prefix = '') => Array.from({ length: count }, (_, at) => `${prefix}k${at}=v`);
+
 describe('muster invite --label', () => {
   it.each([
     [{ host: 'a.example.com' }, false],
@@ -73,7 +75,6 @@ describe('muster invite --label', () => {
     expect(await listText()).toMatch(/^# my note\n(?!.*labels)/s);
   });
 
-  const many = (count: number, prefix = '') => Array.from({ length: count }, (_, at) => `${prefix}k${at}=v`);
   it.each([
     [['env'], /must be KEY=VALUE/],
     [[''], /must be KEY=VALUE/],
