@@ -138,6 +138,7 @@ describe('the OpenAPI document', () => {
     expect(undescribed.toSorted()).toEqual([
       'GET /',
       'GET /api/v1alpha1/local/directives',
+      'GET /api/v1alpha1/local/extension',
       'GET /api/v1alpha1/local/state',
       'GET /api/v1alpha1/try',
       'GET /login',
@@ -148,6 +149,7 @@ describe('the OpenAPI document', () => {
       `PUT ${WRITE_PATH}`,
       'PUT /api/v1alpha1/local/addresses',
       'PUT /api/v1alpha1/local/directives',
+      'PUT /api/v1alpha1/local/extension',
       'PUT /api/v1alpha1/local/policy',
       'PUT /api/v1alpha1/local/sign-in',
       'PUT /api/v1alpha1/local/tunnels',
