@@ -112,7 +112,7 @@ test('access as code: the commands of the guide, from the first policy to a new 
   await mkdir(mesh.path('ci/acme'), { recursive: true });
   for (const name of ['ca.crt', 'clusters.yaml'])
     await copyFile(mesh.path(`acme/${name}`), mesh.path(`ci/acme/${name}`));
-  const changed = policy.replace('1h', '2h');
+  const changed = policy.replace('period: 1h', 'period: 2h');
   await mesh.write('ci/policy.yaml', changed);
   const job = { cwd: mesh.path('ci'), variables: { POLICY_KEY: await readFile(mesh.path('acme/policy.key'), 'utf8') } };
   const steps = ['check', 'apply'].map((step) => documented('Apply from Git and CI', step)).join('\n');
