@@ -123,10 +123,12 @@ describe.concurrent('muster login', () => {
     const lastLineOf = async (...args: readonly string[]) =>
       (await muster('login', '--no-browser', ...args)).stderr.trimEnd().split('\n').at(-1);
     const { stderr } = await muster('login', '--no-browser');
-    expect(stderr).toContain(`us is skipped as a gateway: it names the identity provider ${theirs}`);
     expect(stderr).toMatch(new RegExp(`using asia at .*\n.*${new URL(ours).host}`));
-    // On a busy machine, asia could respond before the named server.
+    // On a busy machine, asia could respond before us.
     asia.state = 'down';
+    expect((await muster('login', '--no-browser')).stderr).toContain(
+      `us is skipped as a gateway: it names the identity provider ${theirs}`,
+    );
     expect(await lastLineOf(us.url)).toContain(`run "muster logout", and then "muster login ${us.url}"`);
 
     await profiles.remove('acme');

@@ -124,7 +124,8 @@ test('access as code: the commands of the guide, from the first policy to a new 
   await new Promise((closed) => silent.close(closed));
 
   // It returns cut off, and a block from a laptop whose clock is behind goes to the others.
-  await eu.configure(firstKeys, { bind: await closedAddress(), bootstrapPeers: [await closedAddress()] });
+  // Other bootstrap peers would not cut it off, since its auth server has stored the addresses of the members.
+  await eu.configure(firstKeys, { bind: await closedAddress(), proxy: `http://${await closedAddress()}` });
   await eu.start();
   const ownView = async () => sh('muster policy status --server eu');
   await eventually({ what: 'eu responds', read: ownView, until: ({ stdout }) => stdout.includes('of 4 clusters') });
