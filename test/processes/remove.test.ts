@@ -48,7 +48,8 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   const { mesh, muster, login, eu, kiosk } = await startTunnelMesh(() => ({}));
   const kubeconfig = async () => readFile(mesh.path('.kube/config'), 'utf8');
   expect(await kubeconfig()).toContain('name: "kiosk"');
-  await cp(mesh.path('acme'), mesh.path('colleague/acme'), { recursive: true });
+  for (const copy of ['colleague', 'stale'])
+    await cp(mesh.path('acme'), mesh.path(`${copy}/acme`), { recursive: true });
   await mesh.write('policy.yaml', POLICY);
 
   const [live, misspelt] = await Promise.all([
@@ -107,6 +108,10 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
     until: (state) => state?.labels['env'] === 'ci' && state.tunnelRelays?.length === 1,
   });
   expect((await login('bob.key', '-l', 'env=ci')).stdout).toMatch(/^kiosk +bob/m);
+  expect(await muster('renew', 'kiosk', '--yes', '--dir', 'stale/acme')).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/^Can not renew kiosk: has a later invitation.*\nRenewed in 0 of 1/),
+  });
 }, 120_000);
 
 it('policy commands: work with --server, --ca and --key in a mesh whose certificates have another issuer', async () => {

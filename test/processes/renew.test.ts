@@ -19,6 +19,12 @@ it('muster renew: learns the certificates that the folder lacks, and every port 
   const key = await mesh.write('ca.key', await readFile(`${folder}/ca.key`, 'utf8'));
   await Promise.all(['certificates', 'ca.key'].map(async (name) => rm(`${folder}/${name}`, { recursive: true })));
   const before = await presented();
+  const [empty, wrong] = await Promise.all([
+    renew(['--ca-key', '-', '--yes']),
+    renew(['--ca-key', `${folder}/policy.key`]),
+  ]);
+  expect(empty).toMatchObject({ code: 1, stderr: 'muster renew: the key of --ca-key is empty\n' });
+  expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('--ca-key is not the private key of') });
   const unasked = await renew(['--ca-key', key, '--days', '90']);
   expect(unasked).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Extend until [\d-]+: eu, kiosk\n$/) });
 

@@ -83,6 +83,11 @@ export async function readPolicyKey(folder: string | undefined, file: string | u
   if (file !== undefined) return readKeyFile(file);
   const path = join(folder ?? '.', POLICY_KEY);
   if (existsSync(path)) return readKeyFile(path);
+  if (folder === undefined) {
+    throw new ExplainedError(
+      `${path} does not exist: give the policy key with --key FILE, or the folder of the mesh with --dir. If the mesh has none, run "muster policy init"`,
+    );
+  }
   throw new ExplainedError(
     `${path} does not exist: give the policy key with --key FILE or, if the mesh has none, run "muster policy init"`,
   );

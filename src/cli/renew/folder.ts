@@ -30,8 +30,11 @@ export async function readCa(
     throw new ExplainedError(`the key of the CA ${printable(shownPath(keyFile))} can not be read: ${key.error}`);
   const certificate = await readSmallFile(join(folder, CA_CERTIFICATE), 'certificate authority');
   const authority = await readAuthority({ certificate, key: key.value });
-  if (!authority.ok) throw new ExplainedError(`${printable(folder)}: ${authority.error}`);
-  return { authority: authority.value, ca: new X509Certificate(certificate) };
+  if (authority.ok) return { authority: authority.value, ca: new X509Certificate(certificate) };
+  if (keyFile === join(folder, CA_KEY)) throw new ExplainedError(`${printable(folder)}: ${authority.error}`);
+  const cause =
+    key.value.trim() === '' ? 'is empty' : `is not the private key of ${printable(join(folder, CA_CERTIFICATE))}`;
+  throw new ExplainedError(`the key of --ca-key ${cause}`);
 }
 
 /**

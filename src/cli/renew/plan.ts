@@ -16,7 +16,7 @@ import { CERTIFICATE_USERS, type CertificateUser, recordedPath } from '../invite
 
 const IDENTITIES = { agent: STANDARD_IDENTITY, authServer: AUTH_IDENTITY } as const;
 const EARLIER_FILE = 'has not taken the file of its latest invitation; give it that file, and renew it again';
-const OUTDATED_LIST = 'has a later invitation than that in clusters.yaml; use the folder that has invited it';
+export const OUTDATED_LIST = 'has a later invitation than that in clusters.yaml; use the folder that has invited it';
 
 export interface Renewing {
   readonly mesh: string;

@@ -6,6 +6,7 @@ import { err, ok } from '../../base/result.ts';
 import { ExplainedError, errorMessage, nearest, printable, quote } from '../../base/text.ts';
 import { portionsOf } from '../../policy/api.ts';
 import { EXTENSION } from '../../policy/extension.ts';
+import { isRevoked, REVOCATION } from '../../policy/revocation.ts';
 import { signDirective } from '../../policy/signature.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import type { Authority } from '../../security/authority.ts';
@@ -27,7 +28,7 @@ import { readDirectives } from '../policy/watch.ts';
 import { findCandidates } from './candidates.ts';
 import { confirmations } from './confirmation.ts';
 import { readCa, recordRenewals } from './folder.ts';
-import { isRefused, type Plan, planFor } from './plan.ts';
+import { isRefused, OUTDATED_LIST, type Plan, planFor } from './plan.ts';
 import { draftFor, extend, type Renewal } from './renewal.ts';
 
 const COMMAND = 'muster renew';
@@ -84,8 +85,9 @@ async function renew(context: PolicyContext, request: Request): Promise<ExitCode
   const caEnd = validityOf(ca).to;
   if (caEnd <= renewing.now) throw new ExplainedError(`the CA expired on ${dayOf(caEnd)}: replace it`);
   const plans: Plan[] = [];
-  const unplanned: ClusterCoverage[] = [];
-  for (const candidate of await findCandidates(context, folder, select(context, request), renewing)) {
+  const { selected, returned } = select(context, request);
+  const unplanned = returned.map((id): ClusterCoverage => ({ id, state: 'problem', cause: OUTDATED_LIST }));
+  for (const candidate of await findCandidates(context, folder, selected, renewing)) {
     const plan = planFor(candidate, renewing);
     if (plan.ok) plans.push(plan.value);
     else unplanned.push({ id: candidate.cluster.id, state: 'problem', cause: plan.error });
@@ -111,12 +113,13 @@ async function renew(context: PolicyContext, request: Request): Promise<ExitCode
 /**
  * The clusters that the arguments name. It prints those that are left out although the user may expect them.
  *
+ * @returns them, and apart from them the members whose listed invitation was removed or revoked, and which have joined with a later one
  * @throws {ExplainedError} if none remains
  */
 function select(
   { invited, removed, members, directives }: PolicyContext,
   { ids, selector }: Request,
-): readonly InvitedCluster[] {
+): { readonly selected: readonly InvitedCluster[]; readonly returned: readonly string[] } {
   const listed = invited.map(({ id }) => id);
   const unknown = ids.find((id) => !listed.includes(id) && !removed.includes(id));
   if (unknown !== undefined) {
@@ -137,11 +140,18 @@ function select(
     else return true;
     return false;
   });
+  // An agent lists a member only with a certificate that no revocation refuses.
+  const returned = skipped.flatMap(([id]) => {
+    const own = labels.get(id);
+    const isAdmitted = directives.get(REVOCATION, id) !== undefined && !isRevoked(directives, id);
+    return own !== undefined && isAdmitted && selects(selector, own) ? [id] : [];
+  });
   for (const [id, own] of ids.length > 0 ? [] : labels) {
     if (!listed.includes(id) && selects(selector, own)) skipped.push([id, `not in ${CLUSTER_LIST}`]);
   }
-  for (const { names, cause } of byCause(skipped)) say(`Skipped ${names}: ${cause}`);
-  if (selected.length > 0) return selected;
+  for (const { names, cause } of byCause(skipped.filter(([id]) => !returned.includes(id))))
+    say(`Skipped ${names}: ${cause}`);
+  if (selected.length + returned.length > 0) return { selected, returned };
   const matching = selector.length === 0 ? '' : ` that matches ${printable(formatSelector(selector))}`;
   throw new ExplainedError(`there is no cluster to renew${matching}; nothing was sent`);
 }
