@@ -48,8 +48,8 @@ export function idsOfUser({ subject, aliases = [] }: NamedUser): readonly string
   return [...subjectForms(subject), ...aliases];
 }
 
-export function blockContent(block: Block): Uint8Array {
-  return Buffer.from(JSON.stringify(block));
+export function blockContent(block: Block, reason?: string): Uint8Array {
+  return Buffer.from(JSON.stringify({ ...block, reason }));
 }
 
 /** Content that can not be read blocks the name, since a policy key has signed it. */

@@ -26,8 +26,8 @@ export type Revocation = z.infer<typeof CONTENT>;
 
 const parsed = new WeakMap<object, Revocation>();
 
-export function revocationContent(revocation: Revocation): Uint8Array {
-  return Buffer.from(JSON.stringify(revocation));
+export function revocationContent(revocation: Revocation, reason?: string): Uint8Array {
+  return Buffer.from(JSON.stringify({ ...revocation, reason }));
 }
 
 /** Content that this version cannot read revokes the cluster. */

@@ -2,6 +2,7 @@
 import { shortKey } from '../../base/metadata.ts';
 import { given } from '../../config/read.ts';
 import { BLOCK_KIND, readBlock } from '../../policy/block.ts';
+import { reasonOf } from '../../policy/reason.ts';
 import { RETIREMENT } from '../../policy/retirement.ts';
 import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
 import type { Directive } from '../../store/directive.ts';
@@ -29,31 +30,18 @@ export function contentsOf(directives: Directives) {
   const policy = policyIn(directives);
   const users = ofKind(directives, BLOCK_KIND).map((each) => {
     const { blocked, subjects, since } = readBlock(each);
-    return { blocked, entry: { name: each.name, subjects, since, version: each.version, signer: each.signer } };
+    return { blocked, entry: { name: each.name, subjects, since, ...signing(each) } };
   });
-  const clusters = ofKind(directives, REVOCATION).map((each) => ({
-    id: each.name,
-    version: each.version,
-    signer: each.signer,
-    revocation: revocationOf(each),
-  }));
   return {
     policy: policy === undefined ? null : { version: policy.version, signer: policy.signer, text: textOf(policy) },
     blocks: users.flatMap(({ blocked, entry }) => (blocked ? [entry] : [])),
     unblocks: users.flatMap(({ blocked, entry }) => (blocked ? [] : [entry])),
-    revocations: clusters.flatMap(({ id, revocation, version, signer }) =>
-      revocation.revoked
-        ? [
-            {
-              id,
-              issued: revocation.issued,
-              ...given({ removed: revocation.removed, address: revocation.address }),
-              version,
-              signer,
-            },
-          ]
-        : [],
-    ),
+    revocations: ofKind(directives, REVOCATION).flatMap((each) => {
+      const revocation = revocationOf(each);
+      if (!revocation.revoked) return [];
+      const { issued, removed, address } = revocation;
+      return [{ id: each.name, issued, ...given({ removed, address }), ...signing(each) }];
+    }),
     readmissions: admittedFrom(directives, false),
   };
 }
@@ -65,10 +53,14 @@ export function removalsOf(directives: Directives) {
 
 function admittedFrom(directives: Directives, isRemoval: boolean) {
   return ofKind(directives, REVOCATION).flatMap((each) => {
-    const [revocation, { name: id, version, signer }] = [revocationOf(each), each];
+    const revocation = revocationOf(each);
     if (revocation.revoked || (revocation.removed === true) !== isRemoval) return [];
-    return [{ id, from: revocation.from, ...given({ address: revocation.address }), version, signer }];
+    return [{ id: each.name, from: revocation.from, ...given({ address: revocation.address }), ...signing(each) }];
   });
+}
+
+function signing(directive: Directive) {
+  return { ...given({ reason: reasonOf(directive) }), version: directive.version, signer: directive.signer };
 }
 
 /** `2030-01-31 12:00:00 by key 3kq9Zx1A` */
@@ -76,8 +68,13 @@ export function signedBy({ version, signer }: Pick<Directive, 'version' | 'signe
   return `${dateTime(new Date(version))} by key ${shortKey(signer)}`;
 }
 
-/** One line, safe to print: `block alice (SUBJECT)`. It leaves out the text of a policy. */
+/** One line, safe to print: `block alice (SUBJECT), reason "INC-12"`. It leaves out the text of a policy. */
 export function summaryOfDirective(directive: Pick<Directive, 'kind' | 'name' | 'content'>): string {
+  const reason = reasonOf(directive);
+  return `${effectOf(directive)}${reason === undefined ? '' : `, reason ${visible(JSON.stringify(reason))}`}`;
+}
+
+function effectOf(directive: Pick<Directive, 'kind' | 'name' | 'content'>): string {
   const { kind, name } = directive;
   if (kind === BLOCK_KIND) {
     const { blocked, subjects } = readBlock(directive);

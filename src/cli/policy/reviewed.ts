@@ -8,6 +8,7 @@ import { MAX_BYTES } from '../../files/limits.ts';
 import { readSmallFile } from '../../files/read.ts';
 import { BLOCK_KIND, blockContent, blockName } from '../../policy/block.ts';
 import { DIRECTIVE_JSON } from '../../policy/json.ts';
+import { DIRECTIVE_REASON } from '../../policy/reason.ts';
 import { MAX_DIRECTIVES, slotOf } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { removalsOf } from './contents.ts';
@@ -17,6 +18,7 @@ import { revocationDraft } from './revocations.ts';
 const TIME = z.int().min(0);
 /** `status` prints them for the reader. The thief may have chosen them. */
 const IGNORED = { version: z.unknown().optional(), signer: z.unknown().optional() };
+const COMMON = { ...IGNORED, reason: DIRECTIVE_REASON.optional() };
 const NAME = z.string().transform(blockName).pipe(DIRECTIVE_JSON.shape.name.min(1));
 const ID = z
   .string()
@@ -24,8 +26,8 @@ const ID = z
     error: `must be ${SETTINGS.nodeId.kind.expects}`,
   });
 
-const USER = z.strictObject({ ...IGNORED, name: NAME, subjects: z.array(z.string()), since: z.number().min(0) });
-const ADMISSION = z.strictObject({ ...IGNORED, id: ID, from: TIME, address: z.string().max(300).optional() });
+const USER = z.strictObject({ ...COMMON, name: NAME, subjects: z.array(z.string()), since: z.number().min(0) });
+const ADMISSION = z.strictObject({ ...COMMON, id: ID, from: TIME, address: z.string().max(300).optional() });
 const listOf = <Item extends z.ZodType>(item: Item) => z.array(item).max(MAX_DIRECTIVES);
 
 const FILE = z.object({
@@ -83,18 +85,18 @@ function draftsOf(file: z.infer<typeof FILE>): readonly Draft[] {
   return [
     ...blocks.map((each) => blockDraft(true, each)),
     ...unblocks.map((each) => blockDraft(false, each)),
-    ...revocations.map(({ id, issued, removed, address }) =>
-      revocationDraft(id, { revoked: true, issued, removed, address }),
+    ...revocations.map(({ id, issued, removed, address, reason }) =>
+      revocationDraft(id, { revoked: true, issued, removed, address }, reason),
     ),
-    ...readmissions.map(({ id, from }) => revocationDraft(id, { revoked: false, from })),
+    ...readmissions.map(({ id, from, reason }) => revocationDraft(id, { revoked: false, from }, reason)),
     ...removals.map(removalDraft),
   ];
 }
 
-function removalDraft({ id, from, address }: z.infer<typeof ADMISSION>): Draft {
-  return revocationDraft(id, { revoked: false, from, removed: true, address });
+function removalDraft({ id, from, address, reason }: z.infer<typeof ADMISSION>): Draft {
+  return revocationDraft(id, { revoked: false, from, removed: true, address }, reason);
 }
 
-function blockDraft(blocked: boolean, { name, subjects, since }: z.infer<typeof USER>): Draft {
-  return { kind: BLOCK_KIND, name, content: blockContent({ blocked, subjects, since }) };
+function blockDraft(blocked: boolean, { name, subjects, since, reason }: z.infer<typeof USER>): Draft {
+  return { kind: BLOCK_KIND, name, content: blockContent({ blocked, subjects, since }, reason) };
 }

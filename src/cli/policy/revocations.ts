@@ -18,8 +18,8 @@ import type { Draft } from './publish.ts';
 /** A certificate of `muster invite` starts an hour before it is issued, in whole seconds. */
 const BACKDATED_MS = 3_601_000;
 
-export function revocationDraft(id: string, revocation: Revocation): Draft {
-  return { kind: REVOCATION, name: id, content: revocationContent(revocation) };
+export function revocationDraft(id: string, revocation: Revocation, reason?: string): Draft {
+  return { kind: REVOCATION, name: id, content: revocationContent(revocation, reason) };
 }
 
 /** Why an argument is not the id of a cluster, safe to print. */

@@ -89,20 +89,19 @@ function show(directives: Directives, part: (typeof PARTS)[number], form: Docume
   if (form !== 'text') {
     sayDocument(contents[part], form);
   } else if (part === 'blocks' || part === 'unblocks') {
-    sayTable(
-      ['USER', 'SIGNED', 'SUBJECTS'],
-      contents[part].map((each) => [each.name, signedBy(each), each.subjects.join(', ')]),
-    );
+    sayTable(['USER', 'SIGNED', 'SUBJECTS'], contents[part], (each) => [
+      each.name,
+      signedBy(each),
+      each.subjects.join(', '),
+    ]);
   } else if (part === 'revocations') {
-    sayTable(
-      ['CLUSTER', 'SIGNED'],
-      revocations.map((each) => [each.id, signedBy(each)]),
-    );
+    sayTable(['CLUSTER', 'SIGNED'], revocations, (each) => [each.id, signedBy(each)]);
   } else if (part === 'readmissions' || part === 'removals') {
-    sayTable(
-      ['CLUSTER', 'SIGNED', 'CERTIFICATES FROM'],
-      contents[part].map((each) => [each.id, signedBy(each), dateTime(new Date(each.from))]),
-    );
+    sayTable(['CLUSTER', 'SIGNED', 'CERTIFICATES FROM'], contents[part], (each) => [
+      each.id,
+      signedBy(each),
+      dateTime(new Date(each.from)),
+    ]);
   } else {
     if (policy === null) throw new ExplainedError('no policy is in force');
     // A file must get the exact text, so that applying it changes nothing.
@@ -115,12 +114,19 @@ function sayDocument(value: unknown, form: DocumentForm): void {
   say(documentText(value, form).replace(/\n$/, ''));
 }
 
-function sayTable(titles: readonly string[], rows: readonly (readonly string[])[]): void {
-  const cells = rows.map((row) => row.map((text) => ({ text })));
+/** The table has a last column with the reasons if an entry has one. */
+function sayTable<Entry extends { readonly reason?: string }>(
+  titles: readonly string[],
+  entries: readonly Entry[],
+  rowOf: (entry: Entry) => readonly string[],
+): void {
+  const hasReasons = entries.some(({ reason }) => reason !== undefined);
+  const columns = [...titles, ...(hasReasons ? ['REASON'] : [])].map((title) => ({ title }));
+  const rows = entries.map((entry) => [...rowOf(entry), ...(hasReasons ? [entry.reason ?? ''] : [])]);
   say(
     ...renderTable(
-      titles.map((title) => ({ title })),
-      cells,
+      columns,
+      rows.map((row) => row.map((text) => ({ text }))),
       { color: false },
     ),
   );
