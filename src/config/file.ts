@@ -193,7 +193,7 @@ class FileReader {
 }
 
 /**
- * Whether the section `kubernetes` has only the value that `muster invite` writes for the Helm chart into a file that also serves `muster up`.
+ * Whether the section `kubernetes` has only the value that a user may add for the Helm chart to a file that also serves `muster up`.
  * Any other value stays an error: without the chart, the agent would lack what it provides.
  */
 function isOnlyForChart(section: unknown): boolean {

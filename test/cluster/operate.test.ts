@@ -2,7 +2,6 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { parse, stringify } from 'yaml';
 import { version } from '../../src/process/version.ts';
 import type { MemberJson } from '../helpers/agent-process.ts';
 import { eventually } from '../helpers/eventually.ts';
@@ -20,6 +19,7 @@ const UPGRADE = 'Upgrade a cluster';
 const LIFETIME_MS = 200_000;
 const CHART = 'deploy/helm/muster';
 const AUTH_SERVER = '--set kubernetes.authServer.enabled=true';
+const ROLLING = '--set kubernetes.rollingUpdate=true';
 const STORE = 'kubectl --context store-17 --namespace muster';
 const ALL_SIGNED_IN = /^hq +alice [^]*^backup +alice [^]*^store-17 +alice /m;
 const ONE_ADDRESS = /^warning +joining .*muster\.hq\.example\.com/m;
@@ -121,12 +121,10 @@ beforeAll(async () => {
   firstExpiry = Date.now() + LIFETIME_MS;
   laptop.write('hq.yaml', await inviteBriefly(folder, 'hq', { host: 'muster.hq.example.com' }, firstExpiry));
   laptop.write('kiosk.yaml', await inviteBriefly(folder, 'kiosk', { outbound: true }, firstExpiry));
-  // The store begins as one of ae4f214, whose invitation has no values of the chart.
-  const invited = parse(await inviteBriefly(folder, 'store-17', { outbound: true }, firstExpiry)) as object;
-  laptop.write('store-17.yaml', stringify({ ...invited, kubernetes: undefined }));
+  laptop.write('store-17.yaml', await inviteBriefly(folder, 'store-17', { outbound: true }, firstExpiry));
   await Promise.all([
     hq.install(AUTH_SERVER).then(() => hq.expose('10.77.0.141')),
-    kiosk.install(''),
+    kiosk.install(ROLLING),
     store.install(
       `${AUTH_SERVER} --values admin.yaml --set kubernetes.image.tag=ae4f214`,
       join(LAB, 'images/ae4f214', CHART),
@@ -260,7 +258,7 @@ test('remove: a cluster leaves all lists and reports, and its name can be invite
   expect(await laptop.run('kubectl config get-contexts --output name')).toBe('backup\nhq\n');
 
   await laptop.run('rm store-17.yaml && muster invite store-17 --outbound --label env=prod --output store-17.yaml');
-  await store.install(`${AUTH_SERVER} --wait`);
+  await store.install(`${AUTH_SERVER} ${ROLLING} --wait`);
   await hq.shows(
     'store-17',
     'with its label',

@@ -8,7 +8,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { ALL_SETTING_LIST } from '../../src/config/auth-settings.ts';
 import type { Shape } from '../../src/config/kind.ts';
 import { runMuster } from '../helpers/program.ts';
-import { upgradedReleases } from '../helpers/release.ts';
+import { buildRelease, programIn, RELEASE_BUILD_MS, upgradedReleases } from '../helpers/release.ts';
 
 const CHART = 'deploy/helm/muster';
 const EVERY_OPTION = `${CHART}/ci/every-option-values.yaml`;
@@ -225,6 +225,7 @@ describe('the Helm chart', () => {
 const set = (...values: readonly string[]) => values.map((value) => `--set=kubernetes.${value}`);
 
 const SIGN_IN = 'authServer.usersSecret=users';
+const ROLLING = 'rollingUpdate=true';
 const HEADLAMP = 'headlamp.enabled=true';
 
 describe('the Helm chart of an outbound cluster', () => {
@@ -233,7 +234,7 @@ describe('the Helm chart of an outbound cluster', () => {
   beforeAll(async () => {
     outbound = join(folder, 'store-17.yaml');
     await runMuster(['invite', 'store-17', '--outbound', '--dir', join(folder, 'acme'), '--output', outbound]);
-    manifests = await render(outbound, ...set(SIGN_IN, 'serviceMonitor.enabled=true'));
+    manifests = await render(outbound, ...set(SIGN_IN, ROLLING, 'serviceMonitor.enabled=true'));
   });
 
   it('has no load balancer and no gossip port, and its only Service is for the metrics of both containers', () => {
@@ -270,13 +271,28 @@ describe('the Helm chart of an outbound cluster', () => {
     'rollingUpdate=false',
     'kubernetes.dataVolume.persistentVolumeClaim.claimName=muster',
   ])('ends the old pod before it starts the new one with %s', async (value) => {
-    const single = await render(outbound, ...set(SIGN_IN), '--set', value);
+    const single = await render(outbound, ...set(SIGN_IN, ROLLING), '--set', value);
     expect(find(single, 'Deployment')?.spec).toMatchObject({ replicas: 1, strategy: { type: 'Recreate' } });
     expect(JSON.stringify(single)).not.toMatch(/MUSTER_ROLLING_UPDATE|readyz\/linked/);
   });
 
+  it(
+    'an invitation serves the chart and the agent of ae4f214, and asks for no rolling update',
+    async () => {
+      const release = await buildRelease('ae4f214');
+      const { stdout } = await run('helm', ['template', 'muster', join(release, CHART), '--values', outbound]);
+      for (const rendered of [manifestsIn(stdout), await render(outbound)]) {
+        expect(find(rendered, 'Deployment')?.spec).toMatchObject({ strategy: { type: 'Recreate' } });
+        expect(JSON.stringify(rendered)).not.toMatch(/MUSTER_ROLLING_UPDATE|readyz\/linked/);
+      }
+      const printed = await runMuster(['agent', '--config', outbound, '--print-config'], programIn(release));
+      expect(printed).toMatchObject({ stdout: expect.stringContaining('store-17'), stderr: '' });
+    },
+    RELEASE_BUILD_MS,
+  );
+
   it('notes: say that a shared volume turns rollingUpdate off', async () => {
-    expect(await notes(outbound, ...set('dataVolume.hostPath.path=/data'))).toContain('rollingUpdate is off');
+    expect(await notes(outbound, ...set(ROLLING, 'dataVolume.hostPath.path=/data'))).toContain('rollingUpdate is off');
   });
 
   it('may have replicas, which are ready when they have reached a relay', async () => {
@@ -300,7 +316,9 @@ describe('the Helm chart of an outbound cluster', () => {
   });
 
   it('replaces the pod when its relays change', async () => {
-    expect(podOf(await render(outbound, ...set(SIGN_IN), '--set=relays={prod-eu}'))).not.toEqual(podOf(manifests));
+    expect(podOf(await render(outbound, ...set(SIGN_IN, ROLLING), '--set=relays={prod-eu}'))).not.toEqual(
+      podOf(manifests),
+    );
   });
 
   it('cert-manager: needs no host for the certificate of the auth server', async () => {

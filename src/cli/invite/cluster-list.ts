@@ -46,8 +46,6 @@ export interface InvitedCluster {
   readonly outbound?: true;
   /** The only relays that an outbound cluster may choose. */
   readonly relays?: readonly NodeId[];
-  /** Whether the file of an outbound cluster has this setting. Only its first invitation adds it, since ae4f214 refuses such a file. */
-  readonly rollingUpdate?: true;
   /** Those of `muster invite --label`. */
   readonly labels?: Readonly<Record<string, string>>;
   /** Validity of the latest certificate. */
@@ -154,8 +152,7 @@ const clusterShape = z
       const misplaced = (['address', ...REACHABLE_KEYS] as const).find((key) => cluster[key] !== undefined);
       if (misplaced !== undefined) complain(misplaced, 'must not be set for an outbound cluster');
       if (relays?.includes(nodeId(id))) complain('relays', 'must name other clusters than this one');
-      const rollingUpdate = switchShape.safeParse(cluster['rollingUpdate']).data;
-      return { ...common, outbound, ...given({ relays, rollingUpdate }) };
+      return { ...common, outbound, ...given({ relays }) };
     }
     if (address === undefined) complain('address', 'must be HOST:PORT');
     if (relays !== undefined) complain('relays', 'needs outbound: true');
@@ -252,9 +249,7 @@ export function editClusterList(text: string, wanted: ClusterList, changed?: str
 
 function editCluster(former: YAMLMap, cluster: InvitedCluster): void {
   for (const key of ['address', ...OPTIONAL_KEYS] as const) if (cluster[key] === undefined) former.delete(key);
-  for (const key of ['revoked', 'rollingUpdate'] as const) {
-    if (cluster[key] === undefined && /^true$/i.test(String(former.get(key)))) former.delete(key);
-  }
+  if (cluster.revoked === undefined && /^true$/i.test(String(former.get('revoked')))) former.delete('revoked');
   if (cluster.renewedAt === undefined && timeShape.safeParse(former.get('renewedAt')).success)
     former.delete('renewedAt');
   const labels = former.get('labels');

@@ -135,11 +135,9 @@ async function addCluster(
   const issued = await issueCertificate(authority, { mesh, id }, validity);
   const host = invitation.outbound ? OWN_MACHINE : invitation.authHost;
   const auth = await issueCertificate(authority, { mesh, id, identity: AUTH_IDENTITY, host }, validity);
-  const rollingUpdate = invitation.outbound && (former === undefined || former.rollingUpdate === true);
   const entry = {
     id,
     ...listedReach(invitation),
-    ...(rollingUpdate && { rollingUpdate }),
     notBefore: start,
     notAfter: validity.notAfter.toISOString(),
     ...(given.secret && { secretName: given.secret.name }),
@@ -158,7 +156,6 @@ async function addCluster(
     notAfter: validity.notAfter,
     authorities,
     policyKeys,
-    rollingUpdate,
     labels,
   };
   const { secret, output, mayDropKeys } = given;

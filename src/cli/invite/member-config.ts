@@ -8,9 +8,6 @@ import type { Labels } from './labels.ts';
 const AUTH_START = `# The auth server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.
 auth:
   # usersFile: /etc/muster/users.yaml`;
-const ROLLING_UPDATE = `  # For the Helm chart: at an upgrade, the old pod serves until the new one has reached a relay.
-  rollingUpdate: true
-`;
 
 /** What an invited cluster gets from its mesh. */
 export interface Membership {
@@ -26,8 +23,6 @@ export interface Membership {
   readonly authorities: string;
   /** The public keys whose policy the cluster obeys. */
   readonly policyKeys: readonly string[];
-  /** Whether an outbound cluster gets `kubernetes.rollingUpdate`. */
-  readonly rollingUpdate: boolean;
   readonly labels: Labels;
 }
 
@@ -37,14 +32,13 @@ export function renderMemberConfig(invitation: Invitation, membership: Membershi
   const { mesh, issued, auth, notAfter, authorities } = membership;
   const gossipTls = tlsSection({ cert: issued.certificate, key: issued.key, ca: authorities });
   const authTls = tlsSection({ cert: auth.certificate, key: auth.key });
-  const chartValues = membership.rollingUpdate ? `\nkubernetes:\n${ROLLING_UPDATE}` : '';
   return `# Configuration of ${id} in the mesh ${mesh}, for: muster up FILE
 #
 # Keep this file secret: it contains the private keys of ${id}.
 # The certificates expire on ${notAfter.toISOString().slice(0, 10)}. "muster renew" extends them. To replace them, and this file:
 #   ${renewalCommand(id, undefined)}
 
-${settings(invitation, membership, { gossipTls, authTls })}${chartValues}`;
+${settings(invitation, membership, { gossipTls, authTls })}`;
 }
 
 /** The Helm values of an invited cluster whose keys are in a Secret. */
@@ -60,7 +54,7 @@ export function renderValues(invitation: Invitation, secret: SecretTarget, membe
 ${settings(invitation, membership, { gossipTls: '', authTls: '' })}
 kubernetes:
   existingSecret: ${JSON.stringify(secret.name)}
-${membership.rollingUpdate ? ROLLING_UPDATE : ''}`;
+`;
 }
 
 type TlsSections = Readonly<Record<'gossipTls' | 'authTls', string>>;

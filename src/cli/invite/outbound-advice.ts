@@ -49,6 +49,8 @@ function dialNotices(id: string, relays: readonly InvitedCluster[]): readonly st
   return [
     `${id} needs no open port. It dials ${names(gossip)}, and for sign-in ${names(auth)}`,
     'behind a proxy, set gossip.proxy in its file or Helm values, or MUSTER_GOSSIP_PROXY',
+    // The file does not have the value, because the chart and the agent of ae4f214 refuse it.
+    'to upgrade it through Muster later, install the Helm chart with --set kubernetes.rollingUpdate=true',
   ];
 }
 

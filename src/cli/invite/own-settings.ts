@@ -12,7 +12,6 @@ import type { InvitedCluster } from './cluster-list.ts';
 import type { Labels } from './labels.ts';
 
 const KEYS = ['gossip.tls.cert', 'gossip.tls.key', 'gossip.tls.ca', 'auth.tls.cert', 'auth.tls.key'];
-const ROLLING_UPDATE = ['kubernetes', 'rollingUpdate'];
 const ADDRESSES = ['cluster.apiPort', 'gossip.bind', 'gossip.advertise', 'auth.bind'];
 
 interface Merged {
@@ -40,13 +39,9 @@ export async function withOwnSettings(
   const isSameCluster = ['nodeId', 'mesh'].every((key) => String(old?.get(key)) === fresh?.get(key));
   if (!(isSameCluster && isMap(fresh?.contents) && isMap(old?.contents))) return { config, policyKeys: [] };
   const [policyKeys, labels] = [policyKeysOf(old), labelsOf(old)];
-  // The user may have turned it off or deleted it, for a chart that refuses it.
-  const isRollingChanged = old.getIn(ROLLING_UPDATE) !== true && fresh.hasIn(ROLLING_UPDATE);
-  if (isRollingChanged) fresh.deleteIn(fresh.hasIn(['kubernetes', 'existingSecret']) ? ROLLING_UPDATE : ['kubernetes']);
-  const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : [ROLLING_UPDATE.join('.')])];
+  const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : ['kubernetes.rollingUpdate'])];
   const kept = copyMissing(old.contents, fresh.contents, skipped, '');
-  if (kept.length === 0)
-    return { config: isRollingChanged ? fresh.toString({ lineWidth: 0 }) : config, policyKeys, labels };
+  if (kept.length === 0) return { config, policyKeys, labels };
   return {
     config: fresh.toString({ lineWidth: 0 }),
     policyKeys,

@@ -55,7 +55,6 @@ describe('muster invite --outbound', () => {
       nodeId: 'store-2',
       mesh: 'acme',
       outbound: true,
-      kubernetes: { rollingUpdate: true },
       gossip: { bootstrapPeers: ['eu.example.com:7946', 'us.example.com:7946'], tls: expect.any(Object) },
       auth: { tls: expect.any(Object) },
     });
@@ -85,7 +84,7 @@ describe('muster invite --outbound', () => {
       outbound: true,
       relays: ['eu'],
       gossip: { bootstrapPeers: ['eu.example.com:7946'] },
-      kubernetes: { existingSecret: 'muster-keys', rollingUpdate: true },
+      kubernetes: { existingSecret: 'muster-keys' },
     });
     expect(await readFile(secretFile, 'utf8')).toContain('auth.key: ');
     expect(() => configOf({ file: JSON.stringify(settings) })).toThrow('kubernetes');
@@ -96,7 +95,7 @@ describe('muster invite --outbound', () => {
     await invite('store', OUTBOUND);
     const { file } = await invite('us', { host: 'us.example.com' });
     expect(file).not.toMatch(/store|invalid/);
-    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true, rollingUpdate: true });
+    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true });
   });
 
   it('fails and changes nothing if no other cluster is reachable', async () => {
@@ -152,9 +151,9 @@ describe('the renewal of an outbound cluster', () => {
 
   it('takes other relays, or any relay with an empty --relay', async () => {
     await invite('store', { relay: ['ap', 'us'] });
-    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true, rollingUpdate: true, relays: ['ap', 'us'] });
+    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true, relays: ['ap', 'us'] });
     expect((await invite('store', { relay: [''] })).settings).not.toHaveProperty('relays');
-    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true, rollingUpdate: true });
+    expect(await entryOf('store')).toEqual({ id: 'store', outbound: true });
   });
 
   it('keeps the comments among its relays', async () => {
@@ -184,32 +183,14 @@ describe('the renewal of an outbound cluster', () => {
 describe('rollingUpdate in the file of an outbound cluster', () => {
   beforeEach(async () => inviteReachable('eu'));
 
-  it('stays at a further invitation, and goes when the cluster becomes reachable', async () => {
+  it('stays if the user has added it, and goes when the cluster becomes reachable', async () => {
     const output = join(parent, 'store.yaml');
-    await invite('store', { ...OUTBOUND, output });
-    expect((await invite('store')).settings).toHaveProperty('kubernetes.rollingUpdate', true);
-    expect((await invite('store', { output })).settings).toHaveProperty('kubernetes.rollingUpdate', true);
-    expect((await invite('store', { host: 'store.example.com', output })).file).not.toContain('rollingUpdate');
-    expect(await readFile(list, 'utf8')).not.toContain('rollingUpdate');
-  });
-
-  it('is not added for a cluster that ae4f214 has invited, but stays if the user has added it', async () => {
-    const output = join(parent, 'store.yaml');
-    await invite('store', OUTBOUND);
-    await writeFile(list, (await readFile(list, 'utf8')).replace(/ *rollingUpdate: true\n/, ''));
     const { file } = await invite('store', { ...OUTBOUND, output });
-    expect(file).not.toContain('rollingUpdate');
     await writeFile(output, `${file}kubernetes:\n  rollingUpdate: true\n`);
-    expect((await invite('store', { output })).settings).toHaveProperty('kubernetes.rollingUpdate', true);
-  });
-
-  it.each([
-    ['rollingUpdate: false', { rollingUpdate: false }],
-    ['', undefined],
-  ])('does not return to a file in which the user has replaced it with "%s"', async (line, value) => {
-    const output = join(parent, 'store.yaml');
-    await writeFile(output, (await invite('store', OUTBOUND)).file.replace('rollingUpdate: true', line));
-    expect((await invite('store', { output })).settings['kubernetes']).toEqual(value);
+    const again = await invite('store', { output });
+    expect(again.settings).toHaveProperty('kubernetes.rollingUpdate', true);
+    expect(configOf({ file: again.file })).toMatchObject({ outbound: true, rollingUpdate: false });
+    expect((await invite('store', { host: 'store.example.com', output })).file).not.toContain('rollingUpdate');
   });
 });
 
@@ -230,12 +211,13 @@ describe('the notices about outbound clusters', () => {
     expect((await invite('store', OUTBOUND)).notices).toEqual([
       'store needs no open port. It dials eu.example.com:7946, us.example.com:7946, and for sign-in login.example.com:443, us.example.com:8443',
       expect.stringMatching(/^behind a proxy, set gossip\.proxy/),
+      expect.stringMatching(/--set kubernetes\.rollingUpdate=true$/),
     ]);
   });
 
   it('warn of a single relay, and name the files to replace when a second one comes', async () => {
     await inviteReachable('eu');
-    expect((await invite('store', OUTBOUND)).notices.slice(2)).toEqual([
+    expect((await invite('store', OUTBOUND)).notices.slice(3)).toEqual([
       'eu is the only relay of store, which is cut off while eu is down. Invite another cluster with --host',
     ]);
     expect((await invite('us', { host: 'us.example.com' })).notices).toEqual([
@@ -250,7 +232,7 @@ describe('the notices about outbound clusters', () => {
     await inviteReachable('eu', 'us');
     await invite('ap', { host: 'ap.example.com', noRelay: true });
     await invite('edge', OUTBOUND);
-    expect((await invite('store', { outbound: true, relay: ['eu', 'ue', 'edge', 'ap'] })).notices.slice(2)).toEqual([
+    expect((await invite('store', { outbound: true, relay: ['eu', 'ue', 'edge', 'ap'] })).notices.slice(3)).toEqual([
       expect.stringMatching(/^the relay ue is not in clusters.yaml/),
       'edge cannot relay, because it is outbound',
       expect.stringMatching(/^ap does not relay/),
