@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { CA_HELP, collect, lazily, PUBLISHING_HELP, withPublishing } from './options.ts';
+import { CA_HELP, collect, lazily, PUBLISHING_HELP, REASON_HELP, withPublishing } from './options.ts';
 
 /** Registers `muster block`, `muster unblock` and `muster sessions`. */
 export function registerBlock(program: Command): void {
@@ -7,6 +7,7 @@ export function registerBlock(program: Command): void {
     .description("end a user's sessions in all clusters, and refuse new ones")
     .argument('<user>', 'name, e-mail address or subject of the user, in any letter case')
     .option('--subject <subject>', 'a stable id of the user at the provider, or a public key; repeatable', collect)
+    .option('--reason <text>', REASON_HELP)
     .addHelpText(
       'after',
       `
@@ -20,12 +21,14 @@ ${PUBLISHING_HELP}
 Examples:
   muster block alice@example.com
   muster block alice@example.com --subject 00u1a2b3c4
+  muster block alice@example.com --reason "INC-12: laptop stolen"
   muster block deploy-bot --dir acme --yes`,
     )
     .action(lazily(async () => (await import('../policy/block.ts')).runBlock));
   withPublishing(program.command('unblock'))
     .description('let a blocked user sign in again')
     .argument('<user>', 'name of the user, in any letter case')
+    .option('--reason <text>', REASON_HELP)
     .addHelpText(
       'after',
       `

@@ -38,6 +38,8 @@ export function lazily<Given extends unknown[]>(
   };
 }
 
+export const REASON_HELP = 'why; it is signed, and "policy status" and the audit records show it';
+
 export const CA_HELP = 'CA of the mesh, in PEM; with --server and --key, no folder is needed';
 
 /** Adds the flags of all commands that use the policy key. */

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { collect, lazily, PUBLISHING_HELP, withPublishing } from './options.ts';
+import { collect, lazily, PUBLISHING_HELP, REASON_HELP, withPublishing } from './options.ts';
 
 /** Registers `muster revoke` and `muster remove`. */
 export function registerRevoke(program: Command): void {
@@ -9,6 +9,7 @@ export function registerRevoke(program: Command): void {
     .option('--undo', 'readmit the cluster with the certificates of its latest invitation')
     .option('--force', 'accept an id that is neither in clusters.yaml nor in the memberlist')
     .option('--cert <file>', 'with --undo: a new certificate from a CA of your own; repeatable', collect)
+    .option('--reason <text>', REASON_HELP)
     .addHelpText(
       'after',
       `
@@ -27,6 +28,7 @@ Examples:
   withPublishing(program.command('remove'), 'how long to wait for it to stop, and then for all clusters; default 30s')
     .description('retire a stopped cluster for good, and refuse its certificates')
     .argument('<id>', 'name of the cluster')
+    .option('--reason <text>', REASON_HELP)
     .addHelpText(
       'after',
       `

@@ -22,9 +22,10 @@ import { misused, warn } from '../../terminal/complain.ts';
 import { allValid, eachValid } from '../../terminal/flags.ts';
 import { counted } from '../../terminal/text.ts';
 import { askAll } from './ask-all.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
+import { type PolicyContext, withPolicyContext } from './context.ts';
 import { type Mentions, mentionsOf } from './named-users.ts';
 import { askToSend, publish, report, say } from './publish.ts';
+import { announceReason, isNewReason, parseReason, type ReasonFlags, warnOfUnusedReason } from './reason.ts';
 import { sessionsAt } from './session-lists.ts';
 
 /** How long a block waits for the sessions of silent clusters. In an incident it must go out first. */
@@ -34,7 +35,7 @@ const MAX_FOUND_SUBJECTS = 16;
 const NAME = /^[^\p{Cc}\p{Cs}]{1,253}$/u;
 const SUBJECT = /^[^\p{Cc}\p{Cs}]{1,1024}$/u;
 
-interface BlockFlags extends PolicyFlags {
+interface BlockFlags extends ReasonFlags {
   readonly subject?: readonly string[] | undefined;
 }
 
@@ -45,18 +46,23 @@ interface Found {
 }
 
 export async function runBlock(user: string, flags: BlockFlags): Promise<ExitCode> {
-  const parsed = allValid({ name: parseVisibleName(user), given: eachValid(flags.subject ?? [], parseSubject) });
+  const parsed = allValid({
+    name: parseVisibleName(user),
+    given: eachValid(flags.subject ?? [], parseSubject),
+    reason: parseReason(flags.reason),
+  });
   if (!parsed.ok) return misused(parsed.error);
-  const { name, given } = parsed.value;
+  const { name, given, reason } = parsed.value;
   return withPolicyContext('muster block', flags, async (context) => {
     const previous = blockOf(context, name);
+    const standing = previous?.blocked === true ? context.directives.get(BLOCK_KIND, name) : undefined;
     // An unblock is the way to get rid of a wrong subject.
     const kept = previous?.blocked === true ? previous.subjects : [];
     const mentions = mentionsOf(context.directives, name);
     const named = new Set([...kept, ...given, ...mentions.subjects]);
     const found = await findSessions(context, name, named);
     const subjects = [...new Set([...named, ...subjectsOf(found, name)])];
-    if (previous?.blocked === true && subjects.length === kept.length) {
+    if (previous?.blocked === true && subjects.length === kept.length && !isNewReason(reason, standing)) {
       say(`${printable(name)} is blocked already.`, ...subjectLines(subjects));
       return report(context, { kind: BLOCK_KIND, name });
     }
@@ -65,22 +71,24 @@ export async function runBlock(user: string, flags: BlockFlags): Promise<ExitCod
     }
     say(`${printable(name)} has ${counted(found.sessions.length, 'session')}${inWhich(found)}.`);
     if (subjects.length > 0) say(...subjectLines(subjects));
+    const signedReason = announceReason(reason, standing);
     const question = `Block ${printable(name)} in all clusters?`;
     await askToSend(context, question);
-    const content = blockContent({ blocked: true, subjects, since: context.clock.now() });
+    const content = blockContent({ blocked: true, subjects, since: context.clock.now() }, signedReason);
     return publish({ ...context, isConfirmed: true }, { kind: BLOCK_KIND, name, content }, question);
   });
 }
 
-export async function runUnblock(user: string, flags: PolicyFlags): Promise<ExitCode> {
-  const parsed = parseName(user);
-  if (!parsed.ok) return misused([parsed.error]);
+export async function runUnblock(user: string, flags: ReasonFlags): Promise<ExitCode> {
+  const parsed = allValid({ typed: parseName(user), reason: parseReason(flags.reason) });
+  if (!parsed.ok) return misused(parsed.error);
+  const { typed, reason } = parsed.value;
   return withPolicyContext('muster unblock', flags, async (context) => {
     const index = new BlockIndex(context.directives);
     const { standing } = index;
     // ae4f214 has signed names with characters that nobody can type.
-    const alike = [...standing.keys()].find((each) => comparableName(each) === comparableName(parsed.value));
-    const name = standing.has(parsed.value) ? parsed.value : (alike ?? parsed.value);
+    const alike = [...standing.keys()].find((each) => comparableName(each) === comparableName(typed));
+    const name = standing.has(typed) ? typed : (alike ?? typed);
     const previous = blockOf(context, name);
     const others = [...standing].filter(([other]) => other !== name);
     const aliases = mentionsOf(context.directives, name).subjects;
@@ -107,11 +115,12 @@ export async function runUnblock(user: string, flags: PolicyFlags): Promise<Exit
     }
     if (!previous.blocked) {
       say(`${printable(name)} is not blocked any more.`);
+      warnOfUnusedReason(context, reason, context.directives.get(BLOCK_KIND, name));
       return report(context, { kind: BLOCK_KIND, name });
     }
     // A block that a wrong clock has dated ahead would go on ending new logins. An earlier time than its true one would bring old ones back.
     const since = Math.min(previous.since, Math.max(Date.now(), context.clock.now()));
-    const content = blockContent({ ...previous, blocked: false, since });
+    const content = blockContent({ ...previous, blocked: false, since }, announceReason(reason));
     return publish(context, { kind: BLOCK_KIND, name, content }, `Let ${printable(name)} sign in again?`);
   });
 }

@@ -10,9 +10,10 @@ import { pause } from '../../terminal/poll.ts';
 import { dateTime } from '../../terminal/time.ts';
 import { CLUSTER_LIST, POLICY_KEY } from '../invite/folder.ts';
 import { recordRemoval } from '../invite/removals.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
+import { type PolicyContext, withPolicyContext } from './context.ts';
 import { findMeshFolder } from './folder.ts';
 import { publish, report, say } from './publish.ts';
+import { announceReason, parseReason, type ReasonFlags, warnOfUnusedReason } from './reason.ts';
 import { idProblem, latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
 
 const COMMAND = 'muster remove';
@@ -21,9 +22,11 @@ const POLL_MS = 500;
 const MOVED_START_MS = 60_000;
 
 /** `muster remove`: retires a stopped cluster. */
-export async function runRemove(id: string, flags: PolicyFlags): Promise<ExitCode> {
+export async function runRemove(id: string, flags: ReasonFlags): Promise<ExitCode> {
   const problem = idProblem(id);
   if (problem !== undefined) return misused([problem]);
+  const reason = parseReason(flags.reason);
+  if (!reason.ok) return misused([reason.error]);
   return attempt(COMMAND, async () => {
     const folder = flags.key === undefined ? await findMeshFolder(flags.dir) : undefined;
     if (folder !== undefined && existsSync(join(folder, CLUSTER_LIST)) && !existsSync(join(folder, POLICY_KEY))) {
@@ -31,16 +34,17 @@ export async function runRemove(id: string, flags: PolicyFlags): Promise<ExitCod
         `a removal is signed with the policy key, and ${printable(join(folder, POLICY_KEY))} does not exist: give it with --key FILE. If the mesh has none, run "muster policy init" first, or delete ${id} from ${CLUSTER_LIST} and run "muster forget ${id}", which leaves its certificates valid`,
       );
     }
-    const action = async (context: PolicyContext) => remove(context, id);
+    const action = async (context: PolicyContext) => remove(context, id, reason.value);
     return withPolicyContext(COMMAND, { timeout: '30s', ...flags }, action, { excluding: id });
   });
 }
 
-async function remove(opened: PolicyContext, id: string): Promise<ExitCode> {
+async function remove(opened: PolicyContext, id: string, reason: string | undefined): Promise<ExitCode> {
   const directive = opened.directives.get(REVOCATION, id);
   const unknown = whyUnknown(opened, id);
   if (directive !== undefined && unknown !== undefined && wasRemoved(opened.directives, id)) {
     say(`${id} is removed already.`);
+    warnOfUnusedReason(opened, reason, directive);
     await updateFolder(opened, id, revocationOf(directive));
     return report(opened, { kind: REVOCATION, name: id });
   }
@@ -65,7 +69,8 @@ async function remove(opened: PolicyContext, id: string): Promise<ExitCode> {
     );
   }
   const others = { ...context, invited: context.invited.filter((cluster) => cluster.id !== id) };
-  const code = await publish(others, revocationDraft(id, removal), `Remove ${id} for good${strands}?`);
+  const signedReason = announceReason(reason, isRevoked(opened.directives, id) ? directive : undefined);
+  const code = await publish(others, revocationDraft(id, removal, signedReason), `Remove ${id} for good${strands}?`);
   await updateFolder(context, id, removal);
   say(`${id} is removed.`);
   return code;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
-import { REVOCATION, type Revocation, revocationOf } from '../../policy/revocation.ts';
+import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { validityOf } from '../../security/certificate.ts';
 import { parseCertificates } from '../../security/credentials.ts';
@@ -9,14 +9,15 @@ import { misused, warn } from '../../terminal/complain.ts';
 import { dateTime } from '../../terminal/time.ts';
 import { type ClusterList, withCluster } from '../invite/cluster-list.ts';
 import { CLUSTER_LIST } from '../invite/folder.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
+import { type PolicyContext, withPolicyContext } from './context.ts';
 import { changeClusterList } from './folder.ts';
 import { publish, report, say } from './publish.ts';
+import { announceReason, isNewReason, parseReason, type ReasonFlags, warnOfUnusedReason } from './reason.ts';
 import { idProblem, latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
 
 const COMMAND = 'muster revoke';
 
-interface RevokeFlags extends PolicyFlags {
+interface RevokeFlags extends ReasonFlags {
   readonly undo?: boolean;
   readonly force?: boolean;
   readonly cert?: readonly string[];
@@ -28,15 +29,24 @@ export async function runRevoke(id: string, flags: RevokeFlags): Promise<ExitCod
   const problem = idProblem(id);
   if (problem !== undefined) return misused([problem]);
   if (cert.length > 0 && !undo) return misused(['--cert needs --undo: a revocation is for all certificates of an id']);
+  const reason = parseReason(flags.reason);
+  if (!reason.ok) return misused([reason.error]);
   const action = async (context: PolicyContext): Promise<ExitCode> => {
-    const code = await (undo ? readmit(context, id, cert, force) : revoke(context, id, force));
+    const code = await (undo
+      ? readmit(context, id, cert, force, reason.value)
+      : revoke(context, id, force, reason.value));
     await markInList(context, id, !undo);
     return code;
   };
   return withPolicyContext(COMMAND, flags, action, { excluding: id });
 }
 
-async function revoke(context: PolicyContext, id: string, isForced: boolean): Promise<ExitCode> {
+async function revoke(
+  context: PolicyContext,
+  id: string,
+  isForced: boolean,
+  reason: string | undefined,
+): Promise<ExitCode> {
   const invited = context.invited.find((cluster) => cluster.id === id);
   const latest = invited === undefined ? 0 : Date.parse(invited.notBefore);
   const directive = context.directives.get(REVOCATION, id);
@@ -44,13 +54,22 @@ async function revoke(context: PolicyContext, id: string, isForced: boolean): Pr
   // An invitation since then is revoked too, so that --undo never readmits it.
   if (previous?.revoked === true && latest <= (previous.issued ?? 0)) {
     say(`${id} is revoked already.`);
+    if (isNewReason(reason, directive)) {
+      return publish(
+        context,
+        revocationDraft(id, previous, announceReason(reason)),
+        'Sign the revocation again with this reason?',
+      );
+    }
     return report(context, { kind: REVOCATION, name: id });
   }
   const unknown = isForced ? undefined : whyUnknown(context, id);
   if (unknown !== undefined) throw new ExplainedError(`${unknown} To revoke this id anyway, add --force`);
   const strands = warnOfStranded(context, id);
   const issued = latestStart(context, id);
-  return send(context, id, { revoked: true, issued }, `Revoke all certificates of ${id}${strands}?`);
+  const signedReason = announceReason(reason, previous?.revoked === true ? directive : undefined);
+  const draft = revocationDraft(id, { revoked: true, issued }, signedReason);
+  return publish(context, draft, `Revoke all certificates of ${id}${strands}?`);
 }
 
 /** @param files with the new certificates; default: those of the latest invitation */
@@ -59,6 +78,7 @@ async function readmit(
   id: string,
   files: readonly string[],
   isForced: boolean,
+  reason: string | undefined,
 ): Promise<ExitCode> {
   // The cluster joins only after this, so nobody waits for it.
   const others = { ...context, invited: context.invited.filter((cluster) => cluster.id !== id) };
@@ -72,6 +92,7 @@ async function readmit(
         ? `${id} was removed, and is not revoked: a new invitation is enough.`
         : `${id} is readmitted already.`,
     );
+    warnOfUnusedReason(context, reason, directive);
     return report(others, { kind: REVOCATION, name: id });
   }
   const notBefore = context.invited.find((cluster) => cluster.id === id)?.notBefore;
@@ -81,7 +102,7 @@ async function readmit(
   const { issued = version } = previous;
   const admit = async (start: number): Promise<ExitCode> => {
     const question = `Readmit ${id} with certificates that start at ${dateTime(new Date(start))} or later?`;
-    return send(others, id, { revoked: false, from: start }, question);
+    return publish(others, revocationDraft(id, { revoked: false, from: start }, announceReason(reason)), question);
   };
   if (from === undefined) {
     // Every later invitation starts after that.
@@ -118,10 +139,6 @@ async function earliestStart(files: readonly string[], id: string): Promise<numb
     }),
   );
   return Math.min(...starts);
-}
-
-async function send(context: PolicyContext, id: string, revocation: Revocation, question: string): Promise<ExitCode> {
-  return publish(context, revocationDraft(id, revocation), question);
 }
 
 /** So later commands do not send to the cluster, and invitations omit its address. A CI job may have a list that it cannot change. */
