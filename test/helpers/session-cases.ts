@@ -7,7 +7,7 @@ import { checkAdmission } from '../../src/auth/operator/admission.ts';
 import { Operator } from '../../src/auth/operator/operator.ts';
 import type { Rules } from '../../src/auth/operator/verdicts.ts';
 import type { SessionSettings } from '../../src/auth/sessions/draft.ts';
-import { objectsOf, pathOf } from '../../src/auth/sessions/objects.ts';
+import { accountInToken, objectsOf, pathOf } from '../../src/auth/sessions/objects.ts';
 import { Sessions } from '../../src/auth/sessions/sessions.ts';
 import { SessionStore } from '../../src/auth/sessions/store.ts';
 import { millis } from '../../src/base/brands.ts';
@@ -183,7 +183,7 @@ export function describeSessions(world: () => World): void {
 
   it('an account without its binding gives no token', async () => {
     const { api } = world();
-    await expect(replica(new Mortal(api, 2)).signIn(user('alice', VIEW))).rejects.toThrow('killed');
+    await expect(replica(new Mortal(api, 3)).signIn(user('alice', VIEW))).rejects.toThrow('killed');
     const auth = replica();
     await expect(auth.token(user('alice', VIEW))).rejects.toThrow('not ready');
     await auth.operator.pass();
@@ -242,6 +242,32 @@ export function describeSessions(world: () => World): void {
     expect(await auth.present()).toEqual(['alice@b.com view Ready']);
     await auth.sessions.signOut(other);
     await auth.operator.pass();
+  });
+
+  it('an account has a readable form of any name, and two users never share one', async () => {
+    const auth = replica();
+    const forms = Object.entries({
+      'alice@a.com': 'alice-at-a.com-',
+      'Alice@A.com': 'alice-at-a.com-',
+      'alice.a@com': 'alice.a-at-com-',
+      'Zoë Groß-Ørsted': 'zoe-gross-orsted-',
+      '.a..b-.c.': 'a-b-c-',
+      'иван@example.com': 'at-example.com-',
+      [`${'x'.repeat(63)}.${'y'.repeat(136)}`]: `${'x'.repeat(63)}-`,
+      ['Z'.repeat(200)]: `${'z'.repeat(64)}-`,
+      山田: '',
+      '$&*/…': '',
+    });
+    for (const [name] of forms) await auth.sessions.signIn(user(name, VIEW), {});
+    await auth.operator.pass();
+    const accounts = await Promise.all(forms.map(async ([name]) => accountInToken(await auth.token(user(name, VIEW)))));
+    expect(accounts.map((account) => account?.replace(/[0-9a-f]{32}$/, 'HEX'))).toEqual(
+      forms.map(([, form]) => `signin-${form}HEX`),
+    );
+    expect(new Set(accounts).size).toBe(forms.length);
+    for (const [name] of forms) await auth.sessions.signOut(user(name));
+    await auth.operator.pass();
+    expect(await auth.present()).toEqual([]);
   });
 
   it('a grant that has changed gives no token, and the next pass of the operator ends the session', async () => {

@@ -27,6 +27,7 @@ const ACCOUNTS = '/api/v1/namespaces/muster-sessions/serviceaccounts';
 const ADMIN = 'secret';
 const NAME = `signin-${'a'.repeat(32)}`;
 const OTHER_NAME = `signin-${'b'.repeat(32)}`;
+const READABLE = `signin-bob-at-example.com-${'a'.repeat(32)}`;
 const ACCOUNT = { kind: 'ServiceAccount', name: NAME, namespace: 'muster-sessions' };
 const RULE = { apiGroups: [''], verbs: ['impersonate'], resources: ['users'], resourceNames: ['muster:bob'] };
 const GROUP_RULE = { ...RULE, resources: ['groups'], resourceNames: ['muster:shop', `muster:session:${NAME}`] };
@@ -235,6 +236,22 @@ describe('with impersonation, and only view grantable', () => {
     },
   );
 
+  it('allows a readable name only for an account, which nobody else may create', async () => {
+    const named = { metadata: { name: READABLE } };
+    expect(await send('POST', ACCOUNTS, named, { token: ADMIN })).toContain('only the auth server');
+    expect(await send('POST', ACCOUNTS, named)).toBe(ALLOWED);
+    expect(await send('POST', `${ACCOUNTS}/${READABLE}/token`, {})).toBe(ALLOWED);
+    expect(await attempt(BINDINGS, binding(NAME, [{ ...ACCOUNT, name: READABLE }, ACCOUNT]))).toBe(ALLOWED);
+    for (const [path, body] of Object.entries({ [ROLES]: role(), [BINDINGS]: binding('view') }))
+      expect(await attempt(path, { ...body, ...named })).toContain('only names of sessions');
+    expect(await attempt(BINDINGS, binding(READABLE))).toContain('only the roles of auth.grantableRoles');
+    for (const name of ['signin-bob', `x-${READABLE}`, `${READABLE}0`, READABLE.replace('bob', 'b'.repeat(50))]) {
+      expect(await send('POST', ACCOUNTS, { metadata: { name } }, { token: ADMIN })).toBe(ALLOWED);
+      expect(await send('POST', `${ACCOUNTS}/${name}/token`, {})).toContain('only names of sessions');
+      expect(await attempt(BINDINGS, binding('view', [{ ...ACCOUNT, name }]))).toContain('only to the accounts');
+    }
+  });
+
   describe.each([BINDINGS, IN_SHOP])('%s', (path) => {
     it.each(['cluster-admin', 'admin', 'edit', 'muster-view', 'muster-auth-server', 'system:node', 'not-yet-there'])(
       'refuses a binding of %s',
@@ -250,6 +267,8 @@ describe('with impersonation, and only view grantable', () => {
       { ...ACCOUNT, namespace: 'shop' },
       { ...ACCOUNT, name: 'default' },
       { kind: 'User', apiGroup: GROUP, name: `muster:session:${NAME}` },
+      { ...ACCOUNT, name: READABLE, namespace: 'shop' },
+      group(`muster:session:${READABLE}`),
       group('system:authenticated'),
       group('muster:shop'),
       group(`muster:session:${NAME}0`),

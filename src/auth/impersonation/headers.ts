@@ -4,7 +4,14 @@ import { ok } from '../../base/result.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { ExpiringMap } from '../../http/middleware/expiring-map.ts';
 import { type Answered, type KubernetesApi, parsed } from '../../kubernetes/client.ts';
-import { ACCOUNTS, accountInToken, accountOf, impersonationOfSession, LABEL } from '../sessions/objects.ts';
+import {
+  ACCOUNTS,
+  accountInToken,
+  accountNamesOf,
+  impersonationOfSession,
+  isAccountName,
+  LABEL,
+} from '../sessions/objects.ts';
 import { isName } from '../sessions/sign-in.ts';
 import { SessionStore } from '../sessions/store.ts';
 import type { Impersonation } from './names.ts';
@@ -34,7 +41,7 @@ export class ImpersonationHeaders {
    */
   async of(token: string): Promise<OutgoingHttpHeaders> {
     const account = accountInToken(token) ?? '';
-    if (!isName(account)) return {};
+    if (!isAccountName(account)) return {};
     const now = performance.now();
     const known = this.#known.get(account, now);
     const lookup = known ?? this.#lookUp(account);
@@ -55,7 +62,7 @@ export class ImpersonationHeaders {
     const name = listed.value.items[0]?.metadata.labels?.[LABEL] ?? '';
     const found = isName(name) ? await new SessionStore(this.#api).signIn(name) : ok(undefined);
     if (!found.ok) return found;
-    if (found.value === undefined || accountOf(found.value) !== account) return ok(undefined);
+    if (found.value === undefined || !accountNamesOf(found.value).includes(account)) return ok(undefined);
     return ok(headersOf(impersonationOfSession(found.value)));
   }
 }

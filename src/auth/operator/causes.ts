@@ -32,5 +32,5 @@ export function briefCause({ status, message }: KubernetesProblem): string {
 
 /** Removes the address of the API server, and the name that differs between sessions. */
 function withoutNames(message: string): string {
-  return message.replace(/^\S+ answers \d+: /, '').replaceAll(/ "signin-[0-9a-f]{32}"/g, '');
+  return message.replace(/^\S+ answers \d+: /, '').replaceAll(/ "signin-[a-z0-9.-]+"/g, '');
 }

@@ -2,9 +2,15 @@ import type { Logger } from 'pino';
 import { ok } from '../../base/result.ts';
 import { type Answered, CONFLICT, isTemporary, type KubernetesProblem } from '../../kubernetes/client.ts';
 import { type Binding, labelOf } from '../sessions/bindings.ts';
-import { accountObjectsOf, bindingObjectOf, pathOf, type SessionObject } from '../sessions/objects.ts';
+import {
+  accountObjectsOf,
+  bindingObjectOf,
+  hasReadableAccount,
+  pathOf,
+  type SessionObject,
+} from '../sessions/objects.ts';
 import type { SignIn } from '../sessions/sign-in.ts';
-import { type Causes, causesIn, changedStatus } from '../sessions/status.ts';
+import { type Causes, causesIn, changedStatus, plainAccountStatus } from '../sessions/status.ts';
 import type { FoundObject, SessionStore } from '../sessions/store.ts';
 import { causeOf, ROLE_REFUSED } from './causes.ts';
 import type { Verdict } from './verdicts.ts';
@@ -45,9 +51,13 @@ export class Provisioner {
   }
 
   /** Creates what a session lacks, and says in its status whether that worked. A binding that the cluster refuses is no problem, if others work. */
-  async provide({ signIn, kept, withdrawn }: Verdict): Promise<KubernetesProblem | undefined> {
+  async provide(verdict: Verdict): Promise<KubernetesProblem | undefined> {
+    const { signIn, kept, withdrawn } = verdict;
     const failure = await this.#provideAccount(signIn);
     if (failure !== undefined && isTemporary(failure)) return failure;
+    // Somebody may have applied the manifest of ae4f214 again.
+    if (failure !== undefined && failure !== UNGUARDED && hasReadableAccount(signIn))
+      return this.#provideWithPlainAccount(verdict);
     const causes = new Map([...withdrawn].map(([binding, cause]) => [labelOf(binding), cause]));
     let refusal: KubernetesProblem | undefined;
     for (const binding of failure === undefined ? kept : []) {
@@ -66,6 +76,12 @@ export class Provisioner {
     return (status ?? signIn.status)?.phase === 'Failed' ? (failure ?? refusal) : undefined;
   }
 
+  async #provideWithPlainAccount(verdict: Verdict): Promise<KubernetesProblem | undefined> {
+    const saved = await this.#store.saveStatus(verdict.signIn, plainAccountStatus(verdict.signIn));
+    if (saved.ok) return this.provide({ ...verdict, signIn: saved.value });
+    return saved.error.status === CONFLICT ? undefined : saved.error;
+  }
+
   async #provideAccount(signIn: SignIn): Promise<KubernetesProblem | undefined> {
     if (signIn.spec.impersonation !== undefined && !this.#canImpersonate) return UNGUARDED;
     for (const object of accountObjectsOf(signIn)) {
@@ -78,7 +94,7 @@ export class Provisioner {
   async #bind(signIn: SignIn, binding: Binding): Promise<KubernetesProblem | undefined> {
     const object = bindingObjectOf(signIn, binding);
     if (object === undefined || this.#existing.has(pathOf(object))) return undefined;
-    const kind = JSON.stringify([labelOf(binding), signIn.spec.impersonation?.prefix]);
+    const kind = JSON.stringify([labelOf(binding), signIn.spec.impersonation?.prefix, hasReadableAccount(signIn)]);
     const problem = this.#refusals.get(kind) ?? (await this.#create(object));
     if (problem !== undefined) this.#refusals.set(kind, problem);
     return problem;

@@ -1,5 +1,5 @@
 import { CONFLICT, isTemporary, type KubernetesProblem } from '../../kubernetes/client.ts';
-import { isAccount, objectsOf, pathOf } from '../sessions/objects.ts';
+import { isAccount, pathsOf } from '../sessions/objects.ts';
 import type { SignIn } from '../sessions/sign-in.ts';
 import type { FoundObject, SessionStore } from '../sessions/store.ts';
 
@@ -40,7 +40,7 @@ export class Removal {
   }
 
   keep(signIn: SignIn): void {
-    for (const object of objectsOf(signIn)) this.#unwanted.delete(pathOf(object));
+    for (const path of pathsOf(signIn)) this.#unwanted.delete(path);
   }
 
   /** Notes a failed deletion that leaves somebody a session or a role. */
@@ -55,13 +55,13 @@ export class Removal {
   /**
    * Deletes the account and the bindings of a session. The API server remembers a valid token for 10 s, but notices a deleted binding at once.
    *
-   * @returns false if the account is left
+   * @returns false if an account is left
    */
   async removeSession(signIn: SignIn): Promise<boolean> {
-    const objects = objectsOf(signIn).flatMap((object) => this.#unwanted.get(pathOf(object)) ?? []);
-    const account = objects.find(isAccount);
-    const isRemoved = account === undefined || (await this.#remove(account));
-    for (const object of objects.filter((each) => each !== account)) {
+    const objects = pathsOf(signIn).flatMap((path) => this.#unwanted.get(path) ?? []);
+    let isRemoved = true;
+    for (const account of objects.filter(isAccount)) isRemoved = (await this.#remove(account)) && isRemoved;
+    for (const object of objects.filter((each) => !isAccount(each))) {
       // A webhook that hangs takes 10 s for each, and the accounts of other sessions must not wait for that.
       if (!(await this.#remove(object))) break;
     }

@@ -1,6 +1,7 @@
 import { type Impersonation, sessionGroup } from '../impersonation/names.ts';
+import { isReadableAccount, readableAccount } from './account-names.ts';
 import { type Binding, bindingsOf, labelOf } from './bindings.ts';
-import { nameFor, type SignIn, type SignInSpec } from './sign-in.ts';
+import { isName, loginOf, nameFor, type SignIn, type SignInSpec } from './sign-in.ts';
 
 /** The namespace of the service accounts. Whoever may create tokens in it can use the sessions of all users. */
 export const SESSIONS_NAMESPACE = 'muster-sessions';
@@ -17,7 +18,9 @@ export const LABEL = 'muster.internal/sign-in';
 export const COLLECTIONS = [ACCOUNTS, CLUSTER_BINDINGS, `${RBAC}/rolebindings`] as const;
 
 /** Each open stream looks for its account in the list of all sessions. */
-const accounts = new WeakMap<SignIn, string>();
+const accountNames = new WeakMap<SignIn, AccountNames>();
+
+type AccountNames = readonly [plain: string] | readonly [plain: string, readable: string];
 
 /** An object that a session needs. */
 export interface SessionObject {
@@ -27,13 +30,39 @@ export interface SessionObject {
 }
 
 /**
- * The name of the service account of a session. Other grants, another impersonation and a new `SignIn` have another one: so a binding never
- * gives its role to an account that was created for less, whatever order two replicas write in. It stays when one of the grants ends.
+ * The names that the service account of a session may have. Other grants, another impersonation and a new `SignIn` have others: so a binding
+ * never gives its role to an account that was created for less, whatever order two replicas write in. They stay when one of the grants ends.
+ */
+export function accountNamesOf(signIn: SignIn): AccountNames {
+  const known = accountNames.get(signIn);
+  if (known !== undefined) return known;
+  const plain = nameFor(signIn.metadata.uid, ...rightsOf(signIn.spec));
+  const readable = readableAccount(plain, loginOf(signIn).readableName ?? '');
+  const names: AccountNames = isReadableAccount(readable) ? [plain, readable] : [plain];
+  accountNames.set(signIn, names);
+  return names;
+}
+
+/** `signin-HEX`. The bindings, the role and the group of a session are named after it, since ae4f214 removes no others after a rollback. */
+export function plainAccountOf(signIn: SignIn): string {
+  return accountNamesOf(signIn)[0];
+}
+
+/**
+ * The service account for which a session gets tokens. Once its status names a plain account, it never returns to a readable one: the cluster
+ * has refused that, or an auth server of ae4f214 has taken over, and later bindings may lack it.
  */
 export function accountOf(signIn: SignIn): string {
-  const name = accounts.get(signIn) ?? nameFor(signIn.metadata.uid, ...rightsOf(signIn.spec));
-  accounts.set(signIn, name);
-  return name;
+  const [plain, readable = plain] = accountNamesOf(signIn);
+  return isName(signIn.status?.serviceAccount ?? '') ? plain : readable;
+}
+
+export function hasReadableAccount(signIn: SignIn): boolean {
+  return accountOf(signIn) !== plainAccountOf(signIn);
+}
+
+export function isAccountName(text: string): boolean {
+  return isName(text) || isReadableAccount(text);
 }
 
 /** The service account of a session that a token names; undefined for other tokens. It verifies nothing. */
@@ -56,13 +85,13 @@ function hasOnePlainGrant({ grants, impersonation }: SignInSpec): boolean {
 export function impersonationOfSession(signIn: SignIn): Impersonation | undefined {
   if (signIn.spec.impersonation === undefined) return undefined;
   const { prefix, user, groups } = signIn.spec.impersonation;
-  return { user, groups: [...groups, sessionGroup(prefix, accountOf(signIn))] };
+  return { user, groups: [...groups, sessionGroup(prefix, plainAccountOf(signIn))] };
 }
 
 /** What a session can not do without: its service account and, with impersonation, the role for that and its binding. */
 export function accountObjectsOf(signIn: SignIn): readonly SessionObject[] {
-  const name = accountOf(signIn);
-  const account = objectOf(signIn, ACCOUNTS, name, { automountServiceAccountToken: false });
+  const name = plainAccountOf(signIn);
+  const account = objectOf(signIn, ACCOUNTS, accountOf(signIn), { automountServiceAccountToken: false });
   const impersonation = impersonationOfSession(signIn);
   if (impersonation === undefined) return [account];
   const rules = Object.entries({ users: [impersonation.user], groups: impersonation.groups }).map(
@@ -71,7 +100,7 @@ export function accountObjectsOf(signIn: SignIn): readonly SessionObject[] {
   return [
     account,
     objectOf(signIn, CLUSTER_ROLES, name, { rules }),
-    objectOf(signIn, CLUSTER_BINDINGS, name, { roleRef: roleRefOf(name), subjects: [accountSubject(name)] }),
+    objectOf(signIn, CLUSTER_BINDINGS, name, { roleRef: roleRefOf(name), subjects: accountSubjects(signIn) }),
   ];
 }
 
@@ -79,14 +108,14 @@ export function accountObjectsOf(signIn: SignIn): readonly SessionObject[] {
 export function bindingObjectOf(signIn: SignIn, binding: Binding): SessionObject | undefined {
   const { role, namespace } = binding;
   if (role === undefined) return undefined;
-  const account = accountOf(signIn);
+  const account = plainAccountOf(signIn);
   const name = hasOnePlainGrant(signIn.spec) ? account : nameFor(account, labelOf(binding));
   const prefix = signIn.spec.impersonation?.prefix;
   const group = prefix === undefined ? [] : [{ apiGroup: GROUP, kind: 'Group', name: sessionGroup(prefix, account) }];
   const collection = namespace === undefined ? CLUSTER_BINDINGS : `${RBAC}/namespaces/${namespace}/rolebindings`;
   return objectOf(signIn, collection, name, {
     roleRef: roleRefOf(role),
-    subjects: [accountSubject(account), ...group],
+    subjects: [...accountSubjects(signIn), ...group],
   });
 }
 
@@ -94,6 +123,12 @@ export function bindingObjectOf(signIn: SignIn, binding: Binding): SessionObject
 export function objectsOf(signIn: SignIn): readonly SessionObject[] {
   const bindings = bindingsOf(signIn.spec).flatMap((binding) => bindingObjectOf(signIn, binding) ?? []);
   return [...accountObjectsOf(signIn), ...bindings];
+}
+
+/** The paths of all objects that a session may have. An account that it no longer uses stays, because clients still have its tokens. */
+export function pathsOf(signIn: SignIn): readonly string[] {
+  const accounts = accountNamesOf(signIn).map((name) => ({ collection: ACCOUNTS, name }));
+  return [...new Set([...accounts, ...objectsOf(signIn)].map(pathOf))];
 }
 
 /** Kubernetes deletes it with the `SignIn`. */
@@ -110,8 +145,10 @@ function roleRefOf(name: string): object {
   return { apiGroup: GROUP, kind: 'ClusterRole', name };
 }
 
-function accountSubject(name: string): object {
-  return { kind: 'ServiceAccount', name, namespace: SESSIONS_NAMESPACE };
+/** With the plain account among them, the bindings still work when an auth server of ae4f214 creates that one, or its manifest allows no other. */
+function accountSubjects(signIn: SignIn): readonly object[] {
+  const names = new Set([accountOf(signIn), plainAccountOf(signIn)]);
+  return [...names].map((name) => ({ kind: 'ServiceAccount', name, namespace: SESSIONS_NAMESPACE }));
 }
 
 export function pathOf({ collection, name }: Pick<SessionObject, 'collection' | 'name'>): string {

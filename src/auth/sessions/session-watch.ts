@@ -1,7 +1,7 @@
 import { type UnixMillis, unixMillis } from '../../base/brands.ts';
 import type { IdentitySources } from '../identity/identity.ts';
 import { runningBindings, withOnly } from './bindings.ts';
-import { accountInToken, accountOf } from './objects.ts';
+import { accountInToken, accountNamesOf, plainAccountOf } from './objects.ts';
 import { isName, isPresent, loginOf, type SignIn } from './sign-in.ts';
 import { hasLostBindingSince } from './status.ts';
 import type { SessionStore } from './store.ts';
@@ -52,7 +52,7 @@ export class SessionWatch {
       return true;
     }
     if (found.value === undefined || !isNamed(found.value) || !(await this.#goesOn(found.value))) return false;
-    this.#followAccount(accountOf(found.value), closed, end);
+    this.#followAccount(plainAccountOf(found.value), closed, end);
     return true;
   }
 
@@ -93,7 +93,7 @@ export class SessionWatch {
   }
 
   #followAccount(account: string, closed: AbortSignal, end: () => void): void {
-    this.#follow({ belongsTo: (session) => accountOf(session) === account, end }, closed);
+    this.#follow({ belongsTo: (session) => accountNamesOf(session).includes(account), end }, closed);
   }
 
   #beginOf({ beganAt }: Stream): UnixMillis {

@@ -1,19 +1,20 @@
 import { unixMillis } from '../../base/brands.ts';
 import { ok } from '../../base/result.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
-import { type Answered, CONFLICT, NOT_FOUND } from '../../kubernetes/client.ts';
+import { type Answered, allowing, CONFLICT, isTemporary, NOT_FOUND } from '../../kubernetes/client.ts';
 import { allows, type Grant } from '../identity/grants.ts';
 import type { Identity, LoggedInUser } from '../identity/identity.ts';
 import { SIGN_IN_MS } from '../identity/login.ts';
 import { type AccessRequest, isElevation } from '../identity/requested-access.ts';
+import { readableNameOf } from './account-names.ts';
 import { type Binding, runningBindings, withOnly } from './bindings.ts';
 import { type Draft, draftSession, type SessionSettings, specOf } from './draft.ts';
 import { saveForAnyDefinition } from './earlier-releases.ts';
 import { LoginQuota } from './login-quota.ts';
 import { type Marker, markerName } from './markers.ts';
-import { ACCOUNTS, accountOf, pathOf } from './objects.ts';
+import { ACCOUNTS, accountNamesOf, accountOf, hasReadableAccount, pathOf } from './objects.ts';
 import { endOf, isPresent, isShared, loginOf, nameFor, type SignIn, timestamp } from './sign-in.ts';
-import { isProvided } from './status.ts';
+import { isProvided, plainAccountStatus } from './status.ts';
 import type { IssuedToken, SessionStore } from './store.ts';
 
 /** Attempts to change a session that others change at the same time. */
@@ -122,7 +123,7 @@ export class Sessions {
     const accounts = await this.#answered(this.#store.accounts());
     const signIns = await this.#answered(this.#store.signIns());
     const present = signIns.filter((session) => isPresent(session, this.#store.now));
-    const owned = new Set(present.map((session) => pathOf({ collection: ACCOUNTS, name: accountOf(session) })));
+    const owned = new Set(present.flatMap(accountNamesOf).map((name) => pathOf({ collection: ACCOUNTS, name })));
     const leftAccounts = accounts.filter(({ path }) => !owned.has(path)).length;
     if (leftAccounts > 0) this.#changed();
     return { present, leftAccounts };
@@ -161,14 +162,15 @@ export class Sessions {
     return sessions;
   }
 
-  /** Stores that a browser has logged out, and ends its session. */
-  async logOut(user: LoggedInUser): Promise<void> {
+  /** Stores that a browser has logged out, and ends its session. Returns that session, if there was one. */
+  async logOut(user: LoggedInUser): Promise<SignIn | undefined> {
     const { previous } = await this.#locate(user);
     const name = markerName('logout', user, user.login.id);
     await this.#answered(this.#store.mark('logout', name, { until: this.#markedUntil(user.login.until) }));
-    if (previous === undefined) return;
+    if (previous === undefined) return undefined;
     await this.#answered(this.#store.end(previous, { evenIfChanged: true }));
     this.#changed();
+    return previous;
   }
 
   async logouts(): Answered<readonly Marker[]> {
@@ -187,6 +189,12 @@ export class Sessions {
     const rest = Math.floor((end - this.#store.now) / 1_000);
     const issued = await this.#store.issueToken(accountOf(session), seconds ?? Math.max(LEAST_TOKEN_S, rest));
     if (!issued.ok && issued.error.status === NOT_FOUND) {
+      this.#changed();
+      return undefined;
+    }
+    // Somebody may have applied the manifest of ae4f214 again.
+    if (!issued.ok && !isTemporary(issued.error) && hasReadableAccount(session)) {
+      await this.#answered(allowing(CONFLICT, await this.#store.saveStatus(session, plainAccountStatus(session))));
       this.#changed();
       return undefined;
     }
@@ -224,9 +232,10 @@ export class Sessions {
       throw new HttpError('INVALID_INPUT', 'An elevation needs a session of its own: send the header Muster-Login.');
     }
     if (login?.until !== undefined && !slot.isMarked) this.#quota.take(identity, this.#store.now);
+    const readableName = await this.#readableNameFor(identity, previous);
     const save = async (content: Draft): Answered<SignIn> => {
       const refused = content.refused.length === 0 ? undefined : [...content.refused];
-      const stored = { id: login?.id, key: login?.key, claims: basis, address, refused };
+      const stored = { id: login?.id, key: login?.key, claims: basis, address, refused, readableName };
       return this.#store.save(name, specOf(identity, content, this.#store.now), stored, previous);
     };
     const saved = await saveForAnyDefinition(draft, save);
@@ -235,6 +244,13 @@ export class Sessions {
     // Without its marker, the login could begin another session after the end of this one.
     if (!marked.ok && previous === undefined) await this.#store.end(saved.value, { evenIfChanged: true });
     return marked;
+  }
+
+  /** A renewal keeps what the session has, because its bindings name the account. */
+  async #readableNameFor({ username }: Identity, previous: SignIn | undefined): Promise<string | undefined> {
+    if (previous !== undefined) return loginOf(previous).readableName;
+    const name = readableNameOf(username);
+    return name !== undefined && (await this.#answered(this.#store.allowsReadableName(name))) ? name : undefined;
   }
 
   /** Comes after the session is saved, so that a marker without its session always means that the session has ended. */

@@ -55,6 +55,8 @@ const STORED_LOGIN = z.object({
   address: z.string().optional(),
   /** What was left out when the session began. */
   refused: z.array(REFUSED_GRANT).optional(),
+  /** The user's part in the name of the account. Absent if the session began with the code or the manifest of ae4f214, or an earlier one. */
+  readableName: z.string().optional(),
 });
 
 export type StoredLogin = z.infer<typeof STORED_LOGIN>;
@@ -102,7 +104,7 @@ export function nameFor(...parts: readonly string[]): string {
   return `signin-${hash.digest('hex').slice(0, 32)}`;
 }
 
-/** Whether {@link nameFor} could have made a name. The admission policy allows the auth server no others. */
+/** Whether {@link nameFor} could have made a name. The admission policy allows the auth server no others, except for accounts. */
 export function isName(text: string): boolean {
   return /^signin-[0-9a-f]{32}$/.test(text);
 }

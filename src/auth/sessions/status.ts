@@ -6,7 +6,7 @@ import type { UnixMillis } from '../../base/brands.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { type Binding, bindingsOf, joined, labelOf } from './bindings.ts';
 import { NOT_GRANTABLE } from './draft.ts';
-import { accountOf } from './objects.ts';
+import { accountOf, plainAccountOf } from './objects.ts';
 import { endOf, type SignIn, type SignInStatus, timestamp } from './sign-in.ts';
 
 export const ENDED = 'its period has ended';
@@ -97,4 +97,11 @@ export function changedStatus(
       },
     ],
   };
+}
+
+/** The status that moves a session to its plain account. It is about no generation, so the session is not ready until that account exists. */
+export function plainAccountStatus(session: SignIn): SignInStatus {
+  const { phase = 'Ready', conditions = [] } = session.status ?? {};
+  const validUntil = timestamp(endOf(session.spec));
+  return { observedGeneration: 0, phase, validUntil, serviceAccount: plainAccountOf(session), conditions };
 }

@@ -1,13 +1,31 @@
 import * as z from 'zod';
 import { err, ok } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import { type Answered, allowing, CONFLICT, type KubernetesApi, NOT_FOUND, parsed } from '../../kubernetes/client.ts';
+import {
+  type Answered,
+  allowing,
+  CONFLICT,
+  isTemporary,
+  type KubernetesApi,
+  NOT_FOUND,
+  parsed,
+} from '../../kubernetes/client.ts';
+import { readableAccount } from './account-names.ts';
 import { addedLabels, CLUSTER_ROLE, whyAggregated } from './aggregation.ts';
 import { MARKER_CONTENT, MARKER_LABEL, type Marker, type MarkerContent, type MarkerKind } from './markers.ts';
-import { ACCOUNTS, CLUSTER_ROLES, COLLECTIONS, LABEL, pathOfListed, type SessionObject } from './objects.ts';
+import {
+  ACCOUNTS,
+  CLUSTER_ROLES,
+  COLLECTIONS,
+  isAccountName,
+  LABEL,
+  pathOfListed,
+  type SessionObject,
+} from './objects.ts';
 import {
   isName,
   LOGIN_ANNOTATION,
+  nameFor,
   readAnnotation,
   SIGN_IN,
   type SignIn,
@@ -79,10 +97,10 @@ export class SessionStore {
     return parsed(SIGN_IN, answer);
   }
 
-  async saveStatus({ metadata, spec }: SignIn, status: SignInStatus): Answered<unknown> {
+  async saveStatus({ metadata, spec }: SignIn, status: SignInStatus): Answered<SignIn> {
     const { name, uid, resourceVersion } = metadata;
     const body = { apiVersion: API_VERSION, kind: 'SignIn', metadata: { name, uid, resourceVersion }, spec, status };
-    return this.#api.send({ method: 'PUT', path: `${SIGN_INS}/${name}/status`, body });
+    return parsed(SIGN_IN, await this.#api.send({ method: 'PUT', path: `${SIGN_INS}/${name}/status`, body }));
   }
 
   /** Deletes a `SignIn`, unless it has changed since it was read: then there is a conflict. */
@@ -105,10 +123,20 @@ export class SessionStore {
     for (const collection of collections) {
       const listed = await this.#list(collection, FOUND, `labelSelector=${encodeURIComponent(LABEL)}&`);
       if (!listed.ok) return listed;
-      for (const { metadata } of listed.value.filter((each) => isName(each.metadata.name)))
+      const isOwn = collection === ACCOUNTS ? isAccountName : isName;
+      for (const { metadata } of listed.value.filter((each) => isOwn(each.metadata.name)))
         found.push({ path: pathOfListed(collection, metadata), uid: metadata.uid });
     }
     return ok(found);
+  }
+
+  /** Whether the cluster allows a readable name in that of an account. The admission policy of ae4f214 does not. Nothing is created. */
+  async allowsReadableName(readableName: string): Answered<boolean> {
+    const name = nameFor('check');
+    const metadata = { name: readableAccount(name, readableName), labels: { [LABEL]: name } };
+    const body = { metadata, automountServiceAccountToken: false };
+    const tried = await this.#api.send({ method: 'POST', path: `${ACCOUNTS}?dryRun=All`, body });
+    return !tried.ok && isTemporary(tried.error) ? tried : ok(tried.ok);
   }
 
   /** Creates an object of a session. It may exist. */

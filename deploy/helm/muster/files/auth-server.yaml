@@ -245,7 +245,7 @@ spec:
         request.resource.group == 'muster.internal' ||
         request.userInfo.username == 'system:serviceaccount:muster:muster-auth-server' ||
         (request.kind.kind == 'ServiceAccount' && request.namespace == 'muster-sessions' &&
-        has(object.metadata.name) && object.metadata.name.matches('^log(in|out)-'))
+        has(object.metadata.name) && object.metadata.name.matches('^log(in|out)-|^signin-[a-z0-9.-]{1,64}-[0-9a-f]{32}$'))
   variables:
     # Empty for the defaults.
     - name: listedRoles
@@ -269,6 +269,11 @@ spec:
       expression: request.kind.kind == 'ServiceAccount'
     - name: isAuthServer
       expression: request.userInfo.username == 'system:serviceaccount:muster:muster-auth-server'
+    # An account with a readable form of the user's name. Nobody else may create one, so this lets the auth server use no account of others.
+    - name: readableAccount
+      expression: "'^signin-[a-z0-9.-]{1,64}-[0-9a-f]{32}$'"
+    - name: writesStatus
+      expression: variables.isAuthServer && request.?subResource.orValue('') == 'status' && object.?status.?serviceAccount.hasValue()
     - name: changed
       expression: "request.operation == 'DELETE' ? oldObject : object"
   validations:
@@ -284,9 +289,10 @@ spec:
         oldObject.metadata.?annotations[?'muster.internal/login'].orValue('') &&
         object.metadata.?labels[?'muster.internal/marker'].orValue('') ==
         oldObject.metadata.?labels[?'muster.internal/marker'].orValue(''))
-      message: only the auth server may create a marker or change the login of a session
+      message: only the auth server may create a marker or the account of a session, or change the login of a session
     - expression: >-
         variables.changed.metadata.name.matches('^signin-[0-9a-f]{32}$') ||
+        (request.resource.resource == 'serviceaccounts' && variables.changed.metadata.name.matches(variables.readableAccount)) ||
         (variables.isAccount && variables.changed.metadata.name.matches('^log(in|out)-[0-9a-f]{32}$'))
       message: the auth server uses only names of sessions
     - expression: >-
@@ -295,7 +301,7 @@ spec:
     - expression: >-
         !variables.writesBinding || (has(object.subjects) && object.subjects.all(subject,
         (subject.kind == 'ServiceAccount' && subject.namespace == 'muster-sessions' &&
-        (variables.prefix == '' || subject.name.matches('^signin-[0-9a-f]{32}$'))) ||
+        (variables.prefix == '' || subject.name.matches('^signin-[0-9a-f]{32}$') || subject.name.matches(variables.readableAccount))) ||
         (subject.kind == 'Group' && variables.prefix != '' && subject.name.startsWith(variables.prefix) &&
         subject.name.substring(size(variables.prefix)).matches('^session:signin-[0-9a-f]{32}$'))))
       message: the auth server grants roles only to the accounts of sessions
@@ -332,6 +338,13 @@ spec:
       valueExpression: >-
         variables.isSignIn && request.?subResource.orValue('') == '' && has(object.spec.reason) ?
         string(object.spec.username) + ': ' + string(object.spec.reason) : ''
+    # The name of an account has only a part of the user's name. These say exactly whose account it is (docs/guides/audit.md).
+    - key: account
+      valueExpression: "variables.writesStatus ? string(object.status.serviceAccount) : ''"
+    - key: username
+      valueExpression: "variables.writesStatus ? string(object.spec.username) : ''"
+    - key: subject
+      valueExpression: "variables.writesStatus ? string(object.spec.source) + ':' + string(object.spec.subject) : ''"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

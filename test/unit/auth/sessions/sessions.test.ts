@@ -1,9 +1,10 @@
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { MAX_SESSIONS_OF_USER } from '../../../../src/auth/operator/verdicts.ts';
 import { LOGINS_PER_HOUR } from '../../../../src/auth/sessions/login-quota.ts';
+import { isAccountName } from '../../../../src/auth/sessions/objects.ts';
 import { SessionWatch } from '../../../../src/auth/sessions/session-watch.ts';
 import { Sessions } from '../../../../src/auth/sessions/sessions.ts';
-import { isName, nameFor } from '../../../../src/auth/sessions/sign-in.ts';
+import { nameFor } from '../../../../src/auth/sessions/sign-in.ts';
 import { SessionStore } from '../../../../src/auth/sessions/store.ts';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { FakeCluster } from '../../../helpers/fake-cluster.ts';
@@ -45,7 +46,7 @@ describe('sessions', () => {
     }
     const sent: string[] = [];
     const send: FakeCluster['send'] = async (request) => {
-      const kind = request.path.split('/').findLast((part) => !isName(part));
+      const kind = request.path.split('/').findLast((part) => !isAccountName(part));
       if (request.method !== 'GET') sent.push(`${request.method} ${kind}`);
       return cluster.send(request);
     };
