@@ -10,7 +10,7 @@ import { registerControl, registerLabel } from './commands/control.ts';
 import { registerDescribe, registerEvents, registerInfo, registerMembers, registerWait } from './commands/inspect.ts';
 import { registerKeys } from './commands/keys.ts';
 import { registerKubeconfig, registerSync } from './commands/kubernetes.ts';
-import { registerLogin, registerProxy } from './commands/login.ts';
+import { registerLogin, registerProxy, registerUi } from './commands/login.ts';
 import { registerPolicy } from './commands/policy.ts';
 import { registerRevoke } from './commands/revoke.ts';
 import { registerSim } from './commands/sim.ts';
@@ -43,6 +43,7 @@ export function buildProgram(): Command {
   registerControl(program);
   registerKubeconfig(program);
   registerLogin(program);
+  registerUi(program);
   registerKeys(program);
   registerPolicy(program);
   registerBlock(program);

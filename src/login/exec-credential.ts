@@ -235,7 +235,7 @@ interface Token {
 }
 
 /** Asks the auth server of a cluster for a token, and waits for the account of a new session. */
-async function requestToken(
+export async function requestToken(
   profile: Profile,
   cluster: SignedInCluster,
   { ended, warn }: Invocation,

@@ -106,3 +106,26 @@ Examples:
     )
     .action(lazily(async () => (await import('../proxy/run.ts')).runProxy));
 }
+
+/** Registers `muster ui`. */
+export function registerUi(program: Command): void {
+  program
+    .command('ui')
+    .description('open the page of all clusters in your browser, with your login')
+    .option('--headlamp <dir>', "also serve Headlamp for your clusters, from the folder of its frontend's build")
+    .option('--no-browser', 'only print the address')
+    .option('--port <port>', 'the port on 127.0.0.1; default: a free one')
+    .option('--mesh <name>', 'the mesh, if you are signed in to several; default: that of the last sign-in')
+    .addHelpText(
+      'after',
+      `
+Serves the page on loopback until Ctrl-C. Its address contains a secret: whoever
+has it on this machine acts with your roles. A new "muster login" needs no restart.
+
+Examples:
+  muster ui
+  muster ui --headlamp headlamp-frontend
+  muster ui --no-browser --port 8001`,
+    )
+    .action(lazily(async () => (await import('../ui/run.ts')).runUi));
+}

@@ -9,7 +9,7 @@ import type { Sessions } from '../../auth/sessions/sessions.ts';
 import { MAX_ID_BYTES, PLAIN_NAME } from '../../base/brands.ts';
 import type { AuthConfig } from '../../config/auth.ts';
 import { answerError } from '../../http/middleware/error-answers.ts';
-import { type ErrorBody, HttpError } from '../../http/middleware/errors.ts';
+import { HttpError } from '../../http/middleware/errors.ts';
 import { registerLive } from '../streams/register.ts';
 import { registerAccess } from './access.ts';
 import { AutomaticSignIns } from './automatic-sign-ins.ts';
@@ -17,14 +17,12 @@ import { type Call, logAtEnd } from './call.ts';
 import type { ClusterClient } from './client.ts';
 import { registerForwarding } from './forward.ts';
 import { INTRODUCTION_HEADER, readIntroduction } from './introduction.ts';
+import { clusterTargetOf, statusOf } from './passing.ts';
 import { Refusal } from './refusal.ts';
 import { RequestsInProgress } from './requests-in-progress.ts';
 import { registerTokens } from './sign-in.ts';
 import type { SignIns } from './sign-ins.ts';
 import { TokenCookies } from './token-cookies.ts';
-
-/** Headlamp has its own paths for all clusters. */
-const TARGET = /^(?:\/headlamp)?\/clusters\/([^/?]+)(\/.*)$/s;
 
 export interface ClustersOptions {
   /** This cluster. */
@@ -81,7 +79,7 @@ export function registerClusters(app: FastifyInstance, options: ClustersOptions)
     scope.addHook('onRequest', async (request, reply) => {
       // Answers can be pages of any pod.
       reply.header('content-security-policy', 'sandbox');
-      const [, cluster = '', path = ''] = TARGET.exec(request.url) ?? [];
+      const { cluster, path } = clusterTargetOf(request.url);
       const call: Call = { cluster, path, isIntroduced: false, user: login.sessionOf(request), auditId: undefined };
       request.call = call;
       logAtEnd(request, reply, call, logger);
@@ -101,9 +99,4 @@ export function registerClusters(app: FastifyInstance, options: ClustersOptions)
     app.register(async (scope) => serveApis(scope, automatic), { prefix: HEADLAMP_PATH });
   }
   registerLive(app, { ...options, clusters: client, requests: open });
-}
-
-/** An error as Kubernetes describes it. Its clients recognise unknown reasons by the status. */
-function statusOf({ message, code: reason, statusCode: code }: ErrorBody | Refusal): object {
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code };
 }

@@ -25,8 +25,9 @@ const SESSION_PLACE = '<!--session-->';
  * Registers the templates in `views`. They escape interpolated values, and each is compiled once.
  *
  * @param base path below which browsers reach the server; empty for none
+ * @param options `isOnLaptop` leaves out the links to the pages of auth servers, at which the person has no login
  */
-export function registerViews(app: FastifyInstance, base = ''): void {
+export function registerViews(app: FastifyInstance, base = '', { isOnLaptop = false } = {}): void {
   const paths = {
     base,
     assets: `${base}${ASSETS_PATH}`,
@@ -35,7 +36,7 @@ export function registerViews(app: FastifyInstance, base = ''): void {
   };
   const eta = new Eta({
     autoEscape: true,
-    functionHeader: `const paths = ${JSON.stringify(paths)};`,
+    functionHeader: `const paths = ${JSON.stringify(paths)}, isOnLaptop = ${isOnLaptop};`,
     plugins: [{ processTemplate: withIncludes }],
   });
   app.register(view, { engine: { eta }, root: VIEWS, production: true });

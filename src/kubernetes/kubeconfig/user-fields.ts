@@ -95,7 +95,7 @@ function escaped(key: string): string {
 }
 
 /** Node.js sends each character of a header as one byte. */
-function asUtf8Bytes(text: string): string {
+export function asUtf8Bytes(text: string): string {
   return Buffer.from(text).toString('latin1');
 }
 

@@ -198,7 +198,7 @@ export function browserCommand(
 }
 
 /** Tries to open a browser. If that fails, the person opens the address that was shown. */
-function openBrowser(address: string): void {
+export function openBrowser(address: string): void {
   const [command, ...args] = browserCommand(address, process.env, process.platform);
   try {
     spawn(command, args, { stdio: 'ignore', detached: true })

@@ -28,7 +28,7 @@ export interface Target {
   /** The gateway, with a ticket in its URL, and the CA of the mesh. Absent if this machine needs none. */
   readonly tunnel: { readonly url: string; readonly ca: string } | undefined;
   /** The fields of its user: how a client runs `muster credential`, and as whom it acts. */
-  readonly user: object;
+  readonly user: Fields;
   /** The default namespace of the login. */
   readonly namespace: string | undefined;
 }
@@ -65,7 +65,7 @@ export async function readTargets(profiles: Profiles): Promise<readonly Target[]
   return targets;
 }
 
-function userOf({ exec, as, 'as-groups': groups }: Fields, hasTunnel: boolean): object {
+function userOf({ exec, as, 'as-groups': groups }: Fields, hasTunnel: boolean): Fields {
   // The variable says all that `provideClusterInfo` would, and more clients support it.
   const { provideClusterInfo: _, ...command } = isRecord(exec) ? exec : {};
   return { exec: hasTunnel ? withVariable(command, THROUGH_PROXY) : command, as, 'as-groups': groups };

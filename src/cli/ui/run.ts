@@ -1,0 +1,95 @@
+import { randomUUID } from 'node:crypto';
+import { rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { HEADLAMP_PATH } from '../../auth/paths.ts';
+import { isPort } from '../../base/metadata.ts';
+import { ExplainedError, printable, quote } from '../../base/text.ts';
+import { leaveToOwner, makeFolder } from '../../files/owner.ts';
+import { codeOf } from '../../files/read.ts';
+import { Frontend } from '../../gateway/headlamp/frontend.ts';
+import { listen } from '../../http/middleware/server.ts';
+import { openBrowser } from '../../login/credentials/browser-sign-in.ts';
+import type { Invocation } from '../../login/invocation.ts';
+import { proxyFolder } from '../../login/profile/kubeconfigs.ts';
+import { Profiles } from '../../login/profile/profile.ts';
+import { Connector } from '../../login/proxy/connector.ts';
+import { LOOPBACK } from '../../login/proxy/forwarder.ts';
+import { everySecond } from '../../net/every-second.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
+import { endSoon, nextSignal } from '../../process/process.ts';
+import { misused } from '../../terminal/complain.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
+import { runOnTerminal } from '../login/terminal.ts';
+import { ApiServers } from './api-servers.ts';
+import { createUiApp, secretPath } from './app.ts';
+import { FollowedLogin } from './login.ts';
+import { RemoteFleet } from './remote-fleet.ts';
+
+export interface UiFlags {
+  readonly browser: boolean;
+  readonly headlamp?: string;
+  readonly mesh?: string;
+  readonly port?: string;
+}
+
+/** `muster ui`: serves the pages on loopback with the person's login, until Ctrl-C. */
+export async function runUi(flags: UiFlags): Promise<ExitCode> {
+  if (flags.port !== undefined && !isPort(Number(flags.port))) {
+    return misused([`--port: must be a number from 1 to 65535, got ${quote(flags.port)}`]);
+  }
+  return runOnTerminal('muster ui', async (invocation) => serve(flags, invocation));
+}
+
+async function serve(flags: UiFlags, invocation: Invocation): Promise<void> {
+  const mesh = await meshOf(flags);
+  const base = secretPath();
+  const frontend = flags.headlamp === undefined ? undefined : await Frontend.open(flags.headlamp, base + HEADLAMP_PATH);
+  if (frontend?.problem !== undefined) {
+    throw new ExplainedError(`Headlamp would show a blank page, because ${frontend.problem.replaceAll(base, '')}`);
+  }
+  const login = new FollowedLogin(mesh, invocation);
+  const connector = new Connector(process.env, invocation.warn);
+  const servers = new ApiServers(mesh, login, connector);
+  const app = createUiApp({ base, login, fleet: new RemoteFleet(mesh, login), servers, frontend });
+  const port = Number(flags.port ?? 0);
+  const bound = await listen(app, { host: LOOPBACK, port }).catch((error: unknown) => {
+    const problem = codeOf(error) === 'EADDRINUSE' ? 'is in use' : `can not be used (${codeOf(error)})`;
+    throw new ExplainedError(`port ${port} ${problem}; give another --port, or none`, { cause: error });
+  });
+  const address = `http://${bound}${base}/`;
+  const signalled = nextSignal();
+  const lines = [
+    `The page of the mesh ${printable(mesh)} is at this address. Keep it to yourself:`,
+    '',
+    `  ${address}`,
+  ];
+  standardOutput().write(`${[...lines, '', 'Leave this running; Ctrl-C ends it.'].join('\n')}\n`);
+  const launcher = join(proxyFolder(process.env), `ui-${randomUUID()}.html`);
+  if (flags.browser) await launch(launcher, address).catch(() => invocation.warn('open the address in your browser'));
+  // The terminal learns of the end of the login also while no page is open.
+  const stopFollowing = everySecond(() => void login.present().catch(() => undefined));
+  await signalled;
+  stopFollowing();
+  await rm(launcher, { force: true });
+  app.server.close().closeAllConnections();
+  await connector.close();
+  endSoon();
+}
+
+/** @throws {Error} if the person is not signed in */
+async function meshOf({ mesh }: UiFlags): Promise<string> {
+  const profiles = new Profiles();
+  const found = (await profiles.all()).find((each) => each.mesh === (mesh ?? each.mesh));
+  if (found === undefined) throw new ExplainedError(await profiles.notSignedIn(mesh));
+  return found.mesh;
+}
+
+/** Every user sees the arguments of the browser in the process list. So it gets a file that leads to the address, and that only the person can read. */
+async function launch(file: string, address: string): Promise<void> {
+  makeFolder(dirname(file));
+  const page = `<!doctype html><title>Muster</title><meta http-equiv="refresh" content="0; url=${address}">\n`;
+  await writeFile(file, page, { mode: 0o600, flag: 'wx' });
+  leaveToOwner(file);
+  openBrowser(pathToFileURL(file).href);
+}
