@@ -20,6 +20,7 @@ import { registerForwarding } from '../gateway/proxy/agent-forward.ts';
 import type { ClusterClient } from '../gateway/proxy/client.ts';
 import { registerClusters } from '../gateway/proxy/routes.ts';
 import { SignIns } from '../gateway/proxy/sign-ins.ts';
+import type { Tunnelled } from '../gateway/tunnel/gateway.ts';
 import { accessOf } from '../http/middleware/access.ts';
 import type { Certificate } from '../http/middleware/certificate.ts';
 import { connectionKey } from '../http/middleware/connections.ts';
@@ -62,7 +63,7 @@ export interface AuthAppOptions extends SignInOptions {
   readonly agent: AuthConfig['agent'];
   readonly clusters: ClusterClient;
   /** The users who have come through a tunnel, by `connectionKey`. They share the address of the gateway. */
-  readonly tunnelled?: ReadonlyMap<string, string>;
+  readonly tunnelled?: ReadonlyMap<string, Tunnelled>;
   /** Where people log in with their browser; default: with a token. */
   readonly provider?: PageProviderSetting;
   /** The present settings of the identity provider; default: those of `server`. */
@@ -91,13 +92,17 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
   const { connections, tunnelled, secret = randomSecret(), isReady } = options;
   const secure = certificate !== undefined;
   const { basePath = '' } = agent;
-  const clientOf: ClientOf = ({ socket, ip }) => tunnelled?.get(connectionKey(socket)) ?? subscriberOf(ip);
+  const clientOf: ClientOf = ({ socket, ip }) => tunnelled?.get(connectionKey(socket))?.person ?? subscriberOf(ip);
   const app = createServer({ certificate, basePath, connections, clientOf, sendErrorPage, metrics, logger });
   registerViews(app, basePath);
   app.decorateRequest('identity', null);
   app.decorateRequest('policyKey', null);
+  app.decorateRequest('forwarded', null);
   logRefusals(app, logger);
   app.after(() => {
+    app.addHook('onRequest', async (request) => {
+      request.forwarded = tunnelled?.get(connectionKey(request.socket))?.forwarded ?? null;
+    });
     registerPolicyProofs(app, server.nodeId, options.policy);
     app.addHook('onRequest', async (request) => {
       refuseForeignPages(request);
@@ -118,7 +123,7 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
     registerAssets(app);
     const tokens = new TokenAnswers(sessions, logger);
     const signIns = new SignIns({ own: server.nodeId, client: clusters, sessions, tokens });
-    const logouts = new Logouts(sessions);
+    const logouts = new Logouts(sessions, tokens);
     const persons = new StoredPersons(options.api, secret, logger);
     const sweeping = setInterval(() => provider?.() && void persons.sweep(), SWEEP_MS).unref();
     app.addHook('onClose', async () => clearInterval(sweeping));

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { AgentSync } from '../auth/policy/agent-sync.ts';
 import { AgentWatch } from '../auth/policy/agent-watch.ts';
+import { recordDirectives } from '../auth/policy/directive-records.ts';
 import { DirectiveStorage } from '../auth/policy/storage.ts';
 import { toApiMessage } from '../base/metadata.ts';
 import { given } from '../config/read.ts';
 import { agentClient } from '../gateway/agent.ts';
-import { logDirectives } from '../observability/log-directives.ts';
 import { FEED_WAIT_MS } from '../policy/feed.ts';
 import { POLICY_REPORT } from '../security/reports.ts';
 import type { ServerContext } from './context.ts';
@@ -71,16 +71,14 @@ export function keepDirectives(context: ServerContext, { effective: policy, oper
   });
   const send = agentClient(config.agent, ended, AGENT_TIMEOUT_MS);
   const agent = new AgentWatch({ own: config.nodeId, send, policy, hasKeys, polled: review, logger, ended });
+  const writeWaitingRecords = recordDirectives(held, logger);
   const wake = (): void => {
     storage.wake();
     sync.wake();
   };
   return {
     start: () => {
-      held.onChange((added) => {
-        logDirectives(logger, 'auth server', added, held.current.checksum);
-        wake();
-      });
+      held.onChange(wake);
       operator.onPass(review);
       // `muster renew` waits for a report with the extension.
       certificate?.onReload(() => report.renew());
@@ -99,6 +97,7 @@ export function keepDirectives(context: ServerContext, { effective: policy, oper
     },
     stop: async () => {
       hasStopped = true;
+      writeWaitingRecords();
       review();
       await Promise.race([Promise.all([storage.stop(), report.sent]), delay(STOP_MS, undefined, { ref: false })]);
     },

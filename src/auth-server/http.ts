@@ -8,7 +8,7 @@ import type { TunnelRelay } from '../gateway/dial-back/relay.ts';
 import type { RelayLinks } from '../gateway/dial-back/relay-links.ts';
 import type { Frontend } from '../gateway/headlamp/frontend.ts';
 import { ClusterClient } from '../gateway/proxy/client.ts';
-import { Gateway } from '../gateway/tunnel/gateway.ts';
+import { Gateway, type Tunnelled } from '../gateway/tunnel/gateway.ts';
 import { signTicket } from '../gateway/tunnel/ticket.ts';
 import { extensionsOf, longestOf } from '../policy/extension.ts';
 import { createAuthApp, type ReadinessProblems } from './app.ts';
@@ -29,7 +29,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly app: Fa
   const { blocks, sessions, effective, sources, operator, watch } = options.signIn;
   const { connections, metrics, logger } = options;
   const apiServer = new ApiServerAccess(config, access, options.ended);
-  const shared = { tunnelled: new Map<string, string>(), connections, metrics, logger };
+  const shared = { tunnelled: new Map<string, Tunnelled>(), connections, metrics, logger };
   const paths = { config, fetchMemberlist, certificate: () => certificate?.current, relay, watch };
   const app = createAuthApp({
     ...shared,
@@ -44,7 +44,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly app: Fa
     cluster: async () => apiServer.describe(),
     issueTicket: ({ source, subject, username }, until, signIn) => {
       const session = signIn === undefined ? null : { name: signIn.metadata.name, uid: signIn.metadata.uid };
-      const ticket = { person: nameFor(source, subject), username, until, session };
+      const ticket = { person: nameFor(source, subject), source, username, until, session };
       return certificate && signTicket(ticket, certificate.current);
     },
     secret: await sharedSecret(certificate, access),

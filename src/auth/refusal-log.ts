@@ -1,13 +1,15 @@
 import type { FastifyInstance } from 'fastify';
 import type { Logger } from 'pino';
 import { HttpError, type HttpErrorCode } from '../http/middleware/errors.ts';
-import { LineLimiter, logAdmitted } from '../observability/line-limiter.ts';
+import { RefusalRecords } from '../observability/audit.ts';
 import type { Identity } from './identity/identity.ts';
+import { requestOrigin } from './request-origin.ts';
+import { userFields } from './sessions/audit-fields.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
     /** Who has sent the request, as soon as that is known, and also if it is then refused. */
-    requester: Pick<Identity, 'source' | 'subject' | 'username' | 'whyNotMore'> | null;
+    requester: Pick<Identity, 'source' | 'subject' | 'username' | 'basis' | 'whyNotMore'> | null;
   }
 }
 
@@ -21,19 +23,18 @@ const OTHER_REFUSALS: ReadonlySet<HttpErrorCode> = new Set([
 ]);
 const MAX_DETAIL = 500;
 
-/** Logs who was refused and why. Unauthenticated clients have a quota of lines of their own, so a flood hides no user. */
+/** Logs who was refused and why. */
 export function logRefusals(app: FastifyInstance, logger: Logger): void {
-  const limiter = new LineLimiter();
+  const records = new RefusalRecords(logger);
   app.decorateRequest('requester', null);
-  app.addHook('onError', async ({ requester, ip: client, id: requestId }, _reply, error: unknown) => {
+  app.addHook('onError', async (request, _reply, error: unknown) => {
     if (!(error instanceof HttpError) || !isRefusal(error)) return;
-    const suppressed = limiter.admitEach(requester === null ? 'clients' : 'users');
-    const { source, subject, username, whyNotMore } = requester ?? {};
-    const detail = error.code === 'NO_GRANT' ? whyNotMore?.slice(0, MAX_DETAIL) : undefined;
+    const { requester } = request;
+    const detail = error.code === 'NO_GRANT' ? requester?.whyNotMore?.slice(0, MAX_DETAIL) : undefined;
     const why = { reason: error.code, problem: error.message, detail };
-    const who = { source, subject, username, client };
-    logAdmitted(logger, 'warn', suppressed, { code: 'ACCESS_REFUSED', ...who, ...why, requestId }, 'refused');
+    records.write({ ...(requester && userFields(requester)), ...why, ...requestOrigin(request) });
   });
+  app.addHook('onClose', async () => records.reportOmitted());
 }
 
 function isRefusal({ code, statusCode }: HttpError): boolean {

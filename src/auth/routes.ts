@@ -12,10 +12,11 @@ import { checkGrants, type Identity } from './identity/identity.ts';
 import { ACCESS_REQUEST } from './identity/requested-access.ts';
 import type { Impersonation } from './impersonation/names.ts';
 import { API, LOGIN_PATH, OWN_SESSION } from './paths.ts';
+import { requestOrigin } from './request-origin.ts';
 import { described } from './sessions/description.ts';
 import { impersonationOfSession } from './sessions/objects.ts';
 import type { Sessions } from './sessions/sessions.ts';
-import { endOf, isShared, loginOf, type SignIn, timestamp } from './sessions/sign-in.ts';
+import { endOf, isShared, type SignIn } from './sessions/sign-in.ts';
 import { isProvided } from './sessions/status.ts';
 import { TokenAnswers } from './sessions/token-answers.ts';
 
@@ -47,7 +48,7 @@ export function registerSignIn(app: FastifyInstance, { sessions, cluster, issueT
     const identity = identityOf(request);
     const session = await sessions.signIn(identity, readBody(ACCESS_REQUEST, request.body ?? {}));
     const until = endOf(session.spec);
-    tokens.note(request.id, session, { code: 'SIGNED_IN', until: timestamp(until), refused: loginOf(session).refused });
+    tokens.signedIn(requestOrigin(request), session);
     const apiServer = apiServerJson(await cluster());
     const ticket = issueTicket(identity, until, session);
     return reply
@@ -71,7 +72,7 @@ export function registerSignIn(app: FastifyInstance, { sessions, cluster, issueT
     if (type === undefined)
       throw new HttpError('NOT_ACCEPTABLE', 'A kubeconfig is application/json or application/yaml.');
     const session = await sessions.find(identityOf(request));
-    const issued = await tokens.issue(request.id, session);
+    const issued = await tokens.issue(requestOrigin(request), session);
     if (issued === undefined) return sendNotReady(reply, session);
     const document = kubeconfig(await cluster(), issued.token, impersonationOfSession(session));
     return reply.type(type).send(type === 'application/json' ? JSON.stringify(document) : stringify(document));
@@ -80,7 +81,7 @@ export function registerSignIn(app: FastifyInstance, { sessions, cluster, issueT
   for (const path of ['/credential', OWN_SESSION.credential]) {
     app.post(API + path, async (request, reply) => {
       const session = await sessions.find(identityOf(request));
-      const status = await tokens.issue(request.id, session, CREDENTIAL_S);
+      const status = await tokens.issue(requestOrigin(request), session, CREDENTIAL_S);
       if (status === undefined) return sendNotReady(reply, session);
       return { apiVersion: 'client.authentication.k8s.io/v1', kind: 'ExecCredential', status };
     });
@@ -92,18 +93,18 @@ export function registerSignIn(app: FastifyInstance, { sessions, cluster, issueT
       if (error instanceof HttpError && error.code === 'NOT_SIGNED_IN') return undefined;
       throw error;
     });
-    if (session !== undefined) tokens.note(request.id, session, { code: 'SIGNED_OUT' });
+    if (session !== undefined) tokens.signedOut(requestOrigin(request), session);
     return { ended: session === undefined ? 0 : 1 };
   });
 
   app.post(`${API}/logout`, async (request) => {
     if (LOGOUT.safeParse(request.body).data?.all === true) {
       const ended = await sessions.signOutAll(identityOf(request));
-      for (const session of ended) tokens.note(request.id, session, { code: 'SIGNED_OUT' });
+      for (const session of ended) tokens.signedOut(requestOrigin(request), session);
       return { ended: ended.length };
     }
     const session = await sessions.signOut(identityOf(request));
-    tokens.note(request.id, session, { code: 'SIGNED_OUT' });
+    tokens.signedOut(requestOrigin(request), session);
     return described(session);
   });
 }

@@ -108,7 +108,7 @@ export const SETTINGS = {
     kind: choice(['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent']),
     defaultText: 'info',
     summary: 'Minimum severity of the messages that are logged.',
-    advice: 'With debug a failed start shows its stack trace.',
+    advice: 'With debug a failed start shows its stack trace. Audit records are written at every level but silent.',
     reloadable: ['agent', 'authServer'],
   },
   'log.format': {

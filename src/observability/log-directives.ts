@@ -12,19 +12,31 @@ interface Logged {
   readonly signer: string;
 }
 
+type Holder = 'agent' | 'auth server';
+
 /** Logs directives that are new to a process. `muster up` writes the lines of both processes to one log. */
 export function logDirectives(
   logger: Pick<Logger, 'info'>,
-  holder: 'agent' | 'auth server',
+  holder: Holder,
   added: readonly Logged[],
   checksum: string,
 ): void {
-  if (added.length > MAX_LINES) {
-    logger.info({ code: 'DIRECTIVES_ADDED', count: added.length, checksum }, `the ${holder} has new directives`);
-    return;
-  }
-  for (const { kind, name, version, signer } of added) {
-    const fields = { directive: forLog(`${kind}/${name}`), version, key: shortKey(signer), checksum };
-    logger.info({ code: 'DIRECTIVE_ADDED', ...fields }, `the ${holder} has a new directive`);
-  }
+  if (logManyDirectives(logger, holder, added, checksum)) return;
+  for (const directive of added) logger.info(directiveFields(directive, checksum), `the ${holder} has a new directive`);
+}
+
+/** @returns false if they are too few for a common line */
+export function logManyDirectives(
+  logger: Pick<Logger, 'info'>,
+  holder: Holder,
+  { length: count }: readonly Logged[],
+  checksum: string,
+): boolean {
+  if (count <= MAX_LINES) return false;
+  logger.info({ code: 'DIRECTIVES_ADDED', count, checksum }, `the ${holder} has new directives`);
+  return true;
+}
+
+export function directiveFields({ kind, name, version, signer }: Logged, checksum: string) {
+  return { code: 'DIRECTIVE_ADDED', directive: forLog(`${kind}/${name}`), version, key: shortKey(signer), checksum };
 }

@@ -1,5 +1,7 @@
+import type { Writable } from 'node:stream';
 import { type DestinationStream, type Logger, pino, stdTimeFunctions } from 'pino';
 import { isColorSupported, prettyFactory } from 'pino-pretty';
+import { writeAudit } from './audit.ts';
 
 /** The lowest severity that is logged, from the fewest lines to the most. */
 export type LogLevel = 'silent' | 'fatal' | 'error' | 'warn' | 'info' | 'debug' | 'trace';
@@ -26,8 +28,8 @@ const SECRET_PATHS = SECRET_FIELDS.flatMap((field) => [field, `*.${field}`, `*.*
  * @param destination default: standard output
  */
 export function createLogger(options: LoggerOptions, destination?: DestinationStream): Logger {
-  const sink = destination ?? standardOutput();
-  return pino(
+  const sink = destination ?? withoutWaiting(process.stdout, reportDropped);
+  const logger = pino(
     {
       level: options.level,
       // The log collector adds the process id and the host name. Lines that need the name of the node contain it.
@@ -38,19 +40,35 @@ export function createLogger(options: LoggerOptions, destination?: DestinationSt
     },
     options.format === 'pretty' ? prettified(sink, destination === undefined) : sink,
   );
+  function reportDropped(count: number): void {
+    writeAudit(logger, { audit: 'gap', code: 'LOG_LINES_DROPPED', count }, 'the log was not read in time', 'warn');
+  }
+  return logger;
 }
 
 /**
  * Each line is written at once, so the last lines before a crash are not lost. If the reader of a pipe stands still, the process goes on;
  * pino's own destination would wait for it.
+ *
+ * @param reportDropped gets the number of dropped lines when the reader has caught up
  */
-function standardOutput(): DestinationStream {
-  const { stdout } = process;
+export function withoutWaiting(output: Writable, reportDropped: (count: number) => void): DestinationStream {
+  let dropped = 0;
+  const report = (): void => {
+    const count = dropped;
+    dropped = 0;
+    reportDropped(count);
+  };
   // Without a reader the process goes on too.
-  stdout.on('error', () => undefined);
+  output.on('error', () => undefined);
   return {
     write(line) {
-      if (stdout.writableLength < MAX_UNREAD_BYTES) stdout.write(line);
+      if (output.writableLength < MAX_UNREAD_BYTES) {
+        output.write(line);
+        return;
+      }
+      if (dropped === 0) output.once('drain', report);
+      dropped += 1;
     },
   };
 }

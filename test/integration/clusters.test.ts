@@ -7,6 +7,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { introduce } from '../../src/gateway/proxy/introduction.ts';
+import { auditRecordsIn } from '../helpers/audit-log.ts';
 import { listen } from '../helpers/auth-servers.ts';
 import { selfSigned } from '../helpers/certificates.ts';
 import {
@@ -400,6 +401,27 @@ describe('the token of a browser', () => {
     }
     expect(audited(us).map(({ username }) => username)).toContain('alice');
     expect([...eu.lines, ...us.lines].join('')).not.toMatch(/e30\./);
+  });
+
+  it('has audit records from the login to the logout, in the cluster of each session', async () => {
+    const { eu, us } = await startMesh();
+    const sent = { method: 'POST', headers: { ...SCRIPT, cookie: await logIn(eu) } };
+    for (const path of ['/clusters/eu/sign-in', '/clusters/us/sign-in', '/logout']) await ask(eu, path, sent);
+    const forwarded = { gateway: 'eu', forwardedFor: '127.0.0.1' };
+    const alice = { username: 'alice', client: '127.0.0.1' };
+    const session = [
+      { audit: 'sign-in', account: expect.any(String), ...alice },
+      { audit: 'session-end', cause: 'logout', ...alice },
+    ];
+    await expect
+      .poll(() => auditRecordsIn(eu.lines), { timeout: HANG_MS })
+      .toMatchObject([{ audit: 'browser-login', ...alice }, session[0], { audit: 'browser-logout' }, session[1]]);
+    await expect
+      .poll(() => auditRecordsIn(us.lines), { timeout: HANG_MS })
+      .toMatchObject([
+        { ...session[0], ...forwarded },
+        { ...session[1], ...forwarded },
+      ]);
   });
 
   it('never costs a person the session of kubectl, whatever its role is', async () => {

@@ -5,7 +5,8 @@ import { Readable } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AUTH_SERVER } from '../../src/auth/paths.ts';
-import { Gateway } from '../../src/gateway/tunnel/gateway.ts';
+import { reportClient } from '../../src/gateway/tunnel/forwarded-client.ts';
+import { Gateway, type Tunnelled } from '../../src/gateway/tunnel/gateway.ts';
 import { signTicket } from '../../src/gateway/tunnel/ticket.ts';
 import { connectionKey } from '../../src/http/middleware/connections.ts';
 import { Connections } from '../../src/net/connections.ts';
@@ -44,9 +45,9 @@ async function startMesh(answer: (socket: Socket) => void = echo, changes: objec
   const members: object[] = [];
   const lines: string[] = [];
   const start = async (id: 'eu' | 'us') => {
-    const tunnelled = new Map<string, string>();
+    const tunnelled = new Map<string, Tunnelled>();
     const server = createHttpsServer(credentials[id], ({ socket }, response) =>
-      response.end(`this is ${id} for ${tunnelled.get(connectionKey(socket))}`),
+      response.end(`this is ${id} for ${tunnelled.get(connectionKey(socket))?.person}`),
     );
     const metrics = createServerMetrics({ version: '0', process: false });
     const connections = new Connections({ connections: 1_000, heldBytes: 1 << 30 }, () => undefined, connectionKey);
@@ -153,6 +154,50 @@ describe('a tunnel', () => {
       until: (ended) => ended.length === 3,
     });
     expect(JSON.parse(lines[0] ?? '')).toMatchObject({ username: 'alice', cluster: 'us', result: 'closed' });
+  });
+
+  it('is recorded with the address that a gateway has signed, and never with one that a client claims', async () => {
+    const { eu, us, lines } = await startMesh();
+    const [certificate, , signature] = reportClient('us', '192.0.2.8', credentials.eu).split('.');
+    const claims = Buffer.from(JSON.stringify({ target: 'us', client: '192.0.2.9', until: Date.now() + 60_000 }));
+    const forged = [certificate, claims.toString('base64url'), signature].join('.');
+    const forAnother = reportClient('asia', '192.0.2.9', credentials.eu);
+    for (const [gateway, claim, person] of [
+      [eu, forged, 'passed'],
+      [us, forged, 'forged'],
+      [us, forAnother, 'misdirected'],
+    ] as const) {
+      const header = `X-Forwarded-For: 192.0.2.9\r\nMuster-Client: ${claim}`;
+      const socket = await dial(gateway, { header, ticket: ticketOf('us', person) }, 'hello');
+      await receives(socket, 'hello');
+      socket.end();
+    }
+    await eventually({ what: 'all tunnels are logged', read: () => lines, until: ({ length }) => length === 4 });
+    const records = lines.map((line) => JSON.parse(line) as Record<string, string>);
+    const shown = records.map((each) =>
+      ['audit', 'username', 'client', 'gateway', 'forwardedFor'].map((at) => each[at]),
+    );
+    expect(shown.map((fields) => fields.join(' ').trim()).toSorted()).toEqual([
+      'tunnel forged 127.0.0.1',
+      'tunnel misdirected 127.0.0.1',
+      'tunnel passed 127.0.0.1',
+      'tunnel passed 127.0.0.1 eu 127.0.0.1',
+    ]);
+  });
+
+  it('has one record of its refusal, with or without a ticket', async () => {
+    const { us, lines } = await startMesh();
+    for (const ticket of ['made-up', ticketOf('eu')]) {
+      const socket = await dial(us, { ticket });
+      await once(socket, 'end');
+      socket.end();
+    }
+    await eventually({ what: 'both are logged', read: () => lines, until: ({ length }) => length >= 2 });
+    expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
+      { audit: 'refusal', code: 'ACCESS_REFUSED', reason: 'BAD_TICKET', client: '127.0.0.1' },
+      { audit: 'refusal', code: 'TUNNEL_ENDED', reason: 'FORBIDDEN', username: 'alice', issuer: 'eu' },
+    ]);
+    expect(lines.join('')).not.toContain('made-up');
   });
 
   it('leads to the auth server of a cluster too, but not from there into another tunnel', async () => {

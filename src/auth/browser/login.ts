@@ -17,6 +17,7 @@ import { type ErrorBody, HttpError } from '../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../http/middleware/negotiation.ts';
 import { askedPage, withBasePath } from '../../http/middleware/return-page.ts';
 import { sendErrorPage, sendPage } from '../../http/ui/page.ts';
+import { writeAudit } from '../../observability/audit.ts';
 import {
   checkGrants,
   hasLoginEnded,
@@ -27,6 +28,8 @@ import {
   type Person,
 } from '../identity/identity.ts';
 import { boundedPerson } from '../impersonation/names.ts';
+import { type RequestOrigin, requestOrigin } from '../request-origin.ts';
+import { userFields } from '../sessions/audit-fields.ts';
 import { LoginQuota } from '../sessions/login-quota.ts';
 import type { CookieSecret } from './cookie-secret.ts';
 import type { Logouts } from './logouts.ts';
@@ -61,7 +64,7 @@ interface LoginOptions {
   readonly logouts: Logouts;
   readonly persons: StoredPersons;
   /** Ends the sessions of a login in all other clusters. Never rejects. */
-  readonly signIns: { signOutElsewhere(user: KnownUser): Promise<void> };
+  readonly signIns: { signOutElsewhere(user: KnownUser, origin: RequestOrigin): Promise<void> };
   readonly logger: Logger;
 }
 
@@ -126,10 +129,11 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     const session = readCookie(request);
     if (session === undefined) return;
     sessions.end(session);
-    const { source, subject, username } = session;
-    logger.info({ code: 'LOGGED_OUT', source, subject, username, requestId: request.id }, 'logout in a browser');
+    const origin = requestOrigin(request);
+    const record = { audit: 'browser-logout', code: 'LOGGED_OUT', ...userFields(session), ...origin } as const;
+    writeAudit(logger, record, 'logout in a browser');
     const removed = session.person === 'stored' ? persons.remove(session) : undefined;
-    await waitBriefly(Promise.all([logouts.add(session), signIns.signOutElsewhere(session), removed]));
+    await waitBriefly(Promise.all([logouts.add(session, origin), signIns.signOutElsewhere(session, origin), removed]));
   };
 
   const askAgain: Login['askAgain'] = (request, reply) => {
@@ -178,8 +182,8 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     sources.blocks.check(identity);
     checkGrants(identity);
     quota.take(identity, performance.now());
-    const { source, subject, username } = identity;
-    logger.info({ code: 'LOGGED_IN', source, subject, username, requestId: request.id }, 'login in a browser');
+    const who = { ...userFields(identity), ...requestOrigin(request) };
+    writeAudit(logger, { audit: 'browser-login', code: 'LOGGED_IN', ...who }, 'login in a browser');
     const { cookie: value, maxAge } = await newCookie(identity);
     await logOut(request);
     return reply.setCookie(name, value, { ...cookieFields, maxAge }).redirect(withBasePath(page, basePath), 303);

@@ -1,7 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LoggedInUser } from '../identity/identity.ts';
+import type { RequestOrigin } from '../request-origin.ts';
 import { markerName } from '../sessions/markers.ts';
 import type { Sessions } from '../sessions/sessions.ts';
+import type { TokenAnswers } from '../sessions/token-answers.ts';
 
 /** How old the list of logouts may be when a request uses it. */
 const FRESH_MS = 1_000;
@@ -17,6 +19,7 @@ const RETRY_MS = 5_000;
  */
 export class Logouts {
   readonly #sessions: Pick<Sessions, 'logOut' | 'logouts'>;
+  readonly #records: Pick<TokenAnswers, 'signedOut'>;
   /** Wall time in milliseconds. */
   readonly #startedAt = Date.now();
   /** Names of the markers; undefined until the API server has answered. */
@@ -25,7 +28,8 @@ export class Logouts {
   /** By the monotonic clock. */
   #freshUntil = 0;
 
-  constructor(sessions: Pick<Sessions, 'logOut' | 'logouts'>) {
+  constructor(sessions: Pick<Sessions, 'logOut' | 'logouts'>, records: Pick<TokenAnswers, 'signedOut'>) {
+    this.#records = records;
     this.#sessions = sessions;
   }
 
@@ -48,11 +52,12 @@ export class Logouts {
   }
 
   /** Stores a logout and ends the session of the login in this cluster. If that fails, it is repeated until the login expires. */
-  async add(user: LoggedInUser): Promise<void> {
+  async add(user: LoggedInUser, origin: RequestOrigin): Promise<void> {
     try {
-      await this.#sessions.logOut(user);
+      const ended = await this.#sessions.logOut(user);
+      if (ended !== undefined) this.#records.signedOut(origin, ended);
     } catch {
-      if (Date.now() < user.login.until) setTimeout(() => void this.add(user), RETRY_MS).unref();
+      if (Date.now() < user.login.until) setTimeout(() => void this.add(user, origin), RETRY_MS).unref();
     }
   }
 

@@ -1,6 +1,8 @@
 import type { Logger } from 'pino';
 import { Listeners } from '../../base/listeners.ts';
 import { type Answered, CONFLICT, isTemporary, type KubernetesProblem } from '../../kubernetes/client.ts';
+import { writeAudit } from '../../observability/audit.ts';
+import { sessionFields } from '../sessions/audit-fields.ts';
 import type { SignIn } from '../sessions/sign-in.ts';
 import type { SessionStore } from '../sessions/store.ts';
 import { type Admission, setupProblemIn } from './admission.ts';
@@ -57,6 +59,8 @@ export class Operator {
   #admitted: Admission | undefined;
   /** Whether the last pass could read the sessions. */
   #hasListed = false;
+  /** The sessions that the last pass has listed. Only the audit records depend on them. */
+  #listed: readonly SignIn[] = [];
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> | undefined;
   #isWoken = false;
@@ -143,6 +147,7 @@ export class Operator {
     if (!objects.ok) return this.#giveUp(objects.error);
     if (!listed.ok) return this.#giveUp(listed.error);
 
+    this.#recordVanished(listed.value);
     const verdicts = judge(listed.value, { ...this.#options, now: this.#store.now });
     const live = verdicts.filter(({ reasonToEnd }) => reasonToEnd === undefined);
     const removal = new Removal(this.#store, objects.value);
@@ -225,11 +230,26 @@ export class Operator {
   }
 
   async #end(signIn: SignIn, reason: string): Answered<unknown> {
+    const isRecorded = signIn.metadata.deletionTimestamp !== undefined && this.#store.hasEnded(signIn);
     const ended = await (reason === EXPIRED ? this.#markers.expire(signIn) : this.#store.end(signIn));
     if (!ended.ok) return ended;
-    const { source, subject, username, role } = signIn.spec;
-    this.#logger.info({ code: 'SESSION_ENDED', source, subject, username, role, reason }, 'a session has ended');
+    // A finalizer keeps a deleted session for further passes.
+    if (!isRecorded) {
+      const fields = { ...sessionFields(signIn), reason, cause: reason };
+      writeAudit(this.#logger, { audit: 'session-end', code: 'SESSION_ENDED', ...fields }, 'a session has ended');
+    }
     return ended;
+  }
+
+  /** Records the sessions that somebody else has deleted: an administrator, or another replica. */
+  #recordVanished(listed: readonly SignIn[]): void {
+    const present = new Set(listed.map(({ metadata }) => metadata.uid));
+    const vanished = this.#listed.filter((each) => !present.has(each.metadata.uid) && !this.#store.hasEnded(each));
+    this.#listed = listed;
+    for (const { signIn, reasonToEnd } of judge(vanished, { ...this.#options, now: this.#store.now })) {
+      const fields = { cause: reasonToEnd ?? 'deleted', ...sessionFields(signIn) };
+      writeAudit(this.#logger, { audit: 'session-end', code: 'SESSION_GONE', ...fields }, 'a session was deleted');
+    }
   }
 
   /** Logs a problem when it begins, changes and ends. */

@@ -1,6 +1,8 @@
 import type { Logger } from 'pino';
 import { ok } from '../../base/result.ts';
 import { type Answered, CONFLICT, isTemporary, type KubernetesProblem } from '../../kubernetes/client.ts';
+import { writeAudit } from '../../observability/audit.ts';
+import { sessionFields } from '../sessions/audit-fields.ts';
 import { type Binding, labelOf } from '../sessions/bindings.ts';
 import {
   accountObjectsOf,
@@ -108,14 +110,11 @@ export class Provisioner {
 
   #logNew(signIn: SignIn, causes: Causes): void {
     const known = causesIn(signIn);
-    const { source, subject, username } = signIn.spec;
     for (const [grant, problem] of causes) {
       if (known.get(grant) === problem) continue;
       this.#hasNewRoleRefusal ||= problem === ROLE_REFUSED;
-      this.#logger.info(
-        { code: 'GRANT_MISSING', source, subject, username, grant, problem },
-        'a session lacks a grant',
-      );
+      const fields = { grant, problem, ...sessionFields(signIn) };
+      writeAudit(this.#logger, { audit: 'grant-end', code: 'GRANT_MISSING', ...fields }, 'a session lacks a grant');
     }
   }
 }

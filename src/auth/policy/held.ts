@@ -16,6 +16,7 @@ export class HeldDirectives {
    */
   readonly onChange = this.#listeners.add;
   readonly #set = new DirectiveSet();
+  readonly #stored = new WeakSet<Directive>();
   readonly #now: () => number;
   #trust: PolicyTrust;
   #isLoaded = false;
@@ -41,6 +42,11 @@ export class HeldDirectives {
     return this.#isLoaded || this.#trust.keys.length === 0;
   }
 
+  /** Whether a directive of {@link onChange} has been read from the cluster, where another process must have stored it. */
+  wasStored(directive: Directive): boolean {
+    return this.#stored.has(directive);
+  }
+
   /**
    * Verifies directives, and holds those that win. Never rejects.
    *
@@ -57,6 +63,10 @@ export class HeldDirectives {
       if (!supersedes(directive, held)) return 'superseded';
       return directive.version > latest ? 'ahead' : this.#set.add(directive);
     });
+    for (const [index, { kind, name }] of isStored ? directives.entries() : []) {
+      const held = this.#set.get(kind, name);
+      if (held !== undefined && (outcomes[index] === 'added' || outcomes[index] === 'known')) this.#stored.add(held);
+    }
     const added = directives.filter((_, index) => outcomes[index] === 'added');
     if (added.length > 0) this.#listeners.notify(added);
     return outcomes;

@@ -41,9 +41,15 @@ export class SessionWatch {
    * Calls `end` when the session of a ticket has ended or has got another role.
    *
    * @param closed aborts when the tunnel has closed
+   * @param note gets the session, if the API server has it
    * @returns false if the session has ended already
    */
-  async followTicket({ name, uid }: NamedSession, closed: AbortSignal, end: () => void): Promise<boolean> {
+  async followTicket(
+    { name, uid }: NamedSession,
+    closed: AbortSignal,
+    end: () => void,
+    note?: (session: SignIn) => void,
+  ): Promise<boolean> {
     const isNamed = ({ metadata }: SignIn): boolean => metadata.name === name && (uid ?? metadata.uid) === metadata.uid;
     if (!isName(name)) return false;
     const found = await this.#store.signIn(name);
@@ -51,7 +57,9 @@ export class SessionWatch {
       this.#follow({ belongsTo: isNamed, end }, closed);
       return true;
     }
-    if (found.value === undefined || !isNamed(found.value) || !(await this.#goesOn(found.value))) return false;
+    if (found.value === undefined || !isNamed(found.value)) return false;
+    note?.(found.value);
+    if (!(await this.#goesOn(found.value))) return false;
     this.#followAccount(plainAccountOf(found.value), closed, end);
     return true;
   }

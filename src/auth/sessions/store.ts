@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import * as z from 'zod';
 import { err, ok } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
@@ -65,6 +66,8 @@ export type IssuedToken = z.infer<typeof TOKEN>['status'];
 /** The objects of all sessions in the API server. */
 export class SessionStore {
   readonly #api: KubernetesApi;
+  /** By `uid`. */
+  readonly #ended = new LRUCache<string, true>({ max: 10_000 });
 
   constructor(api: KubernetesApi) {
     this.#api = api;
@@ -105,7 +108,17 @@ export class SessionStore {
 
   /** Deletes a `SignIn`, unless it has changed since it was read: then there is a conflict. */
   async end({ metadata: { name, uid, resourceVersion } }: SignIn, { evenIfChanged = false } = {}): Answered<unknown> {
-    return this.#delete(`${SIGN_INS}/${name}`, evenIfChanged ? { uid } : { uid, resourceVersion });
+    const hadEnded = this.#ended.has(uid);
+    // A list may lack the session before the response arrives.
+    this.#ended.set(uid, true);
+    const deleted = await this.#delete(`${SIGN_INS}/${name}`, evenIfChanged ? { uid } : { uid, resourceVersion });
+    if (!deleted.ok && !hadEnded) this.#ended.delete(uid);
+    return deleted;
+  }
+
+  /** Whether this process has deleted a session, or is doing so. */
+  hasEnded({ metadata }: SignIn): boolean {
+    return this.#ended.has(metadata.uid);
   }
 
   /** The objects of all sessions, also of those that have ended. */

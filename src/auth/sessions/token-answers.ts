@@ -1,9 +1,12 @@
 import type { Logger } from 'pino';
+import { type AuditRecord, writeAudit } from '../../observability/audit.ts';
+import type { RequestOrigin } from '../request-origin.ts';
+import { sessionFields } from './audit-fields.ts';
 import type { Sessions } from './sessions.ts';
-import type { SignIn } from './sign-in.ts';
+import { loginOf, type SignIn } from './sign-in.ts';
 import type { IssuedToken } from './store.ts';
 
-/** Issues tokens, and logs what users do with their sessions. */
+/** Issues tokens, and writes the audit records of what users do with their sessions. */
 export class TokenAnswers {
   readonly #sessions: Sessions;
   readonly #logger: Logger;
@@ -13,14 +16,15 @@ export class TokenAnswers {
     this.#logger = logger;
   }
 
-  note(
-    requestId: string,
-    { spec }: SignIn,
-    fields: { readonly code: string; readonly [field: string]: unknown },
-  ): void {
-    const { source, subject, username, role, namespaces, grants, reason } = spec;
-    const rights = { role, namespaces, grants, reason, as: spec.impersonation?.user };
-    this.#logger.info({ ...fields, source, subject, username, ...rights, requestId }, 'sign-in');
+  signedIn(origin: RequestOrigin, session: SignIn): void {
+    const { grants = [], impersonation } = session.spec;
+    const audit = grants.some(({ isElevated }) => isElevated === true) ? 'elevation' : 'sign-in';
+    const details = { asGroups: impersonation?.groups, refused: loginOf(session).refused };
+    this.#record(origin, session, { audit, code: 'SIGNED_IN', ...details });
+  }
+
+  signedOut(origin: RequestOrigin, session: SignIn): void {
+    this.#record(origin, session, { audit: 'session-end', code: 'SIGNED_OUT', cause: 'logout' });
   }
 
   /**
@@ -29,12 +33,16 @@ export class TokenAnswers {
    * @param seconds how long the token should last; default: as long as the session
    * @returns undefined until the account is ready
    */
-  async issue(requestId: string, session: SignIn, seconds?: number): Promise<IssuedToken | undefined> {
+  async issue(origin: RequestOrigin, session: SignIn, seconds?: number): Promise<IssuedToken | undefined> {
     const token = await this.#sessions.issueToken(session, seconds);
     if (token === undefined) return undefined;
     const { expirationTimestamp } = token;
-    this.note(requestId, session, { code: 'TOKEN_ISSUED', jti: idOf(token), expirationTimestamp });
+    this.#record(origin, session, { audit: 'token', code: 'TOKEN_ISSUED', jti: idOf(token), expirationTimestamp });
     return token;
+  }
+
+  #record(origin: RequestOrigin, session: SignIn, event: AuditRecord): void {
+    writeAudit(this.#logger, { ...event, ...sessionFields(session), ...origin }, 'sign-in');
   }
 }
 

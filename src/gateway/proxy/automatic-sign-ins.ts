@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import type { Login } from '../../auth/browser/login.ts';
 import { type Identity, knownUserOf } from '../../auth/identity/identity.ts';
+import { requestOrigin } from '../../auth/request-origin.ts';
 import { ExpiringMap } from '../../http/middleware/expiring-map.ts';
 import { callOf, clientOf } from './call.ts';
 import type { RequestsInProgress } from './requests-in-progress.ts';
@@ -53,7 +54,7 @@ export class AutomaticSignIns {
     const { login, signIns, open } = this.#options;
     // It goes on if this client leaves, because others may wait for it.
     const begun = open.open(clientOf(request));
-    const signIn = { cluster: callOf(request).cluster, requestId: request.id, signal: begun.signal };
+    const signIn = { cluster: callOf(request).cluster, origin: requestOrigin(request), signal: begun.signal };
     const access = signIns.signInSoon(signIn, async () => login.identify(request)).finally(() => begun.abort());
     this.#access.set(key, access, Number.POSITIVE_INFINITY);
     access.then(

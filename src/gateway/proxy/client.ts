@@ -26,6 +26,8 @@ const IDLE_CONNECTIONS = { maxFreeSockets: 8, timeout: 30_000 };
 interface AuthServerRequest extends ExchangeRequest {
   /** Who has sent it, if that is known: for the log of the other auth server. */
   readonly user?: KnownUser | undefined;
+  /** The address of the sender, for the same log. */
+  readonly client?: string | undefined;
 }
 
 /** A request for the API server of a cluster. */
@@ -138,8 +140,8 @@ export class ClusterClient {
   }
 
   #addressedToAuthServer(request: Omit<AuthServerRequest, 'method'>, person?: 'offered'): Addressed {
-    const { cluster, path, headers, user } = request;
-    const introduction = introduce(cluster, user, this.#certificate, person);
+    const { cluster, path, headers, user, client } = request;
+    const introduction = introduce(cluster, user, this.#certificate, person, client);
     const ofGateway = { via: `1.1 ${this.#options.config.nodeId}`, [INTRODUCTION_HEADER]: introduction };
     return { path: `/clusters/${cluster}${path}`, headers: { ...headers, ...ofGateway }, wantsReceipt: true };
   }

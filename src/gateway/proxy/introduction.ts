@@ -2,10 +2,12 @@ import type { Duplex } from 'node:stream';
 import * as z from 'zod';
 import type { ServerInfo } from '../../auth/discovery.ts';
 import { KNOWN_USER, type KnownUser, PERSON } from '../../auth/identity/identity.ts';
+import type { Forwarded } from '../../auth/request-origin.ts';
 import { unixMillis } from '../../base/brands.ts';
 import type { Certificate } from '../../http/middleware/certificate.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { statementKind } from '../../security/statement.ts';
+import { CLIENT_ADDRESS } from '../tunnel/forwarded-client.ts';
 import { authoritiesOf } from '../tunnel/remote.ts';
 
 /** The header with which a gateway introduces itself to the auth server of another cluster. */
@@ -24,6 +26,8 @@ const SHAPE = z.object({
    * So the gateway offers them, and after the status 428 repeats the request with a second introduction in the body.
    */
   person: z.union([z.literal('offered'), PERSON]).optional(),
+  /** The address from which the gateway got the request, for the audit records. */
+  client: CLIENT_ADDRESS,
   /** Wall time in milliseconds. */
   until: z.number(),
 });
@@ -43,9 +47,10 @@ export function introduce(
   user: KnownUser | undefined,
   certificate: Certificate,
   person?: Introduced['person'],
+  client?: string,
 ): string {
   // Parsing leaves out everything else, such as the grants at this cluster.
-  return INTRODUCTION.sign(SHAPE.parse({ target, user, person, until: Date.now() + LIFETIME_MS }), certificate);
+  return INTRODUCTION.sign(SHAPE.parse({ target, user, person, client, until: Date.now() + LIFETIME_MS }), certificate);
 }
 
 /**
@@ -53,18 +58,22 @@ export function introduce(
  *
  * @throws {HttpError} FORBIDDEN
  */
-export async function readIntroduction(text: string, config: ServerInfo, socket: Duplex): Promise<Introduced> {
+export async function readIntroduction(
+  text: string,
+  config: ServerInfo,
+  socket: Duplex,
+): Promise<Introduced & { readonly forwarded: Forwarded }> {
   const { mesh, nodeId: own, trustedGateways } = config;
   const rules = { ca: await authoritiesOf(config), mesh, at: unixMillis(Date.now()) };
   const read = await INTRODUCTION.read(text, rules);
   if (!read.ok || read.value.target !== own) {
     throw new HttpError('FORBIDDEN', `${own} can not tell which gateway has sent this: compare the clocks of both.`);
   }
-  const { issuer, validity, user, person } = read.value;
+  const { issuer, validity, user, person, client } = read.value;
   const refusal = config.revoked?.refusal('gateway_statement', issuer, validity);
   if (refusal !== undefined) throw new HttpError('FORBIDDEN', `${own} refuses this gateway, because ${refusal}.`);
   config.revoked?.follow(socket, issuer, validity);
-  if (trustedGateways.includes(issuer)) return { user, person };
+  if (trustedGateways.includes(issuer)) return { user, person, forwarded: { gateway: issuer, forwardedFor: client } };
   throw new HttpError(
     'FORBIDDEN',
     `${own} does not trust the gateway ${issuer}: see --auth-trusted-gateways of ${own}.`,

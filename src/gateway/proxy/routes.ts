@@ -58,7 +58,8 @@ export function registerClusters(app: FastifyInstance, options: ClustersOptions)
     if (introduction === undefined) return;
     // Otherwise two auth servers could send a request to each other for ever.
     if (cluster !== config.nodeId) throw new HttpError('CLUSTER_UNREACHABLE', `${config.nodeId} is not ${cluster}`);
-    const { user, person } = await readIntroduction(String(introduction), config, request.socket);
+    const { user, person, forwarded } = await readIntroduction(String(introduction), config, request.socket);
+    request.forwarded = forwarded;
     call.user = user;
     call.offersPerson = person !== undefined;
     call.isIntroduced = true;

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import type { Login } from '../../auth/browser/login.ts';
 import type { ServerInfo } from '../../auth/discovery.ts';
 import { type Identity, type IdentitySources, knownUserOf } from '../../auth/identity/identity.ts';
+import { requestOrigin } from '../../auth/request-origin.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
 import { readBody } from '../../http/middleware/validation.ts';
 import { callOf, clientOf } from './call.ts';
@@ -73,7 +74,7 @@ export function registerTokens(app: FastifyInstance, options: TokensOptions): vo
     const { cluster, isIntroduced } = callOf(request);
     const identity = await identify(request);
     const signal = open.begin(clientOf(request), reply);
-    const answer = await signIns.signIn({ cluster, identity, requestId: request.id, signal });
+    const answer = await signIns.signIn({ cluster, identity, origin: requestOrigin(request), signal });
     if ('token' in answer) {
       if (isIntroduced) return answer;
       cookies.keep(request, reply, answer.token);
@@ -91,7 +92,7 @@ export function registerTokens(app: FastifyInstance, options: TokensOptions): vo
     if (!isIntroduced || user?.login === undefined) {
       throw new HttpError('FORBIDDEN', 'Only a gateway sends this. A browser logs out with POST /logout.');
     }
-    await signIns.signOut(user, request.id);
+    await signIns.signOut(user, requestOrigin(request));
     return {};
   });
 }

@@ -3,6 +3,7 @@ import pLimit from 'p-limit';
 import * as z from 'zod';
 import { type Identity, type KnownUser, knownUserOf } from '../../auth/identity/identity.ts';
 import { boundedPerson } from '../../auth/impersonation/names.ts';
+import type { RequestOrigin } from '../../auth/request-origin.ts';
 import { described } from '../../auth/sessions/description.ts';
 import type { Sessions } from '../../auth/sessions/sessions.ts';
 import type { TokenAnswers } from '../../auth/sessions/token-answers.ts';
@@ -42,8 +43,7 @@ export interface SignInRequest {
   readonly cluster: string;
   /** With `basis`, on which the other cluster decides. */
   readonly identity: Identity;
-  /** For the log. */
-  readonly requestId: string;
+  readonly origin: RequestOrigin;
   readonly signal: AbortSignal;
 }
 
@@ -74,11 +74,11 @@ export class SignIns {
     return found === undefined ? answer : this.#signInThere(request, boundedPerson(found));
   }
 
-  async #signInHere({ identity, requestId }: SignInRequest): Promise<SignedIn | NotSignedIn> {
+  async #signInHere({ identity, origin }: SignInRequest): Promise<SignedIn | NotSignedIn> {
     const { sessions, tokens } = this.#options;
     const { session, isNew } = await sessions.findOrSignIn(identity);
-    if (isNew) tokens.note(requestId, session, { code: 'SIGNED_IN' });
-    const issued = await tokens.issue(requestId, session);
+    if (isNew) tokens.signedIn(origin, session);
+    const issued = await tokens.issue(origin, session);
     const { impersonation, ...summary } = described(session);
     // Without the groups: gateways read only 16 KB of a response.
     const content = { ...summary, impersonation: impersonation && { user: impersonation.user } };
@@ -86,8 +86,9 @@ export class SignIns {
   }
 
   async #signInThere(request: SignInRequest, person: Introduced['person']): Promise<SignedIn | NotSignedIn> {
-    const { cluster, identity, signal } = request;
-    const asked = { cluster, method: 'POST', path: '/sign-in', headers: {}, user: knownUserOf(identity), signal };
+    const { cluster, identity, origin, signal } = request;
+    const sender = { user: knownUserOf(identity), client: origin.client };
+    const asked = { cluster, method: 'POST', path: '/sign-in', headers: {}, ...sender, signal };
     const { answer } = await this.#options.client.askAuthServer(asked, person);
     const { statusCode: status = 0, headers } = answer;
     const content = await contentOf(answer);
@@ -102,19 +103,25 @@ export class SignIns {
    *
    * @throws {HttpError} as `Sessions`
    */
-  async signOut(user: KnownUser, requestId: string): Promise<void> {
+  async signOut(user: KnownUser, origin: RequestOrigin): Promise<void> {
     const { sessions, tokens } = this.#options;
-    tokens.note(requestId, await sessions.signOut(user), { code: 'SIGNED_OUT' });
+    tokens.signedOut(origin, await sessions.signOut(user));
   }
 
   /**
    * Ends the sessions of a login in all other clusters: another replica may have begun some. Never rejects. Where it fails, the session expires
    * unused, because its tokens never left the auth servers unencrypted.
    */
-  async signOutElsewhere(known: KnownUser): Promise<void> {
+  async signOutElsewhere(known: KnownUser, origin: RequestOrigin): Promise<void> {
     const { own, client } = this.#options;
     const others = (await client.clusterIds().catch(() => [])).filter((cluster) => cluster !== own);
-    const request = { method: 'POST', path: '/sign-out', headers: {}, user: { ...known, basis: {} } };
+    const request = {
+      method: 'POST',
+      path: '/sign-out',
+      headers: {},
+      user: { ...known, basis: {} },
+      client: origin.client,
+    };
     await this.#signOuts.map(others, async (cluster) =>
       client
         .askAuthServer({ ...request, cluster, signal: AbortSignal.timeout(SIGN_OUT_MS) })

@@ -1,6 +1,7 @@
 import pLimit, { type LimitFunction } from 'p-limit';
 import type { Logger } from 'pino';
 import type { Identity } from '../../auth/identity/identity.ts';
+import type { RequestOrigin } from '../../auth/request-origin.ts';
 import type { Channel, ChannelSocket, ChannelSource } from '../../http/middleware/channel-socket.ts';
 import type { FairPlaces } from '../../http/middleware/fair-places.ts';
 import { batchesOf } from '../proxy/batches.ts';
@@ -24,7 +25,7 @@ export interface ClusterChannelsOptions {
   /** As in `clientOf`. */
   readonly client: string;
   /** For the log. */
-  readonly requestId: string;
+  readonly origin: RequestOrigin;
   /** Finds out who the user is. Throws an `HttpError` if the login or all grants have ended. */
   readonly identify: () => Promise<Identity>;
   readonly clusters: ClusterClient;
@@ -72,7 +73,8 @@ export class ClusterChannels implements ChannelSource {
 
   /** Passes on what the cluster sends, as fast as the client reads, until one side ends the channel. */
   async #follow(name: string, stream: Stream): Promise<void> {
-    const { socket, logger, requestId } = this.#options;
+    const { socket, logger, origin } = this.#options;
+    const { requestId } = origin;
     const { kind, ended } = stream;
     const send = socket.sender(CONTENT[kind], name);
     const begunAt = performance.now();
@@ -138,12 +140,12 @@ export class ClusterChannels implements ChannelSource {
   }
 
   #signIn(cluster: string): Promise<SignIn> {
-    const { socket, requests, client, identify, requestId, signIns } = this.#options;
+    const { socket, requests, client, identify, origin, signIns } = this.#options;
     // It outlives the channel that began it, because others may wait for it.
     const request = requests.open(client);
     const end = (): void => request.abort();
     socket.closed.addEventListener('abort', end, { signal: request.signal });
-    const access = signIns.signInSoon({ cluster, requestId, signal: request.signal }, identify).finally(end);
+    const access = signIns.signInSoon({ cluster, origin, signal: request.signal }, identify).finally(end);
     access.catch(() => this.#signIns.delete(cluster));
     return access.then(({ token }) => ({ token, opening: pLimit(MAX_OPENING) }));
   }

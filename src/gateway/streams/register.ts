@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { Login } from '../../auth/browser/login.ts';
 import { hasLoginEnded } from '../../auth/identity/identity.ts';
+import { requestOrigin } from '../../auth/request-origin.ts';
 import type { AuthConfig } from '../../config/auth.ts';
 import { registerChannels } from '../../http/middleware/channel-socket.ts';
 import { FairPlaces } from '../../http/middleware/fair-places.ts';
@@ -28,7 +29,7 @@ export function registerLive(app: FastifyInstance, { login, agent, ...options }:
     logger: options.logger,
     now: () => Date.now(),
     begin: (socket, request) => {
-      const { id: requestId, ip } = request;
+      const { ip } = request;
       const identify = async () => login.identify(request);
       login.endWithBlock(request, socket.closed, () => socket.endLogin());
       const members = new MemberWatches(socket, agent, ip);
@@ -36,7 +37,7 @@ export function registerLive(app: FastifyInstance, { login, agent, ...options }:
         ...options,
         socket,
         client: subscriberOf(ip),
-        requestId,
+        origin: requestOrigin(request),
         identify,
         memory,
       });

@@ -4,9 +4,12 @@ import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { MOST_PERIOD } from '../../auth/identity/grants.ts';
 import { AUTH_SERVER } from '../../auth/paths.ts';
+import type { Forwarded, RequestOrigin } from '../../auth/request-origin.ts';
+import { sessionFields } from '../../auth/sessions/audit-fields.ts';
 import type { Blocks } from '../../auth/sessions/blocks.ts';
 import type { SessionWatch } from '../../auth/sessions/session-watch.ts';
-import { unixMillis } from '../../base/brands.ts';
+import type { SignIn } from '../../auth/sessions/sign-in.ts';
+import { MAX_ID_BYTES, unixMillis } from '../../base/brands.ts';
 import { shortMessage } from '../../base/text.ts';
 import type { AuthConfig } from '../../config/auth.ts';
 import { bearerToken } from '../../http/middleware/access.ts';
@@ -17,12 +20,14 @@ import { randomRequestId } from '../../http/middleware/request-id.ts';
 import { isAnswering } from '../../http/middleware/requests-in-progress.ts';
 import type { Connections } from '../../net/connections.ts';
 import { addressOf, type HttpProxy } from '../../net/dial.ts';
+import { RefusalRecords, writeAudit } from '../../observability/audit.ts';
 import { declarerIn, type ServerMetrics } from '../../observability/server-metrics.ts';
 import type { StatementRules } from '../../security/statement.ts';
 import type { PathOptions } from '../dial-back/paths.ts';
 import { RELAY_TARGET } from '../dial-back/request.ts';
 import { ESTABLISHED, establish, LINGER_MS, splice } from '../forwarding.ts';
 import { connectToCluster } from './connect.ts';
+import { CLIENT_HEADER, readForwarded, reportClient } from './forwarded-client.ts';
 import { authoritiesOf, dialCluster, type OwnCluster } from './remote.ts';
 import { readTicket, type Ticket } from './ticket.ts';
 
@@ -31,6 +36,14 @@ const MAX_TUNNELS_OF_PERSON = 100;
 const SESSION_ENDED = 'Your session has ended';
 /** A Kubernetes client keeps the ticket that it has read at its start, so a new login alone does not help it. */
 const LOG_IN_OR_RESTART = 'run "muster login", or restart this program if it began before your last login';
+
+/** The errors by which a gateway decides against a client. After others it only could not serve it. */
+const REFUSALS: ReadonlySet<string> = new Set(['BAD_TICKET', 'BLOCKED', 'FORBIDDEN', 'TOO_MANY_REQUESTS']);
+
+/** A user who reaches this auth server through a tunnel. */
+export interface Tunnelled extends Pick<Ticket, 'person'> {
+  readonly forwarded?: Forwarded | undefined;
+}
 
 interface GatewayOptions extends PathOptions {
   /** A ticket may outlast the certificate that has signed it. */
@@ -44,7 +57,7 @@ interface GatewayOptions extends PathOptions {
   /** The proxy that leads there, if any. */
   readonly proxy?: HttpProxy | undefined;
   /** Gets the users who reach this auth server through a tunnel, by `connectionKey`. */
-  readonly tunnelled: Map<string, string>;
+  readonly tunnelled: Map<string, Tunnelled>;
   readonly watch: Pick<SessionWatch, 'followTicket'>;
   /** Default: nobody is blocked. */
   readonly blocks?: Pick<Blocks, 'followTicket'>;
@@ -54,13 +67,15 @@ interface GatewayOptions extends PathOptions {
   readonly logger: Logger;
 }
 
-interface Passenger extends Ticket {
+interface Passenger extends Ticket, Tunnelled {
   /** The cluster to reach. */
   readonly cluster: string;
   /** The cluster that has issued the ticket. */
   readonly issuer: string;
   /** The connection of the client. */
   readonly client: Socket;
+  /** Only the cluster of the session reads it. */
+  signIn?: SignIn;
 }
 
 /**
@@ -71,12 +86,14 @@ export class Gateway {
   readonly #server: Server;
   readonly #options: GatewayOptions;
   readonly #open = new Set<Passenger>();
+  readonly #refusals: RefusalRecords;
   readonly #ended;
   readonly #openCount;
 
   constructor(server: Server, options: GatewayOptions) {
     this.#server = server;
     this.#options = options;
+    this.#refusals = new RefusalRecords(options.logger);
     const { counter, gauge } = declarerIn(options.metrics.registry);
     this.#ended = counter('muster_tunnels_total', 'Tunnels that have ended or were refused, by result.', ['result']);
     this.#openCount = gauge('muster_tunnels_open', 'Open tunnels.');
@@ -92,6 +109,7 @@ export class Gateway {
   /** Ends all tunnels, and logs them. */
   async close(): Promise<void> {
     await Promise.all([...this.#open].map(async ({ client }) => once(client.destroy(), 'close')));
+    this.#refusals.reportOmitted();
   }
 
   /** Never rejects. */
@@ -103,9 +121,11 @@ export class Gateway {
       return;
     }
     const requestId = randomRequestId();
+    const origin = { client: client.remoteAddress, requestId };
     const startedAt = performance.now();
     const isForRelay = request.url === RELAY_TARGET;
     let result = 'closed';
+    let problem: string | undefined;
     let passenger: Passenger | undefined;
     client.setTimeout(0);
     client.on('error', ({ code = 'broken' }: NodeJS.ErrnoException) => {
@@ -119,10 +139,11 @@ export class Gateway {
       if (passenger === undefined) return;
       this.#open.delete(passenger);
       this.#openCount.set(this.#open.size);
-      const { cluster, username } = passenger;
       const bytes = { fromClient: client.bytesRead, toClient: client.bytesWritten };
       const durationMs = Math.round(performance.now() - startedAt);
-      logger.info({ code: 'TUNNEL_ENDED', username, cluster, result, ...bytes, durationMs, requestId }, 'tunnel');
+      const fields = { ...fieldsOf(request, passenger, origin), result, problem, ...bytes, durationMs };
+      const event = REFUSALS.has(result) ? ({ audit: 'refusal', reason: result } as const) : undefined;
+      writeAudit(logger, { audit: 'tunnel', code: 'TUNNEL_ENDED', ...fields, ...event }, 'tunnel');
     });
     if (head.length > 0) client.unshift(head);
     try {
@@ -154,6 +175,9 @@ export class Gateway {
     } catch (thrown) {
       const error = toHttpError(thrown);
       result = error.code;
+      problem = error.message;
+      if (REFUSALS.has(result) && passenger === undefined && !isForRelay)
+        this.#refusals.write({ reason: result, problem, ...origin });
       if (result === 'INTERNAL')
         logger.error({ code: 'HTTP_HANDLER_FAILED', requestId, err: thrown }, 'CONNECT failed');
       // kubectl shows only the status line.
@@ -171,10 +195,12 @@ export class Gateway {
     const rules = { ca: await authoritiesOf(config), mesh: config.mesh, at: unixMillis(Date.now()) };
     // Only Muster asks for an auth server, and it reads the present ticket.
     const remedy = url === AUTH_SERVER ? 'run "muster login"' : LOG_IN_OR_RESTART;
-    const ticket = await readTicket(text, { ...rules, extensionOf: this.#options.extensionOf });
+    const { extensionOf } = this.#options;
+    const ticket = await readTicket(text, { ...rules, extensionOf });
     if (!ticket.ok) {
       throw badTicket(ticket.error === 'expired' ? SESSION_ENDED : 'This needs a ticket of the mesh', remedy);
     }
+    const forwarded = await readForwarded(headers, config, { ...rules, extensionOf });
     const { issuer, validity } = ticket.value;
     const refusal = config.revoked?.refusal('ticket', issuer, validity);
     if (refusal !== undefined) throw badTicket(`Your ticket is not valid, because ${refusal}`, remedy);
@@ -184,7 +210,7 @@ export class Gateway {
     if (open.filter(({ person }) => person === ticket.value.person).length >= MAX_TUNNELS_OF_PERSON) {
       throw new HttpError('TOO_MANY_REQUESTS', `You have ${MAX_TUNNELS_OF_PERSON} open tunnels: close some`);
     }
-    return { ...ticket.value, cluster, client };
+    return { ...ticket.value, cluster, client, forwarded };
   }
 
   /**
@@ -192,7 +218,7 @@ export class Gateway {
    * @throws {HttpError}
    */
   async #connect(request: IncomingMessage, passenger: Passenger, closed: AbortSignal, end: () => void): Promise<void> {
-    const { cluster, issuer, client, person, session = { name: person } } = passenger;
+    const { cluster, issuer, client, person, forwarded, session = { name: person } } = passenger;
     const { config, apiServer, tunnelled, watch } = this.#options;
     const { nodeId: own, tailscale } = config;
     const { url: target = '', headers } = request;
@@ -200,7 +226,13 @@ export class Gateway {
     if (cluster !== own) {
       if (headers.via !== undefined) throw new HttpError('CLUSTER_UNREACHABLE', `${own} is not ${cluster}`);
       const next = await connectToCluster(cluster, this.#options);
-      const fields = { host: target, 'proxy-authorization': headers['proxy-authorization'], via: `1.1 ${own}` };
+      const certificate = this.#options.certificate();
+      const fields = {
+        host: target,
+        'proxy-authorization': headers['proxy-authorization'],
+        via: `1.1 ${own}`,
+        ...(certificate && { [CLIENT_HEADER]: reportClient(cluster, client.remoteAddress, certificate) }),
+      };
       const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
       // Its answer goes to the client.
       next.write(`CONNECT ${target} HTTP/1.1\r\n${lines.join('')}\r\n`);
@@ -213,7 +245,7 @@ export class Gateway {
         throw new HttpError('CLUSTER_UNREACHABLE', `${own} knows people by their machine: connect to it directly`);
       }
       const key = connectionKey(client);
-      tunnelled.set(key, person);
+      tunnelled.set(key, { person, forwarded });
       closed.addEventListener('abort', () => tunnelled.delete(key));
       await establish(client);
       if (!client.destroyed) this.#server.emit('connection', client);
@@ -226,11 +258,28 @@ export class Gateway {
     }
     if (session === null) throw badTicket('This ticket leads only to auth servers');
     if (client.destroyed) return;
-    if (!(await watch.followTicket(session, closed, end))) throw badTicket(SESSION_ENDED);
+    const found = (signIn: SignIn): void => {
+      passenger.signIn = signIn;
+    };
+    if (!(await watch.followTicket(session, closed, end, found))) throw badTicket(SESSION_ENDED);
     const api = await dialCluster(cluster, addressOf(apiServer), { proxy: this.#options.proxy });
     client.write(ESTABLISHED);
     splice(client, api);
   }
+}
+
+/** A tunnel in an audit record. */
+function fieldsOf({ url }: IncomingMessage, passenger: Passenger, origin: RequestOrigin) {
+  const { source, username, issuer, session, signIn, cluster, forwarded } = passenger;
+  return {
+    ...(signIn === undefined ? { source, username, signIn: session?.name, uid: session?.uid } : sessionFields(signIn)),
+    issuer,
+    // The client has named it.
+    cluster: cluster.slice(0, MAX_ID_BYTES),
+    to: url === AUTH_SERVER ? 'auth-server' : 'api-server',
+    ...origin,
+    ...forwarded,
+  };
 }
 
 function badTicket(problem: string, remedy = LOG_IN_OR_RESTART): HttpError {

@@ -6,6 +6,8 @@ const SHAPE = z.object({
   person: z.string(),
   /** For the log. */
   username: z.string(),
+  /** For the log. Absent for a policy key, and in tickets of ae4f214. */
+  source: z.string().optional(),
   /** Wall time in milliseconds. */
   until: z.number(),
   /** The `SignIn` with which it ends; null if it leads only to auth servers. Absent for the shared session, whose name is `person`. */

@@ -9,6 +9,7 @@ import { SessionStore } from '../../../../src/auth/sessions/store.ts';
 import { signAssertion } from '../../../../src/security/key-assertion.ts';
 import { createProof, createProofKey } from '../../../../src/security/request-proof.ts';
 import { newUserKey, parsePrivateKey } from '../../../../src/security/user-key.ts';
+import { auditLog } from '../../../helpers/audit-log.ts';
 import { startAuthApp, usersOf } from '../../../helpers/auth-app.ts';
 import { FakeCluster } from '../../../helpers/fake-cluster.ts';
 
@@ -25,7 +26,8 @@ function setUp(content: object = { users: [BOT] }) {
   const sessions = new Sessions(new SessionStore(new FakeCluster()), () => undefined);
   const options = { mesh: 'acme', server: SERVER, users: () => file.current, sessions, now: () => clock.now };
   const sources = new IdentitySources({ current: [new UsersFileSource(() => file.current), new KeySource(options)] });
-  const app = startAuthApp({ sources, sessions });
+  const { logger, records } = auditLog();
+  const app = startAuthApp({ sources, sessions, logger });
   const inject = async (line: string, headers: Record<string, string>, payload?: object) => {
     const [method, path] = line.split(' ') as ['GET' | 'POST', string];
     const answer = await app.inject({ method, url: API + path, headers, ...(payload && { payload }) });
@@ -49,7 +51,7 @@ function setUp(content: object = { users: [BOT] }) {
     };
     return { token, headersFor, send, request };
   };
-  return { file, clock, sessions, sources, inject, login };
+  return { file, clock, sessions, sources, inject, login, records };
 }
 
 describe('sign-in with a key', () => {
@@ -65,6 +67,16 @@ describe('sign-in with a key', () => {
         grants: [{ role: 'view' }, { role: 'edit' }],
       });
     }
+  });
+
+  it('has audit records that say which of the keys of a user it was', async () => {
+    const { login, records } = setUp({ users: [{ ...BOT, publicKey: [KEY.publicKey, NEXT.publicKey] }] });
+    await (await login()).send('POST /login');
+    await (await login({ pem: NEXT.pem })).send('POST /login', { role: 'admin' });
+    expect(records).toMatchObject([
+      { audit: 'sign-in', username: 'bot', key: KEY.publicKey.slice(16, 24) },
+      { audit: 'refusal', username: 'bot', key: NEXT.publicKey.slice(16, 24) },
+    ]);
   });
 
   it('refuses an unknown key, another mesh and an assertion from the future', async () => {

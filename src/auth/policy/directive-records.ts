@@ -1,0 +1,69 @@
+import type { Logger } from 'pino';
+import { type DirectiveEvent, writeAudit } from '../../observability/audit.ts';
+import { directiveFields, logManyDirectives } from '../../observability/log-directives.ts';
+import { BLOCK_KIND, readBlock } from '../../policy/block.ts';
+import { EXTENSION } from '../../policy/extension.ts';
+import { reasonOf } from '../../policy/reason.ts';
+import { RETIREMENT, retirementOf } from '../../policy/retirement.ts';
+import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
+import { type Directive, hashOf } from '../../store/directive.ts';
+import type { HeldDirectives } from './held.ts';
+
+/**
+ * Writes an audit record for each directive that an auth server takes. After a start the records wait for the stored directives, since only
+ * those show what an earlier process has recorded.
+ *
+ * @returns a function that writes the waiting records, for a shutdown
+ */
+export function recordDirectives(held: HeldDirectives, logger: Logger): () => void {
+  const waiting: Directive[] = [];
+  const write = (): void => {
+    const added = waiting.splice(0);
+    const { checksum } = held.current;
+    const areMany = logManyDirectives(logger, 'auth server', added, checksum);
+    for (const directive of added) {
+      const repeated = held.wasStored(directive);
+      if (repeated && areMany) continue;
+      const { name, signer, version } = directive;
+      const record = {
+        audit: eventOf(directive),
+        ...directiveFields(directive, checksum),
+        name: name || undefined,
+        signer,
+        // It is null for a version that is no date.
+        signedAt: new Date(version).toJSON(),
+        reason: reasonOf(directive),
+        id: hashOf(directive).slice(0, 32),
+        repeated,
+      };
+      writeAudit(logger, record, 'the auth server has a new directive');
+    }
+  };
+  held.onChange((added) => {
+    waiting.push(...added);
+    if (held.isLoaded) write();
+  });
+  return write;
+}
+
+function eventOf(directive: Directive): DirectiveEvent {
+  switch (directive.kind) {
+    case 'policy':
+      return 'policy';
+    case BLOCK_KIND:
+      return readBlock(directive).blocked ? 'block' : 'unblock';
+    case REVOCATION: {
+      const { removed, revoked } = revocationOf(directive);
+      if (removed === true) return 'removal';
+      return revoked ? 'revocation' : 'readmission';
+    }
+    case EXTENSION:
+      return 'renewal';
+    case RETIREMENT:
+      return retirementOf({ get: () => directive }, directive.name) === undefined
+        ? 'key-reinstatement'
+        : 'key-retirement';
+    default:
+      return 'unknown-directive';
+  }
+}

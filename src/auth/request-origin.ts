@@ -1,0 +1,26 @@
+import type { FastifyRequest } from 'fastify';
+
+/** What the gateway of another cluster has signed about a client. No header that a client can write counts. */
+export interface Forwarded {
+  readonly gateway?: string | undefined;
+  /** The address from which that gateway got the request. A gateway of ae4f214 reports none. */
+  readonly forwardedFor?: string | undefined;
+}
+
+/** Where a request comes from, for its audit record. */
+export interface RequestOrigin extends Forwarded {
+  /** The other end of the connection, which may be a gateway, a relay or a load balancer. */
+  readonly client: string | undefined;
+  readonly requestId: string;
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Null unless a gateway has passed on the request or its tunnel. */
+    forwarded: Forwarded | null;
+  }
+}
+
+export function requestOrigin({ ip, id, forwarded }: FastifyRequest): RequestOrigin {
+  return { client: ip, ...forwarded, requestId: id };
+}

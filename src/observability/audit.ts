@@ -1,0 +1,88 @@
+/** Audit records: the log lines of an auth server that have the field `audit` (docs/reference/monitoring.md, "Audit records"). */
+import type { Logger } from 'pino';
+import { LineLimiter } from './line-limiter.ts';
+
+export type DirectiveEvent =
+  | 'block'
+  | 'unblock'
+  | 'revocation'
+  | 'readmission'
+  | 'removal'
+  | 'policy'
+  | 'renewal'
+  | 'key-retirement'
+  | 'key-reinstatement'
+  | 'unknown-directive';
+
+type AuditEvent =
+  | 'sign-in'
+  | 'elevation'
+  | 'token'
+  | 'tunnel'
+  | 'grant-end'
+  | 'session-end'
+  | 'browser-login'
+  | 'browser-logout'
+  | 'refusal'
+  | 'gap'
+  | DirectiveEvent;
+
+export interface AuditRecord {
+  readonly audit: AuditEvent;
+  readonly code: string;
+  readonly [field: string]: unknown;
+}
+
+/** The longest time for which omitted refusals go unreported. */
+const REPORT_MS = 60_000;
+
+/** Writes a record at every log level but `silent`. */
+export function writeAudit(
+  logger: Logger,
+  record: AuditRecord,
+  message: string,
+  level: 'info' | 'warn' = 'info',
+): void {
+  if (logger.level === 'silent') return;
+  const writer = logger.isLevelEnabled(level) ? logger : logger.child({}, { level });
+  writer[level](record, message);
+}
+
+/** Writes the records of refusals, which anybody can cause. Unauthenticated clients have a quota of their own, so a flood hides no user. */
+export class RefusalRecords {
+  readonly #logger: Logger;
+  readonly #limiter = new LineLimiter();
+  readonly #omitted = new Map<'clients' | 'users', number>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  write(fields: { readonly username?: string | undefined; readonly [field: string]: unknown }): void {
+    const quota = fields.username === undefined ? 'clients' : 'users';
+    const suppressed = this.#limiter.admitEach(quota);
+    if (suppressed === undefined) {
+      this.#omitted.set(quota, (this.#omitted.get(quota) ?? 0) + 1);
+      this.#timer ??= setTimeout(() => this.reportOmitted(), REPORT_MS).unref();
+      return;
+    }
+    const record = { audit: 'refusal', code: 'ACCESS_REFUSED', ...fields } as const;
+    writeAudit(this.#logger, { ...record, suppressed: suppressed || undefined }, 'refused', 'warn');
+  }
+
+  /** Also call it at a shutdown. `suppressed` alone would wait for a further refusal, which may never come. */
+  reportOmitted(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    for (const [of, count] of this.#omitted) {
+      writeAudit(
+        this.#logger,
+        { audit: 'gap', code: 'REFUSALS_OMITTED', of, count },
+        'refusals were not logged',
+        'warn',
+      );
+    }
+    this.#omitted.clear();
+  }
+}
