@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { TestBrowser } from '../helpers/browser.ts';
 import { codeBlock, codeBlocks } from './lab/manual.ts';
 import { Node } from './lab/node.ts';
 import { testStreams, WEB_POD } from './lab/streams.ts';
@@ -73,6 +74,7 @@ async function provideLoadBalancer(): Promise<void> {
 
 test.each([
   ['Set up three clusters', 11],
+  ['Open the page', 1],
   ['Add a cluster', 2],
 ])('quick start: "%s" has %i commands, and none hides another', (heading, count) => {
   const commands = commandsBelow(heading);
@@ -89,6 +91,22 @@ test('quick start: one login reaches three clusters, two of them outbound', asyn
     expect(await laptop.run(`kubectl --context ${context} get nodes --output name`)).toBe(`node/${name}\n`);
     await expect(laptop.run(`kubectl --context ${context} get secrets --all-namespaces`)).rejects.toThrow(/forbidden/);
   }
+});
+
+test('quick start: one more command shows the page, with the role in both outbound clusters', async () => {
+  const ui = laptop.start(commandsBelow('Open the page').join());
+  const [address = ''] = /http:\S+/.exec(await ui.prints(/http:\S+\n/)) ?? [];
+  const browser = await TestBrowser.start();
+  onTestFinished(async () => browser.close());
+  const shown = await browser.open(address);
+  for (const id of ['hq', 'store-17', 'store-18']) {
+    expect(await shown.page.locator(`tr[data-member="${id}"] muster-role bdi`).innerText()).toMatch(/view$/);
+  }
+  await shown.keep('quick-start');
+  await shown.page.locator('tr[data-member="store-17"]').getByRole('link', { name: 'store-17' }).click();
+  await shown.page.getByText('You are alice with the role').waitFor();
+  await shown.keep('quick-start-store');
+  expect(shown.complaints).toEqual([]);
 });
 
 test('an outbound cluster has no load balancer, and neither the laptop nor the relay can connect to its node', async () => {
