@@ -186,7 +186,7 @@ describe('the page of a member shows people who have signed in', () => {
     cluster.signIn = [200, { ...PERSON, role: 'edit', namespaces: ['shop', 'mail'] }];
     cluster.nodes = undefined;
     const page = await open();
-    await page.page.getByText('No pod has a problem. The role edit shows no nodes.').waitFor();
+    await page.page.getByText('No pod has a problem. The role edit may not list nodes.').waitFor();
     expect(await textOf(page)).toContain('with the role edit in shop, mail.');
     expect(cluster.asked).toContain('/api/v1/namespaces/mail/pods');
     expect(cluster.asked).not.toContain('/api/v1/pods');
@@ -202,7 +202,7 @@ describe('the page of a member shows people who have signed in', () => {
 
   test.each([
     ['no-grant', 403, 'You may not sign in.', 'You may not sign in. Ask the people who run this cluster.'],
-    ['ended', 401, 'Unauthorized', 'Your session in this cluster has ended. Reload the page to go on.'],
+    ['ended', 401, 'Unauthorized', 'Your session in this cluster has ended. Reload the page to continue.'],
     ['unreachable', 502, 'prod-us has not answered', 'prod-us has not answered. This page tries again every 30 s.'],
   ])('what to do if the cluster can not be read: %s', async (name, code, message, advice) => {
     cluster.signIn = [code, { kind: 'Status', status: 'Failure', code, message }];
@@ -214,6 +214,6 @@ describe('the page of a member shows people who have signed in', () => {
 
   test('nothing of the cluster without scripts', async () => {
     const page = await open({ scripts: false });
-    expect(await page.page.getByText('Now in this cluster').isVisible()).toBe(false);
+    expect(await page.page.getByText('Current problems in this cluster').isVisible()).toBe(false);
   });
 });

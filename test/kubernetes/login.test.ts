@@ -200,7 +200,7 @@ test('a browser shows all clusters at the address of an auth server, and uses th
   await shown.page.goto(`https://muster.test:${port}/members/us`);
   await shown.page.getByText('default/cart ImagePullBackOff').waitFor();
   await clusters[1]?.api.run('kubectl', 'delete', 'pod', 'cart', '--namespace=default', '--force');
-  await shown.page.getByText('No pod has a problem. The role view shows no nodes.').waitFor();
+  await shown.page.getByText('No pod has a problem. The role view may not list nodes.').waitFor();
   await shown.page.getByRole('button', { name: 'Log out' }).click();
   await shown.page.getByRole('link', { name: 'Log in with 127.0.0.1' }).waitFor();
   await shown.keep('auth-server-login');

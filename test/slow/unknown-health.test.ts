@@ -22,7 +22,7 @@ const hasMessage = (members: readonly MemberJson[]): boolean => edgeIn(members)?
 /** The size of the metadata of edge, as the page of an agent shows it. */
 async function sizeAt(agent: AgentProcess): Promise<number> {
   const page = await agent.get('/members/edge', { accept: 'text/html' });
-  return Number(/Size of its metadata\D+(\d+) bytes/.exec(await page.text())?.[1]);
+  return Number(/Metadata size\D+(\d+) bytes/.exec(await page.text())?.[1]);
 }
 
 async function end(agent: AgentProcess, signal: NodeJS.Signals): Promise<void> {

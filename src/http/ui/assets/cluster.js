@@ -118,7 +118,9 @@ function contentOf({ crashed, stopped, nodes }, role) {
   const problems = [...(nodes ?? []), ...pods].filter(([, { begins, ends }]) => begins <= now && now < ends);
   if (problems.length === 0) {
     return [
-      paragraph(nodes === undefined ? `No pod has a problem. The role ${role} shows no nodes.` : 'Nothing is wrong.'),
+      paragraph(
+        nodes === undefined ? `No pod has a problem. The role ${role} may not list nodes.` : 'Nothing is wrong.',
+      ),
     ];
   }
   const list = document.createElement('ol');
@@ -150,7 +152,7 @@ function lineOf(uid, { name, reason, message, since }, now) {
 function adviceFor({ status, reason, message }) {
   if (reason === 'LOGIN_ENDED') return 'Your session in this cluster has been ended.';
   const sentence = message.replace(/\.?$/, '.');
-  if (status === 401) return 'Your session in this cluster has ended. Reload the page to go on.';
+  if (status === 401) return 'Your session in this cluster has ended. Reload the page to continue.';
   if (status === 403) return `${sentence} Ask the people who run this cluster.`;
   return `${sentence} This page tries again every ${LOOK_MS / 1_000} s.`;
 }

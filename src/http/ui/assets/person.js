@@ -112,7 +112,7 @@ async function ask(slot, state) {
 function summaryOf({ status, grants }, most) {
   if (status !== 'GRANTED') return status === 'NONE' ? 'no access' : 'unknown';
   const roles = grants.filter(({ role }) => role !== undefined);
-  return roles.length === 0 ? 'by your RoleBindings' : roles.map((grant) => grantText(grant, most)).join('; ');
+  return roles.length === 0 ? 'set by your RoleBindings' : roles.map((grant) => grantText(grant, most)).join('; ');
 }
 
 /** @param {Grant} grant */

@@ -56,7 +56,8 @@ async function look(byPerson) {
     }
     // The session has expired: the reloaded page shows the login.
     if (answer.status === 401) location.reload();
-    const message = fresh.getElementById('problem')?.textContent ?? `The node answered ${answer.status}.`;
+    const message =
+      fresh.getElementById('problem')?.textContent ?? `The server responded with status ${answer.status}.`;
     return answer.status < 500 ? { kind: 'problem', message } : { kind: 'away' };
   } catch {
     return { kind: 'away' };

@@ -121,18 +121,18 @@ const SIGN_IN: Readonly<Record<string, string>> = {
 const SENTENCES: { readonly [Field in FieldChange['field']]?: (to: string) => string } = {
   apiServer: (to) => API_SERVER[to] ?? 'The state of its API server is unknown.',
   apiServerMessage: problem('Its API server'),
-  authServer: (to) => SIGN_IN[to] ?? 'It no longer says whether sign-in works.',
+  authServer: (to) => SIGN_IN[to] ?? 'It no longer reports whether sign-in works.',
   authServerMessage: problem('Its auth server'),
   hasAuthServer: (to) =>
     to === ''
-      ? 'It no longer says whether it has an auth server.'
+      ? 'It no longer reports whether it has an auth server.'
       : `It has ${to === 'true' ? 'an' : 'no'} auth server.`,
   certificateAuthority: () => 'The CA of its API server changed.',
   certificateExpiresAt: (to) =>
-    to === '' ? 'It shows no certificate.' : `Its certificate now expires on ${to.slice(0, 10)}.`,
+    to === '' ? 'It no longer reports a certificate.' : `Its certificate now expires on ${to.slice(0, 10)}.`,
   policyHeld: (to) => (NO_POLICY.test(to) ? 'Its agent has no policy.' : `Its agent has the policy ${to.slice(0, 8)}.`),
   policyEnforced: (to) => {
-    if (to === '') return 'Its auth server no longer says which policy it enforces.';
+    if (to === '') return 'Its auth server no longer reports which policy it enforces.';
     return `Its auth server enforces ${NO_POLICY.test(to) ? 'no policy' : `the policy ${to.slice(0, 8)}`}.`;
   },
   policyProblem: problem('Its policy'),

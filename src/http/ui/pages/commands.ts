@@ -40,7 +40,7 @@ export function commandsFor(
 function loginCommands(id: string, login: string, isPublic: boolean): readonly Command[] {
   const trust = isPublic ? '' : ". The first time, it asks you to confirm the fingerprint of the mesh's CA";
   return [
-    { what: `Sign in to this cluster and your other ones${trust}`, line: `muster login '${login}'` },
+    { what: `Sign in to this cluster and all your other clusters${trust}`, line: `muster login '${login}'` },
     { what: 'Use the cluster', line: `kubectl --context ${id} get pods` },
   ];
 }
@@ -48,7 +48,7 @@ function loginCommands(id: string, login: string, isPublic: boolean): readonly C
 /** Unlike entries of `kubectl config set-cluster`, these have the CA, and a later login takes them over. */
 function kubeconfigCommand(server: string): Command {
   return {
-    what: 'Put all clusters into your kubeconfig, for credentials of your own',
+    what: 'Add all clusters to your kubeconfig, to use them with your own credentials',
     line: `muster kubeconfig --http '${server}' --merge`,
   };
 }
@@ -59,5 +59,5 @@ function versionCommand(apiEndpoint: string): Command {
 
 function recordCommand(id: string, server: string): Command {
   const line = `curl -sS '${server}${MEMBERLIST_PATH}' | jq '.[] | select(.id == "${id}")'`;
-  return { what: 'Read what this node knows of it', line };
+  return { what: 'Get its entry in the memberlist as JSON', line };
 }

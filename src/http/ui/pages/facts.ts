@@ -79,10 +79,17 @@ export function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefi
   return status === 'IN_FORCE' ? { text: 'in force', note, title } : { text: 'behind', note, title, tone: 'lacking' };
 }
 
+const PATH_MEANINGS = {
+  local: 'This is the node that shows the list',
+  direct: 'This node reaches it directly',
+  indirect: 'This node reaches it only through other nodes',
+  relay: 'This node reaches it through a relay',
+};
+
 /** How this node reaches a member. The template `relays` names the relays of an outbound one. */
 export function pathFact({ outbound, verdict: { path } }: JudgedMember): Fact {
   if (path.kind === 'none') return NONE;
   const via = outbound === true ? [] : (path.via ?? []);
   const note = via.length === 0 ? undefined : `via ${via.join(', ')}`;
-  return { text: path.kind, note, title: note };
+  return { text: path.kind, note, title: note ?? PATH_MEANINGS[path.kind] };
 }

@@ -38,17 +38,17 @@ function notices(port: MembershipPort): readonly Notice[] {
   const { isolated, leaving, firstRoundTried, waitingFor, duplicateIds, linkedRelays } = port.status();
   const paths =
     linkedRelays === undefined
-      ? 'its gossip port can be reached from the others, and theirs from here'
-      : 'its relays are up, and can be reached from here';
+      ? 'the other nodes can reach its gossip port, and that it can reach theirs'
+      : 'its relays are running, and that it can reach them';
   return [
     ...(leaving
-      ? [{ what: 'This node is leaving the mesh.', advice: 'Look at the page of another one from now on.' }]
+      ? [{ what: 'This node is leaving the mesh.', advice: 'Use the page of another cluster from now on.' }]
       : []),
     ...(isolated
       ? [
           {
-            what: 'This node is isolated: it hears from no other, so what it shows may be old.',
-            advice: `See whether ${paths}. "muster doctor" on its host checks this, and its certificate.`,
+            what: 'This node is isolated: it has no contact with any other node, so this page may be out of date.',
+            advice: `Check that ${paths}. "muster doctor" on its host checks this and its certificate.`,
           },
         ]
       : []),
@@ -56,19 +56,25 @@ function notices(port: MembershipPort): readonly Notice[] {
       ? [
           {
             what: `This node is alone and still waiting for ${waitingFor.join(', ')}.`,
-            advice: 'See whether an agent of this mesh listens there. It is tried again until it answers.',
+            advice: 'Check that an agent of this mesh listens there. This node keeps trying until it gets a response.',
           },
         ]
       : []),
     ...duplicateIds.map(({ id, addresses }) => ({
       what: `Two live agents use the id ${id}, at ${addresses.map(shownAddress).join(' and ')}. The list shows one of them.`,
-      advice: 'Give one of the two another --node-id, or its own file of "muster invite".',
+      advice: 'Give one of them another --node-id, or its own configuration file from "muster invite".',
     })),
-    ...port
-      .warnings()
-      .map((what) => ({ what, advice: '"muster doctor" on the host of this node shows whether it is solved.' })),
+    ...port.warnings().map((what) => ({
+      what,
+      advice: '"muster doctor" on the host of this node shows whether the problem is solved.',
+    })),
     ...(firstRoundTried || leaving
       ? []
-      : [{ what: 'This node has only just started.', advice: 'The list is whole once it has asked the others.' }]),
+      : [
+          {
+            what: 'This node has only just started.',
+            advice: 'The list is complete once it has contacted the other nodes.',
+          },
+        ]),
   ];
 }

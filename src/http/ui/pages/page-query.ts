@@ -12,7 +12,7 @@ export const SORTS = {
   '-seen': 'Last seen, latest first',
   endpoint: 'API endpoint',
   ...perListedField(({ title, isVersion }) => (isVersion ? `${title}, oldest first` : title)),
-  certificateExpiresAt: 'Certificate, next to expire',
+  certificateExpiresAt: 'Certificate, earliest expiry first',
   '-version': 'Record, newest first',
 } as const;
 

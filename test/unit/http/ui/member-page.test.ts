@@ -43,8 +43,8 @@ describe('the page of a member', () => {
     expect(textOf(body, 'h1')).toBe('a');
     expect(textOf(body, 'dl')).toBe(
       'Kubernetes unknown Muster unknown Sign-in none It has no auth server. Policy none Path direct ' +
-        'API endpoint https://api.a.example.com:6443 API server UNKNOWN Gossip address 10.0.3.7:7946 ' +
-        'Version of its record 42 CA of the API server not needed Size of its metadata 77 bytes Labels env= prod',
+        'API endpoint https://api.a.example.com:6443 API server unknown Gossip address 10.0.3.7:7946 ' +
+        'Record version 42 CA of the API server not published, so clients use the CAs of their system Metadata size 77 bytes Labels env= prod',
     );
     expect(body).toContain('href="/api/v1alpha1/memberlist?labelSelector=env%3Dprod"');
     expect(changes(body)).toEqual([
@@ -69,7 +69,9 @@ describe('the page of a member', () => {
   it('says that the member has signed its record only if it is verified', async () => {
     const { app, port } = setUp();
     port.list = [member('a', { version: 42, verified: true }), member('b', { version: 42 })];
-    expect(textOf((await getPage(app, '/members/a')).body, 'dl')).toContain('record 42, signed by the member CA');
+    expect(textOf((await getPage(app, '/members/a')).body, 'dl')).toContain(
+      'Record version 42, signed by the member CA',
+    );
     expect(textOf((await getPage(app, '/members/b')).body, 'dl')).not.toContain('signed');
   });
 
@@ -88,7 +90,7 @@ describe('the page of a member', () => {
   it('gives advice only for a dead member, and names its certificate', async () => {
     const { app, port } = setUp();
     port.list = [member('a', { state: 'DEAD' }), member('b', { state: 'DEAD', left: true }), member('c')];
-    expect(text((await getPage(app, '/members/a')).body)).toContain('its own may have expired or been replaced');
+    expect(text((await getPage(app, '/members/a')).body)).toContain('certificate may have expired or been replaced');
     for (const id of ['b', 'c']) expect((await getPage(app, `/members/${id}`)).body).not.toContain('muster doctor');
   });
 

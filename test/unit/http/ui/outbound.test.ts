@@ -57,8 +57,8 @@ describe('the list of members', () => {
     expect(rows(body)[0]?.[1]).toBe('Failed relays down');
     expect(text(body)).toContain('shop : Failed. Its relays are down; it may well be running.');
     const page = text((await getPage(app, '/members/shop')).body);
-    expect(page).toContain('Its relays are down; it may well be running. It comes back by itself');
-    expect(page).not.toContain('See whether its agent runs');
+    expect(page).toContain('Its relays are down; it may well be running. It reconnects by itself');
+    expect(page).not.toContain('Check that its agent is running');
   });
 
   test('offers no command to join an outbound agent, and no advice about its gossip port', async () => {
@@ -66,7 +66,7 @@ describe('the list of members', () => {
     port.currentStatus = nodeStatus({ isolated: true, linkedRelays: [] });
     const { body } = await getList(app);
     expect(body).not.toMatch(/--join|\.invalid|gossip port/);
-    expect(body).toContain('its relays are up');
+    expect(body).toContain('its relays are running');
   });
 
   test('tells changes of relays and orphans, without a placeholder', async () => {

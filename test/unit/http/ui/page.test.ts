@@ -58,7 +58,7 @@ describe('the memberlist page', () => {
     ];
     const { body } = await getList(app);
     expect(rows(body)).toEqual([
-      ['test-1 none told', 'Failed', 'none', 'no sign-in', 'none', '2 min ago'],
+      ['test-1 no API endpoint', 'Failed', 'none', 'no sign-in', 'none', '2 min ago'],
       [`test-3 ${api('test-3')}`, 'Degraded API server down', 'direct', 'no sign-in', 'none', '1 s ago'],
       [`prod-us ${api('prod-us')}`, 'Suspected', 'none', 'no sign-in', 'none', '7 s ago'],
       [`test-2 ${api('test-2')}`, 'Stopped', 'none', 'no sign-in', 'none', '26 h ago'],
@@ -85,9 +85,11 @@ describe('the memberlist page', () => {
       duplicateIds: [{ id: nodeId('prod-eu'), addresses: ['10.0.0.1:1', '10.9.9.9:1'] }],
     });
     const seen = text((await getList(app)).body);
-    expect(seen).toContain('This node is isolated: it hears from no other, so what it shows may be old. See whether');
+    expect(seen).toContain(
+      'This node is isolated: it has no contact with any other node, so this page may be out of date. Check that',
+    );
     expect(seen).toContain('This node is leaving');
-    expect(seen).toContain('waiting for &lt;seed&gt;. See whether an agent');
+    expect(seen).toContain('waiting for &lt;seed&gt;. Check that an agent');
     expect(seen).toContain('Two live agents use the id prod-eu, at 10.0.0.1:1 and 10.9.9.9:1.');
     port.currentStatus = nodeStatus({ firstRoundTried: false });
     expect(text((await getList(app)).body)).toContain('This node has only just started.');
@@ -97,7 +99,7 @@ describe('the memberlist page', () => {
     const { app, port } = setUp();
     port.problems = ['The certificate expires at <noon>: renew it.'];
     expect(text((await getList(app)).body)).toContain(
-      'The certificate expires at &lt;noon&gt;: renew it. &quot;muster doctor&quot; on the host of this node shows whether it is solved.',
+      'The certificate expires at &lt;noon&gt;: renew it. &quot;muster doctor&quot; on the host of this node shows whether the problem is solved.',
     );
   });
 });
