@@ -150,6 +150,7 @@ async function openAgent(
       policy.update();
       void http.reload();
     },
+    failure: node.failure,
     stopping: isReplica(config) ? 'stopping this replica' : 'leaving the mesh and stopping',
     stop: async () => {
       apiServer.stop();

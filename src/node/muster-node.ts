@@ -148,6 +148,11 @@ export class MusterNode {
     return this.#firstRound;
   }
 
+  /** Resolves if the node has started, but must be stopped as if its start had failed. */
+  get failure(): Promise<Error> | undefined {
+    return this.#extensions?.failure;
+  }
+
   /** The advertised address of the gossip server, `host:port`, or the placeholder of an outbound member. */
   get address(): string {
     return this.#address;

@@ -25,6 +25,8 @@ export interface Service<Config> {
    * @param reloaded undefined if the new configuration is invalid
    */
   reload(reloaded: Reloaded<Config> | undefined): void;
+  /** Resolves if the service can not go on after its start. The process then stops it, and exits with 1. */
+  readonly failure?: Promise<Error> | undefined;
   /** What {@link stop} does, for the log. */
   readonly stopping: string;
   stop(): Promise<void>;
@@ -114,10 +116,16 @@ export async function runService<Config extends ServiceConfig>(options: ServiceO
     const service = await opened;
     const ready = await service.start(signal);
     if (ready !== undefined) logger.info({ code: 'READY', ...ready }, 'ready');
-    const stopping = { code: 'STOPPING', signal: await signal };
-    logger.info(stopping, `${service.stopping}; a second signal ends the process at once`);
+    const cause = await Promise.race([signal, service.failure ?? signal]);
+    if (typeof cause === 'string') {
+      logger.info({ code: 'STOPPING', signal: cause }, `${service.stopping}; a second signal ends the process at once`);
+    }
     unwatch();
     await service.stop();
+    if (cause instanceof Error) {
+      endSoon(ExitCode.failed);
+      throw cause;
+    }
   } catch (error) {
     const reason = options.explain?.(error) ?? rawMessageOf(error);
     process.stderr.write(`${command}: ${withoutSecrets(printable(reason))}\n`);

@@ -31,8 +31,8 @@ function endProcess(code: ExitCode): void {
 const STILL_ALIVE_MS = 200;
 
 /** Ends a process that has stopped. Only what can not be cancelled still keeps it alive, such as a query to a silent name server. */
-export function endSoon(): void {
-  setTimeout(() => endProcess(ExitCode.ok), STILL_ALIVE_MS).unref();
+export function endSoon(code: ExitCode = ExitCode.ok): void {
+  setTimeout(() => endProcess(code), STILL_ALIVE_MS).unref();
 }
 
 /**

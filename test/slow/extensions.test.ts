@@ -80,3 +80,26 @@ test('agents of ae4f214 pass a renewal on and accept renewed peers, whose links 
   const env = { ...envOf(files.shop), MUSTER_NODE_ID: 'shop', MUSTER_HTTP: `http://${again.http}` };
   expect((await runMuster(['doctor'], { env })).stdout).toMatch(/^ok +certificate +valid until .*, by an extension$/m);
 });
+
+test('an agent exits with 1 if it starts with an expired certificate and gets no extension within a minute', async (context) => {
+  const [agents, ca, author] = [agentsOf(context), await TestAuthority.create(), new PolicyAuthor()];
+  const CLOCK_FILE = join(await agents.directory(), 'clock');
+  const start = async (id: string, file: Issued, ...flags: readonly string[]) => {
+    const mesh = { MUSTER_MESH: MESH, MUSTER_POLICY_KEYS: author.publicKey };
+    const env = { ...tlsSettings(file, { cert: ca.cert, key: '' }), ...mesh, NODE_OPTIONS, CLOCK_FILE };
+    return agents.add(new AgentProcess(id, [...FLAGS, ...flags], { env })).ready();
+  };
+  const hq = await start('hq', await ca.issue('hq', STEP_MS / 2));
+  const shop = await start('shop', await ca.issue('shop', -DAY_MS), '--join', hq.gossip);
+  await writeFile(`${CLOCK_FILE}.new`, String(STEP_MS));
+  await rename(`${CLOCK_FILE}.new`, CLOCK_FILE);
+
+  expect(await shop.exited).toMatchObject({ code: 1 });
+  await expect
+    .poll(() => shop.other, { timeout: HANG_MS })
+    .toEqual([expect.stringMatching(/^muster agent: --gossip-tls-cert: the certificate expired on/)]);
+  // A certificate that expires after the start does not end the agent.
+  await expect.poll(() => hq.log.map(({ code }) => code), { timeout: HANG_MS }).toContain('GOSSIP_CERTIFICATE_EXPIRED');
+  hq.kill('SIGTERM');
+  expect(await hq.exited).toMatchObject({ code: 0 });
+});

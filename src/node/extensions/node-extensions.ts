@@ -22,6 +22,8 @@ const PAUSE_MS = 1_000;
 const MAX_PAUSE_MS = 4_000;
 /** The least time between two visits of a peer whose certificate has expired. */
 const REVISIT_MS = 5_000;
+/** How long a node that starts with an expired certificate asks for an extension. */
+const START_PATIENCE_MS = 60_000;
 
 export interface NodeExtensionsOptions {
   readonly config: EffectiveConfig;
@@ -34,9 +36,14 @@ export interface NodeExtensionsOptions {
 
 /**
  * Finds the extension of this node's certificate in its data directory, in its directives and at its peers, and keeps it. A node whose
- * certificate has expired runs as any other that its peers refuse, so it makes no difference whether it has just started.
+ * certificate has expired runs as any other that its peers refuse.
  */
 export class NodeExtensions {
+  /** Resolves if the certificate had expired at the start, and no extension has arrived in time. */
+  readonly failure: Promise<Error>;
+  #fail: (error: Error) => void = () => undefined;
+  /** Wall time. Undefined once the certificate has been valid. */
+  #giveUpAt: number | undefined;
   readonly #options: NodeExtensionsOptions;
   readonly #end = new AbortController();
   readonly #visited = new LRUCache<string, true>({ max: 1_024, ttl: REVISIT_MS });
@@ -48,6 +55,9 @@ export class NodeExtensions {
   constructor(options: NodeExtensionsOptions) {
     this.#options = options;
     setMaxListeners(0, this.#end.signal);
+    this.failure = new Promise((resolve) => {
+      this.#fail = resolve;
+    });
   }
 
   /** Says that the node waits for an extension. */
@@ -82,6 +92,7 @@ export class NodeExtensions {
     if (!directives.hasKeys || (bootstrap.length === 0 && !hasAuthServer)) tls.requireUnexpired();
     directives.onChange(() => void tls.extend([]));
     tls.expiredPeers.add(({ address, certificate }) => this.#offer(address, certificate));
+    if (tls.hasExpired) this.#giveUpAt = tls.now() + START_PATIENCE_MS;
     void this.#watch();
   }
 
@@ -119,8 +130,20 @@ export class NodeExtensions {
           await this.#ask('HEALTHY');
         }
       }
+      this.#failIfLate();
       const pause = Math.min(PAUSE_MS * 2 ** Math.max(0, failures - 1), MAX_PAUSE_MS);
       await delay(pause, undefined, { signal, ref: false }).catch(() => undefined);
+    }
+  }
+
+  #failIfLate(): void {
+    const { tls } = this.#options;
+    if (!tls.hasExpired) this.#giveUpAt = undefined;
+    if (this.#giveUpAt === undefined || tls.now() < this.#giveUpAt) return;
+    try {
+      tls.requireUnexpired();
+    } catch (cause) {
+      this.#fail(new Error(rawMessageOf(cause), { cause }));
     }
   }
 
