@@ -145,7 +145,7 @@ afterAll(async () => void (await Promise.all(nodes.map(async (node) => node.stop
 test('renew: one command extends the fleet, and names the cluster of ae4f214', async () => {
   const renew = `${documented('Renew the certificates').trim()} --yes --timeout 5s`;
   await expect(laptop.run(renew)).rejects.toMatchObject({ code: 3 });
-  expect(await laptop.until(`${renew} || true`, /Renewed in 2 of 3 clusters/)).toMatch(/Not confirmed[^]*store-17/);
+  expect(await laptop.until(`${renew} || true`, /(?:Renewed|Up to date) in 2 of 3 clusters/)).toMatch(/Not confirmed[^]*store-17/);
 });
 
 test('upgrade: a store of ae4f214 gets its first upgrade through itself, and then takes its renewal', async () => {
@@ -155,7 +155,7 @@ test('upgrade: a store of ae4f214 gets its first upgrade through itself, and the
   await laptop.until(kubectl);
   expect((await revisions()).map(({ status }) => status)).toEqual(['superseded', 'deployed']);
   await hq.shows('store-17', 'upgraded', (member) => isHealthy(member) && member?.state.musterVersion === version);
-  await laptop.until('muster renew --yes', /Renewed in 3 of 3 clusters\./);
+  await laptop.until('muster renew --yes', /(?:Renewed|Up to date) in 3 of 3 clusters\./);
 });
 
 test('renew: agents, auth servers, tunnels and logins go on past the first expiry', async () => {

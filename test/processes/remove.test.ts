@@ -110,8 +110,9 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect((await login('bob.key', '-l', 'env=ci')).stdout).toMatch(/^kiosk +bob/m);
   expect(await muster('renew', 'kiosk', '--yes', '--dir', 'stale/acme')).toMatchObject({
     code: 3,
-    stdout: expect.stringMatching(/^Can not renew kiosk: has a later invitation.*\nRenewed in 0 of 1/),
+    stdout: expect.stringMatching(/^Can not renew kiosk: has a later invitation.*\nNothing was extended\. Up to date in 0 of 1/),
   });
+  expect(await muster('renew', 'kiosk', '--dry-run', '--dir', 'stale/acme')).toMatchObject({ code: 3 });
 }, 120_000);
 
 it('policy commands: work with --server, --ca and --key in a mesh whose certificates have another issuer', async () => {
@@ -165,12 +166,13 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
   });
   const block = await muster('block', 'mallory', '--yes', ...at(eu));
   expect(block.stdout).toContain('In force in 2 of 2 clusters.');
-  const [status, explain, sessions, untrusted, incomplete] = await Promise.all([
+  const [status, explain, sessions, untrusted, incomplete, keyless] = await Promise.all([
     muster('policy', 'status', '--show', 'policy', ...at(lab)),
     muster('policy', 'explain', '--claim', 'groups=staff', ...at(eu)),
     muster('sessions', ...at(eu)),
     muster('policy', 'status', ...at(eu, 'other.crt')),
     muster('policy', 'status', '--server', eu.url, '--key', 'fleet.key'),
+    muster('policy', 'status', '--server', eu.url, '--ca', 'ca.crt'),
   ]);
   expect([block, status, explain, sessions]).toMatchObject([
     { code: 0 },
@@ -178,9 +180,10 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
     { code: 0, stdout: expect.stringMatching(/lab.*view|view.*lab/s) },
     { code: 0 },
   ]);
-  expect([untrusted, incomplete]).toMatchObject([
+  expect([untrusted, incomplete, keyless]).toMatchObject([
     { code: 1, stdout: '' },
     { code: 1, stderr: expect.stringContaining('--ca FILE') },
+    { code: 1, stderr: expect.stringContaining('--key FILE, or the folder of the mesh with --dir') },
   ]);
 
   await lab.stop();

@@ -38,8 +38,9 @@ it('muster renew: learns the certificates that the folder lacks, and every port 
   const second = await renew(['--ca-key', '-', '--yes'], key);
   expect(second).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/^Already valid until \S+ eu, kiosk\nRenewed in 2/),
+    stdout: expect.stringMatching(/^Already valid until \S+ eu, kiosk\nNothing was extended\. Up to date in 2 of 2/),
   });
+  expect(await renew(['--ca-key', key, '--dry-run'])).toMatchObject({ code: 0, stderr: '' });
 });
 
 it('muster renew: refuses flags that cannot work together, before it reads a key', async () => {

@@ -19,6 +19,21 @@ it('muster renew: brings back a fleet in which every certificate has expired, an
   expect(stdout).toMatch(/Renewed in 2 of 3 clusters\. Not confirmed by:\n {2}away: not started yet/);
   expect(code).toBe(3);
   expect((await presented()).map(daysLeft)).toEqual([30, 30, 30]);
+  expect(await renew(['--dry-run'])).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/\nWould not be confirmed by away: not started yet.*\n$/),
+  });
+});
+
+it('muster renew and muster remove warn in a mesh without an auth server', async () => {
+  const mesh = await InvitedMesh.init({});
+  for (const id of ['eu', 'ci']) await mesh.invite(id, {});
+  const flags = ['--yes', '--dir', mesh.path('acme'), '--http', (await mesh.start('eu', {})).http];
+  const [removed, renewed] = [await runMuster(['remove', 'ci', ...flags]), await runMuster(['renew', ...flags])];
+  expect([removed, renewed]).toMatchObject([
+    { code: 0, stderr: expect.stringMatching(/no cluster has an auth server.*dataDir, the removal is lost/) },
+    { code: 0, stderr: expect.stringMatching(/no cluster has an auth server.*dataDir, the renewal is lost/) },
+  ]);
 });
 
 it('muster renew: names an agent of ae4f214 until it has its file, and that release still uses the folder', {
@@ -41,9 +56,9 @@ it('muster renew: names an agent of ae4f214 until it has its file, and that rele
       read: async () => runMuster(['renew', ...dir, '--days', '1000', '--yes', '--timeout', '1s']),
       until: ({ code, stdout }) => code === exit && what.test(stdout),
     });
-  await renewUntil(3, /Renewed in 1 of 2 .*\n {2}old: holds its extension, but does not use it/);
+  await renewUntil(3, / in 1 of 2 .*\n {2}old: holds its extension, but does not use it/);
   await mesh.write('old.crt', await readFile(mesh.path('acme/certificates/old.gossip.crt'), 'utf8'));
-  await renewUntil(0, /Renewed in 2 of 2/);
+  await renewUntil(0, /Up to date in 2 of 2/);
   await outputOf(['invite', 'old', ...dir], release);
   expect((await runMuster(['renew', 'old', ...dir, '--dry-run'])).stdout).toContain('old: has not taken the file');
 });

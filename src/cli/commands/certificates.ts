@@ -110,7 +110,8 @@ returns by itself. It skips revoked and removed clusters, and never shortens a
 certificate. A stolen key is extended too, unless you run "muster revoke" first.
 
 Exits with 3 if some clusters do not use their extensions. They are named, and
-those that are down or cut off get them when they return.
+those that are down or cut off get them when they return. --dry-run exits with 3
+if it can foresee that.
 
 Examples:
   muster renew

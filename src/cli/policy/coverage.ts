@@ -117,3 +117,13 @@ export function coverageNotes(clusters: readonly ClusterCoverage[], directives: 
   }
   return notes;
 }
+
+/**
+ * The warning that only agents keep a directive. No record shows whether an agent has a data directory.
+ *
+ * @param what such as `renewal`
+ */
+export function storageWarning(members: readonly ListedMember[], what: string): string | undefined {
+  if (members.some((member) => authServerPresence(member) !== 'none')) return undefined;
+  return `warning: no cluster has an auth server. Unless an agent has a lasting dataDir, the ${what} is lost when all agents stop at once`;
+}

@@ -11,6 +11,7 @@ import { dateTime } from '../../terminal/time.ts';
 import { CLUSTER_LIST, POLICY_KEY } from '../invite/folder.ts';
 import { recordRemoval } from '../invite/removals.ts';
 import { type PolicyContext, withPolicyContext } from './context.ts';
+import { storageWarning } from './coverage.ts';
 import { findMeshFolder } from './folder.ts';
 import { publish, report, say } from './publish.ts';
 import { announceReason, parseReason, type ReasonFlags, warnOfUnusedReason } from './reason.ts';
@@ -68,6 +69,9 @@ async function remove(opened: PolicyContext, id: string, reason: string | undefi
       `${id} was invited with a wrong clock, so its name can be used again only from ${dateTime(new Date(start))}`,
     );
   }
+  const remaining = context.members.filter((member) => member.id !== id);
+  const unkept = storageWarning(remaining, 'removal');
+  if (unkept !== undefined) warn(COMMAND, unkept);
   const others = { ...context, invited: context.invited.filter((cluster) => cluster.id !== id) };
   const signedReason = announceReason(reason, isRevoked(opened.directives, id) ? directive : undefined);
   const code = await publish(others, revocationDraft(id, removal, signedReason), `Remove ${id} for good${strands}?`);

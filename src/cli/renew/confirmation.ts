@@ -40,11 +40,7 @@ export async function confirmations(
   let judged: readonly Judgement[] = [];
   const isDone = async (view: View): Promise<boolean> => {
     const members = new Map(view.members.map((member) => [member.id, member]));
-    const coverage = new Map(view.clusters.map((each) => [each.id, each]));
-    const agents = renewals.map((renewal) => {
-      const { id } = renewal.cluster;
-      return { renewal, id, agent: judgeAgent(renewal, members.get(id), coverage.get(id), now) };
-    });
+    const agents = judgeAgents(renewals, view, now);
     const asked = agents
       .filter(({ id, agent, renewal }) => agent === undefined && renewal.lack === undefined && isOpen(id))
       .filter(({ id }) => mayHaveAuthServer(members.get(id)))
@@ -65,6 +61,31 @@ export async function confirmations(
   };
   await watch(context, await readDirectives(context), context.timeout, isDone);
   return judged;
+}
+
+/** For `--dry-run`: the clusters that would not confirm, as far as the memberlist shows that now. */
+export async function unlikelyToConfirm(
+  context: PolicyContext,
+  renewals: readonly Renewal[],
+  { now }: Renewing,
+): Promise<readonly ClusterCoverage[]> {
+  const view = await watch(context, context.directives, 0, () => true);
+  return judgeAgents(renewals, view, now).flatMap(({ agent }) =>
+    agent === undefined || agent.isAwaited === true ? [] : [agent],
+  );
+}
+
+function judgeAgents(
+  renewals: readonly Renewal[],
+  view: View,
+  now: number,
+): readonly { readonly renewal: Renewal; readonly id: string; readonly agent: Judgement | undefined }[] {
+  const members = new Map(view.members.map((member) => [member.id, member]));
+  const coverage = new Map(view.clusters.map((each) => [each.id, each]));
+  return renewals.map((renewal) => {
+    const { id } = renewal.cluster;
+    return { renewal, id, agent: judgeAgent(renewal, members.get(id), coverage.get(id), now) };
+  });
 }
 
 /** @returns undefined if the agent has signed its record with the extension, and the cluster has stored the directive */

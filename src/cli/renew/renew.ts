@@ -19,14 +19,14 @@ import type { InvitedCluster } from '../invite/cluster-list.ts';
 import { parseDays } from '../invite/flags.ts';
 import { CLUSTER_LIST } from '../invite/folder.ts';
 import { type PolicyContext, type PolicyFlags, withPolicyContext } from '../policy/context.ts';
-import { type ClusterCoverage, coverageLines, isComplete } from '../policy/coverage.ts';
+import { type ClusterCoverage, coverageLines, isComplete, storageWarning } from '../policy/coverage.ts';
 import { findMeshFolder } from '../policy/folder.ts';
 import { byCause, namesOf } from '../policy/names.ts';
 import { askToSend, type Draft, say, send } from '../policy/publish.ts';
 import { replacing } from '../policy/rotation-plan.ts';
 import { readDirectives } from '../policy/watch.ts';
 import { findCandidates } from './candidates.ts';
-import { confirmations } from './confirmation.ts';
+import { confirmations, unlikelyToConfirm } from './confirmation.ts';
 import { readCa, recordRenewals } from './folder.ts';
 import { isRefused, OUTDATED_LIST, type Plan, planFor } from './plan.ts';
 import { draftFor, extend, type Renewal } from './renewal.ts';
@@ -98,7 +98,15 @@ async function renew(context: PolicyContext, request: Request): Promise<ExitCode
   if (renewals.some(({ until }) => until >= caEnd)) {
     warn(COMMAND, `warning: the CA ends on ${dayOf(caEnd)}, and no certificate can end later: replace it before then`);
   }
-  if (request.isDryRun) return ExitCode.ok;
+  const unkept = storageWarning(context.members, 'renewal');
+  if (unkept !== undefined) warn(COMMAND, unkept);
+  if (request.isDryRun) {
+    const unlikely = await unlikelyToConfirm(context, renewals, renewing);
+    for (const { names, cause } of byCause(unlikely.map((each) => [each.id, each.cause ?? ''] as const)))
+      say(`Would not be confirmed by ${names}: ${cause}`);
+    const isMet = unplanned.length + unlikely.length === 0 && renewals.every(({ lack }) => lack === undefined);
+    return isMet ? ExitCode.ok : ExitCode.unmet;
+  }
   if (drafts.length > 0) await publishAll(context, drafts);
   const problem = await recordRenewals(folder, renewals);
   if (problem !== undefined) warn(COMMAND, `warning: ${problem}`);
@@ -106,7 +114,7 @@ async function renew(context: PolicyContext, request: Request): Promise<ExitCode
     throw new ExplainedError(`${drafts.length > 0 ? 'it was sent, but ' : ''}${errorMessage(error)}. Run this again`);
   });
   const clusters = [...judged, ...unplanned].toSorted((a, b) => (a.id < b.id ? -1 : 1));
-  say(...coverageLines(clusters, 'Renewed in'));
+  say(...coverageLines(clusters, drafts.length > 0 ? 'Renewed in' : 'Nothing was extended. Up to date in'));
   return isComplete(clusters) ? ExitCode.ok : ExitCode.unmet;
 }
 
