@@ -7,13 +7,14 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
+import { eventually } from '../helpers/eventually.ts';
 import { outputOf } from '../helpers/invited-mesh.ts';
 import { closedAddress, reservePorts } from '../helpers/ports.ts';
 import { runMuster } from '../helpers/program.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
 
-// One cluster with an admission webhook that is down. Each test begins where the one before has ended.
+// One cluster with an admission webhook that is down.
 
 const WEBHOOK = 'failed calling webhook "guard.example.com"';
 const USERS = ['alice', 'bob', 'carol'];
@@ -113,6 +114,14 @@ beforeAll(async () => {
   for (const who of ['admin', ...USERS]) await mkdir(path(who));
   for (const who of USERS) keys.set(who, parse(await outputOf(['key', 'new', path(`${who}.key`)])) as object);
   await start();
+  await eventually({
+    what: 'the auth server is ready',
+    deadlineMs: 60_000,
+    read: async () => readiness().catch(() => undefined),
+    until: (state) => state !== undefined,
+  });
+  const applied = await apply({ role: 'view' });
+  if (applied.code !== 0) throw new Error(`the policy is not in force: ${applied.stdout}${applied.stderr}`);
 });
 afterAll(async () => {
   await stop();
@@ -121,7 +130,6 @@ afterAll(async () => {
 });
 
 test('a block is not in force while a webhook keeps the account, also after a restart', async () => {
-  await soon(readiness).toMatchObject({ status: 'ready' });
   expect(await apply({ role: 'view', namespaces: ['shop'] })).toMatchObject({ code: 0 });
   const works = await signIn('alice');
   expect(await apply({ role: 'view' })).toMatchObject({ code: 0 });
