@@ -25,7 +25,7 @@ export async function checkAgent(
   }
   const found = info.value.value.id;
   if (id !== undefined && found !== id) {
-    const remedy = `set MUSTER_HTTP to the address of that of ${id}`;
+    const remedy = `restart it if you have changed its nodeId to ${id}. Otherwise set MUSTER_HTTP to the address of the agent of ${id}`;
     return { members: [], findings: [problem('agent', `${node.url.origin} is the agent of ${found}: ${remedy}`)] };
   }
   if (!list.ok) return { members: [], findings: [problem('agent', list.error.message)] };
