@@ -145,7 +145,9 @@ afterAll(async () => void (await Promise.all(nodes.map(async (node) => node.stop
 test('renew: one command extends the fleet, and names the cluster of ae4f214', async () => {
   const renew = `${documented('Renew the certificates').trim()} --yes --timeout 5s`;
   await expect(laptop.run(renew)).rejects.toMatchObject({ code: 3 });
-  expect(await laptop.until(`${renew} || true`, /(?:Renewed|Up to date) in 2 of 3 clusters/)).toMatch(/Not confirmed[^]*store-17/);
+  expect(await laptop.until(`${renew} || true`, /(?:Renewed|Up to date) in 2 of 3 clusters/)).toMatch(
+    /Not confirmed[^]*store-17/,
+  );
 });
 
 test('upgrade: a store of ae4f214 gets its first upgrade through itself, and then takes its renewal', async () => {
