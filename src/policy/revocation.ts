@@ -103,7 +103,7 @@ export function reportedRevocations(directives: Directives): readonly ReportedRe
     });
 }
 
-/** How a revoked cluster returns. */
+/** How a revoked or removed cluster returns. Its peers refuse both with the same reason, so it cannot tell which it is. */
 export function readmission(id: string): string {
-  return `to readmit the cluster, give it new keys with "muster invite ${id}", and run "muster revoke --undo ${id}"`;
+  return `to readmit the cluster, give it new keys with "muster invite ${id}"; only after a revocation, also run "muster revoke --undo ${id}"`;
 }

@@ -87,6 +87,10 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect(await kubeconfig()).not.toContain('kiosk');
   expect(await kubeconfig()).toContain('name: "eu"');
   await untilRefused(oldPod);
+  const readiness = await fetchReadiness(new URL(oldPod.url));
+  expect(readiness.ok && readiness.value?.warnings).toContainEqual(
+    expect.stringMatching(/or was removed.*"muster invite kiosk"; only after a revocation, also run/),
+  );
   expect(await idsAt(eu)).toBe('eu');
   for (const path of ['/', '/metrics']) {
     expect(await (await fetch(new URL(path, eu.agent.url))).text()).not.toContain('kiosk');
@@ -110,7 +114,9 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect((await login('bob.key', '-l', 'env=ci')).stdout).toMatch(/^kiosk +bob/m);
   expect(await muster('renew', 'kiosk', '--yes', '--dir', 'stale/acme')).toMatchObject({
     code: 3,
-    stdout: expect.stringMatching(/^Can not renew kiosk: has a later invitation.*\nNothing was extended\. Up to date in 0 of 1/),
+    stdout: expect.stringMatching(
+      /^Can not renew kiosk: has a later invitation.*\nNothing was extended\. Up to date in 0 of 1/,
+    ),
   });
   expect(await muster('renew', 'kiosk', '--dry-run', '--dir', 'stale/acme')).toMatchObject({ code: 3 });
 }, 120_000);

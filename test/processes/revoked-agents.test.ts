@@ -55,7 +55,10 @@ it('revocation: a cluster cannot rejoin, also after a restart from the snapshot 
   await publish(first, 'stolen', { revoked: true });
   expect(idsAt(first)).toBe('eu');
   await untilRefusing(first);
-  await untilWarning(thief, /refuses the certificate of this node, because it is revoked: .*--undo stolen/);
+  await untilWarning(
+    thief,
+    /refuses the certificate of this node, because it is revoked, or was removed: .*--undo stolen/,
+  );
   expect([thief.node.isRevokedByPeers, first.node.isRevokedByPeers]).toEqual([true, false]);
 
   await first.node.stop();

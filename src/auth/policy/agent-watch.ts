@@ -68,7 +68,7 @@ export class AgentWatch {
   get revocation(): string | undefined {
     if (this.#state?.isRevoked !== true) return undefined;
     const consequence = 'its auth server gets no new blocks or policy and still signs people in';
-    return `this cluster is revoked, so ${consequence}: stop it; ${readmission(this.#options.own)}`;
+    return `this cluster is revoked, or was removed, so ${consequence}: stop it; ${readmission(this.#options.own)}`;
   }
 
   /** Asks the agent until `ended` aborts. */

@@ -22,6 +22,6 @@ export function warning(what: string, text: string): Finding {
 }
 
 export function revocation(id: string): Finding {
-  const text = `this cluster is revoked, so other members refuse it: ${readmission(id)}`;
+  const text = `this cluster is revoked, or was removed, so other members refuse it: ${readmission(id)}`;
   return { ...problem('revocation', text), isRevocation: true };
 }

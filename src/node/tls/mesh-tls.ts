@@ -14,7 +14,7 @@ import { Reloaded, type ReloadKind, type Source } from '../../files/reloaded-fil
 import { Turns } from '../../net/turns.ts';
 import type { Metrics } from '../../observability/metrics.ts';
 import { extensionsOf, lastValidTime, longestOf } from '../../policy/extension.ts';
-import { isRevoked, readmission } from '../../policy/revocation.ts';
+import { isRevoked, readmission, wasRemoved } from '../../policy/revocation.ts';
 import {
   type CertificateProblem,
   type CertifiedNode,
@@ -207,7 +207,10 @@ export class MeshTls {
     const checked = this.#checkNode(certificate, acceptsExpired ? lastValidTime(certificate, this.now()) : this.now());
     if (!checked.ok) return checked;
     if (this.isRevoked(checked.value)) {
-      return err({ code: 'certificate_revoked', detail: `was revoked with "muster revoke ${checked.value.id}"` });
+      const { id } = checked.value;
+      const directives = this.#options.directives?.();
+      const command = directives !== undefined && wasRemoved(directives, id) ? 'remove' : 'revoke';
+      return err({ code: 'certificate_revoked', detail: `was revoked with "muster ${command} ${id}"` });
     }
     if (acceptsExpired ? !this.isReplaced(checked.value) : this.accept(checked.value, certificate.raw)) return checked;
     const detail = `was replaced: "${checked.value.id}" has used one that was issued later`;
@@ -298,7 +301,9 @@ export class MeshTls {
 
   #ownRevocation(): readonly string[] {
     if (!this.isOwnCertificateRevoked) return [];
-    return [`The certificate of this cluster is revoked, so other members refuse it: ${readmission(this.id)}.`];
+    return [
+      `The certificate of this cluster is revoked, or the cluster was removed, so other members refuse it: ${readmission(this.id)}.`,
+    ];
   }
 
   #adopt(): void {

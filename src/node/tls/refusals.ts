@@ -20,7 +20,7 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
  */
 export function refusedCertificate(reason: string, id: NodeId): string {
   if (reason === 'certificate_revoked') {
-    return `the peer refuses the certificate of this node, because it is revoked: ${readmission(id)}`;
+    return `the peer refuses the certificate of this node, because it is revoked, or was removed: ${readmission(id)}`;
   }
   const remedy = REMEDIES.get(reason) ?? `replace it by a new one, such as with "muster invite ${id}"`;
   return `the peer refuses the certificate of this node (${forLog(reason)}): ${remedy}`;
