@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { type CookieSecret, randomSecret } from '../auth/browser/cookie-secret.ts';
 import { registerLogin } from '../auth/browser/login.ts';
+import { loginPage } from '../auth/browser/login-page.ts';
 import { Logouts } from '../auth/browser/logouts.ts';
 import type { PageProviderSetting } from '../auth/browser/provider-login.ts';
 import { StoredPersons } from '../auth/browser/stored-persons.ts';
@@ -31,7 +32,7 @@ import { registerLinkProbe, registerMetrics, registerProbes } from '../http/midd
 import type { ClientOf } from '../http/middleware/rate-limit.ts';
 import { createServer } from '../http/middleware/server.ts';
 import { registerAssets } from '../http/ui/asset-routes.ts';
-import { registerViews, sendErrorPage } from '../http/ui/page.ts';
+import { registerViews } from '../http/ui/page.ts';
 import type { KubernetesApi } from '../kubernetes/client.ts';
 import { subscriberOf } from '../net/client-network.ts';
 import type { Connections } from '../net/connections.ts';
@@ -93,6 +94,7 @@ export function createAuthApp(options: AuthAppOptions): FastifyInstance {
   const secure = certificate !== undefined;
   const { basePath = '' } = agent;
   const clientOf: ClientOf = ({ socket, ip }) => tunnelled?.get(connectionKey(socket))?.person ?? subscriberOf(ip);
+  const sendErrorPage = loginPage(sources, provider).sendError;
   const app = createServer({ certificate, basePath, connections, clientOf, sendErrorPage, metrics, logger });
   registerViews(app, basePath);
   app.decorateRequest('identity', null);

@@ -13,10 +13,9 @@ import {
   type SessionEnd,
 } from '../../http/middleware/cookie-sessions.ts';
 import { answerError } from '../../http/middleware/error-answers.ts';
-import { type ErrorBody, HttpError } from '../../http/middleware/errors.ts';
+import { HttpError } from '../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../http/middleware/negotiation.ts';
 import { askedPage, withBasePath } from '../../http/middleware/return-page.ts';
-import { sendErrorPage, sendPage } from '../../http/ui/page.ts';
 import { writeAudit } from '../../observability/audit.ts';
 import {
   checkGrants,
@@ -32,6 +31,7 @@ import { type RequestOrigin, requestOrigin } from '../request-origin.ts';
 import { userFields } from '../sessions/audit-fields.ts';
 import { LoginQuota } from '../sessions/login-quota.ts';
 import type { CookieSecret } from './cookie-secret.ts';
+import { loginPage } from './login-page.ts';
 import type { Logouts } from './logouts.ts';
 import { type PageProviderSetting, registerProviderLogin } from './provider-login.ts';
 import type { StoredPersons } from './stored-persons.ts';
@@ -197,19 +197,12 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     if (provider?.() !== undefined) return toProvider(request, reply, page ?? '/');
     return reply.redirect(`${basePath}${LOGIN}${page === undefined ? '' : `?page=${encodeURIComponent(page)}`}`);
   };
-  const sendForm = async (reply: FastifyReply, problem?: string): Promise<FastifyReply> => {
-    const issuer = provider?.()?.source.info.issuer;
-    const page = askedPage(reply.request);
-    return sendPage(reply, 'login', { problem, page, provider: issuer && new URL(issuer).host });
-  };
-  /** After a wrong token, the form still offers the provider. */
-  const sendFormError = async (reply: FastifyReply, body: ErrorBody): Promise<FastifyReply> =>
-    body.code === 'UNAUTHENTICATED' ? sendForm(reply, body.message) : sendErrorPage(reply, body);
+  const { sendForm, sendError } = loginPage(sources, provider);
   app.get(`${LOGIN}/new`, toLogin);
   app.register(async (forms) => {
     forms.register(formbody);
     forms.setErrorHandler(async (thrown, request, reply) =>
-      answerError(thrown, request, reply, { logger, sendErrorPage: sendFormError }),
+      answerError(thrown, request, reply, { logger, sendErrorPage: sendError }),
     );
     forms.get(LOGIN, async (_request, reply) => sendForm(reply));
     forms.post<{ Body: z.infer<typeof FORM> }>(LOGIN, { schema: { body: FORM } }, async (request, reply) => {
