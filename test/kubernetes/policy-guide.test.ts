@@ -1,7 +1,8 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { blockContent } from '../../src/policy/block.ts';
 import { codeBlock } from '../cluster/lab/manual.ts';
+import { eventually } from '../helpers/eventually.ts';
 import { arriveLate, obey, publicKeyIn } from './guide-keys.ts';
 import { GuideMesh } from './guide-mesh.ts';
 import { GuidePage } from './guide-page.ts';
@@ -126,4 +127,103 @@ test('policy.md, "A lost key": its public key is enough', async () => {
 
 test('policy.md has no shell block that these tests do not run', () => {
   expect(page.untested()).toEqual([]);
+});
+
+const variables = (more = {}) => ({
+  REPOSITORY: mesh.path('acme.git', 'origin'),
+  GIT_AUTHOR_NAME: 'test',
+  GIT_COMMITTER_NAME: 'test',
+  EMAIL: 'test@example.com',
+  ...more,
+});
+const invitationIn = (block: string): string => /^muster invite.*/m.exec(block)?.[0] ?? '';
+
+// These tests share the mesh above, which takes long to start.
+describe('work-as-a-team.md', () => {
+  const team = new GuidePage('work-as-a-team.md');
+  const [ADD, GIT, CI, REMOVE] = [
+    'Add an administrator',
+    'Put the folder into Git',
+    'Apply the policy from CI',
+    'Remove an administrator',
+  ];
+  const inFolder = async (who: string, script: string, more = {}) =>
+    mesh.attempt(`cd acme\n${script}`, who, variables(more));
+  const succeeds = async (...args: Parameters<typeof inFolder>) => {
+    const ran = await inFolder(...args);
+    expect(ran, `${args[1]}\n${ran.stdout}${ran.stderr}`).toMatchObject({ code: 0 });
+    return ran;
+  };
+  /** Runs the guide's invitation of `prod-eu` for each cluster, and installs the files. */
+  const inviteAll = async (command: string) => {
+    const all = mesh.running.map(({ id }) => `${command.replaceAll('prod-eu', id)}; cp ${id}.yaml ..`);
+    await succeeds('admin', all.join('\n'));
+    await mesh.install();
+  };
+  let ciKey = '';
+
+  test('"Add an administrator": the clusters obey the new keys only with their new files', async () => {
+    // The tests above have replaced the key without invitations.
+    const earlier = mesh.running.map(({ id }) => `muster invite ${id} --output ${id}.yaml --drop-policy-keys`);
+    await succeeds('admin', `${earlier.join('\n')}\ncp ../policy.yaml .`);
+    const { publicKey } = parse((await mesh.run(team.block(ADD, 'key new'), 'bob')).stdout) as { publicKey: string };
+    await succeeds('admin', team.block(ADD, 'policy admin'), { BOB_PUBLIC_KEY: publicKey });
+    const { stdout } = await succeeds('admin', `${team.block(CI, 'key new')}muster policy status`);
+    expect(stdout).toMatch(/^ {2}bob \(key \S{8}\): not obeyed by .*prod-eu/m);
+    ciKey = await mesh.read('acme/ci.key');
+    await inviteAll(invitationIn(team.block(ADD, 'policy admin')));
+  });
+
+  test('"Put the folder into Git": no private key is committed, and a colleague blocks from a clone', async () => {
+    await mesh.run('git init --bare --initial-branch main acme.git', 'origin');
+    await succeeds('admin', team.block(GIT, 'git init'));
+    const files = (await succeeds('admin', 'git ls-files')).stdout.trim().split('\n');
+    expect([...new Set(files.map((file) => file.split('/')[0]))]).toEqual([
+      '.gitignore',
+      'admins.json',
+      'ca.crt',
+      'certificates',
+      'clusters.yaml',
+      'policy.yaml',
+    ]);
+    const { stdout } = await mesh.run(team.block(GIT, 'git clone').replace('dave', 'carol'), 'bob', variables());
+    expect(stdout).toMatch(
+      /^Policy: +signed [\d-]+ [\d:]+ by alice \(key .*^ {2}carol: signed [\d-]+ [\d:]+ by bob /ms,
+    );
+  });
+
+  test('"Apply the policy from CI": an outdated clone does not undo what the job has applied', async () => {
+    await succeeds('admin', 'echo "# by alice" >>policy.yaml; git commit --all --message change; git push');
+    await mesh.run('git clone "$REPOSITORY" acme', 'ci', variables());
+    const job = team.block(CI, 'apply');
+    expect((await succeeds('ci', job, { POLICY_KEY: ciKey })).stdout).toMatch(/replaces .* by alice \(key/);
+    const outdated = { code: 1, stderr: expect.stringMatching(/may undo a change by ci .*nothing was sent/) };
+    expect(await inFolder('ci', `git checkout --quiet HEAD~\n${job}`, { POLICY_KEY: ciKey })).toMatchObject(outdated);
+    const apply = 'echo "# by bob" >>policy.yaml; muster policy apply policy.yaml';
+    expect(await inFolder('bob', `git fetch; ${apply}`)).toMatchObject(outdated);
+    await succeeds('bob', `git checkout policy.yaml; git pull; ${apply}`);
+  });
+
+  test('"Remove an administrator": the block of the leaver holds, and the key is refused', async () => {
+    await succeeds('admin', team.block(REMOVE, 'rotate'));
+    await succeeds('admin', team.block(REMOVE, 'invite'));
+    await inviteAll(invitationIn(team.block(REMOVE, 'invite')));
+    await eventually({
+      what: 'no cluster obeys the key of bob',
+      read: async () => inFolder('admin', 'muster policy status'),
+      until: ({ code, stdout }) => code === 0 && !stdout.includes('not in admins.json'),
+    });
+    expect(await inFolder('bob', 'muster unblock carol')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('does not obey'),
+    });
+    await mesh.expectBlocked('carol');
+    await mesh.expectRevoked();
+    const { stdout } = await succeeds('admin', 'muster policy status --show policy');
+    expect(stdout).toContain('# by alice\n# by bob\n');
+  });
+
+  test('has no shell block that these tests do not run', () => {
+    expect(team.untested()).toEqual([]);
+  });
 });

@@ -29,6 +29,25 @@ Examples:
     )
     .action(lazily(async () => (await import('../policy/init.ts')).runPolicyInit));
   policy
+    .command('admin')
+    .description('add the policy key of an administrator or a CI job to the folder, with a name')
+    .argument('<name>', 'who holds the key, such as alice or ci')
+    .argument('[public-key]', 'as "muster key new" prints it; default: that of policy.key')
+    .option('--dir <folder>', 'the folder of the mesh; default: the only one here')
+    .option('--ca-key <file>', 'the key of the CA, or - for standard input; default: ca.key in the folder')
+    .addHelpText(
+      'after',
+      `
+Writes the name and the key to admins.json, signed with the key of the CA. A
+cluster obeys the key after you invite it again and install its new file.
+"muster policy rotate --from NAME" takes an administrator out again.
+
+Examples:
+  muster policy admin alice
+  muster policy admin bob "$BOB_PUBLIC_KEY"`,
+    )
+    .action(lazily(async () => (await import('../policy/admin.ts')).runAdmin));
+  policy
     .command('check')
     .description('check a policy for mistakes, without a key or a cluster')
     .argument('<file>', 'the policy, or - for standard input')
@@ -61,6 +80,7 @@ Examples:
     .description('sign a policy, and send it to all clusters')
     .argument('<file>', 'the policy, or - for standard input')
     .option('--dry-run', 'only show the difference from the policy in force')
+    .option('--force', "in a team, with --yes: also replace a policy that is not in the file's Git history")
     .addHelpText(
       'after',
       `
@@ -102,7 +122,11 @@ Examples:
     .action(lazily(async () => (await import('../policy/status.ts')).runStatus));
   withPublishing(policy.command('rotate'))
     .description('sign the policy, all blocks and all revocations again with a new key')
-    .option('--from <public-key>', 'a former key whose file is not in the folder; repeatable', collect)
+    .option(
+      '--from <public-key>',
+      'a former key whose file is not in the folder, or a name in admins.json; repeatable',
+      collect,
+    )
     .option('--reviewed <file>', 'after a theft: sign only the entries of this output of "status -o yaml"')
     .addHelpText(
       'after',
@@ -116,11 +140,15 @@ them before it signs. It retires the old key: servers refuse what that signs
 later. When all clusters have them, policy.next.key becomes policy.key.
 Otherwise it exits with 3: run it again when they are back.
 
+In a team, --from NAME signs again with your own key what that administrator has
+signed, and removes them from admins.json. What the others have signed stays.
+
 With --reviewed it signs no policy: run "muster policy apply" afterwards.
 
 Examples:
   muster policy init --next
   muster policy rotate
+  muster policy rotate --from bob
   muster policy rotate --reviewed reviewed.yaml`,
     )
     .action(lazily(async () => (await import('../policy/rotate.ts')).runRotate));

@@ -8,9 +8,10 @@ import { whileLocked } from '../../files/lock.ts';
 import { readIfExists } from '../../files/read.ts';
 import { replaceLocked } from '../../files/write.ts';
 import { warn } from '../../terminal/complain.ts';
+import { type Admin, keyHolder } from './admins.ts';
 import { editClusterList, type InvitedCluster, parseClusterList } from './cluster-list.ts';
 import type { InviteArguments } from './flags.ts';
-import { CLUSTER_LIST, type FolderKeys, POLICY_KEY } from './folder.ts';
+import { ADMINS, CLUSTER_LIST, type FolderKeys, POLICY_KEY } from './folder.ts';
 import { warnOfSlips } from './list-warnings.ts';
 
 const INIT = 'muster policy init';
@@ -31,8 +32,13 @@ interface KeyChange {
 }
 
 /** The keys that an invitation writes. `policy.key` is first, because {@link withoutReplaced} relies on the order. */
-export function offeredKeys({ present, next }: FolderKeys, { furtherKeys }: InviteArguments): readonly string[] {
-  return [...new Set([present, next, ...furtherKeys])].filter((key) => key !== undefined);
+export function offeredKeys(
+  { present, next, admins = [] }: FolderKeys,
+  { furtherKeys }: InviteArguments,
+): readonly string[] {
+  return [...new Set([present, next, ...admins.map(({ publicKey }) => publicKey), ...furtherKeys])].filter(
+    (key) => key !== undefined,
+  );
 }
 
 /** @returns an error message, safe to print, if the cluster would lose a key that it must keep */
@@ -46,6 +52,7 @@ export function changeOfKeys(
   // The keys of the file stay, like any other setting that the invitation does not have.
   const kept = offered.length > 0 || mayDropKeys ? offered : inFile;
   const lost = [...new Set([...(listed ?? []), ...inFile])].filter((key) => !kept.includes(key));
+  if (folder.admins !== undefined) return changeInTeam(folder.admins, given, kept, lost);
   // A file from before `muster policy init` lacks the present key, and only the list shows that this has replaced the others.
   const isFileOlder = listed?.includes(folder.present ?? '') === true && !inFile.includes(folder.present ?? '');
   const previous = [listed ?? [], isFileOlder ? [] : inFile].flatMap((keys) => withoutReplaced(keys, folder.present));
@@ -57,11 +64,31 @@ export function changeOfKeys(
   }
   return ok({
     listed: kept.length > 0 || listed !== undefined ? { policyKeys: kept } : {},
-    notice:
-      lost.length === 0
-        ? undefined
-        : `${id} no longer has the policy key ${namesOf(lost)}, so the cluster will discard all that it has signed`,
+    notice: lost.length === 0 ? undefined : lossNotice(id, lost),
   });
+}
+
+/** No key of a team replaces another. The notice always names all, because a commit can bring back the entry of somebody who has left. */
+function changeInTeam(
+  admins: readonly Admin[],
+  { id, mayDropKeys }: InviteArguments,
+  kept: readonly string[],
+  lost: readonly string[],
+): Result<KeyChange, string> {
+  if (lost.length > 0 && !mayDropKeys) {
+    return err(
+      `${id} would lose the policy key ${namesOf(lost)}, which is not in ${ADMINS}, and discard all that it has signed; nothing was changed. To keep it, run "muster policy admin NAME PUBLIC_KEY". If "muster policy rotate --from" has retired it, add --drop-policy-keys`,
+    );
+  }
+  const holders = `${id} will obey ${kept.map((key) => keyHolder(key, admins)).join(', ') || 'no policy key'}`;
+  return ok({
+    listed: { policyKeys: kept },
+    notice: lost.length === 0 ? holders : `${holders}. ${lossNotice(id, lost)}`,
+  });
+}
+
+function lossNotice(id: string, lost: readonly string[]): string {
+  return `${id} no longer has the policy key ${namesOf(lost)}, so the cluster will discard all that it has signed`;
 }
 
 /** New keys are appended. So once a key has become `policy.key`, it has replaced those before it. */

@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { printable } from '../../base/text.ts';
 import type { InviteArguments } from './flags.ts';
 import {
+  ADMINS,
   CA_CERTIFICATE,
   CA_KEY,
   CLUSTER_LIST,
@@ -30,6 +31,7 @@ export async function targetProblem(
     CLUSTER_LIST,
     `${CLUSTER_LIST}.lock`,
     REMOVALS,
+    ADMINS,
     POLICY_KEY,
     NEXT_POLICY_KEY,
     USER_KEY,

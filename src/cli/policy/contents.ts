@@ -9,6 +9,7 @@ import type { Directive } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { visible } from '../../terminal/text.ts';
 import { dateTime } from '../../terminal/time.ts';
+import { type Admin, keyHolder } from '../invite/admins.ts';
 
 export const POLICY_SLOT = { kind: 'policy', name: '' } as const;
 
@@ -63,9 +64,12 @@ function signing(directive: Directive) {
   return { ...given({ reason: reasonOf(directive) }), version: directive.version, signer: directive.signer };
 }
 
-/** `2030-01-31 12:00:00 by key 3kq9Zx1A` */
-export function signedBy({ version, signer }: Pick<Directive, 'version' | 'signer'>): string {
-  return `${dateTime(new Date(version))} by key ${shortKey(signer)}`;
+/** `2030-01-31 12:00:00 by alice (key 3kq9Zx1A)` */
+export function signedBy(
+  { version, signer }: Pick<Directive, 'version' | 'signer'>,
+  admins?: readonly Admin[],
+): string {
+  return `${dateTime(new Date(version))} by ${keyHolder(signer, admins)}`;
 }
 
 /** One line, safe to print: `block alice (SUBJECT), reason "INC-12"`. It leaves out the text of a policy. */

@@ -11,8 +11,9 @@ import { nodeAccess } from '../../remote/agent/node-access.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { allValid, parseTimeLimit } from '../../terminal/flags.ts';
+import type { Admin } from '../invite/admins.ts';
 import type { InvitedCluster } from '../invite/cluster-list.ts';
-import { CA_CERTIFICATE, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
+import { CA_CERTIFICATE, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY, readAdmins } from '../invite/folder.ts';
 import type { Asking } from './ask-all.ts';
 import { type MeshClock, meshClock } from './clock.ts';
 import { findMeshFolder, keyIn, keysInFolder, noFolder, readClusterList, readPolicyKey } from './folder.ts';
@@ -39,6 +40,8 @@ export interface PolicyContext extends Asking {
   readonly removed: readonly string[];
   /** The public keys of `key` and of the keys in the folder, except retired ones. No server can add to them. */
   readonly ownKeys: readonly string[];
+  /** The names of policy keys that the CA has signed. Undefined unless the folder is that of a team. */
+  readonly admins: readonly Admin[] | undefined;
   readonly isConfirmed: boolean;
   readonly timeout: Millis;
   readonly clock: MeshClock;
@@ -81,6 +84,9 @@ export async function withPolicyContext(
     const list = hasList ? await readClusterList(folder) : undefined;
     const key = await readPolicyKey(folder, flags.key);
     const ownKeys = [...new Set([publicKeyOf(key), ...(folder === undefined ? [] : await keysInFolder(folder))])];
+    const team = folder === undefined ? undefined : await readAdmins(folder);
+    // A block must not wait for the repair of that file.
+    if (team?.problem !== undefined) warn(command, `warning: ${team.problem}`);
     const invited = list?.clusters ?? [];
     const refused = new Map(invited.filter(({ revoked }) => revoked).map(({ id }) => [id, 'it is revoked']));
     if (excluding !== undefined) refused.set(excluding, 'it is the cluster that this command is about; use another');
@@ -103,6 +109,7 @@ export async function withPolicyContext(
       removed: invited.filter((cluster) => isRemovedEntry(opened.directives, cluster)).map(({ id }) => id),
       key: nextKey !== undefined && opened.keys.includes(publicKeyOf(nextKey)) ? nextKey : key,
       ownKeys: ownKeys.filter(isInUse),
+      admins: team?.admins,
       isConfirmed: flags.yes === true,
       timeout,
       ended,

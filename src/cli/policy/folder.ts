@@ -4,17 +4,20 @@ import { existsSync, statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { Result } from '../../base/result.ts';
-import { ExplainedError, errorMessage, short } from '../../base/text.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { ExplainedError, errorMessage, printable, short } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { whileLocked } from '../../files/lock.ts';
 import { readIfExists, readSmallFile } from '../../files/read.ts';
-import { replaceLocked } from '../../files/write.ts';
+import { replaceLocked, writeWhole } from '../../files/write.ts';
 import { readKeyFile } from '../../login/credentials/key-file.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
+import { type Admin, formatAdmins, parseAdmins } from '../invite/admins.ts';
 import { type ClusterList, editClusterList, parseClusterList } from '../invite/cluster-list.ts';
-import { CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
+import { ADMINS, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import { warnOfSlips } from '../invite/list-warnings.ts';
+
+const PUBLIC = 0o644;
 
 /**
  * The folder of `--dir`, or else the only one of a mesh here.
@@ -76,6 +79,30 @@ export async function changeClusterList(
 }
 
 /**
+ * Changes the entries of the administrators while their file is locked. `change` also gets those that the CA has not signed.
+ *
+ * @throws {Error}
+ */
+export async function changeAdmins(
+  folder: string,
+  change: (admins: readonly Admin[]) => readonly Admin[],
+): Promise<void> {
+  const path = join(folder, ADMINS);
+  const written = await whileLocked(path, async (): Promise<Result<unknown, string>> => {
+    const text = await readIfExists(path, MAX_BYTES.credentials);
+    if (!text.ok) return text;
+    const admins = parseAdmins(text.value ?? '[]');
+    if (!admins.ok) return err(`${printable(path)} ${admins.error}`);
+    return ok(await writeWhole(path, formatAdmins(change(admins.value)), PUBLIC));
+  });
+  if (!written.ok) throw new ExplainedError(written.error);
+}
+
+export function isTeamFolder(folder: string | undefined): boolean {
+  return folder !== undefined && existsSync(join(folder, ADMINS));
+}
+
+/**
  * @param file the value of `--key`
  * @throws {ExplainedError}
  */
@@ -83,6 +110,11 @@ export async function readPolicyKey(folder: string | undefined, file: string | u
   if (file !== undefined) return readKeyFile(file);
   const path = join(folder ?? '.', POLICY_KEY);
   if (existsSync(path)) return readKeyFile(path);
+  if (isTeamFolder(folder)) {
+    throw new ExplainedError(
+      `${path} does not exist: give your own policy key with --key FILE, or link that file there`,
+    );
+  }
   if (folder === undefined) {
     throw new ExplainedError(
       `${path} does not exist: give the policy key with --key FILE, or the folder of the mesh with --dir. If the mesh has none, run "muster policy init"`,

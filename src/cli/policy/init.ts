@@ -7,9 +7,9 @@ import { ExitCode } from '../../process/exit-code.ts';
 import { newUserKey } from '../../security/user-key.ts';
 import { attempt, misused } from '../../terminal/complain.ts';
 import { shellWord } from '../invite/advice.ts';
-import { CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
+import { CA_KEY, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from '../invite/folder.ts';
 import { listNewPolicyKey } from '../invite/policy-keys.ts';
-import { findMeshFolder, keysInFolder } from './folder.ts';
+import { findMeshFolder, isTeamFolder, keysInFolder } from './folder.ts';
 import { say } from './publish.ts';
 
 interface InitFlags {
@@ -44,6 +44,14 @@ export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
         `${path} exists, and is never overwritten; ${next}. "muster key show" prints its public key`,
       );
     });
+    if (isTeamFolder(folder)) {
+      say(
+        `Created ${printable(path)}. Keep it secret. Whoever has ${CA_KEY} gives it your name, and invites each cluster again:`,
+        `  muster policy admin NAME ${publicKey}`,
+      );
+      if (hasFormer) say('Then run: muster policy rotate');
+      return ExitCode.ok;
+    }
     if (folder !== undefined) await listNewPolicyKey(folder, publicKey, isNext);
     say(
       `Created ${printable(path)}. Keep it secret and off the clusters: whoever has it decides who may sign in.`,

@@ -9,10 +9,10 @@ import { type Draft, VERSION_STEP } from './publish.ts';
 /** Servers take versions up to an hour ahead. One that shows a later version wants a signature with which it can undo later changes. */
 const MAX_LEAD_MS = 3_600_000 + 600_000;
 
-/** What other keys have signed, unchanged. With the time as its version, an unblock would undo a later block that only a cut-off cluster has. */
-export function signedAgain(held: Directives, own: string): readonly UnsignedDirective[] {
+/** What keys other than the staying ones have signed, unchanged. With the time as its version, an unblock would undo a later block that only a cut-off cluster has. */
+export function signedAgain(held: Directives, staying: readonly string[]): readonly UnsignedDirective[] {
   return [...held.values()]
-    .filter(({ signer }) => signer !== own)
+    .filter(({ signer }) => !staying.includes(signer))
     .map(({ kind, name, content, version }) => ({ kind, name, content, version: version + 1 }));
 }
 

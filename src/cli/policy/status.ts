@@ -10,12 +10,14 @@ import { allValid, parseOutput, parseTimeLimit } from '../../terminal/flags.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { counted } from '../../terminal/text.ts';
 import { dateTime } from '../../terminal/time.ts';
+import { adminName } from '../invite/admins.ts';
 import { contentsOf, policyIn, removalsOf, signedBy } from './contents.ts';
 import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
 import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { linesOf, shownLine } from './difference.ts';
 import { isSettled, say } from './publish.ts';
 import { retiredKeyLines, signedByRetiredKeys } from './retired-keys.ts';
+import { adminLines, latestLines } from './signers.ts';
 import { watch } from './watch.ts';
 
 /** Without `--wait`. A change that is spreading right now is no lag. */
@@ -42,8 +44,9 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
   if (!parsed.ok) return misused(parsed.error);
   const { form, wait } = parsed.value;
   const action = async (context: PolicyContext): Promise<ExitCode> => {
-    if (part !== undefined) return show(context.directives, part, form);
-    const { directives, clusters } = await watch(context, context.directives, wait, (view) =>
+    if (part !== undefined) return show(context, part, form);
+    const { admins } = context;
+    const { directives, clusters, members } = await watch(context, context.directives, wait, (view) =>
       flags.wait === undefined ? isSettled(view) : isComplete(view.clusters),
     );
     const retiredKeys = context.keys.filter((key) => retirementOf(directives, key) !== undefined);
@@ -52,14 +55,19 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
       const coverage = coverageLines(clusters, policyIn(directives) === undefined ? 'Up to date:  ' : undefined);
       say(
         `Mesh ${printable(context.mesh)}, as ${context.id} sees it`,
-        ...summaryOf(directives, retiredKeys),
+        ...summaryOf(directives, retiredKeys, admins),
+        ...(admins === undefined ? [] : adminLines(admins, members)),
         ...coverage,
         ...coverageNotes(clusters, directives),
         ...retiredKeyLines(directives),
       );
     } else {
       const { mesh, id: server } = context;
-      const keys = { retiredKeys, signedByRetiredKeys: endangered };
+      const keys = {
+        retiredKeys,
+        signedByRetiredKeys: endangered,
+        ...(admins && { admins: admins.map(({ name, publicKey }) => ({ name, publicKey })) }),
+      };
       sayDocument({ mesh, server, checksum: directives.checksum, ...contentsOf(directives), ...keys, clusters }, form);
     }
     return isComplete(clusters) && endangered.length === 0 ? ExitCode.ok : ExitCode.unmet;
@@ -67,23 +75,38 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
   return withPolicyContext('muster policy status', flags, action, { mayUseFolderKey: true });
 }
 
-function summaryOf(directives: Directives, retiredKeys: readonly string[]): readonly string[] {
+function summaryOf(
+  directives: Directives,
+  retiredKeys: readonly string[],
+  admins: PolicyContext['admins'],
+): readonly string[] {
   const { policy, blocks, revocations, readmissions } = contentsOf(directives);
   const signers = Array.from(directives.values(), ({ signer }) => signer);
   const shares = [...new Set(signers)].map(
-    (key) => `${shortKey(key)} has signed ${counted(signers.filter((signer) => signer === key).length, 'directive')}`,
+    (key) =>
+      `${adminName(key, admins) ?? shortKey(key)} has signed ${counted(signers.filter((signer) => signer === key).length, 'directive')}`,
   );
   return [
-    `Policy:       ${policy === null ? 'none' : `signed ${signedBy(policy)}`}`,
+    `Policy:       ${policy === null ? 'none' : `signed ${signedBy(policy, admins)}`}`,
     `Blocks:       ${blocks.length}`,
+    ...latestLines(blocks, admins, 'blocks'),
     `Revocations:  ${revocations.length}`,
+    ...latestLines(
+      revocations.map(({ id, version, signer }) => ({ name: id, version, signer })),
+      admins,
+      'revocations',
+    ),
     ...(readmissions.length > 0 ? [`Readmissions: ${readmissions.length}`] : []),
     ...(shares.length > 1 ? [`Keys:         ${shares.join(', ')}`] : []),
     ...(retiredKeys.length > 0 ? [`Retired keys: ${retiredKeys.map(shortKey).join(', ')}`] : []),
   ];
 }
 
-function show(directives: Directives, part: (typeof PARTS)[number], form: DocumentForm | 'text'): ExitCode {
+function show(
+  { directives, admins }: PolicyContext,
+  part: (typeof PARTS)[number],
+  form: DocumentForm | 'text',
+): ExitCode {
   const contents = { ...contentsOf(directives), removals: removalsOf(directives) };
   const { policy, revocations } = contents;
   if (form !== 'text') {
@@ -91,15 +114,15 @@ function show(directives: Directives, part: (typeof PARTS)[number], form: Docume
   } else if (part === 'blocks' || part === 'unblocks') {
     sayTable(['USER', 'SIGNED', 'SUBJECTS'], contents[part], (each) => [
       each.name,
-      signedBy(each),
+      signedBy(each, admins),
       each.subjects.join(', '),
     ]);
   } else if (part === 'revocations') {
-    sayTable(['CLUSTER', 'SIGNED'], revocations, (each) => [each.id, signedBy(each)]);
+    sayTable(['CLUSTER', 'SIGNED'], revocations, (each) => [each.id, signedBy(each, admins)]);
   } else if (part === 'readmissions' || part === 'removals') {
     sayTable(['CLUSTER', 'SIGNED', 'CERTIFICATES FROM'], contents[part], (each) => [
       each.id,
-      signedBy(each),
+      signedBy(each, admins),
       dateTime(new Date(each.from)),
     ]);
   } else {

@@ -1,5 +1,5 @@
 /** What `muster renew` reads from the folder of the mesh, and writes to it. */
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { shownPath } from '../../base/secrets.ts';
@@ -21,7 +21,7 @@ import type { Renewal } from './renewal.ts';
 export async function readCa(
   folder: string,
   keyFile = join(folder, CA_KEY),
-): Promise<{ readonly authority: Authority; readonly ca: X509Certificate }> {
+): Promise<{ readonly authority: Authority; readonly ca: X509Certificate; readonly caKey: KeyObject }> {
   if (keyFile === join(folder, CA_KEY) && !existsSync(keyFile)) {
     throw new ExplainedError(`${printable(keyFile)} does not exist: give the key of the CA with --ca-key FILE`);
   }
@@ -30,7 +30,8 @@ export async function readCa(
     throw new ExplainedError(`the key of the CA ${printable(shownPath(keyFile))} can not be read: ${key.error}`);
   const certificate = await readSmallFile(join(folder, CA_CERTIFICATE), 'certificate authority');
   const authority = await readAuthority({ certificate, key: key.value });
-  if (authority.ok) return { authority: authority.value, ca: new X509Certificate(certificate) };
+  if (authority.ok)
+    return { authority: authority.value, ca: new X509Certificate(certificate), caKey: createPrivateKey(key.value) };
   if (keyFile === join(folder, CA_KEY)) throw new ExplainedError(`${printable(folder)}: ${authority.error}`);
   const cause =
     key.value.trim() === '' ? 'is empty' : `is not the private key of ${printable(join(folder, CA_CERTIFICATE))}`;

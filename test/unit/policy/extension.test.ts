@@ -73,7 +73,7 @@ test.each(['', '[]', '{"agent":7}', '{"agent":"AAAA"}', '{"agent":"%"}'])('the d
 test('a rotation signs the extensions again', async () => {
   const ca = await TestAuthority.create();
   const directive = renewal(new PolicyAuthor(), 'eu', { agent: await ca.extend(await ca.issue('eu', 0), DAY_MS) });
-  const signed = signedAgain(new DirectiveSet([directive]), new PolicyAuthor().publicKey);
+  const signed = signedAgain(new DirectiveSet([directive]), [new PolicyAuthor().publicKey]);
   expect(signed).toEqual([{ kind: EXTENSION, name: 'eu', content: directive.content, version: directive.version + 1 }]);
 });
 

@@ -1,0 +1,50 @@
+/** What `muster policy status` says about the administrators of a team. */
+import { shortKey } from '../../base/metadata.ts';
+import { short } from '../../base/text.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
+import type { Directive } from '../../store/directive.ts';
+import { visible } from '../../terminal/text.ts';
+import { type Admin, keyHolder } from '../invite/admins.ts';
+import { ADMINS } from '../invite/folder.ts';
+import { signedBy } from './contents.ts';
+import { namesOf } from './names.ts';
+
+const MAX_LATEST = 5;
+
+/**
+ * Who has signed the latest entries of a list, and when. A folder without names gets no lines. Safe to print.
+ *
+ * @param part the value of `--show` that lists all
+ */
+export function latestLines(
+  entries: readonly Pick<Directive, 'name' | 'version' | 'signer'>[],
+  admins: readonly Admin[] | undefined,
+  part: string,
+): readonly string[] {
+  if (admins === undefined) return [];
+  const latest = entries.toSorted((a, b) => b.version - a.version).slice(0, MAX_LATEST);
+  const lines = latest.map((each) => `  ${visible(each.name)}: signed ${signedBy(each, admins)}`);
+  return entries.length > MAX_LATEST
+    ? [...lines, `  and ${entries.length - MAX_LATEST} more: add --show ${part}`]
+    : lines;
+}
+
+/** Names each administrator with the clusters that lack the key, and each other key that a cluster obeys. Safe to print. */
+export function adminLines(admins: readonly Admin[], members: readonly ListedMember[]): readonly string[] {
+  const where = (isMeant: (keys: readonly string[]) => boolean): readonly string[] =>
+    members.filter((member) => isMeant(keysOf(member))).map(({ id }) => id);
+  const named = admins.map(({ publicKey }) => {
+    const lacking = where((keys) => !keys.includes(shortKey(publicKey)));
+    return `  ${keyHolder(publicKey, admins)}${lacking.length === 0 ? '' : `: not obeyed by ${namesOf(lacking)}`}`;
+  });
+  const unnamed = [...new Set(members.flatMap(keysOf))]
+    .filter((key) => !admins.some(({ publicKey }) => shortKey(publicKey) === key))
+    .map(
+      (key) => `  key ${short(key)}: not in ${ADMINS}, but obeyed by ${namesOf(where((keys) => keys.includes(key)))}`,
+    );
+  return ['Administrators:', ...named, ...unnamed];
+}
+
+function keysOf({ state }: ListedMember): readonly string[] {
+  return state.policy?.keys ?? [];
+}

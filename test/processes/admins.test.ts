@@ -1,0 +1,180 @@
+/** Several administrators, with a real agent. test/kubernetes/policy-guide.test.ts has Git and a whole mesh. */
+import { createPrivateKey } from 'node:crypto';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
+import { shortKey } from '../../src/base/metadata.ts';
+import type { Admin } from '../../src/cli/invite/admins.ts';
+import { createFolder } from '../../src/cli/invite/folder.ts';
+import { EXTENSION } from '../../src/policy/extension.ts';
+import { RETIREMENT, retirementContent } from '../../src/policy/retirement.ts';
+import { REVOCATION, revocationContent } from '../../src/policy/revocation.ts';
+import { signDirective } from '../../src/policy/signature.ts';
+import { createAuthority } from '../../src/security/authority.ts';
+import { newUserKey } from '../../src/security/user-key.ts';
+import { runInProcess } from '../helpers/in-process.ts';
+import { MESH } from '../helpers/policy-author.ts';
+import { startAgent } from '../helpers/policy-cluster.ts';
+
+const [ALICE, BOB, CI, OTHER] = [newUserKey(), newUserKey(), newUserKey(), newUserKey()];
+const TEAM = [ALICE, BOB, CI].map(({ publicKey }) => publicKey);
+const POLICY = 'oidc: { issuer: https://login.example.com, clientId: muster }\nrules: []\n';
+
+const failure = (text: string, code = 1) => ({ code, stderr: expect.stringContaining(text) });
+
+/** A folder in which alice has `policy.key`, and bob and ci have names. The files `bob`, `ci` and `other` are keys. */
+async function createTeam() {
+  const parent = await mkdtemp(join(tmpdir(), 'muster-admins-'));
+  onTestFinished(async () => rm(parent, { recursive: true }));
+  const path = (name: string): string => join(parent, 'acme', name);
+  const files = { 'policy.key': ALICE.pem, bob: BOB.pem, ci: CI.pem, other: OTHER.pem, policy: POLICY };
+  await createFolder(path(''), MESH, await createAuthority(MESH, new Date()), files);
+  const run = async (...args: readonly string[]) => runInProcess([...args, `--dir=${path('')}`]);
+  for (const args of [['alice'], ['bob', BOB.publicKey], ['ci', `publicKey: ${CI.publicKey}`]]) {
+    expect(await run('policy', 'admin', ...args)).toMatchObject({ code: 0 });
+  }
+  const entries = async () => JSON.parse(await readFile(path('admins.json'), 'utf8')) as Admin[];
+  return {
+    path,
+    run,
+    entries,
+    edit: async (change: (admins: Admin[]) => unknown) =>
+      writeFile(path('admins.json'), JSON.stringify(change(await entries()))),
+    invite: async (...flags: readonly string[]) =>
+      run('invite', 'eu', '--host=eu.example.com', `--output=${path('eu.yaml')}`, ...flags),
+    invitedKeys: async () =>
+      (parse(await readFile(path('eu.yaml'), 'utf8')) as { policy: { keys: string[] } }).policy.keys,
+  };
+}
+
+async function startTeam() {
+  const [team, agent] = await Promise.all([createTeam(), startAgent([...TEAM, OTHER.publicKey])]);
+  const as = async (file: string, ...args: readonly string[]) =>
+    team.run(...args, `--http=${agent.address}`, `--key=${team.path(file)}`);
+  const signers = () =>
+    Object.fromEntries(
+      Array.from(agent.node.directives.values(), (each) => [`${each.kind} ${each.name}`, each.signer]),
+    );
+  return { ...team, agent, as, signers };
+}
+
+test('administrators: each invitation has all keys, also in a folder without policy.key', async () => {
+  const { invite, invitedKeys, path } = await createTeam();
+  expect((await invite()).stderr).toMatch(/eu will obey alice \(key \S{8}\), bob .*, ci /);
+  await rm(path('policy.key'));
+  expect(await invite()).toMatchObject({ code: 0 });
+  expect(await invitedKeys()).toEqual(TEAM);
+});
+
+test.for<[string, (admins: Admin[]) => unknown, string]>([
+  ['an added entry', (all) => [...all, { ...all[0], name: 'eve', publicKey: OTHER.publicKey }], 'not signed: eve'],
+  ['a replaced key', (all) => [all[0], { ...all[1], publicKey: OTHER.publicKey }, all[2]], 'not signed: bob'],
+  ['a changed name', (all) => [all[0], { ...all[1], name: 'carol' }, all[2]], 'not signed: carol'],
+  ['a deleted entry', (all) => all.slice(0, 2), 'would lose the policy key'],
+  ['a damaged entry', (all) => [all[0], { name: 'bob' }], 'entry 2 has no valid publicKey'],
+])('administrators: an invitation refuses %s in admins.json', async ([, change, message]) => {
+  const { invite, invitedKeys, edit } = await createTeam();
+  await invite();
+  await edit(change);
+  expect(await invite()).toMatchObject(failure(message));
+  expect(await invitedKeys()).toEqual(TEAM);
+});
+
+test('administrators: an invitation refuses a key file without a name', async () => {
+  const { invite, path } = await createTeam();
+  await writeFile(path('policy.next.key'), OTHER.pem);
+  expect(await invite()).toMatchObject(failure('policy.next.key has no name'));
+});
+
+test('muster policy admin: refuses a bad name, a private or shared key, a ninth key, and a clone', async () => {
+  const { run, path, entries } = await createTeam();
+  const add = async (name: string, key: string) => run('policy', 'admin', name, key);
+  expect(await add('a b', OTHER.publicKey)).toMatchObject(failure('NAME: must be', 2));
+  expect(await add('eve', OTHER.pem.split('\n')[1] ?? '')).toMatchObject(failure('is a private key', 2));
+  expect(await add('eve', BOB.publicKey)).toMatchObject(failure('belongs to bob'));
+  for (const name of ['d', 'e', 'f', 'g', 'zoë@example.com']) await add(name, newUserKey().publicKey);
+  expect(await add('i', OTHER.publicKey)).toMatchObject(failure('at most 8'));
+  await rm(path('ca.key'));
+  expect(await add('eve', OTHER.publicKey)).toMatchObject(failure('--ca-key'));
+  expect(await entries()).toHaveLength(8);
+});
+
+test('administrators: status names the signers, and shows a key without a name by its fingerprint', async () => {
+  const { as, edit } = await startTeam();
+  await as('bob', 'block', 'mallory', '--yes');
+  await as('other', 'block', 'dave', '--yes');
+  await edit((all) => [...all, { ...all[0], name: 'carol', publicKey: OTHER.publicKey }]);
+  const { stdout, stderr } = await as('ci', 'policy', 'status');
+  expect(stdout).toMatch(/mallory: signed [\d-]+ [\d:]+ by bob \(key /);
+  expect(stdout).toContain(`by key ${shortKey(OTHER.publicKey)}\n`);
+  expect(stdout).toContain(`key ${shortKey(OTHER.publicKey)}: not in admins.json, but obeyed by prod-eu`);
+  expect(stderr).toContain('not signed: carol');
+  expect((await as('ci', 'policy', 'status', '--show=blocks')).stdout).toMatch(/^mallory .* by bob /m);
+});
+
+test("administrators: outside Git, --yes replaces a colleague's policy only with --force", async () => {
+  const { as, path, signers } = await startTeam();
+  const apply = async (file: string, ...flags: readonly string[]) =>
+    as(file, 'policy', 'apply', path('policy'), '--yes', ...flags);
+  await apply('bob');
+  expect((await apply('ci')).stdout).toContain('The policy is unchanged.');
+  await writeFile(path('policy'), `${POLICY}# changed\n`);
+  expect(await apply('ci')).toMatchObject(failure('may undo a change by bob'));
+  expect(signers()).toEqual({ 'policy ': BOB.publicKey });
+  await apply('ci', '--force');
+  expect(signers()).toEqual({ 'policy ': CI.publicKey });
+});
+
+test('an administrator leaves: only their directives are signed again, of each kind', async () => {
+  const { as, agent, path, signers, entries } = await startTeam();
+  await as('policy.key', 'block', 'dave', '--yes');
+  await as('bob', 'block', 'mallory', '--yes');
+  const drafts = [
+    { kind: REVOCATION, name: 'lab', content: revocationContent({ revoked: false, from: 5, removed: true }) },
+    { kind: EXTENSION, name: 'eu', content: Buffer.from('{}') },
+    { kind: RETIREMENT, name: OTHER.publicKey, content: retirementContent({ retired: true }) },
+  ];
+  await agent.node.addDirectives(
+    drafts.map((draft) => signDirective({ ...draft, version: 1 }, MESH, createPrivateKey(BOB.pem))),
+  );
+  const rotate = async (file: string, name: string) => as(file, 'policy', 'rotate', '--yes', `--from=${name}`);
+  expect(await rotate('bob', 'bob')).toMatchObject(failure('Another administrator must'));
+  expect(await rotate('ci', 'bbo')).toMatchObject(failure('It has alice, bob, ci'));
+  expect(await rotate('other', 'bob')).toMatchObject(failure('has no name'));
+  expect(await rotate('ci', 'bob')).toMatchObject({ code: 0 });
+  expect(signers()).toEqual({
+    'block dave': ALICE.publicKey,
+    'block mallory': CI.publicKey,
+    [`${RETIREMENT} ${BOB.publicKey}`]: CI.publicKey,
+    ...Object.fromEntries(drafts.map(({ kind, name }) => [`${kind} ${name}`, CI.publicKey])),
+  });
+  expect((await entries()).map(({ name }) => name)).toEqual(['alice', 'ci']);
+  expect(await as('bob', 'policy', 'apply', path('policy'), '--yes')).toMatchObject(failure('was retired'));
+});
+
+test("administrators: a reviewed rotation drops a thief's block, and leaves that of a colleague", async () => {
+  const { as, path, signers } = await startTeam();
+  await writeFile(path('reviewed'), (await as('bob', 'policy', 'status', '-o', 'yaml')).stdout);
+  await as('ci', 'block', 'carol', '--yes');
+  await as('policy.key', 'block', 'dave', '--yes');
+  const { stdout } = await as('bob', 'policy', 'rotate', '--yes', '--from=ci', `--reviewed=${path('reviewed')}`);
+  expect(stdout.match(/Not signed: \w+ \w+/g)).toEqual(['Not signed: block carol']);
+  expect(signers()).toEqual({
+    'block carol': CI.publicKey,
+    'block dave': ALICE.publicKey,
+    [`${RETIREMENT} ${CI.publicKey}`]: BOB.publicKey,
+  });
+});
+
+test('administrators: one of them replaces policy.key, and keeps the name', async () => {
+  const { as, run, agent, path, signers, entries } = await startTeam();
+  await as('policy.key', 'block', 'dave', '--yes');
+  await as('bob', 'block', 'mallory', '--yes');
+  await writeFile(path('policy.next.key'), OTHER.pem);
+  await run('policy', 'admin', 'alice');
+  expect(await run('policy', 'rotate', '--yes', `--http=${agent.address}`)).toMatchObject({ code: 0 });
+  expect(signers()).toMatchObject({ 'block dave': OTHER.publicKey, 'block mallory': BOB.publicKey });
+  expect((await entries()).filter(({ name }) => name === 'alice')).toMatchObject([{ publicKey: OTHER.publicKey }]);
+});
