@@ -52,11 +52,13 @@ async function apply(context: PolicyContext, { file, policy, text }: PolicyFile,
     say('The policy is unchanged.');
     return isDryRun ? ExitCode.ok : report(context, POLICY_SLOT);
   }
+  const replaced = inForce && `the policy that was signed ${signedBy(inForce, context.admins)}`;
+  // A job gets no question.
+  if (replaced !== undefined && context.admins !== undefined) say(`This replaces ${replaced}.`);
   const changes = difference(inForce === undefined ? '' : textOf(inForce), text);
   say(changes.length === 0 ? 'No line differs.' : changes.join('\n'));
   const clusters = context.members.map(({ id, state }) => ({ id, labels: state.labels }));
   for (const warning of policyWarnings(policy, clusters)) warn(COMMAND, `warning: ${warning}`);
-  if (inForce !== undefined) say(`This replaces the policy that was signed ${signedBy(inForce, context.admins)}.`);
   if (inForce !== undefined && changes.length > 0 && (await mayUndo(context, file, inForce))) {
     const risk = `the policy in force is in no commit of ${printable(file)} here, so this may undo a change by ${keyHolder(signer, context.admins)}`;
     if (context.isConfirmed && !isDryRun && flags.force !== true) {
@@ -68,7 +70,8 @@ async function apply(context: PolicyContext, { file, policy, text }: PolicyFile,
   }
   if (isDryRun) return ExitCode.ok;
   const draft = { ...POLICY_SLOT, content: Buffer.from(text) };
-  return publish(context, draft, `Apply this policy to all clusters of ${printable(context.mesh)}?`);
+  const instead = replaced === undefined ? '' : `, in place of ${replaced}`;
+  return publish(context, draft, `Apply this policy to all clusters of ${printable(context.mesh)}${instead}?`);
 }
 
 /** Whether the file of a team may be outdated. In Git the own key proves nothing: CI repeats old jobs, and a rotation takes over a colleague's policy. */
