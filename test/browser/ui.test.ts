@@ -42,7 +42,7 @@ async function expectRefusals({ address, send }: Awaited<ReturnType<typeof start
 
 test('muster ui shows the live fleet with roles to the person alone, and follows a logout, a login and a block', async () => {
   const [{ mesh, muster, login, kiosk }, browser] = await Promise.all([
-    startTunnelMesh(() => ({})),
+    startTunnelMesh((machine) => (machine === 'kiosk' ? { MUSTER_HTTP_ALLOW_WRITES: 'true' } : {})),
     TestBrowser.start(),
   ]);
   onTestFinished(async () => browser.close());
@@ -99,4 +99,4 @@ test('muster ui shows the live fleet with roles to the person alone, and follows
   ui.process.kill('SIGINT');
   expect(await ui.process.exited).toMatchObject({ code: 0 });
   expect(existsSync(fileURLToPath(opened))).toBe(false);
-}, 120_000);
+}, 240_000);

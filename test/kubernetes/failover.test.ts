@@ -12,6 +12,7 @@ import { AuthProcess } from '../helpers/auth-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { runMuster } from '../helpers/program.ts';
+import { startUi } from '../helpers/ui-process.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
 import { Laptop } from './laptop.ts';
@@ -247,7 +248,7 @@ test('failover: after a gateway is killed one command fails, also with the files
   expect(await gateways()).toEqual({ eu: 'eu', asia: 'asia', us: 'asia', store: 'asia' });
 });
 
-test('failover: muster kubectl, members, whoami and logout replace a gateway without a failure', async () => {
+test('failover: muster kubectl, members, whoami, ui and logout replace a gateway without a failure', async () => {
   const [from, to] = [members.asia.url, members.eu.url].map((url) => new URL(url).host);
   const backToEu = async () => {
     for (const path of ['.kube/config', '.config/muster/acme.kubeconfig', '.config/muster/acme.json']) {
@@ -267,6 +268,22 @@ test('failover: muster kubectl, members, whoami and logout replace a gateway wit
   await backToEu();
   expect((await muster('whoami')).stdout).toMatch(/^us +alice/m);
   expect(await gateways()).toMatchObject({ us: 'asia' });
+
+  const ui = await startUi(['--no-browser'], { env: person(), inside: laptop.inside });
+  const read = async (path: string) =>
+    (
+      await onLaptop(
+        process.execPath,
+        '-e',
+        `fetch('${ui.address}${path}').then((got) => got.text()).then(console.log)`,
+      )
+    ).stdout;
+  expect(await read('members/us')).toContain('data-member="us"');
+  await backToEu();
+  expect(await read('clusters/us/access')).toContain('"role":"view"');
+  await ui.prints(/^muster ui: the gateway eu .* is down/m);
+  await backToEu();
+  expect(await read('clusters/us/api/v1/namespaces/shop')).toContain('"kind":"Namespace"');
 
   await backToEu();
   await cp(inHome('.config/muster'), inHome('signed-in'), { recursive: true });

@@ -14,6 +14,7 @@ import { startIdentityProvider } from '../helpers/identity-provider.ts';
 import { closedAddress, reservePorts } from '../helpers/ports.ts';
 import { type ProgramOptions, runMuster } from '../helpers/program.ts';
 import { buildRelease, node20, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
+import { startUi } from '../helpers/ui-process.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
 import { startKubelet } from './kubelet.ts';
@@ -224,6 +225,14 @@ describe('impersonation with kubectl', () => {
     await expectAudited('fieldManager=direct');
     expect(await canI('bob', 'list pods --namespace default')).toBe(true);
     expect(await canI('bob', 'create pods --namespace default')).toBe(false);
+  });
+
+  test('holds for muster ui, which shows the role of a login at a provider', async () => {
+    const { send } = await startUi(['--no-browser'], { env: home('bob') });
+    expectBob(userIn(JSON.parse((await send(`clusters/us${REVIEWS}`, {}, WHO_AM_I.body)).body)));
+    const access: unknown = JSON.parse((await send('clusters/us/access')).body);
+    expect(access).toMatchObject({ grants: [{ role: 'view' }], impersonates: true });
+    expect((await send('members/us')).body).toContain('data-member="us"');
   });
 
   test('says which groups it leaves out', () => {

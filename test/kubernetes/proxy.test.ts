@@ -1,16 +1,19 @@
 import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { chown, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { chown, cp, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { WebSocket } from 'ws';
 import { parse } from 'yaml';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { type ForwardProxy, startForwardProxy } from '../helpers/forward-proxy.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { type Finished, runMuster } from '../helpers/program.ts';
+import { startUi } from '../helpers/ui-process.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
 import { startKubelet } from './kubelet.ts';
@@ -178,6 +181,64 @@ test('muster proxy serves kubectl until Ctrl-C, says when the session has ended,
   proxy.kill('SIGINT');
   expect(await proxy.exited).toEqual({ code: 0, signal: null });
   await expect(pods()).rejects.toThrow(/127\.0\.0\.1:\d+ was refused/);
+});
+
+test('muster ui passes what Headlamp sends through a company proxy and a tunnel, and no page of a pod', async () => {
+  await mkdir(join(folder, 'frontend'));
+  await writeFile(join(folder, 'frontend', 'index.html'), '');
+  const ui = await startUi(['--no-browser', '--headlamp', join(folder, 'frontend')], { env: person() });
+  const shop = 'headlamp/clusters/us/api/v1/namespaces/shop';
+  const json = async (path: string, body?: object): Promise<unknown> =>
+    JSON.parse((await ui.send(path, {}, body)).body);
+  const connect = (path: string, protocols: string[] = []) => {
+    const socket = new WebSocket(`${ui.address}${shop}${path}`, protocols, { origin: new URL(ui.address).origin });
+    onTestFinished(() => socket.terminate());
+    return socket;
+  };
+  expect(await json('clusters/us/access')).toMatchObject({ grants: [{ role: 'edit', namespaces: ['shop'] }] });
+  expect(await json(`${shop}/pods`)).toMatchObject({ items: [{ metadata: { name: 'web' } }] });
+  expect(await json('clusters/us/api/v1/nodes')).toMatchObject({ code: 403 });
+  expect(await json('clusters/other/api')).toMatchObject({ reason: 'NOT_SIGNED_IN' });
+
+  const created = (await json(`${shop}/configmaps`, { metadata: { name: 'a' } })) as {
+    metadata: { resourceVersion: string };
+  };
+  const watch = connect(`/configmaps?watch=1&resourceVersion=${created.metadata.resourceVersion}`);
+  const [event] = await Promise.all([once(watch, 'message'), json(`${shop}/configmaps`, { metadata: { name: 'b' } })]);
+  expect(JSON.parse(String(event[0]))).toMatchObject({ type: 'ADDED', object: { metadata: { name: 'b' } } });
+  const output: string[] = [];
+  const exec = connect('/pods/web/exec?command=echo&command=hello&stdout=1', ['v4.channel.k8s.io']);
+  await once(
+    exec.on('message', (data: Buffer) => output.push(data.toString())),
+    'close',
+  );
+  expect(output.join('')).toContain('hello');
+  const log = await fetch(`${ui.address}${shop}/pods/web/log?follow=true`);
+  expect(Buffer.from((await log.body?.getReader().read())?.value ?? []).toString()).toBe('first\n');
+
+  // Like the HTML of a pod, its type `application/jwk-set+json` is none of the API's.
+  const page = await ui.send('clusters/us/openid/v1/jwks');
+  expect(page.status).toBe(200);
+  expect(page.headers).toMatchObject({
+    'content-type': 'text/plain; charset=utf-8',
+    'content-security-policy': "default-src 'none';sandbox",
+    'x-content-type-options': 'nosniff',
+  });
+  for (const purpose of ['document', 'script', 'worker']) {
+    expect((await ui.send(`${shop}/pods`, { 'sec-fetch-dest': purpose })).status).toBe(403);
+  }
+
+  // Another machine ends the session. The token of the login is still valid, and would read the memberlist.
+  const closed = once(watch, 'close');
+  await cp(join(folder, '.config'), join(folder, 'elsewhere'), { recursive: true });
+  expect(await muster(['logout'], { XDG_CONFIG_HOME: join(folder, 'elsewhere') })).toMatchObject({ code: 0 });
+  expect(await json('clusters/us/access')).toMatchObject({ status: 'NONE' });
+  const ended = await ui.send('members/us', { accept: 'text/html' });
+  expect(ended).toMatchObject({ status: 401, body: expect.stringContaining('Your login has ended') });
+  await ui.prints('muster ui: your login to acme has ended; run "muster login"');
+  await closed;
+  expect(await login()).toMatchObject({ code: 0 });
+  expect(await json(`${shop}/pods`)).toMatchObject({ kind: 'PodList' });
 });
 
 test('muster proxy leaves a cluster without a tunnel as it is', async () => {

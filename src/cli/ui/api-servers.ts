@@ -11,6 +11,7 @@ import { Profiles } from '../../login/profile/profile.ts';
 import type { Connector } from '../../login/proxy/connector.ts';
 import { readTargets, type Target } from '../../login/proxy/targets.ts';
 import { addressOf, startTls } from '../../net/dial.ts';
+import { failureReason } from '../../net/failure-reason.ts';
 import { ConnectionPool } from '../../net/raw-http.ts';
 import type { FollowedLogin } from './login.ts';
 
@@ -124,7 +125,9 @@ export class ApiServers {
       return socket;
     } catch (error) {
       socket?.destroy();
-      const reason = signal.aborted ? `no connection within ${CONNECT_MS / 1_000} s` : errorMessage(error);
+      // Only the errors of the handshake are not worded yet.
+      const cause = socket === undefined ? errorMessage(error) : failureReason(error, '', true);
+      const reason = signal.aborted ? `no connection within ${CONNECT_MS / 1_000} s` : cause;
       throw new HttpError('CLUSTER_UNREACHABLE', `The API server of ${printable(id)} is not reached: ${reason}`);
     }
   }

@@ -15,7 +15,7 @@ import { type ErrorBody, HttpError } from '../../http/middleware/errors.ts';
 import { FairJobQueue } from '../../http/middleware/fair-job-queue.ts';
 import { createServer } from '../../http/middleware/server.ts';
 import { routeUpgrades } from '../../http/middleware/upgrades.ts';
-import { registerAssets } from '../../http/ui/asset-routes.ts';
+import { ASSETS_PATH, registerAssets } from '../../http/ui/asset-routes.ts';
 import { registerViews, sendPage } from '../../http/ui/page.ts';
 import { LOOPBACK } from '../../login/proxy/forwarder.ts';
 import { createLogger } from '../../observability/logger.ts';
@@ -29,6 +29,11 @@ import type { RemoteFleet } from './remote-fleet.ts';
 const POLL_MS = 2_000;
 /** The page of an error that may pass reloads itself after this many seconds. */
 const RELOAD_S = 3;
+/** The heading of such a page, and what happens next. */
+const PASSING_ERRORS: Partial<Record<ErrorBody['code'], { readonly error: string; readonly next: string }>> = {
+  LOGIN_ENDED: { error: 'Your login has ended', next: 'This page goes on by itself when you are signed in again.' },
+  AGENT_UNAVAILABLE: { error: 'The mesh does not respond', next: `This page tries again every ${RELOAD_S} s.` },
+};
 /** The clusters that are asked for the person's name. */
 const MAX_ASKED = 4;
 
@@ -54,8 +59,9 @@ export function createUiApp({ base, login, fleet, servers, frontend }: UiAppOpti
     // The links of a page contain the secret.
     const refusal = refusalOf(reply.request, base);
     if (refusal !== undefined) return reply.code(refusal.statusCode).type('text/plain').send(refusal.message);
-    if (body.code === 'LOGIN_ENDED' || body.code === 'AGENT_UNAVAILABLE') reply.header('refresh', RELOAD_S);
-    return sendPage(reply, 'error', body.code === 'LOGIN_ENDED' ? { ...body, error: 'Your login has ended' } : body);
+    const passing = PASSING_ERRORS[body.code];
+    if (passing !== undefined) reply.header('refresh', RELOAD_S);
+    return sendPage(reply, 'error', { ...body, ...passing });
   }
 
   // With a rate limit, another user of this machine could use it up.
@@ -73,7 +79,7 @@ export function createUiApp({ base, login, fleet, servers, frontend }: UiAppOpti
       reply
         .header('refresh', `0; url=${base}${MEMBERLIST_PATH}`)
         .type('text/html')
-        .send('<!doctype html><title>Muster</title>'),
+        .send(`<!doctype html><title>Muster</title><link rel="icon" href="${base}${ASSETS_PATH}/mark.svg">`),
     );
     registerAssets(app);
     app.register(async (pages) => registerPages(pages, fleet, base));

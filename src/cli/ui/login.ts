@@ -8,16 +8,14 @@ import { checkTunnel, type Failover } from '../../login/routes/failover.ts';
 import type { RequestError, Requested } from '../../net/json-client.ts';
 import { hasNoSession, isBlocked } from '../../remote/auth-server/client.ts';
 
-/** After all auth servers have refused the login, they are not asked for this long. Each refusal is a line in their logs. */
-const REFUSED_MS = 60_000;
-
 /** One run of `muster login`, as far as the servers have judged it. */
 interface Run {
   readonly signedInAt: number;
   readonly ended: AbortController;
   /** Why clusters have no session any more, by their id. */
   readonly gone: Map<string, string>;
-  refusal?: { readonly message: string; readonly at: number };
+  /** Why no auth server accepts it. They are not asked again, since each refusal is a line in their logs. */
+  refusal?: string;
 }
 
 /** The person's present login to a mesh. It follows logins and logouts in other terminals, and reports when the login ends. */
@@ -54,7 +52,7 @@ export class FollowedLogin {
   /** Ends the login because no auth server accepts it. Returns the error for the page. */
   refuse({ signedInAt }: Profile, message: string): HttpError {
     if (this.#run?.signedInAt !== signedInAt) return new HttpError('AGENT_UNAVAILABLE', 'Your login has just changed.');
-    this.#run.refusal = { message, at: performance.now() };
+    this.#run.refusal = message;
     return this.#end(message);
   }
 
@@ -73,7 +71,10 @@ export class FollowedLogin {
       const done = new AbortController();
       const invocation = { ...this.#invocation, ended: done.signal };
       const response = await send(profile, cluster, invocation).finally(() => done.abort());
-      if (response.ok) return response.value;
+      if (response.ok) {
+        this.#run?.gone.delete(id);
+        return response.value;
+      }
       const { error } = response;
       if (hasNoSession(error) || isBlocked(error)) throw this.#noteGone(profile, id, error);
       const mayBeGateway = isFirst && error.respondent !== 'server' && !ended.aborted;
@@ -134,7 +135,7 @@ export class FollowedLogin {
 
 /** Undefined while the login has a session. A token or a key would be accepted for longer, but only to read the memberlist. */
 function whyEnded(profile: Profile, { gone, refusal }: Run): string | undefined {
-  if (refusal !== undefined && performance.now() - refusal.at < REFUSED_MS) return refusal.message;
+  if (refusal !== undefined) return refusal;
   // Another machine may have extended a shared session.
   const isOver = ({ id, login, until = Number.POSITIVE_INFINITY }: SignedInCluster): boolean =>
     gone.has(id) || (login !== undefined && until <= Date.now());

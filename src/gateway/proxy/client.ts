@@ -17,6 +17,7 @@ import { verifiedMembers } from '../tunnel/members.ts';
 import { dialCluster } from '../tunnel/remote.ts';
 import { ANSWER_MS, type ClusterAnswer, type ExchangeRequest, exchange } from './exchange.ts';
 import { INTRODUCTION_HEADER, type Introduced, introduce } from './introduction.ts';
+import { pathBelow } from './passing.ts';
 
 /** On a WebSocket. Kubernetes sends at most half as much at a time. */
 const MAX_MESSAGE_BYTES = 64 << 10;
@@ -126,17 +127,11 @@ export class ClusterClient {
       const user = request.user && { ...request.user, basis: {} };
       return this.#addressedToAuthServer({ ...request, user, headers });
     }
-    const { host, pathname } = access.server;
-    const folder = pathname.replace(/\/+$/, '');
-    // A server like Rancher has several clusters, each below another path.
-    const [place = ''] = request.path.split('?', 1);
-    if (folder !== '' && /[/\\]\.\.(?:[/\\]|$)/.test(decodeURIComponent(place))) {
-      throw new HttpError('BAD_REQUEST', 'The path must not contain "..".');
-    }
+    const path = pathBelow(access.server, request.path);
     // Without an origin, the API server refuses watches over a WebSocket. That of the page has been checked, and is foreign to other clusters.
     const origin = headers.upgrade === undefined ? {} : { origin: access.server.origin };
     const asPerson = await impersonation?.of(token);
-    return { path: folder + request.path, headers: { ...headers, ...origin, ...asPerson, host } };
+    return { path, headers: { ...headers, ...origin, ...asPerson, host: access.server.host } };
   }
 
   #addressedToAuthServer(request: Omit<AuthServerRequest, 'method'>, person?: 'offered'): Addressed {
