@@ -52,12 +52,12 @@ export class ApiServer {
    *
    * @param host the address of this machine that it listens on
    * @param flags further flags of `kube-apiserver`
-   * @param audit whether it writes an audit log
+   * @param audit whether it writes an audit log, or the policy by which it does
    */
   static async start(
     host = '127.0.0.1',
     flags: Readonly<Record<string, string>> = {},
-    { audit = false }: { readonly audit?: boolean } = {},
+    { audit = false }: { readonly audit?: boolean | object } = {},
   ): Promise<ApiServer> {
     const folder = await mkdtemp(join(tmpdir(), 'muster-kubernetes-'));
     const [client = 0, peer = 0, port = 0] = await reservePorts(3);
@@ -68,7 +68,7 @@ export class ApiServer {
     await writeFile(join(folder, 'tokens.csv'), 'secret,admin,1,system:masters\n');
     await writeFile(join(folder, 'kubeconfig'), kubeconfig(url));
     const auditFlags = { 'audit-policy-file': join(folder, 'audit.json'), 'audit-log-path': join(folder, 'audit.log') };
-    if (audit) await writeFile(auditFlags['audit-policy-file'], JSON.stringify(AUDIT_POLICY));
+    if (audit) await writeFile(auditFlags['audit-policy-file'], JSON.stringify(audit === true ? AUDIT_POLICY : audit));
     const processes = [
       await start(folder, 'etcd', {
         'data-dir': join(folder, 'etcd'),

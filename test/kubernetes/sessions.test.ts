@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
+import { codeBlock } from '../cluster/lab/manual.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { ask, ca, cookiesOf, credentials } from '../helpers/cluster-mesh.ts';
 import { eventually } from '../helpers/eventually.ts';
@@ -14,6 +16,7 @@ import { type ProgramOptions, runMuster } from '../helpers/program.ts';
 import { buildRelease, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
+import { GuidePage } from './guide-page.ts';
 import { applyManifest } from './manifest.ts';
 
 // The tests are the life of one cluster, from the release with one session per user to today's and back, so each needs those before it.
@@ -47,15 +50,21 @@ const url = `https://127.0.0.1:${port}`;
 const NOWHERE = await closedAddress();
 
 let release: string;
+let ae4f214: string;
 let folder: string;
 let api: ApiServer;
 let provider: Awaited<ReturnType<typeof startIdentityProvider>>;
 const servers = new Map<number, AuthProcess>();
 
 beforeAll(async () => {
-  [release, api, provider] = await Promise.all([
+  [release, ae4f214, api, provider] = await Promise.all([
     buildRelease('deddb0c'),
-    ApiServer.start(),
+    buildRelease('ae4f214'),
+    ApiServer.start(
+      '127.0.0.1',
+      {},
+      { audit: parse(codeBlock('guides/audit.md', 'What the API server must log', 'yaml')) as object },
+    ),
     startIdentityProvider('muster'),
   ]);
   folder = await mkdtemp(join(tmpdir(), 'muster-sessions-'));
@@ -139,6 +148,7 @@ function laptop(name: string) {
       );
       return namespaces.filter((_, at) => outcomes[at]?.status === 'fulfilled').join();
     },
+    kubectl: async (line: string): Promise<string> => (await run('kubectl', line.split(' '), { env })).stdout,
     /** With a new token. */
     namespaces: async (): Promise<string> => {
       await rm(join(env.HOME, '.config/muster/acme.credentials/eu'), { force: true });
@@ -388,4 +398,98 @@ test('with the definition of the release, bob gets one grant, no elevation, and 
   await worksOn(bob);
   expect(await bob.edits()).toBe('');
   expect(servers.get(port)?.output).toContain('ADMISSION_OUTDATED');
+});
+
+/** She takes over the token and the groups of bob. */
+const ZOE = 'Zoë.Ng@example.com';
+const PLAIN = /:signin-[0-9a-f]{32}$/;
+const READABLE = /:signin-alice-at-example\.com-[0-9a-f]{32}$/;
+const accountOn = async (name: string) => laptop(name).kubectl('auth whoami -o jsonpath={..username}');
+
+/** Applies the manifest of ae4f214, and waits until its admission policy is in force. */
+async function applyManifestOfAe4f214(): Promise<void> {
+  await admin('apply', '-f', join(ae4f214, 'deploy/auth-server.yaml'));
+  const attempt = `create sa signin-a-${'0'.repeat(32)} -n muster-sessions --dry-run=server --kubeconfig=${folder}/kubeconfig`;
+  await until(
+    'the policy is in force',
+    async () => admin(...attempt.split(' ')).catch(String),
+    /only names of sessions/,
+  );
+}
+
+test("upgrade from ae4f214: its sessions go on, and new accounts have the user's name once today's manifest is applied", async () => {
+  await admin('delete', 'signins', '--all');
+  await writeFile(
+    join(folder, 'users'),
+    `${TEAMS.replace('bob,', `${ZOE},`)}  - { when: { groups: platform }, grants: [{ role: view, period: 1h }] }`,
+  );
+  await applyManifestOfAe4f214();
+  await serve(programIn(ae4f214));
+  await laptop('before').login(programIn(ae4f214));
+  const before = await accountOn('before');
+
+  await serve(TODAY, port, ELEVATING);
+  await laptop('between').login(TODAY);
+  await applyManifest(api, { grantableRoles: ['view', 'edit', 'cluster-admin'] });
+  await Promise.all([laptop('after').login(programIn(ae4f214)), laptop('last').login(TODAY)]);
+  const names = ['before', 'between', 'after', 'last'];
+  await Promise.all(names.map(async (name) => worksOn(laptop(name))));
+  expect(await Promise.all(names.map(accountOn))).toEqual([
+    before,
+    ...[PLAIN, READABLE, READABLE].map((pattern) => expect.stringMatching(pattern)),
+  ]);
+});
+
+test('audit.md: the logs name who deleted a ConfigMap through a tunnel, after the session and its auth server are gone', async () => {
+  const [page, zoe] = [new GuidePage('audit.md'), laptop('zoe')];
+  await admin('create', 'configmap', 'cart', '--namespace=shop');
+  expect(await zoe.loginAsBob(...ELEVATION)).toMatchObject({ code: 0 });
+  await expect(laptop('last').kubectl('delete configmap cart --namespace=shop')).rejects.toThrow('Forbidden');
+  await zoe.kubectl('delete configmap cart --namespace=shop');
+  expect(await zoe.kubectl('config view --minify')).toContain('proxy-url');
+  await zoe.muster(TODAY, 'logout');
+  await until('the account is gone', async () => admin('get', 'sa', '-A', '-o=name'), /^(?![^]*zoe)/);
+  await writeFile(join(folder, 'auth-server.log'), servers.get(port)?.output ?? '');
+  await serve(TODAY, port, ELEVATING);
+
+  const events = await api.auditEvents();
+  await writeFile(join(folder, 'audit.log'), events.map((event) => JSON.stringify(event)).join('\n'));
+  const ask = async (heading: string, containing: string, ACCOUNT = ''): Promise<string> => {
+    const options = { cwd: folder, env: { PATH: process.env['PATH'], ACCOUNT } };
+    return (await run('bash', ['-eo', 'pipefail', '-c', page.block(heading, containing)], options)).stdout;
+  };
+  const deletion = await ask('Who deleted this?', 'configmaps');
+  expect(deletion).toMatch(/^\S+\tdelete\t\S+:signin-zoe\.ng-at-example\.com-[0-9a-f]{32}\n$/);
+  const person = await ask('Who deleted this?', 'ACCOUNT', deletion.trim().split(':').at(-1));
+  expect(JSON.parse(person)).toEqual({ username: ZOE, subject: `file:${ZOE}` });
+  expect(await ask('Who was administrator last week?', 'jq')).toMatch(
+    /^\S+Z\t\S+Z\tZoë\.Ng@example\.com\tcluster-admin\t\*\tINC-12\n$/,
+  );
+  expect(page.untested()).toEqual([]);
+});
+
+test('rollback to ae4f214: sessions keep their tokens and get new ones, and their end leaves no object', async () => {
+  const tokenOn = async (name: string): Promise<string> =>
+    JSON.parse((await laptop(name).muster(TODAY, 'credential', '--mesh=acme', 'eu')).stdout).status.token;
+  const tokens = await Promise.all(['after', 'last'].map(tokenOn));
+  const read = async (): Promise<string[]> =>
+    Promise.all(
+      tokens.map(async (token) => admin(`--token=${token}`, 'get', 'namespace', 'shop', '-o=name').catch(String)),
+    );
+  await applyManifestOfAe4f214();
+  await worksOn(laptop('after'));
+  expect(await accountOn('after')).toMatch(PLAIN);
+
+  await serve(programIn(ae4f214));
+  await worksOn(laptop('last'));
+  expect(await accountOn('last')).toMatch(PLAIN);
+  expect(await read()).toEqual(['namespace/shop\n', 'namespace/shop\n']);
+  expect(await laptop('last').muster(programIn(ae4f214), 'logout', '--all')).toMatchObject({ code: 0 });
+  const kinds = 'serviceaccounts,clusterrolebindings,rolebindings';
+  await until(
+    'no object is left',
+    async () => admin('get', kinds, '-A', '-l=muster.internal/sign-in', '-o=name'),
+    /^$/,
+  );
+  expect(await read()).toEqual(Array(2).fill(expect.stringMatching(/Forbidden|Unauthorized|must be logged in/)));
 });
