@@ -99,8 +99,9 @@ export function registerSignIn(app: FastifyInstance, { sessions, cluster, issueT
 
   app.post(`${API}/logout`, async (request) => {
     if (LOGOUT.safeParse(request.body).data?.all === true) {
-      const ended = await sessions.signOutAll(identityOf(request));
-      for (const session of ended) tokens.signedOut(requestOrigin(request), session);
+      const ended = await sessions.signOutAll(identityOf(request), (each) =>
+        tokens.signedOut(requestOrigin(request), each),
+      );
       return { ended: ended.length };
     }
     const session = await sessions.signOut(identityOf(request));

@@ -5,12 +5,15 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { accountInToken } from '../../src/auth/sessions/objects.ts';
 import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { codeBlock } from '../cluster/lab/manual.ts';
+import { auditRecordsIn } from '../helpers/audit-log.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { startIdentityProvider } from '../helpers/identity-provider.ts';
 import { outputOf } from '../helpers/invited-mesh.ts';
+import { HANG_MS } from '../helpers/patience.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import type { ProgramOptions } from '../helpers/program.ts';
 import { buildRelease, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
@@ -235,6 +238,20 @@ test('muster block ends a tunnelled exec, a watch, and the login of a browser wi
     until: (text) => text.includes('Unauthorized'),
   });
   expect(ofBot.seen.code).toBeUndefined();
+
+  const alice = { username: 'alice@example.com', source: 'oidc' };
+  const session = { ...alice, account: accountInToken(token) ?? 'none' };
+  const forwarded = { gateway: 'eu', forwardedFor: '127.0.0.1' };
+  const expected = [
+    { audit: 'sign-in', ...session, ...forwarded },
+    { audit: 'token', ...session, ...forwarded },
+    { audit: 'block', name: alice.username, repeated: false },
+    { audit: 'tunnel', to: 'api-server', ...session, ...forwarded },
+    { audit: 'session-end', cause: 'blocked', ...session },
+  ];
+  await expect
+    .poll(() => auditRecordsIn(store.output.match(/^\{.*\}$/gm) ?? []), { timeout: HANG_MS })
+    .toEqual(expect.arrayContaining(expected.map((record) => expect.objectContaining(record))));
 });
 
 test('neither an old policy file nor a new e-mail address undoes a block', async () => {

@@ -151,13 +151,17 @@ export class Sessions {
   /**
    * Ends the sessions of all logins of a user, and returns them.
    *
+   * @param note gets each one at once, because a later deletion may fail
    * @throws {HttpError} LOGIN_ENDED, because the machine of such a login may be stolen
    */
-  async signOutAll(owner: Owner): Promise<readonly SignIn[]> {
+  async signOutAll(owner: Owner, note?: (ended: SignIn) => void): Promise<readonly SignIn[]> {
     if ((await this.#locate(owner)).hasEnded) throw loginEnded();
     const all = await this.#answered(this.#store.signIns());
     const sessions = all.filter(({ spec }) => spec.source === owner.source && spec.subject === owner.subject);
-    for (const session of sessions) await this.#answered(this.#store.end(session, { evenIfChanged: true }));
+    for (const session of sessions) {
+      await this.#answered(this.#store.end(session, { evenIfChanged: true }));
+      note?.(session);
+    }
     this.#changed();
     return sessions;
   }

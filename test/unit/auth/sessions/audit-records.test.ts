@@ -38,10 +38,10 @@ function setUp(settings = {}) {
     logger,
   });
   /** Sends a request, and lets the operator work. */
-  const post = async (path: string, payload: object = {}) => {
+  const post = async (path: string, payload: object = {}, login = 'l') => {
     const headers = {
       authorization: `Bearer ${TOKEN}`,
-      'muster-login': 'l'.repeat(16),
+      'muster-login': login.repeat(16),
       'x-forwarded-for': '192.0.2.9',
     };
     const answer = await app.inject({ method: 'POST', url: `/api/v1alpha1${path}`, headers, payload });
@@ -85,6 +85,19 @@ describe('the audit records of a session', () => {
     const { records, post } = setUp(IMPERSONATING);
     const { user, groups } = (await post('/login')).impersonation;
     expect(records).toMatchObject([{ as: user, asGroups: groups.slice(0, -1), group: groups.at(-1) }]);
+  });
+
+  it('have the sessions that a logout of all logins has ended before it failed', async () => {
+    const { cluster, records, post } = setUp();
+    await post('/login');
+    await post('/login', {}, 'm');
+    const deleted = new Set<string>();
+    cluster.refuse = ({ method, path }) => {
+      if (method !== 'DELETE' || !path.includes('/signins/')) return undefined;
+      return deleted.add(path).size > 1 ? { status: 500, message: 'down' } : undefined;
+    };
+    await post('/logout', { all: true });
+    expect(records.map(({ audit }) => audit)).toEqual(['sign-in', 'sign-in', 'session-end']);
   });
 
   it.each<[string, (parts: ReturnType<typeof setUp>) => unknown]>([
