@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { startAppWithSources } from '../helpers/auth-app.ts';
 import { type Look, TestBrowser, type TestPage } from '../helpers/browser.ts';
 import { MEMBERLIST, member } from '../unit/http/fixture.ts';
 import { READ_TOKEN, setUpSecured } from '../unit/http/secured.ts';
@@ -75,6 +76,21 @@ describe('authentication in the browser', () => {
     await page.page.context().clearCookies();
     made.port.put(member('prod-za'));
     await page.page.getByLabel('Token').waitFor();
+  });
+});
+
+describe('the login page of an auth server', () => {
+  test.each([
+    ['key', ['key'], false, LOOKS[0]],
+    ['token', ['token', 'key'], false, LOOKS[1]],
+    ['provider', ['oidc', 'token', 'key', 'tailscale'], true, LOOKS[0]],
+  ] as const)('names muster ui, and has no faults: %s', async (name, sources, hasPageClient, look) => {
+    const url = await startAppWithSources(sources, hasPageClient).listen({ port: 0, host: '127.0.0.1' });
+    const page = await browser.open(`${url}/login`, look);
+    await page.keep(`login-with-${name}`);
+    expect(await page.page.getByText('muster ui').isVisible()).toBe(true);
+    expect(await page.page.getByLabel('Token').isVisible()).toBe(name === 'token');
+    expect(await faults(page)).toEqual([]);
   });
 });
 

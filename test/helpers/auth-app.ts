@@ -1,5 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { onTestFinished } from 'vitest';
+import { IdentitySources, type SourceInfo } from '../../src/auth/identity/identity.ts';
+import { OidcSource } from '../../src/auth/identity/oidc.ts';
 import type { Access } from '../../src/auth/identity/parse-access.ts';
 import { usersFileFor } from '../../src/auth/identity/users-file.ts';
 import { HeldDirectives } from '../../src/auth/policy/held.ts';
@@ -12,6 +14,7 @@ import { createServerMetrics } from '../../src/observability/server-metrics.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { closedAddress } from './ports.ts';
 
+const OIDC = { issuer: 'https://login.example.com', clientId: 'muster' };
 const NOWHERE = `http://${await closedAddress()}`;
 
 /** The HTTP app of an auth server until the test ends. By default it reaches neither an agent nor an API server. */
@@ -40,6 +43,20 @@ export function startAuthApp(options: Partial<AuthAppOptions> & Pick<AuthAppOpti
   });
   onTestFinished(async () => app.close());
   return app;
+}
+
+/** An app whose sources know nobody, for its login page. */
+export function startAppWithSources(types: readonly SourceInfo['type'][], hasPageClient = false): FastifyInstance {
+  const current = types.map((type) => ({
+    name: type,
+    info: type === 'oidc' ? { type, ...OIDC } : { type },
+    identify: async () => undefined,
+    isGranted: () => false,
+    grantsOf: () => [],
+  }));
+  const source = new OidcSource({ ...OIDC, server: 'spiffe://acme/auth/prod-eu', rules: () => [], now: Date.now });
+  const provider = () => (hasPageClient ? { source, clientId: 'muster-page' } : undefined);
+  return startAuthApp({ sources: new IdentitySources({ current }), provider });
 }
 
 /** The content of a users file. */

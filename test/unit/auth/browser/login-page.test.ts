@@ -1,10 +1,7 @@
 import { expect, it } from 'vitest';
-import { IdentitySources, type SourceInfo } from '../../../../src/auth/identity/identity.ts';
-import { OidcSource } from '../../../../src/auth/identity/oidc.ts';
-import { startAuthApp } from '../../../helpers/auth-app.ts';
+import { startAppWithSources } from '../../../helpers/auth-app.ts';
 import { setUpSecured } from '../../http/secured.ts';
 
-const OIDC = { issuer: 'https://login.example.com', clientId: 'muster' };
 const SAYS = {
   token: 'Enter your token from this cluster',
   field: 'name="token"',
@@ -20,19 +17,6 @@ const SAYS = {
 const saidIn = (page: string): readonly string[] =>
   Object.entries(SAYS).flatMap(([name, text]) => (page.includes(text) ? [name] : []));
 
-function serverWith(types: readonly SourceInfo['type'][], hasPageClient = false) {
-  const current = types.map((type) => ({
-    name: type,
-    info: type === 'oidc' ? { type, ...OIDC } : { type },
-    identify: async () => undefined,
-    isGranted: () => false,
-    grantsOf: () => [],
-  }));
-  const source = new OidcSource({ ...OIDC, server: 'spiffe://acme/auth/prod-eu', rules: () => [], now: Date.now });
-  const provider = () => (hasPageClient ? { source, clientId: 'muster-page' } : undefined);
-  return startAuthApp({ sources: new IdentitySources({ current }), provider });
-}
-
 it.for([
   [['key'], false, ['key', 'nothing', 'ui']],
   [['token', 'key'], false, ['token', 'field', 'key', 'ui']],
@@ -43,12 +27,12 @@ it.for([
 ] as const)(
   'login page: says what to do with the sources %j (client for the page: %s)',
   async ([types, hasPageClient, said]) => {
-    expect(saidIn((await serverWith(types, hasPageClient).inject('/login')).body)).toEqual(said);
+    expect(saidIn((await startAppWithSources(types, hasPageClient).inject('/login')).body)).toEqual(said);
   },
 );
 
 it('login page: a route that refuses a browser shows the same ways to log in', async () => {
-  const { statusCode, body } = await serverWith(['key']).inject({
+  const { statusCode, body } = await startAppWithSources(['key']).inject({
     url: '/api/v1alpha1/kubeconfig',
     headers: { accept: 'text/html' },
   });
