@@ -137,6 +137,19 @@ const variables = (more = {}) => ({
   ...more,
 });
 const invitationIn = (block: string): string => /^muster invite.*/m.exec(block)?.[0] ?? '';
+const inFolder = async (who: string, script: string, more = {}) =>
+  mesh.attempt(`cd acme\n${script}`, who, variables(more));
+const succeeds = async (...args: Parameters<typeof inFolder>) => {
+  const ran = await inFolder(...args);
+  expect(ran, `${args[1]}\n${ran.stdout}${ran.stderr}`).toMatchObject({ code: 0 });
+  return ran;
+};
+/** Runs the guide's invitation of `prod-eu` for each cluster, and installs the files. */
+const inviteAll = async (command: string) => {
+  const all = mesh.running.map(({ id }) => `${command.replaceAll('prod-eu', id)}; cp ${id}.yaml ..`);
+  await succeeds('admin', all.join('\n'));
+  await mesh.install();
+};
 
 // These tests share the mesh above, which takes long to start.
 describe('work-as-a-team.md', () => {
@@ -147,19 +160,6 @@ describe('work-as-a-team.md', () => {
     'Apply the policy from CI',
     'Remove an administrator',
   ];
-  const inFolder = async (who: string, script: string, more = {}) =>
-    mesh.attempt(`cd acme\n${script}`, who, variables(more));
-  const succeeds = async (...args: Parameters<typeof inFolder>) => {
-    const ran = await inFolder(...args);
-    expect(ran, `${args[1]}\n${ran.stdout}${ran.stderr}`).toMatchObject({ code: 0 });
-    return ran;
-  };
-  /** Runs the guide's invitation of `prod-eu` for each cluster, and installs the files. */
-  const inviteAll = async (command: string) => {
-    const all = mesh.running.map(({ id }) => `${command.replaceAll('prod-eu', id)}; cp ${id}.yaml ..`);
-    await succeeds('admin', all.join('\n'));
-    await mesh.install();
-  };
   let ciKey = '';
 
   test('"Add an administrator": the clusters obey the new keys only with their new files', async () => {
