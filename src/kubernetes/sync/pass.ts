@@ -1,19 +1,21 @@
 import { CONFLICT, isTemporary, type KubernetesProblem, retryAfterMs } from '../client.ts';
 
-/** Collects what one comparison of the profiles with the memberlist has done. */
+/** Collects what one comparison of the objects with the memberlist has done. */
 export class Pass {
   readonly created: string[] = [];
   readonly changed: string[] = [];
   readonly deleted: string[] = [];
-  /** Each in one line, safe to print. Empty if all profiles are up to date. */
+  /** Each in one line, safe to print. Empty if all objects are up to date. */
   readonly problems: string[] = [];
+  /** What has newly happened to single members. Unlike problems, they do not delay the next pass. Safe to print. */
+  readonly notices: string[] = [];
   /** The API server does not answer, or has too much to do: the rest must wait. */
   isCutOff = false;
   /** How long the API server has asked to wait. */
   retryAfterMs = 0;
-  /** Some profile is not as it was when it was read. */
+  /** Some object is not as it was when it was read. */
   hasConflict = false;
-  /** Some profile is up to date. */
+  /** Some object is up to date. */
   hasWorked = false;
   #mayPass = false;
 

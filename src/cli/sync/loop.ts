@@ -1,0 +1,82 @@
+import { printable } from '../../base/text.ts';
+import { firstOf } from '../../fleet/relays.ts';
+import { KubernetesClient } from '../../kubernetes/client.ts';
+import { findAccess, type KubernetesFlags } from '../../kubernetes/find-access.ts';
+import type { Pass } from '../../kubernetes/sync/pass.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { failed, misused, warn } from '../../terminal/complain.ts';
+import { endSignal, note, pause } from '../../terminal/poll.ts';
+
+/** Time between two passes. It doubles with each failure. */
+const POLL_MS = 2_000;
+const MOST_MS = 30_000;
+/** The longest `Retry-After` that is honoured. */
+const MOST_ASKED_MS = 300_000;
+const NAMED = 5;
+
+/** The unparsed flags that say where the objects are. */
+export interface HubFlags extends KubernetesFlags {
+  readonly namespace?: string;
+}
+
+/** The cluster with the objects. */
+interface Hub {
+  readonly client: KubernetesClient;
+  readonly namespace: string;
+  /** Aborted at the end of the command. */
+  readonly ended: AbortSignal;
+}
+
+interface Sync {
+  pass(): Promise<Pass>;
+}
+
+interface SyncCommand {
+  /** As typed: `muster sync flux`. */
+  readonly command: string;
+  /** What it keeps, in the plural. */
+  readonly objects: string;
+  readonly start: (hub: Hub) => Sync;
+}
+
+/**
+ * Runs the passes of a `muster sync` until a signal. After a failure it retries, unless nothing has worked yet and the mesh or the API
+ * server refuses the requests: then it ends.
+ */
+export async function runLoop({ command, objects, start }: SyncCommand, flags: HubFlags): Promise<ExitCode> {
+  const access = await findAccess(flags, process.env).catch((error: Error) => error);
+  if (access instanceof Error) return misused([`${command}: ${printable(access.message)}`]);
+  for (const warning of access.warnings ?? []) warn(command, warning);
+
+  const stop = new AbortController();
+  const ended = endSignal(stop.signal);
+  const namespace = flags.namespace ?? access.namespace;
+  const sync = start({ client: new KubernetesClient(access, ended), namespace, ended });
+  let hasWorked = false;
+  let failures = 0;
+  let reported = '';
+  while (!ended.aborted) {
+    const pass = await sync.pass();
+    if (ended.aborted) break;
+    const { problem } = pass;
+    if (pass.isRefused && !hasWorked) {
+      stop.abort();
+      return failed(command, problem);
+    }
+    for (const line of [...changesOf(pass), ...pass.notices]) note(line);
+    if (problem !== reported) note(problem || `all ${objects} are up to date again`);
+    reported = problem;
+    hasWorked ||= pass.hasWorked || problem === '';
+    failures = problem === '' ? 0 : failures + 1;
+    const backoffMs = Math.min(MOST_MS, POLL_MS * 2 ** failures);
+    await pause(Math.max(backoffMs, Math.min(MOST_ASKED_MS, pass.retryAfterMs)), ended);
+  }
+  return ExitCode.ok;
+}
+
+/** One line for each kind of change: `created a, b and 3 more`. */
+function changesOf({ created, changed, deleted }: Pass): readonly string[] {
+  return Object.entries({ created, changed, deleted })
+    .filter(([, names]) => names.length > 0)
+    .map(([what, names]) => `${what} ${firstOf(names, NAMED)}`);
+}
