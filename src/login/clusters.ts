@@ -178,7 +178,7 @@ async function list(server: KnownAuthServer, user: User, ended: AbortSignal): Re
 }
 
 /** The auth servers that announce an address, the healthy ones first. */
-function gatewaysAmong(members: readonly ListedMember[]): Profile['gateways'] {
+export function gatewaysAmong(members: readonly ListedMember[]): Profile['gateways'] {
   return members
     .filter((member) => offersSignIn(member) && !isOutboundAddress(member.address) && member.left !== true)
     .toSorted((a, b) => Number(b.peerState === 'HEALTHY') - Number(a.peerState === 'HEALTHY'))

@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { err, ok, type Result } from '../base/result.ts';
 import type { Entry } from '../kubernetes/kubeconfig/document.ts';
+import type { RequestError } from '../net/json-client.ts';
 import { AuthApi, type KnownAuthServer } from '../remote/auth-server/auth-api.ts';
 import { grantsOf, type NewSession, type Session } from '../remote/auth-server/responses.ts';
 import type { FoundCluster } from './clusters.ts';
@@ -12,9 +13,9 @@ import type { Invocation } from './invocation.ts';
 import { Profiles, type SignedInCluster } from './profile/profile.ts';
 import type { RequestedAccess } from './requested-access.ts';
 import { routeTo } from './routes/api-route.ts';
-import { contact, type Gateway, serverBehind } from './routes/contact.ts';
+import { type Contact, contact, type Gateway, serverBehind } from './routes/contact.ts';
 import { readEntry } from './routes/stored-routes.ts';
-import { proxyTo } from './routes/tunnel.ts';
+import { type ApiGateway, proxyTo } from './routes/tunnel.ts';
 
 /** An account is mostly ready within half a second. `muster credential` waits for a slower one. */
 const ATTEMPTS = 20;
@@ -63,38 +64,12 @@ export async function signIn(
   invocation: Invocation,
 ): Promise<SignedIn | LeftOut> {
   const cancelled = invocation.ended;
-  const ended = AbortSignal.any([
-    cancelled,
-    AbortSignal.timeout(found.outbound === true ? OUTBOUND_CLUSTER_MS : CLUSTER_MS),
-  ]);
-  const { id, url, labels, outbound = false, hasPlaceholder = false } = found;
-  const { mesh, ca, login } = gateway;
-  const leftOut = (kind: LeftOut['kind'], why: string): LeftOut => ({ kind, id, why });
-  const target = serverBehind(gateway, found);
-  if (hasPlaceholder && target.proxy === undefined) {
-    const why = `only a tunnel leads to it, and ${gateway.url} gives you no ticket for one; log in at a cluster where you have a role`;
-    return leftOut('unreached', why);
-  }
-  const { server, proxy, before } = await contact(target, user, hasPlaceholder, ended);
-  if (!before.ok && before.error.respondent !== 'server') {
-    const { status = 0, message } = before.error;
-    return leftOut('unreached', outbound && status >= BAD_GATEWAY ? `${message}; ${OUTBOUND_REMEDY}` : message);
-  }
-  const response = await server.beginSession(access);
-  if (!response.ok) {
-    const { respondent, status, failure, message, detail = message } = response.error;
-    if (respondent !== 'server') return leftOut('unreached', message);
-    if (failure === 'invalid_response') return leftOut('failed', 'its answer is not that of an auth server');
-    if (status === FORBIDDEN) return leftOut('refused', detail);
-    if (DECLINED.has(status)) return leftOut('declined', whyAccessIsUnknown(access, response.error) ?? detail);
-    return leftOut('failed', (status === UNAUTHENTICATED ? await sourceProblem(server, user) : undefined) ?? message);
-  }
-  const begun = response.value;
-  // This ticket lasts as long as the session.
-  const tunnel =
-    begun.ticket === undefined || ca === undefined
-      ? undefined
-      : { proxy: proxyTo(id, proxy === undefined ? url : gateway.url, begun.ticket), ca };
+  const ended = limitFor(found, cancelled);
+  const { id, url, labels, outbound = false } = found;
+  const { mesh, login } = gateway;
+  const outcome = await beginSession(found, gateway, user, access, ended);
+  if (!outcome.ok) return { kind: outcome.error.kind, id, why: outcome.error.why };
+  const { server, proxy, before, begun, tunnel } = outcome.value;
   let awaited: ReturnType<typeof awaitAccount> | undefined;
   const account = async () => (awaited ??= awaitAccount(server, begun));
   const token = async () => ((await account()).ok ? issuedToken(server, begun.shared) : undefined);
@@ -109,8 +84,8 @@ export async function signIn(
   const ready = entry.ok ? await account() : entry;
   if (!entry.ok || !ready.ok) {
     // Nobody could use it.
-    if (!begun.shared) await undo({ ...target, proxy }, user, cancelled);
-    return leftOut('failed', ready.ok ? '' : ready.error);
+    if (!begun.shared) await undo({ ...serverBehind(gateway, found), proxy }, user, cancelled);
+    return { kind: 'failed', id, why: ready.ok ? '' : ready.error };
   }
   const session = ready.value;
   const cluster = {
@@ -131,6 +106,63 @@ export async function signIn(
     clockProblem,
     entry: { ...entry.value, ...entryFieldsOf(session) },
   };
+}
+
+/** A signal that also aborts when the time for all requests to a cluster is over. */
+export function limitFor({ outbound }: FoundCluster, cancelled: AbortSignal): AbortSignal {
+  return AbortSignal.any([cancelled, AbortSignal.timeout(outbound === true ? OUTBOUND_CLUSTER_MS : CLUSTER_MS)]);
+}
+
+interface Begun extends Contact {
+  readonly begun: NewSession;
+  /** The gateway by which the auth server was reached, with a ticket that lasts as long as the session. */
+  readonly tunnel: ApiGateway | undefined;
+}
+
+/** Reaches the auth server of a cluster, and begins or extends the session of a login there. Its account is ready a moment later. */
+export async function beginSession(
+  found: FoundCluster,
+  gateway: Gateway,
+  user: User,
+  access: RequestedAccess,
+  ended: AbortSignal,
+): Promise<Result<Begun, LeftOut & { readonly error: RequestError | undefined }>> {
+  const { id, url, outbound = false, hasPlaceholder = false } = found;
+  const { ca } = gateway;
+  const leftOut = (kind: LeftOut['kind'], why: string, error?: RequestError) => err({ kind, id, why, error });
+  const target = serverBehind(gateway, found);
+  if (hasPlaceholder && target.proxy === undefined) {
+    const why = `only a tunnel leads to it, and ${gateway.url} gives you no ticket for one; log in at a cluster where you have a role`;
+    return leftOut('unreached', why);
+  }
+  const { server, proxy, before } = await contact(target, user, hasPlaceholder, ended);
+  if (!before.ok && before.error.respondent !== 'server') {
+    const { status = 0, message } = before.error;
+    return leftOut(
+      'unreached',
+      outbound && status >= BAD_GATEWAY ? `${message}; ${OUTBOUND_REMEDY}` : message,
+      before.error,
+    );
+  }
+  const response = await server.beginSession(access);
+  if (!response.ok) {
+    const { respondent, status, failure, message, detail = message } = response.error;
+    if (respondent !== 'server') return leftOut('unreached', message, response.error);
+    if (failure === 'invalid_response') return leftOut('failed', 'its answer is not that of an auth server');
+    if (status === FORBIDDEN) return leftOut('refused', detail, response.error);
+    if (DECLINED.has(status)) return leftOut('declined', whyAccessIsUnknown(access, response.error) ?? detail);
+    return leftOut(
+      'failed',
+      (status === UNAUTHENTICATED ? await sourceProblem(server, user) : undefined) ?? message,
+      response.error,
+    );
+  }
+  const begun = response.value;
+  const tunnel =
+    begun.ticket === undefined || ca === undefined
+      ? undefined
+      : { proxy: proxyTo(id, proxy === undefined ? url : gateway.url, begun.ticket), ca };
+  return ok({ server, proxy, before, begun, tunnel });
 }
 
 /** What a session adds to its entries in a kubeconfig. */
@@ -183,7 +215,7 @@ async function sourceProblem(server: AuthApi, user: User): Promise<string | unde
  *
  * @returns the session as it is then, or why the cluster refuses it
  */
-async function awaitAccount(api: AuthApi, begun: NewSession): Promise<Result<NewSession, string>> {
+export async function awaitAccount(api: AuthApi, begun: NewSession): Promise<Result<NewSession, string>> {
   for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
     const session = await api.session();
     if (!session.ok && session.error.failure !== 'invalid_response') return err(session.error.message);

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { createECDH, hkdfSync, type KeyObject, randomUUID } from 'node:crypto';
 import type { JWK_EC_Private, JWTPayload } from 'jose';
 import { err, ok, type Result } from '../base/result.ts';
 import { LOGIN_CLOCK_MS } from './clock.ts';
@@ -33,6 +33,21 @@ export async function createProofKey(): Promise<{ readonly key: ProofKey; readon
   const { calculateJwkThumbprint, exportJWK, generateKeyPair } = await import('jose');
   const { privateKey } = await generateKeyPair(ALGORITHM, { extractable: true });
   const key = (await exportJWK(privateKey)) as ProofKey;
+  return { key, thumbprint: await calculateJwkThumbprint(key) };
+}
+
+/** Derives the key of a sign-in from the private key of its user, so that a program that stores nothing finds its sessions again. */
+export async function deriveProofKey(userKey: KeyObject, name: string): ReturnType<typeof createProofKey> {
+  const { calculateJwkThumbprint } = await import('jose');
+  const secret = userKey.export({ type: 'pkcs8', format: 'der' });
+  const scalar = Buffer.from(hkdfSync('sha256', secret, 'muster-proof-key-v1', digestOf(name), 32));
+  // The number must be below the order of the curve.
+  scalar.writeUInt8(scalar.readUInt8(0) >> 1);
+  const curve = createECDH('prime256v1');
+  curve.setPrivateKey(scalar);
+  const point = curve.getPublicKey();
+  const [x, y] = [point.toString('base64url', 1, 33), point.toString('base64url', 33)];
+  const key = { kty: 'EC', crv: 'P-256', x, y, d: scalar.toString('base64url') } as const;
   return { key, thumbprint: await calculateJwkThumbprint(key) };
 }
 

@@ -1,9 +1,10 @@
+import type { KeyObject } from 'node:crypto';
 import { ExplainedError } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
 import { tokenIn } from '../../files/token.ts';
 import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { signAssertion } from '../../security/key-assertion.ts';
-import { createProofKey } from '../../security/request-proof.ts';
+import { createProofKey, deriveProofKey } from '../../security/request-proof.ts';
 import type { Invocation } from '../invocation.ts';
 import { lastKeyOf, type Profile } from '../profile/profile.ts';
 import { signInWithBrowser } from './browser-sign-in.ts';
@@ -30,7 +31,7 @@ export async function authenticate(info: SignInInfo, flags: CredentialFlags, inv
   const { key, tokenFile, storedToken } = flags;
   if (storedToken !== undefined) return storedToken;
   if (key !== undefined && tokenFile !== undefined) throw new ExplainedError('give either --key or --token-file');
-  if (key !== undefined) return signInWithKey(info, key);
+  if (key !== undefined) return signInWithKey(info, await readKeyFile(key));
   if (tokenFile !== undefined) {
     const token = tokenIn(await readSmallFile(tokenFile, 'token file'));
     if (!token.ok) throw new ExplainedError(`the token file ${tokenFile} is invalid: ${token.error}`);
@@ -68,11 +69,14 @@ export function sendsToken({ tokenFile, storedToken }: CredentialFlags): boolean
   return tokenFile !== undefined || storedToken !== undefined;
 }
 
-async function signInWithKey(info: SignInInfo, path: string): Promise<User> {
-  const userKey = await readKeyFile(path);
+/**
+ * @param name credentials with the same key and name are those of one login. Default: a new login
+ * @throws {Error} if the auth server accepts no keys
+ */
+export async function signInWithKey(info: SignInInfo, userKey: KeyObject, name?: string): Promise<User> {
   const problem = keyProblem(info);
   if (problem !== undefined) throw new ExplainedError(`${info.cluster}: ${problem}, or log in at another cluster`);
-  const { key, thumbprint } = await createProofKey();
+  const { key, thumbprint } = await (name === undefined ? createProofKey() : deriveProofKey(userKey, name));
   const issuedAt = Date.now() + (info.clockOffset ?? 0);
   const assertion = await signAssertion(userKey, { mesh: info.mesh, proofKey: thumbprint, issuedAt });
   return { type: 'key', assertion, key };

@@ -17,7 +17,7 @@ export interface Gateway extends KnownAuthServer {
   readonly ticket?: string | undefined;
 }
 
-interface Contact {
+export interface Contact {
   readonly server: AuthApi;
   /** The proxy is undefined for the direct route. */
   readonly proxy: string | undefined;

@@ -10,8 +10,7 @@ import { namingStalls } from '../../net/limits.ts';
 import { proxyFor } from '../../net/proxy.ts';
 import { connectHandshake } from '../../net/proxy-handshake.ts';
 import { staggered } from '../../net/staggered.ts';
-import type { Profile } from '../profile/profile.ts';
-import { LoginRoutes } from './login-routes.ts';
+import { type KnownGateways, LoginRoutes } from './login-routes.ts';
 import { gatewayOf, gatewayTo } from './tunnel.ts';
 
 /** After this time without a tunnel through the present gateway, the others are asked too. */
@@ -56,7 +55,7 @@ interface Candidate extends Pick<GatewayCheck, 'url' | 'id'> {
  * @returns the present gateway, and the others that were asked to the end. At most one of them leads to the cluster.
  */
 export async function searchGateways(
-  profile: Profile,
+  profile: KnownGateways,
   { id, proxy }: Tunnel,
   ended: AbortSignal,
 ): Promise<readonly [GatewayCheck, ...GatewayCheck[]]> {

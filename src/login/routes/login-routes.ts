@@ -21,11 +21,14 @@ const MAX_READ_SERVERS = 4;
 /** The address of a cluster's auth server, with the tunnel that leads to it if it needs one. */
 export type ServerRoute = Pick<KnownAuthServer, 'id' | 'url' | 'proxy'>;
 
+/** The part of a login that says where the auth servers are, and which of them are trusted. */
+export type KnownGateways = Pick<KnownMesh, 'mesh' | 'url' | 'named' | 'ca' | 'revoked' | 'gateways' | 'clusters'>;
+
 /**
  * The auth servers that this machine knows in a mesh: which of them may be used for what, in which order, and how each must prove who it
  * is. The methods that involve credentials need a sign-in, and the others also work after a logout.
  */
-export class LoginRoutes<Known extends KnownMesh = KnownMesh> {
+export class LoginRoutes<Known extends KnownGateways = KnownGateways> {
   readonly #known: Known;
 
   constructor(known: Known) {

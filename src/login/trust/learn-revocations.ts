@@ -4,7 +4,7 @@ import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { byCredibility, type Revocations, whyRevoked, withReport } from '../../remote/auth-server/revocations.ts';
 import type { Invocation } from '../invocation.ts';
 import { type KnownMesh, Profiles } from '../profile/profile.ts';
-import { LoginRoutes } from '../routes/login-routes.ts';
+import { type KnownGateways, LoginRoutes } from '../routes/login-routes.ts';
 import { gatewayOf } from '../routes/tunnel.ts';
 import { isCredible } from './trust.ts';
 
@@ -20,18 +20,31 @@ export function withReportOf(info: SignInInfo, mesh: string, revoked: Revocation
 }
 
 /**
- * Asks some known gateways for revocations, if the mesh has a policy key. No credentials are sent.
+ * Asks some known gateways for revocations, and stores them.
  *
  * @param origin the address at which the login is to begin
- * @throws {Error} if the sign-in can not be changed, or the reports leave it open which cluster is revoked
+ * @throws {Error} if the sign-in can not be changed, or as {@link askForRevocations}
  */
 export async function learnRevocations(known: KnownMesh, origin: string, invocation: Invocation): Promise<KnownMesh> {
+  return storeRevocations(known, await askForRevocations(known, origin, invocation.ended), invocation);
+}
+
+/**
+ * Adds the reports of `origin` and some other gateways to the known revocations, if the mesh has a policy key. No credentials are sent.
+ *
+ * @throws {Error} if the reports leave it open which cluster is revoked
+ */
+export async function askForRevocations(
+  known: KnownGateways,
+  origin: string,
+  ended: AbortSignal,
+): Promise<Revocations> {
   const routes = new LoginRoutes(known);
   const others = routes.alternativesTo({ origin }).slice(0, OTHER_GATEWAYS);
-  if (known.revoked === undefined || others.length === 0) return known;
+  if (known.revoked === undefined || others.length === 0) return known.revoked;
   const over = new AbortController();
   const timer = setTimeout(() => over.abort(), REPORTS_MS);
-  const signal = AbortSignal.any([invocation.ended, over.signal]);
+  const signal = AbortSignal.any([ended, over.signal]);
   const urls = [origin, ...others.map(({ url }) => url)];
   const responses = await Promise.all(urls.map(async (url) => routes.identify(url, signal)));
   clearTimeout(timer);
@@ -39,7 +52,7 @@ export async function learnRevocations(known: KnownMesh, origin: string, invocat
   const reports = responses.filter((info) => info !== undefined);
   let revoked: Revocations = known.revoked;
   for (const info of byCredibility(reports, known.mesh)) revoked = withReportOf(info, known.mesh, revoked);
-  return storeRevocations(known, revoked, invocation);
+  return revoked;
 }
 
 /**

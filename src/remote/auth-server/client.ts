@@ -22,6 +22,7 @@ import {
   ENDED_SESSIONS,
   EXEC_CREDENTIAL,
   type ExecCredential,
+  KUBECONFIG,
   NEW_SESSION,
   SESSION,
   SIGN_IN_INFO,
@@ -121,6 +122,16 @@ export abstract class AuthServerClient {
     const response = await this.#send({ method: 'POST', path });
     if (!response.ok) return response;
     return response.value.status === OK ? checked(path, response.value, EXEC_CREDENTIAL) : ok(undefined);
+  }
+
+  /** Gets a token that lasts as long as the session and the API server allow; undefined while the account of the session is not ready. */
+  async sessionToken(): Requested<string | undefined> {
+    const path = '/kubeconfig';
+    const response = await this.#send({ method: 'GET', path });
+    if (!response.ok) return response;
+    if (response.value.status !== OK) return ok(undefined);
+    const kubeconfig = checked(path, response.value, KUBECONFIG);
+    return kubeconfig.ok ? ok(kubeconfig.value.users[0].user.token) : kubeconfig;
   }
 
   /**

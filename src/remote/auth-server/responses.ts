@@ -92,6 +92,8 @@ export const EXEC_CREDENTIAL = z.object({
 
 export type ExecCredential = z.infer<typeof EXEC_CREDENTIAL>;
 
+export const KUBECONFIG = z.object({ users: z.tuple([z.object({ user: z.object({ token: z.jwt().max(16_384) }) })]) });
+
 export const TICKET = z.object({ ticket: z.string().max(8_192).optional() });
 
 export const ENDED_SESSIONS = z.object({ ended: z.number() });

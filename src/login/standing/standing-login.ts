@@ -1,0 +1,145 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import pLimit from 'p-limit';
+import { type LabelSelector, selects } from '../../base/label-selector.ts';
+import { ok, type Result } from '../../base/result.ts';
+import { isConclusive, type ListedMember } from '../../remote/agent/agent-api.ts';
+import { publicKeyOf } from '../../security/user-key.ts';
+import type { RequestedAccess } from '../requested-access.ts';
+import { gatewayOf } from '../routes/tunnel.ts';
+import { type LinkOptions, MeshLink, type MeshProblem } from './mesh-link.ts';
+import { parseReceipt, type StoredCredentials, shortDigest } from './receipt.ts';
+import { scopeIn, type Unattended } from './scope.ts';
+import { type ClusterAccess, type Shared, StandingCluster } from './standing-cluster.ts';
+
+/** The most clusters that are asked at the same time. */
+const AT_ONCE = 32;
+/** How long a pass waits for the clusters that it has begun to ask. */
+const WAIT_MS = 3_000;
+/** The time between two checks of a cluster's credentials grows with the fleet, so that all checks come to about one a second. */
+const CHECK_MS = { least: 30_000, perCluster: 1_500 };
+
+export interface StandingOptions extends LinkOptions {
+  readonly selector: LabelSelector;
+  /** If there are any, a cluster must have one of these ids and match the selector. */
+  readonly ids?: readonly string[] | undefined;
+  readonly access?: RequestedAccess | undefined;
+  /** Tells this program from others with the same key, and stays the same after a restart. */
+  readonly name: string;
+  /** Credentials are replaced at this age, unless they are due earlier. */
+  readonly renewAfterMs?: number | undefined;
+  /** Wall time in milliseconds. */
+  readonly now?: () => number;
+}
+
+interface ListedMesh {
+  readonly name: string;
+  /** All that are not revoked, whether they are selected or not. */
+  readonly members: readonly ListedMember[];
+  readonly isConclusive: boolean;
+}
+
+/**
+ * Keeps a program signed in with a key to the selected clusters of a mesh. It writes no file: the program stores the credentials with their
+ * receipts. docs/reference/sessions.md, "Sessions of a sync", has the rules. No method rejects.
+ */
+export class StandingLogin {
+  readonly #options: StandingOptions;
+  readonly #shared: Shared;
+  readonly #clusters = new Map<string, StandingCluster>();
+  /** What is being done, by the id of the cluster. */
+  readonly #running = new Map<string, Promise<void>>();
+  readonly #inTurn = pLimit(AT_ONCE);
+  #members: readonly ListedMember[] = [];
+  #problem: MeshProblem | undefined;
+
+  constructor(options: StandingOptions, { ended, warn }: Unattended) {
+    const { name, access = {}, renewAfterMs = Number.POSITIVE_INFINITY, now = Date.now } = options;
+    const link = new MeshLink(options, { ended, warn }, now);
+    this.#options = options;
+    this.#shared = { link, name, access, renewAfterMs, now, ended, warn, suspect: (gateway) => this.#hurry(gateway) };
+  }
+
+  /** Fails also if the memberlist may be outdated or incomplete. */
+  async fetchMesh(): Promise<Result<ListedMesh, MeshProblem>> {
+    const { link } = this.#shared;
+    const previous = link.known?.url;
+    const mesh = await link.read();
+    // A block may have ended the sessions meanwhile.
+    if (mesh.ok && this.#problem?.isTemporary === false) this.#hurry();
+    this.#problem = mesh.ok ? undefined : mesh.error;
+    if (!mesh.ok) return mesh;
+    if (previous !== undefined && previous !== link.known?.url) this.#hurry(gatewayOf(previous));
+    const { name, members } = mesh.value;
+    this.#members = members;
+    return ok({ name, members, isConclusive: isConclusive(mesh.value) });
+  }
+
+  /** The ids of the members that are revoked, or that the gateway has seen removed. */
+  async fetchRemoved(): Promise<ReadonlySet<string>> {
+    return this.#shared.link.removed();
+  }
+
+  selects({ id, state }: { readonly id: string; readonly state: Pick<ListedMember['state'], 'labels'> }): boolean {
+    const { selector, ids = [] } = this.#options;
+    return (ids.length === 0 || ids.includes(id)) && selects(selector, state.labels);
+  }
+
+  /**
+   * The access to each selected member of the last memberlist. It stays the same until a renewal is due. A slow sign-in goes on after the
+   * call, and a later call has its result.
+   *
+   * @param receipts those that are stored now, by the id of the cluster. A session ends only after its receipt is gone from here.
+   * @param stored the credentials that are stored with them. With these, a restart needs no new ones.
+   */
+  async access(
+    receipts: ReadonlyMap<string, string>,
+    stored: ReadonlyMap<string, StoredCredentials> = new Map(),
+  ): Promise<ReadonlyMap<string, ClusterAccess>> {
+    const selected = this.#members.filter((member) => this.selects(member)).map(({ id }) => id);
+    const problem = this.#problem;
+    if (problem?.isBlocked === true)
+      return new Map(selected.map((id) => [id, { kind: 'blocked', why: problem.message }]));
+    const begun = this.#beginWork(new Set(selected), receipts, stored);
+    if (begun.length > 0) {
+      const scope = scopeIn(this.#shared.ended);
+      await Promise.race([Promise.all(begun), delay(WAIT_MS, undefined, scope).catch(() => undefined)]);
+      scope.abort();
+    }
+    return new Map(selected.map((id) => [id, this.#clusterOf(id).access]));
+  }
+
+  #beginWork(
+    selected: ReadonlySet<string>,
+    receipts: ReadonlyMap<string, string>,
+    stored: ReadonlyMap<string, StoredCredentials>,
+  ): readonly Promise<void>[] {
+    const { link, access, renewAfterMs } = this.#shared;
+    const { connection } = link;
+    if (connection === undefined) return [];
+    const members = new Map(this.#members.map((member) => [member.id, member]));
+    const terms = shortDigest([publicKeyOf(connection.key), connection.server.ca, access, renewAfterMs]);
+    const checkMs = Math.max(CHECK_MS.least, selected.size * CHECK_MS.perCluster);
+    const begun: Promise<void>[] = [];
+    for (const id of new Set([...selected, ...receipts.keys(), ...this.#clusters.keys()])) {
+      if (this.#running.has(id)) continue;
+      const cluster = this.#clusterOf(id);
+      const found = { member: members.get(id), receipt: parseReceipt(receipts.get(id)), stored: stored.get(id) };
+      if (cluster.update({ ...found, isSelected: selected.has(id), terms, checkMs }, connection)) {
+        const work = this.#inTurn(async () => cluster.work()).finally(() => this.#running.delete(id));
+        this.#running.set(id, work);
+        begun.push(work);
+      } else if (cluster.isOver) this.#clusters.delete(id);
+    }
+    return begun;
+  }
+
+  #clusterOf(id: string): StandingCluster {
+    const cluster = this.#clusters.get(id) ?? new StandingCluster(id, this.#shared);
+    this.#clusters.set(id, cluster);
+    return cluster;
+  }
+
+  #hurry(gateway?: string): void {
+    for (const cluster of this.#clusters.values()) cluster.hurry(gateway);
+  }
+}
