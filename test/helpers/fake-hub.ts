@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import { selfSigned } from './certificates.ts';
 
 export const HUB_TOKEN = 'hub-token';
-const PATH = /^\/apis\/multicluster\.x-k8s\.io\/v1alpha1\/namespaces\/fleet\/clusterprofiles(?:\/([^/]+)(\/status)?)?$/;
+const PATH = /^\/apis\/multicluster\.x-k8s\.io\/(\w+)\/namespaces\/fleet\/clusterprofiles(?:\/([^/]+)(\/status)?)?$/;
 
 interface Metadata {
   readonly name: string;
@@ -34,6 +34,10 @@ export class FakeHub {
   readonly profiles = new Map<string, FakeObject>();
   /** Each request, such as `PATCH prod-eu/status`. */
   readonly requests: string[] = [];
+  /** The API versions that it serves. */
+  versions = ['v1alpha1', 'v1alpha2'];
+  /** The `apiVersion` of the last object that it got. */
+  appliedAs: string | undefined;
   trouble: (request: string) => Trouble = () => undefined;
   /** The header of all responses. */
   retryAfter: string | undefined;
@@ -70,10 +74,10 @@ export class FakeHub {
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { pathname, searchParams } = new URL(request.url ?? '', this.url);
-    const [, name, status = ''] = PATH.exec(pathname) ?? [];
+    const [, version = '', name, status = ''] = PATH.exec(pathname) ?? [];
     const what = `${request.method} ${name ?? 'all'}${status}`;
     this.requests.push(what);
-    const trouble = this.trouble(what);
+    const trouble = this.versions.includes(version) ? this.trouble(what) : 404;
     if (trouble === 'silent') return;
     if (trouble === 'cut') {
       response.writeHead(200, { 'content-length': 100 }).write('{', () => request.destroy());
@@ -98,7 +102,8 @@ export class FakeHub {
       this.profiles.delete(name);
       return 200;
     }
-    const { metadata, spec, status } = body as FakeObject;
+    const { apiVersion, metadata, spec, status } = body as FakeObject & { readonly apiVersion: string };
+    this.appliedAs = apiVersion;
     if (former === undefined ? metadata.uid !== undefined : !force || metadata.uid !== former.uid) return 409;
     this.put(name, what.endsWith('/status') ? { status } : { metadata, spec });
     return 200;

@@ -103,6 +103,24 @@ describe('ClusterProfiles of a mesh', () => {
     expect(hub.profiles.get('a')?.status).toMatchObject({ accessProviders: [{ cluster }] });
   });
 
+  test('have the version of Kubernetes if it is known', async () => {
+    const { hub, sync } = await setUp(listed('a', { state: { kubernetesVersion: 'v1.31.1+k3s1' } }), listed('b'));
+    await sync.pass();
+    expect(hub.profiles.get('a')?.status).toMatchObject({ version: { kubernetes: 'v1.31.1+k3s1' } });
+    expect(hub.profiles.get('b')?.status).not.toHaveProperty('version');
+  });
+
+  test('are written as v1alpha2 where it is served, and follow a new CRD within a minute', async () => {
+    const { agent, hub, sync, clock } = await setUp();
+    for (const versions of [['v1alpha1'], ['v1alpha1', 'v1alpha2'], ['v1alpha2'], ['v1alpha1']]) {
+      hub.versions = versions;
+      agent.members = [listed('a', { state: { labels: { served: versions.join('-') } } })];
+      clock.now += MINUTE;
+      expect((await sync.pass()).problems).toEqual([]);
+      expect(hub.appliedAs).toBe(`multicluster.x-k8s.io/${versions.at(-1)}`);
+    }
+  });
+
   test('can not get a label with a meaning to Kubernetes from a member', async () => {
     const labels = { [LABEL]: 'other', 'multicluster.x-k8s.io/inventory-member-id': 'b', 'node.kubernetes.io/x': 'y' };
     const { hub, sync } = await setUp(listed('a', { state: { labels } }));

@@ -9,7 +9,6 @@ export const MESH_ANNOTATION = 'muster/mesh';
 /** Label of a cluster that only dials out. Without an API endpoint its profile has no access provider. */
 const OUTBOUND_LABEL = 'muster/outbound';
 
-export const API_VERSION = 'multicluster.x-k8s.io/v1alpha1';
 /** Keys that have a meaning to Kubernetes itself. Another cluster must not set them on objects of the hub. */
 const RESERVED = /^(?:[^/]+[.-])?(?:k8s|kubernetes)\.io\//;
 const MAX_PROPERTY_NAME = 253;
@@ -26,6 +25,7 @@ export interface Member {
     readonly apiEndpoint: string;
     readonly certificateAuthority?: string | undefined;
     readonly tlsServerName?: string | undefined;
+    readonly kubernetesVersion?: string | undefined;
     readonly labels: Readonly<Record<string, string>>;
   };
   readonly apiServer: {
@@ -45,7 +45,8 @@ export const CONDITION = z.object({
 export type Condition = z.infer<typeof CONDITION>;
 
 /**
- * The ClusterProfile of a member (https://github.com/kubernetes-sigs/cluster-inventory-api).
+ * The ClusterProfile of a member (https://github.com/kubernetes-sigs/cluster-inventory-api), without `apiVersion`: these fields are
+ * the same in all versions.
  *
  * @param former the condition of the existing profile; its time stays until the status changes
  */
@@ -57,7 +58,6 @@ export function profileOf(member: Member, mesh: string, former: Condition | unde
   const lastTransitionTime =
     former?.status === health.status ? former.lastTransitionTime : `${now.toISOString().slice(0, 19)}Z`;
   return {
-    apiVersion: API_VERSION,
     kind: 'ClusterProfile',
     metadata: {
       name,
@@ -71,6 +71,7 @@ export function profileOf(member: Member, mesh: string, former: Condition | unde
     spec: { displayName: id, clusterManager: { name: MANAGER } },
     status: {
       conditions: [{ type: 'ControlPlaneHealthy', ...health, lastTransitionTime }],
+      ...(state.kubernetesVersion === undefined ? {} : { version: { kubernetes: state.kubernetesVersion } }),
       properties: labels
         .filter(([key, value]) => value !== '' && key.length <= MAX_PROPERTY_NAME)
         .map(([key, value]) => ({ name: key, value })),
