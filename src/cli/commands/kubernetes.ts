@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import { lazily, TOKEN_HELP, withNode } from './options.ts';
+import type { SecretFlags } from '../sync/secrets.ts';
+import { collect, lazily, TOKEN_HELP, withNode } from './options.ts';
 
 export function registerKubeconfig(program: Command): void {
   withNode(
@@ -40,16 +41,21 @@ Examples:
     .action(lazily(async () => (await import('../kubeconfig/run.ts')).runKubeconfig));
 }
 
-/** Registers `muster sync` with its subcommand. */
+/** Registers `muster sync` with its subcommands. */
 export function registerSync(program: Command): void {
   const sync = program
     .command('sync')
     .description('keep objects in a Kubernetes cluster equal to the memberlist')
-    .addHelpText('after', '\nExamples:\n  muster sync cluster-profiles --namespace fleet');
-  withNode(sync.command('cluster-profiles').description('keep a ClusterProfile for each member, until Ctrl-C'))
-    .option('--kubeconfig <file>', 'kubeconfig for the cluster with the objects; default that of kubectl [KUBECONFIG]')
-    .option('--context <name>', 'context of the kubeconfig; default the current one')
-    .option('-n, --namespace <name>', 'namespace of the objects; default that of the context')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  muster sync argocd https://muster.example.com:8443 --ca ca.crt --key argo.key
+  muster sync cluster-profiles --namespace fleet`,
+    );
+  registerSecretSync(sync, 'argocd', 'keep a cluster Secret of Argo CD for each cluster, until Ctrl-C', 'argocd');
+  registerSecretSync(sync, 'flux', 'keep a Secret with a kubeconfig for each cluster, until Ctrl-C', 'flux-system');
+  withHub(withNode(sync.command('cluster-profiles').description('keep a ClusterProfile for each member, until Ctrl-C')))
     .addHelpText(
       'after',
       `
@@ -67,4 +73,47 @@ Examples:
   muster sync cluster-profiles --context hub --http http://10.0.3.7:8080`,
     )
     .action(lazily(async () => (await import('../sync/run.ts')).runSync));
+}
+
+/** @param namespace the usual one of the controller */
+function registerSecretSync(sync: Command, kind: 'argocd' | 'flux', description: string, namespace: string): void {
+  const command = sync
+    .command(kind)
+    .description(description)
+    .argument('<url>', 'address of any auth server of the mesh')
+    .requiredOption('--ca <file>', 'CA of the mesh, in PEM')
+    .requiredOption('--key <file>', 'sign in with the private key of "muster key new"')
+    .option('-l, --selector <selector>', 'only clusters whose labels match, as in kubectl')
+    .option('--cluster <id>', 'only this cluster, if it matches the selector; repeatable', collect)
+    .option('--role <role>', 'a role for the controller; repeatable; default: all ordinary grants', collect)
+    .option('--for <duration>', 'how long each session lasts, from 10m; default: as long as it may')
+    .option('--renew-after <duration>', 'replace credentials at this age, from 10s, unless they are due earlier');
+  withHub(command)
+    .addHelpText(
+      'after',
+      `
+Signs in to each cluster that grants the user a role, and replaces the credentials
+before they end. Whoever can read the Secrets has these roles. In a pod the default
+credentials and namespace are those of its service account. docs/reference/sync.md
+describes the Secrets, and when one is deleted.
+
+Retries after failures. Exits with 1 if the mesh or the API server refuses the
+first requests, and with 2 for invalid usage.
+
+Examples:
+  muster sync ${kind} https://muster.example.com:8443 --ca ca.crt \\
+    --key deploy.key --namespace ${namespace} -l env=prod`,
+    )
+    .action(async (url: string, flags: SecretFlags) => {
+      const { runSecretSync } = await import('../sync/secrets.ts');
+      process.exitCode = await runSecretSync(kind, url, flags);
+    });
+}
+
+/** Adds the flags that say where a sync keeps its objects. */
+function withHub(command: Command): Command {
+  return command
+    .option('--kubeconfig <file>', 'kubeconfig for the cluster with the objects; default that of kubectl [KUBECONFIG]')
+    .option('--context <name>', 'context of the kubeconfig; default the current one')
+    .option('-n, --namespace <name>', 'namespace of the objects; default that of the context');
 }

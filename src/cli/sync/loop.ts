@@ -20,7 +20,7 @@ export interface HubFlags extends KubernetesFlags {
 }
 
 /** The cluster with the objects. */
-interface Hub {
+export interface Hub {
   readonly client: KubernetesClient;
   readonly namespace: string;
   /** Aborted at the end of the command. */

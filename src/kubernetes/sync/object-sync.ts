@@ -6,7 +6,7 @@ import { Pass } from './pass.ts';
 /** Time after which the objects are read again, to undo what somebody else has changed. */
 const LIST_MS = 60_000;
 /** How long a member must be missing in every memberlist if nothing says that it was removed. */
-const MISSING_MS = 600_000;
+export const MISSING_MS = 600_000;
 const PARALLEL = 4;
 
 export interface Mesh<Member> {

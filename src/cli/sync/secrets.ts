@@ -1,0 +1,83 @@
+import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { quote } from '../../base/text.ts';
+import { RECEIPT } from '../../kubernetes/sync/secret-changes.ts';
+import { ARGO_CD, FLUX, type SecretFormat } from '../../kubernetes/sync/secret-formats.ts';
+import { SecretStore } from '../../kubernetes/sync/secret-store.ts';
+import { SecretSync } from '../../kubernetes/sync/secret-sync.ts';
+import { type AccessFlags, parseRequestedAccess } from '../../login/requested-access.ts';
+import { StandingLogin } from '../../login/standing/standing-login.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
+import { misused } from '../../terminal/complain.ts';
+import { allValid, eachValid, parseSelector, parseTimeLimit } from '../../terminal/flags.ts';
+import { note } from '../../terminal/poll.ts';
+import { type Hub, type HubFlags, runLoop } from './loop.ts';
+
+const FORMATS = { argocd: ARGO_CD, flux: FLUX };
+const LEAST_RENEWAL_MS = 10_000;
+
+/** The unparsed flags that say as whom a sync signs in, and to which clusters. */
+export interface SignInFlags extends AccessFlags {
+  readonly ca: string;
+  readonly key: string;
+  readonly selector?: string;
+  readonly cluster?: readonly string[];
+  readonly renewAfter?: string;
+}
+
+export interface SecretFlags extends SignInFlags, HubFlags {}
+
+/**
+ * `muster sync argocd` and `muster sync flux`: keeps a Secret for each cluster until a signal.
+ *
+ * @param url the address of an auth server
+ */
+export async function runSecretSync(kind: keyof typeof FORMATS, url: string, flags: SecretFlags): Promise<ExitCode> {
+  const checked = allValid({
+    start: secretSyncOf(FORMATS[kind], url, flags),
+    namespace: parseNamespace(flags.namespace),
+  });
+  if (!checked.ok) return misused(checked.error);
+  return runLoop({ command: `muster sync ${kind}`, objects: 'Secrets', start: checked.value.start }, flags);
+}
+
+/** Checks the flags, and returns the function that makes the sync. */
+function secretSyncOf(format: SecretFormat, url: string, flags: SignInFlags) {
+  const options = allValid({
+    selector: parseSelector(flags.selector),
+    ids: eachValid(flags.cluster ?? [], parseId),
+    access: parseRequestedAccess(flags),
+    renewAfterMs: parseRenewal(flags.renewAfter),
+  });
+  if (!options.ok) return options;
+  return ok(({ client, namespace, ended }: Hub) => {
+    const store = new SecretStore(client, namespace, format);
+    const storedReceipts = async (): Promise<readonly string[]> => {
+      const listed = await store.list();
+      return listed.ok ? [...listed.value.values()].flatMap(({ annotations }) => annotations[RECEIPT] ?? []) : [];
+    };
+    const user = { url, caFile: flags.ca, keyFile: flags.key, name: `${format.kind}/${namespace}` };
+    return new SecretSync(
+      new StandingLogin({ ...options.value, ...user, storedReceipts }, { ended, warn: note }),
+      store,
+    );
+  });
+}
+
+function parseNamespace(given: string | undefined): Result<unknown, string> {
+  if (given === undefined || DNS_SUBDOMAIN.test(given)) return ok(given);
+  return err(`--namespace: must be the name of a namespace, got ${quote(given)}`);
+}
+
+/** An id that matches nothing by mistake would cost its cluster the Secret. */
+function parseId(given: string): Result<string, string> {
+  if (given !== '' && !/[\s,]/.test(given)) return ok(given);
+  return err(`--cluster: must be the id of one cluster, got ${quote(given)}; repeat --cluster for several`);
+}
+
+function parseRenewal(given: string | undefined): Result<number | undefined, string> {
+  if (given === undefined) return ok(undefined);
+  const parsed = parseTimeLimit('--renew-after', given);
+  if (!parsed.ok || parsed.value >= LEAST_RENEWAL_MS) return parsed;
+  return err(`--renew-after: must be at least ${LEAST_RENEWAL_MS / 1_000}s, got ${quote(given)}`);
+}

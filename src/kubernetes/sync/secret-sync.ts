@@ -1,0 +1,200 @@
+import { printable } from '../../base/text.ts';
+import { type Mesh, type MeshSource, MISSING_MS, ObjectSync, type Plan } from './object-sync.ts';
+import type { Pass } from './pass.ts';
+import {
+  EXPIRES_AT,
+  type IssuedCredentials,
+  RECEIPT,
+  RENEW_AT,
+  type SecretMember,
+  secretChanges,
+} from './secret-changes.ts';
+import type { HeldCredentials } from './secret-formats.ts';
+import { CLUSTER, type SecretStore, type StoredSecret } from './secret-store.ts';
+
+/** A sign-in that is under way is not worth a line. */
+const PATIENCE_MS = 30_000;
+
+/** `why` is safe to print. */
+type Access =
+  | { readonly kind: 'granted'; readonly credentials: IssuedCredentials }
+  | { readonly kind: 'refused' | 'blocked' | 'unknown'; readonly why: string };
+
+/** The memberlist, and the credentials for its clusters. */
+export interface CredentialSource<Member> extends MeshSource<Member> {
+  selects(member: Member): boolean;
+  /**
+   * The access to each selected member. Never rejects. All maps are by the id of the cluster.
+   *
+   * @param receipts those in the Secrets. The source ends a previous session only after it has got the receipt of the next one
+   * @param held the credentials in the Secrets
+   */
+  access(
+    receipts: ReadonlyMap<string, string>,
+    held: ReadonlyMap<string, HeldCredentials>,
+  ): Promise<ReadonlyMap<string, Access>>;
+}
+
+/** Why the Secret of a cluster is not as it should be. */
+interface Trouble {
+  readonly kind: string;
+  readonly line: string;
+}
+
+/** Keeps a Secret with credentials for each selected cluster. docs/reference/sync.md has the rules. */
+export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, StoredSecret> {
+  readonly #source: CredentialSource<Member>;
+  readonly #store: SecretStore;
+  /** The names of the Secrets whose clusters this process has seen selected. */
+  readonly #wasSelected = new Set<string>();
+  /** Of the present pass, by the name of the Secret. */
+  readonly #troubles = new Map<string, Trouble>();
+  #known = new Map<string, { readonly kind: string; readonly since: number; readonly isReported: boolean }>();
+  #mesh: string | undefined;
+
+  /** @param now wall time in milliseconds */
+  constructor(source: CredentialSource<Member>, store: SecretStore, now: () => number = Date.now) {
+    super(source, store, now);
+    this.#source = source;
+    this.#store = store;
+  }
+
+  /** When the credentials in the Secrets end, and when they are due to be replaced; in milliseconds since 1970. */
+  get secrets(): readonly { readonly id: string; readonly expiresAt: number; readonly renewAt: number }[] {
+    return this.#own.map(([id, { annotations }]) => ({
+      id,
+      expiresAt: Date.parse(annotations[EXPIRES_AT] ?? '') || 0,
+      renewAt: Date.parse(annotations[RENEW_AT] ?? '') || 0,
+    }));
+  }
+
+  /** The Secrets of this sync with the ids of their clusters. */
+  get #own(): readonly (readonly [string, StoredSecret])[] {
+    return [...this.stored.values()]
+      .filter(({ mesh, isDeleted }) => mesh !== undefined && mesh === (this.#mesh ?? mesh) && !isDeleted)
+      .map((secret) => [secret.annotations[CLUSTER] ?? '', secret]);
+  }
+
+  override async pass(): Promise<Pass> {
+    const pass = await super.pass();
+    // The tokens end also if the mesh has never responded, so `secrets` must know them.
+    if (this.#mesh === undefined) {
+      const listed = await this.#store.list();
+      if (listed.ok) this.stored = listed.value;
+    }
+    for (const name of pass.deleted) this.#troubles.delete(name);
+    this.#report(pass);
+    return pass;
+  }
+
+  protected override nameOf(id: string): string {
+    return this.#store.format.nameOf(id);
+  }
+
+  protected override async plan(mesh: Mesh<Member>, pass: Pass): Promise<Plan<Member>> {
+    this.#mesh = mesh.name;
+    this.#troubles.clear();
+    const own = this.#own;
+    const access = await this.#source.access(
+      mapOf(own, ({ annotations }) => annotations[RECEIPT]),
+      mapOf(own, ({ data }) => this.#store.format.held(data)),
+    );
+    const members = mesh.members.filter((member) => this.#source.selects(member));
+    const dropped = this.#findDropped(mesh, new Set(members.map(({ id }) => id)));
+    const update = async (member: Member) => this.#update(member, mesh.name, access.get(member.id), pass);
+    return { members, dropped, update };
+  }
+
+  /**
+   * The Secrets whose clusters have changed a label and no longer match. If a cluster has never matched in this process, the cause may be
+   * a mistake in the flags, so its Secret gets the delay of a missing member.
+   */
+  #findDropped({ members, isConclusive }: Mesh<Member>, selected: ReadonlySet<string>): ReadonlySet<string> {
+    for (const name of this.#wasSelected) if (!this.stored.has(name)) this.#wasSelected.delete(name);
+    for (const id of selected) this.#wasSelected.add(this.nameOf(id));
+    const listed = new Set(members.map(({ id }) => id));
+    const dropped = new Set<string>();
+    for (const [id] of this.#own) {
+      if (selected.has(id)) continue;
+      const name = this.nameOf(id);
+      if (listed.has(id) && this.#wasSelected.has(name)) dropped.add(name);
+      const cause = listed.has(id) ? 'is not selected' : 'is not in the memberlist';
+      const outcome = isConclusive ? `is deleted if that lasts ${MISSING_MS / 60_000} minutes` : 'stays';
+      const line = `${printable(id)} ${cause}; the Secret ${name} ${outcome}`;
+      this.#troubles.set(name, { kind: line, line });
+    }
+    return dropped;
+  }
+
+  async #update(member: Member, mesh: string, access: Access | undefined, pass: Pass): Promise<void> {
+    const name = this.nameOf(member.id);
+    const id = printable(member.id);
+    const credentials = access?.kind === 'granted' ? access.credentials : undefined;
+    if (credentials !== undefined && !this.stored.has(name)) {
+      const rival = this.#rivalOf(member.id);
+      if (rival !== undefined) return this.#taken(name, `${id} gets no Secret: ${rival} has its name`);
+      const found = await this.#store.find(name);
+      if (!found.ok) return void pass.failRequest(found.error);
+      if (found.value !== undefined) this.stored.set(name, found.value);
+    }
+    const previous = this.stored.get(name);
+    if (previous !== undefined && previous.mesh !== mesh) {
+      return this.#taken(name, `${id} gets no Secret: ${name} exists and does not belong to this sync`);
+    }
+    if (access !== undefined && access.kind !== 'granted') {
+      const outcome = previous === undefined ? `${id} gets no Secret` : `the Secret ${name} stays, but is not renewed`;
+      this.#troubles.set(name, { kind: access.kind, line: `${outcome}: ${access.why}` });
+    }
+    if (previous === undefined && credentials === undefined) return;
+    await this.#write(name, secretChanges({ format: this.#store.format, mesh, member, credentials }, previous), pass);
+  }
+
+  async #write(name: string, changes: ReturnType<typeof secretChanges>, pass: Pass): Promise<void> {
+    if (changes === undefined) return;
+    const previous = this.stored.get(name);
+    const written = await (previous ? this.#store.change(name, previous, changes) : this.#store.create(name, changes));
+    if (written.ok) this.written(name, written.value, pass);
+    else pass.failRequest(written.error);
+  }
+
+  /** Argo CD refuses a destination whose name two clusters have, so a second Secret would stop the applications of the first. */
+  #rivalOf(id: string): string | undefined {
+    const { names } = this.#store.format;
+    if (names === undefined) return undefined;
+    if (names.builtIn.includes(id)) return "the controller's own cluster";
+    const rival = [...this.stored].find(([, { data }]) => data['name'] === id);
+    return rival && `the cluster in the Secret ${rival[0]}`;
+  }
+
+  #taken(name: string, line: string): void {
+    this.#troubles.set(name, { kind: 'taken', line });
+  }
+
+  /** Reports each trouble once. */
+  #report(pass: Pass): void {
+    // The pass has not seen all clusters.
+    if (pass.isCutOff) return;
+    const now = this.now();
+    const known = this.#known;
+    this.#known = new Map();
+    for (const [name, { kind, line }] of this.#troubles) {
+      const last = known.get(name);
+      const { since, isReported } = last?.kind === kind ? last : { since: now, isReported: false };
+      const isDue = kind !== 'unknown' || now - since >= PATIENCE_MS;
+      if (isDue && !isReported) pass.notices.push(line);
+      this.#known.set(name, { kind, since, isReported: isDue });
+    }
+  }
+}
+
+function mapOf<Value>(
+  secrets: readonly (readonly [string, StoredSecret])[],
+  read: (secret: StoredSecret) => Value | undefined,
+): ReadonlyMap<string, Value> {
+  return new Map(
+    secrets.flatMap(([id, secret]) => {
+      const value = read(secret);
+      return value === undefined ? [] : [[id, value] as const];
+    }),
+  );
+}
