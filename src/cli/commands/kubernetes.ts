@@ -55,7 +55,13 @@ Examples:
     );
   registerSecretSync(sync, 'argocd', 'keep a cluster Secret of Argo CD for each cluster, until Ctrl-C', 'argocd');
   registerSecretSync(sync, 'flux', 'keep a Secret with a kubeconfig for each cluster, until Ctrl-C', 'flux-system');
-  withHub(withNode(sync.command('cluster-profiles').description('keep a ClusterProfile for each member, until Ctrl-C')))
+  const profiles = sync
+    .command('cluster-profiles')
+    .description('keep a ClusterProfile for each member, until Ctrl-C')
+    .argument('[url]', 'address of any auth server of the mesh, to keep tokens too')
+    .option('--ca <file>', 'CA of the mesh, in PEM')
+    .option('--key <file>', 'sign in with the private key of "muster key new"');
+  withHub(withNode(withSignIn(profiles)))
     .addHelpText(
       'after',
       `
@@ -63,14 +69,19 @@ In a pod the default credentials and namespace are those of its service account.
 Use a namespace for each mesh. The command changes and deletes only objects that
 it has created. docs/guides/integrations.md has the permissions that it needs.
 
-Retries after failures. Exits with 1 if the agent or the API server refuses the
+With an address, --ca and --key it also keeps the token Secrets that the plugin
+secretreader reads. --selector and --cluster limit the tokens, not the profiles.
+
+Retries after failures. Exits with 1 if the mesh or the API server refuses the
 first requests, and with 2 for invalid usage.
 
 ${TOKEN_HELP}
 
 Examples:
   muster sync cluster-profiles --namespace fleet
-  muster sync cluster-profiles --context hub --http http://10.0.3.7:8080`,
+  muster sync cluster-profiles --context hub --http http://10.0.3.7:8080
+  muster sync cluster-profiles https://muster.example.com:8443 --ca ca.crt \\
+    --key fleet.key --namespace fleet`,
     )
     .action(lazily(async () => (await import('../sync/run.ts')).runSync));
 }
@@ -82,13 +93,8 @@ function registerSecretSync(sync: Command, kind: 'argocd' | 'flux', description:
     .description(description)
     .argument('<url>', 'address of any auth server of the mesh')
     .requiredOption('--ca <file>', 'CA of the mesh, in PEM')
-    .requiredOption('--key <file>', 'sign in with the private key of "muster key new"')
-    .option('-l, --selector <selector>', 'only clusters whose labels match, as in kubectl')
-    .option('--cluster <id>', 'only this cluster, if it matches the selector; repeatable', collect)
-    .option('--role <role>', 'a role for the controller; repeatable; default: all ordinary grants', collect)
-    .option('--for <duration>', 'how long each session lasts, from 10m; default: as long as it may')
-    .option('--renew-after <duration>', 'replace credentials at this age, from 10s, unless they are due earlier');
-  withHub(command)
+    .requiredOption('--key <file>', 'sign in with the private key of "muster key new"');
+  withHub(withSignIn(command))
     .addHelpText(
       'after',
       `
@@ -108,6 +114,16 @@ Examples:
       const { runSecretSync } = await import('../sync/secrets.ts');
       process.exitCode = await runSecretSync(kind, url, flags);
     });
+}
+
+/** Adds the flags that say to which clusters a sync signs in, and for what. */
+function withSignIn(command: Command): Command {
+  return command
+    .option('-l, --selector <selector>', 'only clusters whose labels match, as in kubectl')
+    .option('--cluster <id>', 'only this cluster, if it matches the selector; repeatable', collect)
+    .option('--role <role>', 'a role for the controller; repeatable; default: all ordinary grants', collect)
+    .option('--for <duration>', 'how long each session lasts, from 10m; default: as long as it may')
+    .option('--renew-after <duration>', 'replace credentials at this age, from 10s, unless they are due earlier');
 }
 
 /** Adds the flags that say where a sync keeps its objects. */

@@ -34,15 +34,19 @@ export interface SecretFlags extends SignInFlags, HubFlags {}
  */
 export async function runSecretSync(kind: keyof typeof FORMATS, url: string, flags: SecretFlags): Promise<ExitCode> {
   const checked = allValid({
-    start: secretSyncOf(FORMATS[kind], url, flags),
+    signIn: parseSignIn(FORMATS[kind], url, flags),
     namespace: parseNamespace(flags.namespace),
   });
   if (!checked.ok) return misused(checked.error);
-  return runLoop({ command: `muster sync ${kind}`, objects: 'Secrets', start: checked.value.start }, flags);
+  const start = (hub: Hub) => {
+    const { store, login } = checked.value.signIn(hub);
+    return new SecretSync(login, store);
+  };
+  return runLoop({ command: `muster sync ${kind}`, objects: 'Secrets', start }, flags);
 }
 
-/** Checks the flags, and returns the function that makes the sync. */
-function secretSyncOf(format: SecretFormat, url: string, flags: SignInFlags) {
+/** Checks the flags, and returns the function that makes the login and the store for its credentials. */
+export function parseSignIn(format: SecretFormat, url: string, flags: SignInFlags) {
   const options = allValid({
     selector: parseSelector(flags.selector),
     ids: eachValid(flags.cluster ?? [], parseId),
@@ -50,17 +54,15 @@ function secretSyncOf(format: SecretFormat, url: string, flags: SignInFlags) {
     renewAfterMs: parseRenewal(flags.renewAfter),
   });
   if (!options.ok) return options;
-  return ok(({ client, namespace, ended }: Hub) => {
+  return ok(({ client, namespace, ended }: Hub, only?: (id: string) => boolean) => {
     const store = new SecretStore(client, namespace, format);
     const storedReceipts = async (): Promise<readonly string[]> => {
       const listed = await store.list();
       return listed.ok ? [...listed.value.values()].flatMap(({ annotations }) => annotations[RECEIPT] ?? []) : [];
     };
     const user = { url, caFile: flags.ca, keyFile: flags.key, name: `${format.kind}/${namespace}` };
-    return new SecretSync(
-      new StandingLogin({ ...options.value, ...user, storedReceipts }, { ended, warn: note }),
-      store,
-    );
+    const login = new StandingLogin({ ...options.value, ...user, only, storedReceipts }, { ended, warn: note });
+    return { store, login };
   });
 }
 

@@ -20,7 +20,12 @@ const OBJECT = z.object({
     deletionTimestamp: z.string().optional(),
   }),
   spec: z.object({ clusterManager: z.object({ name: z.string() }) }),
-  status: z.object({ conditions: z.array(z.unknown()).optional() }).optional(),
+  status: z
+    .object({
+      conditions: z.array(z.unknown()).optional(),
+      accessProviders: z.array(z.object({ name: z.string() })).optional(),
+    })
+    .optional(),
 });
 const LIST = z.object({ items: z.array(OBJECT) });
 
@@ -32,6 +37,8 @@ export interface StoredProfile {
   /** The mesh for which `muster` manages it; undefined if somebody else does. */
   readonly mesh: string | undefined;
   readonly health: Condition | undefined;
+  /** Whether it has the access provider of `muster`. */
+  readonly hasAccessProvider: boolean;
   /** Deleted, but a finalizer still keeps it. */
   readonly isDeleted: boolean;
 }
@@ -117,6 +124,7 @@ function stored({ metadata, spec, status }: z.infer<typeof OBJECT>): StoredProfi
     resourceVersion,
     mesh: isOurs ? annotations?.[MESH_ANNOTATION] : undefined,
     health: conditions[0],
+    hasAccessProvider: status?.accessProviders?.some(({ name }) => name === MANAGER) === true,
     isDeleted: deletionTimestamp !== undefined,
   };
 }

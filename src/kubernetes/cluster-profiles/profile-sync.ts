@@ -9,6 +9,7 @@ export class ProfileSync extends ObjectSync<Member, StoredProfile> {
   readonly #store: ProfileStore;
   /** What was applied last, and the resource version after it; by name. */
   readonly #applied = new Map<string, { readonly content: string; readonly resourceVersion: string }>();
+  #mesh: string | undefined;
 
   /** @param now wall time in milliseconds */
   constructor(source: MeshSource<Member>, store: ProfileStore, now: () => number = Date.now) {
@@ -16,11 +17,23 @@ export class ProfileSync extends ObjectSync<Member, StoredProfile> {
     this.#store = store;
   }
 
+  /** The name of the agent's mesh; undefined until both its memberlist and the profiles have been read. */
+  get mesh(): string | undefined {
+    return this.#mesh;
+  }
+
+  /** Whether the hub has a profile of this mesh that leads to the member. */
+  hasAccessProvider(id: string): boolean {
+    const profile = this.stored.get(objectName(id));
+    return profile?.mesh !== undefined && profile.mesh === this.#mesh && profile.hasAccessProvider;
+  }
+
   protected override nameOf(id: string): string {
     return objectName(id);
   }
 
   protected override plan({ name: mesh, members }: Mesh<Member>, pass: Pass): Plan<Member> {
+    this.#mesh = mesh;
     for (const name of this.#applied.keys()) if (!this.stored.has(name)) this.#applied.delete(name);
     return { members, update: async (member) => this.#update(member, mesh, pass) };
   }

@@ -22,6 +22,8 @@ export interface StandingOptions extends LinkOptions {
   readonly selector: LabelSelector;
   /** If there are any, a cluster must have one of these ids and match the selector. */
   readonly ids?: readonly string[] | undefined;
+  /** A further condition, whose result may change from pass to pass. */
+  readonly only?: ((id: string) => boolean) | undefined;
   readonly access?: RequestedAccess | undefined;
   /** Tells this program from others with the same key, and stays the same after a restart. */
   readonly name: string;
@@ -80,8 +82,8 @@ export class StandingLogin {
   }
 
   selects({ id, state }: { readonly id: string; readonly state: Pick<ListedMember['state'], 'labels'> }): boolean {
-    const { selector, ids = [] } = this.#options;
-    return (ids.length === 0 || ids.includes(id)) && selects(selector, state.labels);
+    const { selector, ids = [], only } = this.#options;
+    return (ids.length === 0 || ids.includes(id)) && selects(selector, state.labels) && only?.(id) !== false;
   }
 
   /**
