@@ -106,7 +106,7 @@ export async function issue(nodes: number): Promise<ReadonlyMap<string, NodeJS.P
 }
 
 /** What the image tells glibc of how to keep memory. */
-function asInTheImage(): NodeJS.ProcessEnv {
+export function asInTheImage(): NodeJS.ProcessEnv {
   const given = readFileSync(DOCKERFILE, 'utf8').matchAll(/(MALLOC_\w+)=(\d+)/g);
   return Object.fromEntries([...given].map(([, name, value]) => [name, value]));
 }

@@ -25,6 +25,8 @@ export interface StandIn {
   sources: readonly object[];
   /** Answers in its place, as behind a wrong load balancer. */
   replacement?: StandIn;
+  /** Gives the body of a response in place of the usual one, or undefined for that. */
+  answer?: (path: string, cluster: StandIn) => object | undefined;
   readonly server: Server;
   /** Roles by the name of the login. */
   readonly sessions: Map<string, string>;
@@ -106,7 +108,9 @@ export class StandInFleet {
     if (headers.authorization !== undefined) cluster.credentials.push(headers.authorization);
     const access = headers['content-type'] === undefined ? {} : await json(request).catch(() => ({}));
     const route = `${method} ${url.slice(API.length)}`;
-    const [status, body] = this.#answer(cluster, route, String(headers[LOGIN_HEADER]), access as { role?: string });
+    const given = cluster.answer?.(url.replace(/\?.*/, ''), cluster);
+    const login = String(headers[LOGIN_HEADER]);
+    const [status, body] = given ? [200, given] : this.#answer(cluster, route, login, access as { role?: string });
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   }
 
