@@ -98,6 +98,10 @@ export class ApiServer {
       deadlineMs: READY_MS,
       read: async () => server.run('kubectl', 'get', '--raw', '/readyz'),
       until: ({ stdout }) => stdout === 'ok',
+    }).catch(async (error: unknown) => {
+      // No caller has the server yet, so it would outlive the tests.
+      await server.stop();
+      throw error;
     });
     return server;
   }
