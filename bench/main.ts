@@ -17,6 +17,7 @@ const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   links: async () => (await import('./links.ts')).links,
   login: async () => (await import('./login.ts')).login,
   mesh: async () => (await import('./mesh.ts')).mesh,
+  'open-tunnels': async () => (await import('./open-tunnels.ts')).openTunnels,
   relays: async () => (await import('./relays.ts')).relays,
   sim: async () => (await import('./sim.ts')).sim,
   startup: async () => (await import('./startup.ts')).startup,

@@ -40,7 +40,7 @@ const member = (id: string, authUrl: string, changes = {}): object => ({
 });
 
 /** Starts the gateways of the clusters `eu` and `us`. Their agents know the members `eu`, `us` and some broken ones. */
-async function startMesh(answer: (socket: Socket) => void = echo, changes: object = {}) {
+async function startMesh(answer: (socket: Socket) => void = echo, changes: object = {}, capacity?: number) {
   const apiServer = new URL(`https://${await listen(createServer({ allowHalfOpen: true }, answer))}`);
   const members: object[] = [];
   const lines: string[] = [];
@@ -59,6 +59,7 @@ async function startMesh(answer: (socket: Socket) => void = echo, changes: objec
       certificate: () => credentials[id],
       tunnelled,
       watch: { followTicket: async () => true },
+      capacity,
       connections,
       metrics,
       logger: createLogger({ level: 'info', format: 'json' }, { write: (line) => lines.push(line) }),
@@ -322,6 +323,21 @@ describe('a tunnel', () => {
     const socket = await dial(eu);
     await once(socket, 'end');
     expect(socket.received).toContain('502 the address of us is one of eu itself');
+  });
+
+  it('to a further cluster is opened beyond a hundred, and gives way to other users when the memory is used up', async () => {
+    const { us, lines } = await startMesh(echo, {}, 126);
+    const open = async (count: number, wish: Wish) =>
+      Promise.all(Array.from({ length: count }, async () => receives(await dial(us, wish), '200 ')));
+    await open(100, {});
+    const toEu = { cluster: 'eu', ticket: ticketOf('eu') };
+    const further = await dial(us, toEu);
+    await receives(further, '200 ');
+    await receives(await dial(us, toEu), '429 You have 101 open tunnels, which is your share of the memory of us');
+    const ended = once(further, 'end');
+    await open(26, { ticket: ticketOf('us', 'bob') });
+    await ended;
+    await eventually({ what: 'the log says why', read: () => lines.join(), until: (log) => log.includes('"result":"displaced"') });
   });
 
   it('is refused to a person who has a hundred', async () => {

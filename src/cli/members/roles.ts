@@ -14,7 +14,7 @@ import { onTerminal } from '../login/terminal.ts';
 const WAIT_MS = 3_000;
 /** A silent gateway has a head start of 3 s over the others. */
 const FAILOVER_MS = 5_000;
-/** A gateway grants a user 100 tunnels, of which kubectl may have some. */
+/** A gateway assures a user of 100 tunnels, of which kubectl may have some. */
 const AT_ONCE = 32;
 /** Responses for somebody without a session, or with a block. */
 const NO_SESSION: ReadonlySet<number | undefined> = new Set([401, 403, 404]);

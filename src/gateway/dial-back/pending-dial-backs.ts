@@ -1,10 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { HttpError } from '../../http/middleware/errors.ts';
+import { MAX_CAPACITY } from '../tunnel/quota.ts';
 
-/** More than the tunnels of one user. */
+/** More than the tunnels of one user to one cluster. */
 const MAX_OF_MEMBER = 128;
-const MAX_PENDING = 1_024;
+/** More than the tunnels of one user to all clusters. */
+const MAX_PENDING = MAX_CAPACITY;
 /** Until the member has connected. */
 export const DIAL_BACK_MS = 5_000;
 

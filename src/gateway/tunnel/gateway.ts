@@ -28,11 +28,10 @@ import { RELAY_TARGET } from '../dial-back/request.ts';
 import { ESTABLISHED, establish, LINGER_MS, splice } from '../forwarding.ts';
 import { connectToCluster } from './connect.ts';
 import { CLIENT_HEADER, readForwarded, reportClient } from './forwarded-client.ts';
+import { TunnelQuota, tunnelCapacity } from './quota.ts';
 import { authoritiesOf, dialCluster, type OwnCluster } from './remote.ts';
 import { readTicket, type Ticket } from './ticket.ts';
 
-const MAX_TUNNELS = 2_000;
-const MAX_TUNNELS_OF_PERSON = 100;
 const SESSION_ENDED = 'Your session has ended';
 /** A Kubernetes client keeps the ticket that it has read at its start, so a new login alone does not help it. */
 const LOG_IN_OR_RESTART = 'run "muster login", or restart this program if it began before your last login';
@@ -61,6 +60,8 @@ interface GatewayOptions extends PathOptions {
   readonly watch: Pick<SessionWatch, 'followTicket'>;
   /** Default: nobody is blocked. */
   readonly blocks?: Pick<Blocks, 'followTicket'>;
+  /** How many tunnels fit into memory. Default: by the limit of this process. */
+  readonly capacity?: number | undefined;
   /** Those of the HTTP server. */
   readonly connections: Connections;
   readonly metrics: Pick<ServerMetrics, 'registry'>;
@@ -85,7 +86,7 @@ interface Passenger extends Ticket, Tunnelled {
 export class Gateway {
   readonly #server: Server;
   readonly #options: GatewayOptions;
-  readonly #open = new Set<Passenger>();
+  readonly #open: TunnelQuota<Passenger>;
   readonly #refusals: RefusalRecords;
   readonly #ended;
   readonly #openCount;
@@ -93,6 +94,7 @@ export class Gateway {
   constructor(server: Server, options: GatewayOptions) {
     this.#server = server;
     this.#options = options;
+    this.#open = new TunnelQuota(options.config.nodeId, options.capacity ?? tunnelCapacity());
     this.#refusals = new RefusalRecords(options.logger);
     const { counter, gauge } = declarerIn(options.metrics.registry);
     this.#ended = counter('muster_tunnels_total', 'Tunnels that have ended or were refused, by result.', ['result']);
@@ -108,7 +110,7 @@ export class Gateway {
 
   /** Ends all tunnels, and logs them. */
   async close(): Promise<void> {
-    await Promise.all([...this.#open].map(async ({ client }) => once(client.destroy(), 'close')));
+    await Promise.all(this.#open.all.map(async ({ client }) => once(client.destroy(), 'close')));
     this.#refusals.reportOmitted();
   }
 
@@ -155,8 +157,9 @@ export class Gateway {
       }
       const admitted = await this.#admit(request);
       if (client.destroyed) return;
+      const displaced = this.#open.add(admitted);
+      displaced?.client.destroy(Object.assign(new Error('another user needs its memory'), { code: 'displaced' }));
       passenger = admitted;
-      this.#open.add(admitted);
       this.#openCount.set(this.#open.size);
       const sessionEnds = setTimeout(
         () => {
@@ -187,7 +190,7 @@ export class Gateway {
     }
   }
 
-  /** @throws {HttpError} BAD_TICKET, TOO_BUSY or TOO_MANY_REQUESTS */
+  /** @throws {HttpError} BAD_TICKET */
   async #admit({ url, headers, socket: client }: IncomingMessage): Promise<Passenger> {
     const { config } = this.#options;
     const credentials = bearerToken(headers['proxy-authorization'] ?? '', 'Basic') ?? '';
@@ -205,11 +208,6 @@ export class Gateway {
     const refusal = config.revoked?.refusal('ticket', issuer, validity);
     if (refusal !== undefined) throw badTicket(`Your ticket is not valid, because ${refusal}`, remedy);
     config.revoked?.follow(client, issuer, validity);
-    const open = [...this.#open];
-    if (open.length >= MAX_TUNNELS) throw new HttpError('TOO_BUSY', 'This gateway has too many open tunnels');
-    if (open.filter(({ person }) => person === ticket.value.person).length >= MAX_TUNNELS_OF_PERSON) {
-      throw new HttpError('TOO_MANY_REQUESTS', `You have ${MAX_TUNNELS_OF_PERSON} open tunnels: close some`);
-    }
     return { ...ticket.value, cluster, client, forwarded };
   }
 

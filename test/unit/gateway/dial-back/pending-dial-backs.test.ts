@@ -17,12 +17,15 @@ function setUp() {
 describe('pending dial-backs', () => {
   it('are limited for each member and in total, and free their slots when they time out', async () => {
     const { pending, tokens, wait } = setUp();
-    const fill = (member: string) => Array.from({ length: 128 }, async () => wait(member));
-    const waiting = fill('a');
+    const waiting = Array.from({ length: 128 }, async () => wait('a'));
     expect(await wait('a')).toBe('TOO_BUSY');
-    waiting.push(...['b', 'c', 'd', 'e', 'f', 'g', 'h'].flatMap(fill));
+    const others = Array.from({ length: 5_000 - 128 }, () => new AbortController());
+    const cancelled = others.map(async ({ signal }, at) => wait(`store-${at % 200}`, signal));
     expect(await wait('i')).toBe('TOO_BUSY');
-    expect(new Set(tokens).size).toBe(1_024);
+    expect(new Set(tokens).size).toBe(5_000);
+    // Fake timers take quadratic time to run.
+    for (const other of others) other.abort();
+    await Promise.all(cancelled);
     vi.advanceTimersByTime(5_000);
     expect(new Set(await Promise.all(waiting))).toEqual(new Set(['CLUSTER_TIMEOUT']));
     expect([pending.size, pending.of('a').size]).toEqual([0, 0]);
