@@ -22,6 +22,7 @@ import {
   storedText,
 } from './profile/credential-file.ts';
 import { loginCommand, type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
+import { dueSessions, isRunning, nextRequestAt, renewIfDue, renewSessions, renewsItself } from './renewal.ts';
 import { checkTunnel, type Failover } from './routes/failover.ts';
 import { LoginRoutes } from './routes/login-routes.ts';
 import { avoidsTunnel, readEntry, type StoredEntry } from './routes/stored-routes.ts';
@@ -67,8 +68,12 @@ export class CredentialRequest {
   async credential(): Promise<Stored> {
     const refusal = lastRefusal(this.file, this.#caller);
     if (refusal !== undefined) throw new ExplainedError(refusal);
-    const profile = await this.#profiles.of(this.#mesh);
-    this.#clusterIn(profile);
+    let profile = await this.#profiles.of(this.#mesh);
+    const cluster = this.#clusterIn(profile);
+    if (isRunning(cluster) && dueSessions(profile).includes(cluster)) {
+      await renewIfDue(profile, (each) => each === cluster, this.#invocation);
+      profile = await this.#profiles.of(this.#mesh);
+    }
     return this.#obtain(profile).catch((error: unknown) => {
       // The caller may reach the API server although nothing leads to the auth server.
       const stored = error instanceof Unreached ? storedCredential(this.file) : undefined;
@@ -88,8 +93,9 @@ export class CredentialRequest {
     // A stored token may have been requested during a login, so only the kubeconfig of the sign-in decides.
     if (this.#hasOtherTicket(stored?.notes)) before ??= await this.#entry();
     const isOutdated = before !== undefined && this.#hasOtherTicket(before);
-    // The previous ticket of a shared session lasts until it expires.
-    const isReplaced = isOutdated && this.#clusterIn(profile).login !== undefined;
+    const cluster = this.#clusterIn(profile);
+    // The previous ticket of a shared or an extended session lasts until it expires.
+    const isReplaced = isOutdated && cluster.login !== undefined && !renewsItself(profile, cluster);
     let setback = isReplaced ? 'ended' : await this.#checkGateway(profile, this.#tunnel);
     if (isOutdated && setback === 'ended') {
       const files = printable(profile.kubeconfigs?.join(', ') ?? 'the kubeconfig of its shell');
@@ -147,8 +153,10 @@ export class CredentialRequest {
     if (setback !== undefined) return setback;
     const response = await requestToken(profile, cluster, this.#invocation);
     if (response.ok) {
-      const { credential, until } = response.value;
-      const notes = { until, tunnel };
+      const isRenewed = renewsItself(profile, cluster);
+      const credential = isRenewed ? endingEarly(response.value.credential, cluster) : response.value.credential;
+      // Without an end, nobody is warned of it.
+      const notes = { until: isRenewed ? undefined : response.value.until, tunnel };
       // Without the file, such as on a full disk, the next command asks again.
       await this.#profiles.saveCredential(profile, id, storedText(credential, notes)).catch(() => undefined);
       return { text: JSON.stringify(credential), notes };
@@ -187,6 +195,12 @@ export class CredentialRequest {
 
   async #logIn(profile: Profile, mayLogIn: boolean): Promise<void> {
     const ended = `your session at ${printable(this.#id)} has ended`;
+    const cluster = this.#clusterIn(profile);
+    if (renewsItself(profile, cluster)) {
+      const renewed = await renewSessions(this.#mesh, [cluster], this.#invocation);
+      if (renewed.ok) return;
+      throw this.#refusal(`${ended}, and is not renewed: ${renewed.error}`);
+    }
     if (!mayLogIn) {
       const message = `${ended}; run ${loginCommand(profile)}`;
       throw this.#caller.hasTerminal ? this.#refusal(message) : new ExplainedError(message);
@@ -217,6 +231,11 @@ export class CredentialRequest {
 
 /** The auth server has not said whether the session goes on. */
 class Unreached extends ExplainedError {}
+
+function endingEarly(credential: ExecCredential, cluster: SignedInCluster): ExecCredential {
+  const end = nextRequestAt(cluster, Date.parse(credential.status.expirationTimestamp));
+  return { ...credential, status: { ...credential.status, expirationTimestamp: new Date(end).toISOString() } };
+}
 
 function adviceAfter({ gateway, change, notRepaired }: Failover): string {
   if (notRepaired !== undefined)

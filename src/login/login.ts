@@ -1,5 +1,5 @@
 /** The flow of a login: choose an auth server, get credentials, begin a session in each cluster, and store them. */
-import { randomUUID } from 'node:crypto';
+import { type KeyObject, randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { resolve } from 'node:path';
 import { type LabelSelector, parseLabelSelector } from '../base/label-selector.ts';
@@ -13,8 +13,10 @@ import {
   flagsToRepeat,
   needsFile,
   sendsToken,
+  signInWithKey,
 } from './credentials/authenticate.ts';
 import { OTHER_ACCOUNT } from './credentials/browser-sign-in.ts';
+import { readKeyFile } from './credentials/key-file.ts';
 import { credentialsOf, isSameUser, type User } from './credentials/user.ts';
 import type { Invocation } from './invocation.ts';
 import { type LoginContext, loginKubeconfigs, programIn } from './profile/contexts.ts';
@@ -42,17 +44,20 @@ import { checkGateway, checkHost } from './trust/trust.ts';
 /** Claims that describe the id token, not the person. */
 const TOKEN_CLAIMS = new Set(['at_hash', 'auth_time', 'c_hash', 'exp', 'iat', 'jti', 'nbf', 'nonce', 'sid']);
 
+const NOT_REPEATABLE = 'your last login can not be repeated; run "muster login"';
+
 export interface LoginFlags extends CredentialFlags, AccessFlags {
   readonly ca?: string;
   readonly selector?: string | undefined;
+  readonly staySignedIn?: boolean | undefined;
 }
 
 /** A login whose flags are valid. */
 interface LoginRequest {
   /** The address of an auth server; default: that of the last sign-in. */
   readonly given?: string | undefined;
-  /** The entry point of the command `muster`. */
-  readonly program: string;
+  /** The entry point of the command `muster`. A renewal has none, and keeps the one in the kubeconfig. */
+  readonly program?: string;
   readonly flags: LoginFlags;
   readonly access: RequestedAccess;
   /** Gets the new sessions: that of the cluster where the login has begun first, then the others by name. */
@@ -66,6 +71,8 @@ interface LoginTask extends LoginRequest {
   readonly kubeconfigs?: Profile['kubeconfigs'];
   /** The login that is repeated, and its own kubeconfig. The variables of the caller must not change how the person's kubectl works. */
   readonly repeated?: { readonly profile: Profile; readonly stored: KubeconfigDocument };
+  /** The login that renews itself. */
+  readonly renews?: Profile;
 }
 
 /**
@@ -102,10 +109,9 @@ export async function repeatLogin(
   invocation: Invocation,
 ): Promise<void> {
   const profile = await new Profiles().of(mesh);
-  const { clusters, kubeconfigs, request } = profile;
-  const flags: LoginFlags = { role: [], ...request, ...flagsToRepeat(profile) };
-  const [selector, access] = [parseLabelSelector(flags.selector ?? ''), parseRequestedAccess(flags)];
-  if (!selector.ok || !access.ok) throw new ExplainedError('your last login can not be repeated; run "muster login"');
+  const { clusters, request } = profile;
+  const selector = parseLabelSelector(request?.selector ?? '');
+  if (!selector.ok) throw new ExplainedError(NOT_REPEATABLE);
   const now = Date.now();
   const over = clusters.filter(({ id, until = 0 }) => id === cluster || until <= now);
   const elevated = clusters.filter(({ id, elevatedUntil = 0 }) => id !== cluster && elevatedUntil > now);
@@ -115,16 +121,38 @@ export async function repeatLogin(
     including: new Set(over.map(({ id }) => id)),
     excluding: new Set(elevated.map(({ id }) => id)),
   };
+  await repeat(profile, { program, scope }, invocation);
+}
+
+/**
+ * Extends the sessions of a login by key in these clusters, or begins new ones where they have ended. The other sessions stay as they are.
+ *
+ * @throws {Error} if it has renewed none
+ */
+export async function renewLogin(profile: Profile, ids: ReadonlySet<string>, invocation: Invocation): Promise<void> {
+  await repeat(profile, { renews: profile, scope: { selector: undefined, including: ids } }, invocation);
+}
+
+async function repeat(
+  profile: Profile,
+  part: Pick<LoginTask, 'program' | 'scope' | 'renews'>,
+  invocation: Invocation,
+): Promise<void> {
+  const { mesh, kubeconfigs, request } = profile;
+  const flags: LoginFlags = { role: [], ...request, ...flagsToRepeat(profile) };
+  const access = parseRequestedAccess(flags);
+  if (!access.ok) throw new ExplainedError(NOT_REPEATABLE);
   const repeated = { profile, stored: await readKubeconfigs([new Profiles().kubeconfigOf(mesh)]) };
   const done = new AbortController();
-  const task = { known: [profile], program, flags, scope, access: access.value, kubeconfigs, repeated };
-  await beginSessions(task, { ...invocation, ended: done.signal }).finally(() => done.abort());
+  const task = { ...part, known: [profile], flags, access: access.value, kubeconfigs, repeated };
+  const ended = AbortSignal.any([done.signal, invocation.ended]);
+  await beginSessions(task, { ...invocation, ended }).finally(() => done.abort());
 }
 
 /** @throws {Error} if it has begun none */
 async function beginSessions(task: LoginTask, invocation: Invocation): Promise<readonly ShownSession['session'][]> {
   setMaxListeners(0, invocation.ended);
-  const { given, known, access } = task;
+  const { given, known, access, program, repeated, renews } = task;
   const hasToken = sendsToken(task.flags);
   const chosen = await chooseServer({ given, flags: task.flags, hasToken, known }, invocation);
   const { server, info, named, previous } = chosen;
@@ -139,7 +167,11 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
     !hasToken && needsFile(info) && previous?.ca === ca ? withLastKey(task.flags, previous, invocation) : task.flags;
   // The browser is still signed in at the provider after a logout, which would take the same account without a question.
   const chooseAccount = flags.chooseAccount ?? (previous !== undefined && previous.user === undefined);
-  const user = await authenticate(info, { ...flags, chooseAccount }, invocation);
+  const proofKeyName =
+    flags.staySignedIn === true ? (repeated?.profile.request?.proofKeyName ?? randomUUID()) : undefined;
+  const user = await (proofKeyName === undefined
+    ? authenticate(info, { ...flags, chooseAccount }, invocation)
+    : signInWithKey(info, await readLastingKey(flags), proofKeyName));
 
   const search = { user, scope: task.scope, previous };
   const { gateway, clusters, members, gateways, hasMatch } = await findClusters(server, search, invocation);
@@ -150,9 +182,9 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
   const outcomes = await signInToAll(clusters, { ...gateway, login: randomUUID() }, user, access, invocation);
   if (outcomes.signedIn.length === 0 && previous?.user !== undefined)
     await storeRefusals(mesh, user, { ...outcomes, access, members });
+  if (renews !== undefined && outcomes.signedIn.length === 0) throw new ExplainedError(whyNotRenewed(outcomes));
   await checkOutcomes(outcomes, { mesh, user, access }, previous, invocation);
 
-  const { repeated } = task;
   const variables = routeVariablesOf(process.env);
   const keepsRoutes = repeated !== undefined && repeated.profile.routeVariables !== variables;
   const routed = keepsRoutes ? withKeptRoutes(outcomes.signedIn, repeated.profile, repeated.stored) : outcomes.signedIn;
@@ -173,19 +205,34 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
     gateways: gateways ?? previous?.gateways,
     clusters: signedIn.map(({ cluster }) => cluster),
     routeVariables: keepsRoutes ? repeated.profile.routeVariables : variables,
-    request: requestOf(flags, access),
+    request: { ...requestOf(flags, access), proofKeyName },
     signedInAt: Date.now(),
   };
-  const command = (repeated && programIn(repeated.stored)) ?? (await programOf(thisInstallation(task.program)));
+  const command =
+    (repeated && programIn(repeated.stored)) ??
+    (program === undefined ? undefined : await programOf(thisInstallation(program)));
+  if (command === undefined) throw new ExplainedError(NOT_REPEATABLE);
   const contexts = await storeLogin(
-    { ...outcomes, profile, access, members, entries, kubeconfig, command },
+    { ...outcomes, profile, access, members, entries, kubeconfig, command, renews },
     invocation,
   );
+  // The person has had the advice at the login.
+  if (renews !== undefined) return signedIn.map(({ session }) => session);
   adviseContexts(contexts, kubeconfigs, invocation);
   task.show?.(signedIn.map(({ cluster, session }) => ({ cluster, session, context: contexts.get(cluster.id)?.name })));
   adviseProxy(entries, invocation);
+  if (flags.staySignedIn === true && entries.some(({ proxy, impersonation }) => (proxy ?? impersonation) !== undefined))
+    invocation.warn('a renewal can change your kubeconfig, so run programs with "muster proxy -- PROGRAM"');
   checkGateway(chosen, entries, invocation);
   return signedIn.map(({ session }) => session);
+}
+
+/** @throws {Error} if a renewal could not read it again */
+async function readLastingKey({ key }: LoginFlags): Promise<KeyObject> {
+  if (key === undefined) throw new ExplainedError('--stay-signed-in needs a key: give its file with --key');
+  const read = key === '-' ? undefined : await readKeyFile(key);
+  if (read !== undefined && lastKeyOf({ request: { key: resolve(key) } }) !== undefined) return read;
+  throw new ExplainedError('--stay-signed-in reads the key again for each renewal: give a file with --key, not a pipe');
 }
 
 /** Adds the key of the last login to flags that name no credentials, and says so. */
@@ -239,13 +286,17 @@ async function checkOutcomes(
   throw new ExplainedError([notGranted(mesh, access), ...remedies].join('; '));
 }
 
+function whyNotRenewed({ leftOut: [first] }: Outcomes): string {
+  return first === undefined ? 'the cluster is down' : `${printable(first.id)}: ${first.why}`;
+}
+
 /** What `muster credential` needs to repeat a login. It never repeats an elevation. */
 function requestOf(
-  { selector, role, for: period, browser, key }: LoginFlags,
+  { selector, role, for: period, browser, key, staySignedIn }: LoginFlags,
   access: RequestedAccess,
-): Profile['request'] {
+): NonNullable<Profile['request']> {
   const rights = isElevation(access) ? {} : { role: role && [...role], for: period };
-  return { selector, ...rights, browser, key: key && resolve(key) };
+  return { selector, ...rights, browser, key: key && resolve(key), staySignedIn };
 }
 
 function adviseContexts(

@@ -19,7 +19,7 @@ import { loginCommand, type Profile, Profiles, type SignedInCluster } from './pr
 import { ensureGateways } from './routes/failover.ts';
 import { LoginRoutes } from './routes/login-routes.ts';
 
-/** A gateway grants a user 100 tunnels, of which kubectl may have some. */
+/** A gateway assures a user of 100 tunnels, of which kubectl may have some. */
 const TUNNELS_AT_ONCE = 32;
 const NOT_FOUND = 404;
 const BAD_TICKET = 407;
@@ -79,12 +79,28 @@ export async function storedClaims(): Promise<JWTPayload> {
  */
 export async function logOut(all: boolean, invocation: Invocation): Promise<void> {
   const left: string[] = [];
+  await stopRenewals();
   for (const profile of await profilesWithGateways(invocation)) {
     const silent = await signOut(profile, all ? 'end_all' : 'end', invocation);
     left.push(...silent.map(({ id }) => id));
   }
   const remedy = all ? 'run "muster login", and then this command again' : 'run it again later';
   if (left.length > 0) throw new ExplainedError(`${remedy}: your sessions go on at ${left.join(', ')}`);
+}
+
+/** Otherwise a program could begin the next session while the logout still waits for a slow cluster. */
+async function stopRenewals(): Promise<void> {
+  const profiles = new Profiles();
+  for (const { mesh, request } of await profiles.all()) {
+    if (request?.staySignedIn !== true) continue;
+    await profiles
+      .changeKnown(mesh, (known) => ({
+        ...known,
+        request: known.request && { ...known.request, staySignedIn: undefined },
+      }))
+      // A full disk must not keep the sessions from ending.
+      .catch(() => undefined);
+  }
 }
 
 /** Ends the sessions of a sign-in, and forgets it unless they go on somewhere. Returns the clusters where they do. */

@@ -337,7 +337,11 @@ describe('a tunnel', () => {
     const ended = once(further, 'end');
     await open(26, { ticket: ticketOf('us', 'bob') });
     await ended;
-    await eventually({ what: 'the log says why', read: () => lines.join(), until: (log) => log.includes('"result":"displaced"') });
+    await eventually({
+      what: 'the log says why',
+      read: () => lines.join(),
+      until: (log) => log.includes('"result":"displaced"'),
+    });
   });
 
   it('is refused to a person who has a hundred', async () => {

@@ -1,11 +1,14 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { text as textOf } from 'node:stream/consumers';
 import { calculateJwkThumbprint, type JWK } from 'jose';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { readKeyFile } from '../../src/login/credentials/key-file.ts';
+import { Profiles } from '../../src/login/profile/profile.ts';
 import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { signAssertion } from '../../src/security/key-assertion.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
@@ -19,7 +22,11 @@ import { Laptop } from './laptop.ts';
 const GUIDE = await readFile('docs/guides/keys.md', 'utf8');
 const blocks = (language: string): readonly string[] =>
   Array.from(GUIDE.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms')), ([, text = '']) => text);
-const [[CREATE = '', SIGN_IN = ''], [USERS = ''], [CI_JOB = '']] = [blocks('sh'), blocks('yaml'), blocks('bash')];
+const [[CREATE = '', SIGN_IN = '', STAY = ''], [USERS = ''], [CI_JOB = '']] = [
+  blocks('sh'),
+  blocks('yaml'),
+  blocks('bash'),
+];
 const SHOP = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'shop' } };
 
 const members: AuthProcess[] = [];
@@ -29,6 +36,7 @@ let laptop: Laptop;
 /** The auth server of prod-eu, which is all that the laptop reaches. */
 let gateway: string;
 let keyLine: string;
+let us: ApiServer;
 
 const path = (...names: readonly string[]): string => join(folder, ...names);
 const prod = ({ url, authority }: ApiServer) => ({ apiEndpoint: url, apiCaFile: authority, labels: { env: 'prod' } });
@@ -100,7 +108,8 @@ beforeAll(async () => {
   keyLine = (await shell(CREATE)).stdout;
   await writeFile(path('users.yaml'), USERS.replace(/publicKey: .*\n/, keyLine));
 
-  const [eu, us] = await Promise.all([startApiServer('eu'), startApiServer('us')]);
+  const [eu, other] = await Promise.all([startApiServer('eu'), startApiServer('us')]);
+  us = other;
   const host = `--host=${laptop.server}`;
   const first = await invite('prod-eu', host, `--gossip-port=${euGossip}`, `--auth-port=${euAuth}`);
   const second = await invite('prod-us', host, `--gossip-port=${usGossip}`, `--auth-port=${usAuth}`);
@@ -178,10 +187,137 @@ test('a key reaches an outbound cluster, also after the five minutes, and is not
   await untilNoSessionIsLeft();
 });
 
-test('deleting the line with the key ends its sessions in all clusters', async () => {
-  expect(await shell(SIGN_IN.replace('deploy.key', 'deploy.key -l env=prod'))).toMatchObject({ code: 0 });
+const [STAY_LOGIN = '', STAY_PROGRAM = ''] = STAY.split('\n');
+const PODS = 'kubectl --context prod-us get pods --namespace shop';
+const profiles = () => new Profiles({ XDG_CONFIG_HOME: path('home', '.config') });
+const logins = (): number => members.flatMap(({ output }) => output.match(/"SIGNED_IN"/g) ?? []).length;
+
+/** The sessions in prod-us and store, which share an API server. */
+async function sessionsInUs(...command: readonly string[]): Promise<string> {
+  return (await us.run('kubectl', '-n', 'muster-sessions', ...command)).stdout;
+}
+
+const uids = async () => sessionsInUs('get', 'signins', '-o', 'jsonpath={.items[*].metadata.uid}');
+
+/** As if the sessions had only so much time left, and their tokens had expired. */
+async function leave(ms: number, ...ids: readonly string[]): Promise<void> {
+  await profiles().changeKnown('acme', (known) => ({
+    ...known,
+    clusters: known.clusters.map((each) => (ids.includes(each.id) ? { ...each, until: Date.now() + ms } : each)),
+  }));
+  for (const id of ids) await rm(path('home', '.config', 'muster', 'acme.credentials', id), { force: true });
+}
+
+async function expireInUs(): Promise<void> {
+  await sessionsInUs('delete', 'signins', '--all');
+  await leave(0, 'prod-us', 'store');
+}
+
+test('--stay-signed-in refuses a key from a pipe, a token and an elevation, and begins no session', async () => {
+  const before = logins();
+  const refusals = await Promise.all(
+    [
+      STAY_LOGIN.replace('deploy.key', '<(cat deploy.key)'),
+      `${STAY_LOGIN.replace('deploy.key', '-')} < deploy.key`,
+      STAY_LOGIN.replace('--key', '--token-file'),
+      `${STAY_LOGIN} --role admin --reason INC-12`,
+    ].map(async (command) => shell(command)),
+  );
+  expect(refusals).toMatchObject([
+    { code: 1, stderr: expect.stringContaining('give a file with --key, not a pipe') },
+    { code: 1, stderr: expect.stringContaining('give a file with --key, not a pipe') },
+    { code: 1, stderr: expect.stringContaining('--stay-signed-in needs a key') },
+    { code: 2, stderr: expect.stringContaining('an elevation is never renewed') },
+  ]);
+  expect(logins()).toBe(before);
+});
+
+test('--stay-signed-in: parallel commands extend a session once before its end, and none of them fails', async () => {
+  expect(await shell(STAY)).toMatchObject({ code: 0, stderr: expect.stringContaining('"muster proxy -- PROGRAM"') });
+  const [before, previous] = [logins(), await uids()];
+  await leave(100_000, 'prod-us');
+  const quiet = { code: 0, stderr: 'No resources found in shop namespace.\n' };
+  expect(await Promise.all([shell(PODS), shell(PODS), shell(PODS)])).toMatchObject([quiet, quiet, quiet]);
+  expect([logins(), await uids()]).toEqual([before + 1, previous]);
+  const { clusters } = await profiles().of('acme');
+  expect(clusters.map(({ id, until = 0 }) => [id, Math.ceil((until - Date.now()) / 600_000)])).toEqual([
+    ['prod-eu', 3],
+    ['prod-us', 3],
+    ['store', 3],
+  ]);
+});
+
+test('--stay-signed-in: a program behind muster proxy gets an extension while idle, and goes on after the end of its session', async () => {
+  await leave(100_000, 'store');
+  const [before, socketPath] = [logins(), path('kubectl.sock')];
+  const command = [path('bin', 'muster'), 'proxy', '--context=store', '--', 'kubectl', 'proxy', '-u', socketPath];
+  const env = { HOME: path('home'), PATH: process.env['PATH'] };
+  const program = spawn(laptop.inside[0], [...laptop.inside.slice(1), ...command], { env, stdio: 'ignore' });
+  onTestFinished(() => void program.kill());
+  await eventually({ what: 'the session is extended', read: logins, until: (count) => count === before + 1 });
+  const read = async () =>
+    new Promise<string>((done) => {
+      const request = get({ socketPath, path: '/api/v1/namespaces/shop' }, (response) => done(textOf(response)));
+      request.on('error', ({ message }) => done(message));
+    });
+  await eventually({ what: 'the program works', read, until: (body) => body.includes('"Namespace"') });
+  await expireInUs();
+  await eventually({
+    what: 'it works with a new session',
+    deadlineMs: 45_000,
+    read: async () => ({ body: await read(), count: logins() }),
+    until: ({ body, count }) => count === before + 3 && body.includes('"Namespace"'),
+  });
+});
+
+test('--stay-signed-in: after the end of a session muster kubectl works at once, and kubectl with a tunnel the second time', async () => {
+  await expireInUs();
+  expect(await shell('muster kubectl -l env=prod -- get pods --namespace shop')).toMatchObject({ code: 0 });
+  await expireInUs();
+  expect((await shell(PODS)).stderr).toContain('you are signed in again, and your kubeconfig has changed');
+  expect(await shell(PODS)).toMatchObject({ code: 0 });
+});
+
+test('--stay-signed-in ends with a logout, and with a login without the flag', async () => {
+  expect(await shell('muster logout')).toMatchObject({ code: 0 });
+  expect(await shell(PODS)).toMatchObject({ code: 1, stderr: expect.stringContaining('you are not signed in') });
+  expect(await shell(`${STAY_LOGIN}; muster login --for 30m`)).toMatchObject({ code: 0 });
+  await expireInUs();
+  const before = logins();
+  expect((await shell(PODS)).stderr).toContain('your session at prod-us has ended; run "muster login"');
+  expect(logins()).toBe(before);
+});
+
+test('--stay-signed-in: a block ends the access, and a program that keeps calling logs in only three times a minute', async () => {
+  expect(await shell(`${STAY_LOGIN}; muster block deploy-bot --dir acme --yes`)).toMatchObject({ code: 0 });
+  await leave(0, 'prod-us');
+  const errors: string[] = [];
+  for (let call = 0; call < 4; call += 1)
+    errors.push((await shell('muster kubectl -l env=prod -- get pods --namespace shop')).stderr);
+  expect(
+    errors.map((text) =>
+      /not renewed: .*blocked.*?( \(it is tried again within a minute\))?$/m.exec(text)?.map(Boolean),
+    ),
+  ).toEqual([
+    [true, false],
+    [true, false],
+    [true, false],
+    [true, true],
+  ]);
+  expect(await shell(STAY_PROGRAM)).toMatchObject({ code: 1, stderr: expect.stringContaining('blocked') });
+  expect(await shell('muster logout; muster unblock deploy-bot --dir acme --yes')).toMatchObject({ code: 0 });
+});
+
+test('deleting the line with the key ends its sessions in all clusters, and their renewal', async () => {
+  expect(await shell(SIGN_IN.replace('deploy.key', 'deploy.key -l env=prod --stay-signed-in'))).toMatchObject({
+    code: 0,
+  });
   await writeFile(path('users.yaml'), USERS.replace(/ +publicKey: .*\n/, ''));
   await untilNoSessionIsLeft();
+  expect(await shell(STAY_PROGRAM)).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/not renewed: .*No user has this key/),
+  });
   expect(await shell(SIGN_IN)).toMatchObject({ code: 1, stderr: expect.stringContaining('No user has this key') });
   for (const { output } of members) expect(output).not.toMatch(/eyJ/);
 });

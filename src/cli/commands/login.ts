@@ -16,6 +16,7 @@ export function registerLogin(program: Command): void {
     .option('--no-browser', 'print the address of the sign-in page, to open it on another machine')
     .option('--choose-account', 'have the identity provider ask which account to use; default: only after a logout')
     .option('--key <file>', 'sign in to all clusters with the private key of "muster key new"; - reads standard input')
+    .option('--stay-signed-in', 'renew the sessions with the key file, also without a terminal, until you log out')
     .option('--token-file <file>', 'sign in to one cluster with the token in this file')
     .addHelpText(
       'after',

@@ -1,7 +1,9 @@
 import pLimit from 'p-limit';
+import { selects } from '../../base/label-selector.ts';
 import { escapedJson, printable, quote, short } from '../../base/text.ts';
 import { type Profile, Profiles } from '../../login/profile/profile.ts';
 import { withUsableTunnels } from '../../login/proxy/serve.ts';
+import { renewIfDue } from '../../login/renewal.ts';
 import { ensureGateways } from '../../login/routes/failover.ts';
 import { jsonIn } from '../../net/json-client.ts';
 import { ExitCode } from '../../process/exit-code.ts';
@@ -41,8 +43,12 @@ export async function runKubectl(args: readonly string[], flags: KubectlFlags): 
   if (clusterFlag !== undefined) return misused([`${clusterFlag}: names one cluster; choose the clusters with -l`]);
   if (json && isEndless) return misused(['--json: needs a command that ends']);
   const output = standardOutput();
+  const read = async () => (await new Profiles().all()).filter((each) => mesh === undefined || each.mesh === mesh);
   return attempt(COMMAND, async (ended) => {
-    const profiles = (await new Profiles().all()).filter((profile) => mesh === undefined || profile.mesh === mesh);
+    // Before each kubectl reads its ticket.
+    for (const profile of await read())
+      await renewIfDue(profile, ({ labels }) => selects(selector.value, labels), onTerminal(COMMAND, ended));
+    const profiles = await read();
     const { clusters, doubts } = await selectClusters(profiles, selector.value);
     for (const { why } of doubts) warn(COMMAND, why);
     for (const { label, leftOut } of clusters) {

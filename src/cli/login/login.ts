@@ -21,6 +21,8 @@ export async function runLogin(given: string | undefined, program: string, flags
   if (!access.ok) return misused([access.error]);
   if (flags.chooseAccount === true && (flags.key ?? flags.tokenFile) !== undefined)
     return misused(['--choose-account: is for an identity provider; leave out --key and --token-file']);
+  if (flags.staySignedIn === true && flags.reason !== undefined)
+    return misused(['--stay-signed-in: an elevation is never renewed; leave out this flag or --reason']);
   const output = standardOutput();
   const show = (sessions: readonly ShownSession[]): void => output.write(sessionTable(sessions, output));
   const request = { given, program, flags, access: access.value, show };

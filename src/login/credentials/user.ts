@@ -101,6 +101,11 @@ export async function isSameUser(one: User | undefined, other: User): Promise<bo
   return one !== undefined && (await credentialsOf(one).userId()) === (await credentialsOf(other).userId());
 }
 
+/** Whether the second of two logins has extended the sessions of the first. */
+export function hasSameProofKey(one: User, other: User): boolean {
+  return one.type === 'key' && other.type === 'key' && one.key.d === other.key.d;
+}
+
 export function isForAllClusters(user: User): boolean {
   return credentialsOf(user).isForAllClusters;
 }

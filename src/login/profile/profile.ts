@@ -75,6 +75,10 @@ const PROFILE = z.object({
       for: z.string().optional(),
       browser: z.boolean(),
       key: z.string().optional(),
+      /** Whether that needs no terminal. Releases up to ae4f214 ignore it. */
+      staySignedIn: z.boolean().optional(),
+      /** With the same name, a renewal gets the same proof key, and so extends the sessions. */
+      proofKeyName: z.string().optional(),
     })
     .optional(),
   /** The time of the login, in milliseconds since 1970. */
@@ -219,12 +223,18 @@ export class Profiles {
     await this.#keepTrust(mesh).catch(() => undefined);
     await rm(this.#pathOf(mesh), { force: true });
     await rm(this.kubeconfigOf(mesh), { force: true });
+    await rm(this.renewalsOf(mesh), { force: true });
     await rm(this.#credentialsOf(mesh), WITH_CONTENT);
   }
 
   /** The path of a kubeconfig with only the clusters of a mesh. In that of the person, a context of this name may lead elsewhere. */
   kubeconfigOf(mesh: string): string {
     return join(this.#folder, `${mesh}.kubeconfig`);
+  }
+
+  /** The path of the file with the last attempts to renew a login. */
+  renewalsOf(mesh: string): string {
+    return join(this.#folder, `${mesh}.renewals`);
   }
 
   /** Saves a credential, unless another sign-in has replaced the one that it is for. */

@@ -2,7 +2,7 @@
 import { ExplainedError, printable, shortMessage } from '../../base/text.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
-import { isSameUser, type User } from '../credentials/user.ts';
+import { hasSameProofKey, isSameUser, type User } from '../credentials/user.ts';
 import type { Invocation } from '../invocation.ts';
 import { isElevation, type RequestedAccess } from '../requested-access.ts';
 import { endSessions } from '../sessions.ts';
@@ -24,6 +24,8 @@ interface NewLogin extends LoginOutcome {
   readonly kubeconfig: KubeconfigFiles;
   /** The command line that starts `muster`. */
   readonly command: readonly string[];
+  /** The sign-in that it renews by itself. */
+  readonly renews?: Profile | undefined;
 }
 
 /**
@@ -31,13 +33,16 @@ interface NewLogin extends LoginOutcome {
  * @throws {Error} after it has ended the new sessions. The previous ones go on.
  */
 export async function storeLogin(login: NewLogin, { warn }: Invocation): Promise<ReadonlyMap<string, LoginContext>> {
-  const { profile, entries, kubeconfig, command } = login;
+  const { profile, entries, kubeconfig, command, renews } = login;
   const { mesh } = profile;
   const profiles = new Profiles();
   const removed = { mesh, ids: removedIds(login) };
   // Of several logins at once, each replaces the one that was stored before it.
   const store = async (previous: Profile | undefined) => {
-    const isSame = await isSameUser(previous?.user, profile.user);
+    if (renews !== undefined && (previous?.signedInAt !== renews.signedInAt || !previous.request?.staySignedIn))
+      throw new ExplainedError('you have logged in or out meanwhile');
+    // The key in the file may have been rotated.
+    const isSame = renews !== undefined || (await isSameUser(previous?.user, profile.user));
     const signedInAt = Math.max(profile.signedInAt, (previous?.signedInAt ?? 0) + 1);
     const restore = await profiles.backUp(mesh);
     try {
@@ -95,10 +100,17 @@ function merged(login: NewLogin, previous: Profile | undefined): Profile {
   // Sessions go on in clusters that were not asked now, did not respond, or refused the requested access.
   const goesOn = ({ id, until = Number.POSITIVE_INFINITY }: SignedInCluster): boolean =>
     !renewed.has(id) && (members?.has(id) ?? true) && (!asked.has(id) || until > Date.now());
+  if (login.renews !== undefined && previous !== undefined) {
+    // A cluster that is down now is renewed later. The order decides the default context of `muster proxy`.
+    const present = (cluster: SignedInCluster): SignedInCluster =>
+      profile.clusters.find(({ id }) => id === cluster.id) ?? withUser(cluster, previous.user);
+    const added = profile.clusters.filter(({ id }) => !previous.clusters.some((cluster) => cluster.id === id));
+    return { ...profile, clusters: [...previous.clusters.map(present), ...added], refusedBy: previous.refusedBy };
+  }
   const kept = previous?.clusters.filter(goesOn).map((cluster) => withUser(cluster, previous.user)) ?? [];
   const clusters = [...profile.clusters, ...kept];
   const request = isElevation(access)
-    ? previous?.request && { ...previous.request, ...credentialsIn(profile) }
+    ? previous?.request && { ...previous.request, ...(previous.request.staySignedIn ? {} : credentialsIn(profile)) }
     : undefined;
   return { ...profile, clusters, refusedBy: refusedBy(login, previous, clusters), request: request ?? profile.request };
 }
@@ -130,7 +142,10 @@ async function endReplaced(
 ): Promise<void> {
   const renewed = new Set(profile.clusters.map(({ id }) => id));
   // A shared session may be in use on another machine, or be the one that was just extended.
-  const replaced = previous.clusters.filter(({ id, login }) => !isSame || (login !== undefined && renewed.has(id)));
+  const replaced = previous.clusters.filter(
+    ({ id, login, user = previous.user }) =>
+      !isSame || (login !== undefined && renewed.has(id) && !hasSameProofKey(user, profile.user)),
+  );
   // To ask these again would cost a second timeout.
   const unreached = new Set(leftOut.filter(({ kind }) => kind === 'unreached').map(({ id }) => id));
   for (const { id } of replaced) if (unreached.has(id)) warn(`${printable(id)}: it was not reached`);

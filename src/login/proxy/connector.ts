@@ -4,7 +4,8 @@ import { ExplainedError } from '../../base/text.ts';
 import type { Environment } from '../../config/layer.ts';
 import { ProxyRefusal } from '../../net/proxy-handshake.ts';
 import { staggered } from '../../net/staggered.ts';
-import { Profiles } from '../profile/profile.ts';
+import { Profiles, type SignedInCluster } from '../profile/profile.ts';
+import { renewSessions, renewsItself } from '../renewal.ts';
 import { checkTunnel, type Failover } from '../routes/failover.ts';
 import { gatewayOf } from '../routes/tunnel.ts';
 import { connectTo, type Target } from './targets.ts';
@@ -13,13 +14,14 @@ import { connectTo, type Target } from './targets.ts';
 const SUSPECT_MS = 1_000;
 /** The gateway of the login, the one that replaces it for all clusters, and one that leads to this cluster. */
 const ATTEMPTS = 3;
+const BAD_TICKET = 407;
 /** With these a gateway refuses a ticket or a user, as all others would. */
-const FINAL: ReadonlySet<number> = new Set([403, 407, 429]);
+const FINAL: ReadonlySet<number> = new Set([403, BAD_TICKET, 429]);
 
 type Tunnel = NonNullable<Target['tunnel']>;
 type Step = (signal: AbortSignal) => Promise<Result<Socket | undefined, Error | undefined>>;
 
-/** Opens the connections of `muster proxy`. A client waits while a gateway that fails is replaced. */
+/** Opens the connections of `muster proxy`. A client waits while a gateway that fails is replaced, or a session is renewed. */
 export class Connector {
   readonly #env: Environment;
   readonly #report: (line: string) => void;
@@ -44,7 +46,14 @@ export class Connector {
       const target = await read();
       const { tunnel } = target;
       if (tunnel === undefined || attempt === ATTEMPTS) return this.#connectTo(target, signal);
-      const socket = await this.#connectOrFailOver(target, tunnel, signal);
+      const cluster = await this.#renewable(target);
+      const socket = await this.#connectOrFailOver(target, tunnel, signal).catch(async (error: Error) => {
+        if (cluster === undefined || !isBadTicket(error)) throw error;
+        const caller = { ended: this.#closed.signal, warn: this.#report };
+        const renewed = await renewSessions(target.mesh, [cluster], caller);
+        if (!renewed.ok) throw new ExplainedError(`your session has ended, and is not renewed: ${renewed.error}`);
+        return undefined;
+      });
       if (socket !== undefined) return socket;
     }
   }
@@ -53,6 +62,12 @@ export class Connector {
   async close(): Promise<void> {
     this.#closed.abort();
     await Promise.allSettled(this.#searches.values());
+  }
+
+  /** The session in a cluster, if it renews itself. */
+  async #renewable({ mesh, id }: Target): Promise<SignedInCluster | undefined> {
+    const profile = await new Profiles(this.#env).of(mesh).catch(() => undefined);
+    return profile?.clusters.find((cluster) => cluster.id === id && renewsItself(profile, cluster));
   }
 
   /** @returns undefined if the cluster has another gateway now */
@@ -64,8 +79,8 @@ export class Connector {
         return err(error);
       });
     const failOver: Step = async () => {
-      const { gateway, problem } = await this.#check(target, tunnel);
-      if (problem !== undefined) throw new ExplainedError(problem);
+      const { gateway, problem, isExpired } = await this.#check(target, tunnel);
+      if (problem !== undefined) throw isExpired === true ? new ExpiredTicket(problem) : new ExplainedError(problem);
       // If the gateway leads to the auth server, it is only slow, or the API server is down.
       return gateway === undefined ? err(undefined) : ok(undefined);
     };
@@ -98,4 +113,15 @@ export class Connector {
     this.#searches.set(proxy, searching);
     return searching;
   }
+}
+
+/** The gateway of the tunnel is down or slow, and another one refuses the ticket. */
+class ExpiredTicket extends ExplainedError {}
+
+function isBadTicket(error: Error): boolean {
+  const { cause } = error;
+  return (
+    error instanceof ExpiredTicket ||
+    (cause instanceof ProxyRefusal && cause.isFromGateway && cause.status === BAD_TICKET)
+  );
 }

@@ -2,11 +2,13 @@ import { createHash } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { ExplainedError, errorMessage } from '../../base/text.ts';
 import { leaveToOwner, makeFolder } from '../../files/owner.ts';
 import { everySecond } from '../../net/every-second.ts';
 import { profileFolder } from '../profile/credential-file.ts';
 import { Profiles } from '../profile/profile.ts';
+import { isRunning, renewIfDue } from '../renewal.ts';
 import { Connector } from './connector.ts';
 import { Forwarder } from './forwarder.ts';
 import type { LoopbackKubeconfig, Served } from './loopback-kubeconfig.ts';
@@ -14,6 +16,8 @@ import { readTargets, type Target } from './targets.ts';
 
 /** The usual ports are below those that systems give to outgoing connections. */
 const [FIRST_PORT, PORTS] = [12_000, 8_000];
+/** How often it looks for sessions to extend. */
+const RENEW_MS = 30_000;
 
 interface ProxyOptions {
   /** The first of consecutive ports. Default: free ones. */
@@ -41,6 +45,8 @@ export class LoopbackProxy {
   #problem: string | undefined;
   #refreshing: Promise<void> | undefined;
   #stopWatching = (): void => undefined;
+  readonly #closed = new AbortController();
+  #renewing: Promise<void> | undefined;
 
   private constructor(kubeconfig: LoopbackKubeconfig, { port, report, env = process.env }: ProxyOptions) {
     this.#kubeconfig = kubeconfig;
@@ -64,6 +70,7 @@ export class LoopbackProxy {
     }
     proxy.#refreshing = undefined;
     proxy.#stopWatching = everySecond(() => void proxy.#refresh());
+    proxy.#renewing = proxy.#keepRenewing();
     return proxy;
   }
 
@@ -78,9 +85,21 @@ export class LoopbackProxy {
   /** Closes all ports and connections. The kubeconfig is not written afterwards. */
   async close(): Promise<void> {
     this.#stopWatching();
+    this.#closed.abort();
+    await this.#renewing;
     await this.#refreshing;
     this.#forwarder.close();
     await this.#connector.close();
+  }
+
+  /** Extends the sessions that renew themselves, because an idle program asks for no token in time. Never rejects. */
+  async #keepRenewing(): Promise<void> {
+    const { signal } = this.#closed;
+    while (!signal.aborted) {
+      for (const profile of await this.#profiles.all().catch(() => []))
+        await renewIfDue(profile, isRunning, { ended: signal, warn: (line) => signal.aborted || this.#report(line) });
+      await delay(RENEW_MS, undefined, { signal, ref: false }).catch(() => undefined);
+    }
   }
 
   /** Never rejects. */
