@@ -95,6 +95,7 @@ function registerSecretSync(sync: Command, kind: 'argocd' | 'flux', description:
     .requiredOption('--ca <file>', 'CA of the mesh, in PEM')
     .requiredOption('--key <file>', 'sign in with the private key of "muster key new"');
   withHub(withSignIn(command))
+    .option('--metrics-bind <address>', 'serve /livez, /readyz and /metrics at this HOST:PORT; default: nowhere')
     .addHelpText(
       'after',
       `

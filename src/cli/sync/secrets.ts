@@ -7,6 +7,7 @@ import { SecretStore } from '../../kubernetes/sync/secret-store.ts';
 import { SecretSync } from '../../kubernetes/sync/secret-sync.ts';
 import { type AccessFlags, parseRequestedAccess } from '../../login/requested-access.ts';
 import { StandingLogin } from '../../login/standing/standing-login.ts';
+import { type HostPort, parseHostPort } from '../../net/address.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { misused } from '../../terminal/complain.ts';
 import { allValid, eachValid, parseSelector, parseTimeLimit } from '../../terminal/flags.ts';
@@ -25,7 +26,9 @@ export interface SignInFlags extends AccessFlags {
   readonly renewAfter?: string;
 }
 
-export interface SecretFlags extends SignInFlags, HubFlags {}
+export interface SecretFlags extends SignInFlags, HubFlags {
+  readonly metricsBind?: string;
+}
 
 /**
  * `muster sync argocd` and `muster sync flux`: keeps a Secret for each cluster until a signal.
@@ -36,13 +39,16 @@ export async function runSecretSync(kind: keyof typeof FORMATS, url: string, fla
   const checked = allValid({
     signIn: parseSignIn(FORMATS[kind], url, flags),
     namespace: parseNamespace(flags.namespace),
+    bind: parseBind(flags.metricsBind),
   });
   if (!checked.ok) return misused(checked.error);
   const start = (hub: Hub) => {
     const { store, login } = checked.value.signIn(hub);
     return new SecretSync(login, store);
   };
-  return runLoop({ command: `muster sync ${kind}`, objects: 'Secrets', start }, flags);
+  const sync = { command: `muster sync ${kind}`, objects: 'Secrets', start };
+  const { bind } = checked.value;
+  return bind === undefined ? runLoop(sync, flags) : (await import('./monitor.ts')).runMonitored(sync, flags, bind);
 }
 
 /** Checks the flags, and returns the function that makes the login and the store for its credentials. */
@@ -75,6 +81,12 @@ function parseNamespace(given: string | undefined): Result<unknown, string> {
 function parseId(given: string): Result<string, string> {
   if (given !== '' && !/[\s,]/.test(given)) return ok(given);
   return err(`--cluster: must be the id of one cluster, got ${quote(given)}; repeat --cluster for several`);
+}
+
+function parseBind(given: string | undefined): Result<HostPort | undefined, string> {
+  const bind = given === undefined ? undefined : parseHostPort(given);
+  if (given === undefined || bind !== undefined) return ok(bind);
+  return err(`--metrics-bind: must be HOST:PORT, such as 0.0.0.0:9090, got ${quote(given)}`);
 }
 
 function parseRenewal(given: string | undefined): Result<number | undefined, string> {
