@@ -5,8 +5,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 promtool check config --lint=all deploy/prometheus/prometheus.yaml
-promtool check rules --lint=all deploy/prometheus/muster.rules.yaml
-promtool test rules deploy/prometheus/muster.rules.test.yaml
+promtool check rules --lint=all deploy/prometheus/*.rules.yaml
+promtool test rules deploy/prometheus/*.rules.test.yaml
 
 log=$(mktemp)
 node dist/src/cli/main.js agent --node-id promtool --gossip-bind 127.0.0.1:0 --http-bind 127.0.0.1:0 --log-format json >"$log" &

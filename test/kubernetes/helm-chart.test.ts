@@ -50,4 +50,15 @@ test('the API server admits every option that needs no other operator, and prote
     `create rolebinding ${name} -n shop --clusterrole=edit --group=muster:session:${name} ${asAuthServer}`,
   );
   expect(allowed.stdout).toContain('created');
+
+  // The values name this namespace as that of Argo CD.
+  const rights = async (namespace: string, account: string) =>
+    (await kubectl(`auth can-i --list -n ${namespace} --as=system:serviceaccount:platform:${account}`)).stdout
+      .split('\n')
+      .map((line) => line.replaceAll(/ +/g, ' '));
+  const ofAnybody = await rights('platform', 'anybody');
+  expect(await rights('platform', 'every-sync')).toEqual(ofAnybody);
+  expect((await rights('shop', 'every-sync')).filter((line) => !ofAnybody.includes(line))).toEqual([
+    'secrets [] [] [get list create patch delete]',
+  ]);
 });

@@ -151,8 +151,8 @@ describe('names', () => {
     { release: 'eu', flag: 'nameOverride=mesh,fullnameOverride=true', name: 'true', service: 'true' },
   ])('the release $release can have the name $name', async ({ release, flag, name, service }) => {
     const objects = await admittedChart(release, CHART, EVERY_OPTION, ...(flag ? ['--set-string', flag] : []));
-    expect(namesOf(ofKind(objects, 'Deployment'))).toEqual([name]);
-    expect(namesOf(ofKind(objects, 'Service'))).toEqual([service, `${service}-gossip`]);
+    expect(namesOf(ofKind(objects, 'Deployment'))).toEqual([name, `${name}-sync`]);
+    expect(namesOf(ofKind(objects, 'Service'))).toEqual([service, `${service}-gossip`, `${service}-sync`]);
     expect(namesOf(ofKind(objects, 'Secret'))).toEqual([name, `${name}-health`]);
     for (const secret of [name, `${name}-health`, `${name}-gossip-certificate`])
       expect(JSON.stringify(podOf(objects))).toContain(`"name":"${secret}"`);

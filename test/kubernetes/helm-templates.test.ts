@@ -26,6 +26,7 @@ interface PodSpec {
   readonly automountServiceAccountToken: boolean;
   readonly containers: readonly {
     readonly name: string;
+    readonly args?: readonly string[];
     readonly env: readonly { readonly name: string }[];
     readonly ports: readonly { readonly name: string }[];
     readonly volumeMounts: readonly { readonly name: string }[];
@@ -62,6 +63,8 @@ function manifestsIn(text: string): Manifest[] {
 
 const find = (manifests: readonly Manifest[], kind: string): Manifest | undefined =>
   manifests.find((manifest) => manifest.kind === kind);
+
+const ofKind = (manifests: readonly Manifest[], kind: string) => manifests.filter((manifest) => manifest.kind === kind);
 
 const settingsOf = (manifests: readonly Manifest[]): string =>
   manifests.map(({ stringData }) => stringData?.['muster.yaml'] ?? '').join('');
@@ -227,6 +230,7 @@ const set = (...values: readonly string[]) => values.map((value) => `--set=kuber
 const SIGN_IN = 'authServer.usersSecret=users';
 const ROLLING = 'rollingUpdate=true';
 const HEADLAMP = 'headlamp.enabled=true';
+const SYNC = 'sync.controller=flux,kubernetes.sync.url=https://eu.test:8443,kubernetes.sync.keySecret=deployer';
 
 describe('the Helm chart of an outbound cluster', () => {
   let outbound: string;
@@ -497,7 +501,9 @@ describe('the options of the Helm chart', () => {
   });
 
   it.each(
-    upgradedReleases().flatMap((release) => [[SIGN_IN], [SIGN_IN, HEADLAMP]].map((values) => ({ release, values }))),
+    upgradedReleases().flatMap((release) =>
+      [[SIGN_IN], [SIGN_IN, HEADLAMP, SYNC]].map((values) => ({ release, values })),
+    ),
   )(
     'work with the defaults of $release, which helm upgrade --reuse-values brings: $values',
     async ({ release, values }) => {
@@ -509,9 +515,77 @@ describe('the options of the Helm chart', () => {
       );
       const { stdout } = await run('helm', ['template', 'muster', chart, '--values', invited, ...set(...values)]);
       const reused = manifestsIn(stdout);
-      expect(find(reused, 'Deployment')).toEqual(find(await render(invited, ...set(...values)), 'Deployment'));
+      expect(ofKind(reused, 'Deployment')).toEqual(ofKind(await render(invited, ...set(...values)), 'Deployment'));
     },
   );
+});
+
+const isOfSync = ({ metadata }: Manifest) => metadata.name === 'muster-sync';
+
+describe('the sync in the Helm chart', () => {
+  const monitored = set('serviceMonitor.enabled=true', 'prometheusRule.enabled=true', 'replicas=2');
+  let manifests: readonly Manifest[];
+  let own: readonly Manifest[];
+  beforeAll(async () => {
+    manifests = await render(invited, '--namespace=platform', ...monitored, ...set(SYNC));
+    own = manifests.filter(isOfSync);
+  });
+
+  it('is off by default, and changes no other object', async () => {
+    const without = await render(invited, '--namespace=platform', ...monitored);
+    expect(manifests.filter((manifest) => !isOfSync(manifest))).toEqual(without);
+  });
+
+  it('has selectors that match only its own pod, and no selector of the agent matches that', () => {
+    const { labels } = (podOf(own) as { readonly metadata: { readonly labels: Record<string, string> } }).metadata;
+    const selecting = manifests.flatMap((manifest) => {
+      const selector = (manifest.spec?.['selector'] ?? manifest.spec?.['podSelector']) as { matchLabels?: object };
+      if (selector === undefined) return [];
+      const isMatch = Object.entries(selector.matchLabels ?? selector).every(([key, value]) => labels[key] === value);
+      expect(isMatch, `${manifest.kind} ${manifest.metadata.name}`).toBe(isOfSync(manifest));
+      return isMatch ? [manifest.kind] : [];
+    });
+    expect(selecting.toSorted()).toEqual(['Deployment', 'NetworkPolicy', 'Service', 'ServiceMonitor']);
+    expect(labels['app.kubernetes.io/name']).toBe('muster-sync');
+    expect(JSON.stringify(find(own, 'PrometheusRule'))).toContain('absent(up{job=\\"muster-sync\\"})');
+  });
+
+  it('gets the CA of the mesh and the key of its user, and no key of the cluster', async () => {
+    const ca = await readFile(join(folder, 'acme/ca.crt'), 'utf8');
+    expect(find(own, 'ConfigMap')).toHaveProperty('data', { 'ca.crt': ca });
+    const key = { secret: { name: 'deployer', items: [{ key: 'key', path: 'key' }] } };
+    const items = [{ key: 'ca.crt', path: 'ca.crt' }];
+    const volumes = (source: object) => [{ name: 'credentials', projected: { sources: [key, source] } }];
+    expect(podOf(own)).toHaveProperty('spec.volumes', volumes({ configMap: { name: 'muster-sync', items } }));
+    const existing = set('certificate.issuerRef=null', 'existingSecret=keys', 'sync.keySecret=deployer');
+    expect(podOf((await render(EVERY_OPTION, ...existing)).filter(isOfSync))).toHaveProperty(
+      'spec.volumes',
+      volumes({ secret: { name: 'keys', items } }),
+    );
+  });
+
+  it('passes its values as flags that the command knows', async () => {
+    const [{ args = [] } = {}] = containersOf((await render(EVERY_OPTION)).filter(isOfSync));
+    expect(args.slice(0, 3)).toEqual(['sync', 'argocd', 'https://muster.eu.example.com:8443']);
+    const flags = ['--namespace=shop', '--selector=env in (prod,staging)', '--cluster=17', '--role=edit'];
+    expect(args).toEqual(expect.arrayContaining(flags));
+    // It reads the kubeconfig after it has checked the flags.
+    const { stderr } = await runMuster([
+      ...args,
+      '--metrics-bind=127.0.0.1:0',
+      `--kubeconfig=${join(folder, 'no-kubeconfig')}`,
+    ]);
+    expect(stderr).toMatch(/^muster sync argocd: .*no-kubeconfig/m);
+  });
+
+  it.each([
+    ['kubernetes.sync.url=', /kubernetes\.sync\.url is missing/],
+    ['kubernetes.sync.keySecret=', /kubernetes\.sync\.keySecret is missing/],
+    ['kubernetes.sync.controller=argo', /sync\/controller.*one of/],
+    ['gossip.tls.ca=/etc/own/ca.crt', /kubernetes\.sync needs the mesh's CA/],
+  ])('refuses %s', async (value, message) => {
+    await expect(render(invited, ...set(SYNC), '--set', value)).rejects.toThrow(message);
+  });
 });
 
 describe('Headlamp in the Helm chart', () => {

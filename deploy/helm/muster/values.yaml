@@ -110,6 +110,29 @@ kubernetes:
     # Of the emptyDir with the copy. Kubernetes evicts a pod that exceeds it.
     sizeLimit: 256Mi
 
+  # Keeps a Secret for each cluster, with which Argo CD or Flux deploys there: docs/guides/deploy-to-all-clusters.md. The sync has a pod of
+  # its own, whose account has rights only on the Secrets in the controller's namespace. They stay if you turn it off.
+  sync:
+    # argocd or flux. Default: no sync.
+    controller: ""
+    # That of the controller. It must exist. Default: argocd or flux-system.
+    namespace: ""
+    # An auth server with a certificate of the mesh's CA, such as https://muster.eu.example.com:8443.
+    url: ""
+    # A Secret whose key `key` has the private key of the controller's user.
+    keySecret: ""
+    # A cluster must match this label selector, such as env=prod, and be in this list of ids. Default: all that grant the user a role.
+    selector: ""
+    clusters: []
+    # Further flags of `muster sync`, such as [--role=edit].
+    extraArgs: []
+    resources:
+      requests:
+        cpu: 10m
+        memory: 96Mi
+      limits:
+        memory: 256Mi
+
   # Through this Service the other clusters reach the agent, and people the auth server. Its ports are those of gossip.advertise and
   # cluster.apiPort, which is that of the auth server. An outbound cluster has no such Service.
   gossipService:

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { settingsSchema } from '../../../src/config/schema.ts';
 import { createMetrics } from '../../../src/observability/metrics.ts';
+import { createSyncMetrics } from '../../../src/observability/sync-metrics.ts';
 
 const read = (file: string): unknown => parse(readFileSync(file, 'utf8'));
 
@@ -21,9 +22,16 @@ describe('the Prometheus rules and the Grafana dashboard', () => {
     expect(names.filter((name) => !known.has(name))).toEqual([]);
   });
 
-  it('have a test for every alert', () => {
-    const rules = readFileSync('deploy/prometheus/muster.rules.yaml', 'utf8');
-    const tests = readFileSync('deploy/prometheus/muster.rules.test.yaml', 'utf8');
+  it('the rules of the sync use all its own metrics and no others', async () => {
+    const all = await createSyncMetrics({ version: '0', process: false }).registry.getMetricsAsJSON();
+    const own = all.filter(({ name }) => name.startsWith('muster_sync_'));
+    const named = readFileSync('deploy/prometheus/muster-sync.rules.yaml', 'utf8').match(/\bmuster_\w+/g);
+    expect(new Set(named)).toEqual(new Set(own.map(({ name }) => name)));
+  });
+
+  it.each(['muster', 'muster-sync'])('%s.rules.yaml has a test for every alert', (file) => {
+    const rules = readFileSync(`deploy/prometheus/${file}.rules.yaml`, 'utf8');
+    const tests = readFileSync(`deploy/prometheus/${file}.rules.test.yaml`, 'utf8');
     const alerts = [...rules.matchAll(/- alert: (\w+)/g)].map(([, name = '']) => name);
     expect(alerts.filter((name) => !tests.includes(`alertname="${name}"`))).toEqual([]);
   });

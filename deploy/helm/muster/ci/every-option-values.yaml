@@ -47,6 +47,15 @@ kubernetes:
       pullSecrets: [{ name: registry }, { name: mirror }]
     resources: { limits: { memory: 64Mi } }
     sizeLimit: 1Gi
+  sync:
+    controller: argocd
+    namespace: shop
+    url: https://muster.eu.example.com:8443
+    keySecret: muster-sync-key
+    selector: env in (prod,staging)
+    clusters: [prod-us, "17"]
+    extraArgs: [--role=edit]
+    resources: { limits: { memory: 192Mi } }
   gossipService:
     type: LoadBalancer
     annotations:

@@ -29,6 +29,11 @@
 {{/* The probes of a container: (list $ (dict "port" "auth" "scheme" "HTTPS")). A start may take two minutes on a node that is busy. */}}
 {{- define "muster.probes" -}}
 {{- $needsLink := and (first .).Values.outbound (include "muster.overlaps" (first .)) }}
+{{- include "muster.probesAt" (list ($needsLink | empty | ternary "/readyz" "/readyz/linked") (last .)) }}
+{{- end }}
+
+{{/* The same with a given path for the readiness: (list "/readyz" (dict "port" "metrics")). */}}
+{{- define "muster.probesAt" -}}
 {{- with last . -}}
 startupProbe:
   httpGet: {{ merge (dict "path" "/livez") . | toJson }}
@@ -39,7 +44,7 @@ livenessProbe:
   httpGet: {{ merge (dict "path" "/livez") . | toJson }}
   timeoutSeconds: 5
 readinessProbe:
-  httpGet: {{ merge (dict "path" ($needsLink | empty | ternary "/readyz" "/readyz/linked")) . | toJson }}
+  httpGet: {{ merge (dict "path" (first $)) . | toJson }}
   periodSeconds: 5
   timeoutSeconds: 5
 {{- end }}
@@ -162,4 +167,18 @@ readinessProbe:
 {{- define "muster.seconds" -}}
 {{- $start := toDate "2006-01-02" "2000-01-01" }}
 {{- sub (mustDateModify . $start | unixEpoch) (unixEpoch $start) }}
+{{- end }}
+
+{{/* The types and the egress rules of a NetworkPolicy, from kubernetes.networkPolicy. */}}
+{{- define "muster.egress" -}}
+policyTypes: [Ingress{{ if .egress }}, Egress{{ end }}]
+{{- with .egress }}
+egress:
+  # DNS, wherever the cluster has it.
+  - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
+  # A policy applies to the port of the pod, which is 5353 for the DNS of OpenShift.
+  - to: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: openshift-dns } } }]
+    ports: [{ port: 5353, protocol: UDP }, { port: 5353, protocol: TCP }]
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end }}

@@ -38,9 +38,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service | quote }}
 helm.sh/chart: {{ include "muster.labelValue" (printf "%s-%s" .Chart.Name .Chart.Version) }}
 {{- end }}
 
-{{/* Up to ae4f214 an agent could be rendered without --namespace, and get its namespace from kubectl. An auth server could not. */}}
+{{/* Up to ae4f214 an agent could be rendered without --namespace, and get its namespace from kubectl. An auth server or a sync cannot. */}}
 {{- define "muster.namespace" }}
-{{- if or (ne .Release.Namespace "default") (include "muster.hasAuthServer" .) }}
+{{- if or (ne .Release.Namespace "default") (include "muster.hasAuthServer" .) (include "muster.sync" .) }}
 namespace: {{ quote .Release.Namespace }}
 {{- end }}
 {{- end }}

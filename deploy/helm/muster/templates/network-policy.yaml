@@ -6,16 +6,7 @@ metadata: {{- include "muster.metadata" (list $ (include "muster.name" $)) | nin
 spec:
   podSelector:
     matchLabels: {{- include "muster.selector" $ | nindent 6 }}
-  policyTypes: [Ingress{{ if .egress }}, Egress{{ end }}]
-  {{- with .egress }}
-  egress:
-    # DNS, wherever the cluster has it.
-    - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
-    # A policy applies to the port of the pod, which is 5353 for the DNS of OpenShift.
-    - to: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: openshift-dns } } }]
-      ports: [{ port: 5353, protocol: UDP }, { port: 5353, protocol: TCP }]
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "muster.egress" . | nindent 2 }}
   ingress:
     {{- if not $.Values.outbound }}
     - ports:
