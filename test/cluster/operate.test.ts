@@ -6,8 +6,18 @@ import { version } from '../../src/process/version.ts';
 import type { MemberJson } from '../helpers/agent-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { inviteBriefly } from '../helpers/invite-briefly.ts';
+import { Deployer, targetValues } from './lab/deployer.ts';
 import { codeBlock } from './lab/manual.ts';
 import { LAB, Node } from './lab/node.ts';
+import {
+  testSyncBlock,
+  testSyncGatewayLoss,
+  testSyncNewCluster,
+  testSyncRemoval,
+  testSyncRenewal,
+  testSyncRestart,
+  testSyncStart,
+} from './lab/sync.ts';
 import { DEADLINE_MS, Terminal } from './lab/terminal.ts';
 
 // The tests follow docs/guides/operate-a-fleet.md, and each needs those before it. The renewal comes first, so that all later pods start
@@ -93,6 +103,7 @@ const store = new Cluster('store-17', storeNode);
 /** It has no auth server. */
 const kiosk = new Cluster('kiosk', storeNode, 'kiosk');
 const clusters = [hq, backup, store, kiosk];
+const deployer = new Deployer(laptop, hqNode);
 let firstExpiry = 0;
 
 const documented = (heading: string, containing = '') => codeBlock(PAGE, heading, 'sh', containing);
@@ -115,13 +126,17 @@ beforeAll(async () => {
   storeNode.dropInbound();
   await laptop.run('muster init acme --user alice');
   laptop.write('admin.yaml', codeBlock(PAGE, UPGRADE, 'yaml', 'grantableRoles'));
+  laptop.write('target.yaml', targetValues());
   const folder = join(laptop.folder, 'acme');
   appendFileSync(join(folder, 'policy.yaml'), codeBlock(PAGE, UPGRADE, 'yaml', 'reasonRequired'));
 
   firstExpiry = Date.now() + LIFETIME_MS;
   laptop.write('hq.yaml', await inviteBriefly(folder, 'hq', { host: 'muster.hq.example.com' }, firstExpiry));
   laptop.write('kiosk.yaml', await inviteBriefly(folder, 'kiosk', { outbound: true }, firstExpiry));
-  laptop.write('store-17.yaml', await inviteBriefly(folder, 'store-17', { outbound: true }, firstExpiry));
+  laptop.write(
+    'store-17.yaml',
+    await inviteBriefly(folder, 'store-17', { outbound: true, label: ['env=prod'] }, firstExpiry),
+  );
   await Promise.all([
     hq.install(AUTH_SERVER).then(() => hq.expose('10.77.0.141')),
     kiosk.install(ROLLING),
@@ -176,7 +191,7 @@ test('renew: agents, auth servers, tunnels and logins go on past the first expir
   // The second relay is installed meanwhile.
   expect(await laptop.run(documented('Keep a second way in', 'doctor'))).toMatch(ONE_ADDRESS);
   await laptop.run(documented('Keep a second way in', 'muster invite'));
-  await backup.install(AUTH_SERVER);
+  await backup.install(`${AUTH_SERVER} --values target.yaml`);
   backup.expose('10.77.0.142');
   await backup.ready();
   // A connection with an expired certificate is closed within a few cycles, and its member is dead some seconds later.
@@ -187,6 +202,8 @@ test('renew: agents, auth servers, tunnels and logins go on past the first expir
   await expectNoLossSince(since);
   expect(await laptop.run('muster login')).toMatch(ALL_SIGNED_IN);
 });
+
+testSyncStart(deployer, hq);
 
 test('upgrade: helm upgrade --wait through Muster succeeds five times in a row, and nobody shows the store as dead or stopped', async () => {
   const [login = '', helm = ''] = documented(UPGRADE, 'muster login').split(/(?<!\\)\n/);
@@ -202,6 +219,8 @@ test('upgrade: helm upgrade --wait through Muster succeeds five times in a row, 
   expect(history).toEqual(Array.from({ length: 5 }, () => 'Upgrade complete'));
   await expectNoLossSince(since);
 });
+
+testSyncRenewal(deployer, 'first');
 
 test.for([
   ['image tag', 'kubernetes.image.tag=missing'],
@@ -225,6 +244,9 @@ test('a second way in: doctor warns only where a new pod would know one address'
   expect(await kiosk.admin('kubectl exec deployment/muster -- muster doctor')).toMatch(ONE_ADDRESS);
 });
 
+testSyncRenewal(deployer, 'second');
+testSyncGatewayLoss(deployer, [hq, backup]);
+
 const isLinked = (member: MemberJson | undefined) =>
   isHealthy(member) && member?.state.tunnelRelays?.includes('backup') === true;
 
@@ -236,6 +258,8 @@ test('a second way in: a new pod of the store links to the second relay while hq
   expect(await laptop.until(`${STORE} get nodes --output name`)).toBe('node/shop\n');
 });
 
+testSyncRestart(deployer, store);
+
 test('renew: after every pod was deleted, all return from their first Secrets', async () => {
   await Promise.all([hq.start(), kiosk.start()]);
   await Promise.all([hq.ready(), kiosk.ready()]);
@@ -244,7 +268,7 @@ test('renew: after every pod was deleted, all return from their first Secrets', 
   expect(await laptop.run('kubectl --context hq get nodes --output name')).toBe('node/main\n');
 });
 
-test('remove: a cluster leaves all lists and reports, and its name can be invited again', async () => {
+test('remove: a cluster leaves all lists and reports', async () => {
   const remove = `${documented('Remove a cluster').trim()} --yes`;
   await expect(laptop.run(`${remove} --timeout 1s`)).rejects.toMatchObject({ code: 1 });
   await store.admin('helm uninstall muster --wait');
@@ -258,14 +282,22 @@ test('remove: a cluster leaves all lists and reports, and its name can be invite
   );
   await laptop.run('muster login');
   expect(await laptop.run('kubectl config get-contexts --output name')).toBe('backup\nhq\n');
+});
 
-  await laptop.run('rm store-17.yaml && muster invite store-17 --outbound --label env=prod --output store-17.yaml');
-  await store.install(`${AUTH_SERVER} ${ROLLING} --wait`);
+testSyncRemoval(deployer);
+
+test('remove: the name of a removed cluster can be invited again', async () => {
+  const labels = '--label env=prod --label region=eu';
+  await laptop.run(`rm store-17.yaml && muster invite store-17 --outbound ${labels} --output store-17.yaml`);
+  await store.install(`${AUTH_SERVER} ${ROLLING} --values target.yaml --wait`);
   await hq.shows(
     'store-17',
     'with its label',
-    (member) => isHealthy(member) && member?.state.labels?.['env'] === 'prod',
+    (member) => isHealthy(member) && member?.state.labels?.['region'] === 'eu',
   );
   await laptop.until('muster login', /^store-17 +alice /m);
   expect(await laptop.run(`${STORE} get nodes --output name`)).toBe('node/shop\n');
 });
+
+testSyncNewCluster(deployer, store);
+testSyncBlock(deployer);
