@@ -22,11 +22,13 @@ describe('the Prometheus rules and the Grafana dashboard', () => {
     expect(names.filter((name) => !known.has(name))).toEqual([]);
   });
 
-  it('the rules of the sync use all its own metrics and no others', async () => {
+  it('the rules of the sync use all its own metrics and no others, and the reference explains each', async () => {
     const all = await createSyncMetrics({ version: '0', process: false }).registry.getMetricsAsJSON();
     const own = all.filter(({ name }) => name.startsWith('muster_sync_'));
     const named = readFileSync('deploy/prometheus/muster-sync.rules.yaml', 'utf8').match(/\bmuster_\w+/g);
     expect(new Set(named)).toEqual(new Set(own.map(({ name }) => name)));
+    const reference = readFileSync('docs/reference/monitoring.md', 'utf8');
+    for (const { help } of own) expect(reference).toContain(`| ${help} |`);
   });
 
   it.each(['muster', 'muster-sync'])('%s.rules.yaml has a test for every alert', (file) => {
