@@ -89,7 +89,7 @@ export function testSyncBlock(deployer: Deployer): void {
     await watch.ended;
     await deployer.awaitLog(/blocked/);
     await deployer.read();
-    await expect(deployer.listPods()).rejects.toThrow(/Forbidden|Unauthorized|Proxy Authentication Required/i);
+    await expect(deployer.listPods()).rejects.toThrow(/has blocked you/);
     expect(await deployer.awaitSecrets(/kubeconfig-/)).toMatch(/^kubeconfig-backup [^]*^kubeconfig-store-17 /m);
   });
 }
