@@ -1,8 +1,11 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { err, ok } from '../../src/base/result.ts';
 import { meshSource } from '../../src/cli/sync/run.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { ProfileStore } from '../../src/kubernetes/cluster-profiles/profile-store.ts';
 import { ProfileSync } from '../../src/kubernetes/cluster-profiles/profile-sync.ts';
+import { ProfileTokenSync, SECRET_READER } from '../../src/kubernetes/cluster-profiles/token-sync.ts';
+import { SecretStore } from '../../src/kubernetes/sync/secret-store.ts';
 import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { FakeAgent } from '../helpers/fake-agent.ts';
 import { FakeHub, HUB_TOKEN } from '../helpers/fake-hub.ts';
@@ -259,6 +262,70 @@ describe('a ClusterProfile that the command has not created', () => {
     };
     expect((await sync.pass()).problems).toEqual(['the ClusterProfile a exists and does not belong to this mesh']);
     expect(hub.profiles.get('a')).toMatchObject(theirs);
+  });
+});
+
+describe('the token of a ClusterProfile', () => {
+  const signed = (id: string) => listed(id, { verified: true });
+
+  /** A login to the clusters a and b, and Secrets that are kept in a map. */
+  async function setUpTokens(...members: readonly ListedMember[]) {
+    const parts = await setUp(...members);
+    const gateway = { name: 'acme', members: [signed('a'), signed('b')], isConclusive: true };
+    const issued = { server: 'https://gateway.example.com', expiresAt: NOON, renewAt: NOON, receipt: 'first' };
+    const login = {
+      fetchMesh: async () => ok(gateway),
+      fetchRemoved: async () => new Set<string>(),
+      selects: ({ id }: ListedMember) => parts.sync.hasAccessProvider(id),
+      access: async () =>
+        new Map(
+          gateway.members.map(({ id }) => [id, { kind: 'granted', credentials: { ...issued, token: id } }] as const),
+        ),
+    };
+    const secrets = new Map<string, object>();
+    const send: KubernetesClient['send'] = async ({ method, path, body }) => {
+      if (method === 'DELETE') return ok(secrets.delete(path.split('/').at(-1) ?? ''));
+      if (method === 'GET')
+        return path.includes('?') ? ok({ items: [...secrets.values()] }) : err({ status: 404, message: '' });
+      const { metadata, data } = body as { readonly metadata: { readonly name: string }; readonly data: object };
+      secrets.set(metadata.name, { metadata: { ...metadata, uid: '1', resourceVersion: '1' }, data });
+      return ok(secrets.get(metadata.name));
+    };
+    const store = new SecretStore({ send }, 'fleet', SECRET_READER);
+    return { ...parts, gateway, secrets, both: new ProfileTokenSync(parts.sync, login, store, () => parts.clock.now) };
+  }
+
+  test('exists for as long as the profile has an access provider', async () => {
+    const { agent, both, secrets } = await setUpTokens(signed('a'), listed('b', { verified: false }));
+    expect((await both.pass()).created.toSorted()).toEqual(['a', 'b', 'secret/a']);
+    expect(secrets.get('a')).toMatchObject({ data: { token: Buffer.from('a').toString('base64') } });
+    agent.members = [listed('a', { verified: false }), signed('b')];
+    expect(await both.pass()).toMatchObject({ created: ['secret/b'], deleted: ['secret/a'], problems: [] });
+    expect([...secrets.keys()]).toEqual(['b']);
+  });
+
+  test('is not written beside a profile of somebody else, which may have any address', async () => {
+    const { hub, both, secrets } = await setUpTokens(signed('a'), signed('b'));
+    hub.put('a', { spec: { clusterManager: { name: 'other' } }, status: { accessProviders: [{ name: 'muster' }] } });
+    await both.pass();
+    expect([...secrets.keys()]).toEqual(['b']);
+  });
+
+  test('is not taken from another mesh than that of the agent', async () => {
+    const { gateway, both, secrets } = await setUpTokens(signed('a'));
+    gateway.name = 'other';
+    const problems = ['the auth server is of the mesh other, but the agent is of acme'];
+    expect(await both.pass()).toMatchObject({ problems, isRefused: true });
+    expect(secrets.size).toBe(0);
+  });
+
+  test('waits at the start until the agent responds', async () => {
+    const { agent, both, secrets } = await setUpTokens(signed('a'));
+    agent.warning = 'no other agent answers this one';
+    expect(await both.pass()).toMatchObject({ problems: [expect.stringContaining(agent.warning)], isRefused: false });
+    agent.warning = undefined;
+    await both.pass();
+    expect([...secrets.keys()]).toEqual(['a']);
   });
 });
 

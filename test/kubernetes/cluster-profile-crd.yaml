@@ -16,7 +16,7 @@ spec:
       served: true
       storage: true
       subresources: { status: {} }
-      schema:
+      schema: &schema
         openAPIV3Schema:
           type: object
           required: [spec]
@@ -90,3 +90,4 @@ spec:
                               properties:
                                 name: { type: string }
                                 extension: { type: object, x-kubernetes-preserve-unknown-fields: true }
+    - { name: v1alpha2, served: true, storage: false, subresources: { status: {} }, schema: *schema }

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { invariant } from '../../src/base/invariant.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { MESH_ANNOTATION, type Profile } from '../../src/kubernetes/cluster-profiles/profile.ts';
@@ -9,7 +9,8 @@ import { findAccess } from '../../src/kubernetes/find-access.ts';
 import type { MemberJson } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { eventually } from '../helpers/eventually.ts';
-import { exitOf, startMuster } from '../helpers/program.ts';
+import { exitOf, type ProgramOptions, startMuster } from '../helpers/program.ts';
+import { programOf, RELEASE_BUILD_MS } from '../helpers/release.ts';
 import { ApiServer } from './api-server.ts';
 
 const METADATA = '/api/v1alpha1/local/metadata';
@@ -21,7 +22,12 @@ const health = (all: Profiles, id: string) => all.get(id)?.status.conditions[0];
 const labels = (all: Profiles, id: string): Readonly<Record<string, string>> => all.get(id)?.metadata.labels ?? {};
 const show = (all: Profiles) => JSON.stringify([...all.values()]);
 
-test('ClusterProfiles follow each change in a mesh of three', async (context) => {
+let release: ProgramOptions;
+beforeAll(async () => {
+  release = await programOf('ae4f214');
+}, RELEASE_BUILD_MS);
+
+test('ClusterProfiles that ae4f214 has written are taken over, and follow each change in a mesh of three', async (context) => {
   const hub = await ApiServer.start();
   context.onTestFinished(async () => hub.stop());
   const kubectl = async (...args: readonly string[]) => (await hub.run('kubectl', ...args)).stdout;
@@ -64,7 +70,22 @@ test('ClusterProfiles follow each change in a mesh of three', async (context) =>
     await eventually({ what, read: profiles, until: inHub, show });
   }
 
-  const sync = startMuster(['sync', 'cluster-profiles', '--http', a.http, '--kubeconfig', kubeconfig]);
+  // It writes v1alpha1.
+  const command = ['sync', 'cluster-profiles', '--http', a.http, '--kubeconfig', kubeconfig];
+  await b.send('PATCH', METADATA, { labels: { tier: 'edge' } });
+  const earlier = startMuster(command, release);
+  const earlierExit = exitOf(earlier);
+  context.onTestFinished(() => void earlier.kill('SIGKILL'));
+  await eventually({
+    what: 'the profile of the release',
+    read: async () => kubectl('get', 'clusterprofile/b', '-n', 'fleet', '-o', 'jsonpath={.status.properties[*].name}'),
+    until: (names) => names.includes('tier'),
+  });
+  earlier.kill('SIGTERM');
+  await earlierExit;
+  await b.send('PATCH', METADATA, { labels: { tier: null } });
+
+  const sync = startMuster(command);
   const exit = exitOf(sync);
   context.onTestFinished(async () => {
     stop.abort();
@@ -76,6 +97,17 @@ test('ClusterProfiles follow each change in a mesh of three', async (context) =>
     (members) => members.every(({ apiServer }) => apiServer.status === 'READY'),
     (all) => ids.every((id) => health(all, id)?.status === 'True'),
   );
+  await follow(
+    'version',
+    (members) => find(members, 'b')?.state.labels['tier'] === undefined,
+    (all) => all.get('b')?.status.version !== undefined && !JSON.stringify(all.get('b')).includes('tier'),
+  );
+  const { gitVersion } = JSON.parse(await kubectl('get', '--raw', '/version')) as { readonly gitVersion: string };
+  const owner = { manager: expect.stringMatching(/^muster-/), apiVersion: 'multicluster.x-k8s.io/v1alpha2' };
+  expect((await profiles()).get('b')).toMatchObject({
+    metadata: { managedFields: [owner, owner] },
+    status: { version: { kubernetes: gitVersion } },
+  });
   const authority = await readFile(hub.authority, 'utf8');
   const [provider] = (await profiles()).get('b')?.status.accessProviders ?? [];
   expect(provider).toMatchObject({ name: 'muster', cluster: { server: hub.url } });

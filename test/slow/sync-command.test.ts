@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { stringify } from 'yaml';
 import { agentsOf } from '../helpers/agents.ts';
@@ -71,6 +72,16 @@ describe('muster sync cluster-profiles', () => {
     child.kill('SIGTERM');
     expect(await exit).toEqual({ code: 0, signal: null });
   });
+
+  test.each([['https://127.0.0.1:1 --ca ca.crt'], ['--selector env=prod']])(
+    'ends with 2 for %s without a key',
+    async (flags) => {
+      const child = startMuster(['sync', 'cluster-profiles', ...flags.split(' ')]);
+      const [output, exit] = await Promise.all([readText(child.stderr), exitOf(child)]);
+      expect(output).toContain('to keep tokens, give the address of an auth server, --ca and --key');
+      expect(exit.code).toBe(2);
+    },
+  );
 
   test('ends with 1 if the API server refuses the first request', async (context) => {
     const { hub, exit, lines } = await start(context, 'wrong');
