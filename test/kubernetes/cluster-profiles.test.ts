@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { invariant } from '../../src/base/invariant.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { MESH_ANNOTATION, type Profile } from '../../src/kubernetes/cluster-profiles/profile.ts';
@@ -12,6 +12,7 @@ import { eventually } from '../helpers/eventually.ts';
 import { exitOf, type ProgramOptions, startMuster } from '../helpers/program.ts';
 import { programOf, RELEASE_BUILD_MS } from '../helpers/release.ts';
 import { ApiServer } from './api-server.ts';
+import { describeSecretSync } from './secret-sync-cases.ts';
 
 const METADATA = '/api/v1alpha1/local/metadata';
 
@@ -22,14 +23,18 @@ const health = (all: Profiles, id: string) => all.get(id)?.status.conditions[0];
 const labels = (all: Profiles, id: string): Readonly<Record<string, string>> => all.get(id)?.metadata.labels ?? {};
 const show = (all: Profiles) => JSON.stringify([...all.values()]);
 
+let hub: ApiServer;
 let release: ProgramOptions;
+
 beforeAll(async () => {
   release = await programOf('ae4f214');
+  hub = await ApiServer.start();
 }, RELEASE_BUILD_MS);
+afterAll(async () => hub.stop());
+
+describeSecretSync(() => hub);
 
 test('ClusterProfiles that ae4f214 has written are taken over, and follow each change in a mesh of three', async (context) => {
-  const hub = await ApiServer.start();
-  context.onTestFinished(async () => hub.stop());
   const kubectl = async (...args: readonly string[]) => (await hub.run('kubectl', ...args)).stdout;
   await kubectl('create', 'namespace', 'fleet');
   await kubectl('apply', '-f', 'test/kubernetes/cluster-profile-crd.yaml', '-f', 'deploy/cluster-profiles.yaml');
