@@ -5,8 +5,6 @@ import { MAX_CAPACITY } from '../tunnel/quota.ts';
 
 /** More than the tunnels of one user to one cluster. */
 const MAX_OF_MEMBER = 128;
-/** More than the tunnels of one user to all clusters. */
-const MAX_PENDING = MAX_CAPACITY;
 /** Until the member has connected. */
 export const DIAL_BACK_MS = 5_000;
 
@@ -15,12 +13,17 @@ type Settle = (outcome: Socket | HttpError) => void;
 /** The dial-backs that a relay has asked for and still waits for. Each ends within {@link DIAL_BACK_MS}. */
 export class PendingDialBacks {
   readonly #own: string;
+  readonly #most: number;
   /** By member, then by token. So a token is worthless to another member. */
   readonly #pending = new Map<string, Map<string, Settle>>();
   #size = 0;
 
-  /** @param own the id of the relay, for messages */
-  constructor(own: string) {
+  /**
+   * @param own the id of the relay, for messages
+   * @param most of all members. Default: more than the tunnels of one user
+   */
+  constructor(own: string, most = MAX_CAPACITY) {
+    this.#most = most;
     this.#own = own;
   }
 
@@ -36,7 +39,7 @@ export class PendingDialBacks {
    */
   async wait(member: string, signal: AbortSignal, ask: (token: string) => void): Promise<Socket> {
     const ofMember = this.#pending.get(member) ?? new Map<string, Settle>();
-    if (ofMember.size >= MAX_OF_MEMBER || this.#size >= MAX_PENDING) {
+    if (ofMember.size >= MAX_OF_MEMBER || this.#size >= this.#most) {
       throw new HttpError('TOO_BUSY', `${this.#own} waits for too many dial-backs`);
     }
     const token = randomBytes(16).toString('base64url');

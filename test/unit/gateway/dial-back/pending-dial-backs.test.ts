@@ -7,7 +7,7 @@ import { freeze } from '../../../helpers/fake-time.ts';
 
 function setUp() {
   freeze('setTimeout', 'clearTimeout');
-  const pending = new PendingDialBacks('eu');
+  const pending = new PendingDialBacks('eu', 1_024);
   const tokens: string[] = [];
   const wait = async (member: string, signal = new AbortController().signal) =>
     pending.wait(member, signal, (token) => tokens.push(token)).catch(({ code }: HttpError) => code);
@@ -17,15 +17,12 @@ function setUp() {
 describe('pending dial-backs', () => {
   it('are limited for each member and in total, and free their slots when they time out', async () => {
     const { pending, tokens, wait } = setUp();
-    const waiting = Array.from({ length: 128 }, async () => wait('a'));
+    const fill = (member: string) => Array.from({ length: 128 }, async () => wait(member));
+    const waiting = fill('a');
     expect(await wait('a')).toBe('TOO_BUSY');
-    const others = Array.from({ length: 5_000 - 128 }, () => new AbortController());
-    const cancelled = others.map(async ({ signal }, at) => wait(`store-${at % 200}`, signal));
+    waiting.push(...['b', 'c', 'd', 'e', 'f', 'g', 'h'].flatMap(fill));
     expect(await wait('i')).toBe('TOO_BUSY');
-    expect(new Set(tokens).size).toBe(5_000);
-    // Fake timers take quadratic time to run.
-    for (const other of others) other.abort();
-    await Promise.all(cancelled);
+    expect(new Set(tokens).size).toBe(1_024);
     vi.advanceTimersByTime(5_000);
     expect(new Set(await Promise.all(waiting))).toEqual(new Set(['CLUSTER_TIMEOUT']));
     expect([pending.size, pending.of('a').size]).toEqual([0, 0]);
