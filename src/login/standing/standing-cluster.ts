@@ -199,15 +199,28 @@ export class StandingCluster {
   }
 
   async #changeGateway({ credentials, receipt }: Held, ended: AbortSignal): Promise<void> {
-    const { link, suspect } = this.#shared;
     const { proxyUrl: proxy } = credentials;
-    if (proxy === undefined || link.known === undefined) return;
-    const known = { ...link.known, gateways: new LoginRoutes(link.known).gateways.slice(0, SPARE_GATEWAYS) };
-    const [present, ...others] = await searchGateways(known, { id: this.#id, proxy }, ended);
-    const other = others.find(leadsToCluster);
-    if (other === undefined) return;
+    const other = proxy === undefined ? undefined : await this.#otherGateway(proxy, ended);
+    if (proxy === undefined || other === undefined) return;
     this.#held = { receipt, credentials: { ...credentials, proxyUrl: withGateway(proxy, other.url) } };
-    suspect(present.url);
+    this.#shared.suspect(gatewayOf(proxy));
+  }
+
+  /** Undefined if the gateway of the tunnel leads to the cluster, or no other does. */
+  async #otherGateway(proxy: string, ended: AbortSignal): Promise<Pick<Gateway, 'id' | 'url'> | undefined> {
+    const { known } = this.#shared.link;
+    if (known === undefined) return undefined;
+    const gateways = new LoginRoutes(known).gateways.slice(0, SPARE_GATEWAYS);
+    const [, ...others] = await searchGateways({ ...known, gateways }, { id: this.#id, proxy }, ended);
+    const id = others.find(leadsToCluster)?.id;
+    return gateways.find((each) => each.id === id);
+  }
+
+  /** A gateway that lists the members may still have no way to this one. Its ticket is valid at the others too. */
+  async #gatewayFor(member: ListedMember, gateway: Gateway, ended: AbortSignal): Promise<Gateway> {
+    const { proxy } = serverBehind(gateway, clusterOf(member, gateway));
+    const mayHelp = this.#failures > 0 && this.#problem.kind === 'unknown' && member.peerState !== 'DEAD';
+    return proxy !== undefined && mayHelp ? { ...gateway, ...(await this.#otherGateway(proxy, ended)) } : gateway;
   }
 
   async #signIn(ended: AbortSignal): Promise<void> {
@@ -223,7 +236,8 @@ export class StandingCluster {
     const login = this.#nextLogin;
     const user = await this.#userOf(login, connection.key, connection);
     this.#logins.set(login, { key: connection.key });
-    const issued = await issueCredentials(clusterOf(member, gateway), gateway, user, access, { ended, warn });
+    const via = await this.#gatewayFor(member, gateway, ended);
+    const issued = await issueCredentials(clusterOf(member, via), via, user, access, { ended, warn });
     if (!issued.ok) return this.#fail(issued.error);
     // The new receipt no longer names these logins, so a later process could not end them.
     await this.#end(this.#unused(0), ended);

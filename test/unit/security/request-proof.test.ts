@@ -1,7 +1,14 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { calculateJwkThumbprint, exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { LOGIN_CLOCK_MS } from '../../../src/security/clock.ts';
-import { createProof, type ProofKey, type ProvenRequest, verifyProof } from '../../../src/security/request-proof.ts';
+import {
+  createProof,
+  deriveProofKey,
+  type ProofKey,
+  type ProvenRequest,
+  verifyProof,
+} from '../../../src/security/request-proof.ts';
 
 const NOW = Date.parse('2026-12-19T12:00:00Z');
 const REQUEST: ProvenRequest = {
@@ -63,5 +70,22 @@ describe('the proof of a request', () => {
     ]) {
       expect(await verifyProof(forged, REQUEST, NOW)).toEqual(INVALID);
     }
+  });
+});
+
+describe('a derived proof key', () => {
+  const [one, other] = [generateKeyPairSync('ed25519').privateKey, generateKeyPairSync('ed25519').privateKey];
+
+  it('signs proofs that have its thumbprint', async () => {
+    const derived = await deriveProofKey(one, 'argocd');
+    const proof = await verifyProof(await createProof(derived.key, REQUEST, NOW), REQUEST, NOW);
+    expect(proof).toMatchObject({ ok: true, value: { key: derived.thumbprint } });
+  });
+
+  it('is the same only for the same key of a user and the same name', async () => {
+    const derived = await deriveProofKey(one, 'argocd');
+    expect(await deriveProofKey(one, 'argocd')).toEqual(derived);
+    expect((await deriveProofKey(one, 'flux')).thumbprint).not.toBe(derived.thumbprint);
+    expect((await deriveProofKey(other, 'argocd')).thumbprint).not.toBe(derived.thumbprint);
   });
 });
