@@ -21,6 +21,7 @@ const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   relays: async () => (await import('./relays.ts')).relays,
   sim: async () => (await import('./sim.ts')).sim,
   startup: async () => (await import('./startup.ts')).startup,
+  sync: async () => (await import('./sync.ts')).sync,
   tunnel: async () => (await import('./tunnel.ts')).tunnel,
 };
 
@@ -38,6 +39,7 @@ const USAGE = `npm run bench -- [${Object.keys(BENCHES).join('|')} …] [options
                      directives: also with every second agent of another build (its main.js)
   --program <file>   directives, http, links, login, mesh, startup: the command that is measured; default dist/src/cli/main.js
 
+sync takes --nodes (default 200), --idle (default 70) and --program.
 failures is the last part of mesh alone, with certificates. It takes the options of mesh; --settle is 3 by default.
 The haproxy of both has the configuration of docs/guides/load-balancers.md.
 `;

@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { printable } from '../../base/text.ts';
 import { firstOf } from '../../fleet/relays.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
@@ -13,6 +14,10 @@ const MOST_MS = 30_000;
 /** The longest `Retry-After` that is honoured. */
 const MOST_ASKED_MS = 300_000;
 const NAMED = 5;
+/** The most notices of one pass that are printed. */
+const MAX_NOTICES = 20;
+/** Sign-ins to a fleet make much short-lived garbage, for which V8 would enlarge both generations of its heap. */
+const SMALL_HEAP = ['--semi-space-growth-factor=1', '--heap-growing-percent=50'];
 
 /** The unparsed flags that say where the objects are. */
 export interface HubFlags extends KubernetesFlags {
@@ -48,6 +53,7 @@ export async function runLoop({ command, objects, start }: SyncCommand, flags: H
   if (access instanceof Error) return misused([`${command}: ${printable(access.message)}`]);
   for (const warning of access.warnings ?? []) warn(command, warning);
 
+  for (const flag of SMALL_HEAP) setFlagsFromString(flag);
   const stop = new AbortController();
   const ended = endSignal(stop.signal);
   const namespace = flags.namespace ?? access.namespace;
@@ -63,7 +69,7 @@ export async function runLoop({ command, objects, start }: SyncCommand, flags: H
       stop.abort();
       return failed(command, problem);
     }
-    for (const line of [...changesOf(pass), ...pass.notices]) note(line);
+    for (const line of [...changesOf(pass), ...noticesOf(pass)]) note(line);
     if (problem !== reported) note(problem || `all ${objects} are up to date again`);
     reported = problem;
     hasWorked ||= pass.hasWorked || problem === '';
@@ -79,4 +85,9 @@ function changesOf({ created, changed, deleted }: Pass): readonly string[] {
   return Object.entries({ created, changed, deleted })
     .filter(([, names]) => names.length > 0)
     .map(([what, names]) => `${what} ${firstOf(names, NAMED)}`);
+}
+
+function noticesOf({ notices }: Pass): readonly string[] {
+  const omitted = notices.length - MAX_NOTICES;
+  return omitted > 0 ? [...notices.slice(0, MAX_NOTICES), `and ${omitted} more lines about other clusters`] : notices;
 }
