@@ -198,7 +198,10 @@ describe('work-as-a-team.md', () => {
     const job = team.block(CI, 'apply');
     expect((await succeeds('ci', job, { POLICY_KEY: ciKey })).stdout).toMatch(/replaces .* by alice \(key/);
     const outdated = { code: 1, stderr: expect.stringMatching(/may undo a change by ci .*nothing was sent/) };
-    expect(await inFolder('ci', `git checkout --quiet HEAD~\n${job}`, { POLICY_KEY: ciKey })).toMatchObject(outdated);
+    expect(await inFolder('ci', `git checkout --quiet HEAD~\n${job}`, { POLICY_KEY: ciKey })).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/your key has signed it; nothing was sent.* Commit the applied text.*--force/),
+    });
     const apply = 'echo "# by bob" >>policy.yaml; muster policy apply policy.yaml';
     expect(await inFolder('bob', `git fetch; ${apply}`)).toMatchObject(outdated);
     await succeeds('bob', `git checkout policy.yaml; git pull; ${apply}`);

@@ -465,6 +465,10 @@ test('audit.md: the logs name who deleted a ConfigMap through a tunnel, after th
   expect(await ask('Who was administrator last week?', 'jq')).toMatch(
     /^\S+Z\t\S+Z\tZoë\.Ng@example\.com\tcluster-admin\t\*\tINC-12\n$/,
   );
+  const block = { signedAt: '2030-01-31T12:00:00.000Z', audit: 'block', signer: 'KEY', reason: 'INC-13' };
+  const blocks = ['dave', 'erin', 'dave'].map((name) => JSON.stringify({ ...block, name }));
+  await writeFile(join(folder, 'auth-server.log'), `\n${blocks.join('\n')}\n`, { flag: 'a' });
+  expect(await ask('Who blocked this user, and why?', 'jq')).toBe(`${Object.values(block).join('\t')}\n`);
   expect(page.untested()).toEqual([]);
 });
 

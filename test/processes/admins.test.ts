@@ -1,4 +1,5 @@
-/** Several administrators, with a real agent. test/kubernetes/policy-guide.test.ts has Git and a whole mesh. */
+/** Several administrators, with a real agent. test/kubernetes/policy-guide.test.ts has clones and a whole mesh. */
+import { execFileSync } from 'node:child_process';
 import { createPrivateKey } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,9 +15,11 @@ import { REVOCATION, revocationContent } from '../../src/policy/revocation.ts';
 import { signDirective } from '../../src/policy/signature.ts';
 import { createAuthority } from '../../src/security/authority.ts';
 import { newUserKey } from '../../src/security/user-key.ts';
+import { FakeCluster } from '../helpers/fake-cluster.ts';
 import { runInProcess } from '../helpers/in-process.ts';
 import { MESH } from '../helpers/policy-author.ts';
-import { startAgent } from '../helpers/policy-cluster.ts';
+import { CLUSTER, startAgent, startAuthServer } from '../helpers/policy-cluster.ts';
+import { reservePorts } from '../helpers/ports.ts';
 
 const [ALICE, BOB, CI, OTHER] = [newUserKey(), newUserKey(), newUserKey(), newUserKey()];
 const TEAM = [ALICE, BOB, CI].map(({ publicKey }) => publicKey);
@@ -36,14 +39,16 @@ async function createTeam() {
     expect(await run('policy', 'admin', ...args)).toMatchObject({ code: 0 });
   }
   const entries = async () => JSON.parse(await readFile(path('admins.json'), 'utf8')) as Admin[];
+  const [port] = await reservePorts(1);
   return {
+    port,
     path,
     run,
     entries,
     edit: async (change: (admins: Admin[]) => unknown) =>
       writeFile(path('admins.json'), JSON.stringify(change(await entries()))),
     invite: async (...flags: readonly string[]) =>
-      run('invite', 'eu', '--host=eu.example.com', `--output=${path('eu.yaml')}`, ...flags),
+      run('invite', CLUSTER, '--host=127.0.0.1', `--auth-port=${port}`, `--output=${path('eu.yaml')}`, ...flags),
     invitedKeys: async () =>
       (parse(await readFile(path('eu.yaml'), 'utf8')) as { policy: { keys: string[] } }).policy.keys,
   };
@@ -59,6 +64,82 @@ async function startTeam() {
     );
   return { ...team, agent, as, signers };
 }
+
+/** The invited cluster runs, and also obeys `other`, of which the folder knows nothing. */
+async function startOutdatedClone() {
+  const team = await startTeam();
+  await team.invite();
+  const { auth } = parse(await readFile(team.path('eu.yaml'), 'utf8')) as {
+    auth: { tls: { cert: string; key: string } };
+  };
+  const server = await startAuthServer([...TEAM, OTHER.publicKey], new FakeCluster(), team.agent.url, {
+    authBind: `127.0.0.1:${team.port}`,
+    authTlsCert: auth.tls.cert,
+    authTlsKey: auth.tls.key,
+  });
+  /** Sends to the auth server, and does not wait for the reports of the cluster. */
+  const send = async (file: string, ...args: readonly string[]) =>
+    team.run(...args, '--yes', '--timeout=100ms', `--key=${team.path(file)}`);
+  return { ...team, server, send };
+}
+
+test('administrators: an outdated clone takes no key away that is in use, until it is retired', async () => {
+  const { invite, send, path } = await startOutdatedClone();
+  await send('other', 'block', 'mallory');
+  const files = async () => Promise.all(['eu.yaml', 'clusters.yaml'].map(async (name) => readFile(path(name), 'utf8')));
+  const before = await files();
+  for (const flags of [[], ['--drop-policy-keys']]) {
+    const refused = await invite(...flags);
+    expect(refused).toMatchObject(failure(`obeys the policy key ${shortKey(OTHER.publicKey)},`));
+    expect(refused.stderr).toContain('"git pull"');
+  }
+  expect(await files()).toEqual(before);
+  await send('ci', 'policy', 'rotate', `--from=${OTHER.publicKey}`);
+  expect(await invite()).toMatchObject({ code: 0, stderr: expect.not.stringContaining('warning') });
+});
+
+test('administrators: --drop-policy-keys takes away an unused key, and a stolen one that is not retired', async () => {
+  const { invite, invitedKeys, send, edit } = await startOutdatedClone();
+  expect(await invite()).toMatchObject(failure('obeys the policy key'));
+  await send('ci', 'block', 'mallory');
+  await edit((all) => all.slice(0, 2));
+  expect(await invite('--drop-policy-keys')).toMatchObject({ code: 0, stderr: expect.not.stringContaining('warning') });
+  expect(await invitedKeys()).toEqual(TEAM.slice(0, 2));
+});
+
+test('administrators: an invitation warns if it cannot ask the mesh, and asks only for a team', async () => {
+  const { invite, server, path } = await startOutdatedClone();
+  await server.stop();
+  expect(await invite()).toMatchObject(failure('no auth server can be asked', 0));
+  await rm(path('policy.key'));
+  expect(await invite()).toMatchObject(failure('has no policy.key with which to ask', 0));
+  await rm(path('admins.json'));
+  expect(await invite()).not.toMatchObject({ stderr: expect.stringContaining('warning') });
+});
+
+test("administrators: a new key is told to install the cluster's new file", async () => {
+  const { server, send } = await startOutdatedClone();
+  server.setKeys([ALICE.publicKey]);
+  expect(await send('bob', 'block', 'mallory')).toMatchObject(failure("install the cluster's new file"));
+  expect(await send('other', 'block', 'mallory')).toMatchObject(failure('have this key in policy.keys'));
+});
+
+test('muster policy admin: warns of a second key for a name', async () => {
+  const { run } = await createTeam();
+  expect(await run('policy', 'admin', 'bob', BOB.publicKey)).toMatchObject({ code: 0, stderr: '' });
+  expect(await run('policy', 'admin', 'bob', OTHER.publicKey)).toMatchObject(failure('bob now has 2 keys', 0));
+});
+
+test('administrators: after the CA is replaced, an invitation names that cause, and each is added again', async () => {
+  const { invite, invitedKeys, run, path } = await createTeam();
+  const ca = await createAuthority(MESH, new Date());
+  await Promise.all([writeFile(path('ca.crt'), ca.certificate), writeFile(path('ca.key'), ca.key)]);
+  expect(await invite()).toMatchObject(failure('the CA was replaced'));
+  for (const [name, key] of Object.entries({ alice: ALICE, bob: BOB, ci: CI }))
+    await run('policy', 'admin', name, key.publicKey);
+  await invite();
+  expect(await invitedKeys()).toEqual(TEAM);
+});
 
 test('administrators: each invitation has all keys, also in a folder without policy.key', async () => {
   const { invite, invitedKeys, path } = await createTeam();
@@ -109,7 +190,9 @@ test('administrators: status names the signers, and shows a key without a name b
   const { stdout, stderr } = await as('ci', 'policy', 'status');
   expect(stdout).toMatch(/mallory: signed [\d-]+ [\d:]+ by bob \(key /);
   expect(stdout).toContain(`by key ${shortKey(OTHER.publicKey)}\n`);
-  expect(stdout).toContain(`key ${shortKey(OTHER.publicKey)}: not in admins.json, but obeyed by prod-eu`);
+  expect(stdout).toContain(
+    `key ${shortKey(OTHER.publicKey)}: not in admins.json, but obeyed by prod-eu; run "git pull"`,
+  );
   expect(stderr).toContain('not signed: carol');
   expect((await as('ci', 'policy', 'status', '--show=blocks')).stdout).toMatch(/^mallory .* by bob /m);
 });
@@ -125,6 +208,22 @@ test("administrators: outside Git, --yes replaces a colleague's policy only with
   expect(signers()).toEqual({ 'policy ': BOB.publicKey });
   await apply('ci', '--force');
   expect(signers()).toEqual({ 'policy ': CI.publicKey });
+});
+
+test('administrators: after their own change without a commit, they are told to commit it', async () => {
+  const { as, path } = await startTeam();
+  const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: path(''), stdio: 'pipe' });
+  git('init');
+  git('add', '--force', 'policy');
+  git('-c', 'user.name=bob', '-c', 'user.email=bob@example.com', 'commit', '--no-gpg-sign', '--message=first');
+  const apply = async (comment: string) => {
+    await writeFile(path('policy'), `${POLICY}# ${comment}\n`);
+    return as('bob', 'policy', 'apply', path('policy'), '--yes');
+  };
+  await apply('one');
+  const refused = await apply('two');
+  expect(refused.code).toBe(1);
+  expect(refused.stderr).toMatch(/your key has signed it; nothing was sent.* Commit the applied text.*--force/);
 });
 
 test('an administrator leaves: only their directives are signed again, of each kind', async () => {

@@ -87,18 +87,25 @@ export async function ignoreSecrets(folder: string): Promise<void> {
 /**
  * Finds the only folder of a mesh: this folder or one directly in it.
  *
- * @returns its path, or an error message that continues "--dir", safe to print
+ * @returns its path, or an error message, safe to print
  */
 export async function findFolder(within: string): Promise<Result<string, string>> {
   const candidates = [within, ...(await readdir(within)).map((name) => join(within, name))];
   const hasKey = candidates.map((path) => existsSync(join(path, CA_KEY)));
   const [found, ...others] = candidates.filter((_, at) => hasKey[at]);
   if (found === undefined) {
-    return err(`must name the folder that "muster init" created, because no folder here has a ${CA_KEY}`);
+    const clone = candidates.find((path) => existsSync(join(path, CLUSTER_LIST)));
+    if (clone !== undefined) {
+      const name = clone === '.' ? 'this folder' : `the folder ${printable(clone)}`;
+      return err(
+        `${name} lacks ${CA_KEY}, which an invitation needs: copy it there, or ask somebody who has it to invite`,
+      );
+    }
+    return err(`--dir: must name the folder that "muster init" created, because no folder here has a ${CA_KEY}`);
   }
   if (others.length === 0) return ok(found);
   const names = short([found, ...others].join(', '));
-  return err(`must name the folder of the mesh, because several here have a ${CA_KEY}: ${names}`);
+  return err(`--dir: must name the folder of the mesh, because several here have a ${CA_KEY}: ${names}`);
 }
 
 /** The public keys of `policy.key` and `policy.next.key`. A folder without either is that of a mesh without a policy. */
@@ -156,7 +163,7 @@ export async function readAdmins(folder: string): Promise<FolderAdmins> {
   const names = unsigned.map((entry) => keyHolder(entry.publicKey, [entry])).join(', ');
   return {
     admins,
-    problem: `${printable(path)} has entries that ${CA_KEY} has not signed: ${names}. Find out who has changed the file. Delete such an entry or, if its holder confirms the key, run "muster policy admin NAME PUBLIC_KEY"`,
+    problem: `${printable(path)} has entries that ${CA_KEY} has not signed: ${names}. Either the CA was replaced, or somebody has changed the file: find out who. Delete such an entry or, if its holder confirms the key, run "muster policy admin NAME PUBLIC_KEY"`,
   };
 }
 

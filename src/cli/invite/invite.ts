@@ -19,6 +19,7 @@ import { completed, listedReach, portNotices } from './invitation.ts';
 import { changedLabels, labelNotices, labelsProblem } from './labels.ts';
 import { warnOfSlips } from './list-warnings.ts';
 import { type Membership, renderMemberConfig, renderSecret, renderValues } from './member-config.ts';
+import { obeyedKeysProblem } from './obeyed-keys.ts';
 import { nobodyToDialProblem, outboundNotices } from './outbound-advice.ts';
 import { withOwnSettings } from './own-settings.ts';
 import { changeOfKeys, offeredKeys } from './policy-keys.ts';
@@ -47,7 +48,7 @@ export async function runInvite(id: string, flags: InviteFlags): Promise<ExitCod
   const parsed = parseInviteFlags(id, flags);
   if (!parsed.ok) return misused(parsed.error);
   const folder = flags.dir === undefined ? await findFolder('.') : ok(flags.dir);
-  if (!folder.ok) return misused([`--dir: ${folder.error}`]);
+  if (!folder.ok) return misused([folder.error]);
   const invited = await inviteCluster(folder.value, parsed.value, new Date());
   if (!invited.ok) return failed(COMMAND, invited.error);
   const { config, notices } = invited.value;
@@ -86,6 +87,10 @@ export async function inviteCluster(
   if (!authority.ok) return err(`${printable(folder)}: ${authority.error}`);
   const policyKeys = await readPolicyKeys(folder);
   if (!policyKeys.ok) return policyKeys;
+  if (policyKeys.value.admins !== undefined) {
+    const problem = await obeyedKeysProblem(folder, given, offeredKeys(policyKeys.value, given));
+    if (problem !== undefined) return err(problem);
+  }
   const listPath = join(folder, CLUSTER_LIST);
   const authorities = certificate.value.replaceAll('\r\n', '\n');
   return whileLocked(listPath, async () => {

@@ -1,5 +1,5 @@
 /**
- * What the folder keeps of removed clusters. `muster invite` asks no server, and with a slow clock, or within the same second, it would
+ * What the folder keeps of removed clusters. `muster invite` asks no server for them, and with a slow clock, or within the same second, it would
  * issue a certificate that the removal refuses.
  */
 import { join } from 'node:path';

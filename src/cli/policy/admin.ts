@@ -1,16 +1,18 @@
 import { join } from 'node:path';
-import { MAX_POLICY_KEYS } from '../../base/metadata.ts';
+import { MAX_POLICY_KEYS, shortKey } from '../../base/metadata.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExplainedError, printable, quote } from '../../base/text.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
-import { attempt, misused } from '../../terminal/complain.ts';
+import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { allValid } from '../../terminal/flags.ts';
 import { ADMIN_NAME, keyHolder, signAdmin } from '../invite/admins.ts';
 import { ADMINS, CLUSTER_LIST, GIT_IGNORE, ignoreSecrets, POLICY_KEY } from '../invite/folder.ts';
 import { readCa } from '../renew/folder.ts';
 import { changeAdmins, findMeshFolder, keysInFolder } from './folder.ts';
 import { say } from './publish.ts';
+
+const COMMAND = 'muster policy admin';
 
 interface AdminFlags {
   readonly dir?: string;
@@ -29,7 +31,7 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
     key: key.ok ? key : err(`PUBLIC_KEY: ${key.error}`),
   });
   if (!parsed.ok) return misused(parsed.error);
-  return attempt('muster policy admin', async () => {
+  return attempt(COMMAND, async () => {
     const folder = await findMeshFolder(flags.dir);
     if (folder === undefined) {
       throw new ExplainedError(`--dir must name the folder that "muster init" created, which has ${CLUSTER_LIST}`);
@@ -44,6 +46,7 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
     }
     const added = keys.map((each) => signAdmin(name, each, caKey));
     await ignoreSecrets(folder);
+    let held: readonly string[] = [];
     await changeAdmins(folder, (admins) => {
       const taken = admins.find((admin) => keys.includes(admin.publicKey) && admin.name !== name);
       if (taken !== undefined) {
@@ -52,6 +55,7 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
         );
       }
       const all = [...admins.filter((admin) => !keys.includes(admin.publicKey)), ...added];
+      held = all.filter((admin) => admin.name === name).map((admin) => shortKey(admin.publicKey));
       if (all.length <= MAX_POLICY_KEYS) return all;
       throw new ExplainedError(`a cluster obeys at most ${MAX_POLICY_KEYS} policy keys; nothing was changed`);
     });
@@ -59,6 +63,12 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
       ...keys.map((each) => `Added ${keyHolder(each, added)} to ${printable(join(folder, ADMINS))}.`),
       `Commit ${ADMINS} and ${GIT_IGNORE}. A cluster obeys a new key only after you invite it again and install its new file.`,
     );
+    if (given !== undefined && held.length > 1) {
+      warn(
+        COMMAND,
+        `warning: ${name} now has ${held.length} keys, ${held.join(', ')}, and clusters will obey each. If you meant another person, delete the new entry from ${ADMINS}`,
+      );
+    }
     return ExitCode.ok;
   });
 }

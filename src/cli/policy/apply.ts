@@ -60,13 +60,19 @@ async function apply(context: PolicyContext, { file, policy, text }: PolicyFile,
   const clusters = context.members.map(({ id, state }) => ({ id, labels: state.labels }));
   for (const warning of policyWarnings(policy, clusters)) warn(COMMAND, `warning: ${warning}`);
   if (inForce !== undefined && changes.length > 0 && (await mayUndo(context, file, inForce))) {
-    const risk = `the policy in force is in no commit of ${printable(file)} here, so this may undo a change by ${keyHolder(signer, context.admins)}`;
+    const missing = `the policy in force is in no commit of ${printable(file)} here`;
+    const [risk, remedy] = context.ownKeys.includes(signer)
+      ? [
+          `${missing}, although your key has signed it`,
+          'Commit the applied text, which "muster policy status --show policy" prints, or update an outdated checkout',
+        ]
+      : [`${missing}, so this may undo a change by ${keyHolder(signer, context.admins)}`, 'Run "git pull"'];
     if (context.isConfirmed && !isDryRun && flags.force !== true) {
       throw new ExplainedError(
-        `${risk}; nothing was sent. Run "git pull", and in CI fetch the whole history. To replace it anyway, add --force`,
+        `${risk}; nothing was sent. ${remedy}. In CI, fetch the whole history. To replace it anyway, add --force`,
       );
     }
-    warn(COMMAND, `warning: ${risk}. First run "git pull"`);
+    warn(COMMAND, `warning: ${risk}. ${remedy}`);
   }
   if (isDryRun) return ExitCode.ok;
   const draft = { ...POLICY_SLOT, content: Buffer.from(text) };

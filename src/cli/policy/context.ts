@@ -11,7 +11,7 @@ import { nodeAccess } from '../../remote/agent/node-access.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { allValid, parseTimeLimit } from '../../terminal/flags.ts';
-import type { Admin } from '../invite/admins.ts';
+import { type Admin, adminName } from '../invite/admins.ts';
 import type { InvitedCluster } from '../invite/cluster-list.ts';
 import { CA_CERTIFICATE, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY, readAdmins } from '../invite/folder.ts';
 import type { Asking } from './ask-all.ts';
@@ -92,7 +92,8 @@ export async function withPolicyContext(
     if (excluding !== undefined) refused.set(excluding, 'it is the cluster that this command is about; use another');
     const hasSpare = mayUseFolderKey && flags.key !== undefined && folder !== undefined;
     const spareKey = hasSpare ? await keyIn(join(folder, POLICY_KEY)) : undefined;
-    const requirements = { key, spareKey, excluding, refused, acceptsExpired };
+    const isNamed = adminName(publicKeyOf(key), team?.admins) !== undefined;
+    const requirements = { key, spareKey, excluding, refused, acceptsExpired, isNamed };
     const opened =
       agent === undefined
         ? await openAuthServer(command, { caFile, list, named: flags.server }, requirements, ended)

@@ -30,17 +30,20 @@ interface Expectation {
   readonly key: string;
   /** The ids in clusters.yaml. */
   readonly invited: readonly string[];
+  /** The public keys in admins.json, which each invitation has. */
+  readonly named?: readonly string[] | undefined;
 }
 
 /** All members and invited clusters by id, except revoked ones. Another copy of clusters.yaml may have a member that this one lacks. */
 export function coverageOf(members: readonly ListedMember[], expected: Expectation): readonly ClusterCoverage[] {
   const { directives, checksums, key } = expected;
   const signers = [...new Set([key, ...Array.from(directives.values(), ({ signer }) => signer)])].map(shortKey);
+  const named = (expected.named ?? []).map(shortKey);
   const byId = new Map(members.map((member) => [member.id, member]));
   const missed = members.some(ignoresAliases) ? blocksByAlias(directives) : [];
   const coverage = (id: string): ClusterCoverage => {
     const member = byId.get(id);
-    const judged = { id, ...judge(member, signers, checksums) };
+    const judged = { id, ...judge(member, signers, checksums, named) };
     if (member === undefined || !ignoresAliases(member)) return judged;
     if (judged.state !== 'current' || missed.length === 0) return { ...judged, matchesAliases: false };
     const cause = `${IGNORES_ALIASES}, and may still admit ${namesOf(missed)}; upgrade it, or remove the user from the policy`;
@@ -61,6 +64,7 @@ function judge(
   member: ListedMember | undefined,
   signers: readonly string[],
   checksums: ReadonlySet<string>,
+  named: readonly string[],
 ): Omit<ClusterCoverage, 'id'> {
   const forGood = 'if that is for good, run "muster remove ID"';
   if (member === undefined) return { state: 'absent', cause: `not started yet, or down for long; ${forGood}` };
@@ -74,7 +78,8 @@ function judge(
   const missing = signers.find((signer) => !policy.keys.includes(signer));
   if (missing !== undefined) {
     const which = missing === signers[0] ? 'this key' : `the key ${short(missing)}, which has signed some directives`;
-    return { state: 'other-key', cause: `does not obey ${which}; add it to policy.keys` };
+    const remedy = named.includes(missing) ? "install the cluster's new file" : 'add it to policy.keys';
+    return { state: 'other-key', cause: `does not obey ${which}; ${remedy}` };
   }
   if (policy.problem !== undefined) return { state: 'problem', cause: `reports: ${shortMessage(policy.problem)}` };
   if (!checksums.has(policy.held)) {

@@ -18,7 +18,7 @@ import { type Directive, hashOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import { warn } from '../../terminal/complain.ts';
 import { authAddressesOf, type ClusterList, type InvitedCluster } from '../invite/cluster-list.ts';
-import { CA_CERTIFICATE, CLUSTER_LIST } from '../invite/folder.ts';
+import { ADMINS, CA_CERTIFICATE, CLUSTER_LIST } from '../invite/folder.ts';
 import { byCause, namesOf } from './names.ts';
 import { whyReportedRevoked } from './reported-revocation.ts';
 
@@ -49,6 +49,8 @@ interface Requirements {
   /** The clusters that must not be used as the server, with the cause. */
   readonly refused: ReadonlyMap<string, string>;
   readonly acceptsExpired?: boolean | undefined;
+  /** Whether admins.json has `key`. */
+  readonly isNamed?: boolean;
 }
 
 /** @throws {Error} */
@@ -124,6 +126,11 @@ export async function openAuthServer(
     .map((each) => [each.id, failures.get(each) ?? 'it does not respond in time'] as const);
   for (const { names, cause } of byCause(causes)) warn(command, `passed over ${names}: ${cause}`);
   if (found !== undefined) return found;
+  if (requirements.isNamed === true && causes.some(([, cause]) => cause === NOT_OBEYED)) {
+    throw new ExplainedError(
+      `no auth server can be used: ${ADMINS} has this key, but a cluster obeys it only after you invite it again and install the cluster's new file. If the key was removed meanwhile, "git pull" shows that`,
+    );
+  }
   const remedy = `a cluster must run an auth server that ${printable(basename(caFile ?? CA_CERTIFICATE))} verifies, and have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key`;
   throw new ExplainedError(`no auth server can be used: ${remedy}${named === undefined ? `. Or ${advice}` : ''}`);
 }

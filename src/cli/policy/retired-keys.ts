@@ -13,6 +13,13 @@ export function signedByRetiredKeys(directives: Directives): readonly Directive[
   return bySlot([...directives.values()].filter(({ signer }) => retired.has(signer)));
 }
 
+/** The retired keys in the form in which clusters publish their keys. */
+export function retiredShortKeys(directives: Directives): readonly string[] {
+  return [...directives.values()]
+    .filter(({ kind, name }) => kind === RETIREMENT && retirementOf(directives, name) !== undefined)
+    .map(({ name }) => shortKey(name));
+}
+
 /** One line for each retired key that has signed something in force. Safe to print. */
 export function retiredKeyLines(directives: Directives): readonly string[] {
   const all = signedByRetiredKeys(directives);

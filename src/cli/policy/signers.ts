@@ -3,11 +3,13 @@ import { shortKey } from '../../base/metadata.ts';
 import { short } from '../../base/text.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { Directive } from '../../store/directive.ts';
+import type { Directives } from '../../store/directive-set.ts';
 import { visible } from '../../terminal/text.ts';
 import { type Admin, keyHolder } from '../invite/admins.ts';
 import { ADMINS } from '../invite/folder.ts';
 import { signedBy } from './contents.ts';
 import { namesOf } from './names.ts';
+import { retiredShortKeys } from './retired-keys.ts';
 
 const MAX_LATEST = 5;
 
@@ -30,7 +32,12 @@ export function latestLines(
 }
 
 /** Names each administrator with the clusters that lack the key, and each other key that a cluster obeys. Safe to print. */
-export function adminLines(admins: readonly Admin[], members: readonly ListedMember[]): readonly string[] {
+export function adminLines(
+  admins: readonly Admin[],
+  members: readonly ListedMember[],
+  directives: Directives,
+): readonly string[] {
+  const retired = retiredShortKeys(directives);
   const where = (isMeant: (keys: readonly string[]) => boolean): readonly string[] =>
     members.filter((member) => isMeant(keysOf(member))).map(({ id }) => id);
   const named = admins.map(({ publicKey }) => {
@@ -40,7 +47,8 @@ export function adminLines(admins: readonly Admin[], members: readonly ListedMem
   const unnamed = [...new Set(members.flatMap(keysOf))]
     .filter((key) => !admins.some(({ publicKey }) => shortKey(publicKey) === key))
     .map(
-      (key) => `  key ${short(key)}: not in ${ADMINS}, but obeyed by ${namesOf(where((keys) => keys.includes(key)))}`,
+      (key) =>
+        `  key ${short(key)}: not in ${ADMINS}, but obeyed by ${namesOf(where((keys) => keys.includes(key)))}${retired.includes(key) ? '' : '; run "git pull"'}`,
     );
   return ['Administrators:', ...named, ...unnamed];
 }

@@ -56,7 +56,7 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
       say(
         `Mesh ${printable(context.mesh)}, as ${context.id} sees it`,
         ...summaryOf(directives, retiredKeys, admins),
-        ...(admins === undefined ? [] : adminLines(admins, members)),
+        ...(admins === undefined ? [] : adminLines(admins, members, directives)),
         ...coverage,
         ...coverageNotes(clusters, directives),
         ...retiredKeyLines(directives),

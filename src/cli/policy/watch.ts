@@ -37,7 +37,12 @@ export async function watch(
 ): Promise<View> {
   const deadline = performance.now() + waitMs;
   const checksums = new Set([first.checksum]);
-  const expected = { checksums, key: publicKeyOf(context.key), invited: context.invited.map(({ id }) => id) };
+  const expected = {
+    checksums,
+    key: publicKeyOf(context.key),
+    invited: context.invited.map(({ id }) => id),
+    named: context.admins?.map(({ publicKey }) => publicKey),
+  };
   let directives = first;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
     const members = await context.server.members();

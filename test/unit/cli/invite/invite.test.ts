@@ -545,6 +545,14 @@ describe('muster invite', () => {
     expect(await findFolder(folder)).toEqual({ ok: true, value: folder });
   });
 
+  it('says that a clone lacks ca.key, and does not ask for --dir', async () => {
+    await rm(join(folder, 'ca.key'));
+    expect(await findFolder(parent)).toEqual({
+      ok: false,
+      error: expect.stringMatching(/^the folder .* lacks ca\.key/),
+    });
+  });
+
   it('requires --dir when no folder or several have a CA', async () => {
     await mkdir(join(parent, 'empty'));
     const none = await findFolder(join(parent, 'empty'));

@@ -27,7 +27,11 @@ const policy = (oidc: object = {}, when: object = { groups: 'staff' }) =>
 const block = (name: string, subjects: string[] = [], blocked = true) =>
   author.sign(name, { kind: 'block', content: blockContent({ blocked, subjects, since: 0 }) });
 
-function coverage(directives: DirectiveSet, members: Record<string, { policy?: object; [field: string]: unknown }>) {
+function coverage(
+  directives: DirectiveSet,
+  members: Record<string, { policy?: object; [field: string]: unknown }>,
+  named: readonly string[] = [],
+) {
   const listed = Array.from(Object.entries(members), ([id, { policy: published, ...rest }]) => ({
     id,
     address: '127.0.0.1:1',
@@ -43,7 +47,7 @@ function coverage(directives: DirectiveSet, members: Record<string, { policy?: o
     },
     ...rest,
   }));
-  const expected = { directives, checksums: new Set([directives.checksum]), key: author.publicKey, invited: [] };
+  const expected = { directives, checksums: new Set([directives.checksum]), key: author.publicKey, invited: [], named };
   return coverageOf(RECEIVED_MEMBER.array().parse(listed), expected);
 }
 
@@ -51,6 +55,15 @@ describe('coverage: a cluster counts only on its own evidence', () => {
   it('names a stopped member that clusters.yaml lacks', () => {
     const clusters = coverage(new DirectiveSet([policy()]), { eu: {}, lab: { peerState: 'DEAD', left: true } });
     expect(clusters).toMatchObject([{ state: 'current' }, { id: 'lab', state: 'left' }]);
+  });
+
+  it('advises the new file of the cluster for a key that admins.json has', () => {
+    const [directives, members] = [new DirectiveSet(), { eu: { policy: { keys: [] } } }];
+    const causes = [[author.publicKey], []].map((named) => coverage(directives, members, named)[0]?.cause);
+    expect(causes).toEqual([
+      "does not obey this key; install the cluster's new file",
+      'does not obey this key; add it to policy.keys',
+    ]);
   });
 
   it('names a member whose auth server has no certificate and is down', () => {
