@@ -14,6 +14,7 @@ import { listed, NOON } from '../unit/cli/fixture.ts';
 const LABEL = 'x-k8s.io/cluster-manager';
 const MINUTE = 60_000;
 
+const signed = (id: string) => listed(id, { verified: true });
 const credentials = async () => ({ token: HUB_TOKEN });
 
 /** A mesh, a hub and the command between them, with a clock that the test moves. */
@@ -266,8 +267,6 @@ describe('a ClusterProfile that the command has not created', () => {
 });
 
 describe('the token of a ClusterProfile', () => {
-  const signed = (id: string) => listed(id, { verified: true });
-
   /** A login to the clusters a and b, and Secrets that are kept in a map. */
   async function setUpTokens(...members: readonly ListedMember[]) {
     const parts = await setUp(...members);

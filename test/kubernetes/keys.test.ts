@@ -7,14 +7,18 @@ import { text as textOf } from 'node:stream/consumers';
 import { calculateJwkThumbprint, type JWK } from 'jose';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { invariant } from '../../src/base/invariant.ts';
 import { readKeyFile } from '../../src/login/credentials/key-file.ts';
 import { Profiles } from '../../src/login/profile/profile.ts';
 import type { ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { signAssertion } from '../../src/security/key-assertion.ts';
+import { codeBlock } from '../cluster/lab/manual.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { outputOf } from '../helpers/invited-mesh.ts';
 import { reservePorts } from '../helpers/ports.ts';
+import { exitOf, startMuster } from '../helpers/program.ts';
+import { kubeconfigFor } from '../helpers/server-process.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
 import { Laptop } from './laptop.ts';
@@ -35,6 +39,8 @@ let folder: string;
 let laptop: Laptop;
 /** The auth server of prod-eu, which is all that the laptop reaches. */
 let gateway: string;
+/** The agent of prod-eu. */
+let agent: string;
 let keyLine: string;
 let us: ApiServer;
 
@@ -115,7 +121,7 @@ beforeAll(async () => {
   const second = await invite('prod-us', host, `--gossip-port=${usGossip}`, `--auth-port=${usAuth}`);
   // It has no API endpoint, and shares the API server of prod-us.
   const store = { apiCheckUrl: `${us.url}/readyz`, apiCaFile: us.authority, labels: { env: 'store' } };
-  const [agent] = await Promise.all([
+  [agent] = await Promise.all([
     start(first, prod(eu), { kubeconfig: path('eu.kubeconfig') }),
     start(second, prod(us), { kubeconfig: path('us.kubeconfig') }),
     start(await invite('store', '--outbound'), store, { kubeconfig: path('us.kubeconfig') }),
@@ -185,6 +191,69 @@ test('a key reaches an outbound cluster, also after the five minutes, and is not
     stderr: '',
   });
   await untilNoSessionIsLeft();
+});
+
+test('sync cluster-profiles keeps tokens that reach the clusters of the profiles, also after a restart', async (context) => {
+  const [hub] = apis;
+  invariant(hub !== undefined, 'prod-eu runs');
+  const kubectl = async (line: string) => (await hub.run('kubectl', '-n', 'fleet', ...line.split(' '))).stdout;
+  await kubectl('create namespace fleet');
+  await kubectl('apply -f test/kubernetes/cluster-profile-crd.yaml -f deploy/cluster-profiles.yaml');
+  await kubectl('wait --for=condition=Established crd/clusterprofiles.multicluster.x-k8s.io');
+  const user = { token: (await kubectl('create token muster-sync')).trim() };
+  await writeFile(path('hub'), kubeconfigFor({ server: hub.url, 'certificate-authority': hub.authority }, user));
+  const sync = () => {
+    const key = [gateway, '--ca', path('ca.crt'), '--key', path('deploy.key')];
+    const child = startMuster([
+      'sync',
+      'cluster-profiles',
+      ...key,
+      '-n',
+      'fleet',
+      '--http',
+      agent,
+      '--kubeconfig',
+      path('hub'),
+    ]);
+    context.onTestFinished(() => void child.kill('SIGKILL'));
+    const output: string[] = [];
+    child.stderr.on('data', (text: string) => output.push(text));
+    const prints = async (what: string) =>
+      eventually({ what, deadlineMs: 30_000, read: () => output.join(''), until: (text) => text.includes(what) });
+    return { child, exit: exitOf(child), prints };
+  };
+  const withoutRights = sync();
+  await withoutRights.prints('cannot list resource "secrets"');
+  expect(await withoutRights.exit).toMatchObject({ code: 1 });
+
+  await hub.run('bash', '-ec', codeBlock('guides/integrations.md', 'ClusterProfiles', 'sh', 'create role'));
+  const first = sync();
+  for (const id of ['prod-eu', 'prod-us']) {
+    await first.prints(`secret/${id}`);
+    // These are the steps of pkg/access and of secretreader.
+    const cluster = JSON.parse(
+      await kubectl(`get clusterprofile ${id} -o jsonpath={.status.accessProviders[0].cluster}`),
+    ) as {
+      readonly extensions: readonly [{ readonly extension: { readonly clusterName: string } }];
+    };
+    const token = await kubectl(`get secret ${cluster.extensions[0].extension.clusterName} -o jsonpath={.data.token}`);
+    await writeFile(path('tool'), kubeconfigFor(cluster, { token: Buffer.from(token, 'base64').toString() }));
+    expect(await kubectl(`--kubeconfig ${path('tool')} -n shop create configmap by-profile`)).toContain('created');
+  }
+  const tokens = async () => kubectl('get secrets -o jsonpath={.items[*].data.token}');
+  const before = await tokens();
+  first.child.kill('SIGTERM');
+  expect(await first.exit).toMatchObject({ code: 0 });
+
+  await kubectl('delete clusterprofile store');
+  const second = sync();
+  await second.prints('created store');
+  expect(await kubectl('get secrets -o name')).toBe('secret/prod-eu\nsecret/prod-us\n');
+  expect(await tokens()).toBe(before);
+  second.child.kill('SIGTERM');
+  await second.exit;
+  // A sync leaves its sessions for the next start.
+  for (const api of apis) await api.run('kubectl', 'delete', 'signins', '-n', 'muster-sessions', '--all');
 });
 
 const [STAY_LOGIN = '', STAY_PROGRAM = ''] = STAY.split('\n');
