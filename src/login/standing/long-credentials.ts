@@ -14,7 +14,8 @@ import type { StoredCredentials } from './receipt.ts';
 import { type Unattended, unattended } from './scope.ts';
 
 const UNAUTHENTICATED = 401;
-const CHECK_MS = 3_000;
+/** A tunnel and two TLS handshakes take several seconds on a satellite link. */
+const CHECK_MS = 10_000;
 const MAX_CHECK_BYTES = 1 << 16;
 /** A gateway refuses the ticket of a session that has ended, of a blocked user, and for an API server that it no longer has. */
 const TICKET_REFUSALS: ReadonlySet<unknown> = new Set([403, 407]);

@@ -112,6 +112,12 @@ export class StandingCluster {
     this.#retryAt = 0;
   }
 
+  /** Gives up the credentials without a check, for which the retries of a refused controller may leave no room. */
+  noteBlock(why: string): void {
+    this.#held = undefined;
+    this.#problem = { kind: 'blocked', why };
+  }
+
   /** Takes what a pass has found, and returns whether {@link work} has something to do. It must not be called during that. */
   update(situation: Situation, { key }: Connection): boolean {
     const { member, isSelected, receipt, stored, terms } = situation;

@@ -66,7 +66,10 @@ export class StandingLogin {
     const { link } = this.#shared;
     const previous = link.known?.url;
     const mesh = await link.read();
-    // A block may have ended the sessions meanwhile.
+    if (!mesh.ok && mesh.error.isBlocked === true) {
+      for (const cluster of this.#clusters.values()) cluster.noteBlock(mesh.error.message);
+    }
+    // The removal of the key may have ended the sessions meanwhile.
     if (mesh.ok && this.#problem?.isTemporary === false) this.#hurry();
     this.#problem = mesh.ok ? undefined : mesh.error;
     if (!mesh.ok) return mesh;
