@@ -266,34 +266,34 @@ describe('a ClusterProfile that the command has not created', () => {
   });
 });
 
-describe('the token of a ClusterProfile', () => {
-  /** A login to the clusters a and b, and Secrets that are kept in a map. */
-  async function setUpTokens(...members: readonly ListedMember[]) {
-    const parts = await setUp(...members);
-    const gateway = { name: 'acme', members: [signed('a'), signed('b')], isConclusive: true };
-    const issued = { server: 'https://gateway.example.com', expiresAt: NOON, renewAt: NOON, receipt: 'first' };
-    const login = {
-      fetchMesh: async () => ok(gateway),
-      fetchRemoved: async () => new Set<string>(),
-      selects: ({ id }: ListedMember) => parts.sync.hasAccessProvider(id),
-      access: async () =>
-        new Map(
-          gateway.members.map(({ id }) => [id, { kind: 'granted', credentials: { ...issued, token: id } }] as const),
-        ),
-    };
-    const secrets = new Map<string, object>();
-    const send: KubernetesClient['send'] = async ({ method, path, body }) => {
-      if (method === 'DELETE') return ok(secrets.delete(path.split('/').at(-1) ?? ''));
-      if (method === 'GET')
-        return path.includes('?') ? ok({ items: [...secrets.values()] }) : err({ status: 404, message: '' });
-      const { metadata, data } = body as { readonly metadata: { readonly name: string }; readonly data: object };
-      secrets.set(metadata.name, { metadata: { ...metadata, uid: '1', resourceVersion: '1' }, data });
-      return ok(secrets.get(metadata.name));
-    };
-    const store = new SecretStore({ send }, 'fleet', SECRET_READER);
-    return { ...parts, gateway, secrets, both: new ProfileTokenSync(parts.sync, login, store, () => parts.clock.now) };
-  }
+/** A login to the clusters a and b, and Secrets that are kept in a map. */
+async function setUpTokens(...members: readonly ListedMember[]) {
+  const parts = await setUp(...members);
+  const gateway = { name: 'acme', members: [signed('a'), signed('b')], isConclusive: true };
+  const issued = { server: 'https://gateway.example.com', expiresAt: NOON, renewAt: NOON, receipt: 'first' };
+  const login = {
+    fetchMesh: async () => ok(gateway),
+    fetchRemoved: async () => new Set<string>(),
+    selects: ({ id }: ListedMember) => parts.sync.hasAccessProvider(id),
+    access: async () =>
+      new Map(
+        gateway.members.map(({ id }) => [id, { kind: 'granted', credentials: { ...issued, token: id } }] as const),
+      ),
+  };
+  const secrets = new Map<string, object>();
+  const send: KubernetesClient['send'] = async ({ method, path, body }) => {
+    if (method === 'DELETE') return ok(secrets.delete(path.split('/').at(-1) ?? ''));
+    if (method === 'GET')
+      return path.includes('?') ? ok({ items: [...secrets.values()] }) : err({ status: 404, message: '' });
+    const { metadata, data } = body as { readonly metadata: { readonly name: string }; readonly data: object };
+    secrets.set(metadata.name, { metadata: { ...metadata, uid: '1', resourceVersion: '1' }, data });
+    return ok(secrets.get(metadata.name));
+  };
+  const store = new SecretStore({ send }, 'fleet', SECRET_READER);
+  return { ...parts, gateway, secrets, both: new ProfileTokenSync(parts.sync, login, store, () => parts.clock.now) };
+}
 
+describe('the token of a ClusterProfile', () => {
   test('exists for as long as the profile has an access provider', async () => {
     const { agent, both, secrets } = await setUpTokens(signed('a'), listed('b', { verified: false }));
     expect((await both.pass()).created.toSorted()).toEqual(['a', 'b', 'secret/a']);

@@ -83,7 +83,7 @@ class Program {
   }
 
   async untilItHas(...ids: readonly string[]): Promise<this> {
-    return this.until(`it has ${ids}`, () => ids.every((id) => this.offered(id) !== undefined));
+    return this.until(`it has ${ids.join(', ')}`, () => ids.every((id) => this.offered(id) !== undefined));
   }
 }
 
