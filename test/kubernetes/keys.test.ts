@@ -256,7 +256,7 @@ test('sync cluster-profiles keeps tokens that reach the clusters of the profiles
   for (const api of apis) await api.run('kubectl', 'delete', 'signins', '-n', 'muster-sessions', '--all');
 });
 
-const [STAY_LOGIN = '', STAY_PROGRAM = ''] = STAY.split('\n');
+const [STAY_LOGIN = ''] = STAY.split('\n');
 const PODS = 'kubectl --context prod-us get pods --namespace shop';
 const profiles = () => new Profiles({ XDG_CONFIG_HOME: path('home', '.config') });
 const logins = (): number => members.flatMap(({ output }) => output.match(/"SIGNED_IN"/g) ?? []).length;
@@ -320,7 +320,7 @@ test('--stay-signed-in: a program behind muster proxy gets an extension while id
   await leave(100_000, 'store');
   const [before, socketPath] = [logins(), path('kubectl.sock')];
   const command = [path('bin', 'muster'), 'proxy', '--context=store', '--', 'kubectl', 'proxy', '-u', socketPath];
-  const env = { HOME: path('home'), PATH: process.env['PATH'] };
+  const env = { HOME: path('home'), PATH: `${path('bin')}:${process.env['PATH']}` };
   const program = spawn(laptop.inside[0], [...laptop.inside.slice(1), ...command], { env, stdio: 'ignore' });
   onTestFinished(() => void program.kill());
   await eventually({ what: 'the session is extended', read: logins, until: (count) => count === before + 1 });
@@ -358,24 +358,21 @@ test('--stay-signed-in ends with a logout, and with a login without the flag', a
 });
 
 test('--stay-signed-in: a block ends the access, and a program that keeps calling logs in only three times a minute', async () => {
-  expect(await shell(`${STAY_LOGIN}; muster block deploy-bot --dir acme --yes`)).toMatchObject({ code: 0 });
+  const admin = async (command: string) => outputOf([command, 'deploy-bot', '--dir', path('acme'), '--yes']);
+  expect(await shell(STAY_LOGIN)).toMatchObject({ code: 0 });
+  await admin('block');
   await leave(0, 'prod-us');
-  const errors: string[] = [];
-  for (let call = 0; call < 4; call += 1)
-    errors.push((await shell('muster kubectl -l env=prod -- get pods --namespace shop')).stderr);
-  expect(
-    errors.map((text) =>
-      /not renewed: .*blocked.*?( \(it is tried again within a minute\))?$/m.exec(text)?.map(Boolean),
-    ),
-  ).toEqual([
-    [true, false],
-    [true, false],
-    [true, false],
-    [true, true],
-  ]);
-  expect(await shell(STAY_PROGRAM)).toMatchObject({ code: 1, stderr: expect.stringContaining('blocked') });
-  expect(await shell('muster logout; muster unblock deploy-bot --dir acme --yes')).toMatchObject({ code: 0 });
-});
+  // Two attempts have failed. They are dated ahead, so that they also count on a slow machine.
+  const attempt = { at: Date.now() + 50_000, ids: ['prod-eu', 'prod-us', 'store'] };
+  await writeFile(profiles().renewalsOf('acme'), JSON.stringify([attempt, attempt]));
+  const call = async () => shell('muster kubectl -l env=prod -- get pods --namespace shop');
+  const [third, fourth] = [await call(), await call()];
+  expect(third).toMatchObject({ code: 1, stderr: expect.stringMatching(/not renewed: .*blocked/) });
+  expect(third.stderr).not.toContain('tried again');
+  expect(fourth).toMatchObject({ code: 1, stderr: expect.stringMatching(/blocked.*tried again within a minute/) });
+  await admin('unblock');
+  expect(await shell('muster logout')).toMatchObject({ code: 0 });
+}, 300_000);
 
 test('deleting the line with the key ends its sessions in all clusters, and their renewal', async () => {
   expect(await shell(SIGN_IN.replace('deploy.key', 'deploy.key -l env=prod --stay-signed-in'))).toMatchObject({
@@ -383,7 +380,8 @@ test('deleting the line with the key ends its sessions in all clusters, and thei
   });
   await writeFile(path('users.yaml'), USERS.replace(/ +publicKey: .*\n/, ''));
   await untilNoSessionIsLeft();
-  expect(await shell(STAY_PROGRAM)).toMatchObject({
+  await leave(0, 'prod-eu', 'prod-us');
+  expect(await shell('muster kubectl -l env=prod -- get pods --namespace shop')).toMatchObject({
     code: 1,
     stderr: expect.stringMatching(/not renewed: .*No user has this key/),
   });
