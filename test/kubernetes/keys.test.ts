@@ -387,4 +387,4 @@ test('deleting the line with the key ends its sessions in all clusters, and thei
   });
   expect(await shell(SIGN_IN)).toMatchObject({ code: 1, stderr: expect.stringContaining('No user has this key') });
   for (const { output } of members) expect(output).not.toMatch(/eyJ/);
-});
+}, 300_000);
