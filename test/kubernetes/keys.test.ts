@@ -277,6 +277,8 @@ async function leave(ms: number, ...ids: readonly string[]): Promise<void> {
   for (const id of ids) await rm(path('home', '.config', 'muster', 'acme.credentials', id), { force: true });
 }
 
+const admin = async (command: string) => outputOf([command, 'deploy-bot', '--dir', path('acme'), '--yes']);
+
 async function expireInUs(): Promise<void> {
   await sessionsInUs('delete', 'signins', '--all');
   await leave(0, 'prod-us', 'store');
@@ -358,7 +360,6 @@ test('--stay-signed-in ends with a logout, and with a login without the flag', a
 });
 
 test('--stay-signed-in: a block ends the access, and a program that keeps calling logs in only three times a minute', async () => {
-  const admin = async (command: string) => outputOf([command, 'deploy-bot', '--dir', path('acme'), '--yes']);
   expect(await shell(STAY_LOGIN)).toMatchObject({ code: 0 });
   await admin('block');
   await leave(0, 'prod-us');
