@@ -259,7 +259,8 @@ describe('impersonation with kubectl', () => {
     await admin(`create clusterrolebinding reviews --clusterrole=reviews --user=${BOB}`);
     const eve = '--as muster:eve@example.com create deployments --namespace shop';
     await expect(shell('bob', `kubectl auth can-i ${eve}`)).rejects.toThrow('cannot impersonate');
-    const account = (await whoAmI('bob')).groups.at(-2)?.split(':').at(-1);
+    const session = (await whoAmI('bob')).groups.at(-2)?.split(':').at(-1);
+    const account = session?.replace('signin-', 'signin-bob-at-example.com-');
     await admin(`create clusterrolebinding support --clusterrole=support --serviceaccount=muster-sessions:${account}`);
     // Eve has no binding: this is the right of Bob's group.
     await expect.poll(async () => canI('bob', eve), { timeout: 30_000 }).toBe(true);
