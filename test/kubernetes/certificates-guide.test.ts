@@ -59,7 +59,7 @@ test('certificates.md, "Renew a certificate": all clusters use later certificate
   expect(renewedUntil).toBeGreaterThan(invitedUntil);
 
   const piped = await mesh.run(page.block(heading, 'CA_KEY'), 'admin', { CA_KEY: await mesh.read('acme/ca.key') });
-  expect(piped.stdout).toContain('Up to date in 1 of 1 cluster.');
+  expect(piped.stdout).toContain('Renewed in 1 of 1 cluster.');
   expect(await endOf('prod-us')).toBe(renewedUntil);
   await mesh.expectRevoked();
 });
