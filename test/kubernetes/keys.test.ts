@@ -270,6 +270,8 @@ const uids = async () => sessionsInUs('get', 'signins', '-o', 'jsonpath={.items[
 
 /** As if the sessions had only so much time left, and their tokens had expired. */
 async function leave(ms: number, ...ids: readonly string[]): Promise<void> {
+  // After so much time, the previous renewals would no longer count against the limit for a minute.
+  await rm(profiles().renewalsOf('acme'), { force: true });
   await profiles().changeKnown('acme', (known) => ({
     ...known,
     clusters: known.clusters.map((each) => (ids.includes(each.id) ? { ...each, until: Date.now() + ms } : each)),
