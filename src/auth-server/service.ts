@@ -3,6 +3,7 @@ import type { Logger } from 'pino';
 import type { AuthConfig } from '../config/auth.ts';
 import { findAccess } from '../kubernetes/find-access.ts';
 import { createServerMetrics } from '../observability/server-metrics.ts';
+import { keepHeapSmall } from '../process/heap.ts';
 import type { Service } from '../process/life-cycle.ts';
 import type { RunningConfig } from '../process/reload.ts';
 import { version } from '../process/version.ts';
@@ -17,6 +18,7 @@ const MISREAD_WARNING =
 
 /** Starts the auth server as the service of this process. */
 export async function openAuthServer(running: RunningConfig<AuthConfig>, logger: Logger): Promise<Service<AuthConfig>> {
+  keepHeapSmall();
   const config = running.current;
   const warnings = (): readonly string[] => [
     ...(running.problems.length > 0 ? [RELOAD_WARNING] : []),
