@@ -1,6 +1,7 @@
 import { withoutSecrets } from '../base/secrets.ts';
 import { errorMessage } from '../base/text.ts';
 import { ExitCode } from '../process/exit-code.ts';
+import { writeAboveProgress } from './progress.ts';
 
 /** Reports invalid usage, one line per problem. The lines must be safe to print. */
 export function misused(problems: readonly string[]): ExitCode {
@@ -37,5 +38,5 @@ export async function attempt(command: string, action: (ended: AbortSignal) => P
 
 /** Like {@link failed}, for a problem that does not make the command fail. */
 export function warn(command: string, message: string): void {
-  process.stderr.write(`${command}: ${withoutSecrets(message)}\n`);
+  writeAboveProgress(process.stderr, `${command}: ${withoutSecrets(message)}\n`);
 }

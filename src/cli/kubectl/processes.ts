@@ -6,6 +6,7 @@ import { ExplainedError, errorMessage } from '../../base/text.ts';
 import { formatLimit } from '../../files/limits.ts';
 import { bytesOf } from '../../files/read.ts';
 import type { KubectlContext } from '../../login/proxy/serve.ts';
+import { writeAboveProgress } from '../../terminal/progress.ts';
 import type { StandardOutput } from '../../terminal/standard-output.ts';
 
 /** Of standard input, and of the collected output of one kubectl. */
@@ -38,7 +39,7 @@ export async function runIn(
   child.stdin.on('error', () => undefined).end(input);
   const take = async (from: Readable, to: Pick<StandardOutput, 'write'>): Promise<string> => {
     if (output === undefined) return (await readAll(from, 'the output of kubectl')).toString();
-    for await (const line of createInterface({ input: from })) to.write(`${label}: ${line}\n`);
+    for await (const line of createInterface({ input: from })) writeAboveProgress(to, `${label}: ${line}\n`);
     return '';
   };
   try {

@@ -10,6 +10,7 @@ import { ExitCode } from '../../process/exit-code.ts';
 import { attempt, failed, misused, warn } from '../../terminal/complain.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { parseSelector } from '../../terminal/flags.ts';
+import { awaitClusters } from '../../terminal/progress.ts';
 import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
 import { onTerminal } from '../login/terminal.ts';
 import { analyse } from './arguments.ts';
@@ -106,7 +107,12 @@ async function runInAll(
   const limit = pLimit(isEndless ? Number.POSITIVE_INFINITY : AT_ONCE);
   const run = async (each: (typeof contexts)[number]) =>
     [each.cluster, await runIn(each, args, { input, output })] as const;
-  const runAll = async (usable: readonly (typeof contexts)[number][]) => new Map(await limit.map(usable, run));
+  const runAll = async (usable: readonly (typeof contexts)[number][]) => {
+    const runs = usable.map(async (each) => limit(run, each));
+    // The reader of a pipe may print to the same terminal, into the line of the progress.
+    const isQuiet = isEndless || output?.terminal === false;
+    return new Map(await (isQuiet ? Promise.all(runs) : awaitClusters('Running kubectl', runs)));
+  };
   // kubectl takes the last --kubeconfig, and the person's file lacks the contexts of a temporary proxy.
   return hasKubeconfig ? runAll(contexts) : withUsableTunnels((line) => warn(COMMAND, line), contexts, runAll);
 }

@@ -3,9 +3,8 @@ import type { Invocation } from '../../login/invocation.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { attempt, warn } from '../../terminal/complain.ts';
 import { confirm } from '../../terminal/confirm.ts';
+import { showProgress } from '../../terminal/progress.ts';
 import { watchTerminal } from './typed-lines.ts';
-
-const CLEAR_LINE = '\r\u001B[K';
 
 /** Runs a command of the client, which fails by throwing. */
 export async function runOnTerminal(
@@ -24,11 +23,6 @@ export async function runOnTerminal(
  * @param command as typed: `muster login`
  */
 export function onTerminal(command: string, ended: AbortSignal): Invocation {
-  let shown = '';
-  const draw = (line: string): void => {
-    if (line !== shown) process.stderr.write(CLEAR_LINE + line);
-    shown = line;
-  };
   return {
     ended,
     confirm,
@@ -36,17 +30,8 @@ export function onTerminal(command: string, ended: AbortSignal): Invocation {
     isSeen: process.stderr.isTTY,
     watchTerminal,
     inform: (text) => process.stderr.write(`${text}\n`),
-    warn: (message) => {
-      const line = shown;
-      draw('');
-      warn(command, message);
-      draw(line);
-    },
-    showProgress: (line) => {
-      const { stderr, env } = process;
-      // If the line wrapped, only its end would be cleared.
-      if (stderr.isTTY && env['TERM'] !== 'dumb') draw(line.slice(0, (stderr.columns || 80) - 1));
-    },
+    warn: (message) => warn(command, message),
+    showProgress,
   };
 }
 

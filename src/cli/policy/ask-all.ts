@@ -8,6 +8,7 @@ import { proxyTo } from '../../login/routes/tunnel.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { PolicyServer } from '../../remote/auth-server/policy-server.ts';
+import { awaitClusters } from '../../terminal/progress.ts';
 import type { Opened } from './open-server.ts';
 
 const AT_ONCE = 32;
@@ -49,5 +50,6 @@ export async function askAll<Value>(
   };
   const inTurn = pLimit(AT_ONCE);
   const results = others.map(async (member) => [member.id, await inTurn(askMember, member)] as const);
-  return new Map([[context.id, await ask(context.server)], ...(await Promise.all(results))]);
+  const own = ask(context.server).then((result) => [context.id, result] as const);
+  return new Map(await awaitClusters('Asking', [own, ...results], ended));
 }

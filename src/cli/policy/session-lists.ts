@@ -17,6 +17,7 @@ import { isRevoked } from '../../policy/revocation.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { isAboutClock } from '../../remote/auth-server/client.ts';
 import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
+import { awaitClusters } from '../../terminal/progress.ts';
 import { askAll } from './ask-all.ts';
 import type { PolicyContext } from './context.ts';
 
@@ -78,7 +79,9 @@ export async function listWithLogin(
     (member) =>
       (member.id === gateway.id || authServerPresence(member) !== 'none') && isWanted(member.id, member.state.labels),
   );
-  return new Map(await pLimit(AT_ONCE).map(wanted, async (member) => [member.id, await ask(member)] as const));
+  const inTurn = pLimit(AT_ONCE);
+  const lists = wanted.map(async (member) => [member.id, await inTurn(ask, member)] as const);
+  return new Map(await awaitClusters('Asking', lists));
 }
 
 async function findGateway(profile: Profile, ended: AbortSignal) {

@@ -4,6 +4,8 @@ import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { pause } from '../../terminal/poll.ts';
+import { withProgress } from '../../terminal/progress.ts';
+import { counted } from '../../terminal/text.ts';
 import type { PolicyContext } from './context.ts';
 import { type ClusterCoverage, coverageOf } from './coverage.ts';
 import { verified } from './open-server.ts';
@@ -34,6 +36,27 @@ export async function watch(
   first: Directives,
   waitMs: number,
   isDone: (view: View) => boolean | Promise<boolean>,
+): Promise<View> {
+  let line = '';
+  const judge = async (view: View): Promise<boolean> => {
+    line = waitingLine(view.clusters.filter(({ state }) => state === 'current').length, view.clusters.length);
+    return isDone(view);
+  };
+  return withProgress(
+    () => line,
+    async () => pollViews(context, first, waitMs, judge),
+  );
+}
+
+export function waitingLine(confirmed: number, all: number): string {
+  return `Waiting: confirmed by ${confirmed} of ${counted(all, 'cluster')}`;
+}
+
+async function pollViews(
+  context: PolicyContext,
+  first: Directives,
+  waitMs: number,
+  isDone: (view: View) => Promise<boolean>,
 ): Promise<View> {
   const deadline = performance.now() + waitMs;
   const checksums = new Set([first.checksum]);

@@ -4,10 +4,11 @@ import { setMaxListeners } from 'node:events';
 import { isExtensionOf } from '../../policy/extension.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { validityOf } from '../../security/certificate.ts';
+import { withProgress } from '../../terminal/progress.ts';
 import { CERTIFICATES_FOLDER } from '../invite/recorded-certificates.ts';
 import type { PolicyContext } from '../policy/context.ts';
 import type { ClusterCoverage } from '../policy/coverage.ts';
-import { readDirectives, type View, watch } from '../policy/watch.ts';
+import { readDirectives, type View, waitingLine, watch } from '../policy/watch.ts';
 import { mayHaveAuthServer, type Renewing } from './plan.ts';
 import { certificatesOfAuthServers } from './presented.ts';
 import type { Renewal } from './renewal.ts';
@@ -27,6 +28,7 @@ export async function confirmations(
   renewals: readonly Renewal[],
   { ca, now }: Renewing,
 ): Promise<readonly ClusterCoverage[]> {
+  const held = await readDirectives(context);
   const ended = AbortSignal.any([context.ended, AbortSignal.timeout(context.timeout + LAST_ROUND_MS)]);
   setMaxListeners(0, ended);
   const wanted = new Map(renewals.map((each) => [each.cluster.id, each.wanted.authServer]));
@@ -59,7 +61,10 @@ export async function confirmations(
     });
     return !judged.some(({ isAwaited }) => isAwaited === true);
   };
-  await watch(context, await readDirectives(context), context.timeout, isDone);
+  await withProgress(
+    () => waitingLine(judged.filter(({ state }) => state === 'current').length, renewals.length),
+    async () => watch(context, held, context.timeout, isDone),
+  );
   return judged;
 }
 

@@ -11,6 +11,7 @@ import { failureReason } from '../../net/failure-reason.ts';
 import { parseExtension } from '../../policy/extension.ts';
 import { tunnelTurn } from '../../remote/auth-server/client.ts';
 import { warn } from '../../terminal/complain.ts';
+import { awaitClusters } from '../../terminal/progress.ts';
 import { authAddressesOf, type InvitedCluster } from '../invite/cluster-list.ts';
 import { type Asking, askAll } from '../policy/ask-all.ts';
 
@@ -106,5 +107,6 @@ async function forEach(
   ask: (cluster: InvitedCluster) => Promise<Presented>,
 ): Promise<ReadonlyMap<string, Presented>> {
   const inTurn = pLimit(AT_ONCE);
-  return new Map(await Promise.all(clusters.map(async (each) => [each.id, await inTurn(ask, each)] as const)));
+  const presented = clusters.map(async (each) => [each.id, await inTurn(ask, each)] as const);
+  return new Map(await awaitClusters('Reading certificates', presented));
 }

@@ -1,0 +1,78 @@
+/** One line of progress at the end of standard error. Only a terminal gets it. */
+
+const CLEAR_LINE = '\r\u001B[K';
+/** Work that ends sooner shows no progress. */
+const QUIET_MS = 1_000;
+const REDRAW_MS = 200;
+
+let shown = '';
+/** The work in progress, oldest first. The oldest has the line, because later work is mostly a part of it. */
+const running = new Set<() => string>();
+
+/** @param line safe to print; an empty one removes the progress */
+export function showProgress(line: string): void {
+  const { stderr, env } = process;
+  if (!stderr.isTTY || env['TERM'] === 'dumb') return;
+  // If the line wrapped, only its end would be cleared.
+  const fitting = line.slice(0, (stderr.columns || 80) - 1);
+  if (fitting !== shown) stderr.write(CLEAR_LINE + fitting);
+  shown = fitting;
+}
+
+/** Writes whole lines so that the progress stays below them. */
+export function writeAboveProgress(output: { write(text: string): unknown }, lines: string): void {
+  const line = shown;
+  showProgress('');
+  output.write(lines);
+  showProgress(line);
+}
+
+/**
+ * Shows the progress of long work, and removes it at the end.
+ *
+ * @param describe returns the current line, safe to print
+ * @param abandoned removes the progress of work that nobody waits for any longer
+ */
+export async function withProgress<Value>(
+  describe: () => string,
+  work: () => Promise<Value>,
+  abandoned?: AbortSignal,
+): Promise<Value> {
+  if (abandoned?.aborted === true) return work();
+  const hasLine = (): boolean => running.values().next().value === describe;
+  const draw = (): void => {
+    if (hasLine()) showProgress(describe());
+    timer = setTimeout(draw, REDRAW_MS).unref();
+  };
+  let timer = setTimeout(draw, QUIET_MS).unref();
+  const end = (): void => {
+    clearTimeout(timer);
+    abandoned?.removeEventListener('abort', end);
+    if (hasLine()) showProgress('');
+    running.delete(describe);
+  };
+  running.add(describe);
+  abandoned?.addEventListener('abort', end);
+  try {
+    return await work();
+  } finally {
+    end();
+  }
+}
+
+/** Like `Promise.all` for one task a cluster, with a progress such as `Asking: 12 of 300 clusters`. */
+export async function awaitClusters<Value>(
+  activity: string,
+  tasks: readonly Promise<Value>[],
+  abandoned?: AbortSignal,
+): Promise<Value[]> {
+  let done = 0;
+  const count = (): void => {
+    done += 1;
+  };
+  return withProgress(
+    () => (tasks.length < 2 ? '' : `${activity}: ${done} of ${tasks.length} clusters`),
+    async () => Promise.all(tasks.map(async (task) => task.finally(count))),
+    abandoned,
+  );
+}
