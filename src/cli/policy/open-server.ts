@@ -2,6 +2,8 @@
 
 import type { KeyObject } from 'node:crypto';
 import { basename } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import pLimit from 'p-limit';
 import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, printable, quote, short } from '../../base/text.ts';
 import { SERVER_SEARCH } from '../../login/routes/login-routes.ts';
@@ -17,6 +19,7 @@ import { publicKeyOf } from '../../security/user-key.ts';
 import { type Directive, hashOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import { warn } from '../../terminal/complain.ts';
+import { withProgress } from '../../terminal/progress.ts';
 import { authAddressesOf, type ClusterList, type InvitedCluster } from '../invite/cluster-list.ts';
 import { ADMINS, CA_CERTIFICATE, CLUSTER_LIST } from '../invite/folder.ts';
 import { byCause, namesOf } from './names.ts';
@@ -24,6 +27,9 @@ import { whyReportedRevoked } from './reported-revocation.ts';
 
 /** How long the search goes on for a server that reaches more of the mesh. */
 const SECOND_OPINION_MS = 3_000;
+/** Signatures that are checked at a time. More would keep timers, responses and name lookups waiting. */
+const CHECKS_AT_ONCE = 64;
+const INVALID_SIGNATURE = 'it has sent directives whose signature is invalid';
 
 /** A server that obeys the key, and what it has held when the command began. */
 export interface Opened {
@@ -61,8 +67,8 @@ export async function openAgent(
   ended: AbortSignal,
 ): Promise<Opened> {
   const opened = await openWithAnyKey(() => PolicyServer.ofAgent(agent, ended), { mesh }, requirements);
-  if (opened.ok) return { ...opened.value, authServer: undefined };
-  throw new ExplainedError(`the agent of --http can not be used: ${opened.error}`);
+  if (opened.ok && (await hasValidSignatures(opened.value))) return { ...opened.value, authServer: undefined };
+  throw new ExplainedError(`the agent of --http can not be used: ${opened.ok ? INVALID_SIGNATURE : opened.error}`);
 }
 
 interface ServerSources {
@@ -91,11 +97,7 @@ export async function openAuthServer(
       asOnlyReachable(listed, requirements) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`,
     );
   }
-  let tried = 0;
-  const cutOff: Opened[] = [];
-  const enough = new AbortController();
   const tryOne = async ({ id, url }: Candidate): Promise<Result<Opened, string>> => {
-    tried += 1;
     const invited = requirements.acceptsExpired === true ? listed.find((cluster) => cluster.id === id) : undefined;
     const address = { url, mesh, id, ca, mayHaveExpired: invited && Date.parse(invited.notBefore) };
     // The server that is found must outlive the search, so it gets the signal of the command.
@@ -107,17 +109,9 @@ export async function openAuthServer(
     const why = listed.some((cluster) => cluster.id === id)
       ? undefined
       : await whyReportedRevoked(usable, requirements.excluding, ended);
-    if (why !== undefined) return err(why);
-    if (2 * reachOf(usable) > sizeOf(usable, listed)) return ok(usable);
-    // What a cut-off cluster gets would stay there.
-    if (cutOff.push(usable) === 1) setTimeout(() => enough.abort(), SECOND_OPINION_MS).unref();
-    return err('it reaches no more than half of the clusters');
+    return why === undefined ? ok(usable) : err(why);
   };
-  const signal = AbortSignal.any([ended, enough.signal]);
-  const { winner, failures } = await staggered(candidates, tryOne, { ...SERVER_SEARCH, signal });
-  const isTrusted = (one: Opened): boolean =>
-    !cutOff.some(({ directives }) => isRevoked(directives, one.id, one.server.certificate));
-  const found = winner?.value ?? cutOff.filter(isTrusted).toSorted((a, b) => reachOf(b) - reachOf(a))[0];
+  const { found, tried, failures } = await search(candidates, tryOne, listed, ended);
   const before = found === undefined ? tried : candidates.findIndex(({ id }) => id === found.id);
   const removed = listed.filter((cluster) => found !== undefined && isRemovedEntry(found.directives, cluster));
   const causes = candidates
@@ -133,6 +127,59 @@ export async function openAuthServer(
   }
   const remedy = `a cluster must run an auth server that ${printable(basename(caFile ?? CA_CERTIFICATE))} verifies, and have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key`;
   throw new ExplainedError(`no auth server can be used: ${remedy}${named === undefined ? `. Or ${advice}` : ''}`);
+}
+
+interface SearchOutcome {
+  readonly found: Opened | undefined;
+  /** How many of the candidates were tried. */
+  readonly tried: number;
+  readonly failures: ReadonlyMap<Candidate, string>;
+}
+
+/**
+ * Finds the first server that reaches most of the mesh, or else the one that reaches the most. Signatures are checked after the search,
+ * because its time limits are for the servers and not for this machine. If one is invalid, the search is repeated without that server.
+ */
+async function search(
+  candidates: readonly Candidate[],
+  tryOne: (candidate: Candidate) => Promise<Result<Opened, string>>,
+  listed: readonly InvitedCluster[],
+  ended: AbortSignal,
+): Promise<SearchOutcome> {
+  let tried = 0;
+  const cutOff: Opened[] = [];
+  const enough = new AbortController();
+  const attempt: typeof tryOne = async (candidate) => {
+    tried += 1;
+    const opened = await tryOne(candidate);
+    if (!opened.ok || 2 * reachOf(opened.value) > sizeOf(opened.value, listed)) return opened;
+    // What a cut-off cluster gets would stay there.
+    if (cutOff.push(opened.value) === 1) setTimeout(() => enough.abort(), SECOND_OPINION_MS).unref();
+    return err('it reaches no more than half of the clusters');
+  };
+  const signal = AbortSignal.any([ended, enough.signal]);
+  const { winner, failures } = await withProgress(
+    () => 'Looking for an auth server',
+    async () => staggered(candidates, attempt, { ...SERVER_SEARCH, signal }),
+  );
+  const usable = winner === undefined ? cutOff.toSorted((a, b) => reachOf(b) - reachOf(a)) : [winner.value];
+  for (const [at, one] of usable.entries()) {
+    if (await hasValidSignatures(one, usable[at - 1])) continue;
+    const tryOthers: typeof tryOne = async (each) => (each.id === one.id ? err(INVALID_SIGNATURE) : tryOne(each));
+    return search(candidates, tryOthers, listed, ended);
+  }
+  const isTrusted = (one: Opened): boolean =>
+    !usable.some(({ directives }) => isRevoked(directives, one.id, one.server.certificate));
+  return { found: usable.find(isTrusted), tried, failures };
+}
+
+/** @param checked a server with valid signatures, whose directives need no second check */
+async function hasValidSignatures(opened: Omit<Opened, 'authServer'>, checked?: Opened): Promise<boolean> {
+  const { directives, keys } = opened;
+  const unchecked = [...directives.values()].filter(
+    (each) => !keys.includes(each.signer) || !isDeepStrictEqual(each, checked?.directives.get(each.kind, each.name)),
+  );
+  return (await verified(unchecked, opened)).size === unchecked.length;
 }
 
 /** For a list without candidates. Undefined unless that is because of the cluster that the command is about. */
@@ -208,7 +255,11 @@ async function openWithAnyKey(
   return open(serverFor(spareKey), expected, { ...requirements, key: spareKey });
 }
 
-/** @param expected what is known of the server from elsewhere */
+/**
+ * The caller must check the result with {@link hasValidSignatures}.
+ *
+ * @param expected what is known of the server from elsewhere
+ */
 async function open(
   server: PolicyServer,
   expected: { readonly mesh: string | undefined; readonly id?: string },
@@ -224,10 +275,7 @@ async function open(
   if (cause !== undefined) return err(cause);
   if (mesh !== held.value.mesh) return err(`it belongs to the mesh ${quote(held.value.mesh)}, not to ${mesh}`);
   if (!keys.includes(publicKeyOf(key))) return err(NOT_OBEYED);
-  const directives = await verified(held.value.directives, { mesh, keys });
-  if (directives.size < new DirectiveSet(held.value.directives).size) {
-    return err('it has sent directives whose signature is invalid');
-  }
+  const directives = new DirectiveSet(held.value.directives);
   if (isRevoked(directives, id, server.certificate)) return err('it is revoked');
   const members = await server.members();
   if (!members.ok) return err(members.error.message);
@@ -244,12 +292,16 @@ export async function verified(
   trust: PolicyTrust,
   known: Pick<DirectiveSet, 'get'> = new DirectiveSet(),
 ): Promise<DirectiveSet> {
-  const checked = await Promise.all(
-    directives.map(async (directive) => {
-      const same = known.get(directive.kind, directive.name);
-      if (same !== undefined && hashOf(same) === hashOf(directive)) return [same];
-      return (await verifyDirective(directive, trust)) ? [directive] : [];
-    }),
+  let begun = 0;
+  const check = async (directive: Directive): Promise<readonly Directive[]> => {
+    begun += 1;
+    const same = known.get(directive.kind, directive.name);
+    if (same !== undefined && hashOf(same) === hashOf(directive)) return [same];
+    return (await verifyDirective(directive, trust)) ? [directive] : [];
+  };
+  const checked = await withProgress(
+    () => `Checking signatures: ${begun} of ${directives.length}`,
+    async () => pLimit(CHECKS_AT_ONCE).map(directives, check),
   );
   return new DirectiveSet(checked.flat());
 }
