@@ -3,12 +3,17 @@ import { isRecord } from '../../base/json.ts';
 import { ok } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
 import type { Environment } from '../../config/layer.ts';
-import type { KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
+import { KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
+import { KubeconfigFile } from '../../kubernetes/kubeconfig/file.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
+import { parseKubeconfigText, readKubeconfigText } from '../../kubernetes/kubeconfig/parse.ts';
 import { keyOf, loginContextsOf, personalKubeconfigs, readKubeconfigs } from '../profile/kubeconfigs.ts';
 import type { Profile, Profiles, SignedInCluster } from '../profile/profile.ts';
 import { LoginRoutes } from './login-routes.ts';
 import { gatewayOf, withGateway } from './tunnel.ts';
+
+/** An entry of a kubeconfig, as Muster and kubectl write it: a line with a dash, and the indented lines after it. */
+const LIST_ITEM = /^- .*\n(?:(?:[ #].*)?\n)*/gm;
 
 /** A change of gateway. */
 interface Move {
@@ -56,7 +61,8 @@ export interface StoredEntry {
 
 /** @throws {Error} if the kubeconfig of the sign-in is damaged */
 export async function readEntry(profiles: Profiles, mesh: string, id: string): Promise<StoredEntry> {
-  const document = await readKubeconfigs([profiles.kubeconfigOf(mesh)]);
+  const path = profiles.kubeconfigOf(mesh);
+  const document = (await readExcerpt(path, mesh, id)) ?? (await readKubeconfigs([path]));
   const tunnel = tunnelsIn(document, mesh).find(({ origin }) => origin.member === id)?.proxy;
   const {
     name = '',
@@ -66,6 +72,21 @@ export async function readEntry(profiles: Profiles, mesh: string, id: string): P
   const { as, 'as-groups': groups } = document.users.fieldsOf(user);
   const identity = [as, groups, document.contexts.textOf(name, 'namespace')];
   return { tunnel, route: document.clusters.fieldsOf(cluster), identity };
+}
+
+/**
+ * Parses only the entries that mention a cluster. Each cluster gets its token in a process of its own, so to parse all of them would make
+ * the time of `muster kubectl` grow with the square of the fleet.
+ *
+ * @returns undefined unless these entries hold the login for the cluster
+ */
+async function readExcerpt(path: string, mesh: string, id: string): Promise<KubeconfigDocument | undefined> {
+  const text = await readKubeconfigText(path);
+  if (!text.ok || text.value === undefined) return undefined;
+  const parsed = parseKubeconfigText(text.value.replaceAll(LIST_ITEM, (item) => (item.includes(id) ? item : '')));
+  if (!parsed.ok) return undefined;
+  const document = new KubeconfigDocument(new KubeconfigFile(parsed.value));
+  return loginContextsOf(document).some(({ key }) => key === keyOf(mesh, id)) ? document : undefined;
 }
 
 /**
