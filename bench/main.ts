@@ -11,6 +11,7 @@ const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   directives: async () => (await import('./directives.ts')).directives,
   failures: async () => (await import('./mesh.ts')).failures,
   files: async () => (await import('./files.ts')).files,
+  fleet: async () => (await import('./fleet.ts')).fleet,
   handshake: async () => (await import('./handshake.ts')).handshake,
   store: async () => (await import('./store.ts')).store,
   http: async () => (await import('./http.ts')).http,
@@ -39,6 +40,8 @@ const USAGE = `npm run bench -- [${Object.keys(BENCHES).join('|')} …] [options
                      directives: also with every second agent of another build (its main.js)
   --program <file>   directives, http, links, login, mesh, startup: the command that is measured; default dist/src/cli/main.js
 
+fleet takes --nodes (default 300; each run also has a tenth of them), --settle (before each step; default 3), --interval (default 5000)
+and --program. It needs kubectl.
 sync takes --nodes (default 200), --idle (default 70) and --program.
 failures is the last part of mesh alone, with certificates. It takes the options of mesh; --settle is 3 by default.
 The haproxy of both has the configuration of docs/guides/load-balancers.md.
@@ -81,6 +84,9 @@ const problems = [
     : []),
   ...(values.rival === 'serf' && spawnSync('serf', ['version']).error !== undefined
     ? ['--rival: serf is not on the PATH: go install github.com/hashicorp/serf/cmd/serf@v0.11.0']
+    : []),
+  ...(names.includes('fleet') && spawnSync('kubectl', ['version', '--client']).error !== undefined
+    ? ['kubectl is not on the PATH: scripts/install-kubernetes.sh installs it']
     : []),
   ...(names.includes('mesh') || names.includes('failures') ? ['nft', 'ss'] : [])
     .filter((tool) => spawnSync(tool, ['--version']).error !== undefined)
