@@ -10,7 +10,7 @@ const CONTACT_EVERY = 2;
 const RANDOM_EVERY = 3;
 /** An outbound node contacts a relay that has been silent for so many intervals: the relay's own contact is overdue. */
 const RELAY_OVERDUE = 2.5;
-/** It also contacts each relay in every so many cycles, which keeps its own connection open. */
+/** It also contacts each relay in every so many cycles, which keeps its ordinary connection open if it needs one. */
 const RELAY_EVERY = 10;
 
 /**

@@ -17,7 +17,7 @@ export interface Sender {
   readonly node?: NodeId | undefined;
   /** Bytes of answers that the peer has not taken. */
   readonly untakenBytes: number;
-  /** Messages that wait to be handled, oldest first. Only {@link Turns} changes this set. */
+  /** Messages that wait to be handled, oldest first. Only {@link Turns} adds to this set. */
   readonly waiting: Set<() => void>;
 }
 

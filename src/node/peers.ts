@@ -14,10 +14,11 @@ import { ClientPool } from './grpc/client-pool.ts';
 import { GossipServer } from './grpc/gossip-server.ts';
 import { gossipService, type Traffic } from './grpc/service.ts';
 import { createLinkLog } from './links/link-log.ts';
-import { MemberLinks, NO_LINK } from './links/member-links.ts';
+import { MemberLinks } from './links/member-links.ts';
 import { linkCapacity, RelayLinks } from './links/relay-links.ts';
+import { routeCalls } from './links/route-calls.ts';
 import { OldMembers, outboundWarnings } from './links/warnings.ts';
-import { OutgoingCalls, type OutgoingCallsOptions } from './outgoing-calls.ts';
+import { OutgoingCalls } from './outgoing-calls.ts';
 import type { RefusalReport } from './refusal-report.ts';
 import type { DirectiveVerifier } from './signing/directive-verifier.ts';
 import type { Signing } from './signing/signing.ts';
@@ -70,22 +71,25 @@ export class Peers {
     tls?.onChange(() => {
       this.#refusal = undefined;
     });
-    const dialing = { proxy, proxyFailed: report.proxy, distrusted };
+    const disconnected = (address: string): void => input({ kind: 'disconnected', address });
+    const dialing = { proxy, proxyFailed: report.proxy, distrusted, disconnected };
+    // The trace context travels in the headers of a call, which messages on a stream do not have.
+    const streams = tracing === undefined;
     this.#clients = new ClientPool(timeout, {
       ...dialing,
       tls,
       isConfigured: (address) => bootstrap.isConfigured(address),
-      disconnected: (address) => input({ kind: 'disconnected', address }),
-      // The trace context travels in the headers of a call, which messages on a stream do not have.
-      streams: tracing === undefined,
+      isLinked: (peer) => this.#relayLinks?.carriesCalls(peer) === true,
+      streams,
     });
     const log = createLinkLog(logger, monotonic, config.outbound ? 'warn' : 'info');
     if (tls !== undefined && config.outbound) {
-      const serve: GossipServer['serveLink'] = (socket, relay) => this.#server.serveLink(socket, relay);
+      const serve: GossipServer['serveLink'] = (...link) => this.#server.serveLink(...link);
       this.#relayLinks = new RelayLinks({
         ...dialing,
         tls,
         isReplica: isReplica(config),
+        callTimeout: streams ? timeout : undefined,
         gossipInterval,
         log,
         serve,
@@ -94,14 +98,15 @@ export class Peers {
       this.#oldMembers = new OldMembers(logger, options.members);
     } else if (tls !== undefined && config.isRelay) {
       const [capacity, { lastErrors }] = [linkCapacity(), this.#clients];
-      this.#memberLinks = new MemberLinks({ tls, timeout, gossipInterval, capacity, log, lastErrors, input });
+      const serve: GossipServer['serveStep'] = (...step) => this.#server.serveStep(...step);
+      this.#memberLinks = new MemberLinks({ tls, timeout, gossipInterval, capacity, log, lastErrors, serve, input });
     }
     const links = this.#memberLinks;
     const traffic = trafficIn(metrics);
     const sign = signing?.signer.sign;
     const receive = (received: Input): Promise<void> | undefined => this.#receive(received);
     this.#outgoingCalls = new OutgoingCalls({
-      clients: routed(this.#clients, links),
+      clients: routeCalls(this.#clients, links, this.#relayLinks),
       service: gossipService(traffic, sign),
       bootstrap,
       report,
@@ -118,6 +123,7 @@ export class Peers {
       refusedMessage: report.message,
       droppedRecords: report.records,
       reflection,
+      isOutbound: config.outbound,
       tracing,
       relay: links && {
         accept: (link) => links.accept(link),
@@ -228,19 +234,6 @@ export class Peers {
     this.#options.input(input);
     return undefined;
   }
-}
-
-/** Sends calls to a placeholder over the member's link, and all others through the pool. */
-function routed(pool: ClientPool, links: MemberLinks | undefined): OutgoingCallsOptions['clients'] {
-  return {
-    isConnected: (address) => isOutboundAddress(address) || pool.isConnected(address),
-    call: async (method, address, connection, request, options) => {
-      if (!isOutboundAddress(address)) return pool.call(method, address, connection, request, options);
-      return (
-        links?.call(method, address, request, options?.late) ?? { ok: false, reason: 'unreachable', detail: NO_LINK }
-      );
-    },
-  };
 }
 
 function trafficIn(metrics: Metrics): Traffic {

@@ -156,6 +156,12 @@ const readStep: FieldReader<FoundStep> = (reader, field, layout, found) => {
     case 4:
       found.step = 'refused';
       return readNested(reader, layout, readRefusal, found);
+    case 5:
+      found.step = 'probe';
+      return readSpan(reader, layout, found.message);
+    case 6:
+      found.step = 'ping';
+      return readSpan(reader, layout, found.message);
     default:
       return false;
   }

@@ -7,7 +7,7 @@ import type { Fingerprint } from '../store/fingerprint.ts';
 import type { Claim, Digest } from '../store/record.ts';
 import { writeDirectives, writeShortHash } from './directives.ts';
 import { fixed32, fixed64, length, peerStateNumber, varint } from './fields.ts';
-import type { StepMessage, StepRefusal } from './step.ts';
+import type { Step, StepMessage, StepRefusal } from './step.ts';
 
 /** The value of `protocol_version`: the sender knows the extension fields. */
 const PROTOCOL_VERSION = 1;
@@ -73,10 +73,12 @@ export function encodeProbeResponse(message: ProbeAnswer): Buffer {
   return finish(writer);
 }
 
+const STEP_FIELDS: Readonly<Record<Step, number>> = { heartbeat: 1, diff: 2, probe: 5, ping: 6 };
+
 /** Writes a `GossipStepRequest` or a `GossipStepResponse` around an encoded message. */
 export function encodeStep({ number, step, message }: StepMessage): Buffer {
   const writer = protobuf.Writer.create();
-  writer.uint32(length(step === 'heartbeat' ? 1 : 2)).bytes(message);
+  writer.uint32(length(STEP_FIELDS[step])).bytes(message);
   writer.uint32(varint(3)).uint32(number);
   return finish(writer);
 }

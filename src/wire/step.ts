@@ -1,5 +1,5 @@
-/** The type of a handshake message on a stream. */
-export type Step = 'heartbeat' | 'diff';
+/** The type of a message on a stream. Only the reverse stream of a link has probes and pings. */
+export type Step = 'heartbeat' | 'diff' | 'probe' | 'ping';
 
 /** A message on a stream, with the encoded request or answer. */
 export interface StepMessage {

@@ -3,14 +3,19 @@ import type { Socket } from 'node:net';
 import { expect, onTestFinished, vi } from 'vitest';
 import { millis, nodeId, unixMillis } from '../../src/base/brands.ts';
 import type { Input } from '../../src/gossip/input.ts';
+import type { Envelope, Heartbeat } from '../../src/gossip/messages.ts';
 import type { HttpProxy } from '../../src/net/proxy.ts';
-import { GossipServer, type GossipServerOptions } from '../../src/node/grpc/gossip-server.ts';
+import { ClientPool } from '../../src/node/grpc/client-pool.ts';
+import { GossipServer, type GossipServerOptions, type StepStream } from '../../src/node/grpc/gossip-server.ts';
 import { LastErrors } from '../../src/node/grpc/last-errors.ts';
+import type { CallOutcome } from '../../src/node/grpc/outcome.ts';
 import { gossipService } from '../../src/node/grpc/service.ts';
 import { MemberLinks } from '../../src/node/links/member-links.ts';
 import type { Ticker } from '../../src/node/links/protocol.ts';
 import { RelayLinks } from '../../src/node/links/relay-links.ts';
+import { routeCalls } from '../../src/node/links/route-calls.ts';
 import { outboundAddress } from '../../src/store/outbound-address.ts';
+import { MemberRecord } from '../../src/store/record.ts';
 import { type Issued, makeCa } from './certificates.ts';
 import { certificateOf, MESH } from './linked-nodes.ts';
 import { openMeshTls } from './mesh-tls.ts';
@@ -30,6 +35,15 @@ export async function meshCa(): Promise<Issued> {
 
 export async function until(check: () => unknown): Promise<void> {
   await vi.waitFor(check, { timeout: HANG_MS, interval: 2 });
+}
+
+export function heartbeatOf(source: string): Heartbeat {
+  return { source: nodeId(source), mesh: MESH, sentAt: unixMillis(1), digest: new Map() };
+}
+
+function senderOf(outcome: CallOutcome<Envelope>): string {
+  if (!outcome.ok) return outcome.reason;
+  return outcome.answer.ok ? outcome.answer.value.message.source : outcome.answer.error.code;
 }
 
 /** What both ends have. */
@@ -78,34 +92,69 @@ async function endOf(id: string, given?: Issued) {
 
 export async function startRelay(id = 'hub', { capacity = 10, timeout = HANG_MS, relays = true } = {}) {
   const end = await endOf(id);
-  const links = new MemberLinks({ ...end.options, capacity, timeout: millis(timeout), lastErrors: new LastErrors() });
+  const links = new MemberLinks({
+    ...end.options,
+    capacity,
+    timeout: millis(timeout),
+    lastErrors: new LastErrors(),
+    serve: (...step) => server.serveStep(...step),
+  });
   const relay: GossipServerOptions['relay'] = {
     accept: (link) => links.accept(link),
     linked: () => links.size,
     expected: () => capacity,
   };
-  const port = await end.serve(relays ? { relay } : {}).listen({ host: '127.0.0.1', port: 0 });
+  const behaviour = { isHolding: false, calls: 0, responseBytes: 0 };
+  const server: GossipServer = end.serve({
+    relay: relays ? relay : undefined,
+    input: (input) => {
+      behaviour.calls += 1;
+      if (behaviour.isHolding) return undefined;
+      const envelope = { source: end.id, mesh: MESH };
+      if (input.kind === 'heartbeatReceived') {
+        const claim = { version: 1, state: 'HEALTHY', left: false, address: 'a:1' } as MemberRecord;
+        const delta =
+          behaviour.responseBytes === 0
+            ? []
+            : [new MemberRecord(end.id, claim, new Uint8Array(behaviour.responseBytes))];
+        server.answer({
+          kind: 'answerHeartbeat',
+          call: input.call,
+          message: { ...envelope, delta, digest: new Map(), pushOnly: false },
+        });
+      } else if (input.kind === 'probeReceived') {
+        server.answer({ kind: 'answerProbe', call: input.call, message: { ...envelope, reached: true } });
+      }
+      return undefined;
+    },
+  });
+  const port = await server.listen({ host: '127.0.0.1', port: 0 });
   onTestFinished(() => links.stop());
   /** Returns the sender of the response, or why there is none. */
-  const call = async (member: string, source = id): Promise<string> => {
-    const heartbeat = { source: nodeId(source), mesh: MESH, sentAt: unixMillis(1), digest: new Map() };
-    const outcome = await links.call(sendHeartbeat, outboundAddress(nodeId(member)), heartbeat);
-    if (!outcome.ok) return outcome.reason;
-    return outcome.answer.ok ? outcome.answer.value.message.source : outcome.answer.error.code;
-  };
-  return { ...end, links, call, address: `127.0.0.1:${port}` };
+  const call = async (member: string, source = id): Promise<string> =>
+    senderOf(await links.call(sendHeartbeat, outboundAddress(nodeId(member)), heartbeatOf(source)));
+  return { ...end, links, call, behaviour, address: `127.0.0.1:${port}` };
 }
 
 type Relay = Awaited<ReturnType<typeof startRelay>>;
 
+interface MemberOptions {
+  readonly credentials?: Issued;
+  readonly proxy?: HttpProxy;
+  readonly isReplica?: boolean;
+  readonly isTwoWay?: boolean;
+  readonly timeout?: number;
+}
+
 export async function startMember(
   id = 'edge',
-  { credentials, proxy, isReplica = false }: { credentials?: Issued; proxy?: HttpProxy; isReplica?: boolean } = {},
+  { credentials, proxy, isReplica = false, isTwoWay = true, timeout = HANG_MS }: MemberOptions = {},
 ) {
   const end = await endOf(id, credentials);
   const behaviour = { answersAs: id, isHolding: false, calls: 0 };
   const held: (() => void)[] = [];
   const server: GossipServer = end.serve({
+    isOutbound: true,
     input: (input) => {
       if (input.kind !== 'heartbeatReceived') return undefined;
       behaviour.calls += 1;
@@ -123,13 +172,18 @@ export async function startMember(
     },
   });
   const sockets: Socket[] = [];
+  const reverseStreams: StepStream[] = [];
   const links = new RelayLinks({
     ...end.options,
     proxy,
     isReplica,
-    serve: (socket, relay) => {
+    callTimeout: isTwoWay ? millis(timeout) : undefined,
+    serve: (socket, relay, takeReverse) => {
       sockets.push(socket);
-      server.serveLink(socket, relay);
+      server.serveLink(socket, relay, (stream) => {
+        reverseStreams.push(stream);
+        takeReverse?.(stream);
+      });
     },
   });
   onTestFinished(() => links.stop());
@@ -143,5 +197,11 @@ export async function startMember(
     await until(() => expect(opened()).toBeGreaterThan(openedBefore));
     return undefined;
   };
-  return { ...end, links, link, behaviour, held, sockets };
+  const pool = new ClientPool(millis(HANG_MS), { tls: end.tls, proxy, isLinked: (peer) => links.carriesCalls(peer) });
+  onTestFinished(() => pool.close());
+  const clients = routeCalls(pool, undefined, links);
+  /** Returns the sender of the response, or why there is none. */
+  const call = async (address: string, source = id): Promise<string> =>
+    senderOf(await clients.call(sendHeartbeat, address, 'pooled', heartbeatOf(source)));
+  return { ...end, links, link, clients, call, behaviour, held, sockets, reverseStreams };
 }

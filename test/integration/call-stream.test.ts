@@ -644,7 +644,8 @@ describe('both steps of a handshake', () => {
     heartbeat: sendHeartbeat.responseSerialize({ ...envelope, digest: new Map(), pushOnly: false }),
     diff: sendDiff.responseSerialize(envelope),
   };
-  const answered = ({ number, step }: StepMessage): Buffer => encodeStep({ number, step, message: answer[step] });
+  const answered = ({ number, step }: StepMessage): Buffer =>
+    encodeStep({ number, step, message: step === 'diff' ? answer.diff : answer.heartbeat });
 
   test('use the same stream', async () => {
     const steps: Step[] = [];

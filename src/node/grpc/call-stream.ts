@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import { decodeStepResponse } from '../../wire/decode.ts';
 import { encodeStep } from '../../wire/encode.ts';
 import type { Step, StepMessage, StepRefusal } from '../../wire/step.ts';
-import { type GrpcCall, statusOf } from './call.ts';
+import { type GrpcCall, type GrpcCallEvents, statusOf } from './call.ts';
 import type { Answer, GrpcConnection, Reply } from './connection.ts';
 import { STREAM_STEPS } from './service.ts';
 
@@ -20,6 +20,17 @@ export interface Request {
   readonly timeout: number;
   /** Called with an answer that arrives after the deadline. */
   readonly late: (answer: Answer) => void;
+}
+
+export type StepCall = Pick<GrpcCall, 'write' | 'cancel'>;
+
+/** What a {@link CallStream} needs of its connection. */
+export interface StepConnection
+  extends Pick<
+    GrpcConnection,
+    'peer' | 'deadlines' | 'timeoutCause' | 'noteAnswer' | 'countUnexpected' | 'closeForViolation'
+  > {
+  open(path: string, events: GrpcCallEvents): StepCall;
 }
 
 interface Waiting {
@@ -41,8 +52,8 @@ interface Waiting {
  * add to its load. `ClientPool` closes the stream after several missed deadlines.
  */
 export class CallStream {
-  readonly #connection: GrpcConnection;
-  readonly #call: GrpcCall;
+  readonly #connection: StepConnection;
+  readonly #call: StepCall;
   readonly #closing: (code: status) => void;
   /** By request number. */
   readonly #waiting = new Map<number, Waiting>();
@@ -54,7 +65,7 @@ export class CallStream {
   #isOver = false;
 
   /** @param closing is called once, when the stream accepts no more requests. The status is `OK` if only the numbers are used up */
-  constructor(connection: GrpcConnection, closing: (code: status) => void) {
+  constructor(connection: StepConnection, closing: (code: status) => void) {
     this.#connection = connection;
     this.#closing = closing;
     this.#call = connection.open(STREAM_STEPS.path, {

@@ -81,10 +81,11 @@ export class GrpcCall {
     return this.#stream?.writableLength ?? 0;
   }
 
-  write(message: Buffer): void {
+  /** @param taken called when the message has left the stream, if that was open already */
+  write(message: Buffer, taken?: () => void): void {
     if (this.#isOver) return;
     if (this.#stream === undefined) this.#early.push(framed(message));
-    else this.#stream.write(framed(message));
+    else this.#stream.write(framed(message), taken);
   }
 
   /** Half-closes the call. */

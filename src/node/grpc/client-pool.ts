@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { type Millis, millis } from '../../base/brands.ts';
+import { type Millis, millis, type NodeId } from '../../base/brands.ts';
 import { MAX_DISTANCE_ALLOWANCE } from '../../gossip/config.ts';
 import type { Connection } from '../../gossip/effect.ts';
 import type { Envelope } from '../../gossip/messages.ts';
@@ -24,7 +24,7 @@ import { StaleConnections } from './stale-connections.ts';
  */
 const MAX_KEPT = 128;
 /** Consecutive missed deadlines, without even a late answer, after which the next call opens a new connection. */
-const MISSED_DEADLINES = 3;
+export const MISSED_DEADLINES = 3;
 /** CPU time that Node.js takes for a connection after it was closed. */
 const CLOSING_MS = 0.5;
 /** The time in which a peer makes a call of its own for {@link ClientPool.examine}, perhaps over a new connection. */
@@ -51,6 +51,8 @@ export interface ClientPoolOptions {
   readonly proxyFailed?: (address: string, error: ProxyError) => void;
   /** Called when the open stream to a peer has broken, or was closed because the certificates have changed. */
   readonly disconnected?: (address: string) => void;
+  /** Whether the calls to a peer go over a link. An idle connection to that peer is closed. */
+  readonly isLinked?: (peer: NodeId) => boolean;
   /** Whether heartbeats and diffs go over one open stream per peer. Default: true. */
   readonly streams?: boolean;
 }
@@ -102,10 +104,14 @@ export class ClientPool {
     this.#options = options;
     this.#limits = new ConnectLimits(() => millis(performance.now()), options.isConfigured);
     this.#stale = new StaleConnections(timeout);
-    const { tls } = options;
+    const { tls, isLinked } = options;
     tls?.onChange(() => this.#renew(tls));
     this.#stopChecks = everySecond(() => {
       for (const connection of this.#connections) connection.checkPeer();
+      for (const [address, { connection }] of this.#peers) {
+        if (connection.peer !== undefined && isLinked?.(connection.peer) === true && connection.isIdle)
+          this.#drop(address);
+      }
     });
   }
 

@@ -31,13 +31,14 @@ import { GossipListener, type LinkAcceptor } from './gossip-listener.ts';
 import { traceCalls } from './handshake-tracing.ts';
 import { Health } from './health.ts';
 import { MeteredCalls } from './metered-calls.ts';
-import { SERVER_OPTIONS } from './options.ts';
+import { MAX_STREAMS, SERVER_OPTIONS } from './options.ts';
 import {
   asIs,
   GOSSIP_SERVICE,
   type GossipMethod,
   gossipService,
   type Incoming,
+  REVERSE_STEPS,
   STREAM_STEPS,
   type Traffic,
 } from './service.ts';
@@ -70,11 +71,13 @@ export interface GossipServerOptions {
   readonly tracing?: Tracing | undefined;
   /** Whether to offer gRPC server reflection. Default: false. */
   readonly reflection?: boolean;
+  /** Only an outbound member serves reverse streams. */
+  readonly isOutbound?: boolean;
   /** Absent: the node accepts no links. */
   readonly relay?: LinkAcceptor | undefined;
 }
 
-type StepStream = ServerDuplexStream<Buffer, Buffer>;
+export type StepStream = ServerDuplexStream<Buffer, Buffer>;
 
 /** The gRPC status of a refused message. */
 interface Failure {
@@ -95,6 +98,9 @@ export class GossipServer {
   readonly #health = new Health(GOSSIP_SERVICE);
   readonly #open = new Map<CallId, (answer: Answer) => void>();
   readonly #streams = new Set<StepStream>();
+  readonly #service: ReturnType<typeof gossipService>;
+  /** Takes the reverse stream of each link that this node has opened, by {@link remoteOf}. */
+  readonly #reverse = new Map<string, (stream: StepStream) => void>();
   #lastCall: CallId = 0;
 
   constructor(options: GossipServerOptions) {
@@ -107,7 +113,9 @@ export class GossipServer {
       options.tls?.turns,
     );
     const traced = options.tracing === undefined ? [] : [traceCalls(options.tracing, GOSSIP_SERVICE)];
-    this.#server = new Server({ ...SERVER_OPTIONS, interceptors: [calls.interceptor, ...traced] });
+    // The reverse stream must not take the slot of a probe.
+    const streams = options.isOutbound === true ? { 'grpc.max_concurrent_streams': MAX_STREAMS + 1 } : {};
+    this.#server = new Server({ ...SERVER_OPTIONS, ...streams, interceptors: [calls.interceptor, ...traced] });
     skipClosedStreams(
       this.#server,
       (remote) => calls.admit(remote),
@@ -116,7 +124,8 @@ export class GossipServer {
     // grpc-js writes headers of strangers to standard error.
     setLogVerbosity(logVerbosity.NONE);
     const service = gossipService(options.traffic, options.sign);
-    const streamSteps: handleBidiStreamingCall<Buffer, Buffer> = (stream) => this.#serve(stream, service);
+    this.#service = service;
+    const streamSteps: handleBidiStreamingCall<Buffer, Buffer> = (stream) => this.#serve(stream);
     this.#server.addService(
       {
         SendHeartbeat: { ...service.sendHeartbeat, ...AS_BYTES },
@@ -131,6 +140,12 @@ export class GossipServer {
         Probe: this.#unary(service.probe, probeInput),
       },
     );
+    if (options.isOutbound === true) {
+      this.#server.addService(
+        { ReverseSteps: REVERSE_STEPS },
+        { ReverseSteps: (stream: StepStream) => this.#takeReverse(stream) },
+      );
+    }
     this.#health.addToServer(this.#server);
     const injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
     this.#listener = new GossipListener({
@@ -157,8 +172,24 @@ export class GossipServer {
   }
 
   /** Serves the calls of a relay over a link that this node has opened. Needs no {@link listen}. */
-  serveLink(socket: Socket, relay: NodeId): void {
+  serveLink(socket: Socket, relay: NodeId, takeReverse?: (stream: StepStream) => void): void {
     this.#listener.adopt(socket, relay);
+    if (takeReverse === undefined) return;
+    const remote = remoteOf(socket);
+    this.#reverse.set(remote, takeReverse);
+    socket.once('close', () => this.#reverse.delete(remote));
+  }
+
+  /** Handles a request that has come on a stream of the connection `remote`, and calls `send` with the encoded `GossipStepResponse`. */
+  serveStep(request: StepMessage, remote: string, send: (answer: Buffer) => void): void {
+    const serve = <Message extends Envelope, Reply>(
+      method: GossipMethod<Message, Reply>,
+      toInput: (call: CallId, message: Message) => Input,
+    ): void =>
+      this.#receive(method.requestDeserialize(request.message), remote, asStep(send, request, method), toInput);
+    if (request.step === 'heartbeat') serve(this.#service.sendHeartbeat, heartbeatInput);
+    else if (request.step === 'diff') serve(this.#service.sendDiff, diffInput);
+    else serve(this.#service.probe, probeInput);
   }
 
   /** Sends an answer of the core to its call. */
@@ -203,8 +234,14 @@ export class GossipServer {
     };
   }
 
+  #takeReverse(stream: StepStream): void {
+    const take = this.#reverse.get(stream.getPeer());
+    if (take === undefined) stream.end();
+    else take(stream);
+  }
+
   /** Handles the heartbeats and diffs of a stream. */
-  #serve(stream: StepStream, { sendHeartbeat, sendDiff }: ReturnType<typeof gossipService>): void {
+  #serve(stream: StepStream): void {
     this.#streams.add(stream);
     for (const end of ['finish', 'close']) stream.once(end, () => this.#streams.delete(stream));
     stream.on('end', () => stream.end());
@@ -216,14 +253,10 @@ export class GossipServer {
         stream.emit('error', this.#refusal(decoded.error, remote));
         return;
       }
-      const { step, message } = decoded.value;
-      if (step === 'heartbeat') {
-        const respond = onStream(stream, decoded.value, sendHeartbeat);
-        this.#receive(sendHeartbeat.requestDeserialize(message), remote, respond, heartbeatInput);
-      } else {
-        const respond = onStream(stream, decoded.value, sendDiff);
-        this.#receive(sendDiff.requestDeserialize(message), remote, respond, diffInput);
-      }
+      const { step } = decoded.value;
+      if (step === 'heartbeat' || step === 'diff')
+        this.serveStep(decoded.value, remote, (answer) => sendOn(stream, answer));
+      else stream.emit('error', this.#refusal({ code: 'malformed', detail: 'no step of a handshake' }, remote));
     });
   }
 
@@ -283,21 +316,26 @@ function probeInput(call: CallId, message: Probe): Input {
   return { kind: 'probeReceived', call, message };
 }
 
-/**
- * Sends an answer with the number of its request. While the peer does not take its answers, the server does not read the stream, so that
- * neither many answers nor a few large ones pile up (backpressure).
- */
-function onStream<Reply>(
-  stream: StepStream,
+/** Sends an answer with the number of its request. */
+function asStep<Reply>(
+  send: (answer: Buffer) => void,
   { number, step }: Pick<StepMessage, 'number' | 'step'>,
   { responseSerialize }: Pick<GossipMethod<unknown, Reply>, 'responseSerialize'>,
 ): Respond<Reply> {
-  return (outcome) => {
-    if (!stream.writable) return;
-    const bytes = outcome.ok
-      ? encodeStep({ number, step, message: responseSerialize(outcome.value) })
-      : encodeStepRefusal({ number, step: 'refused', code: outcome.error.code, detail: outcome.error.details });
-    const hasRoom = stream.write(bytes, () => stream.resume());
-    if (!hasRoom || bytes.length > LARGE_ANSWER_BYTES) stream.pause();
-  };
+  return (outcome) =>
+    send(
+      outcome.ok
+        ? encodeStep({ number, step, message: responseSerialize(outcome.value) })
+        : encodeStepRefusal({ number, step: 'refused', code: outcome.error.code, detail: outcome.error.details }),
+    );
+}
+
+/**
+ * While the peer does not take its answers, the server does not read the stream, so that neither many answers nor a few large ones pile up
+ * (backpressure).
+ */
+function sendOn(stream: StepStream, answer: Buffer): void {
+  if (!stream.writable) return;
+  const hasRoom = stream.write(answer, () => stream.resume());
+  if (!hasRoom || answer.length > LARGE_ANSWER_BYTES) stream.pause();
 }

@@ -3,6 +3,7 @@ import { ServerInterceptingCall, type ServerInterceptingCallInterface, type Serv
 import type { NodeId } from '../../base/brands.ts';
 import { remoteOf } from '../../net/connections.ts';
 import { type Sender, Turns } from '../../net/turns.ts';
+import { REVERSE_STEPS } from './service.ts';
 import { refuseCompressed } from './workarounds.ts';
 
 /** How long a peer may take to send a unary request, and to take an answer. Callers give up long before that. */
@@ -115,13 +116,14 @@ export class MeteredCalls {
     return false;
   }
 
-  readonly interceptor: ServerInterceptor = ({ requestStream }, call) => {
+  readonly interceptor: ServerInterceptor = ({ path, requestStream }, call) => {
     const remote = call.getPeer();
     const peer = this.#peers.get(remote);
     // The connection closed before the call was handled.
     if (peer === undefined) return new ServerInterceptingCall(call);
     refuseCompressed(call);
-    return new MeteredCall(call, { peer, remote, requestStream, turns: this.#turns, ...this.#options });
+    const isReverse = path === REVERSE_STEPS.path;
+    return new MeteredCall(call, { peer, remote, requestStream, isReverse, turns: this.#turns, ...this.#options });
   };
 }
 
@@ -129,13 +131,18 @@ interface Surroundings extends MeteredCallsOptions {
   readonly peer: Peer;
   readonly remote: string;
   readonly requestStream: boolean;
+  /**
+   * The reverse stream of a link does not count as receiving, and may end without a message. With two streams that are always receiving,
+   * every byte that the link has ever carried would count as held.
+   */
+  readonly isReverse: boolean;
   readonly turns: Turns;
 }
 
 /** Accounts for one call until either side ends it. */
 class CallMeter {
   readonly #surroundings: Surroundings;
-  #isReceiving = true;
+  #isReceiving: boolean;
   #wasRead = false;
   #unhandledBytes = 0;
   #untakenBytes = 0;
@@ -145,12 +152,13 @@ class CallMeter {
 
   constructor(surroundings: Surroundings) {
     this.#surroundings = surroundings;
+    this.#isReceiving = !surroundings.isReverse;
   }
 
   begin(): void {
     const { peer, requestStream } = this.#surroundings;
     peer.calls += 1;
-    peer.startReceiving();
+    if (this.#isReceiving) peer.startReceiving();
     // A stream may stay idle without limit.
     if (!requestStream) this.#waitForPeer();
   }
@@ -186,7 +194,7 @@ class CallMeter {
   }
 
   end(): void {
-    const { peer, remote, refused } = this.#surroundings;
+    const { peer, remote, refused, isReverse } = this.#surroundings;
     this.#hasEnded = true;
     clearTimeout(this.#deadline);
     this.#takeBack?.();
@@ -194,7 +202,7 @@ class CallMeter {
     peer.calls -= 1;
     this.#changeUnhandled(-this.#unhandledBytes);
     this.#changeUntaken(-this.#untakenBytes);
-    if (!this.#wasRead) refused('unread', remote);
+    if (!this.#wasRead && !isReverse) refused('unread', remote);
   }
 
   #takeTurn(handle: () => void): void {

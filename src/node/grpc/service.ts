@@ -44,6 +44,9 @@ export const STREAM_STEPS = {
   responseDeserialize: asIs,
 } as const;
 
+/** The stream on which an outbound member sends its requests to the relay that has opened it. */
+export const REVERSE_STEPS = { ...STREAM_STEPS, ...shapeOf('ReverseSteps') } as const;
+
 /** A decoded and checked message, or the reason why it is invalid. A decoder never throws. */
 export type Incoming<Message> = Result<Decoded<Message>, WireError>;
 
@@ -59,7 +62,7 @@ export interface Traffic {
 
 /** A gRPC method with the codec of this project, in the form that both client and server take. */
 export interface GossipMethod<Request, Response> extends MethodShape {
-  /** The type of its messages on a stream; undefined if the method is always a call. */
+  /** The type of its messages on a stream; undefined for a probe, which is a call of its own except on a reverse stream. */
   readonly step?: Step;
   /** The server itself waits for another node, so a missed deadline does not mean that the connection is broken. */
   readonly waits?: true;

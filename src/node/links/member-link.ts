@@ -1,11 +1,14 @@
 import { status } from '@grpc/grpc-js';
 import { type Millis, millis } from '../../base/brands.ts';
+import { remoteOf } from '../../net/connections.ts';
 import { CallStream } from '../grpc/call-stream.ts';
 import { type Answer, GrpcConnection, type Reply } from '../grpc/connection.ts';
+import type { GossipServer } from '../grpc/gossip-server.ts';
 import type { AcceptedSocket, ProvenPeer } from '../grpc/peer-socket.ts';
 import type { GossipMethod } from '../grpc/service.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
-import { OPEN_TIMEOUT_MS, PING_AFTER_SECONDS, Silence } from './protocol.ts';
+import { MemberRequests } from './member-requests.ts';
+import { linkKindOf, OPEN_TIMEOUT_MS, PING_AFTER_SECONDS, Silence } from './protocol.ts';
 
 /** While more bytes than this wait for a member, further calls fail unsent (backpressure). */
 const MAX_UNSENT_BYTES = 128 << 10;
@@ -16,6 +19,8 @@ export interface MemberLinkOptions {
   readonly tls: MeshTls;
   /** Deadline of every call. */
   readonly timeout: Millis;
+  /** Handles a request of the member. */
+  readonly serve: GossipServer['serveStep'];
   /** The member has answered as an HTTP/2 server. */
   readonly up: () => void;
   readonly ended: (cause: string) => void;
@@ -27,13 +32,19 @@ export class MemberLink {
   readonly #connection: GrpcConnection;
   readonly #timeout: Millis;
   readonly #silence = new Silence();
+  readonly #requests: MemberRequests | undefined;
   #stream: CallStream | undefined;
   #stalledSeconds = 0;
 
-  constructor(accepted: AcceptedSocket, { timeout, ...options }: MemberLinkOptions) {
+  constructor(accepted: AcceptedSocket, { timeout, serve, ...options }: MemberLinkOptions) {
     this.peer = accepted.peer;
     this.#timeout = timeout;
     this.#connection = new GrpcConnection(accepted, { ...options, connectTimeout: millis(OPEN_TIMEOUT_MS) });
+    if (linkKindOf(accepted.socket)?.isTwoWay !== true) return;
+    const remote = remoteOf(accepted.socket);
+    this.#requests = new MemberRequests(this.#connection, options.tls.turns, (request, send) =>
+      serve(request, remote, send),
+    );
   }
 
   /** Never rejects. */
@@ -68,6 +79,7 @@ export class MemberLink {
   /** Closes the link after its running calls. */
   close(): void {
     this.#stream?.close();
+    this.#requests?.close();
     this.#connection.close();
   }
 

@@ -10,12 +10,12 @@ import type { AcceptedSocket, ProvenPeer } from '../grpc/peer-socket.ts';
 import type { GossipMethod, Incoming } from '../grpc/service.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import type { LinkLog } from './link-log.ts';
-import { MemberLink } from './member-link.ts';
+import { MemberLink, type MemberLinkOptions } from './member-link.ts';
 import {
   everyPunctualSecond,
   type LinkRefusal,
+  linkKindOf,
   MAX_REPLICA_LINKS,
-  REPLICA_LINK_PROTOCOL,
   silenceLimit,
   type Ticker,
 } from './protocol.ts';
@@ -26,7 +26,7 @@ const CONTEST_MS = 60_000;
 
 export const NO_LINK = 'the outbound member has no link to this node';
 
-export interface MemberLinksOptions {
+export interface MemberLinksOptions extends Pick<MemberLinkOptions, 'serve'> {
   readonly tls: MeshTls;
   /** Deadline of every call. */
   readonly timeout: Millis;
@@ -85,7 +85,7 @@ export class MemberLinks {
     }
     const address = outboundAddress(accepted.peer.id);
     const member: Member = this.#members.get(address) ?? { replicas: new Map() };
-    if ('alpnProtocol' in accepted.socket && accepted.socket.alpnProtocol === REPLICA_LINK_PROTOCOL) {
+    if (linkKindOf(accepted.socket)?.isReplica === true) {
       return this.#acceptReplica(address, member, accepted);
     }
     if (!this.#members.has(address) && this.size >= this.#options.capacity) return 'too_many_links';
@@ -144,10 +144,11 @@ export class MemberLinks {
   }
 
   #begin(address: string, member: Member, accepted: AcceptedSocket): MemberLink {
-    const { tls, timeout } = this.#options;
+    const { tls, timeout, serve } = this.#options;
     const link: MemberLink = new MemberLink(accepted, {
       tls,
       timeout,
+      serve,
       up: () => this.#opened(member, link),
       ended: (cause) => this.#ended(address, member, link, cause),
     });

@@ -2,16 +2,41 @@
  * A link is a TLS connection that an outbound member opens to the gossip port of a relay, and on which the relay is the HTTP/2 client
  * (docs/protocol/outbound.md).
  */
+import type { Socket } from 'node:net';
 import type { Millis } from '../../base/brands.ts';
 import { everySecond } from '../../net/every-second.ts';
 
-/** The name of a link in ALPN. */
-export const LINK_PROTOCOL = 'muster-link/1';
+export interface LinkKind {
+  /** A replica has opened the link. */
+  readonly isReplica: boolean;
+  /** The link also carries the calls of the member, on a reverse stream. */
+  readonly isTwoWay: boolean;
+}
 
-/** The name of a link that a replica opens. A relay of ae4f214 does not know it, and selects {@link LINK_PROTOCOL}. */
-export const REPLICA_LINK_PROTOCOL = 'muster-replica-link/1';
-/** In the order in which a relay prefers them. */
-export const LINK_PROTOCOLS: readonly string[] = [REPLICA_LINK_PROTOCOL, LINK_PROTOCOL];
+/** By their names in ALPN, in the order in which a relay prefers them. An agent of ae4f214 knows only the last one. */
+const LINK_KINDS: ReadonlyMap<string, LinkKind> = new Map([
+  ['muster-replica-link/2', { isReplica: true, isTwoWay: true }],
+  ['muster-replica-link/1', { isReplica: true, isTwoWay: false }],
+  ['muster-link/2', { isReplica: false, isTwoWay: true }],
+  ['muster-link/1', { isReplica: false, isTwoWay: false }],
+]);
+
+export const LINK_PROTOCOLS: readonly string[] = [...LINK_KINDS.keys()];
+
+/** The names that a member offers: that of the kind it wants, and those that an older relay may select instead. */
+export function linkProtocolsFor(wanted: LinkKind): readonly string[] {
+  return [...LINK_KINDS]
+    .filter(([, { isReplica, isTwoWay }]) => (wanted.isReplica || !isReplica) && (wanted.isTwoWay || !isTwoWay))
+    .map(([name]) => name);
+}
+
+/** The kind that the TLS handshake has selected; undefined if the connection is no link. */
+export function linkKindOf(socket: Socket): LinkKind | undefined {
+  return 'alpnProtocol' in socket ? LINK_KINDS.get(String(socket.alpnProtocol)) : undefined;
+}
+
+/** A ping on the reverse stream, and its response. */
+export const PING = { step: 'ping', message: Buffer.alloc(0) } as const;
 
 /** The links that a relay keeps for the replicas of one member. */
 export const MAX_REPLICA_LINKS = 8;

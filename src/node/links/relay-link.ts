@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { NodeId } from '../../base/brands.ts';
+import type { Millis, NodeId } from '../../base/brands.ts';
 import type { HostPort } from '../../net/address.ts';
 import { judgeFirstBytes, type Verdict } from '../../net/first-bytes.ts';
 import { prefaceVerdict } from '../grpc/gossip-listener.ts';
@@ -7,7 +7,8 @@ import { PeerSocket, type PeerSocketOptions, type ProvenPeer } from '../grpc/pee
 import { refusalIn } from '../grpc/turn-away.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import { refusedCertificate } from '../tls/refusals.ts';
-import { LINK_PROTOCOL, LINK_PROTOCOLS, LINK_REFUSALS, OPEN_TIMEOUT_MS, Silence } from './protocol.ts';
+import { LINK_REFUSALS, linkKindOf, linkProtocolsFor, OPEN_TIMEOUT_MS, Silence } from './protocol.ts';
+import { RelayCalls } from './relay-calls.ts';
 
 /** More than any refusal has. */
 const MAX_REFUSAL_BYTES = 256;
@@ -15,6 +16,8 @@ const MAX_REFUSAL_BYTES = 256;
 export interface RelayLinkOptions extends PeerSocketOptions {
   readonly tls: MeshTls;
   readonly isReplica?: boolean | undefined;
+  /** Deadline of the member's calls over the link. Absent: it makes none. */
+  readonly callTimeout?: Millis | undefined;
   /** The relay has accepted the link. The socket still has its HTTP/2 preface to read. */
   readonly opened: (socket: Socket) => void;
   /** The link has failed or ended. Not called after {@link RelayLink.destroy}. */
@@ -28,15 +31,17 @@ export class RelayLink {
   readonly #socket: PeerSocket;
   readonly #cancelDeadline: () => void;
   readonly #silence = new Silence();
+  #calls: RelayCalls | undefined;
   #isOver = false;
 
   constructor(relay: NodeId, address: HostPort, options: RelayLinkOptions) {
     this.#relay = relay;
     this.#options = options;
+    const kind = { isReplica: options.isReplica === true, isTwoWay: options.callTimeout !== undefined };
     this.#socket = new PeerSocket(
       address,
       // With `h2` an agent that does not relay finishes the handshake too, so the cause is known.
-      { ...options, protocols: [...(options.isReplica === true ? LINK_PROTOCOLS : [LINK_PROTOCOL]), 'h2'] },
+      { ...options, protocols: [...linkProtocolsFor(kind), 'h2'] },
       { ready: (socket) => this.#awaitRelay(socket), failed: (cause) => this.#end(cause) },
     );
     this.#cancelDeadline = this.#socket.deadlines.start(OPEN_TIMEOUT_MS, () => this.#end(this.#socket.timeoutCause));
@@ -45,6 +50,11 @@ export class RelayLink {
   /** The relay with the certificate that it has shown; undefined before the TLS handshake. */
   get peer(): ProvenPeer | undefined {
     return this.#socket.peer;
+  }
+
+  /** Undefined until the link is open, and if it carries only the calls of the relay. */
+  get calls(): RelayCalls | undefined {
+    return this.#calls;
   }
 
   /** Ends an open link that is silent, or whose certificate has expired. Must be called once a second. */
@@ -67,24 +77,32 @@ export class RelayLink {
     this.#isOver = true;
     this.#cancelDeadline();
     this.#socket.destroy();
+    this.#calls?.stream.end();
   }
 
   #awaitRelay(socket: Socket): void {
     const id = this.peer?.id;
     if (id !== this.#relay) {
       this.#end(`"${id}" answers at the address of the relay: check the route of a load balancer in front of it`);
-    } else if (!('alpnProtocol' in socket) || !LINK_PROTOCOLS.some((name) => name === socket.alpnProtocol)) {
+    } else if (linkKindOf(socket) === undefined) {
       this.#end('the agent accepts no links: it runs with --no-relay, is replicated, or is too old');
     } else {
       judgeFirstBytes(socket, greetingVerdict, (isAccepted, head) => {
         if (this.#isOver) return;
         this.#cancelDeadline();
-        if (isAccepted) {
-          this.#options.tls.revocationNotices.noteAcceptance(this.peer?.id);
-          this.#options.opened(socket);
-        } else this.#refused(refusalIn(head));
+        if (isAccepted) this.#open(socket);
+        else this.#refused(refusalIn(head));
       });
     }
+  }
+
+  #open(socket: Socket): void {
+    const { tls, callTimeout, opened } = this.#options;
+    tls.revocationNotices.noteAcceptance(this.peer?.id);
+    this.#socket.markUp();
+    if (callTimeout !== undefined && linkKindOf(socket)?.isTwoWay === true)
+      this.#calls = new RelayCalls(this.#socket, callTimeout);
+    opened(socket);
   }
 
   #refused(reason: string | undefined): void {

@@ -6,23 +6,27 @@ import { parseHostPort } from '../../net/address.ts';
 import { connectionShare } from '../../net/descriptors.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import type { ClientPoolOptions } from '../grpc/client-pool.ts';
+import type { GossipServer } from '../grpc/gossip-server.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import type { LinkLog } from './link-log.ts';
 import { everyPunctualSecond, silenceLimit, type Ticker } from './protocol.ts';
-import { RelayLink } from './relay-link.ts';
+import type { RelayCalls } from './relay-calls.ts';
+import { RelayLink, type RelayLinkOptions } from './relay-link.ts';
 
 /** The members of a relay with a new certificate renew their links within so many seconds. It accepts the old ones for a minute. */
 const RENEWAL_SPREAD_SECONDS = 5;
 /** By then the relay has the new link of a replica, and the calls over the replaced one have ended. */
 const REPLACED_SECONDS = 3;
 
-export interface RelayLinksOptions extends Pick<ClientPoolOptions, 'proxy' | 'proxyFailed' | 'distrusted'> {
+export interface RelayLinksOptions
+  extends Pick<ClientPoolOptions, 'proxy' | 'proxyFailed' | 'distrusted' | 'disconnected'>,
+    Pick<RelayLinkOptions, 'callTimeout'> {
   readonly tls: MeshTls;
   readonly isReplica?: boolean;
   readonly gossipInterval: Millis;
   readonly log: LinkLog;
   /** Hands a link to the gRPC server. */
-  readonly serve: (socket: Socket, relay: NodeId) => void;
+  readonly serve: GossipServer['serveLink'];
   readonly input: (input: Input) => void;
   readonly ticker?: Ticker;
 }
@@ -60,6 +64,17 @@ export class RelayLinks {
     return this.#lastFailure;
   }
 
+  /** Whether the calls to a relay go over its link now. */
+  carriesCalls(id: NodeId): boolean {
+    return this.#relays.get(id)?.open?.calls?.isUsable === true;
+  }
+
+  /** Undefined if a call to the address needs an ordinary connection. */
+  callsTo(address: string): RelayCalls | undefined {
+    return [...this.#relays.values()].find((relay) => relay.address === address && this.carriesCalls(relay.id))?.open
+      ?.calls;
+  }
+
   /** Makes one attempt, whose result becomes an input of the core. */
   open(id: NodeId, address: string): void {
     if (this.#isStopped) return;
@@ -83,7 +98,7 @@ export class RelayLinks {
   }
 
   #dial(relay: Relay): void {
-    const { tls, isReplica, proxy, distrusted, proxyFailed } = this.#options;
+    const { tls, isReplica, callTimeout, proxy, distrusted, proxyFailed } = this.#options;
     const { id, address } = relay;
     relay.opening?.destroy();
     relay.opening = undefined;
@@ -96,6 +111,7 @@ export class RelayLinks {
     const link: RelayLink = new RelayLink(id, place, {
       tls,
       isReplica,
+      callTimeout,
       proxy,
       distrusted: (reason, detail) => distrusted?.(reason, address, detail),
       proxyFailed: (error) => proxyFailed?.(address, error),
@@ -111,7 +127,8 @@ export class RelayLinks {
     relay.closeIn = this.#options.isReplica === true ? REPLACED_SECONDS : undefined;
     relay.open = link;
     relay.opening = undefined;
-    this.#options.serve(socket, relay.id);
+    const reverse = link.calls?.stream;
+    this.#options.serve(socket, relay.id, reverse && ((stream) => reverse.attach(stream)));
     this.#options.input({ kind: 'linkOpened', peer: relay.id });
   }
 
@@ -124,6 +141,7 @@ export class RelayLinks {
     } else {
       this.#options.log.lost(relay.id, cause);
       this.#report(relay, cause);
+      if (link.calls !== undefined) this.#options.disconnected?.(relay.address);
     }
   }
 
@@ -170,7 +188,7 @@ function renewalDelay(): number {
 
 /** As many as a mesh has members. */
 const MAX_LINKS = 10_000;
-/** Each member needs a link and an ordinary connection. The remaining fifth of the descriptors is for other peers. */
+/** Each member needs a link, and at times an ordinary connection. The remaining fifth of the descriptors is for other peers. */
 const SHARE_OF_LINKS = 0.4;
 
 /** How many outbound members a relay accepts, given the descriptors of its gossip port. */

@@ -10,7 +10,7 @@ import type { CertificateRefusal } from '../../security/certificate.ts';
 import { EXTENSION_PROTOCOL, serveExchange } from '../extensions/protocol.ts';
 import type { AcceptedSocket, ProvenPeer } from '../grpc/peer-socket.ts';
 import { PROXY_PROTOCOL, refusalFrames, turnAway } from '../grpc/turn-away.ts';
-import { LINK_PROTOCOLS, LINK_REFUSALS, type LinkRefusal } from '../links/protocol.ts';
+import { LINK_PROTOCOLS, LINK_REFUSALS, type LinkRefusal, linkKindOf } from '../links/protocol.ts';
 import { FairHandshakes } from './fair-handshakes.ts';
 import { HandshakeStream, MAX_HANDSHAKE_BYTES, RECORD_HEAD_BYTES } from './handshake-stream.ts';
 import type { MeshTls } from './mesh-tls.ts';
@@ -157,7 +157,7 @@ export class TlsGate {
     const remote = remoteOf(socket);
     this.#guests.set(remote, guest);
     socket.once('close', () => this.#forget(remote, guest));
-    if (!LINK_PROTOCOLS.some((name) => name === socket.alpnProtocol)) {
+    if (linkKindOf(socket) === undefined) {
       this.#options.accept(socket);
       return;
     }

@@ -1,0 +1,79 @@
+import type { NodeId } from '../../base/brands.ts';
+import type { Sender, Turns } from '../../net/turns.ts';
+import { decodeStepRequest } from '../../wire/decode.ts';
+import { encodeStep } from '../../wire/encode.ts';
+import type { StepMessage } from '../../wire/step.ts';
+import type { GrpcCall } from '../grpc/call.ts';
+import type { GrpcConnection } from '../grpc/connection.ts';
+import { TRANSPORT_MESSAGE_BYTES } from '../grpc/options.ts';
+import { REVERSE_STEPS } from '../grpc/service.ts';
+import { PING } from './protocol.ts';
+
+/** Requests whose response the member has not taken. A member has 127 request numbers. */
+const MAX_OPEN_REQUESTS = 128;
+/** The total size of those requests. */
+const MAX_OPEN_BYTES = 2 * TRANSPORT_MESSAGE_BYTES;
+
+/** Handles a request, and calls `send` with the encoded `GossipStepResponse`. */
+export type StepHandler = (request: StepMessage, send: (response: Buffer) => void) => void;
+
+/**
+ * The relay's end of the reverse stream, which brings the requests of an outbound member. Above a limit the stream ends and the link stays:
+ * the member then calls over an ordinary connection, to which the limits of the gossip port apply.
+ */
+export class MemberRequests implements Sender {
+  readonly node: NodeId | undefined;
+  readonly waiting = new Set<() => void>();
+  untakenBytes = 0;
+  readonly #connection: GrpcConnection;
+  readonly #call: GrpcCall;
+  readonly #turns: Turns;
+  readonly #handle: StepHandler;
+  #openRequests = 0;
+  #openBytes = 0;
+
+  constructor(connection: GrpcConnection, turns: Turns, handle: StepHandler) {
+    this.node = connection.peer;
+    this.#connection = connection;
+    this.#turns = turns;
+    this.#handle = handle;
+    this.#call = connection.open(REVERSE_STEPS.path, {
+      message: (bytes) => this.#receive(bytes),
+      ended: () => this.close(),
+    });
+  }
+
+  /** Ends the stream. The member repeats the requests that have no response yet. */
+  close(): void {
+    this.waiting.clear();
+    this.#call.cancel();
+  }
+
+  #receive(bytes: Buffer): void {
+    const decoded = decodeStepRequest(bytes);
+    if (!decoded.ok) {
+      this.#connection.closeForViolation(decoded.error.detail);
+      return;
+    }
+    const request = decoded.value;
+    const send = (response: Buffer): void => this.#send(response, bytes.length);
+    this.#openRequests += 1;
+    this.#openBytes += bytes.length;
+    if (this.#openRequests > MAX_OPEN_REQUESTS || this.#openBytes > MAX_OPEN_BYTES) this.close();
+    // A ping does not wait for its turn, or the member would take a busy relay for a broken link.
+    else if (request.step === 'ping') send(encodeStep({ ...PING, number: request.number }));
+    else this.#turns.take(this, () => this.#handle(request, send));
+  }
+
+  #send(response: Buffer, requestBytes: number): void {
+    const { length } = response;
+    if (this.untakenBytes > MAX_OPEN_BYTES) this.close();
+    this.untakenBytes += length;
+    this.#call.write(response, () => {
+      this.untakenBytes -= length;
+      this.#openRequests -= 1;
+      this.#openBytes -= requestBytes;
+      this.#turns.resume(this);
+    });
+  }
+}

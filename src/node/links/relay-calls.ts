@@ -1,0 +1,94 @@
+import { status } from '@grpc/grpc-js';
+import type { Millis } from '../../base/brands.ts';
+import type { Envelope } from '../../gossip/messages.ts';
+import { CallStream } from '../grpc/call-stream.ts';
+import { MISSED_DEADLINES } from '../grpc/client-pool.ts';
+import type { Answer, LinkState } from '../grpc/connection.ts';
+import { type CallOutcome, decodedAnswer, failureOf } from '../grpc/outcome.ts';
+import type { PeerSocket } from '../grpc/peer-socket.ts';
+import type { GossipMethod, Incoming } from '../grpc/service.ts';
+import { StaleConnections } from '../grpc/stale-connections.ts';
+import { PING } from './protocol.ts';
+import { ReverseStream } from './reverse-stream.ts';
+
+/**
+ * The calls of an outbound member to a relay over their link. A link that the network has forgotten is closed only after 10 s, by when the
+ * relay would have reported the member. So a call that finds the link silent is repeated over an ordinary connection.
+ */
+export class RelayCalls {
+  readonly stream: ReverseStream;
+  readonly #socket: PeerSocket;
+  readonly #requests: CallStream;
+  readonly #stale: StaleConnections;
+  readonly #timeout: Millis;
+  #ping: Promise<LinkState> | undefined;
+  /** Consecutive missed deadlines, without even a late response. */
+  #missed = 0;
+  #isClosed = false;
+
+  /** @param timeout deadline of every call */
+  constructor(socket: PeerSocket, timeout: Millis) {
+    this.stream = new ReverseStream(socket);
+    this.#socket = socket;
+    this.#requests = new CallStream(this.stream, () => (this.#isClosed = true));
+    this.#stale = new StaleConnections(timeout);
+    this.#timeout = timeout;
+  }
+
+  /** False after the stream has ended, and from a silence until the next response. */
+  get isUsable(): boolean {
+    return !this.#isClosed && this.#missed < MISSED_DEADLINES;
+  }
+
+  /**
+   * Requires {@link isUsable}. Never rejects: a failure is an outcome.
+   *
+   * @param fallback makes the call over an ordinary connection
+   */
+  async call<Request, Response extends Envelope>(
+    method: GossipMethod<Request, Response>,
+    request: Request,
+    fallback: () => Promise<CallOutcome<Response>>,
+    late?: (answer: Incoming<Response>) => void,
+  ): Promise<CallOutcome<Response>> {
+    const ping = async (timeout: Millis): Promise<LinkState> =>
+      (this.#ping ??= this.#sendPing(timeout).finally(() => (this.#ping = undefined)));
+    const repeat = async (): Promise<CallOutcome<Response>> => {
+      this.#missed = MISSED_DEADLINES;
+      return fallback();
+    };
+    const first = this.#send(method, request, late);
+    return this.#stale.guard({ ping, deadlines: this.#socket.deadlines }, first, repeat, method.waits === true);
+  }
+
+  async #send<Request, Response extends Envelope>(
+    method: GossipMethod<Request, Response>,
+    request: Request,
+    late: ((answer: Incoming<Response>) => void) | undefined,
+  ): Promise<CallOutcome<Response>> {
+    const { step = 'probe', waits = false } = method;
+    const takeLate = (answer: Answer): void => {
+      this.#missed = 0;
+      if (waits) return;
+      this.#stale.noteLateAnswer();
+      late?.(decodedAnswer(method, answer));
+    };
+    const message = method.requestSerialize(request);
+    const reply = await this.#requests.send({ step, message, timeout: this.#timeout, late: takeLate });
+    if (reply.ok || reply.code !== status.DEADLINE_EXCEEDED) this.#missed = 0;
+    else if (!waits) this.#missed += 1;
+    return reply.ok ? { ok: true, answer: decodedAnswer(method, reply) } : failureOf(reply);
+  }
+
+  /** grpc-js does not expose the session for a ping of HTTP/2. Any byte counts, since the response may wait behind a large message. */
+  async #sendPing(timeout: Millis): Promise<LinkState> {
+    if (this.#isClosed) return 'closed';
+    const before = this.#socket.bytesRead;
+    const reply = await this.#requests.send({ ...PING, timeout, late: () => (this.#missed = 0) });
+    if (reply.ok) return 'alive';
+    if (reply.code !== status.DEADLINE_EXCEEDED) return 'closed';
+    // After a pause of this process, timers run before the response is read.
+    await new Promise((resolve) => setImmediate(resolve));
+    return this.#socket.bytesRead > before ? 'alive' : 'silent';
+  }
+}
