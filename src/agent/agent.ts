@@ -49,6 +49,12 @@ const STEADY_YOUNG_GENERATION = '--semi-space-growth-factor=1';
 const MODEST_OLD_GENERATION = '--heap-growing-percent=50';
 
 /**
+ * A small buffer keeps the whole pool alive from which it was cut, and each connection holds a few for as long as it is open. This is the
+ * size of a pool in Node.js 20. Node.js 24 has 64 KiB.
+ */
+const BUFFER_POOL_BYTES = 8 << 10;
+
+/**
  * Runs `muster agent`: one node, until a signal stops it.
  *
  * @param flags parsed from the command line, with values still as text
@@ -72,6 +78,7 @@ export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: (
     process.stderr.write(`${recording.error}\n`);
     return ExitCode.usage;
   }
+  Buffer.poolSize = BUFFER_POOL_BYTES;
   const logger = createLogger(config.log);
   const record = recording && new Recorder(recording.value, version, logger);
   const open = async (): Promise<Service<EffectiveConfig>> => openAgent(running, { logger, record, tracing, stopped });
