@@ -210,6 +210,17 @@ describe('a step on a stream', () => {
     expect(shownStep(Uint8Array.from([10, 0, ...number]))).toMatchObject({ number: 2 ** 32 - 1 });
   });
 
+  test.for([
+    ['probe', {}],
+    ['ping', Buffer.alloc(0)],
+  ] as const)('may be a %s, in the field that gossip.proto gives it', ([step, value]) => {
+    const expected = { number: 1, step, message: Buffer.alloc(0) };
+    expect(shownStep(encodeStep(expected))).toEqual(expected);
+    for (const type of ['GossipStepRequest', 'GossipStepResponse'] as const) {
+      expect(shownStep(write(type, { number: 1, [step]: value }))).toEqual(expected);
+    }
+  });
+
   test('needs two bytes for a number up to 127', () => {
     const sizes = [0, 1, 127].map((number) => encodeStep({ number, step: 'diff', message: delta }).length);
     expect(new Set(sizes)).toEqual(
@@ -253,7 +264,7 @@ describe('a step on a stream', () => {
     ['a number that is cut off', [10, 0, 24, 0x80]],
     ['a refusal that is cut off', [34, 2, 8]],
     ['only a number', [24, 1]],
-    ['only an unknown field', [42, 0]],
+    ['only an unknown field', [122, 0]],
     ['a tag that is cut off', [0x80]],
   ])('is malformed: %s', (_what, bytes) => {
     for (const decode of [decodeStepRequest, decodeStepResponse]) {
