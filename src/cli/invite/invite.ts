@@ -12,6 +12,7 @@ import { type Authority, daysProblem, issueCertificate, readAuthority, validityO
 import { failed, misused, warn } from '../../terminal/complain.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
 import { bootstrapNotice, keysInValuesProblem, meshNotice } from './advice.ts';
+import { bootstrapPeersOf } from './bootstrap-peers.ts';
 import { editClusterList, type InvitedCluster, parseClusterList, withCluster, withoutRevoked } from './cluster-list.ts';
 import { type InviteArguments, type InviteFlags, parseInviteFlags } from './flags.ts';
 import { CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, type FolderKeys, findFolder, readPolicyKeys } from './folder.ts';
@@ -150,7 +151,7 @@ async function addCluster(
     ...(Object.keys(labels).length > 0 && { labels }),
   };
   const after = withoutRevoked(withCluster(list.value, entry), id);
-  const peers = [...new Set(after.clusters.flatMap(({ address }) => address ?? []))];
+  const peers = bootstrapPeersOf(after, entry);
   const { authorities, folderKeys } = authority;
   const policyKeys = offeredKeys(folderKeys, given);
   const membership = {

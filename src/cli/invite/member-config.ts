@@ -12,7 +12,7 @@ auth:
 /** What an invited cluster gets from its mesh. */
 export interface Membership {
   readonly mesh: string;
-  /** The addresses of the reachable clusters that were invited so far. */
+  /** The addresses of reachable clusters that were invited so far. */
   readonly peers: readonly string[];
   /** The certificate of the agent. */
   readonly issued: KeyedCertificate;
@@ -100,7 +100,7 @@ ${relays.length === 0 ? '' : relayList}
 gossip:
   # Set this if the cluster reaches others only through a proxy.
   # proxy: http://proxy.example.com:3128
-  # The reachable clusters invited so far. One that answers is enough.
+  # Reachable clusters invited so far. One that answers is enough.
   bootstrapPeers:
 ${peerList}
 ${gossipTls}${authTls === '' ? '' : auth}`;
@@ -132,7 +132,7 @@ gossip:
   bind: ${bindAddress(host, gossipBindPort)}
   # Address at which the other clusters reach this one.
   advertise: ${JSON.stringify(formatHostPort({ host, port: gossipPort }))}
-  # The reachable clusters invited so far. One that answers is enough.
+  # Reachable clusters invited so far. One that answers is enough.
   bootstrapPeers:
 ${peerList}
 ${gossipTls}

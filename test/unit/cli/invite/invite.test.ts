@@ -238,6 +238,13 @@ describe('the configuration file of an invited cluster', () => {
     });
   });
 
+  it('has at most 16 addresses', async () => {
+    const dates = 'notBefore: 2026-01-01T00:00:00Z, notAfter: 2028-01-01T00:00:00Z';
+    const clusters = Array.from({ length: 40 }, (_, at) => `- { id: c${at}, address: "c${at}:7946", ${dates} }\n`);
+    await writeFile(join(folder, 'clusters.yaml'), `mesh: acme\nclusters:\n${clusters.join('')}`);
+    expect(configOf({ file: await invite('prod-eu') }).gossip.bootstrapPeers).toHaveLength(16);
+  });
+
   it('keeps names as text that YAML could read as something else', async () => {
     expect(parse(await invite('1.0'), { version: '1.1' })).toMatchObject({ nodeId: '1.0' });
     expect(parse(await invite('no'), { version: '1.1' })).toMatchObject({ nodeId: 'no' });
