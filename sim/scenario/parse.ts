@@ -7,6 +7,9 @@ import { NETWORKS, type NetworkName, type Scenario, type Step, type When } from 
 import { parseSetting, type Settings } from './settings.ts';
 import { Expected, Words } from './words.ts';
 
+/** A file that is no scenario can have millions. */
+const MAX_PROBLEMS = 100;
+
 const STATEMENTS = [
   'nodes',
   'network',
@@ -72,6 +75,10 @@ export function parseScenario(
     } catch (error) {
       if (!(error instanceof Expected)) throw error;
       problems.push({ line: index + 1, why: error.message });
+      if (problems.length === MAX_PROBLEMS) {
+        const first = problems.map(({ line, why }) => `${file}:${line}: ${why}`);
+        return err([...first, `${file}: stopped reading after ${MAX_PROBLEMS} mistakes`]);
+      }
     }
   }
   const { nodes, run } = draft;

@@ -11,6 +11,8 @@ import { lineIn, NEGATION_DROPPED, negationLine, parseYamlWithProblems, type Yam
 const MAX_LENGTH = 1 << 18;
 /** Maximum nesting depth. The settings need three levels. */
 const MAX_DEPTH = 20;
+/** More than the bootstrap peers that ae4f214 can have written into a file of the maximum length. */
+const MAX_ENTRIES = 25_000;
 /** Maximum number of syntax errors in a report, since one mistake often causes many. */
 const MAX_SYNTAX_ERRORS = 5;
 
@@ -28,7 +30,12 @@ export function readFileLayer(settings: readonly Setting[], path: string, conten
     return { given: new Map(), problems: [{ code: 'MUSTER_CONFIG_FILE_SYNTAX', source: path, message }] };
   }
   // The reader detects duplicate keys itself, to report all of them by name.
-  const parsed = parseYamlWithProblems(content, { isOwnFormat: true, mayRepeatKeys: true, maxDepth: MAX_DEPTH });
+  const parsed = parseYamlWithProblems(content, {
+    isOwnFormat: true,
+    mayRepeatKeys: true,
+    maxDepth: MAX_DEPTH,
+    maxEntries: MAX_ENTRIES,
+  });
   if (!parsed.ok) return { given: new Map(), problems: syntaxProblems(path, parsed.error) };
   return new FileReader(settings, path, parsed.value).read();
 }

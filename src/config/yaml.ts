@@ -14,11 +14,12 @@ import {
 import { err, ok, type Result } from '../base/result.ts';
 import { short } from '../base/text.ts';
 import { typographyProblem, withPlainSpaces } from './typography.ts';
+import { MAX_TOKENS, sizeExcess } from './yaml-size.ts';
 import { valuesOf } from './yaml-values.ts';
 
 const MAX_DEPTH = 100;
-/** Words, signs and spaces. The parser keeps an object for each, so this bounds its memory. */
-const MAX_TOKENS = 2_000_000;
+/** Of a text that is too large, so many characters are parsed, because endless nesting is the more exact cause. */
+const PROBED_LENGTH = 4_096;
 
 /** The line starts of the documents that were parsed here. */
 const LINES = new WeakMap<Document, LineCounter>();
@@ -36,6 +37,8 @@ export interface YamlOptions {
   readonly mayRepeatKeys?: boolean;
   /** Of lists and maps. Default: 100. */
   readonly maxDepth?: number;
+  /** Of all lists and maps together. Default, and at most: 300,000. */
+  readonly maxEntries?: number;
   /**
    * For the files that only Muster reads, and in which every value counts. Non-breaking spaces are spaces, the first documents may be
    * empty, and tags and typographic quotes are errors. Default: false.
@@ -79,11 +82,20 @@ export function parseYamlWithProblems(
     const { line, col } = lines.linePos(offset);
     return { line, column: col, reason };
   };
-  const { tokens, excess, negation } = tokensOf(text, maxDepth, lines);
+  const tooLarge = sizeExcess(text, options.maxEntries);
+  const { tokens, excess, negation } = tokensOf(tooLarge ? text.slice(0, PROBED_LENGTH) : text, maxDepth, lines);
+  if (tooLarge !== undefined && excess === undefined) {
+    const before = text.slice(0, tooLarge.offset);
+    const column = before.length - before.lastIndexOf('\n');
+    return err([{ line: before.split('\n').length, column, reason: tooLarge.reason }]);
+  }
   const stop = excess && located(excess);
   // The parser's own check of keys takes quadratic time, and the warnings that it prints quote values.
   const composer = new Composer({ uniqueKeys: false, logLevel: 'error', resolveKnownTags: !isOwnFormat });
-  const documents = [...composer.compose(tokens, true, text.length)] as [Document.Parsed, ...Document.Parsed[]];
+  const documents = withoutStackTraces(() => [...composer.compose(tokens, true, text.length)]) as [
+    Document.Parsed,
+    ...Document.Parsed[],
+  ];
   const [error, ...others] = documents
     .flatMap(({ errors, warnings }) => (isOwnFormat ? errors.concat(warnings) : errors))
     .map((each) => located({ offset: each.pos[0], reason: reasonOf(each, text) }))
@@ -101,6 +113,17 @@ export function parseYamlWithProblems(
   LINES.set(document, lines);
   if (negation !== undefined) NEGATIONS.set(document, lines.linePos(negation).line);
   return ok(document);
+}
+
+/** The parser creates an `Error` for each mistake, and each character can be one. Their stack traces would take most of the memory. */
+function withoutStackTraces<Value>(run: () => Value): Value {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return run();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
 }
 
 /** What is wrong with the line that {@link negationLine} returns. */
@@ -121,21 +144,16 @@ interface Tokens {
   readonly negation?: number | undefined;
 }
 
-/** Stops before the size or the depth can end the process. */
+/** Stops before the depth can end the process. */
 function tokensOf(text: string, maxDepth: number, lines: LineCounter): Tokens {
   const parser = new Parser(lines.addNewLine);
   const tokens: CST.Token[] = [];
-  let count = 0;
   let negation: number | undefined;
   lines.addNewLine(0);
   for (const lexeme of new Lexer().lex(text)) {
     if (lexeme === '!') negation ??= parser.offset;
     for (const token of parser.next(lexeme)) tokens.push(token);
-    count += 1;
     const { offset, stack } = parser;
-    if (count > MAX_TOKENS) {
-      return { tokens: [], excess: { offset, reason: `it has more than ${MAX_TOKENS} words and signs` } };
-    }
     // The first entry is the document.
     if (CST.isCollection(stack[maxDepth + 1])) {
       const excess = { offset, reason: `it nests lists and maps deeper than ${maxDepth}` };

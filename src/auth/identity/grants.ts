@@ -105,7 +105,8 @@ export function withGrantableRoles<Document>(
     const problems = parsed.success
       ? [...placesWithoutNamespaces(written, grantableRoles, [])].map((path) => ({ code: 'custom', path, message }))
       : parsed.error.issues;
-    context.issues.push(...(problems as typeof context.issues));
+    // There can be more problems than a call can have arguments.
+    for (const problem of problems as typeof context.issues) context.issues.push(problem);
     return parsed.data as Document;
   });
 }

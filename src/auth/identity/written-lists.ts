@@ -15,8 +15,10 @@ export function writtenList<Item extends z.ZodType>(
 ): z.ZodType<readonly z.output<Item>[]> {
   // A void item keeps its place, so that an error names the right one.
   const orVoid = z.preprocess((given) => (isRecord(given) ? tidy(given) : given), item.nullable());
+  // The count comes first, so that a long list of invalid items costs nothing.
+  const counted = z.array(z.unknown()).max(most);
   return z
-    .preprocess((given) => (isEmptyMap(given) ? [] : [given ?? []].flat()), z.array(orVoid).max(most))
+    .preprocess((given) => (isEmptyMap(given) ? [] : [given ?? []].flat()), counted.pipe(z.array(orVoid)))
     .transform((items) => items.filter((each) => each !== null))
     .default([]);
 }

@@ -6,6 +6,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { nearest, quote, short } from '../../base/text.ts';
 import { isPlaceholder, LABELS } from '../../config/kinds.ts';
 import { splitAtCommas } from '../../config/layer.ts';
+import { listUntilProblem } from '../../config/list-shape.ts';
 import { given } from '../../config/read.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
@@ -95,12 +96,12 @@ export const switchShape = textShape('must be true or false', (text) => /^(?:tru
 const relaysShape = z
   .preprocess(
     (value) => (typeof value === 'string' ? splitAtCommas(value) : value),
-    z.array(idShape.nullable(), 'must be a list of ids').nullish(),
+    listUntilProblem(idShape.nullable(), 'must be a list of ids').nullish(),
   )
   .transform((ids) => [...new Set(ids)].filter((id) => id !== null).map(nodeId))
   .transform((ids) => (ids.length > 0 ? ids : undefined));
 
-export const policyKeysShape = z.array(z.string().refine((text) => parsePublicKey(text).ok));
+export const policyKeysShape = listUntilProblem(z.string().refine((text) => parsePublicKey(text).ok));
 
 /** An empty map is the same as none. */
 export const labelsShape = z
@@ -167,8 +168,7 @@ function meantKey(written: string): (typeof OPTIONAL_KEYS)[number] | undefined {
 const listShape = z.object(
   {
     mesh: textShape(`must be ${SETTINGS.mesh.kind.expects}, in lower case`, (text) => parseMeshName(text).ok),
-    clusters: z
-      .array(clusterShape, 'must be a list')
+    clusters: listUntilProblem(clusterShape, 'must be a list')
       // YAML reads the key as null after the last cluster is deleted.
       .nullable()
       .transform((clusters, { issues }) => {
@@ -217,6 +217,13 @@ export function formatClusterList(list: ClusterList): string {
  * @param changed the id of the cluster; default: all
  */
 export function editClusterList(text: string, wanted: ClusterList, changed?: string): string {
+  const edited = editedText(text, wanted, changed);
+  // Through a YAML anchor, the edit could change other clusters too.
+  return isDeepStrictEqual(parseClusterList(edited), ok(wanted)) ? edited : formatClusterList(wanted);
+}
+
+/** Its syntax tree is garbage before the result is parsed. */
+function editedText(text: string, wanted: ClusterList, changed: string | undefined): string {
   const parsed = parseYaml(withPlainSpaces(text));
   if (!parsed.ok) return formatClusterList(wanted);
   const document: Document = parsed.value;
@@ -242,9 +249,7 @@ export function editClusterList(text: string, wanted: ClusterList, changed?: str
     const { comment = null, commentBefore = null } = isNode(clusters) ? clusters : {};
     document.set('clusters', Object.assign(document.createNode(wanted.clusters), { comment, commentBefore }));
   }
-  const edited = document.toString({ lineWidth: 0, verifyAliasOrder: false });
-  // Through a YAML anchor, the edit could change other clusters too.
-  return isDeepStrictEqual(parseClusterList(edited), ok(wanted)) ? edited : formatClusterList(wanted);
+  return document.toString({ lineWidth: 0, verifyAliasOrder: false });
 }
 
 function editCluster(former: YAMLMap, cluster: InvitedCluster): void {

@@ -4,11 +4,12 @@ import { type Document, visit } from 'yaml';
 import * as z from 'zod';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
+import { listUntilProblem } from '../../config/list-shape.ts';
 import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
 import { formatLimit, MAX_BYTES } from '../../files/limits.ts';
 import { readIfExists } from '../../files/read.ts';
 
-const entries = z.array(z.looseObject({ name: z.string() })).nullish();
+const entries = listUntilProblem(z.looseObject({ name: z.string() })).nullish();
 
 /** What every kubeconfig must be. The fields of an entry are checked where it is used, so others may have what Muster does not know. */
 const KUBECONFIG = z.looseObject({

@@ -182,3 +182,13 @@ describe('the shipped scenarios', () => {
     expect(await loadScenario('./no-such.txt')).toEqual({ ok: false, error: [expect.stringContaining('no-such.txt')] });
   });
 });
+
+describe('a file that is no scenario', () => {
+  it('is read up to its 100th mistake', () => {
+    const parsed = parseScenario('x\n'.repeat(1_000), 'log');
+    expect(parsed.ok ? [] : parsed.error.slice(99)).toEqual([
+      expect.stringMatching(/^log:100: /),
+      'log: stopped reading after 100 mistakes',
+    ]);
+  });
+});
