@@ -11,6 +11,8 @@ import {
   negationLine,
   parseYamlWithProblems,
 } from '../../config/yaml.ts';
+import { type Piece, piecesOf } from '../../config/yaml-pieces.ts';
+import { sizeExcess } from '../../config/yaml-size.ts';
 import { MAX_DIRECTIVE_BYTES } from '../../store/directive.ts';
 import { CLAIM_RULE } from '../identity/claim-rules.ts';
 import { inPlainWords, misplacedKey } from '../identity/file-problems.ts';
@@ -20,6 +22,8 @@ import { tidyGrant, writtenList } from '../identity/written-lists.ts';
 import { POLICY_OIDC, refusedKey } from './file-oidc.ts';
 import { negatedSelector, SCOPE } from './file-scope.ts';
 
+/** What an auth server can parse at once within the chart's memory limit. A list of different names reaches the limit of bytes first. */
+const MAX_PIECE_ENTRIES = 70_000;
 /** In PEM, or the middle line of an Ed25519 key alone. Comments are published too. */
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY|MC4CAQAwBQYDK2Vw/;
 /** The key under which {@link withLines} adds the line of an item. In YAML it would begin a comment. */
@@ -70,11 +74,52 @@ export type PolicyGrant = PolicyRule['grants'][number];
 /**
  * Parses a policy. The result depends on nothing but the text: what a cluster does not allow is refused there, at the sign-in.
  *
+ * @param isSigned a signed policy may have any number of entries, since ae4f214 accepted it
  * @returns the policy, or its mistakes with line and cause, safe to print
  */
-export function parsePolicy(text: string): Result<Policy, string> {
+export function parsePolicy(text: string, { isSigned = false } = {}): Result<Policy, string> {
   const problem = textProblem(text);
   if (problem !== undefined) return err(problem);
+  // A directive such as %YAML, or a merge key, would hold only for its own piece.
+  const pieces = /^(?:%|<<)/m.test(text) ? [{ text, linesBefore: 0 }] : [...piecesOf(text)];
+  const tooLarge = isSigned ? undefined : pieces.map(sizeProblem).find((each) => each !== undefined);
+  if (tooLarge !== undefined) return err(tooLarge);
+  const policy = pieces.length > 1 ? parseInPieces(pieces) : undefined;
+  return policy === undefined ? parseWhole(text) : ok(policy);
+}
+
+function sizeProblem({ text, linesBefore }: Piece): string | undefined {
+  const excess = sizeExcess(text, MAX_PIECE_ENTRIES);
+  if (excess === undefined) return undefined;
+  const line = linesBefore + text.slice(0, excess.offset).split('\n').length;
+  return `line ${line}: ${excess.reason} that must be parsed at once; write shorter rules, and begin each with "- "`;
+}
+
+/** Takes a fraction of the memory. Returns undefined for any slip, which {@link parseWhole} describes. */
+function parseInPieces(pieces: readonly Piece[]): Policy | undefined {
+  const counts = new Map<string, number>();
+  const parts: Policy[] = [];
+  for (const { text, linesBefore, continues } of pieces) {
+    const yaml = parseYamlWithProblems(text, { isOwnFormat: true });
+    if (!yaml.ok || negationLine(yaml.value) !== undefined) return undefined;
+    const content = contentWithProblem(yaml.value, { asText: true, mayHaveAliases: false });
+    if (!content.ok || !isRecord(content.value)) return undefined;
+    for (const [key, items] of Object.entries(content.value)) {
+      const count = (counts.get(key) ?? 0) + [items].flat().length;
+      if ((key !== continues && counts.has(key)) || count > (key === 'users' ? MOST.users : MOST.rules))
+        return undefined;
+      counts.set(key, count);
+    }
+    const part = FILE.safeParse(withLines(content.value, [], (path) => lineOf(text, yaml.value, path) + linesBefore));
+    if (!part.success) return undefined;
+    parts.push(part.data);
+  }
+  const [users, rules] = [parts.flatMap((part) => part.users), parts.flatMap((part) => part.rules)];
+  if (clashIn(users) !== undefined) return undefined;
+  return { oidc: parts.find((part) => part.oidc !== undefined)?.oidc, users, rules };
+}
+
+function parseWhole(text: string): Result<Policy, string> {
   const yaml = parseYamlWithProblems(text, { isOwnFormat: true });
   if (!yaml.ok) return err(`line ${yaml.error[0].line} is not valid YAML: ${yaml.error[0].reason}`);
   const document: Document = yaml.value;

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { parseSignedPolicy } from '../../../../src/auth/policy/effective-policy.ts';
 import { type Policy, parsePolicy } from '../../../../src/auth/policy/file.ts';
 import { policyWarnings } from '../../../../src/auth/policy/file-warnings.ts';
 import { newUserKey } from '../../../../src/security/user-key.ts';
@@ -153,5 +154,44 @@ describe('warnings about a policy', () => {
   ])('compares %s with the members', (scope, warnings) => {
     const members = [{ id: 'prod-eu', labels: { env: 'prod' } }];
     expect(policyWarnings(policyOf(OIDC + rule(`${scope}\n    ${VIEW}`)), members)).toEqual(warnings);
+  });
+});
+
+describe('a policy that is parsed in pieces', () => {
+  const padding = `# ${'x'.repeat(9_000)}`;
+  const users = `users:\n${['a', 'b', 'c', 'd', 'e'].map((name) => `- name: ${name} ${padding}\n  ${VIEW}\n`).join('')}`;
+  const rules = `rules:\n${`- when: { groups: dev } ${padding}\n  ${VIEW}\n-\n`.repeat(5)}`;
+
+  it.each([
+    ['users, a provider and rules', users + OIDC + rules, true],
+    ['no provider', `---\n${rules}${users}---\n`, true],
+    ['a dropped "!"', `${rules}- when: { groups: ! guests }\n`, true],
+    ['a merge key', `${users}<<: { rules: [{ when: { a: b } }] }\n${rules}`, true],
+    ['a repeated list', `${users}${rules}users: []\n`, false],
+    ['a repeated provider', OIDC + users + OIDC, false],
+    ['a repeated name', `${users}- name: a\n`, false],
+    ['a second document', `${users}---\n${rules}`, false],
+    ['a mistake in its last rule', `${rules}- grants: []\n`, false],
+  ])('with %s means the same as a short one', (_, text, isValid) => {
+    const parsed = parsePolicy(text);
+    expect(parsed.ok).toBe(isValid);
+    expect(parsed).toEqual(parsePolicy(text.replaceAll(padding, '')));
+  });
+
+  it('is refused with over 70,000 entries in a rule, unless it is signed already', () => {
+    const text = `${rules}- when: { groups: [${'a,'.repeat(70_000)}z] }\n`;
+    expect(parsePolicy(text)).toEqual({
+      ok: false,
+      error: expect.stringMatching(/^line 17: it has more than 70000 entries/),
+    });
+    const signed = parseSignedPolicy({ content: Buffer.from(text) });
+    expect(signed.ok && signed.value.rules.at(-1)?.when).toEqual([{ name: 'groups', values: new Set(['a', 'z']) }]);
+  });
+
+  it('has at most 10,000 rules in all', () => {
+    expect(parsePolicy(rules + '-\n'.repeat(9_991))).toEqual({
+      ok: false,
+      error: 'line 2: rules: must have at most 10000 items',
+    });
   });
 });
