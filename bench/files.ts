@@ -1,7 +1,8 @@
 import { usersFileFor } from '../src/auth/identity/users-file.ts';
 import type { Result } from '../src/base/result.ts';
 import { parseKubeconfigText } from '../src/kubernetes/kubeconfig/parse.ts';
-import type { Bench } from './harness/bench.ts';
+import { peakWithConfiguration, peakWithPolicy, peakWithUsers } from './files/peak-memory.ts';
+import type { Bench, BenchOptions } from './harness/bench.ts';
 import { type Figure, ratios } from './harness/figure.ts';
 
 const SUBJECTS = [
@@ -9,8 +10,22 @@ const SUBJECTS = [
   { what: 'contexts', count: 2_000, textOf: kubeconfig, parse: parseKubeconfigText },
 ] as const;
 
+/** With the chart's memory limit in MiB. The policies have nearly the most bytes. */
+const PEAKS = [
+  {
+    what: 'agent, configuration of 25000 entries',
+    limit: 512,
+    peakWith: peakWithConfiguration,
+    text: `relays: [${'~,'.repeat(24_990)}]`,
+  },
+  { what: 'auth server, empty policy', limit: 256, peakWith: peakWithPolicy, text: 'rules: []' },
+  { what: 'auth server, 800 rules of 100 groups', limit: 256, peakWith: peakWithPolicy, text: policy(800, 100) },
+  { what: 'auth server, one rule of 60000 groups', limit: 256, peakWith: peakWithPolicy, text: policy(1, 60_000) },
+  { what: 'auth server, 10000 users', limit: 256, peakWith: peakWithUsers, text: usersFile(10_000) },
+] as const;
+
 /** Parsing large files, against a tenth of their size: linear growth gives a ratio of 10, quadratic growth one of 100. */
-export const files: Bench = async ({ runs }) => {
+export const files: Bench = async ({ runs, program }) => {
   const each = (measure: () => number): number[] => Array.from({ length: runs }, measure);
   const figures = SUBJECTS.map(({ what, count, textOf, parse }): Figure => {
     const [large, small] = [textOf(count), textOf(count / 10)];
@@ -24,8 +39,20 @@ export const files: Bench = async ({ runs }) => {
   return [
     ...figures,
     { what: 'longest step of a reload, 10000 users', unit: 'ms', values: each(() => longestStep(users)) },
+    ...(process.platform === 'linux' ? await peaks({ runs, program }) : []),
   ];
 };
+
+async function peaks({ runs, program }: Pick<BenchOptions, 'runs' | 'program'>): Promise<readonly Figure[]> {
+  const figures: Figure[] = [];
+  for (const { what, limit, peakWith, text } of PEAKS) {
+    const values: number[] = [];
+    while (values.length < runs) values.push(await peakWith(program, text));
+    const against = { what: "the chart's limit", ratios: values.map((value) => value / limit) };
+    figures.push({ what: `peak RSS: ${what}`, unit: 'MiB', values, against });
+  }
+  return figures;
+}
 
 function cpuMs(parse: () => Result<unknown, string>, times = 1): number {
   const before = process.cpuUsage();
@@ -48,6 +75,11 @@ function longestStep(text: string): number {
 
 function numbered(count: number, item: (at: number) => string): string {
   return Array.from({ length: count }, (_, at) => item(at)).join('');
+}
+
+function policy(rules: number, groups: number): string {
+  const names = Array.from({ length: groups }, (_, at) => at.toString(36)).join();
+  return `rules:\n${`- when: {groups: [${names}]}\n  grants: [{role: view, period: 1h}]\n`.repeat(rules)}`;
 }
 
 function usersFile(count: number): string {
