@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
+import { parseLabelSelector } from '../../src/base/label-selector.ts';
 import type { ClusterAccess, ClusterCredentials } from '../../src/login/standing/standing-cluster.ts';
 import { StandingLogin, type StandingOptions } from '../../src/login/standing/standing-login.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
@@ -47,6 +48,7 @@ class Program {
   readonly stored: Map<string, ClusterCredentials>;
   access: ReadonlyMap<string, ClusterAccess> = new Map();
   canWrite = true;
+  readonly warnings: string[] = [];
 
   constructor(options: Partial<StandingOptions> = {}, stored: Program['stored'] = new Map()) {
     this.stored = new Map(stored);
@@ -54,7 +56,7 @@ class Program {
     const storedReceipts = async () => this.#receipts.values();
     this.login = new StandingLogin(
       { ...files, selector: [], name: 'argocd', now, storedReceipts, ...options },
-      { ended: ended.signal, warn: () => undefined },
+      { ended: ended.signal, warn: (line) => void this.warnings.push(line) },
     );
   }
 
@@ -230,6 +232,18 @@ test('standing login: a cluster that grants no role is refused, and keeps no ses
   );
   expect(guest.access.has('old')).toBe(false);
   await expect.poll(async () => sessionsIn(api), { timeout: 30_000 }).toBe(2);
+});
+
+test('standing login: a selector or an id that matches no cluster is reported once', async () => {
+  const selector = parseLabelSelector('env=prd');
+  if (!selector.ok) throw new Error('the selector is invalid');
+  const mistyped = new Program({ selector: selector.value, ids: ['eu', 'stor'] });
+  await mistyped.until('it warns', ({ warnings }) => warnings.length > 0);
+  expect((await mistyped.pass()).warnings).toEqual([
+    'the cluster "eu" does not match the selector',
+    'the cluster "stor" is not in the memberlist',
+    'no cluster matches the selector; "muster members" shows the labels',
+  ]);
 });
 
 test('standing login: a restart goes on with the stored credentials, unless they were edited', async () => {

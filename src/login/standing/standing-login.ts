@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import pLimit from 'p-limit';
 import { type LabelSelector, selects } from '../../base/label-selector.ts';
 import { ok, type Result } from '../../base/result.ts';
+import { quote } from '../../base/text.ts';
 import { isConclusive, type ListedMember } from '../../remote/agent/agent-api.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { RequestedAccess } from '../requested-access.ts';
@@ -53,6 +54,7 @@ export class StandingLogin {
   readonly #inTurn = pLimit(AT_ONCE);
   #members: readonly ListedMember[] = [];
   #problem: MeshProblem | undefined;
+  #mismatches: readonly string[] = [];
 
   constructor(options: StandingOptions, { ended, warn }: Unattended) {
     const { name, access = {}, renewAfterMs = Number.POSITIVE_INFINITY, now = Date.now } = options;
@@ -76,6 +78,7 @@ export class StandingLogin {
     if (previous !== undefined && previous !== link.known?.url) this.#hurry(gatewayOf(previous));
     const { name, members } = mesh.value;
     this.#members = members;
+    this.#reportMismatches();
     return ok({ name, members, isConclusive: isConclusive(mesh.value) });
   }
 
@@ -111,6 +114,21 @@ export class StandingLogin {
       scope.abort();
     }
     return new Map(selected.map((id) => [id, this.#clusterOf(id).access]));
+  }
+
+  /** Without this, a mistyped label or id would look like a sync that has nothing to do. */
+  #reportMismatches(): void {
+    const { selector, ids = [] } = this.#options;
+    const matching = this.#members.filter(({ state }) => selects(selector, state.labels));
+    const mismatches = ids
+      .filter((wanted) => !matching.some(({ id }) => id === wanted))
+      .map((wanted) => {
+        const isMember = this.#members.some(({ id }) => id === wanted);
+        return `the cluster ${quote(wanted)} ${isMember ? 'does not match the selector' : 'is not in the memberlist'}`;
+      });
+    if (matching.length === 0) mismatches.push('no cluster matches the selector; "muster members" shows the labels');
+    for (const line of mismatches) if (!this.#mismatches.includes(line)) this.#shared.warn(line);
+    this.#mismatches = mismatches;
   }
 
   #beginWork(
