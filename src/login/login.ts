@@ -223,6 +223,8 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
   adviseProxy(entries, invocation);
   if (flags.staySignedIn === true && entries.some(({ proxy, impersonation }) => (proxy ?? impersonation) !== undefined))
     invocation.warn('a renewal can change your kubeconfig, so run programs with "muster proxy -- PROGRAM"');
+  if (previous?.request?.staySignedIn === true && flags.staySignedIn !== true && flags.reason === undefined)
+    invocation.warn('your login no longer renews itself; to keep that, log in with --stay-signed-in');
   checkGateway(chosen, entries, invocation);
   return signedIn.map(({ session }) => session);
 }

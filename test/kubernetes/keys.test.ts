@@ -344,7 +344,11 @@ test('--stay-signed-in: a program behind muster proxy gets an extension while id
 });
 
 test('--stay-signed-in: after the end of a session muster kubectl works at once, and kubectl with a tunnel the second time', async () => {
-  await expireInUs();
+  for (const api of apis) await api.run('kubectl', 'delete', 'signins', '-n', 'muster-sessions', '--all');
+  await expect
+    .poll(async () => (await shell('muster whoami')).stderr, { timeout: 60_000 })
+    .toContain('the next kubectl command tries to renew them');
+  await leave(0, 'prod-eu', 'prod-us', 'store');
   expect(await shell('muster kubectl -l env=prod -- get pods --namespace shop')).toMatchObject({ code: 0 });
   await expireInUs();
   expect((await shell(PODS)).stderr).toContain('you are signed in again, and your kubeconfig has changed');
@@ -354,7 +358,10 @@ test('--stay-signed-in: after the end of a session muster kubectl works at once,
 test('--stay-signed-in ends with a logout, and with a login without the flag', async () => {
   expect(await shell('muster logout')).toMatchObject({ code: 0 });
   expect(await shell(PODS)).toMatchObject({ code: 1, stderr: expect.stringContaining('you are not signed in') });
-  expect(await shell(`${STAY_LOGIN}; muster login --for 30m`)).toMatchObject({ code: 0 });
+  expect(await shell(`${STAY_LOGIN}; muster login --for 30m`)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('your login no longer renews itself'),
+  });
   await expireInUs();
   const before = logins();
   expect((await shell(PODS)).stderr).toContain('your session at prod-us has ended; run "muster login"');

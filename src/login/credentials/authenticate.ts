@@ -1,5 +1,5 @@
 import type { KeyObject } from 'node:crypto';
-import { ExplainedError } from '../../base/text.ts';
+import { ExplainedError, printable } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
 import { tokenIn } from '../../files/token.ts';
 import type { SignInInfo } from '../../remote/auth-server/responses.ts';
@@ -60,7 +60,7 @@ export function needsFile(info: SignInInfo): boolean {
 export function flagsToRepeat(profile: Profile): CredentialFlags {
   const { user, request: { browser = true, key } = {} } = profile;
   if (user.type === 'key' && lastKeyOf(profile) === undefined)
-    throw new ExplainedError('your key can not be read again');
+    throw new ExplainedError(`your key can not be read again${key === undefined ? '' : ` from ${printable(key)}`}`);
   return { browser, key, storedToken: user.type === 'token' ? user : undefined };
 }
 
