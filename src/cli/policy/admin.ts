@@ -61,6 +61,9 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
     });
     say(
       ...keys.map((each) => `Added ${keyHolder(each, added)} to ${printable(join(folder, ADMINS))}.`),
+      ...(given === undefined
+        ? [`You gave no public key, so ${name} is now the holder of ${POLICY_KEY} in that folder.`]
+        : []),
       `Commit ${ADMINS} and ${GIT_IGNORE}. A cluster obeys a new key only after you invite it again and install its new file.`,
     );
     if (given !== undefined && held.length > 1) {
