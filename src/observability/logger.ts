@@ -12,6 +12,8 @@ export type LogFormat = 'json' | 'pretty';
 export interface LoggerOptions {
   readonly level: LogLevel;
   readonly format: LogFormat;
+  /** Goes into each audit record, because auditors merge the logs of all clusters. */
+  readonly nodeId?: string;
 }
 
 const SECRET_FIELDS = ['authorization', 'token', 'password', 'secret', 'cookie'];
@@ -34,6 +36,7 @@ export function createLogger(options: LoggerOptions, destination?: DestinationSt
       level: options.level,
       // The log collector adds the process id and the host name. Lines that need the name of the node contain it.
       base: null,
+      mixin: (fields) => ('audit' in fields ? { nodeId: options.nodeId } : {}),
       timestamp: stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
       redact: { paths: SECRET_PATHS, censor: '[redacted]' },

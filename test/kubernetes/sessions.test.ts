@@ -445,6 +445,7 @@ test('audit.md: the logs name who deleted a ConfigMap through a tunnel, after th
   await admin('create', 'configmap', 'cart', '--namespace=shop');
   expect(await zoe.loginAsBob(...ELEVATION)).toMatchObject({ code: 0 });
   await expect(laptop('last').kubectl('delete configmap cart --namespace=shop')).rejects.toThrow('Forbidden');
+  await zoe.kubectl('delete configmap cart --namespace=shop --dry-run=server');
   await zoe.kubectl('delete configmap cart --namespace=shop');
   expect(await zoe.kubectl('config view --minify')).toContain('proxy-url');
   await zoe.muster(TODAY, 'logout');
@@ -463,7 +464,7 @@ test('audit.md: the logs name who deleted a ConfigMap through a tunnel, after th
   const person = await ask('Who deleted this?', 'ACCOUNT', deletion.trim().split(':').at(-1));
   expect(JSON.parse(person)).toEqual({ username: ZOE, subject: `file:${ZOE}` });
   expect(await ask('Who was administrator last week?', 'jq')).toMatch(
-    /^\S+Z\t\S+Z\tZoë\.Ng@example\.com\tcluster-admin\t\*\tINC-12\n$/,
+    /^\S+Z\t\S+Z\teu\tZoë\.Ng@example\.com\tcluster-admin\t\*\tINC-12\t[0-9a-f-]{36}\n$/,
   );
   const block = { signedAt: '2030-01-31T12:00:00.000Z', audit: 'block', signer: 'KEY', reason: 'INC-13' };
   const blocks = ['dave', 'erin', 'dave'].map((name) => JSON.stringify({ ...block, name }));

@@ -15,7 +15,7 @@ export async function runAuthServer(flags: FlagValues): Promise<ExitCode> {
   const loaded = RunningConfig.load(AUTH_SERVER_CONFIG, input);
   if (!loaded.ok) return misconfigured(loaded.error);
   const config = loaded.value;
-  const logger = createLogger(config.current.log);
+  const logger = createLogger({ ...config.current.log, nodeId: config.current.nodeId });
   const open = async () => openAuthServer(config, logger);
   return runService({ command: 'muster auth-server', config, logger, open });
 }
