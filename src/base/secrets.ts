@@ -1,5 +1,5 @@
 /**
- * Keeps secrets out of messages that quote input (docs/guides/certificates.md, "Secrets in messages"). A secret that is given in the wrong place has
+ * Keeps secrets out of messages that quote input (docs/reference/configuration.md, "Secrets in messages"). A secret that is given in the wrong place has
  * no label. So names and paths are shown only if they look like one, and other text loses what looks like a secret.
  */
 

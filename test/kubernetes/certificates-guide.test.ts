@@ -11,6 +11,9 @@ import { GuidePage } from './guide-page.ts';
 
 const LONG_MS = 300_000;
 const page = new GuidePage('certificates.md');
+const reference = new GuidePage('../reference/certificates.md');
+const fleet = new GuidePage('operate-a-fleet.md');
+const outbound = new GuidePage('outbound.md');
 const mesh = GuideMesh.forAllTests();
 
 /** Runs a command that the page gives for `prod-eu` for each running cluster, and replaces their files one after the other. */
@@ -52,13 +55,13 @@ test('certificates.md, "Renew a certificate": all clusters use later certificate
     const presented = await presentedAt(mesh.cluster(id).authUrl, AbortSignal.timeout(HANG_MS));
     return presented.ok ? Date.parse(presented.value.validTo) : Number.NaN;
   };
-  const { stdout } = await mesh.run(page.block(heading, 'muster renew\n'));
+  const { stdout } = await mesh.run(fleet.block('Renew the certificates'));
   expect(stdout).toMatch(/^Skipped lab: revoked$.*^Renewed in 3 of 3 clusters/ms);
   const invitedUntil = Date.parse(new X509Certificate(mesh.cluster('prod-us').file.auth.tls.cert).validTo);
   const renewedUntil = await endOf('prod-us');
   expect(renewedUntil).toBeGreaterThan(invitedUntil);
 
-  const piped = await mesh.run(page.block(heading, 'CA_KEY'), 'admin', { CA_KEY: await mesh.read('acme/ca.key') });
+  const piped = await mesh.run(reference.block(heading, 'CA_KEY'), 'admin', { CA_KEY: await mesh.read('acme/ca.key') });
   expect(piped.stdout).toContain('Renewed in 1 of 1 cluster.');
   expect(await endOf('prod-us')).toBe(renewedUntil);
   await mesh.expectRevoked();
@@ -131,7 +134,7 @@ test('certificates.md, "Recover from a lost folder": keeps the policy, the block
 
 /** A certificate with the URI that a section of the page asks for. */
 async function issueAsDocumented(heading: string, id: string, issuer: Issued): Promise<Issued> {
-  const uri = page.inline(heading, 'spiffe://MESH').replace('MESH', 'acme').replace('NODE-ID', id);
+  const uri = reference.inline(heading, 'spiffe://MESH').replace('MESH', 'acme').replace('NODE-ID', id);
   const names = [
     { type: 6, value: uri },
     { type: 7, ip: '127.0.0.1' },
@@ -183,17 +186,16 @@ test('certificates.md, "Secure a mesh of three clusters": makes a mesh that obey
   await mesh.expectIntact();
 });
 
-test('certificates.md, "Invite a cluster that only dials out": it joins, and follows each row of the table', {
+test('outbound.md, "Invite an outbound cluster": it joins, and follows each row of the table', {
   timeout: LONG_MS,
 }, async () => {
-  const heading = 'Invite a cluster that only dials out';
-  const [invite = '', start = ''] = page.block(heading).split(/(?<=\n)/);
+  const [invite = '', start = ''] = outbound.block('Invite an outbound cluster', 'muster up').split(/(?<=\n)/);
   await mesh.run(invite);
   await up(start);
   await mesh.expectIntact();
 
   const change = async (id: string, flags: string): Promise<void> => {
-    await mesh.run(`muster invite ${id} ${page.inline(heading, flags)} --output ${id}.yaml`);
+    await mesh.run(`muster invite ${id} ${outbound.inline('Choose relays', flags)} --output ${id}.yaml`);
     await mesh.cluster(id).restart(await mesh.read(`${id}.yaml`));
   };
   await Promise.all([change('store-17', '--relay prod-eu'), change('staging', '--outbound')]);
@@ -232,7 +234,7 @@ test('certificates.md, "Remove a cluster for good": a removed or forgotten clust
   const [staging, store] = [mesh.cluster('staging'), mesh.cluster('store-17')];
   await staging.stop();
   await mesh.run('cp -r acme ../colleague');
-  await mesh.run(page.block(heading));
+  await mesh.run(fleet.block('Remove a cluster').replace('store-17', 'staging'));
   mesh.stolen.set('staging', staging.file);
   const reports = 'muster policy status --dir ../colleague --wait 60s; muster doctor --config prod-eu.yaml';
   const { stdout, stderr } = await mesh.run(reports, 'admin', mesh.cluster('prod-eu').env);
@@ -247,12 +249,12 @@ test('certificates.md, "Remove a cluster for good": a removed or forgotten clust
     'acme/clusters.yaml',
     stringify({ ...list, clusters: list.clusters.filter(({ id }) => id !== store.id) }),
   );
-  await mesh.run(page.inline(heading, 'muster forget').replace('ID', store.id));
+  await mesh.run(reference.inline(heading, 'muster forget').replace('ID', store.id));
   expect(await memberIds()).toEqual(['prod-eu', 'prod-us']);
   await mesh.run('muster policy status --wait 60s');
   await mesh.expectIntact();
 });
 
 test('certificates.md has no shell block that these tests do not run', () => {
-  expect(page.untested()).toEqual([]);
+  expect([...page.untested(), ...reference.untested()]).toEqual([]);
 });

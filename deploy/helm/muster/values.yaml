@@ -45,7 +45,7 @@ kubernetes:
   existingSecret: ""
 
   # For an outbound cluster: the old pod serves until the new one has reached a relay, so that `helm upgrade` works through Muster.
-  # `muster invite` sets it for a new cluster.
+  # `muster invite` does not set it.
   rollingUpdate: false
 
   # With more than one, the pods are one member of the mesh (the setting `replicated`), upgrades replace one pod after the other, and

@@ -46,7 +46,7 @@ interface Checked {
   readonly finding: Finding | undefined;
 }
 
-/** Checks the API server of the agent's own cluster, and publishes what it finds (docs/guides/operations.md, "Health of API servers"). */
+/** Checks the API server of the agent's own cluster, and publishes what it finds (docs/reference/health.md, "Health of API servers"). */
 export class ApiServerMonitor {
   readonly #options: MonitorOptions;
   #timer: NodeJS.Timeout | undefined;
