@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { ALL_SETTING_LIST } from '../../src/config/auth-settings.ts';
 import type { Shape } from '../../src/config/kind.ts';
+import { codeBlock } from '../cluster/lab/manual.ts';
 import { runMuster } from '../helpers/program.ts';
 import { buildRelease, programIn, RELEASE_BUILD_MS, upgradedReleases } from '../helpers/release.ts';
 
@@ -107,6 +108,38 @@ describe('the Helm chart', () => {
     const [, flags = ''] = /^helm install ([^]*?)\n```/m.exec(readme) ?? [];
     const { stdout } = await run('bash', ['-c', `helm template ${flags.replace('eu.yaml', invited)}`]);
     expect(stdout).toContain(`image: "${image}"`);
+  });
+
+  it('gives the auth server the socket of tailscaled, with the values and commands of tailscale.md', async () => {
+    const [page, heading] = ['guides/tailscale.md', 'Add tailscaled to the pod'];
+    const cwd = await mkdtemp(join(folder, 'tailscale-'));
+    const path = (name: string): string => join(cwd, name);
+    await writeFile(path('tailscale.yaml'), codeBlock(page, heading, 'yaml'));
+    await writeFile(path('tka.yaml'), codeBlock(page, 'Coming from TKA', 'yaml'));
+    // The invitation changes the cluster's entry, so it gets a folder of its own.
+    await cp(join(folder, 'acme'), path('tailnet'), { recursive: true });
+    const [invitation = [], upgrade = []] = codeBlock(page, heading, 'sh')
+      .split('\n')
+      .map((line) => line.split(' ').map((word) => (word.endsWith('.yaml') ? path(word) : word)));
+    expect(await runMuster([...invitation.slice(1), '--dir', path('tailnet')])).toMatchObject({ code: 0 });
+    const manifests = await render(path('tka.yaml'), ...upgrade.slice(upgrade.indexOf('-f')));
+
+    const mount = { name: 'tailscale-socket', mountPath: '/var/run/tailscale' };
+    const socket = `${mount.mountPath}/tailscaled.sock`;
+    expect(parse(settingsOf(manifests))).toMatchObject({
+      cluster: { authUrl: 'https://prod-eu.example.ts.net:8443' },
+      auth: { tailscale: { socket, capability: 'specht-labs.de/cap/tka' } },
+    });
+    const sharing = containersOf(manifests).filter(({ volumeMounts }) =>
+      volumeMounts.some((each) => isDeepStrictEqual(each, mount)),
+    );
+    expect(sharing.map(({ name }) => name)).toEqual(['auth-server', 'tailscale']);
+    expect(sharing[1]?.env).toContainEqual({ name: 'TS_SOCKET', value: socket });
+    const volumes = [mount.name, 'tailscale-state'].map((name): unknown => expect.objectContaining({ name }));
+    expect(podOf(manifests)).toHaveProperty('spec.volumes', expect.arrayContaining(volumes));
+    await writeFile(path('tailnet.yaml'), settingsOf(manifests));
+    const printed = await runMuster(['auth-server', '--config', path('tailnet.yaml'), '--print-manifest']);
+    expect(printed).toMatchObject({ code: 0, stderr: '' });
   });
 
   it('opens the port at which peers are told to connect', async () => {
