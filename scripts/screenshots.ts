@@ -9,10 +9,10 @@ const FOLDER = 'docs/images';
 const [stage, browser] = await Promise.all([Stage.start(), TestBrowser.start()]);
 try {
   stage.showFleet(fleet(40));
-  const page = await browser.open(stage.url('/'), { width: 1_440, height: 916 });
+  const page = await browser.open(stage.url('/'), { width: 1_440, height: 520 });
   await page.live();
   await page.page.screenshot({ path: `${FOLDER}/memberlist.png` });
-  await page.page.setViewportSize({ width: 1_100, height: 585 });
+  await page.page.setViewportSize({ width: 1_100, height: 554 });
   await page.page.locator('.attention li.degraded a').click();
   await page.page.locator('#member').waitFor();
   await page.page.emulateMedia({ colorScheme: 'dark' });

@@ -74,7 +74,8 @@ function cluster(index: number, changes: Changes): ShownMember {
     decoded: {
       labels: isOutbound ? { env: 'edge' } : { env, region, team },
       kubernetesVersion: KUBERNETES[index % KUBERNETES.length] ?? '',
-      musterVersion: index % 9 === 8 ? '0.0.9' : '0.1.0',
+      musterVersion: index % 9 === 8 ? '0.1.0' : '0.2.0',
+      apiPort: 8443,
       apiServer: READY,
       authServer: READY,
       policy: POLICY,

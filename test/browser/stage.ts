@@ -32,7 +32,7 @@ export class Stage {
   #address = '';
 
   private constructor() {
-    const { app, port, clock } = setUp({ version: '0.1.0' });
+    const { app, port, clock } = setUp({ version: '0.2.0' });
     clock.wall = NOW;
     this.#app = app;
     this.port = port;
