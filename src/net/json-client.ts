@@ -47,7 +47,7 @@ export interface RequestError {
   readonly respondent?: 'server' | 'gateway' | undefined;
   /** The HTTP status of the respondent. */
   readonly status?: number | undefined;
-  /** The respondent's code of the error, such as `BLOCKED` (docs/reference/http.md, "Errors"). */
+  /** The respondent's code of the error, such as `BLOCKED` (docs/reference/auth-server.md, "Errors"). */
   readonly code?: string | undefined;
   /** The `error` parameter of `WWW-Authenticate`, which tells apart some causes of `UNAUTHENTICATED`. */
   readonly challengeError?: string | undefined;

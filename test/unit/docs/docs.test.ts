@@ -72,10 +72,10 @@ describe('the documentation matches the code', () => {
   });
 
   it('lists every code of an HTTP error with its status', () => {
-    const http = page('reference/http.md');
-    expect(namesUnder(http, 'Errors').toSorted()).toEqual(Object.keys(HTTP_ERRORS).toSorted());
+    const pages = ['reference/http.md', 'reference/auth-server.md'].map(page);
+    expect(pages.flatMap((text) => namesUnder(text, 'Errors')).toSorted()).toEqual(Object.keys(HTTP_ERRORS).toSorted());
     for (const [code, status] of Object.entries(HTTP_ERRORS)) {
-      expect(http).toMatch(new RegExp(`^\\| [^|]*\`${code}\`[^|]* \\| ${status} \\|`, 'm'));
+      expect(pages.join('')).toMatch(new RegExp(`^\\| [^|]*\`${code}\`[^|]* \\| ${status} \\|`, 'm'));
     }
   });
 
@@ -134,6 +134,14 @@ describe('links between the documents', () => {
     }
   });
 
+  it('every page is linked from the README, the index or the page of its topic', () => {
+    const lists = ['README.md', 'protocol.md', 'decisions/README.md', 'guides/providers.md'];
+    const listed = new Set(
+      ['README.md', ...lists.map((name) => `docs/${name}`)].flatMap(linksOf).map(({ file }) => file),
+    );
+    expect(DOCUMENTS.filter((name) => name.startsWith('docs/') && !listed.has(name))).toEqual([]);
+  });
+
   it('comments cite headings of documents that exist', () => {
     const sources = ['src', 'sim', 'test', 'bench'].flatMap(sourceFiles);
     const cited = sources.flatMap(({ path, text }) => {
@@ -159,8 +167,8 @@ function declares(source: string, name: string): boolean {
   });
 }
 
-describe('the protocol pages', () => {
-  const pages = DOCUMENTS.filter((name) => /^docs\/(?:protocol|decisions|reference\/glossary)/.test(name));
+describe('the pages about the protocol and the code', () => {
+  const pages = DOCUMENTS.filter((name) => /^docs\/(?:protocol|decisions|code-tour|reference\/glossary)/.test(name));
 
   it('name only code that exists', () => {
     const named = pages.flatMap(linksOf).filter(({ file }) => /^(?:src|sim)\/.*\.ts$/.test(file));
