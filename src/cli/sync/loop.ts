@@ -1,10 +1,10 @@
-import { setFlagsFromString } from 'node:v8';
 import { printable } from '../../base/text.ts';
 import { firstOf } from '../../fleet/relays.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import { findAccess, type KubernetesFlags } from '../../kubernetes/find-access.ts';
 import type { Pass } from '../../kubernetes/sync/pass.ts';
 import { ExitCode } from '../../process/exit-code.ts';
+import { keepHeapSmall } from '../../process/heap.ts';
 import { failed, misused, warn } from '../../terminal/complain.ts';
 import { endSignal, note, pause } from '../../terminal/poll.ts';
 
@@ -16,8 +16,6 @@ const MOST_ASKED_MS = 300_000;
 const NAMED = 5;
 /** The most notices of one pass that are printed. */
 const MAX_NOTICES = 20;
-/** Sign-ins to a fleet make much short-lived garbage, for which V8 would enlarge both generations of its heap. */
-const SMALL_HEAP = ['--semi-space-growth-factor=1', '--heap-growing-percent=50'];
 
 /** The unparsed flags that say where the objects are. */
 export interface HubFlags extends KubernetesFlags {
@@ -53,7 +51,7 @@ export async function runLoop({ command, objects, start }: SyncCommand, flags: H
   if (access instanceof Error) return misused([`${command}: ${printable(access.message)}`]);
   for (const warning of access.warnings ?? []) warn(command, warning);
 
-  for (const flag of SMALL_HEAP) setFlagsFromString(flag);
+  keepHeapSmall();
   const stop = new AbortController();
   const ended = endSignal(stop.signal);
   const namespace = flags.namespace ?? access.namespace;
