@@ -443,6 +443,8 @@ test("upgrade from ae4f214: its sessions go on, and new accounts have the user's
 test('audit.md: the logs name who deleted a ConfigMap through a tunnel, after the session and its auth server are gone', async () => {
   const [page, zoe] = [new GuidePage('audit.md'), laptop('zoe')];
   await admin('create', 'configmap', 'cart', '--namespace=shop');
+  await admin('delete', 'configmap', 'cart', '--namespace=shop');
+  await admin('create', 'configmap', 'cart', '--namespace=shop');
   expect(await zoe.loginAsBob(...ELEVATION)).toMatchObject({ code: 0 });
   await expect(laptop('last').kubectl('delete configmap cart --namespace=shop')).rejects.toThrow('Forbidden');
   await zoe.kubectl('delete configmap cart --namespace=shop --dry-run=server');
@@ -459,7 +461,8 @@ test('audit.md: the logs name who deleted a ConfigMap through a tunnel, after th
     const options = { cwd: folder, env: { PATH: process.env['PATH'], ACCOUNT } };
     return (await run('bash', ['-eo', 'pipefail', '-c', page.block(heading, containing)], options)).stdout;
   };
-  const deletion = await ask('Who deleted this?', 'configmaps');
+  const [withoutMuster, deletion = '', ...others] = (await ask('Who deleted this?', 'configmaps')).split(/(?<=\n)/);
+  expect([withoutMuster, others]).toEqual([expect.stringMatching(/^\S+\tdelete\t(?!.*signin-)\S+\n$/), []]);
   expect(deletion).toMatch(/^\S+\tdelete\t\S+:signin-zoe\.ng-at-example\.com-[0-9a-f]{32}\n$/);
   const person = await ask('Who deleted this?', 'ACCOUNT', deletion.trim().split(':').at(-1));
   expect(JSON.parse(person)).toEqual({ username: ZOE, subject: `file:${ZOE}` });
