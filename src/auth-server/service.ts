@@ -15,6 +15,8 @@ const RELOAD_WARNING =
   'the changed configuration is refused, and the former one stays in use: see RELOAD_REFUSED in the log';
 const MISREAD_WARNING =
   'it has started with a setting that does not mean what it seems to: see MUSTER_CONFIG_MISREAD in the log';
+const GUESSED_WARNING =
+  "auth.kubeconfig is not set, so sessions are created with kubectl's current context: check that it leads to this cluster";
 
 /** Starts the auth server as the service of this process. */
 export async function openAuthServer(running: RunningConfig<AuthConfig>, logger: Logger): Promise<Service<AuthConfig>> {
@@ -27,6 +29,13 @@ export async function openAuthServer(running: RunningConfig<AuthConfig>, logger:
   const { kubeconfig, nodeId } = config;
   const access = await findAccess(kubeconfig === undefined ? {} : { kubeconfig }, process.env);
   for (const problem of access.warnings ?? []) logger.warn({ code: 'KUBECONFIG_IGNORED', problem }, problem);
+  // On an administrator's machine the current context may be that of any cluster, with all rights.
+  if (kubeconfig === undefined && access.context !== undefined) {
+    logger.warn(
+      { code: 'KUBECONFIG_GUESSED', context: access.context, apiServer: access.server.origin },
+      GUESSED_WARNING,
+    );
+  }
   const metrics = createServerMetrics({ version });
   const server = await AuthServer.start({ config, access, logger, warnings, metrics });
   return {

@@ -32,6 +32,8 @@ export interface KubernetesAccess {
   };
   /** That of `proxy-url`, or else of the environment. */
   readonly proxy?: HttpProxy | undefined;
+  /** Name of the context. Absent for the credentials of a pod. */
+  readonly context?: string;
   /** Namespace of the context or of the pod. */
   readonly namespace: string;
   /** For each request of this process itself: impersonation and basic authentication. */

@@ -214,6 +214,22 @@ describe('muster up', () => {
     expect(await both.exited).toEqual({ code: 0, signal: null });
   });
 
+  it("warns if the auth server takes kubectl's current context, and names it", async () => {
+    const [file, free] = [join(folder, 'muster.yaml'), { bind: '127.0.0.1:0' }];
+    const [kubeconfig, usersFile] = [join(folder, 'kubeconfig'), join(folder, 'users.yaml')];
+    await writeFile(file, JSON.stringify({ gossip: free, http: free, auth: { ...free, usersFile } }));
+    const outputWith = async (env: Record<string, string>): Promise<string> => {
+      const both = await new AuthProcess([file], ['up'], { env }).ready();
+      both.kill('SIGTERM');
+      await both.exited;
+      return both.output;
+    };
+    expect(await outputWith({ KUBECONFIG: kubeconfig })).toMatch(
+      /"warn".*"KUBECONFIG_GUESSED","context":"test","apiServer":"http:\/\/127\.0\.0\.1:\d+"/,
+    );
+    expect(await outputWith({ MUSTER_AUTH_KUBECONFIG: kubeconfig })).not.toContain('KUBECONFIG_GUESSED');
+  });
+
   it('runs only the agent with policy keys alone on a host without Kubernetes', async () => {
     const [file, free] = [join(folder, 'muster.yaml'), { bind: '127.0.0.1:0' }];
     await writeFile(

@@ -50,6 +50,7 @@ export async function kubeconfigAccess(
   return {
     ...route,
     tls: { ...route.tls, ...certificate },
+    context: wanted,
     namespace,
     headers: { ...impersonation, ...headers },
     credentials,
