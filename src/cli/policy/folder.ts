@@ -38,7 +38,8 @@ export async function findMeshFolder(dir: string | undefined): Promise<string | 
 }
 
 export function noFolder(dir: string | undefined): ExplainedError {
-  const cause = dir === undefined ? `no folder here has a ${CLUSTER_LIST}` : `${short(dir)} has no ${CLUSTER_LIST}`;
+  const lack = dir !== undefined && existsSync(dir) ? `has no ${CLUSTER_LIST}` : 'does not exist';
+  const cause = dir === undefined ? `no folder here has a ${CLUSTER_LIST}` : `${short(dir)} ${lack}`;
   return new ExplainedError(
     `--dir must name the folder that "muster init" created, because ${cause}; with a CA of your own, give --server URL, --ca FILE and --key FILE; in a mesh without certificates, use --http`,
   );
