@@ -21,6 +21,7 @@ const PEAKS = [
   { what: 'auth server, empty policy', limit: 256, peakWith: peakWithPolicy, text: 'rules: []' },
   { what: 'auth server, 800 rules of 100 groups', limit: 256, peakWith: peakWithPolicy, text: policy(800, 100) },
   { what: 'auth server, one rule of 60000 groups', limit: 256, peakWith: peakWithPolicy, text: policy(1, 60_000) },
+  { what: 'auth server, one rule of 130000 values', limit: 256, peakWith: peakWithPolicy, text: densestPolicy() },
   { what: 'auth server, 10000 users', limit: 256, peakWith: peakWithUsers, text: usersFile(10_000) },
 ] as const;
 
@@ -80,6 +81,12 @@ function numbered(count: number, item: (at: number) => string): string {
 function policy(rules: number, groups: number): string {
   const names = Array.from({ length: groups }, (_, at) => at.toString(36)).join();
   return `rules:\n${`- when: {groups: [${names}]}\n  grants: [{role: view, period: 1h}]\n`.repeat(rules)}`;
+}
+
+/** Has more entries than the strict limits allow. A claim takes at most 100,000 values, so the rule has two. */
+function densestPolicy(): string {
+  const values = `[${'a,'.repeat(65_000)}]`;
+  return `rules:\n- when: {groups: ${values}, roles: ${values}}\n  grants: [{role: view, period: 1h}]\n`;
 }
 
 function usersFile(count: number): string {

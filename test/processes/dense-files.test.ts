@@ -1,16 +1,16 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runMuster } from '../helpers/program.ts';
 
 const STRICT = { env: { MUSTER_STRICT_LIMITS: 'true' } };
 
-async function fileWith(text: string): Promise<string> {
+async function fileWith(text: string, name = 'dense.yaml'): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-dense-'));
   onTestFinished(async () => rm(folder, { recursive: true }));
-  await writeFile(join(folder, 'dense.yaml'), text);
-  return join(folder, 'dense.yaml');
+  await writeFile(join(folder, name), text);
+  return join(folder, name);
 }
 
 test('a dense configuration that ae4f214 accepts is refused only with strict limits', async () => {
@@ -42,4 +42,15 @@ test('a dense policy that ae4f214 accepts gets a warning, and is refused only wi
   expect(await runMuster([...args, '--strict'])).toMatchObject(warned);
   const refused = { code: 1, stderr: expect.stringContaining(`is invalid: ${cause}`) };
   expect(await runMuster(args, STRICT)).toMatchObject(refused);
+});
+
+test('a dense clusters.yaml gets a warning, and is refused only with strict limits', async () => {
+  const file = await fileWith(`mesh: acme\nclusters: []\nnotes: [${'a,'.repeat(300_000)}]\n`, 'clusters.yaml');
+  const args = ['policy', 'status', '--dir', dirname(file)];
+  const cause = 'line 3: it has more than 300000 entries in lists and maps';
+  const warned = await runMuster(args);
+  expect(warned.stderr).toContain(`${cause}, so reading it is slow and may exhaust the memory`);
+  const refused = await runMuster(args, STRICT);
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining(cause) });
+  expect(refused.stderr).not.toContain('is slow');
 });

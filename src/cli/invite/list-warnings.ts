@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { nearest, printable, quote, short } from '../../base/text.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
+import { hasStrictLimits, sizeExcess } from '../../config/yaml-size.ts';
 import { warn } from '../../terminal/complain.ts';
 import { labelsShape, policyKeysShape, switchShape } from './cluster-list.ts';
 
@@ -18,6 +19,7 @@ interface Slip {
 
 /** Prints the warnings of a list, also of one that is invalid for another reason. */
 export function warnOfSlips(path: string, text: string): void {
+  warnOfSize(path, text);
   const document = parseYaml(withPlainSpaces(text));
   const content = document.ok ? contentOf(document.value, { asText: true }) : document;
   const list = content.ok ? OUTLINE.safeParse(content.value).data : undefined;
@@ -32,6 +34,17 @@ export function warnOfSlips(path: string, text: string): void {
     warn('muster', `${printable(path)}: line ${lineOf(text, document.value, slip.path)}: ${slip.message}`);
   }
   if (slips.length > MAX_WARNINGS) warn('muster', `${printable(path)}: and ${slips.length - MAX_WARNINGS} more`);
+}
+
+/** Comes before the parser, because V8 names no file when the heap is exhausted. */
+function warnOfSize(path: string, text: string): void {
+  const excess = hasStrictLimits() ? undefined : sizeExcess(text);
+  if (excess === undefined) return;
+  const line = text.slice(0, excess.offset).split('\n').length;
+  warn(
+    'muster',
+    `${printable(path)}: line ${line}: ${excess.reason}, so reading it is slow and may exhaust the memory`,
+  );
 }
 
 function slipsOf(cluster: Readonly<Record<string, unknown>>, at: number): readonly Slip[] {
