@@ -73,6 +73,12 @@ class Program {
     return this;
   }
 
+  /** Lets time go by, and makes a pass. */
+  async after(ms: number): Promise<this> {
+    leadMs += ms;
+    return this.pass();
+  }
+
   /** What the last pass has given, whether it is stored or not. */
   offered(id: string): ClusterCredentials | undefined {
     const access = this.access.get(id);
@@ -267,33 +273,51 @@ step('standing login: a restart goes on with the stored credentials, unless they
 });
 
 step(
-  'standing login: the previous session ends only after the new credentials are stored, also in a crash loop',
+  'standing login: the previous session ends an hour after the new credentials are stored, also across restarts',
   async () => {
-    const flux = await new Program({ name: 'flux', ids: ['old'] }).untilItHas('old');
-    const previous = argo.stored.get('old');
-    leadMs += 45 * MINUTE;
+    const only = { name: 'helm', ids: ['eu'] };
+    let helm = await new Program(only).untilItHas('eu');
+    const previous = helm.stored.get('eu');
+    leadMs += 6 * HOUR;
     for (let start = 0; start < 3; start += 1) {
-      argo = new Program({}, argo.stored);
-      argo.canWrite = false;
-      await argo.until('it has renewed', () => (argo.offered('old')?.renewAt ?? 0) > now());
+      helm = new Program(only, helm.stored);
+      helm.canWrite = false;
+      await helm.until('it has renewed', () => (helm.offered('eu')?.renewAt ?? 0) > now());
     }
-    leadMs += 2 * MINUTE;
-    await argo.pass();
-    expect([await works(previous), await sessionsIn(oldApi)]).toEqual([true, 3]);
+    await helm.after(20 * MINUTE);
+    // Two are those of the first program.
+    expect([await works(previous), await sessionsIn(api)]).toEqual([true, 4]);
 
-    argo.canWrite = true;
-    await argo.pass();
-    await argo.pass();
-    expect(await sessionsIn(oldApi)).toBe(3);
-    leadMs += 2 * MINUTE;
-    await argo.until('the previous session has ended', async () => (await sessionsIn(oldApi)) === 2);
-    expect(argo.stored.get('old')?.server).toBe(previous?.server);
-    const all = [previous, argo.stored.get('old'), flux.stored.get('old')];
+    helm.canWrite = true;
+    await helm.after(0);
+    await helm.after(30 * MINUTE);
+    helm = await new Program(only, helm.stored).after(0);
+    await helm.after(25 * MINUTE);
+    expect([await works(previous), await sessionsIn(api)]).toEqual([true, 4]);
+    leadMs += 5 * MINUTE;
+    await helm.until('the previous session has ended', async () => (await sessionsIn(api)) === 3);
+    expect(helm.stored.get('eu')?.server).toBe(previous?.server);
+    const all = [previous, helm.stored.get('eu'), argo.stored.get('eu')];
     const results = [];
     for (const each of all) results.push(await works(each));
     expect(results).toEqual([false, true, true]);
   },
 );
+
+step('standing login: the previous session ends after a minute only if the key or the access has changed', async () => {
+  const only = { name: 'narrowed', ids: ['eu'] };
+  const first = await new Program(only).untilItHas('eu');
+  const before = await sessionsIn(api);
+  const second = await new Program({ ...only, renewAfterMs: 2 * HOUR }, first.stored).untilItHas('eu');
+  await second.after(0);
+  await second.after(2 * MINUTE);
+  expect(await sessionsIn(api)).toBe(before + 1);
+  const third = await new Program({ ...only, access: { period: '1h' } }, second.stored).untilItHas('eu');
+  await third.after(0);
+  leadMs += 2 * MINUTE;
+  await third.until('both earlier sessions have ended', async () => (await sessionsIn(api)) === before);
+  expect(await works(second.stored.get('eu'))).toBe(false);
+});
 
 step('standing login: a program that fails after each write leaves no pile of sessions', async () => {
   for (let start = 0; start < 3; start += 1) {
@@ -301,8 +325,7 @@ step('standing login: a program that fails after each write leaves no pile of se
     argo = new Program({}, argo.stored);
     await argo.until('it has renewed', () => (argo.offered('old')?.renewAt ?? 0) > now());
   }
-  // One is that of the second program.
-  expect(await sessionsIn(oldApi)).toBe(3);
+  expect(await sessionsIn(oldApi)).toBe(2);
 });
 
 step('standing login: a block ends the access, and after an unblock it goes on by itself', async () => {

@@ -10,8 +10,12 @@ const RECEIPT = z.object({
   login: LOGIN,
   previous: LOGIN.optional(),
   next: LOGIN,
+  /** After a routine renewal: until when the previous session stays, as wall time in milliseconds. */
+  previousUntil: z.number().optional(),
   /** A digest of the key, the CA and the requested access. With others, the credentials are replaced. */
   terms: z.string(),
+  /** A digest of the key and the requested access alone. Absent in a receipt of 0.2.0. */
+  rights: z.string().optional(),
   /** As {@link sealOf} gives it. */
   seal: z.string(),
   server: z.url(),

@@ -21,6 +21,8 @@ import { scopeIn, type Unattended } from './scope.ts';
 const FIRST_LOGIN = 'first';
 /** How long a session lasts after its credentials were replaced, for the requests that still use them. */
 const GRACE_MS = 60_000;
+/** The same after a routine renewal. Helm uses the credentials that it has read at its start, also for a rollback. */
+const OVERLAP_MS = 3_600_000;
 /** The time after a failure. It doubles with each further one. */
 const RETRY_MS = 2_000;
 /** Each refusal is an audit record of its cluster. */
@@ -58,6 +60,7 @@ export interface Situation {
   readonly stored: StoredCredentials | undefined;
   /** As in a receipt. */
   readonly terms: string;
+  readonly rights?: string;
   /** The time between two checks of the credentials. */
   readonly checkMs: number;
 }
@@ -127,6 +130,7 @@ export class StandingCluster {
     if (receipt?.previous !== undefined && this.#situation === undefined) this.#logins.set(receipt.previous, { key });
     if (receipt !== undefined && !this.#logins.has(receipt.login)) this.#logins.set(receipt.login, { key });
     this.#situation = situation;
+    this.#postponeOverlap(receipt);
     // A sign-in that has failed halfway is repeated with the same login.
     const inUse = new Set([receipt?.login, this.#held?.receipt.login, isSelected ? this.#nextLogin : undefined]);
     for (const [name, login] of this.#logins)
@@ -137,7 +141,7 @@ export class StandingCluster {
       this.hurry();
     }
     this.#signs = signs;
-    return this.#mustCheck || this.#mustSignIn || this.#unused(GRACE_MS).length > 0;
+    return this.#mustCheck || this.#mustSignIn || this.#outdated.length > 0;
   }
 
   /** Never rejects. */
@@ -146,7 +150,7 @@ export class StandingCluster {
     try {
       if (this.#mustCheck) await this.#check(scope.signal);
       if (this.#mustSignIn) await this.#signIn(scope.signal);
-      await this.#end(this.#unused(GRACE_MS), scope.signal);
+      await this.#end(this.#outdated, scope.signal);
     } catch (error) {
       this.#fail({ kind: 'unknown', why: printable(errorMessage(error)) });
     } finally {
@@ -167,6 +171,27 @@ export class StandingCluster {
     if (this.#situation?.isSelected !== true || now < this.#retryAt) return false;
     const receipt = this.#held?.receipt;
     return receipt === undefined || now >= receipt.renewAt || receipt.terms !== this.#situation.terms;
+  }
+
+  /** The logins whose sessions are to end now. */
+  get #outdated(): readonly string[] {
+    const receipt = this.#held?.receipt ?? this.#situation?.receipt;
+    const overlaps = this.#hasSameRights(receipt) && this.#shared.now() < (receipt?.previousUntil ?? 0);
+    return this.#unused(GRACE_MS).filter((name) => !overlaps || name !== receipt?.previous);
+  }
+
+  /** Whether a receipt is of the present key and requested access. */
+  #hasSameRights(receipt: Receipt | undefined): boolean {
+    if (receipt === undefined) return false;
+    const { terms, rights } = this.#situation ?? {};
+    return receipt.rights === undefined ? receipt.terms === terms : receipt.rights === rights;
+  }
+
+  /** The overlap begins only when the new credentials are stored. */
+  #postponeOverlap(stored: Receipt | undefined): void {
+    const held = this.#held;
+    if (held?.receipt.previousUntil === undefined || held.receipt.previous !== stored?.login) return;
+    this.#held = { ...held, receipt: { ...held.receipt, previousUntil: this.#shared.now() + OVERLAP_MS } };
   }
 
   #unused(forMs: number): readonly string[] {
@@ -234,7 +259,7 @@ export class StandingCluster {
     const [situation, { connection }] = [this.#situation, link];
     const gateway = await link.gateway();
     if (situation?.member === undefined || connection === undefined || gateway === undefined) return;
-    const { member, receipt: stored, terms } = situation;
+    const { member, receipt: stored, terms, rights } = situation;
     const isNew = stored === undefined && this.#held === undefined && member.id !== gateway.id;
     if (isNew && member.peerState === 'DEAD') return this.#fail({ kind: 'unknown', why: 'it is dead' });
     if (isNew && !offersSignIn(member)) return this.#fail({ kind: 'refused', why: 'it has no auth server' });
@@ -253,7 +278,9 @@ export class StandingCluster {
       login,
       previous: stored?.login,
       next: randomBytes(12).toString('base64url'),
+      previousUntil: this.#hasSameRights(stored) ? now() + OVERLAP_MS : undefined,
       terms,
+      rights,
       seal: sealOf(credentials),
       server,
       tlsServerName,

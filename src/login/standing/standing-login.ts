@@ -141,13 +141,14 @@ export class StandingLogin {
     if (connection === undefined) return [];
     const members = new Map(this.#members.map((member) => [member.id, member]));
     const terms = shortDigest([publicKeyOf(connection.key), connection.server.ca, access, renewAfterMs]);
+    const rights = shortDigest([publicKeyOf(connection.key), access]);
     const checkMs = Math.max(CHECK_MS.least, selected.size * CHECK_MS.perCluster);
     const begun: Promise<void>[] = [];
     for (const id of new Set([...selected, ...receipts.keys(), ...this.#clusters.keys()])) {
       if (this.#running.has(id)) continue;
       const cluster = this.#clusterOf(id);
       const found = { member: members.get(id), receipt: parseReceipt(receipts.get(id)), stored: stored.get(id) };
-      if (cluster.update({ ...found, isSelected: selected.has(id), terms, checkMs }, connection)) {
+      if (cluster.update({ ...found, isSelected: selected.has(id), terms, rights, checkMs }, connection)) {
         const work = this.#inTurn(async () => cluster.work()).finally(() => this.#running.delete(id));
         this.#running.set(id, work);
         begun.push(work);
