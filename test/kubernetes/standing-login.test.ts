@@ -1,10 +1,12 @@
+import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { parseLabelSelector } from '../../src/base/label-selector.ts';
+import { signTicket, type Ticket } from '../../src/gateway/tunnel/ticket.ts';
 import type { ClusterAccess, ClusterCredentials } from '../../src/login/standing/standing-cluster.ts';
 import { StandingLogin, type StandingOptions } from '../../src/login/standing/standing-login.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
@@ -96,8 +98,8 @@ class Program {
   }
 }
 
-/** Runs kubectl with nothing but these credentials. */
-async function kubectl(credentials: ClusterCredentials | undefined, ...args: readonly string[]): Promise<string> {
+/** The flags with which kubectl has nothing but these credentials. */
+async function flagsFor(credentials: Partial<ClusterCredentials> | undefined): Promise<readonly string[]> {
   const { server, certificateAuthority, proxyUrl, token } = credentials ?? {};
   const config = {
     clusters: [
@@ -108,8 +110,11 @@ async function kubectl(credentials: ClusterCredentials | undefined, ...args: rea
     'current-context': 'c',
   };
   await writeFile(path('kubeconfig'), JSON.stringify(config));
-  return (await api.run('kubectl', `--kubeconfig=${path('kubeconfig')}`, `--cache-dir=${path('cache')}`, ...args))
-    .stdout;
+  return [`--kubeconfig=${path('kubeconfig')}`, `--cache-dir=${path('cache')}`];
+}
+
+async function kubectl(credentials: ClusterCredentials | undefined, ...args: readonly string[]): Promise<string> {
+  return (await api.run('kubectl', ...(await flagsFor(credentials)), ...args)).stdout;
 }
 
 async function works(credentials: ClusterCredentials | undefined): Promise<boolean> {
@@ -242,6 +247,45 @@ step(
   },
 );
 
+step('a stream through two auth servers outlasts its ticket, and ends with its extended session', async () => {
+  const credentials = argo.stored.get('store');
+  const proxy = new URL(credentials?.proxyUrl ?? '');
+  const ticket = JSON.parse(Buffer.from(proxy.password.split('.')[1] ?? '', 'base64url').toString()) as Ticket;
+  const { auth } = parse(readFileSync(path('store.yaml'), 'utf8')) as { auth: { tls: { cert: string; key: string } } };
+  // A session lasts at least 10 minutes. This is the ticket that it would have had before an extension.
+  let [lastsMs, until, output, hasExited] = [1_500, 0, '', true];
+  await eventually({
+    what: 'the watch has begun while the ticket was valid',
+    deadlineMs: 90_000,
+    async read() {
+      if (!hasExited) return output;
+      lastsMs *= 2;
+      [until, output, hasExited] = [Date.now() + lastsMs, '', false];
+      proxy.password = signTicket({ ...ticket, until }, auth.tls);
+      const flags = await flagsFor({ ...credentials, proxyUrl: proxy.href });
+      const watch = spawn('kubectl', [...flags, 'get', '--raw=/api/v1/namespaces/shop/configmaps?watch=1']);
+      onTestFinished(() => void watch.kill());
+      watch.stdout.on('data', (text: Buffer) => (output += text.toString()));
+      watch.on('exit', () => (hasExited = true));
+      await api.run('kubectl', '-n', 'shop', 'create', 'configmap', `before-${lastsMs}`);
+      return output;
+    },
+    until: (text) => text.includes('before-'),
+  });
+  await expect.poll(() => Date.now(), { timeout: 90_000 }).toBeGreaterThan(until + 500);
+  await api.run('kubectl', '-n', 'shop', 'create', 'configmap', 'after');
+  await expect.poll(() => hasExited || output.includes('"after"'), { timeout: 30_000 }).toBe(true);
+  expect(hasExited).toBe(false);
+
+  await api.run('kubectl', '-n', 'muster-sessions', 'delete', 'signin', ticket.session?.name ?? '');
+  await expect.poll(() => hasExited, { timeout: 60_000 }).toBe(true);
+});
+
+step('standing login: after its session was deleted, the next check gets a new one', async () => {
+  await argo.after(MINUTE);
+  await argo.until('it works again', async () => works(argo.stored.get('store')));
+});
+
 step('standing login: a cluster that grants no role is refused, and keeps no session', async () => {
   const guest = new Program({ keyFile: path('guest.key'), ids: ['eu', 'store'] });
   await guest.until(
@@ -326,6 +370,22 @@ step('standing login: a program that fails after each write leaves no pile of se
     await argo.until('it has renewed', () => (argo.offered('old')?.renewAt ?? 0) > now());
   }
   expect(await sessionsIn(oldApi)).toBe(2);
+});
+
+step('muster proxy: after a session with impersonation was deleted, the second command has a new one', async () => {
+  const env = { HOME: path('job'), XDG_CONFIG_HOME: path('job/.config'), KUBECONFIG: path('job/kubeconfig') };
+  const key = [`--ca=${path('acme/ca.crt')}`, `--key=${path('first.key')}`];
+  const signIns = async () => (await api.run('kubectl', 'get', 'signins', '-A', '-o=name')).stdout.split('\n');
+  const before = await signIns();
+  const login = await runMuster(['login', urlOf('eu'), ...key, '-l', 'name=store', '--stay-signed-in'], { env });
+  expect(login, login.stderr).toMatchObject({ code: 0 });
+  const added = (await signIns()).filter((name) => !before.includes(name));
+  const pods = 'kubectl --context=store -n shop get pods';
+  await writeFile(path('admin'), (await api.run('kubectl', 'config', 'view', '--raw')).stdout);
+  const end = `kubectl --kubeconfig=${path('admin')} -n muster-sessions delete ${added.join(' ')}`;
+  const job = await runMuster(['proxy', '--', 'sh', '-ec', `${pods}; ${end}; ${pods} || ${pods}`], { env });
+  expect(job, job.stderr).toMatchObject({ code: 0 });
+  expect(await runMuster(['logout'], { env })).toMatchObject({ code: 0 });
 });
 
 step('standing login: a block ends the access, and after an unblock it goes on by itself', async () => {

@@ -161,20 +161,17 @@ export class Gateway {
       displaced?.client.destroy(Object.assign(new Error('another user needs its memory'), { code: 'displaced' }));
       passenger = admitted;
       this.#openCount.set(this.#open.size);
-      const sessionEnds = setTimeout(
-        () => {
-          result = 'expired';
-          client.destroy();
-        },
-        // Another auth server can have put any time into the ticket, and a timer that is too long ends at once.
-        Math.min(admitted.until - Date.now(), MOST_PERIOD),
-      ).unref();
-      closed.signal.addEventListener('abort', () => clearTimeout(sessionEnds));
-      connections.used(connectionKey(client), { isUpgrade: true });
-      await this.#connect(request, admitted, closed.signal, () => {
-        result = 'session_ended';
+      const end = (hasExpired = false): void => {
+        result = hasExpired ? 'expired' : 'session_ended';
         client.destroy();
-      });
+      };
+      if (!endsWithSession(request, admitted)) {
+        // Another auth server can have put any time into the ticket, and a timer that is too long ends at once.
+        const ticketEnds = setTimeout(end, Math.min(admitted.until - Date.now(), MOST_PERIOD), true).unref();
+        closed.signal.addEventListener('abort', () => clearTimeout(ticketEnds));
+      }
+      connections.used(connectionKey(client), { isUpgrade: true });
+      await this.#connect(request, admitted, closed.signal, end);
     } catch (thrown) {
       const error = toHttpError(thrown);
       result = error.code;
@@ -215,7 +212,12 @@ export class Gateway {
    * @param end closes the tunnel, because its session has ended
    * @throws {HttpError}
    */
-  async #connect(request: IncomingMessage, passenger: Passenger, closed: AbortSignal, end: () => void): Promise<void> {
+  async #connect(
+    request: IncomingMessage,
+    passenger: Passenger,
+    closed: AbortSignal,
+    end: (hasExpired?: boolean) => void,
+  ): Promise<void> {
     const { cluster, issuer, client, person, forwarded, session = { name: person } } = passenger;
     const { config, apiServer, tunnelled, watch } = this.#options;
     const { nodeId: own, tailscale } = config;
@@ -259,11 +261,17 @@ export class Gateway {
     const found = (signIn: SignIn): void => {
       passenger.signIn = signIn;
     };
-    if (!(await watch.followTicket(session, closed, end, found))) throw badTicket(SESSION_ENDED);
+    if (!(await watch.followTicket({ ...session, until: passenger.until }, closed, end, found)))
+      throw badTicket(SESSION_ENDED);
     const api = await dialCluster(cluster, addressOf(apiServer), { proxy: this.#options.proxy });
     client.write(ESTABLISHED);
     splice(client, api);
   }
+}
+
+/** Whether the cluster of the session closes a tunnel. Only it knows if the session has been extended beyond the end of the ticket. */
+function endsWithSession({ url }: IncomingMessage, { session, issuer, cluster }: Passenger): boolean {
+  return url !== AUTH_SERVER && issuer === cluster && session?.uid !== undefined;
 }
 
 /** A tunnel in an audit record. */

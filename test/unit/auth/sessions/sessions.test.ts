@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MAX_SESSIONS_OF_USER } from '../../../../src/auth/operator/verdicts.ts';
 import { LOGINS_PER_HOUR } from '../../../../src/auth/sessions/login-quota.ts';
 import { isAccountName } from '../../../../src/auth/sessions/objects.ts';
@@ -203,4 +203,59 @@ describe('a tunnel', () => {
       expect(await open()).toBe(event === 'another role');
     },
   );
+
+  /** Lets time go by for the timers too. */
+  async function elapse(ms: number): Promise<void> {
+    for (let done = 0; done < ms; done += 2_000) {
+      await wait(2_000);
+      await vi.advanceTimersByTimeAsync(2_000);
+    }
+  }
+
+  /** Opens a tunnel with the ticket of a new session of an hour. `ends` gets whether it has expired. */
+  async function openTunnel() {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const auth = new Replica(cluster);
+    const { name, uid } = (await auth.sessions.signIn(user('alice', VIEW), {})).metadata;
+    const watch = new SessionWatch(auth.store, { isGrantedNow: async () => true });
+    const closed = new AbortController();
+    onTestFinished(() => closed.abort());
+    const ends: boolean[] = [];
+    await watch.followTicket({ name, uid, until: Date.now() + HOUR }, closed.signal, (each) => ends.push(each));
+    return { auth, ends };
+  }
+
+  it.each([180_000, 2_000])('lasts as long as a session that is extended %d ms before its end', async (aheadMs) => {
+    const { auth, ends } = await openTunnel();
+    await elapse(HOUR - aheadMs);
+    await auth.sessions.signIn(user('alice', VIEW), {});
+    await elapse(HOUR - 2_000);
+    expect(ends).toEqual([]);
+    await elapse(4_000);
+    expect(ends).toEqual([true]);
+  });
+
+  it('stays if an extension adds a role, and ends if a later one drops it', async () => {
+    const { auth, ends } = await openTunnel();
+    await elapse(HOUR / 2);
+    await auth.sessions.signIn({ ...user('alice', VIEW), grants: [VIEW, EDIT] }, {});
+    await elapse(60_000);
+    expect(ends).toEqual([]);
+    await auth.sessions.signIn(user('alice', VIEW), {});
+    await elapse(30_000);
+    expect(ends).toEqual([false]);
+  });
+
+  it('ends at the last known end of its session while the API server is down', async () => {
+    const { auth, ends } = await openTunnel();
+    await elapse(HOUR / 2);
+    await auth.sessions.signIn(user('alice', VIEW), {});
+    await elapse(60_000);
+    cluster.isDown = true;
+    await elapse(HOUR - 62_000);
+    expect(ends).toEqual([]);
+    await elapse(4_000);
+    expect(ends).toEqual([true]);
+  });
 });
