@@ -123,6 +123,12 @@ async function receives(socket: { readonly received: string }, text: string | Re
   });
 }
 
+async function openMany(gateway: { readonly url: string }, count: number, wish: Wish = {}): Promise<TLSSocket[]> {
+  const sockets = await Promise.all(Array.from({ length: count }, async () => dial(gateway, wish)));
+  await Promise.all(sockets.map(async (socket) => receives(socket, '200 ')));
+  return sockets;
+}
+
 describe('a tunnel', () => {
   it('stays open when another client with its address floods the server', async () => {
     const { us } = await startMesh();
@@ -325,17 +331,13 @@ describe('a tunnel', () => {
     expect(socket.received).toContain('502 the address of us is one of eu itself');
   });
 
-  it('to a further cluster is opened beyond a hundred, and gives way to other users when the memory is used up', async () => {
-    const { us, lines } = await startMesh(echo, {}, 126);
-    const open = async (count: number, wish: Wish) =>
-      Promise.all(Array.from({ length: count }, async () => receives(await dial(us, wish), '200 ')));
-    await open(100, {});
-    const toEu = { cluster: 'eu', ticket: ticketOf('eu') };
-    const further = await dial(us, toEu);
+  it('beyond the assured ones gives way to other users when the memory is used up', async () => {
+    const { us, lines } = await startMesh(echo, {}, 140);
+    await openMany(us, 100);
+    const further = await dial(us, { cluster: 'eu', ticket: ticketOf('eu') });
     await receives(further, '200 ');
-    await receives(await dial(us, toEu), '429 You have 101 open tunnels, which is your share of the memory of us');
     const ended = once(further, 'end');
-    await open(26, { ticket: ticketOf('us', 'bob') });
+    await openMany(us, 40, { ticket: ticketOf('us', 'bob') });
     await ended;
     await eventually({
       what: 'the log says why',
@@ -344,21 +346,41 @@ describe('a tunnel', () => {
     });
   });
 
-  it('is refused to a person who has a hundred', async () => {
-    const { us } = await startMesh();
-    const open = await Promise.all(Array.from({ length: 100 }, async () => dial(us)));
-    await Promise.all(open.map(async (socket) => receives(socket, '200 ')));
-    await receives(await dial(us), '429 You have 100 open tunnels');
-    await receives(await dial(us, { ticket: ticketOf('us', 'bob') }), '200 ');
-    open[0]?.destroy();
-    await eventually({
-      what: 'there is room for another one',
-      read: async () => {
-        const socket = await dial(us);
-        await receives(socket, 'HTTP/1.1 ');
-        return socket.received;
-      },
-      until: (received) => received.includes(' 200 '),
-    });
+  it('beyond the share of its user waits until another one closes, and is refused with the remedy if none does', async () => {
+    const { eu, us } = await startMesh(echo, {}, 100);
+    const [first] = await openMany(us, 100);
+    const used = vi.spyOn(us.connections, 'used');
+    const [gone, waiting] = [await dial(us), await dial(eu)];
+    await eventually({ what: 'both count as used', read: () => used.mock.calls.length, until: (calls) => calls === 2 });
+    // Only `us` is full, so this shows that `eu` passes on the time that is left.
+    await receives(
+      await dial(eu, { header: 'Prefer: wait=1' }),
+      '429 You have 100 open tunnels, which is your share: run the command with "muster proxy --", or raise the memory limit of the auth server of us (kubernetes.authServer.resources.limits.memory)\r\n',
+    );
+    gone.destroy();
+    await receives(await dial(eu, { ticket: ticketOf('us', 'bob') }), '200 ');
+    expect(waiting.received).toBe('');
+    first?.destroy();
+    await receives(waiting, '200 ');
+  });
+
+  it.each(['You have 100 open tunnels: close some', 'You have 100 open tunnels to this cluster: close some'])(
+    'that an earlier release refuses with "%s" names the cluster to upgrade',
+    async (phrase) => {
+      const { eu, us } = await startMesh();
+      us.server
+        .removeAllListeners('connect')
+        .on('connect', (_request, socket) => socket.end(`HTTP/1.1 429 ${phrase}\r\n\r\n`));
+      await receives(
+        await dial(eu),
+        '429 The auth server of us is too old for more than 100 tunnels (0.2.0 or earlier): upgrade it, or',
+      );
+    },
+  );
+
+  it('is closed if the next hop closes without a response', async () => {
+    const { eu, us } = await startMesh();
+    us.server.removeAllListeners('connect').on('connect', (_request, socket) => socket.end());
+    await once(await dial(eu), 'end');
   });
 });

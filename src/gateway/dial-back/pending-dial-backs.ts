@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { HttpError } from '../../http/middleware/errors.ts';
-import { MAX_CAPACITY } from '../tunnel/quota.ts';
+import { MAX_CAPACITY, PROXY_REMEDY } from '../tunnel/quota.ts';
 
-/** More than the tunnels of one user to one cluster. */
-const MAX_OF_MEMBER = 128;
+/** As many as a member opens at once. That is enough for bursts at eight gateways, each of which opens 32 tunnels at a time. */
+const MAX_OF_MEMBER = 256;
 /** Until the member has connected. */
 export const DIAL_BACK_MS = 5_000;
 
@@ -40,7 +40,7 @@ export class PendingDialBacks {
   async wait(member: string, signal: AbortSignal, ask: (token: string) => void): Promise<Socket> {
     const ofMember = this.#pending.get(member) ?? new Map<string, Settle>();
     if (ofMember.size >= MAX_OF_MEMBER || this.#size >= this.#most) {
-      throw new HttpError('TOO_BUSY', `${this.#own} waits for too many dial-backs`);
+      throw new HttpError('TOO_BUSY', `${this.#own} waits for too many dial-backs: ${PROXY_REMEDY}`);
     }
     const token = randomBytes(16).toString('base64url');
     return new Promise((resolve, reject) => {

@@ -24,7 +24,7 @@ const LAST_RETRY_MS = 10_000;
 const STABLE_MS = 10_000;
 /** How often the memberlist is read, by the number of links to live relays. */
 const POLL_MS = [1_000, 5_000, 30_000];
-/** Dial-backs to one relay that are being opened. An honest relay asks for fewer. */
+/** Dial-backs to one relay that are being opened. An honest relay asks for no more. */
 const MAX_DIALLING = 256;
 
 interface RelayLinksOptions {

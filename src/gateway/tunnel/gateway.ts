@@ -28,7 +28,9 @@ import { RELAY_TARGET } from '../dial-back/request.ts';
 import { ESTABLISHED, establish, LINGER_MS, splice } from '../forwarding.ts';
 import { connectToCluster } from './connect.ts';
 import { CLIENT_HEADER, readForwarded, reportClient } from './forwarded-client.ts';
-import { TunnelQuota, tunnelCapacity } from './quota.ts';
+import { awaitResponse, WAIT_HEADER, waitOf, waitPreference } from './next-hop.ts';
+import { type QueuedTunnel, TunnelQueue } from './queue.ts';
+import { tunnelCapacity } from './quota.ts';
 import { authoritiesOf, dialCluster, type OwnCluster } from './remote.ts';
 import { readTicket, type Ticket } from './ticket.ts';
 
@@ -68,9 +70,15 @@ interface GatewayOptions extends PathOptions {
   readonly logger: Logger;
 }
 
-interface Passenger extends Ticket, Tunnelled {
-  /** The cluster to reach. */
-  readonly cluster: string;
+interface Lifecycle {
+  readonly closed: AbortSignal;
+  /** Closes the tunnel, because its session has ended. */
+  readonly end: (hasExpired?: boolean) => void;
+  /** Lets the next tunnel to the same server open. */
+  readonly opened: () => void;
+}
+
+interface Passenger extends Ticket, Tunnelled, Omit<QueuedTunnel, 'person'> {
   /** The cluster that has issued the ticket. */
   readonly issuer: string;
   /** The connection of the client. */
@@ -86,7 +94,7 @@ interface Passenger extends Ticket, Tunnelled {
 export class Gateway {
   readonly #server: Server;
   readonly #options: GatewayOptions;
-  readonly #open: TunnelQuota<Passenger>;
+  readonly #tunnels: TunnelQueue<Passenger>;
   readonly #refusals: RefusalRecords;
   readonly #ended;
   readonly #openCount;
@@ -94,7 +102,9 @@ export class Gateway {
   constructor(server: Server, options: GatewayOptions) {
     this.#server = server;
     this.#options = options;
-    this.#open = new TunnelQuota(options.config.nodeId, options.capacity ?? tunnelCapacity());
+    this.#tunnels = new TunnelQueue(options.config.nodeId, options.capacity ?? tunnelCapacity(), ({ client }) =>
+      client.destroy(Object.assign(new Error('another user needs its memory'), { code: 'displaced' })),
+    );
     this.#refusals = new RefusalRecords(options.logger);
     const { counter, gauge } = declarerIn(options.metrics.registry);
     this.#ended = counter('muster_tunnels_total', 'Tunnels that have ended or were refused, by result.', ['result']);
@@ -103,6 +113,7 @@ export class Gateway {
 
   /** Answers the `CONNECT` requests of the HTTP server from now on. */
   listen(): void {
+    this.#server.on('connection', () => this.#tunnels.yieldToHandshakes());
     this.#server.on('connect', (request: IncomingMessage, client: Socket, head: Buffer) => {
       void this.#answer(request, client, head);
     });
@@ -110,7 +121,7 @@ export class Gateway {
 
   /** Ends all tunnels, and logs them. */
   async close(): Promise<void> {
-    await Promise.all(this.#open.all.map(async ({ client }) => once(client.destroy(), 'close')));
+    await Promise.all(this.#tunnels.all.map(async ({ client }) => once(client.destroy(), 'close')));
     this.#refusals.reportOmitted();
   }
 
@@ -129,6 +140,7 @@ export class Gateway {
     let result = 'closed';
     let problem: string | undefined;
     let passenger: Passenger | undefined;
+    let opened: (() => void) | undefined;
     client.setTimeout(0);
     client.on('error', ({ code = 'broken' }: NodeJS.ErrnoException) => {
       result = code;
@@ -138,9 +150,8 @@ export class Gateway {
     client.once('close', () => {
       closed.abort();
       if (!isForRelay) this.#ended.inc({ result });
+      this.#openCount.set(this.#tunnels.open);
       if (passenger === undefined) return;
-      this.#open.delete(passenger);
-      this.#openCount.set(this.#open.size);
       const bytes = { fromClient: client.bytesRead, toClient: client.bytesWritten };
       const durationMs = Math.round(performance.now() - startedAt);
       const fields = { ...fieldsOf(request, passenger, origin), result, problem, ...bytes, durationMs };
@@ -157,21 +168,23 @@ export class Gateway {
       }
       const admitted = await this.#admit(request);
       if (client.destroyed) return;
-      const displaced = this.#open.add(admitted);
-      displaced?.client.destroy(Object.assign(new Error('another user needs its memory'), { code: 'displaced' }));
+      // Before the wait, or the connection would be closed as one without a request.
+      connections.used(connectionKey(client), { isUpgrade: true });
+      opened = await this.#tunnels.enter(admitted, closed.signal);
+      if (opened === undefined || client.destroyed) return;
       passenger = admitted;
-      this.#openCount.set(this.#open.size);
+      this.#openCount.set(this.#tunnels.open);
       const end = (hasExpired = false): void => {
         result = hasExpired ? 'expired' : 'session_ended';
         client.destroy();
       };
       if (!endsWithSession(request, admitted)) {
         // Another auth server can have put any time into the ticket, and a timer that is too long ends at once.
-        const ticketEnds = setTimeout(end, Math.min(admitted.until - Date.now(), MOST_PERIOD), true).unref();
+        const leftMs = Math.min(admitted.until - Date.now(), MOST_PERIOD);
+        const ticketEnds = setTimeout(end, Math.max(0, leftMs), true).unref();
         closed.signal.addEventListener('abort', () => clearTimeout(ticketEnds));
       }
-      connections.used(connectionKey(client), { isUpgrade: true });
-      await this.#connect(request, admitted, closed.signal, end);
+      await this.#connect(request, admitted, { closed: closed.signal, end, opened });
     } catch (thrown) {
       const error = toHttpError(thrown);
       result = error.code;
@@ -184,6 +197,8 @@ export class Gateway {
       endWithError(client, error, requestId, shortMessage(error.message));
       client.resume();
       setTimeout(() => client.destroy(), LINGER_MS).unref();
+    } finally {
+      opened?.();
     }
   }
 
@@ -205,19 +220,12 @@ export class Gateway {
     const refusal = config.revoked?.refusal('ticket', issuer, validity);
     if (refusal !== undefined) throw badTicket(`Your ticket is not valid, because ${refusal}`, remedy);
     config.revoked?.follow(client, issuer, validity);
-    return { ...ticket.value, cluster, client, forwarded };
+    const deadline = performance.now() + waitOf(headers);
+    return { ...ticket.value, cluster, client, forwarded, deadline, isToAuthServer: url === AUTH_SERVER };
   }
 
-  /**
-   * @param end closes the tunnel, because its session has ended
-   * @throws {HttpError}
-   */
-  async #connect(
-    request: IncomingMessage,
-    passenger: Passenger,
-    closed: AbortSignal,
-    end: (hasExpired?: boolean) => void,
-  ): Promise<void> {
+  /** @throws {HttpError} */
+  async #connect(request: IncomingMessage, passenger: Passenger, { closed, end, opened }: Lifecycle): Promise<void> {
     const { cluster, issuer, client, person, forwarded, session = { name: person } } = passenger;
     const { config, apiServer, tunnelled, watch } = this.#options;
     const { nodeId: own, tailscale } = config;
@@ -226,16 +234,19 @@ export class Gateway {
     if (cluster !== own) {
       if (headers.via !== undefined) throw new HttpError('CLUSTER_UNREACHABLE', `${own} is not ${cluster}`);
       const next = await connectToCluster(cluster, this.#options);
+      // The next hop may make this user wait, which must not hold up the others.
+      opened();
       const certificate = this.#options.certificate();
       const fields = {
         host: target,
         'proxy-authorization': headers['proxy-authorization'],
         via: `1.1 ${own}`,
+        [WAIT_HEADER]: waitPreference(passenger.deadline),
         ...(certificate && { [CLIENT_HEADER]: reportClient(cluster, client.remoteAddress, certificate) }),
       };
       const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
-      // Its answer goes to the client.
       next.write(`CONNECT ${target} HTTP/1.1\r\n${lines.join('')}\r\n`);
+      await awaitResponse(cluster, next, closed);
       splice(client, next);
       return;
     }

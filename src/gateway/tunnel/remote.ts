@@ -1,6 +1,8 @@
 import { type LookupAddress, lookup as lookUpAny } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { isIP, type LookupFunction, type Socket } from 'node:net';
+// oxlint-disable-next-line no-restricted-imports -- Nothing here connects with it.
+import { createSecureContext, type SecureContext } from 'node:tls';
 import { callbackify } from 'node:util';
 import ipaddr from 'ipaddr.js';
 import type { RevokedClusters } from '../../auth/policy/revoked-clusters.ts';
@@ -20,6 +22,9 @@ const LOCAL: ReadonlySet<string> = new Set(['loopback', 'linkLocal', 'unspecifie
 
 /** The time to connect to a server of a cluster. */
 export const CONNECT_MS = 5_000;
+
+/** A context of its own would cost each connection memory, and the time to parse the CAs. */
+let shared: { readonly ca: string; readonly secureContext: SecureContext } | undefined;
 
 /** What an auth server must know of its mesh to reach the others. */
 export interface OwnCluster extends Pick<AuthConfig, 'mesh' | 'nodeId' | 'meshCa' | 'meshProxy'> {
@@ -85,11 +90,13 @@ export async function connectWithTls(
 ): Promise<Socket> {
   const { mesh, revoked } = config;
   let shown = { from: 0 };
-  const tls = tlsTo(nodeIdentity(AUTH_IDENTITY, mesh, nodeId(id)), await authoritiesOf(config), (validity) => {
+  const ca = await authoritiesOf(config);
+  if (shared?.ca !== ca) shared = { ca, secureContext: createSecureContext({ ca }) };
+  const tls = tlsTo(nodeIdentity(AUTH_IDENTITY, mesh, nodeId(id)), ca, (validity) => {
     shown = validity;
     return revoked?.refusal('connection', id, validity);
   });
-  const socket = await connect(tls);
+  const socket = await connect({ ...tls, secureContext: shared.secureContext });
   revoked?.follow(socket, id, shown);
   return socket;
 }

@@ -17,10 +17,10 @@ function setUp() {
 describe('pending dial-backs', () => {
   it('are limited for each member and in total, and free their slots when they time out', async () => {
     const { pending, tokens, wait } = setUp();
-    const fill = (member: string) => Array.from({ length: 128 }, async () => wait(member));
+    const fill = (member: string) => Array.from({ length: 256 }, async () => wait(member));
     const waiting = fill('a');
     expect(await wait('a')).toBe('TOO_BUSY');
-    waiting.push(...['b', 'c', 'd', 'e', 'f', 'g', 'h'].flatMap(fill));
+    waiting.push(...['b', 'c', 'd'].flatMap(fill));
     expect(await wait('i')).toBe('TOO_BUSY');
     expect(new Set(tokens).size).toBe(1_024);
     vi.advanceTimersByTime(5_000);
