@@ -1,9 +1,9 @@
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { CLUSTER_LIST } from '../../src/admin/folder/create.ts';
+import { inviteCluster } from '../../src/admin/invitation/invite.ts';
 import { parseInviteFlags } from '../../src/cli/invite/flags.ts';
-import { CLUSTER_LIST } from '../../src/cli/invite/folder.ts';
-import { inviteCluster } from '../../src/cli/invite/invite.ts';
 import { newUserKey } from '../../src/security/user-key.ts';
 import { makeCa, makeCertificate } from '../../test/helpers/certificates.ts';
 import { reservePorts } from '../../test/helpers/ports.ts';

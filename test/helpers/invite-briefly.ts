@@ -1,6 +1,6 @@
+import { inviteCluster } from '../../src/admin/invitation/invite.ts';
 import { DAY_MS } from '../../src/base/duration.ts';
 import { type InviteFlags, parseInviteFlags } from '../../src/cli/invite/flags.ts';
-import { inviteCluster } from '../../src/cli/invite/invite.ts';
 
 /**
  * Runs `muster invite ID --days 1` as if it were almost a day ago.

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
+import { presentedAt } from '../../src/admin/renewal/presented.ts';
 import { DAY_MS } from '../../src/base/duration.ts';
-import { presentedAt } from '../../src/cli/renew/presented.ts';
 import { inviteBriefly } from './invite-briefly.ts';
 import { InvitedMesh } from './invited-mesh.ts';
 import { HANG_MS } from './patience.ts';

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { presentedAt } from '../../src/cli/renew/presented.ts';
+import { presentedAt } from '../../src/admin/renewal/presented.ts';
 import { type Issued, makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { HANG_MS } from '../helpers/patience.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { readPolicyKey } from '../../src/admin/folder/keys.ts';
 import { probeAuthServer } from '../../src/agent/auth-server/probe.ts';
 import { AUTH_SERVER } from '../../src/auth/paths.ts';
-import { readPolicyKey } from '../../src/cli/policy/folder.ts';
 import { credentialsOf } from '../../src/login/credentials/user.ts';
 import { JsonClient } from '../../src/net/json-client.ts';
 import { fetchInfo } from '../../src/remote/agent/agent-api.ts';

@@ -1,3 +1,4 @@
+import { type LabelChanges, parseLabelChanges } from '../../admin/invitation/labels.ts';
 import type { NodeId } from '../../base/brands.ts';
 import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -10,7 +11,6 @@ import { SETTINGS } from '../../config/settings.ts';
 import { formatHostPort, isUnspecified, parseHostPort } from '../../net/address.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
 import { allValid, eachValid } from '../../terminal/flags.ts';
-import { type LabelChanges, parseLabelChanges } from './labels.ts';
 
 /** The unparsed flags of `muster invite`. */
 export interface InviteFlags {

@@ -1,3 +1,7 @@
+import { policyIn } from '../../admin/directives/contents.ts';
+import { type PolicyContext, type PolicyFlags, withPolicyContext } from '../../admin/directives/context.ts';
+import { findMeshFolder } from '../../admin/folder/keys.ts';
+import { byCause, namesOf } from '../../admin/names.ts';
 import { aliasesIn } from '../../auth/identity/aliases.ts';
 import { parseSignedPolicy } from '../../auth/policy/effective-policy.ts';
 import { type ExplainedGrant, type Explanation, explain, type Person } from '../../auth/policy/explain.ts';
@@ -16,11 +20,7 @@ import { standardOutput } from '../../terminal/standard-output.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { asLines, visible } from '../../terminal/text.ts';
 import { readPolicyFile } from './check.ts';
-import { policyIn } from './contents.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
 import { type PersonFlags, personProblem, readPerson } from './explain-person.ts';
-import { findMeshFolder } from './folder.ts';
-import { byCause, namesOf } from './names.ts';
 
 const COMMAND = 'muster policy explain';
 const COLUMNS = ['CLUSTER', 'ROLE', 'NAMESPACES', 'PERIOD', 'GIVEN', 'BY'].map((title) => ({ title }));

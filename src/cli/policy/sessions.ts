@@ -3,6 +3,16 @@
 import { setMaxListeners } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { type PolicyFlags, withPolicyContext } from '../../admin/directives/context.ts';
+import {
+  type ClusterFilter,
+  listWithKey,
+  listWithLogin,
+  type SessionLists,
+} from '../../admin/directives/session-lists.ts';
+import { POLICY_KEY } from '../../admin/folder/create.ts';
+import { findMeshFolder } from '../../admin/folder/keys.ts';
+import { byCause, namesOf } from '../../admin/names.ts';
 import type { ListedSession } from '../../auth/sessions/listing.ts';
 import { selects } from '../../base/label-selector.ts';
 import { err, ok } from '../../base/result.ts';
@@ -17,11 +27,6 @@ import { allValid, parseOutput, parseSelector } from '../../terminal/flags.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { asLines } from '../../terminal/text.ts';
-import { POLICY_KEY } from '../invite/folder.ts';
-import { type PolicyFlags, withPolicyContext } from './context.ts';
-import { findMeshFolder } from './folder.ts';
-import { byCause, namesOf } from './names.ts';
-import { type ClusterFilter, listWithKey, listWithLogin, type SessionLists } from './session-lists.ts';
 
 const COMMAND = 'muster sessions';
 const FORMS = ['table', 'wide', 'json', 'yaml'] as const;

@@ -1,15 +1,16 @@
 /** What `muster policy status` says about the administrators of a team. */
+
+import { signedBy } from '../../admin/directives/contents.ts';
+import { retiredShortKeys } from '../../admin/directives/retired-keys.ts';
+import { type Admin, keyHolder } from '../../admin/folder/admins.ts';
+import { ADMINS } from '../../admin/folder/create.ts';
+import { namesOf } from '../../admin/names.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { short } from '../../base/text.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { Directive } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { visible } from '../../terminal/text.ts';
-import { type Admin, keyHolder } from '../invite/admins.ts';
-import { ADMINS } from '../invite/folder.ts';
-import { signedBy } from './contents.ts';
-import { namesOf } from './names.ts';
-import { retiredShortKeys } from './retired-keys.ts';
 
 const MAX_LATEST = 5;
 

@@ -1,3 +1,11 @@
+import { contentsOf, policyIn, removalsOf, signedBy } from '../../admin/directives/contents.ts';
+import { type PolicyContext, type PolicyFlags, withPolicyContext } from '../../admin/directives/context.ts';
+import { coverageLines, coverageNotes, isComplete } from '../../admin/directives/coverage.ts';
+import { linesOf, shownLine } from '../../admin/directives/difference.ts';
+import { isSettled, say } from '../../admin/directives/publish.ts';
+import { retiredKeyLines, signedByRetiredKeys } from '../../admin/directives/retired-keys.ts';
+import { watch } from '../../admin/directives/watch.ts';
+import { adminName } from '../../admin/folder/admins.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExplainedError, printable, quote } from '../../base/text.ts';
@@ -10,15 +18,7 @@ import { allValid, parseOutput, parseTimeLimit } from '../../terminal/flags.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { counted } from '../../terminal/text.ts';
 import { dateTime } from '../../terminal/time.ts';
-import { adminName } from '../invite/admins.ts';
-import { contentsOf, policyIn, removalsOf, signedBy } from './contents.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
-import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
-import { linesOf, shownLine } from './difference.ts';
-import { isSettled, say } from './publish.ts';
-import { retiredKeyLines, signedByRetiredKeys } from './retired-keys.ts';
 import { adminLines, latestLines } from './signers.ts';
-import { watch } from './watch.ts';
 
 /** Without `--wait`. A change that is spreading right now is no lag. */
 const SETTLE_MS = 3_000;

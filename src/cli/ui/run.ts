@@ -20,11 +20,11 @@ import type { ExitCode } from '../../process/exit-code.ts';
 import { endSoon, nextSignal } from '../../process/process.ts';
 import { misused } from '../../terminal/complain.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
+import { ApiServers } from '../../ui-server/api-servers.ts';
+import { createUiApp, secretPath } from '../../ui-server/app.ts';
+import { FollowedLogin } from '../../ui-server/login.ts';
+import { RemoteFleet } from '../../ui-server/remote-fleet.ts';
 import { runOnTerminal } from '../login/terminal.ts';
-import { ApiServers } from './api-servers.ts';
-import { createUiApp, secretPath } from './app.ts';
-import { FollowedLogin } from './login.ts';
-import { RemoteFleet } from './remote-fleet.ts';
 
 export interface UiFlags {
   readonly browser: boolean;

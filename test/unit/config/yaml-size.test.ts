@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import * as z from 'zod';
+import { parseClusterList } from '../../../src/admin/folder/cluster-list.ts';
 import { err } from '../../../src/base/result.ts';
-import { parseClusterList } from '../../../src/cli/invite/cluster-list.ts';
 import { listUntilProblem } from '../../../src/config/list-shape.ts';
 import { parseYaml } from '../../../src/config/yaml.ts';
 import { sizeExcess } from '../../../src/config/yaml-size.ts';

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../src/base/brands.ts';
 import { descriptionLines } from '../../../src/cli/describe/text.ts';
 import { membersTable } from '../../../src/cli/members/table.ts';
-import { shownMember } from '../../../src/cli/ui/remote-fleet.ts';
 import { judged } from '../../../src/fleet/fleet.ts';
 import { judgedJson } from '../../../src/fleet/memberlist-json.ts';
 import { MEMBER } from '../../../src/fleet/response-shapes.ts';
+import { shownMember } from '../../../src/ui-server/remote-fleet.ts';
 import { listed, listOf } from '../cli/fixture.ts';
 import { MEMBERLIST, member, NOON, setUp } from '../http/fixture.ts';
 

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { X509Certificate as Readable, X509CertificateGenerator } from '@peculiar/x509';
 import { describe, expect, test } from 'vitest';
+import { signedAgain } from '../../../src/admin/directives/rotation-plan.ts';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
-import { signedAgain } from '../../../src/cli/policy/rotation-plan.ts';
 import { readTicket, signTicket } from '../../../src/gateway/tunnel/ticket.ts';
 import { EXTENSION, extensionsOf, isExtensionOf, longestOf } from '../../../src/policy/extension.ts';
 import { createAuthority, issueCertificate, readAuthority } from '../../../src/security/authority.ts';

@@ -1,0 +1,58 @@
+/** Finds the time with which a command dates what it signs. */
+import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import { HOUR_MS } from '../../base/duration.ts';
+import { err, ok } from '../../base/result.ts';
+import type { InvitedCluster } from '../folder/cluster-list.ts';
+import { type Asking, askAll } from './ask-all.ts';
+
+/** How long a command waits for the time of other clusters. In an incident a block must go out first. */
+const OTHERS_MS = 3_000;
+
+/** Both are wall times in milliseconds. */
+export interface MeshClock {
+  /** The most likely time, for the content of a directive. */
+  now(): number;
+  /** The time for a version. It is never later on the word of one server, which could keep the directive and undo later changes with it. */
+  version(): number;
+}
+
+/**
+ * If the clocks of this machine and of the server differ, that of a second cluster decides: the time is the median of the three. Without
+ * one, the server is believed.
+ *
+ * @param excluding the id of a cluster that must not be believed
+ */
+export async function meshClock(
+  context: Asking & { readonly invited: readonly InvitedCluster[] },
+  excluding?: string,
+): Promise<MeshClock> {
+  const { id, server, invited, members } = context;
+  const lead = server.clockOffset;
+  const others = members.filter((member) => member.id !== excluding);
+  const second = lead === 0 ? 0 : await secondOffset({ ...context, members: others });
+  const [, likely = lead] = second === undefined ? [] : [0, lead, second].toSorted((a, b) => a - b);
+  // The only cluster of a mesh has no other whose changes it could undo. The limit is for a server that only claims to be alone.
+  const isAlone = [...invited, ...members].every((cluster) => cluster.id === id);
+  const confirmed = second === undefined ? Math.min(lead, isAlone ? HOUR_MS : 0) : likely;
+  return { now: () => Date.now() + likely, version: () => Date.now() + confirmed };
+}
+
+/** How far the clock of the first other cluster that responds is ahead of this one, in milliseconds. */
+async function secondOffset(context: Asking): Promise<number | undefined> {
+  const enough = new AbortController();
+  const ended = AbortSignal.any([context.ended, enough.signal]);
+  setMaxListeners(0, ended);
+  let offset: number | undefined;
+  const asking = askAll({ ...context, ended }, async (server) => {
+    if (server === context.server) return ok(undefined);
+    const info = await server.signInInfo();
+    if (!info.ok) return err(info.error.message);
+    offset ??= server.clockOffset;
+    enough.abort();
+    return info;
+  });
+  await Promise.race([asking, delay(OTHERS_MS, undefined, { signal: ended }).catch(() => undefined)]);
+  enough.abort();
+  return offset;
+}

@@ -1,0 +1,100 @@
+/** What a set of directives says, for people and scripts. */
+import { shortKey } from '../../base/metadata.ts';
+import { given } from '../../config/read.ts';
+import { BLOCK_KIND, readBlock } from '../../policy/block.ts';
+import { reasonOf } from '../../policy/reason.ts';
+import { RETIREMENT } from '../../policy/retirement.ts';
+import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
+import type { Directive } from '../../store/directive.ts';
+import type { Directives } from '../../store/directive-set.ts';
+import { visible } from '../../terminal/text.ts';
+import { dateTime } from '../../terminal/time.ts';
+import { type Admin, keyHolder } from '../folder/admins.ts';
+
+export const POLICY_SLOT = { kind: 'policy', name: '' } as const;
+
+export function policyIn(directives: Directives): Directive | undefined {
+  return directives.get(POLICY_SLOT.kind, POLICY_SLOT.name);
+}
+
+export function textOf({ content }: Directive): string {
+  return Buffer.from(content).toString();
+}
+
+/** Sorted by name. */
+function ofKind(directives: Directives, kind: string): readonly Directive[] {
+  return [...directives.values()].filter((each) => each.kind === kind).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** The policy, the blocks and revocations that stand, and those that were undone. Names and text are not safe to print. */
+export function contentsOf(directives: Directives) {
+  const policy = policyIn(directives);
+  const users = ofKind(directives, BLOCK_KIND).map((each) => {
+    const { blocked, subjects, since } = readBlock(each);
+    return { blocked, entry: { name: each.name, subjects, since, ...signing(each) } };
+  });
+  return {
+    policy: policy === undefined ? null : { version: policy.version, signer: policy.signer, text: textOf(policy) },
+    blocks: users.flatMap(({ blocked, entry }) => (blocked ? [entry] : [])),
+    unblocks: users.flatMap(({ blocked, entry }) => (blocked ? [] : [entry])),
+    revocations: ofKind(directives, REVOCATION).flatMap((each) => {
+      const revocation = revocationOf(each);
+      if (!revocation.revoked) return [];
+      const { issued, removed, address } = revocation;
+      return [{ id: each.name, issued, ...given({ removed, address }), ...signing(each) }];
+    }),
+    readmissions: admittedFrom(directives, false),
+  };
+}
+
+/** The removals after which the id may be invited again. A cluster that is removed and revoked is among the revocations. */
+export function removalsOf(directives: Directives) {
+  return admittedFrom(directives, true);
+}
+
+function admittedFrom(directives: Directives, isRemoval: boolean) {
+  return ofKind(directives, REVOCATION).flatMap((each) => {
+    const revocation = revocationOf(each);
+    if (revocation.revoked || (revocation.removed === true) !== isRemoval) return [];
+    return [{ id: each.name, from: revocation.from, ...given({ address: revocation.address }), ...signing(each) }];
+  });
+}
+
+function signing(directive: Directive) {
+  return { ...given({ reason: reasonOf(directive) }), version: directive.version, signer: directive.signer };
+}
+
+/** `2030-01-31 12:00:00 by alice (key 3kq9Zx1A)` */
+export function signedBy(
+  { version, signer }: Pick<Directive, 'version' | 'signer'>,
+  admins?: readonly Admin[],
+): string {
+  return `${dateTime(new Date(version))} by ${keyHolder(signer, admins)}`;
+}
+
+/** One line, safe to print: `block alice (SUBJECT), reason "INC-12"`. It leaves out the text of a policy. */
+export function summaryOfDirective(directive: Pick<Directive, 'kind' | 'name' | 'content'>): string {
+  const reason = reasonOf(directive);
+  return `${effectOf(directive)}${reason === undefined ? '' : `, reason ${visible(JSON.stringify(reason))}`}`;
+}
+
+function effectOf(directive: Pick<Directive, 'kind' | 'name' | 'content'>): string {
+  const { kind, name } = directive;
+  if (kind === BLOCK_KIND) {
+    const { blocked, subjects } = readBlock(directive);
+    return visible(
+      `${blocked ? 'block' : 'unblock'} ${name}${subjects.length === 0 ? '' : ` (${subjects.join(', ')})`}`,
+    );
+  }
+  if (kind === REVOCATION) {
+    const revocation = revocationOf(directive);
+    if (revocation.revoked) return visible(`${revocation.removed ? 'remove and revoke' : 'revoke'} ${name}`);
+    const from = dateTime(new Date(revocation.from));
+    return visible(
+      revocation.removed
+        ? `remove ${name} with certificates before ${from}`
+        : `readmit ${name} with certificates from ${from}`,
+    );
+  }
+  return visible(kind === RETIREMENT ? `retirement of the key ${shortKey(name)}` : `${kind} ${name}`.trim());
+}

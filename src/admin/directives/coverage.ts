@@ -1,0 +1,134 @@
+/** Which clusters enforce the directives, judged by what they publish. */
+
+import { shortKey } from '../../base/metadata.ts';
+import { short, shortMessage } from '../../base/text.ts';
+import { authServerPresence } from '../../fleet/auth-server.ts';
+import { BlockIndex } from '../../policy/block.ts';
+import { isRevoked, revokedInReports } from '../../policy/revocation.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
+import type { Directives } from '../../store/directive-set.ts';
+import { counted } from '../../terminal/text.ts';
+import { byCause, namesOf } from '../names.ts';
+import { blocksByAlias } from './named-users.ts';
+
+export interface ClusterCoverage {
+  readonly id: string;
+  readonly state: 'current' | 'lagging' | 'problem' | 'down' | 'left' | 'absent' | 'other-key' | 'unsupported';
+  /** For people, safe to print. Absent for `current`. */
+  readonly cause?: string;
+  /** Present if its auth server enforces directives, but does not report that it matches blocks by keys and claims. */
+  readonly matchesAliases?: false;
+}
+
+const IGNORES_ALIASES = 'does not report that it matches blocks by keys and claims';
+
+interface Expectation {
+  readonly directives: Directives;
+  /** Of the sets that count as current. */
+  readonly checksums: ReadonlySet<string>;
+  /** The public key of the command. */
+  readonly key: string;
+  /** The ids in clusters.yaml. */
+  readonly invited: readonly string[];
+  /** The public keys in admins.json, which each invitation has. */
+  readonly named?: readonly string[] | undefined;
+}
+
+/** All members and invited clusters by id, except revoked ones. Another copy of clusters.yaml may have a member that this one lacks. */
+export function coverageOf(members: readonly ListedMember[], expected: Expectation): readonly ClusterCoverage[] {
+  const { directives, checksums, key } = expected;
+  const signers = [...new Set([key, ...Array.from(directives.values(), ({ signer }) => signer)])].map(shortKey);
+  const named = (expected.named ?? []).map(shortKey);
+  const byId = new Map(members.map((member) => [member.id, member]));
+  const missed = members.some(ignoresAliases) ? blocksByAlias(directives) : [];
+  const coverage = (id: string): ClusterCoverage => {
+    const member = byId.get(id);
+    const judged = { id, ...judge(member, signers, checksums, named) };
+    if (member === undefined || !ignoresAliases(member)) return judged;
+    if (judged.state !== 'current' || missed.length === 0) return { ...judged, matchesAliases: false };
+    const cause = `${IGNORES_ALIASES}, and may still admit ${namesOf(missed)}; upgrade it, or remove the user from the policy`;
+    return { id, state: 'unsupported', cause, matchesAliases: false };
+  };
+  return [...new Set([...byId.keys(), ...expected.invited])]
+    .filter((id) => !isRevoked(directives, id))
+    .toSorted()
+    .map(coverage);
+}
+
+function ignoresAliases({ state: { policy } }: ListedMember): boolean {
+  return policy?.enforced !== undefined && policy.matchesAliases !== true;
+}
+
+/** @param signers the key of the command first */
+function judge(
+  member: ListedMember | undefined,
+  signers: readonly string[],
+  checksums: ReadonlySet<string>,
+  named: readonly string[],
+): Omit<ClusterCoverage, 'id'> {
+  const forGood = 'if that is for good, run "muster remove ID"';
+  if (member === undefined) return { state: 'absent', cause: `not started yet, or down for long; ${forGood}` };
+  if (member.left === true) return { state: 'left', cause: `stopped, and catches up when it returns; ${forGood}` };
+  const down = { state: 'down', cause: 'down or cut off, and catches up when it returns' } as const;
+  if (member.peerState === 'DEAD') return down;
+  const { policy } = member.state;
+  if (policy === undefined) {
+    return { state: 'unsupported', cause: 'has no policy.keys, or runs an earlier release, which has no policy' };
+  }
+  const missing = signers.find((signer) => !policy.keys.includes(signer));
+  if (missing !== undefined) {
+    const which = missing === signers[0] ? 'this key' : `the key ${short(missing)}, which has signed some directives`;
+    const remedy = named.includes(missing) ? "install the cluster's new file" : 'add it to policy.keys';
+    return { state: 'other-key', cause: `does not obey ${which}; ${remedy}` };
+  }
+  if (policy.problem !== undefined) return { state: 'problem', cause: `reports: ${shortMessage(policy.problem)}` };
+  if (!checksums.has(policy.held)) {
+    return member.peerState === 'HEALTHY'
+      ? { state: 'lagging', cause: 'lags behind, or has just gone down' }
+      : { ...down, state: 'lagging' };
+  }
+  const isEnforced =
+    policy.enforced === undefined ? authServerPresence(member) === 'none' : checksums.has(policy.enforced);
+  return isEnforced
+    ? { state: 'current' }
+    : { state: 'lagging', cause: 'its agent is up to date, but its auth server lags behind or is down' };
+}
+
+export function isComplete(clusters: readonly ClusterCoverage[]): boolean {
+  return clusters.every(({ state }) => state === 'current');
+}
+
+/** A summary, and one line for each cause. */
+export function coverageLines(clusters: readonly ClusterCoverage[], lead = 'In force in'): readonly string[] {
+  const causes = clusters.flatMap(({ id, cause }) => (cause === undefined ? [] : [[id, cause] as const]));
+  const summary = `${lead} ${clusters.length - causes.length} of ${counted(clusters.length, 'cluster')}`;
+  if (causes.length === 0) return [`${summary}.`];
+  return [`${summary}. Not confirmed by:`, ...byCause(causes).map(({ names, cause }) => `  ${names}: ${cause}`)];
+}
+
+/** Names the clusters in which a blocked user may still sign in, although they do not count against {@link isComplete}. */
+export function coverageNotes(clusters: readonly ClusterCoverage[], directives: Directives): readonly string[] {
+  const revoked = revokedInReports(directives);
+  const older = clusters.filter(({ state, matchesAliases }) => state === 'current' && matchesAliases === false);
+  const notes = [];
+  if (older.length > 0 && new BlockIndex(directives).standing.size > 0) {
+    const ids = older.map(({ id }) => id);
+    notes.push(`Blocks may match only names and subjects, and not keys and claims, in: ${namesOf(ids)}. Upgrade them.`);
+  }
+  if (revoked.length > 0) {
+    notes.push(
+      `Revoked, and not counted: ${namesOf(revoked)}. They get no later policy or block, so stop their auth servers.`,
+    );
+  }
+  return notes;
+}
+
+/**
+ * The warning that only agents keep a directive. No record shows whether an agent has a data directory.
+ *
+ * @param what such as `renewal`
+ */
+export function storageWarning(members: readonly ListedMember[], what: string): string | undefined {
+  if (members.some((member) => authServerPresence(member) !== 'none')) return undefined;
+  return `warning: no cluster has an auth server. Unless an agent has a lasting dataDir, the ${what} is lost when all agents stop at once`;
+}

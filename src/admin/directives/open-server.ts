@@ -1,0 +1,310 @@
+/** Finds a server that obeys the key, and reads what it holds. */
+
+import type { KeyObject } from 'node:crypto';
+import { basename } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import pLimit from 'p-limit';
+import { err, ok, type Result } from '../../base/result.ts';
+import { ExplainedError, printable, quote, short } from '../../base/text.ts';
+import { SERVER_SEARCH } from '../../login/routes/login-routes.ts';
+import { authoritiesOfFile, isAuthServerOf, originOf } from '../../login/trust/trust.ts';
+import { staggered } from '../../net/staggered.ts';
+import { isRevoked, refusedUpTo, wasRemoved } from '../../policy/revocation.ts';
+import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
+import type { NodeAccess } from '../../remote/agent/node-access.ts';
+import { fetchSignInInfo } from '../../remote/auth-server/auth-api.ts';
+import { NOT_OBEYED, PolicyServer } from '../../remote/auth-server/policy-server.ts';
+import { publicKeyOf } from '../../security/user-key.ts';
+import { type Directive, hashOf } from '../../store/directive.ts';
+import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
+import { warn } from '../../terminal/complain.ts';
+import { withProgress } from '../../terminal/progress.ts';
+import { authAddressesOf, type ClusterList, type InvitedCluster } from '../folder/cluster-list.ts';
+import { ADMINS, CA_CERTIFICATE, CLUSTER_LIST } from '../folder/create.ts';
+import { byCause, namesOf } from '../names.ts';
+import { whyReportedRevoked } from './reported-revocation.ts';
+
+/** How long the search goes on for a server that reaches more of the mesh. */
+const SECOND_OPINION_MS = 3_000;
+/** Signatures that are checked at a time. More would keep timers, responses and name lookups waiting. */
+const CHECKS_AT_ONCE = 64;
+const INVALID_SIGNATURE = 'it has sent directives whose signature is invalid';
+
+/** A server that obeys the key, and what it has held when the command began. */
+export interface Opened {
+  readonly server: PolicyServer;
+  readonly mesh: string;
+  /** The cluster of the server. */
+  readonly id: string;
+  /** Its address and CA. Absent with `--http`. */
+  readonly authServer: { readonly url: string; readonly ca: string } | undefined;
+  /** The public keys that the server says it obeys. */
+  readonly keys: readonly string[];
+  /** Signed by one of `keys`. Sign their content again only if the user sees it, or if the signer is in `ownKeys`. */
+  readonly directives: Directives;
+  readonly members: readonly ListedMember[];
+}
+
+interface Requirements {
+  readonly key: KeyObject;
+  /** For a command that only reads: opens a server that does not obey `key`. */
+  readonly spareKey?: KeyObject | undefined;
+  /** The cluster that the command is about. */
+  readonly excluding?: string | undefined;
+  /** The clusters that must not be used as the server, with the cause. */
+  readonly refused: ReadonlyMap<string, string>;
+  readonly acceptsExpired?: boolean | undefined;
+  /** Whether admins.json has `key`. */
+  readonly isNamed?: boolean;
+}
+
+/** @throws {Error} */
+export async function openAgent(
+  agent: NodeAccess,
+  mesh: string | undefined,
+  requirements: Requirements,
+  ended: AbortSignal,
+): Promise<Opened> {
+  const opened = await openWithAnyKey(() => PolicyServer.ofAgent(agent, ended), { mesh }, requirements);
+  if (opened.ok && (await hasValidSignatures(opened.value))) return { ...opened.value, authServer: undefined };
+  throw new ExplainedError(`the agent of --http can not be used: ${opened.ok ? INVALID_SIGNATURE : opened.error}`);
+}
+
+interface ServerSources {
+  readonly caFile: string | undefined;
+  /** Absent without a folder. */
+  readonly list: ClusterList | undefined;
+  /** The value of `--server`. */
+  readonly named: string | undefined;
+}
+
+/** @throws {Error} */
+export async function openAuthServer(
+  command: string,
+  { caFile, list, named }: ServerSources,
+  requirements: Requirements,
+  ended: AbortSignal,
+): Promise<Opened> {
+  const ca = (await authoritiesOfFile(caFile)) ?? '';
+  const listed = list?.clusters ?? [];
+  const chosen = named === undefined ? undefined : await namedServer(named, list, ca, ended);
+  const mesh = chosen?.mesh ?? list?.mesh ?? '';
+  const candidates = chosen ? [chosen] : listed.filter(({ id }) => !requirements.refused.has(id)).flatMap(addressOf);
+  const advice = 'name an auth server with --server, or an agent with --http';
+  if (candidates.length === 0) {
+    throw new ExplainedError(
+      asOnlyReachable(listed, requirements) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`,
+    );
+  }
+  const tryOne = async ({ id, url }: Candidate): Promise<Result<Opened, string>> => {
+    const invited = requirements.acceptsExpired === true ? listed.find((cluster) => cluster.id === id) : undefined;
+    const address = { url, mesh, id, ca, mayHaveExpired: invited && Date.parse(invited.notBefore) };
+    // The server that is found must outlive the search, so it gets the signal of the command.
+    const serverFor = (key: KeyObject) => PolicyServer.ofAuthServer(address, key, ended);
+    const opened = await openWithAnyKey(serverFor, { mesh, id }, requirements);
+    if (!opened.ok) return opened;
+    const usable = { ...opened.value, authServer: { url, ca } };
+    // No list vouches for this server, and a revoked cluster does not get its own revocation.
+    const why = listed.some((cluster) => cluster.id === id)
+      ? undefined
+      : await whyReportedRevoked(usable, requirements.excluding, ended);
+    return why === undefined ? ok(usable) : err(why);
+  };
+  const { found, tried, failures } = await search(candidates, tryOne, listed, ended);
+  const before = found === undefined ? tried : candidates.findIndex(({ id }) => id === found.id);
+  const removed = listed.filter((cluster) => found !== undefined && isRemovedEntry(found.directives, cluster));
+  const causes = candidates
+    .slice(0, before)
+    .filter(({ id }) => !removed.some((cluster) => cluster.id === id))
+    .map((each) => [each.id, failures.get(each) ?? 'it does not respond in time'] as const);
+  for (const { names, cause } of byCause(causes)) warn(command, `passed over ${names}: ${cause}`);
+  if (found !== undefined) return found;
+  const isKeyRefused = causes.some(([, cause]) => cause === NOT_OBEYED);
+  if (requirements.isNamed === true && isKeyRefused) {
+    throw new ExplainedError(
+      `no auth server can be used: ${ADMINS} has this key, but a cluster obeys it only after you invite it again and install the cluster's new file. If the key was removed meanwhile, "git pull" shows that`,
+    );
+  }
+  const remedy = isKeyRefused
+    ? 'a cluster must have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key'
+    : `this machine must reach a running one that ${printable(basename(caFile ?? CA_CERTIFICATE))} verifies, and that has policy.keys`;
+  throw new ExplainedError(`no auth server can be used: ${remedy}${named === undefined ? `. Or ${advice}` : ''}`);
+}
+
+interface SearchOutcome {
+  readonly found: Opened | undefined;
+  /** How many of the candidates were tried. */
+  readonly tried: number;
+  readonly failures: ReadonlyMap<Candidate, string>;
+}
+
+/**
+ * Finds the first server that reaches most of the mesh, or else the one that reaches the most. Signatures are checked after the search,
+ * because its time limits are for the servers and not for this machine. If one is invalid, the search is repeated without that server.
+ */
+async function search(
+  candidates: readonly Candidate[],
+  tryOne: (candidate: Candidate) => Promise<Result<Opened, string>>,
+  listed: readonly InvitedCluster[],
+  ended: AbortSignal,
+): Promise<SearchOutcome> {
+  let tried = 0;
+  const cutOff: Opened[] = [];
+  const enough = new AbortController();
+  const attempt: typeof tryOne = async (candidate) => {
+    tried += 1;
+    const opened = await tryOne(candidate);
+    if (!opened.ok || 2 * reachOf(opened.value) > sizeOf(opened.value, listed)) return opened;
+    // What a cut-off cluster gets would stay there.
+    if (cutOff.push(opened.value) === 1) setTimeout(() => enough.abort(), SECOND_OPINION_MS).unref();
+    return err('it reaches no more than half of the clusters');
+  };
+  const signal = AbortSignal.any([ended, enough.signal]);
+  const { winner, failures } = await withProgress(
+    () => 'Looking for an auth server',
+    async () => staggered(candidates, attempt, { ...SERVER_SEARCH, signal }),
+  );
+  const usable = winner === undefined ? cutOff.toSorted((a, b) => reachOf(b) - reachOf(a)) : [winner.value];
+  for (const [at, one] of usable.entries()) {
+    if (await hasValidSignatures(one, usable[at - 1])) continue;
+    const tryOthers: typeof tryOne = async (each) => (each.id === one.id ? err(INVALID_SIGNATURE) : tryOne(each));
+    return search(candidates, tryOthers, listed, ended);
+  }
+  const isTrusted = (one: Opened): boolean =>
+    !usable.some(({ directives }) => isRevoked(directives, one.id, one.server.certificate));
+  return { found: usable.find(isTrusted), tried, failures };
+}
+
+/** @param checked a server with valid signatures, whose directives need no second check */
+async function hasValidSignatures(opened: Omit<Opened, 'authServer'>, checked?: Opened): Promise<boolean> {
+  const { directives, keys } = opened;
+  const unchecked = [...directives.values()].filter(
+    (each) => !keys.includes(each.signer) || !isDeepStrictEqual(each, checked?.directives.get(each.kind, each.name)),
+  );
+  return (await verified(unchecked, opened)).size === unchecked.length;
+}
+
+/** For a list without candidates. Undefined unless that is because of the cluster that the command is about. */
+function asOnlyReachable(
+  clusters: readonly InvitedCluster[],
+  { excluding, refused }: Requirements,
+): string | undefined {
+  if (!clusters.flatMap(addressOf).some(({ id }) => id === excluding)) return undefined;
+  const others = clusters.map(({ id }) => id).filter((id) => !refused.has(id));
+  const loss = others.length === 0 ? '' : `, and without it ${namesOf(others)} would be cut off`;
+  const remedy = `First add another with "muster invite ID --host HOST", and start it with an auth server; see "The only reachable cluster" in docs/guides/stolen-key.md`;
+  return `${excluding} is the only reachable cluster: no other can take this change${loss}. Nothing was sent. ${remedy}`;
+}
+
+function reachOf({ members }: Opened): number {
+  return members.filter(({ peerState }) => peerState === 'HEALTHY').length;
+}
+
+/** A server that has never met the others knows only itself. */
+function sizeOf({ members, directives }: Opened, listed: readonly InvitedCluster[]): number {
+  const staying = members.filter(({ left }) => left !== true);
+  const expected = listed.filter((cluster) => cluster.revoked !== true && !isRemovedEntry(directives, cluster));
+  return Math.max(staying.length, expected.length);
+}
+
+/** Whether an entry of clusters.yaml is from before `muster remove` of its id, as in the copy of a colleague. */
+export function isRemovedEntry(directives: Directives, { id, notBefore }: InvitedCluster): boolean {
+  return wasRemoved(directives, id) && Date.parse(notBefore) <= refusedUpTo(directives, id);
+}
+
+interface Candidate {
+  readonly id: string;
+  readonly url: string;
+}
+
+function addressOf(cluster: InvitedCluster): Candidate[] {
+  return authAddressesOf(cluster).map((address) => ({ id: cluster.id, url: `https://${address}` }));
+}
+
+/** At an address, such as a forwarded port, the certificate says which cluster it is and, without a list, of which mesh. */
+async function namedServer(
+  named: string,
+  list: ClusterList | undefined,
+  ca: string,
+  ended: AbortSignal,
+): Promise<Candidate & { readonly mesh: string }> {
+  const listed = list?.clusters.find(({ id }) => id === named);
+  if (list !== undefined && listed !== undefined) {
+    const [candidate] = addressOf(listed);
+    if (candidate !== undefined) return { ...candidate, mesh: list.mesh };
+    throw new ExplainedError(`--server: ${named} is outbound; forward the port of its auth server, and give that`);
+  }
+  const url = originOf(/^[^/]+:\d+$/.test(named) ? `https://${named}` : named);
+  if (url?.startsWith('https:') !== true) {
+    const id = list === undefined ? '' : `an id in ${CLUSTER_LIST}, `;
+    throw new ExplainedError(`--server must be ${id}an https:// URL or HOST:PORT, got ${quote(named)}`);
+  }
+  const info = await fetchSignInInfo(url, { ca }, ended, 'it');
+  if (!info.ok) throw new ExplainedError(`--server: ${info.error.message}`);
+  const { mesh } = list ?? info.value;
+  if (isAuthServerOf(mesh, info.value)) return { id: info.value.cluster, url, mesh };
+  throw new ExplainedError(`--server: ${url} has no certificate of an auth server of the mesh ${mesh}`);
+}
+
+async function openWithAnyKey(
+  serverFor: (key: KeyObject) => PolicyServer,
+  expected: Parameters<typeof open>[1],
+  requirements: Requirements,
+): ReturnType<typeof open> {
+  const { key, spareKey } = requirements;
+  const opened = await open(serverFor(key), expected, requirements);
+  if (opened.ok || opened.error !== NOT_OBEYED || spareKey === undefined) return opened;
+  return open(serverFor(spareKey), expected, { ...requirements, key: spareKey });
+}
+
+/**
+ * The caller must check the result with {@link hasValidSignatures}.
+ *
+ * @param expected what is known of the server from elsewhere
+ */
+async function open(
+  server: PolicyServer,
+  expected: { readonly mesh: string | undefined; readonly id?: string },
+  { key, refused }: Requirements,
+): Promise<Result<Omit<Opened, 'authServer'>, string>> {
+  const known = refused.get(expected.id ?? '');
+  if (known !== undefined) return err(known);
+  const held = await server.held();
+  if (!held.ok) return held;
+  const { keys } = held.value;
+  const { mesh = held.value.mesh, id = held.value.cluster } = expected;
+  const cause = refused.get(id);
+  if (cause !== undefined) return err(cause);
+  if (mesh !== held.value.mesh) return err(`it belongs to the mesh ${quote(held.value.mesh)}, not to ${mesh}`);
+  if (!keys.includes(publicKeyOf(key))) return err(NOT_OBEYED);
+  const directives = new DirectiveSet(held.value.directives);
+  if (isRevoked(directives, id, server.certificate)) return err('it is revoked');
+  const members = await server.members();
+  if (!members.ok) return err(members.error.message);
+  return ok({ server, mesh, id: expected.id ?? short(id), keys, directives, members: members.value });
+}
+
+/**
+ * The winners among the directives that one of the keys has signed for this mesh.
+ *
+ * @param known verified already, so that the copies of 300 clusters cost one check
+ */
+export async function verified(
+  directives: readonly Directive[],
+  trust: PolicyTrust,
+  known: Pick<DirectiveSet, 'get'> = new DirectiveSet(),
+): Promise<DirectiveSet> {
+  let begun = 0;
+  const check = async (directive: Directive): Promise<readonly Directive[]> => {
+    begun += 1;
+    const same = known.get(directive.kind, directive.name);
+    if (same !== undefined && hashOf(same) === hashOf(directive)) return [same];
+    return (await verifyDirective(directive, trust)) ? [directive] : [];
+  };
+  const checked = await withProgress(
+    () => `Checking signatures: ${begun} of ${directives.length}`,
+    async () => pLimit(CHECKS_AT_ONCE).map(directives, check),
+  );
+  return new DirectiveSet(checked.flat());
+}

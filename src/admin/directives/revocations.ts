@@ -1,0 +1,72 @@
+/** What `muster revoke` and `muster remove` have in common. */
+import { nearest, printable, quote } from '../../base/text.ts';
+import { SETTINGS } from '../../config/settings.ts';
+import {
+  isRevoked,
+  REVOCATION,
+  type Revocation,
+  refusedUpTo,
+  revocationContent,
+  wasRemoved,
+} from '../../policy/revocation.ts';
+import { warn } from '../../terminal/complain.ts';
+import { CLUSTER_LIST } from '../folder/create.ts';
+import { namesOf } from '../names.ts';
+import type { PolicyContext } from './context.ts';
+import type { Draft } from './publish.ts';
+
+/** A certificate of `muster invite` starts an hour before it is issued, in whole seconds. */
+const BACKDATED_MS = 3_601_000;
+
+export function revocationDraft(id: string, revocation: Revocation, reason?: string): Draft {
+  return { kind: REVOCATION, name: id, content: revocationContent(revocation, reason) };
+}
+
+/** Why an argument is not the id of a cluster, safe to print. */
+export function idProblem(id: string): string | undefined {
+  const { kind } = SETTINGS.nodeId;
+  const isValid = kind.read([{ at: 'id', text: id }], quote).ok && id === id.trim();
+  return isValid ? undefined : `the id must be ${kind.expects}, got ${quote(id)}`;
+}
+
+/** Sentences, safe to print, if no cluster has this id. */
+export function whyUnknown({ invited, members }: PolicyContext, id: string): string | undefined {
+  const ids = [...invited, ...members].map((each) => each.id);
+  if (ids.includes(id)) return undefined;
+  const meant = ids.find((each) => each.toLowerCase() === id.toLowerCase()) ?? nearest(id, ids);
+  const hint = meant === undefined ? '.' : `; did you mean ${printable(meant)}?`;
+  return `${id} is neither in ${CLUSTER_LIST} nor in the memberlist${hint} Nothing was sent.`;
+}
+
+/**
+ * The latest time at which a certificate that the cluster has now can start. It is never before what is refused already. The time of the
+ * mesh covers an invitation that this copy of the list lacks.
+ */
+export function latestStart({ invited, members, directives, clock }: PolicyContext, id: string): number {
+  const known = [
+    invited.find((cluster) => cluster.id === id)?.notBefore,
+    members.find((member) => member.id === id)?.certificateIssuedAt,
+  ].flatMap((time) => (time === undefined ? [] : [Date.parse(time)]));
+  return Math.max(...known, Math.floor(clock.now()) - BACKDATED_MS, refusedUpTo(directives, id));
+}
+
+/**
+ * Warns of the outbound clusters that have no other relay for gossip or for tunnels, or may choose none.
+ *
+ * @returns the end of a question that names them; empty if there are none
+ */
+export function warnOfStranded({ command, members, invited, directives }: PolicyContext, id: string): string {
+  const known = new Set([...members, ...invited].map((each) => each.id));
+  const isGone = (each: string): boolean =>
+    each === id || isRevoked(directives, each) || (wasRemoved(directives, each) && !known.has(each));
+  const isOnly = (relays: readonly string[] = []): boolean => relays.includes(id) && relays.every(isGone);
+  const linked = members.filter(
+    ({ left, state }) => left !== true && (isOnly(state.relays) || isOnly(state.tunnelRelays)),
+  );
+  const ids = [...linked, ...invited.filter(({ relays }) => isOnly(relays))].map((each) => each.id);
+  const stranded = [...new Set(ids)].filter((each) => !isGone(each)).toSorted();
+  if (stranded.length === 0) return '';
+  const remedy = 'they are cut off until they reach another one; "muster invite ID --relay OTHER" allows that';
+  warn(command, `${id} is the only relay of ${namesOf(stranded)}: ${remedy}`);
+  return `, and strand ${namesOf(stranded)}`;
+}

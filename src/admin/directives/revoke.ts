@@ -1,0 +1,158 @@
+import { join } from 'node:path';
+import { ExplainedError, printable } from '../../base/text.ts';
+import { readSmallFile } from '../../files/read.ts';
+import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
+import { validityOf } from '../../security/certificate.ts';
+import { parseCertificates } from '../../security/credentials.ts';
+import { misused, warn } from '../../terminal/complain.ts';
+import { dateTime } from '../../terminal/time.ts';
+import { type ClusterList, withCluster } from '../folder/cluster-list.ts';
+import { CLUSTER_LIST } from '../folder/create.ts';
+import { changeClusterList } from '../folder/keys.ts';
+import { type PolicyContext, withPolicyContext } from './context.ts';
+import { publish, report, say } from './publish.ts';
+import { announceReason, isNewReason, parseReason, type ReasonFlags, warnOfUnusedReason } from './reason.ts';
+import { idProblem, latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
+
+const COMMAND = 'muster revoke';
+
+interface RevokeFlags extends ReasonFlags {
+  readonly undo?: boolean;
+  readonly force?: boolean;
+  readonly cert?: readonly string[];
+}
+
+/** `muster revoke`: makes all clusters refuse one, or readmits it. */
+export async function runRevoke(id: string, flags: RevokeFlags): Promise<ExitCode> {
+  const { undo = false, force = false, cert = [] } = flags;
+  const problem = idProblem(id);
+  if (problem !== undefined) return misused([problem]);
+  if (cert.length > 0 && !undo) return misused(['--cert needs --undo: a revocation is for all certificates of an id']);
+  const reason = parseReason(flags.reason);
+  if (!reason.ok) return misused([reason.error]);
+  const action = async (context: PolicyContext): Promise<ExitCode> => {
+    const code = await (undo
+      ? readmit(context, id, cert, force, reason.value)
+      : revoke(context, id, force, reason.value));
+    await markInList(context, id, !undo);
+    return code;
+  };
+  return withPolicyContext(COMMAND, flags, action, { excluding: id });
+}
+
+async function revoke(
+  context: PolicyContext,
+  id: string,
+  isForced: boolean,
+  reason: string | undefined,
+): Promise<ExitCode> {
+  const invited = context.invited.find((cluster) => cluster.id === id);
+  const latest = invited === undefined ? 0 : Date.parse(invited.notBefore);
+  const directive = context.directives.get(REVOCATION, id);
+  const previous = directive && revocationOf(directive);
+  // An invitation since then is revoked too, so that --undo never readmits it.
+  if (previous?.revoked === true && latest <= (previous.issued ?? 0)) {
+    say(`${id} is revoked already.`);
+    if (isNewReason(reason, directive)) {
+      return publish(
+        context,
+        revocationDraft(id, previous, announceReason(reason)),
+        'Sign the revocation again with this reason?',
+      );
+    }
+    return report(context, { kind: REVOCATION, name: id });
+  }
+  const unknown = isForced ? undefined : whyUnknown(context, id);
+  if (unknown !== undefined) throw new ExplainedError(`${unknown} To revoke this id anyway, add --force`);
+  const strands = warnOfStranded(context, id);
+  const issued = latestStart(context, id);
+  const signedReason = announceReason(reason, previous?.revoked === true ? directive : undefined);
+  const draft = revocationDraft(id, { revoked: true, issued }, signedReason);
+  return publish(context, draft, `Revoke all certificates of ${id}${strands}?`);
+}
+
+/** @param files with the new certificates; default: those of the latest invitation */
+async function readmit(
+  context: PolicyContext,
+  id: string,
+  files: readonly string[],
+  isForced: boolean,
+  reason: string | undefined,
+): Promise<ExitCode> {
+  // The cluster joins only after this, so nobody waits for it.
+  const others = { ...context, invited: context.invited.filter((cluster) => cluster.id !== id) };
+  const directive = context.directives.get(REVOCATION, id);
+  if (directive === undefined)
+    throw new ExplainedError(`${id} is not revoked; "muster policy status" lists those that are`);
+  const previous = revocationOf(directive);
+  if (!previous.revoked) {
+    say(
+      previous.removed
+        ? `${id} was removed, and is not revoked: a new invitation is enough.`
+        : `${id} is readmitted already.`,
+    );
+    warnOfUnusedReason(context, reason, directive);
+    return report(others, { kind: REVOCATION, name: id });
+  }
+  const notBefore = context.invited.find((cluster) => cluster.id === id)?.notBefore;
+  const invitedFrom = notBefore === undefined ? undefined : Date.parse(notBefore);
+  const from = files.length === 0 ? invitedFrom : await earliestStart(files, id);
+  const { version } = directive;
+  const { issued = version } = previous;
+  const admit = async (start: number): Promise<ExitCode> => {
+    const question = `Readmit ${id} with certificates that start at ${dateTime(new Date(start))} or later?`;
+    return publish(others, revocationDraft(id, { revoked: false, from: start }, announceReason(reason)), question);
+  };
+  if (from === undefined) {
+    // Every later invitation starts after that.
+    if (isForced) return admit(issued + 1);
+    throw new ExplainedError(
+      `${id} is not in ${CLUSTER_LIST}: run "muster invite ${id}", or give its new certificates with --cert. If the id was a mistake, add --force`,
+    );
+  }
+  const revokedAt = dateTime(new Date(version));
+  if (from === invitedFrom && from <= issued) {
+    throw new ExplainedError(
+      `the latest invitation of ${id} is from before its revocation at ${revokedAt}, so its keys may be stolen: run "muster invite ${id}" first`,
+    );
+  }
+  // Nothing says by how much another CA backdates, so the stolen certificate may start at any time before the revocation.
+  if (from !== invitedFrom && from <= Math.max(version, issued)) {
+    throw new ExplainedError(
+      `a certificate of --cert starts at ${dateTime(new Date(from))}, before the revocation at ${revokedAt}, as the stolen one does: issue one with a new key that starts later`,
+    );
+  }
+  return admit(from);
+}
+
+/** @throws {Error} if a file has no certificate of this cluster */
+async function earliestStart(files: readonly string[], id: string): Promise<number> {
+  const starts = await Promise.all(
+    files.map(async (file) => {
+      const [certificate] = parseCertificates(await readSmallFile(file, 'certificate')) ?? [];
+      // The mesh may have its own template for identities.
+      const uri = certificate?.subjectAltName?.split(', ').find((name) => name.startsWith('URI:'));
+      if (certificate !== undefined && !certificate.ca && uri?.includes(id) === true)
+        return validityOf(certificate).from;
+      throw new ExplainedError(`--cert: ${printable(file)} does not begin with a certificate of ${id} in PEM`);
+    }),
+  );
+  return Math.min(...starts);
+}
+
+/** So later commands do not send to the cluster, and invitations omit its address. A CI job may have a list that it cannot change. */
+async function markInList({ folder, invited }: PolicyContext, id: string, isMarked: boolean): Promise<void> {
+  const listed = invited.find((cluster) => cluster.id === id);
+  if (folder === undefined || listed === undefined || (listed.revoked === true) === isMarked) return;
+  const path = join(folder, CLUSTER_LIST);
+  const mark = async (list: ClusterList): Promise<ClusterList> => {
+    const present = list.clusters.find((cluster) => cluster.id === id);
+    if (present === undefined) return list;
+    const { revoked: _, ...unmarked } = present;
+    return withCluster(list, isMarked ? { ...unmarked, revoked: true } : unmarked);
+  };
+  const problem = await changeClusterList(folder, mark, id);
+  const change = isMarked ? `add "revoked: true" to ${id}` : `delete "revoked" of ${id}`;
+  if (problem !== undefined) warn(COMMAND, `${change} in ${printable(path)} yourself: ${problem}`);
+}

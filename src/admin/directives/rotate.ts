@@ -1,0 +1,344 @@
+import type { KeyObject } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { shortKey } from '../../base/metadata.ts';
+import { err, ok } from '../../base/result.ts';
+import { ExplainedError, errorMessage, printable, quote } from '../../base/text.ts';
+import { EXTENSION } from '../../policy/extension.ts';
+import { RETIREMENT, retirementOf } from '../../policy/retirement.ts';
+import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { hasPrivateKey, parsePublicKey, publicKeyOf } from '../../security/user-key.ts';
+import { type Directive, slotOf } from '../../store/directive.ts';
+import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
+import { failed, misused, warn } from '../../terminal/complain.ts';
+import { eachValid } from '../../terminal/flags.ts';
+import { counted } from '../../terminal/text.ts';
+import { ADMIN_NAME, type Admin, adminName, keyHolder } from '../folder/admins.ts';
+import { ADMINS, NEXT_POLICY_KEY, POLICY_KEY } from '../folder/create.ts';
+import { changeAdmins, findMeshFolder, isTeamFolder, keyIn } from '../folder/keys.ts';
+import { byCause, namesOf } from '../names.ts';
+import { askAll } from './ask-all.ts';
+import { POLICY_SLOT, policyIn, signedBy, summaryOfDirective, textOf } from './contents.ts';
+import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
+import { linesOf, shownLine } from './difference.ts';
+import { verified } from './open-server.ts';
+import { askToSend, type Draft, deliver, hasContent, reportView, say, send } from './publish.ts';
+import { bySlot } from './retired-keys.ts';
+import { type Reviewed, readReviewed, reviewedDrafts } from './reviewed.ts';
+import { reinstatement, replacing, retirements, signedAgain } from './rotation-plan.ts';
+
+const COMMAND = 'muster policy rotate';
+
+interface RotateFlags extends PolicyFlags {
+  readonly from?: readonly string[];
+  readonly reviewed?: string;
+}
+
+/** The user's keys other than the new one. */
+interface OldKeys {
+  /** Those that the folder has. */
+  readonly files: readonly KeyObject[];
+  /** The public keys whose directives count. A server could name a key of its own, and get its directives signed: so only the user names keys. */
+  readonly trusted: readonly string[];
+  /** The keys of the other administrators. What they have signed stays as it is. */
+  readonly colleagues: readonly string[];
+}
+
+/** `muster policy rotate`: signs all directives again with a new key, and retires the old one. */
+export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
+  const from = eachValid(flags.from ?? [], (text) => {
+    const key = ADMIN_NAME.test(text) && !hasPrivateKey(text) ? ok(text) : parsePublicKey(text);
+    return key.ok ? key : err(`--from: ${key.error}`);
+  });
+  if (!from.ok) return misused(from.error);
+  let key = flags.key;
+  let usesNextKey = false;
+  let reviewed: Reviewed | undefined;
+  try {
+    const namesAdmin = from.value.some((text) => ADMIN_NAME.test(text));
+    const folder = key === undefined || namesAdmin ? await findMeshFolder(flags.dir) : undefined;
+    if (namesAdmin && !isTeamFolder(folder)) {
+      return misused([`--from: must be the 60 characters that "muster key show FILE" prints, or a name in ${ADMINS}`]);
+    }
+    const ownFile = join(folder ?? '.', POLICY_KEY);
+    // An administrator takes over from a colleague with the key that they have.
+    if (from.value.length > 0 && isTeamFolder(folder) && existsSync(ownFile)) key ??= ownFile;
+    usesNextKey = key === undefined;
+    key ??= join(folder ?? '.', NEXT_POLICY_KEY);
+    if (flags.reviewed !== undefined) reviewed = await readReviewed(flags.reviewed);
+  } catch (error) {
+    return failed(COMMAND, errorMessage(error));
+  }
+  if (usesNextKey && !existsSync(key)) {
+    return failed(
+      COMMAND,
+      `${printable(key)} does not exist: run "muster policy init --next", or give the new key with --key`,
+    );
+  }
+  return withPolicyContext(COMMAND, { ...flags, key }, async (context) => {
+    const named = from.value.flatMap((text) => keysOf(text, context));
+    const old = await oldKeys(context, named, reviewed !== undefined);
+    const { code, hasOwnPolicy } = await rotate(context, old, reviewed);
+    // A stolen key goes also if some clusters are away.
+    if (code !== ExitCode.ok && reviewed === undefined) {
+      if (old.trusted.length > 0 && context.admins === undefined)
+        say('The old key is retired: give the new one to the CI jobs that had it.');
+      say('Keep the old key in policy.keys, and run this command again when all clusters can confirm.');
+      return code;
+    }
+    if (usesNextKey) await replaceKeyFile(context.folder ?? '.');
+    else if (old.files.length > 0) say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
+    if (reviewed !== undefined && !hasOwnPolicy) say('First run "muster policy apply".');
+    if (context.admins !== undefined) await removeAdmins(context, [...named, ...old.files.map(publicKeyOf)]);
+    else if (context.keys.length > 1)
+      say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(context.key)}`);
+    return code;
+  });
+}
+
+/**
+ * The keys that a value of `--from` stands for.
+ *
+ * @throws {ExplainedError}
+ */
+function keysOf(text: string, { admins = [], key }: PolicyContext): readonly string[] {
+  if (!ADMIN_NAME.test(text)) return [text];
+  const keys = admins.filter(({ name }) => name === text).map(({ publicKey }) => publicKey);
+  if (keys.some((each) => each !== publicKeyOf(key))) return keys;
+  throw new ExplainedError(
+    keys.length === 0
+      ? `--from: ${ADMINS} has no ${quote(text)}; nothing was sent. It has ${namesOf(admins.map(({ name }) => name))}`
+      : `--from: ${text} is the key that would sign; nothing was sent. Another administrator must run this`,
+  );
+}
+
+async function removeAdmins({ folder = '.', key, admins }: PolicyContext, retired: readonly string[]): Promise<void> {
+  const isGone = ({ publicKey }: Admin): boolean => retired.includes(publicKey) && publicKey !== publicKeyOf(key);
+  const gone = admins?.filter(isGone).map(({ publicKey }) => keyHolder(publicKey, admins)) ?? [];
+  if (gone.length > 0) {
+    await changeAdmins(folder, (all) => all.filter((admin) => !isGone(admin)));
+    say(`Removed ${gone.join(', ')} from ${ADMINS}. Commit that file.`);
+  }
+  say('Now invite each cluster again with --drop-policy-keys, and install its new file.');
+}
+
+async function oldKeys(
+  { folder, key, directives, admins }: PolicyContext,
+  named: readonly string[],
+  isStolen: boolean,
+): Promise<OldKeys> {
+  const own = publicKeyOf(key);
+  if (admins !== undefined && adminName(own, admins) === undefined) {
+    throw new ExplainedError(
+      `the key ${shortKey(own)} has no name in ${ADMINS}, so invitations would take it away; nothing was sent. First run "muster policy admin NAME ${own}"`,
+    );
+  }
+  // The key in the folder may be that of a colleague who stays.
+  const goesInTeam = (file: string): boolean =>
+    named.length > 0 ? named.includes(file) : adminName(file, admins) === adminName(own, admins);
+  const read = async (name: string) => (folder === undefined ? undefined : keyIn(join(folder, name)));
+  const [current, next] = await Promise.all([read(POLICY_KEY), read(NEXT_POLICY_KEY)]);
+  const held = [...directives.values()];
+  // A next key that has signed nothing is for a later rotation.
+  const nextKey = next && publicKeyOf(next);
+  const files = [current, held.some(({ signer }) => signer === nextKey) ? next : undefined]
+    .filter((each) => each !== undefined)
+    .filter((each) => publicKeyOf(each) !== own)
+    .filter((each) => admins === undefined || goesInTeam(publicKeyOf(each)));
+  const team = admins?.map(({ publicKey }) => publicKey) ?? [];
+  const given = [...files.map(publicKeyOf), ...named];
+  // The user has named these in an earlier rotation, unless a thief has signed the retirement.
+  const authors = isStolen ? [own] : [own, ...given, ...team];
+  const earlier = held.filter(({ kind, signer }) => kind === RETIREMENT && authors.includes(signer));
+  const trusted = [...given, ...earlier.flatMap(({ name }) => (parsePublicKey(name).ok ? [name] : []))];
+  const colleagues = team.filter((each) => each !== own && !trusted.includes(each));
+  return { files, trusted: [...new Set(trusted)].filter((each) => each !== own), colleagues };
+}
+
+async function rotate(context: PolicyContext, old: OldKeys, reviewed: Reviewed | undefined) {
+  const own = publicKeyOf(context.key);
+  if (reviewed !== undefined && reviewed.mesh !== context.mesh) {
+    throw new ExplainedError(`the file of --reviewed is of the mesh ${quote(reviewed.mesh)}; nothing was sent`);
+  }
+  const staying = [own, ...old.colleagues];
+  const stays = (directive: Directive | undefined): boolean => staying.includes(directive?.signer ?? '');
+  const { merged, isWhole } = await merge(context, [...staying, ...old.trusted]);
+  if (reviewed === undefined) {
+    refuseUnreviewed(merged, own, old, context.id);
+    checkNotEmptied(context, merged, old);
+  }
+  const replace = (draft: Draft) => replacing(draft, merged.get(draft.kind, draft.name), context.clock.version());
+  const reinstater = reinstaterOf(own, merged, old);
+  const reinstated = reinstater && signDirective(replace(reinstatement(own)), context.mesh, reinstater);
+  const retiring = retirements(merged, old.trusted, reviewed !== undefined).map(replace);
+  const changes =
+    reviewed === undefined
+      ? showAll(merged, staying, context)
+      : showReviewed(merged, staying, reviewed, context).map(replace);
+  if (reinstated !== undefined) say(`The key ${shortKey(own)} is retired, and will be put back into use.`);
+  say(...retiring.map(({ name }) => `The key ${shortKey(name)}${ofAdmin(name, context)} will be retired.`));
+  const unsigned = [...retiring, ...changes];
+  if (reinstated !== undefined) unsigned.push({ ...reinstated, version: reinstated.version + 1 });
+  // Of two for one slot, the later version stays.
+  const signed = new DirectiveSet(unsigned.map((each) => signDirective(each, context.mesh, context.key)));
+  if (signed.size > 0) {
+    const question = `Sign ${counted(signed.size, 'directive')} with the key ${shortKey(own)}?`;
+    await askToSend({ ...context, key: reinstater ?? context.key }, question);
+  }
+  if (reinstated !== undefined) await send(context, [reinstated]);
+  const kept = [...merged.values()].filter(
+    (each) => stays(each) && context.keys.includes(each.signer) && !signed.get(each.kind, each.name),
+  );
+  const sending = [...signed.values(), ...kept];
+  const hasOthers = (held: Directives): boolean =>
+    reviewed === undefined
+      ? [...held.values()].some((each) => !stays(each))
+      : retirementOf(held, own) !== undefined || sending.some(({ kind, name }) => !stays(held.get(kind, name)));
+  const view = await deliver(context, sending, hasOthers);
+  if (hasOthers(view.directives)) {
+    throw new ExplainedError('another key has signed a change meanwhile, which stays in force. Run this command again');
+  }
+  const code = reportView(view);
+  // A cluster that publishes the checksum of this set holds nothing else, also if it was not read.
+  if (!isWhole && code === ExitCode.ok) say('The clusters that were not read hold the same directives.');
+  return { code, hasOwnPolicy: stays(policyIn(view.directives)) };
+}
+
+function ofAdmin(key: string, { admins }: PolicyContext): string {
+  const name = adminName(key, admins);
+  return name === undefined ? '' : ` of ${name}`;
+}
+
+/** @throws {ExplainedError} if a key that is not the user's, or a stolen one, has signed a directive, or if the new key is stolen */
+function refuseUnreviewed(held: Directives, own: string, { trusted, colleagues }: OldKeys, server: string): void {
+  if (retirementOf(held, own)?.isStolen === true) {
+    throw new ExplainedError(`the key ${shortKey(own)} was retired as stolen; nothing was sent. Rotate to a new key`);
+  }
+  for (const signer of new Set(Array.from(held.values(), (each) => each.signer))) {
+    if (signer !== own && !trusted.includes(signer) && !colleagues.includes(signer)) {
+      throw new ExplainedError(
+        `${server} has directives of the key ${shortKey(signer)}, which is not in the folder; nothing was sent. If it is yours, copy it from policy.keys of a cluster to --from`,
+      );
+    }
+    if (retirementOf(held, signer)?.isStolen === true) {
+      throw new ExplainedError(
+        `the key ${shortKey(signer)} was retired as stolen, so its directives may be the thief's; nothing was sent. Use --reviewed, as in docs/guides/stolen-key.md`,
+      );
+    }
+  }
+}
+
+/**
+ * The key that puts a retired new key back into use: in a rotation back, or after a thief has retired it.
+ *
+ * @throws {ExplainedError} if the folder has none
+ */
+function reinstaterOf(own: string, held: Directives, { files }: OldKeys): KeyObject | undefined {
+  const retirement = retirementOf(held, own);
+  if (retirement === undefined) return undefined;
+  const found = files.find((each) => retirementOf(held, publicKeyOf(each)) === undefined);
+  if (found !== undefined) return found;
+  throw new ExplainedError(
+    `the key ${shortKey(retirement.by)} has retired the key ${shortKey(own)}, and the folder has no key that is in use; nothing was sent. Rotate to a new key or, if ${shortKey(retirement.by)} was stolen, first remove it from policy.keys`,
+  );
+}
+
+/**
+ * A cluster that has lost the old key has discarded its directives. A rotation must not present that as a success.
+ *
+ * @throws {ExplainedError}
+ */
+function checkNotEmptied({ id, keys }: PolicyContext, held: Directives, { trusted }: OldKeys): void {
+  if (trusted.length === 0 || [...held.values()].some(({ kind }) => kind !== RETIREMENT && kind !== EXTENSION)) return;
+  const found = 'the clusters hold no policy, block or revocation';
+  if (trusted.some((key) => keys.includes(key))) {
+    warn(COMMAND, `warning: ${found}`);
+    return;
+  }
+  throw new ExplainedError(
+    `${found}, and ${id} does not obey the old key ${namesOf(trusted.map(shortKey))}; nothing was sent. If that key has signed any, they are discarded: repeat each "muster block" and "muster revoke" first, and then apply the policy`,
+  );
+}
+
+/** Shows what the keys that go have signed, and returns it. */
+function showAll(
+  held: Directives,
+  staying: readonly string[],
+  { admins }: PolicyContext,
+): readonly UnsignedDirective[] {
+  const others = [...held.values()].filter(({ signer }) => !staying.includes(signer));
+  const lines = bySlot(others).flatMap((each) => describe(each, admins));
+  const none = admins === undefined ? 'The new key has signed all directives.' : 'Nothing needs a new signature.';
+  say(others.length === 0 ? none : lines.join('\n'));
+  return signedAgain(held, staying);
+}
+
+/** Shows how the file differs from what is in force, and returns its entries. What a staying key has signed is not the thief's, and stays. */
+function showReviewed(
+  held: Directives,
+  staying: readonly string[],
+  reviewed: Reviewed,
+  { admins }: PolicyContext,
+): readonly Draft[] {
+  const stays = (directive: Directive | undefined): boolean => staying.includes(directive?.signer ?? '');
+  const drafts = reviewedDrafts(reviewed, held);
+  const listed = new Set(drafts.map(slotOf));
+  const lines = bySlot(drafts).flatMap((draft) => {
+    const found = held.get(draft.kind, draft.name);
+    const wanted = summaryOfDirective(draft);
+    if (found === undefined || hasContent(found, draft)) return stays(found) ? [] : [wanted];
+    const other = summaryOfDirective(found);
+    return [
+      stays(found)
+        ? `Not signed: ${wanted}, because ${admins === undefined ? 'the new key' : keyHolder(found.signer, admins)} has signed: ${other}`
+        : `${wanted}, in place of: ${other}`,
+    ];
+  });
+  const omitted = [...held.values()].filter((each) => !stays(each) && !listed.has(slotOf(each)));
+  const shown = [
+    ...lines,
+    ...bySlot(omitted).map((each) => `Not signed: ${summaryOfDirective(each)}, signed ${signedBy(each, admins)}`),
+  ];
+  say(shown.length === 0 ? 'The new key has signed all entries of the file.' : shown.join('\n'));
+  if (omitted.some(({ kind }) => kind === EXTENSION)) {
+    say('Afterwards run "muster renew" again, for the clusters that have not got their extensions yet.');
+  }
+  return drafts.filter(({ kind, name }) => !stays(held.get(kind, name)));
+}
+
+async function merge(
+  context: PolicyContext,
+  keys: readonly string[],
+): Promise<{ merged: Directives; isWhole: boolean }> {
+  const merged = new DirectiveSet(context.directives.values());
+  const results = await askAll(context, async (server) => {
+    const held = await server.held();
+    if (!held.ok) return held;
+    const valid = await verified(held.value.directives, { mesh: context.mesh, keys }, merged);
+    for (const directive of valid.values()) merged.add(directive);
+    return { ok: true, value: undefined };
+  });
+  const unread = [...results].flatMap(([id, result]) => (result.ok ? [] : [[id, result.error] as const]));
+  for (const { names, cause } of byCause(unread)) warn(COMMAND, `could not read ${names}: ${cause}`);
+  return { merged, isWhole: unread.length === 0 };
+}
+
+function describe(directive: Directive, admins: readonly Admin[] | undefined): readonly string[] {
+  const head = `${summaryOfDirective(directive)}, signed ${signedBy(directive, admins)}`;
+  if (directive.kind !== POLICY_SLOT.kind) return [head];
+  return [`${head}:`, ...linesOf(textOf(directive)).map((line) => `  ${shownLine(line)}`)];
+}
+
+/** Commands must not go on signing with a key that is about to be removed. */
+async function replaceKeyFile(folder: string): Promise<void> {
+  const current = join(folder, POLICY_KEY);
+  if (existsSync(current)) {
+    const retired = join(folder, `policy.retired-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.key`);
+    await rename(current, retired);
+    say(`The old key is now ${printable(retired)}.`);
+  }
+  await rename(join(folder, NEXT_POLICY_KEY), current);
+  say(`The new key is now ${printable(current)}. Give it to the CI jobs that had the old one.`);
+}

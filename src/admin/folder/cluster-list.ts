@@ -1,0 +1,290 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Document, isCollection, isMap, isNode, isScalar, isSeq, visit, type YAMLMap } from 'yaml';
+import * as z from 'zod';
+import { type NodeId, nodeId } from '../../base/brands.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { nearest, quote, short } from '../../base/text.ts';
+import { parseMeshName } from '../../cli/invite/flags.ts';
+import { isPlaceholder, LABELS } from '../../config/kinds.ts';
+import { splitAtCommas } from '../../config/layer.ts';
+import { listUntilProblem } from '../../config/list-shape.ts';
+import { given } from '../../config/read.ts';
+import { SETTINGS } from '../../config/settings.ts';
+import { withPlainSpaces } from '../../config/typography.ts';
+import { contentOf, lineOf, parseYaml, parseYamlWithProblems } from '../../config/yaml.ts';
+import { quoteAmbiguousTexts, stringifyYaml } from '../../config/yaml-writer.ts';
+import { formatHostPort, parseHostPort, parseTarget } from '../../net/address.ts';
+import { parsePublicKey } from '../../security/user-key.ts';
+
+/** Scripts read the times of this file with line tools, and all releases write them without quotes. */
+const QUOTING = { hasPlainTimes: true };
+
+const HEADER = `# The clusters that were invited to this mesh. "muster invite" gives their addresses to each further cluster.
+# "muster remove ID" deletes a cluster here.
+`;
+
+const TIME_RULE = 'must be a time with its zone, such as 2030-01-31T12:00:00Z';
+const PORT_RULE = 'must be a number from 1 to 65535';
+
+/** The keys that only a reachable cluster has, beside `address`. */
+const REACHABLE_KEYS = ['authPort', 'authHost', 'gossipBindPort', 'authBindPort', 'noRelay'] as const;
+/** The keys that have a default, or that an invitation may take away. */
+const OPTIONAL_KEYS = [...REACHABLE_KEYS, 'outbound', 'relays'] as const;
+
+/** A cluster in the list. It has either `address` and `authPort`, or `outbound`. */
+export interface InvitedCluster {
+  readonly id: string;
+  /**
+   * The address that the cluster advertises. An outbound cluster has none, so deddb0c refuses the list. Otherwise it would
+   * give a placeholder to others as a bootstrap address.
+   */
+  readonly address?: string;
+  /** The port of its auth server. */
+  readonly authPort?: number;
+  /** The host of its auth server, if that is not the host of `address`. */
+  readonly authHost?: string;
+  /** The ports on which it listens, if they are not the public ones. */
+  readonly gossipBindPort?: number;
+  readonly authBindPort?: number;
+  readonly noRelay?: true;
+  readonly outbound?: true;
+  /** The only relays that an outbound cluster may choose. */
+  readonly relays?: readonly NodeId[];
+  /** Those of `muster invite --label`. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Validity of the latest certificate. */
+  readonly notBefore: string;
+  readonly notAfter: string;
+  /** When `muster renew` has extended it to `notAfter`. */
+  readonly renewedAt?: string;
+  /** The Secret that has its keys; absent if they are in its configuration. */
+  readonly secretName?: string;
+  /** Set by `muster revoke`, until `--undo`. No command sends to it, and no other cluster gets its address. */
+  readonly revoked?: true;
+  /** The policy keys of its last invitation, and those that `muster policy init` has created since. No cluster gets a key from here. */
+  readonly policyKeys?: readonly string[];
+}
+
+/** The `HOST:PORT` of a cluster's auth server. An outbound cluster has none. */
+export function authAddressesOf({ address = '', authHost, authPort: port }: InvitedCluster): readonly string[] {
+  const host = authHost ?? parseHostPort(address)?.host;
+  return host === undefined || port === undefined ? [] : [formatHostPort({ host, port })];
+}
+
+function textShape(rule: string, isValid: (text: string) => boolean): z.ZodString {
+  return z.string(rule).refine(isValid, rule);
+}
+
+/** YAML tools write a space in place of the T, and `date +%z` writes no colon. */
+const timeShape = z
+  .string(TIME_RULE)
+  .transform((text) => text.replace(' ', 'T').replace(/([+-]\d\d)(\d\d)$/, '$1:$2'))
+  .pipe(z.iso.datetime({ offset: true, error: TIME_RULE }));
+
+const portShape = textShape(PORT_RULE, (text) => /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535)
+  .transform(Number)
+  .optional();
+
+const idShape = textShape(
+  `must be ${SETTINGS.nodeId.kind.expects}`,
+  (text) => SETTINGS.nodeId.kind.read([{ at: 'id', text }], quote).ok,
+);
+
+/** False is the same as absent. */
+export const switchShape = textShape('must be true or false', (text) => /^(?:true|false)$/i.test(text))
+  .nullish()
+  .transform((text) => (text?.toLowerCase() === 'true' ? (true as const) : undefined));
+
+/** As in the configuration, one value is split at commas. An empty list is the same as none. */
+const relaysShape = z
+  .preprocess(
+    (value) => (typeof value === 'string' ? splitAtCommas(value) : value),
+    listUntilProblem(idShape.nullable(), 'must be a list of ids').nullish(),
+  )
+  .transform((ids) => [...new Set(ids)].filter((id) => id !== null).map(nodeId))
+  .transform((ids) => (ids.length > 0 ? ids : undefined));
+
+export const policyKeysShape = listUntilProblem(z.string().refine((text) => parsePublicKey(text).ok));
+
+/** An empty map is the same as none. */
+export const labelsShape = z
+  .record(z.string(), z.string())
+  .nullable()
+  .transform((labels) => Object.entries(labels ?? {}).map(([name, text]) => ({ at: 'labels', name, text })))
+  .refine((labels) => LABELS.read(labels, quote).ok)
+  .transform((labels) =>
+    labels.length > 0 ? Object.fromEntries(labels.map(({ name, text }) => [name, text])) : undefined,
+  );
+
+const clusterKeys = {
+  id: idShape,
+  address: textShape('must be HOST:PORT', (text) => parseTarget(text).ok && !isPlaceholder(text)).optional(),
+  authPort: portShape,
+  authHost: textShape(
+    'must be a DNS name or an IP address',
+    (host) => parseTarget(formatHostPort({ host, port: 1 })).ok,
+  ).optional(),
+  gossipBindPort: portShape,
+  authBindPort: portShape,
+  noRelay: switchShape.optional(),
+  outbound: switchShape.optional(),
+  relays: relaysShape.optional(),
+  notBefore: timeShape,
+  notAfter: timeShape,
+  secretName: textShape('must be the name of a Secret', (text) => /^[a-z0-9.-]{1,253}$/.test(text)).optional(),
+};
+
+const clusterShape = z
+  .looseObject(clusterKeys, 'must have id, address, notBefore and notAfter')
+  .transform((cluster, { issues }): InvitedCluster => {
+    const complain = (key: string, message: string) =>
+      issues.push({ code: 'custom', input: cluster, path: [key], message });
+    // Other keys are the user's notes, but a misspelt one must not give way to the default.
+    for (const key of Object.keys(cluster).filter((written) => !Object.hasOwn(clusterKeys, written))) {
+      const meant = meantKey(key);
+      if (meant !== undefined && cluster[meant] === undefined) complain(key, `must be spelt ${meant}`);
+    }
+    const { id, address, authHost, gossipBindPort, authBindPort, noRelay, outbound, relays } = cluster;
+    const { authPort = 8_443, notBefore, notAfter, secretName } = cluster;
+    // ae4f214 takes other values as notes of the user, so they get only a warning (list-warnings.ts).
+    const revoked = switchShape.safeParse(cluster['revoked']).data;
+    const policyKeys = policyKeysShape.safeParse(cluster['policyKeys']).data;
+    const labels = labelsShape.safeParse(cluster['labels']).data;
+    const renewedAt = timeShape.safeParse(cluster['renewedAt']).data;
+    const common = { id, notBefore, notAfter, ...given({ renewedAt, secretName, revoked, policyKeys, labels }) };
+    if (outbound) {
+      const misplaced = (['address', ...REACHABLE_KEYS] as const).find((key) => cluster[key] !== undefined);
+      if (misplaced !== undefined) complain(misplaced, 'must not be set for an outbound cluster');
+      if (relays?.includes(nodeId(id))) complain('relays', 'must name other clusters than this one');
+      return { ...common, outbound, ...given({ relays }) };
+    }
+    if (address === undefined) complain('address', 'must be HOST:PORT');
+    if (relays !== undefined) complain('relays', 'needs outbound: true');
+    return { ...common, authPort, ...given({ address, authHost, gossipBindPort, authBindPort, noRelay }) };
+  });
+
+function meantKey(written: string): (typeof OPTIONAL_KEYS)[number] | undefined {
+  const names = OPTIONAL_KEYS.map((key) => key.toLowerCase());
+  return OPTIONAL_KEYS[names.indexOf(nearest(written.toLowerCase(), names) ?? '')];
+}
+
+const listShape = z.object(
+  {
+    mesh: textShape(`must be ${SETTINGS.mesh.kind.expects}, in lower case`, (text) => parseMeshName(text).ok),
+    clusters: listUntilProblem(clusterShape, 'must be a list')
+      // YAML reads the key as null after the last cluster is deleted.
+      .nullable()
+      .transform((clusters, { issues }) => {
+        const ids = (clusters ?? []).map(({ id }) => id);
+        const seen = new Set<string>();
+        const again = ids.findIndex((id, at) => seen.add(id).size <= at);
+        if (again >= 0) issues.push({ code: 'custom', input: ids, path: [again, 'id'], message: 'must be unique' });
+        return clusters ?? [];
+      }),
+  },
+  'must have the keys mesh and clusters',
+);
+
+/** The invited clusters of a mesh, in the order of their first invitation. */
+export type ClusterList = z.infer<typeof listShape>;
+
+/** Returns the list, or an error message that continues the file's name, safe to print. */
+export function parseClusterList(text: string): Result<ClusterList, string> {
+  const yaml = parseYamlWithProblems(withPlainSpaces(text));
+  if (!yaml.ok) return err(`is not YAML: line ${yaml.error[0].line}: ${yaml.error[0].reason}`);
+  const document = yaml.value;
+  const content = contentOf(document, { asText: true });
+  if (!content.ok) return err(`is not YAML: ${content.error}`);
+  const parsed = listShape.safeParse(content.value);
+  if (parsed.success) return ok(parsed.data);
+  const { path = [], message = '' } = parsed.error.issues[0] ?? {};
+  const line = lineOf(text, document, path);
+  const key = path.at(-1) ?? 'it';
+  const item = path.at(-2) === 'relays' ? 'a relay' : 'a cluster';
+  const subject = typeof key === 'string' ? short(key) : item;
+  const value = document.getIn(path);
+  const got = typeof value === 'string' && path.length > 0 ? `, got ${quote(value)}` : '';
+  return err(
+    `is damaged: line ${line}: ${subject} ${document.hasIn(path) || path.length === 0 ? message : 'is missing'}${got}`,
+  );
+}
+
+export function formatClusterList(list: ClusterList): string {
+  return HEADER + stringifyYaml(list, QUOTING);
+}
+
+/**
+ * Writes changed, new or deleted clusters into the text of a list. The comments and keys that the user has added stay.
+ *
+ * @param wanted the list with these changes
+ * @param changed the id of the cluster; default: all
+ */
+export function editClusterList(text: string, wanted: ClusterList, changed?: string): string {
+  const edited = editedText(text, wanted, changed);
+  // Through a YAML anchor, the edit could change other clusters too.
+  return isDeepStrictEqual(parseClusterList(edited), ok(wanted)) ? edited : formatClusterList(wanted);
+}
+
+/** Its syntax tree is garbage before the result is parsed. */
+function editedText(text: string, wanted: ClusterList, changed: string | undefined): string {
+  const parsed = parseYaml(withPlainSpaces(text));
+  if (!parsed.ok) return formatClusterList(wanted);
+  const document: Document = parsed.value;
+  // Written as a number, `0123` would become `123`.
+  visit(document, {
+    Scalar(_, scalar) {
+      if (typeof scalar.value === 'number' && String(scalar.value) !== scalar.source) scalar.value = scalar.source;
+    },
+  });
+  const clusters = document.get('clusters', true);
+  if (isSeq(clusters)) {
+    if (changed !== undefined && !wanted.clusters.some(({ id }) => id === changed)) {
+      clusters.items = clusters.items.filter((item) => !isMap(item) || String(item.get('id')) !== changed);
+    }
+    for (const [at, cluster] of wanted.clusters.entries()) {
+      if (changed !== undefined && cluster.id !== changed) continue;
+      const former = clusters.items[at];
+      if (isMap(former)) editCluster(document, former, cluster);
+      else clusters.set(at, document.createNode(cluster));
+    }
+    clusters.flow = false;
+  } else {
+    const { comment = null, commentBefore = null } = isNode(clusters) ? clusters : {};
+    document.set('clusters', Object.assign(document.createNode(wanted.clusters), { comment, commentBefore }));
+  }
+  quoteAmbiguousTexts(document, QUOTING);
+  return document.toString({ lineWidth: 0, verifyAliasOrder: false });
+}
+
+function editCluster(document: Document, former: YAMLMap, cluster: InvitedCluster): void {
+  for (const key of ['address', ...OPTIONAL_KEYS] as const) if (cluster[key] === undefined) former.delete(key);
+  if (cluster.revoked === undefined && /^true$/i.test(String(former.get('revoked')))) former.delete('revoked');
+  if (cluster.renewedAt === undefined && timeShape.safeParse(former.get('renewedAt')).success)
+    former.delete('renewedAt');
+  const labels = former.get('labels');
+  if (cluster.labels === undefined && isMap(labels) && labelsShape.safeParse(asTexts(labels)).success)
+    former.delete('labels');
+  for (const [key, value] of Object.entries(cluster)) {
+    // A new list would lose the comments of the old one.
+    const old = former.get(key);
+    if (isCollection(old) && isDeepStrictEqual(old.toJSON(), value)) continue;
+    // A scalar keeps its node, and with it its comment.
+    former.set(key, typeof value !== 'object' && isScalar(former.get(key, true)) ? value : document.createNode(value));
+  }
+}
+
+function asTexts({ items }: YAMLMap): Readonly<Record<string, string>> {
+  return Object.fromEntries(items.map(({ key, value }) => [String(key), String(value)]));
+}
+
+/** The list as one cluster may see it: without the others that are revoked. */
+export function withoutRevoked(list: ClusterList, own: string): ClusterList {
+  return { ...list, clusters: list.clusters.filter(({ id, revoked }) => id === own || revoked !== true) };
+}
+
+/** The list with a new cluster at its end, or with a changed one in its former place. */
+export function withCluster(list: ClusterList, invited: InvitedCluster): ClusterList {
+  const isKnown = list.clusters.some(({ id }) => id === invited.id);
+  const clusters = list.clusters.map((cluster) => (cluster.id === invited.id ? invited : cluster));
+  return { ...list, clusters: isKnown ? clusters : [...clusters, invited] };
+}

@@ -1,0 +1,72 @@
+/**
+ * What the folder keeps of removed clusters. `muster invite` asks no server for them, and with a slow clock, or within the same second, it would
+ * issue a certificate that the removal refuses.
+ */
+import { join } from 'node:path';
+import * as z from 'zod';
+import { parseJson } from '../../base/json.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { printable } from '../../base/text.ts';
+import { MAX_BYTES } from '../../files/limits.ts';
+import { whileLocked } from '../../files/lock.ts';
+import { readIfExists } from '../../files/read.ts';
+import { replaceLocked } from '../../files/write.ts';
+import type { Revocation } from '../../policy/revocation.ts';
+import { editClusterList, parseClusterList } from './cluster-list.ts';
+import { CLUSTER_LIST, REMOVALS } from './create.ts';
+import { deleteRecorded } from './recorded-certificates.ts';
+
+const SECOND_MS = 1_000;
+
+const FILE = z.array(
+  z.object({
+    id: z.string(),
+    /** The last whole second at which a refused certificate can start. */
+    refusedUpTo: z.iso.datetime(),
+    revoked: z.literal(true).optional(),
+  }),
+);
+
+type Removal = z.infer<typeof FILE>[number];
+
+/** @returns the last removal of an id, or an error message, safe to print */
+export async function readRemoval(folder: string, id: string): Promise<Result<Removal | undefined, string>> {
+  const file = await read(join(folder, REMOVALS));
+  return file.ok ? ok(file.value.removals.find((each) => each.id === id)) : file;
+}
+
+/**
+ * Notes a removal, and deletes the cluster from the list and its certificates from the folder, unless it was invited again meanwhile.
+ *
+ * @returns an error message, safe to print
+ * @throws {Error} from `node:fs`
+ */
+export async function recordRemoval(folder: string, id: string, removal: Revocation): Promise<Result<unknown, string>> {
+  const [listPath, path] = [join(folder, CLUSTER_LIST), join(folder, REMOVALS)];
+  const upTo = removal.revoked ? (removal.issued ?? 0) : removal.from - 1;
+  const refusedUpTo = new Date(Math.floor(upTo / SECOND_MS) * SECOND_MS).toISOString();
+  return whileLocked(listPath, async () => {
+    const file = await read(path);
+    if (!file.ok) return file;
+    const others = file.value.removals.filter((each) => each.id !== id);
+    const removals = [...others, { id, refusedUpTo, ...(removal.revoked && { revoked: true }) }];
+    const noted = await replaceLocked(path, file.value.text, `${JSON.stringify(removals, null, 2)}\n`);
+    if (!noted.ok) return noted;
+    const text = await readIfExists(listPath, MAX_BYTES.clusterList);
+    if (!text.ok || text.value === undefined) return text;
+    const list = parseClusterList(text.value);
+    if (!list.ok) return err(`${printable(listPath)} ${list.error}`);
+    const clusters = list.value.clusters.filter((each) => each.id !== id || Date.parse(each.notBefore) > upTo);
+    if (!clusters.some((each) => each.id === id)) await deleteRecorded(folder, id);
+    if (clusters.length === list.value.clusters.length) return ok(undefined);
+    return replaceLocked(listPath, text.value, editClusterList(text.value, { ...list.value, clusters }, id));
+  });
+}
+
+async function read(path: string): Promise<Result<{ text: string | undefined; removals: readonly Removal[] }, string>> {
+  const text = await readIfExists(path, MAX_BYTES.clusterList);
+  if (!text.ok) return text;
+  const removals = FILE.safeParse(parseJson(text.value ?? '[]')).data;
+  if (removals !== undefined) return ok({ text: text.value, removals });
+  return err(`${printable(path)} is damaged: restore it, or delete it if the last removal is more than a day ago`);
+}

@@ -1,0 +1,63 @@
+/** The files that `muster invite` writes for a cluster. */
+import { type BigIntStats, fstatSync } from 'node:fs';
+import { realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { printable } from '../../base/text.ts';
+import type { InviteArguments } from '../../cli/invite/flags.ts';
+import {
+  ADMINS,
+  CA_CERTIFICATE,
+  CA_KEY,
+  CLUSTER_LIST,
+  FIRST_POLICY,
+  NEXT_POLICY_KEY,
+  POLICY_KEY,
+  REMOVALS,
+  USER_KEY,
+} from './create.ts';
+
+/**
+ * Returns an error message, safe to print, if a file would replace the other output or a file of the mesh, under any name.
+ * Call it while the cluster list is locked, so that the lock file exists.
+ */
+export async function targetProblem(
+  { output, secret }: Pick<InviteArguments, 'output' | 'secret'>,
+  folder: string,
+): Promise<string | undefined> {
+  const taken = new Map<string, string>();
+  for (const name of [
+    CA_CERTIFICATE,
+    CA_KEY,
+    CLUSTER_LIST,
+    `${CLUSTER_LIST}.lock`,
+    REMOVALS,
+    ADMINS,
+    POLICY_KEY,
+    NEXT_POLICY_KEY,
+    USER_KEY,
+    FIRST_POLICY,
+  ]) {
+    taken.set(await identityOf(join(folder, name)), `the ${name} of the mesh`);
+  }
+  if (output === undefined) {
+    taken.set(inodeOf(fstatSync(process.stdout.fd, { bigint: true })), 'standard output, which gets the values');
+  }
+  for (const [flag, file] of Object.entries({ '--output': output, '--secret-file': secret?.file })) {
+    if (file === undefined) continue;
+    const identity = await identityOf(file);
+    if (taken.has(identity)) return `${flag} ${printable(file)} is ${taken.get(identity)}; name another file`;
+    taken.set(identity, `the file of ${flag}`);
+  }
+  return undefined;
+}
+
+/** The same for all names of a file, also of one that does not exist yet. */
+async function identityOf(path: string): Promise<string> {
+  const found = await stat(path, { bigint: true }).catch(() => undefined);
+  if (found !== undefined) return inodeOf(found);
+  return join(await realpath(dirname(path)).catch(() => dirname(path)), basename(path));
+}
+
+function inodeOf({ dev, ino }: BigIntStats): string {
+  return `${dev}:${ino}`;
+}

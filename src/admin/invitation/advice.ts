@@ -1,0 +1,55 @@
+import { printable, quote } from '../../base/text.ts';
+import { DEFAULT_SECRET_NAME, type InviteArguments, type SecretTarget } from '../../cli/invite/flags.ts';
+import type { Authority } from '../../security/authority.ts';
+import type { ClusterList, InvitedCluster } from '../folder/cluster-list.ts';
+
+/** The command that invites a cluster again, without its output file. */
+export function renewalCommand(id: string, secret: Pick<SecretTarget, 'name'> | undefined): string {
+  if (secret === undefined) return `muster invite ${id}`;
+  const name = secret.name === DEFAULT_SECRET_NAME ? '' : ` --secret-name ${secret.name}`;
+  return `muster invite ${id} --secret-file ${id}-keys.yaml${name}`;
+}
+
+/**
+ * The notice that the first reachable cluster of a mesh has no bootstrap peer but itself: when it is invited, and when the second one is.
+ *
+ * @param before the list without this invitation
+ * @returns text that is safe to print
+ */
+export function bootstrapNotice(
+  before: ClusterList,
+  { id, dir }: Pick<InviteArguments, 'id' | 'dir'>,
+): string | undefined {
+  const [first, second] = before.clusters.filter(({ outbound }) => !outbound);
+  if (second !== undefined) return undefined;
+  if (first === undefined || first.id === id) {
+    return `${id} is the first cluster, so its only bootstrap peer is itself. Its auth server stores the addresses of later ones. If it runs none, invite it again after them`;
+  }
+  const folder = dir === undefined ? '' : ` --dir ${shellWord(dir)}`;
+  const secret = first.secretName === undefined ? undefined : { name: first.secretName };
+  const command = `${renewalCommand(first.id, secret)}${folder} --output ${first.id}-new.yaml`;
+  return printable(
+    `${first.id} has only itself as a bootstrap peer. Its auth server stores the address of ${id}. If it runs none, replace its file: ${command}`,
+  );
+}
+
+/** Returns an error message, safe to print, if keys would go into values that had none, and that may be in git. */
+export function keysInValuesProblem(
+  { id, secretName: name }: InvitedCluster,
+  { secret }: InviteArguments,
+): string | undefined {
+  if (name === undefined || secret !== undefined) return undefined;
+  const other = 'To print the keys instead, delete its secretName in clusters.yaml';
+  return `${id} has its keys in the Secret ${name}. Run: ${renewalCommand(id, { name })}. ${other}`;
+}
+
+/** The notice that the list names another mesh than the CA. It is no error, because two meshes may share a CA. */
+export function meshNotice(mesh: string, { certificate }: Authority): string | undefined {
+  const [created = mesh] = certificate.subjectName.getField('O');
+  if (created === mesh) return undefined;
+  return `clusters.yaml names the mesh ${quote(mesh)}, but the CA is that of ${quote(created)}. Agents of different meshes refuse each other`;
+}
+
+export function shellWord(text: string): string {
+  return /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}

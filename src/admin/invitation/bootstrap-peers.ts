@@ -1,0 +1,32 @@
+import { createHash } from 'node:crypto';
+import type { ClusterList, InvitedCluster } from '../folder/cluster-list.ts';
+
+const MAX_PEERS = 16;
+/** All files share the oldest clusters, so that clusters which start at the same time form one mesh. */
+const SHARED_PEERS = 3;
+
+/**
+ * The bootstrap addresses of a cluster, in the order of the list. Rendezvous hashing spreads the clusters over the peers, and changes at
+ * most one address when the list gains a cluster.
+ *
+ * @param list with the cluster itself, and without others that are revoked
+ */
+export function bootstrapPeersOf({ clusters }: ClusterList, own: InvitedCluster): readonly string[] {
+  const reachable = clusters.filter(({ address }) => address !== undefined);
+  const ranked = reachable
+    .map((cluster) => ({ cluster, rank: createHash('sha256').update(`${own.id} ${cluster.id}`).digest() }))
+    .toSorted((one, other) => one.rank.compare(other.rank))
+    .map(({ cluster }) => cluster);
+  // The firewall of an outbound cluster may let it dial only its relays.
+  const named = new Set<string>(own.relays);
+  const relays = own.outbound
+    ? ranked.filter(({ id, noRelay }) => !noRelay && (named.size === 0 || named.has(id)))
+    : [];
+  const preferred = addressesOf([...reachable.slice(0, SHARED_PEERS), ...relays, ...ranked]);
+  const chosen = new Set(preferred.slice(0, MAX_PEERS));
+  return addressesOf(reachable).filter((address) => chosen.has(address));
+}
+
+function addressesOf(clusters: readonly InvitedCluster[]): readonly string[] {
+  return [...new Set(clusters.flatMap(({ address }) => address ?? []))];
+}

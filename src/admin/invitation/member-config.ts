@@ -1,0 +1,183 @@
+import { isIPv6 } from 'node:net';
+import type { Addresses, Invitation, SecretTarget } from '../../cli/invite/flags.ts';
+import { formatHostPort } from '../../net/address.ts';
+import type { KeyedCertificate } from '../../security/authority.ts';
+import { renewalCommand } from './advice.ts';
+import type { Labels } from './labels.ts';
+
+const AUTH_START = `# The auth server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.
+auth:
+  # usersFile: /etc/muster/users.yaml`;
+
+/** What an invited cluster gets from its mesh. */
+export interface Membership {
+  readonly mesh: string;
+  /** The addresses of reachable clusters that were invited so far. */
+  readonly peers: readonly string[];
+  /** The certificate of the agent. */
+  readonly issued: KeyedCertificate;
+  /** The certificate of the auth server. */
+  readonly auth: KeyedCertificate;
+  readonly notAfter: Date;
+  /** The certificates of the mesh's CAs, in PEM. */
+  readonly authorities: string;
+  /** The public keys whose policy the cluster obeys. */
+  readonly policyKeys: readonly string[];
+  readonly labels: Labels;
+}
+
+/** The configuration file of an invited cluster, with its keys. */
+export function renderMemberConfig(invitation: Invitation, membership: Membership): string {
+  const { id } = invitation;
+  const { mesh, issued, auth, notAfter, authorities } = membership;
+  const gossipTls = tlsSection({ cert: issued.certificate, key: issued.key, ca: authorities });
+  const authTls = tlsSection({ cert: auth.certificate, key: auth.key });
+  return `# Configuration of ${id} in the mesh ${mesh}, for: muster up FILE
+#
+# Keep this file secret: it contains the private keys of ${id}.
+# The certificates expire on ${notAfter.toISOString().slice(0, 10)}. "muster renew" extends them. To replace them, and this file:
+#   ${renewalCommand(id, undefined)}
+
+${settings(invitation, membership, { gossipTls, authTls })}`;
+}
+
+/** The Helm values of an invited cluster whose keys are in a Secret. */
+export function renderValues(invitation: Invitation, secret: SecretTarget, membership: Membership): string {
+  const { id } = invitation;
+  const { mesh, notAfter } = membership;
+  return `# Helm values of ${id} in the mesh ${mesh}. This file has no secrets, so it may go into git.
+#
+# The certificates in the Secret ${secret.name} expire on ${notAfter.toISOString().slice(0, 10)}. "muster renew" extends them.
+# To replace the Secret, and this file:
+#   ${renewalCommand(id, secret)}
+
+${settings(invitation, membership, { gossipTls: '', authTls: '' })}
+kubernetes:
+  existingSecret: ${JSON.stringify(secret.name)}
+`;
+}
+
+type TlsSections = Readonly<Record<'gossipTls' | 'authTls', string>>;
+
+/** Text is in double quotes, so that YAML 1.1 does not read an id such as `no` as false. */
+function settings(invitation: Invitation, { mesh, peers, policyKeys, labels }: Membership, tls: TlsSections): string {
+  const peerList = yamlList(peers, '    ');
+  const labelMap = labelSetting(labels);
+  const reach = invitation.outbound
+    ? `${labelMap && `\ncluster:\n${labelMap}`}${outboundSettings(invitation.relays, peerList, tls)}`
+    : reachableSettings(invitation, labelMap, peerList, tls);
+  return `nodeId: ${JSON.stringify(invitation.id)}
+mesh: ${JSON.stringify(mesh)}
+${reach}${policySection(policyKeys)}`;
+}
+
+function labelSetting(labels: Labels): string {
+  const lines = Object.entries(labels).map(([key, value]) => `    ${JSON.stringify(key)}: ${JSON.stringify(value)}\n`);
+  if (lines.length === 0) return '';
+  return `  # The policy selects the cluster by these. Change them with "muster invite --label".\n  labels:\n${lines.join('')}`;
+}
+
+function policySection(keys: readonly string[]): string {
+  if (keys.length === 0) return '';
+  return `
+# This cluster obeys the policy, blocks and revocations that these keys sign.
+policy:
+  keys:
+${yamlList(keys, '    ')}
+`;
+}
+
+/** It has no section without a value: Helm would take that as null, and drop the defaults of the chart. */
+function outboundSettings(relays: readonly string[], peerList: string, { gossipTls, authTls }: TlsSections): string {
+  const relayList = `# It chooses its relays only among these clusters.\nrelays:\n${yamlList(relays, '  ')}\n`;
+  const auth = `
+${AUTH_START}
+${authTls}`;
+  return `
+# This cluster only dials out. Others reach it through its relays.
+outbound: true
+${relays.length === 0 ? '' : relayList}
+gossip:
+  # Set this if the cluster reaches others only through a proxy.
+  # proxy: http://proxy.example.com:3128
+  # Reachable clusters invited so far. One that answers is enough.
+  bootstrapPeers:
+${peerList}
+${gossipTls}${authTls === '' ? '' : auth}`;
+}
+
+function reachableSettings(
+  {
+    host,
+    gossipPort,
+    gossipBindPort,
+    authHost,
+    authPort,
+    authBindPort,
+    noRelay,
+  }: Addresses & { readonly noRelay: boolean },
+  labelMap: string,
+  peerList: string,
+  { gossipTls, authTls }: TlsSections,
+): string {
+  const authUrl = JSON.stringify(`https://${formatHostPort({ host: authHost, port: authPort })}`);
+  return `${noRelay ? '\n# This cluster does not relay for outbound clusters.\nnoRelay: true\n' : ''}
+cluster:
+  # URL of the cluster's API server, published to all members.
+  # apiEndpoint: https://api.example.com:6443
+  # Port at which the cluster's auth server is reached.
+  apiPort: ${authPort}
+${authHost === host ? '' : `  authUrl: ${authUrl}\n`}${labelMap}
+gossip:
+  bind: ${bindAddress(host, gossipBindPort)}
+  # Address at which the other clusters reach this one.
+  advertise: ${JSON.stringify(formatHostPort({ host, port: gossipPort }))}
+  # Reachable clusters invited so far. One that answers is enough.
+  bootstrapPeers:
+${peerList}
+${gossipTls}
+${AUTH_START}
+  bind: ${bindAddress(authHost, authBindPort)}
+${authTls}`;
+}
+
+function yamlList(items: readonly string[], indent: string): string {
+  return items.map((item) => `${indent}- ${JSON.stringify(item)}`).join('\n');
+}
+
+/** All addresses of the family of the public host. */
+function bindAddress(host: string, port: number): string {
+  return JSON.stringify(formatHostPort({ host: isIPv6(host) ? '::' : '0.0.0.0', port }));
+}
+
+function tlsSection(pems: Readonly<Record<string, string>>): string {
+  const entries = Object.entries(pems).map(([key, pem]) => `    ${key}: |\n${indented(pem)}\n`);
+  return `  tls:\n${entries.join('')}`;
+}
+
+function indented(pem: string): string {
+  return pem.trim().replaceAll(/^/gm, ' '.repeat(6));
+}
+
+/** The manifest of the Secret with the keys of a cluster. It has `data`, because server-side apply does not track `stringData`. */
+export function renderSecret(id: string, { name }: SecretTarget, membership: Membership): string {
+  const { mesh, issued, auth, authorities } = membership;
+  return `# Certificates and private keys of ${id} in the mesh ${mesh}. Keep this file secret.
+# Apply it in the namespace of the Helm release: kubectl apply --namespace NAMESPACE -f FILE
+apiVersion: v1
+kind: Secret
+metadata:
+  name: ${JSON.stringify(name)}
+type: Opaque
+data:
+  gossip.crt: ${base64(issued.certificate)}
+  gossip.key: ${base64(issued.key)}
+  auth.crt: ${base64(auth.certificate)}
+  auth.key: ${base64(auth.key)}
+  ca.crt: ${base64(authorities)}
+`;
+}
+
+function base64(pem: string): string {
+  return Buffer.from(pem).toString('base64');
+}

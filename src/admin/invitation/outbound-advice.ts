@@ -1,0 +1,113 @@
+/** What `muster invite` says about outbound clusters and their relays. All texts are safe to print. */
+
+import { short } from '../../base/text.ts';
+import type { Invitation } from '../../cli/invite/flags.ts';
+import { firstOf } from '../../fleet/relays.ts';
+import { authAddressesOf, type ClusterList, type InvitedCluster } from '../folder/cluster-list.ts';
+
+const MAX_NAMES = 5;
+
+/** Returns an error message if an outbound cluster would have no bootstrap address. */
+export function nobodyToDialProblem(before: ClusterList, { id, outbound }: Invitation): string | undefined {
+  if (!outbound || reachableOf(before).some((other) => other.id !== id)) return undefined;
+  return `${id} has nobody to dial, because no other cluster is reachable. First invite one: muster invite ID --host HOST`;
+}
+
+/** The notices for an invitation, given the list before and after it. */
+export function outboundNotices(before: ClusterList, after: ClusterList, invitation: Invitation): readonly string[] {
+  const { id } = invitation;
+  const former = before.clusters.find((cluster) => cluster.id === id);
+  const others = [...lostRelayNotices(former, after), ...secondPeerNotices(before, after, id)];
+  if (!invitation.outbound) return others;
+  const { relays } = invitation;
+  const usable = usableRelays(after, relays);
+  const own = [
+    ...relays.flatMap((relay) => unusableRelayNotices(after, relay)),
+    ...fewRelaysNotices(id, usable, relays),
+  ];
+  if (former?.outbound) return own;
+  return [
+    ...dialNotices(id, usable),
+    ...own,
+    ...(former === undefined ? [] : [formerAddressNotice(former)]),
+    ...others,
+  ];
+}
+
+function reachableOf({ clusters }: ClusterList): readonly InvitedCluster[] {
+  return clusters.filter(({ outbound }) => !outbound);
+}
+
+/** @param allowed empty for all */
+function usableRelays(list: ClusterList, allowed: readonly string[] = []): readonly InvitedCluster[] {
+  return reachableOf(list).filter(({ id, noRelay }) => !noRelay && (allowed.length === 0 || allowed.includes(id)));
+}
+
+function dialNotices(id: string, relays: readonly InvitedCluster[]): readonly string[] {
+  if (relays.length === 0) return [];
+  const [gossip, auth] = [relays.flatMap(({ address }) => address ?? []), relays.flatMap(authAddressesOf)];
+  return [
+    `${id} needs no open port. It dials ${names(gossip)}, and for sign-in ${names(auth)}`,
+    'behind a proxy, set gossip.proxy in its file or Helm values, or MUSTER_GOSSIP_PROXY',
+    // The file does not have the value, because the chart and the agent of ae4f214 refuse it.
+    'to upgrade it through Muster later, install the Helm chart with --set kubernetes.rollingUpdate=true',
+  ];
+}
+
+/** No error: the cluster may be invited later, or have a certificate of another CA. */
+function unusableRelayNotices({ clusters }: ClusterList, relay: string): readonly string[] {
+  const cluster = clusters.find(({ id }) => id === relay);
+  if (cluster === undefined) return [`the relay ${relay} is not in clusters.yaml; check its name, or invite it`];
+  if (cluster.outbound) return [`${relay} cannot relay, because it is outbound`];
+  return cluster.noRelay ? [`${relay} does not relay, because it has noRelay in clusters.yaml`] : [];
+}
+
+function fewRelaysNotices(
+  id: string,
+  usable: readonly InvitedCluster[],
+  allowed: readonly string[],
+): readonly string[] {
+  const [first, second] = usable;
+  if (second !== undefined) return [];
+  const [invite, name] = ['Invite another cluster with --host', 'Name two reachable clusters with --relay'];
+  const remedy = allowed.length === 0 ? invite : name;
+  return first === undefined
+    ? [`no invited cluster relays for ${id}, so nobody will reach it. ${remedy}`]
+    : [`${first.id} is the only relay of ${id}, which is cut off while ${first.id} is down. ${remedy}`];
+}
+
+function formerAddressNotice({ id, address }: InvitedCluster): string {
+  return `${id} was reachable at ${address}, which other clusters may have as a bootstrap peer. Invite those again that have no other`;
+}
+
+/** When a cluster stops relaying: the outbound clusters that it leaves with fewer than two relays. */
+function lostRelayNotices(former: InvitedCluster | undefined, after: ClusterList): readonly string[] {
+  if (former === undefined || former.outbound || former.noRelay) return [];
+  if (usableRelays(after, [former.id]).length > 0) return [];
+  const affected = outboundOf(after, former.id).filter(({ relays }) => {
+    const mayChooseIt = relays?.some((relay) => relay === former.id) ?? true;
+    return mayChooseIt && usableRelays(after, relays).length < 2;
+  });
+  if (affected.length === 0) return [];
+  return [
+    `${former.id} no longer relays, which leaves fewer than two relays for ${names(affected.map(({ id }) => id))}`,
+  ];
+}
+
+/** When the second reachable cluster is invited: the outbound clusters that know only the first. */
+function secondPeerNotices(before: ClusterList, after: ClusterList, id: string): readonly string[] {
+  const [first, second] = reachableOf(before);
+  const waiting = outboundOf(after, id).map((cluster) => cluster.id);
+  if (first === undefined || second !== undefined || reachableOf(after).length < 2 || waiting.length === 0) return [];
+  return [
+    `${first.id} is the only bootstrap peer of ${names(waiting)}. An auth server there stores the address of ${id}; invite those again that run none`,
+  ];
+}
+
+function outboundOf({ clusters }: ClusterList, except: string): readonly InvitedCluster[] {
+  return clusters.filter(({ id, outbound }) => outbound === true && id !== except);
+}
+
+function names(all: readonly string[]): string {
+  return firstOf(all.map(short), MAX_NAMES);
+}

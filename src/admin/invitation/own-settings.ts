@@ -1,0 +1,117 @@
+/** Carries the settings that a user has added to a cluster's file over to the file that replaces it. */
+import { stat } from 'node:fs/promises';
+import { type Document, isMap, isScalar, isSeq, visit, type YAMLMap } from 'yaml';
+import { printable, short } from '../../base/text.ts';
+import { splitAtCommas } from '../../config/layer.ts';
+import { withPlainSpaces } from '../../config/typography.ts';
+import { contentOf, parseYaml } from '../../config/yaml.ts';
+import { MAX_BYTES } from '../../files/limits.ts';
+import { readIfExists } from '../../files/read.ts';
+import { parsePublicKey } from '../../security/user-key.ts';
+import type { InvitedCluster } from '../folder/cluster-list.ts';
+import type { Labels } from './labels.ts';
+
+const KEYS = ['gossip.tls.cert', 'gossip.tls.key', 'gossip.tls.ca', 'auth.tls.cert', 'auth.tls.key'];
+const ADDRESSES = ['cluster.apiPort', 'gossip.bind', 'gossip.advertise', 'auth.bind'];
+
+interface Merged {
+  readonly config: string;
+  /** Those of the existing file. */
+  readonly policyKeys: readonly string[];
+  readonly labels?: Labels;
+  /** Safe to print. */
+  readonly notice?: string;
+}
+
+/**
+ * Adds to a new configuration the settings that only the existing file has, if that is a file of the same cluster.
+ *
+ * @param former the last invitation, which says what `muster invite` itself has written there
+ * @param replaced further settings that must go
+ */
+export async function withOwnSettings(
+  config: string,
+  path: string,
+  former: InvitedCluster | undefined,
+  replaced: readonly string[],
+): Promise<Merged> {
+  const [fresh, old] = [documentOf(config), await readDocument(path)];
+  const isSameCluster = ['nodeId', 'mesh'].every((key) => String(old?.get(key)) === fresh?.get(key));
+  if (!(isSameCluster && isMap(fresh?.contents) && isMap(old?.contents))) return { config, policyKeys: [] };
+  const [policyKeys, labels] = [policyKeysOf(old), labelsOf(old)];
+  const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : ['kubernetes.rollingUpdate'])];
+  const kept = copyMissing(old.contents, fresh.contents, skipped, '');
+  if (kept.length === 0) return { config, policyKeys, labels };
+  return {
+    config: fresh.toString({ lineWidth: 0 }),
+    policyKeys,
+    labels,
+    notice: `kept your settings in ${printable(path)}: ${kept.map((key) => short(key)).join(', ')}`,
+  };
+}
+
+/** The settings that must go if the new invitation does not have them. */
+function writtenBy(former: InvitedCluster | undefined): readonly string[] {
+  return [
+    ...KEYS,
+    'outbound',
+    'kubernetes.existingSecret',
+    ...(former?.outbound ? [] : ADDRESSES),
+    ...(former?.authHost === undefined ? [] : ['cluster.authUrl']),
+    ...(former?.relays === undefined ? [] : ['relays']),
+    ...(former?.noRelay ? ['noRelay'] : []),
+  ];
+}
+
+/** @returns the paths of the copied settings */
+function copyMissing(from: YAMLMap, to: YAMLMap, skipped: readonly string[], prefix: string): readonly string[] {
+  return from.items.flatMap((pair) => {
+    const key = String(pair.key);
+    const path = `${prefix}${key}`;
+    if (skipped.includes(path)) return [];
+    if (isMap(pair.value)) {
+      const section: unknown = to.get(key) ?? Object.assign(pair.value.clone(), { items: [] });
+      if (!isMap(section)) return [];
+      const kept = copyMissing(pair.value, section, skipped, `${path}.`);
+      if (kept.length > 0) to.set(pair.key, section);
+      return kept;
+    }
+    if (to.has(key) || pair.value === null || (isScalar(pair.value) && pair.value.value === null)) return [];
+    to.items.push(pair);
+    return [path];
+  });
+}
+
+function labelsOf(document: Document): Labels {
+  const labels = document.getIn(['cluster', 'labels']);
+  return Object.fromEntries(isMap(labels) ? labels.items.map(({ key, value }) => [String(key), String(value)]) : []);
+}
+
+function policyKeysOf(document: Document): readonly string[] {
+  const keys = document.getIn(['policy', 'keys']);
+  const texts = isSeq(keys) ? keys.items.map(String) : splitAtCommas(typeof keys === 'string' ? keys : '');
+  return texts.map(parsePublicKey).flatMap((key) => (key.ok ? [key.value] : []));
+}
+
+async function readDocument(path: string): Promise<Document | undefined> {
+  // Reading a pipe would wait for ever.
+  if ((await stat(path).catch(() => undefined))?.isFile() !== true) return undefined;
+  const text = await readIfExists(path, MAX_BYTES.configuration);
+  return text.ok && text.value !== undefined ? documentOf(withPlainSpaces(text.value)) : undefined;
+}
+
+function documentOf(text: string): Document | undefined {
+  const parsed = parseYaml(text);
+  if (!parsed.ok || !contentOf(parsed.value, { asText: true }).ok) return undefined;
+  const document: Document = parsed.value;
+  visit(document, {
+    // Its anchor may be on a setting that is replaced.
+    Alias: (_, alias) => document.createNode(alias.toJS(document), { aliasDuplicateObjects: false }),
+    // Written as a number, `0123` would become `123`.
+    Scalar(_, scalar) {
+      const { value, source = String(value) } = scalar;
+      if (typeof value === 'number' && String(value) !== source) scalar.value = source;
+    },
+  });
+  return document;
+}

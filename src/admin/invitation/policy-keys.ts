@@ -1,0 +1,133 @@
+/** Keeps an invitation from taking a policy key away by mistake: a cluster discards the policy, blocks and revocations of a key that it loses. */
+import { join } from 'node:path';
+import { shortKey } from '../../base/metadata.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { errorMessage, printable, short } from '../../base/text.ts';
+import type { InviteArguments } from '../../cli/invite/flags.ts';
+import { MAX_BYTES } from '../../files/limits.ts';
+import { whileLocked } from '../../files/lock.ts';
+import { readIfExists } from '../../files/read.ts';
+import { replaceLocked } from '../../files/write.ts';
+import { warn } from '../../terminal/complain.ts';
+import { type Admin, keyHolder } from '../folder/admins.ts';
+import { editClusterList, type InvitedCluster, parseClusterList } from '../folder/cluster-list.ts';
+import { ADMINS, CLUSTER_LIST, type FolderKeys, POLICY_KEY } from '../folder/create.ts';
+import { warnOfSlips } from '../folder/list-warnings.ts';
+
+const INIT = 'muster policy init';
+
+/** The keys that a cluster was given before. */
+interface PreviousKeys {
+  /** From clusters.yaml. ae4f214 does not write them. */
+  readonly listed: readonly string[] | undefined;
+  /** From the file that the invitation replaces. */
+  readonly inFile: readonly string[];
+}
+
+interface KeyChange {
+  /** For clusters.yaml. */
+  readonly listed: Pick<InvitedCluster, 'policyKeys'>;
+  /** Safe to print. */
+  readonly notice: string | undefined;
+}
+
+/** The keys that an invitation writes. `policy.key` is first, because {@link withoutReplaced} relies on the order. */
+export function offeredKeys(
+  { present, next, admins = [] }: FolderKeys,
+  { furtherKeys }: InviteArguments,
+): readonly string[] {
+  return [...new Set([present, next, ...admins.map(({ publicKey }) => publicKey), ...furtherKeys])].filter(
+    (key) => key !== undefined,
+  );
+}
+
+/** @returns an error message, safe to print, if the cluster would lose a key that it must keep */
+export function changeOfKeys(
+  folder: FolderKeys,
+  given: InviteArguments,
+  { listed, inFile }: PreviousKeys,
+): Result<KeyChange, string> {
+  const { id, mayDropKeys } = given;
+  const offered = offeredKeys(folder, given);
+  // The keys of the file stay, like any other setting that the invitation does not have.
+  const kept = offered.length > 0 || mayDropKeys ? offered : inFile;
+  const lost = [...new Set([...(listed ?? []), ...inFile])].filter((key) => !kept.includes(key));
+  if (folder.admins !== undefined) return changeInTeam(folder.admins, given, kept, lost);
+  // A file from before `muster policy init` lacks the present key, and only the list shows that this has replaced the others.
+  const isFileOlder = listed?.includes(folder.present ?? '') === true && !inFile.includes(folder.present ?? '');
+  const previous = [listed ?? [], isFileOlder ? [] : inFile].flatMap((keys) => withoutReplaced(keys, folder.present));
+  const missing = [...new Set(previous)].filter((key) => !kept.includes(key));
+  if (missing.length > 0 && !mayDropKeys) {
+    return err(
+      `${id} would lose the policy key ${namesOf(missing)}, and discard the policy, blocks and revocations that it has signed; nothing was changed. Put that key into the folder as ${POLICY_KEY}, or copy it from policy.keys of the cluster to --policy-key. To take it away on purpose, add --drop-policy-keys`,
+    );
+  }
+  return ok({
+    listed: kept.length > 0 || listed !== undefined ? { policyKeys: kept } : {},
+    notice: lost.length === 0 ? undefined : lossNotice(id, lost),
+  });
+}
+
+/** No key of a team replaces another. The notice always names all, because a commit can bring back the entry of somebody who has left. */
+function changeInTeam(
+  admins: readonly Admin[],
+  { id, mayDropKeys }: InviteArguments,
+  kept: readonly string[],
+  lost: readonly string[],
+): Result<KeyChange, string> {
+  if (lost.length > 0 && !mayDropKeys) {
+    return err(
+      `${id} would lose the policy key ${namesOf(lost)}, which is not in ${ADMINS}, and discard all that it has signed; nothing was changed. To keep it, run "muster policy admin NAME PUBLIC_KEY". If "muster policy rotate --from" has retired it, add --drop-policy-keys`,
+    );
+  }
+  const holders = `${id} will obey ${kept.map((key) => keyHolder(key, admins)).join(', ') || 'no policy key'}`;
+  return ok({
+    listed: { policyKeys: kept },
+    notice: lost.length === 0 ? holders : `${holders}. ${lossNotice(id, lost)}`,
+  });
+}
+
+function lossNotice(id: string, lost: readonly string[]): string {
+  return `${id} no longer has the policy key ${namesOf(lost)}, so the cluster will discard all that it has signed`;
+}
+
+/** New keys are appended. So once a key has become `policy.key`, it has replaced those before it. */
+function withoutReplaced(keys: readonly string[], present: string | undefined): readonly string[] {
+  return keys.slice(Math.max(0, keys.indexOf(present ?? '')));
+}
+
+function namesOf(keys: readonly string[]): string {
+  return short(keys.map(shortKey).join(', '));
+}
+
+/** Appends a key of `muster policy init` to the keys of each cluster in the list, so that invitations let it replace them. */
+export async function listNewPolicyKey(folder: string, key: string, isNext: boolean): Promise<void> {
+  const path = join(folder, CLUSTER_LIST);
+  const withKey = (cluster: InvitedCluster) => ({ ...cluster, policyKeys: [...(cluster.policyKeys ?? []), key] });
+  const append = async (): Promise<Result<unknown, string>> => {
+    const text = await readIfExists(path, MAX_BYTES.clusterList);
+    if (!text.ok || text.value === undefined) return text;
+    warnOfSlips(path, text.value);
+    const list = parseClusterList(text.value);
+    if (!list.ok) return err(`it ${list.error}`);
+    if (list.value.clusters.length === 0) return ok(undefined);
+    const previous = [...new Set(list.value.clusters.flatMap(({ policyKeys = [] }) => policyKeys))];
+    if (!isNext && previous.length > 0) {
+      const remedy =
+        'If that key is lost and not stolen, see "Recover from a lost folder" in docs/guides/certificates.md';
+      warn(
+        INIT,
+        `new invitations take away the policy key ${namesOf(previous)}, and all that it has signed. ${remedy}`,
+      );
+    }
+    const clusters = list.value.clusters.map(withKey);
+    return replaceLocked(path, text.value, editClusterList(text.value, { ...list.value, clusters }));
+  };
+  const problem = await whileLocked(path, append).then(
+    (result) => (result.ok ? undefined : result.error),
+    errorMessage,
+  );
+  if (problem === undefined) return;
+  const effect = '"muster invite" will need --drop-policy-keys to remove the old key';
+  warn(INIT, `${printable(path)} was not updated, so ${effect}: ${problem}`);
+}

@@ -1,0 +1,22 @@
+import { short } from '../base/text.ts';
+import { firstOf } from '../fleet/relays.ts';
+
+const MAX_NAMES = 20;
+const MAX_CAUSES = 10;
+
+/** Ids for one line, safe to print: `a, b and 280 more`. */
+export function namesOf(ids: readonly string[]): string {
+  return firstOf(ids.map(short), MAX_NAMES);
+}
+
+/** Groups clusters by what is wrong with them, so that the output stays short in a large mesh. */
+export function byCause(
+  causes: Iterable<readonly [id: string, cause: string]>,
+): readonly { readonly names: string; readonly cause: string }[] {
+  const groups = new Map<string, string[]>();
+  for (const [id, cause] of causes) {
+    const shared = groups.has(cause) || groups.size < MAX_CAUSES ? cause : 'other causes';
+    groups.set(shared, [...(groups.get(shared) ?? []), id]);
+  }
+  return Array.from(groups, ([cause, ids]) => ({ names: namesOf(ids), cause }));
+}

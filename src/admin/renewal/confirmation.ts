@@ -1,0 +1,117 @@
+/** Finds out which clusters use their extensions. To hold the directive is not enough: an agent of ae4f214 holds it and ignores it. */
+import type { X509Certificate } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import { isExtensionOf } from '../../policy/extension.ts';
+import type { ListedMember } from '../../remote/agent/agent-api.ts';
+import { validityOf } from '../../security/certificate.ts';
+import { withProgress } from '../../terminal/progress.ts';
+import type { PolicyContext } from '../directives/context.ts';
+import type { ClusterCoverage } from '../directives/coverage.ts';
+import { readDirectives, type View, waitingLine, watch } from '../directives/watch.ts';
+import { CERTIFICATES_FOLDER } from '../folder/recorded-certificates.ts';
+import { mayHaveAuthServer, type Renewing } from './plan.ts';
+import { certificatesOfAuthServers } from './presented.ts';
+import type { Renewal } from './renewal.ts';
+
+/** The last round of TLS handshakes may end so long after `--timeout`. */
+const LAST_ROUND_MS = 5_000;
+const UPGRADE = `if it runs an earlier release, upgrade it or give it its files in ${CERTIFICATES_FOLDER}/`;
+
+interface Judgement extends ClusterCoverage {
+  /** Whether the cluster may confirm soon. */
+  readonly isAwaited?: boolean;
+}
+
+/** Waits until no further cluster is likely to confirm, or for `--timeout`. */
+export async function confirmations(
+  context: PolicyContext,
+  renewals: readonly Renewal[],
+  { ca, now }: Renewing,
+): Promise<readonly ClusterCoverage[]> {
+  const held = await readDirectives(context);
+  const ended = AbortSignal.any([context.ended, AbortSignal.timeout(context.timeout + LAST_ROUND_MS)]);
+  setMaxListeners(0, ended);
+  const wanted = new Map(renewals.map((each) => [each.cluster.id, each.wanted.authServer]));
+  const isWanted = (id: string, certificate: X509Certificate): boolean => {
+    const own = wanted.get(id);
+    return own !== undefined && (certificate.raw.equals(own.raw) || isExtensionOf(certificate, own, [ca]));
+  };
+  /** By cluster: why its auth server has not confirmed, or undefined if it has. */
+  const authServers = new Map<string, string | undefined>();
+  const isOpen = (id: string): boolean => !authServers.has(id) || authServers.get(id) !== undefined;
+  let judged: readonly Judgement[] = [];
+  const isDone = async (view: View): Promise<boolean> => {
+    const members = new Map(view.members.map((member) => [member.id, member]));
+    const agents = judgeAgents(renewals, view, now);
+    const asked = agents
+      .filter(({ id, agent, renewal }) => agent === undefined && renewal.lack === undefined && isOpen(id))
+      .filter(({ id }) => mayHaveAuthServer(members.get(id)))
+      .map(({ renewal }) => renewal.cluster);
+    const presented = await certificatesOfAuthServers({ ...context, members: view.members, ended }, asked, isWanted);
+    for (const [id, result] of presented) {
+      if (!result.ok) authServers.set(id, `its agent is renewed, but its auth server is not reached: ${result.error}`);
+      else if (isWanted(id, result.value)) authServers.set(id, undefined);
+      else authServers.set(id, `its agent is renewed, but its auth server presents another certificate; ${UPGRADE}`);
+    }
+    judged = agents.map(({ id, agent, renewal: { lack } }): Judgement => {
+      if (agent !== undefined) return agent;
+      if (lack !== undefined) return { id, state: 'problem', cause: lack };
+      const cause = authServers.get(id);
+      return cause === undefined ? { id, state: 'current' } : { id, state: 'lagging', cause, isAwaited: true };
+    });
+    return !judged.some(({ isAwaited }) => isAwaited === true);
+  };
+  await withProgress(
+    () => waitingLine(judged.filter(({ state }) => state === 'current').length, renewals.length),
+    async () => watch(context, held, context.timeout, isDone),
+  );
+  return judged;
+}
+
+/** For `--dry-run`: the clusters that would not confirm, as far as the memberlist shows that now. */
+export async function unlikelyToConfirm(
+  context: PolicyContext,
+  renewals: readonly Renewal[],
+  { now }: Renewing,
+): Promise<readonly ClusterCoverage[]> {
+  const view = await watch(context, context.directives, 0, () => true);
+  return judgeAgents(renewals, view, now).flatMap(({ agent }) =>
+    agent === undefined || agent.isAwaited === true ? [] : [agent],
+  );
+}
+
+function judgeAgents(
+  renewals: readonly Renewal[],
+  view: View,
+  now: number,
+): readonly { readonly renewal: Renewal; readonly id: string; readonly agent: Judgement | undefined }[] {
+  const members = new Map(view.members.map((member) => [member.id, member]));
+  const coverage = new Map(view.clusters.map((each) => [each.id, each]));
+  return renewals.map((renewal) => {
+    const { id } = renewal.cluster;
+    return { renewal, id, agent: judgeAgent(renewal, members.get(id), coverage.get(id), now) };
+  });
+}
+
+/** @returns undefined if the agent has signed its record with the extension, and the cluster has stored the directive */
+function judgeAgent(
+  { cluster: { id, notAfter }, wanted }: Renewal,
+  member: ListedMember | undefined,
+  coverage: ClusterCoverage | undefined,
+  now: number,
+): Judgement | undefined {
+  if (coverage === undefined || wanted.agent === undefined)
+    return { id, state: 'problem', cause: 'was revoked meanwhile' };
+  const { from, to } = validityOf(wanted.agent);
+  const { state } = coverage;
+  const end = Date.parse(member?.certificateExpiresAt ?? '');
+  if (state === 'lagging') return { ...coverage, isAwaited: true };
+  if (state === 'absent' || state === 'down' || state === 'left') {
+    // A cluster that is away because its certificate has expired returns within seconds.
+    return { ...coverage, isAwaited: (member === undefined ? Date.parse(notAfter) : end) <= now };
+  }
+  if (Date.parse(member?.certificateIssuedAt ?? '') === from && end >= to) return undefined;
+  if (state === 'problem') return { ...coverage, isAwaited: true };
+  if (state === 'other-key' || member?.state.policy === undefined) return coverage;
+  return { id, state: 'lagging', cause: `holds its extension, but does not use it; ${UPGRADE}`, isAwaited: true };
+}

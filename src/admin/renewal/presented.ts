@@ -1,0 +1,112 @@
+/** Asks the clusters for their certificates. Nothing here is verified. */
+import type { X509Certificate } from 'node:crypto';
+import { TLSSocket } from 'node:tls';
+import pLimit from 'p-limit';
+import { AUTH_SERVER } from '../../auth/paths.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { authUrlOf } from '../../gateway/tunnel/auth-url.ts';
+import { gatewayTo, proxyTo } from '../../login/routes/tunnel.ts';
+import { dialUrl, type HttpProxy } from '../../net/dial.ts';
+import { failureReason } from '../../net/failure-reason.ts';
+import { parseExtension } from '../../policy/extension.ts';
+import { tunnelTurn } from '../../remote/auth-server/client.ts';
+import { warn } from '../../terminal/complain.ts';
+import { awaitClusters } from '../../terminal/progress.ts';
+import { type Asking, askAll } from '../directives/ask-all.ts';
+import { authAddressesOf, type InvitedCluster } from '../folder/cluster-list.ts';
+
+const AT_ONCE = 32;
+const HANDSHAKE_MS = 10_000;
+
+type Presented = Result<X509Certificate, string>;
+
+/** The certificates in the records of the members, by id. A server of ae4f214 does not list them, so then the other reachable ones are asked. */
+export async function certificatesInRecords(context: Asking): Promise<ReadonlyMap<string, X509Certificate>> {
+  let listed = await context.server.certificates();
+  if (!listed.ok) {
+    await askAll(
+      { ...context, members: context.members.filter(({ outbound }) => outbound !== true) },
+      async (server) => {
+        const other = listed.ok || server === context.server ? undefined : await server.certificates();
+        if (other?.ok === true) listed = other;
+        return ok(undefined);
+      },
+    );
+  }
+  if (!listed.ok) {
+    const remedy = 'if it runs an earlier release, upgrade one reachable cluster first';
+    warn(
+      'muster renew',
+      `${context.id} does not list the certificates of the members: ${listed.error.message}; ${remedy}`,
+    );
+  }
+  return new Map(
+    (listed.ok ? listed.value : []).flatMap(({ id, certificate }) => {
+      const parsed = parseExtension(Buffer.from(certificate, 'base64'));
+      return parsed === undefined ? [] : [[id, parsed] as const];
+    }),
+  );
+}
+
+/** What the gossip ports of reachable clusters present. An agent shows its certificate before it asks for that of the client. */
+export async function certificatesOfAgents(
+  { ended }: Asking,
+  clusters: readonly InvitedCluster[],
+): Promise<ReadonlyMap<string, Presented>> {
+  return forEach(clusters, async ({ address }) =>
+    address === undefined ? err('it is outbound') : presentedAt(`https://${address}`, ended),
+  );
+}
+
+/**
+ * What the auth servers present, through a tunnel of the opened server or else directly.
+ *
+ * @param isWanted ends the search for a route to one cluster
+ */
+export async function certificatesOfAuthServers(
+  context: Asking,
+  clusters: readonly InvitedCluster[],
+  isWanted: (id: string, certificate: X509Certificate) => boolean = () => true,
+): Promise<ReadonlyMap<string, Presented>> {
+  const { authServer, ended } = context;
+  const issued = authServer && clusters.some(({ id }) => id !== context.id) ? await context.server.ticket() : undefined;
+  const ticket = issued?.ok === true ? issued.value : undefined;
+  const members = new Map(context.members.map((member) => [member.id, member]));
+  return forEach(clusters, async (cluster) => {
+    const { id } = cluster;
+    if (authServer !== undefined && id === context.id) return presentedAt(authServer.url, ended);
+    const member = members.get(id);
+    let tunnelled: Presented | undefined;
+    if (authServer !== undefined && ticket !== undefined && member !== undefined && member.peerState !== 'DEAD') {
+      await tunnelTurn(ended);
+      const gateway = gatewayTo(AUTH_SERVER, proxyTo(id, authServer.url, ticket), { ca: authServer.ca });
+      tunnelled = await presentedAt(authUrlOf(member), ended, gateway);
+      if (tunnelled.ok && isWanted(id, tunnelled.value)) return tunnelled;
+    }
+    const [address] = authAddressesOf(cluster);
+    if (address === undefined) return tunnelled ?? err('no tunnel leads to it');
+    return presentedAt(`https://${address}`, ended);
+  });
+}
+
+/** Makes a TLS handshake and sends nothing, so any certificate will do. Its error is safe to print, and the same for all clusters. */
+export async function presentedAt(url: string, signal: AbortSignal, proxy?: HttpProxy): Promise<Presented> {
+  try {
+    const tls = { rejectUnauthorized: false };
+    const socket = await dialUrl(new URL(url), { tls, proxy, signal, timeoutMs: HANDSHAKE_MS });
+    const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
+    socket.destroy();
+    return certificate === undefined ? err('it presents no certificate') : ok(certificate);
+  } catch (error) {
+    return err(proxy === undefined ? failureReason(error, '', true) : 'no tunnel leads to it');
+  }
+}
+
+async function forEach(
+  clusters: readonly InvitedCluster[],
+  ask: (cluster: InvitedCluster) => Promise<Presented>,
+): Promise<ReadonlyMap<string, Presented>> {
+  const inTurn = pLimit(AT_ONCE);
+  const presented = clusters.map(async (each) => [each.id, await inTurn(ask, each)] as const);
+  return new Map(await awaitClusters('Reading certificates', presented));
+}

@@ -1,0 +1,113 @@
+import { describe, expect, it } from 'vitest';
+import { coverageNotes, coverageOf, isComplete } from '../../../../src/admin/directives/coverage.ts';
+import { blocksByAlias, mentionsOf } from '../../../../src/admin/directives/named-users.ts';
+import { shortKey } from '../../../../src/base/metadata.ts';
+import { blockContent } from '../../../../src/policy/block.ts';
+import { revocationContent } from '../../../../src/policy/revocation.ts';
+import { RECEIVED_MEMBER } from '../../../../src/remote/agent/shapes.ts';
+import { newUserKey } from '../../../../src/security/user-key.ts';
+import { DirectiveSet } from '../../../../src/store/directive-set.ts';
+import { PolicyAuthor } from '../../../helpers/policy-author.ts';
+
+const author = new PolicyAuthor();
+const { publicKey } = newUserKey();
+const grants = [{ role: 'view', period: '1h' }];
+
+const policy = (oidc: object = {}, when: object = { groups: 'staff' }) =>
+  author.sign('', {
+    kind: 'policy',
+    content: Buffer.from(
+      JSON.stringify({
+        oidc: { issuer: 'https://login.example.com', clientId: 'muster', ...oidc },
+        users: [{ name: 'Bot', publicKey, grants }],
+        rules: [{ when, grants }],
+      }),
+    ),
+  });
+const block = (name: string, subjects: string[] = [], blocked = true) =>
+  author.sign(name, { kind: 'block', content: blockContent({ blocked, subjects, since: 0 }) });
+
+function coverage(
+  directives: DirectiveSet,
+  members: Record<string, { policy?: object; [field: string]: unknown }>,
+  named: readonly string[] = [],
+) {
+  const listed = Array.from(Object.entries(members), ([id, { policy: published, ...rest }]) => ({
+    id,
+    address: '127.0.0.1:1',
+    lastSeen: '2030-01-01T00:00:00Z',
+    version: 1,
+    peerState: 'HEALTHY',
+    isLocal: false,
+    state: {
+      apiEndpoint: '',
+      apiPort: 1,
+      labels: {},
+      policy: { keys: [shortKey(author.publicKey)], held: directives.checksum, ...published },
+    },
+    ...rest,
+  }));
+  const expected = { directives, checksums: new Set([directives.checksum]), key: author.publicKey, invited: [], named };
+  return coverageOf(RECEIVED_MEMBER.array().parse(listed), expected);
+}
+
+describe('coverage: a cluster counts only on its own evidence', () => {
+  it('names a stopped member that clusters.yaml lacks', () => {
+    const clusters = coverage(new DirectiveSet([policy()]), { eu: {}, lab: { peerState: 'DEAD', left: true } });
+    expect(clusters).toMatchObject([{ state: 'current' }, { id: 'lab', state: 'left' }]);
+  });
+
+  it('advises the new file of the cluster for a key that admins.json has', () => {
+    const [directives, members] = [new DirectiveSet(), { eu: { policy: { keys: [] } } }];
+    const causes = [[author.publicKey], []].map((named) => coverage(directives, members, named)[0]?.cause);
+    expect(causes).toEqual([
+      "does not obey this key; install the cluster's new file",
+      'does not obey this key; add it to policy.keys',
+    ]);
+  });
+
+  it('names a member whose auth server has no certificate and is down', () => {
+    const clusters = coverage(new DirectiveSet([policy()]), { eu: { authServer: { status: 'UNREACHABLE' } } });
+    expect(clusters).toMatchObject([{ state: 'lagging' }]);
+  });
+
+  it('names a revoked cluster in a note, but not a readmitted one', () => {
+    const directives = new DirectiveSet([
+      author.sign('lab', { kind: 'revocation', content: revocationContent({ revoked: true }) }),
+      author.sign('us', { kind: 'revocation', content: revocationContent({ revoked: false, from: 1 }) }),
+    ]);
+    const clusters = coverage(directives, { us: {} });
+    expect(isComplete(clusters)).toBe(true);
+    expect(coverageNotes(clusters, directives)).toEqual([expect.stringMatching(/^Revoked, and not counted: lab\. /)]);
+  });
+
+  it('has no note on an auth server of ae4f214 while nobody is blocked', () => {
+    const directives = new DirectiveSet([policy(), block('bot', [publicKey], false)]);
+    const clusters = coverage(directives, { old: { policy: { enforced: directives.checksum } } });
+    expect(clusters).toEqual([{ id: 'old', state: 'current', matchesAliases: false }]);
+    expect(coverageNotes(clusters, directives)).toEqual([]);
+  });
+});
+
+it.each([
+  ['a key under the blocked name', [policy(), block('bot', [publicKey])], []],
+  ['a key under another name', [policy(), block('renamed', [publicKey])], ['renamed']],
+  ['an address that is the name', [policy({}, { email: 'a@b.c' }), block('a@b.c')], []],
+  ['an address that is not the name', [policy({ nameClaim: 'upn' }, { email: 'a@b.c' }), block('a@b.c')], ['a@b.c']],
+  ['an address with a subject', [policy({ nameClaim: 'upn' }, { email: 'a@b.c' }), block('a@b.c', ['42'])], []],
+  ['a sub without a subject', [policy({}, { sub: 'Id' }), block('id')], ['id']],
+])('the blocks that ae4f214 misses: %s', (_, directives, missed) => {
+  expect(blocksByAlias(new DirectiveSet(directives))).toEqual(missed);
+});
+
+it.each([
+  ['bot', {}, { groups: 'staff' }, { isMatched: true, subjects: [publicKey] }],
+  ['a@b.c', { nameClaim: 'upn' }, { email: 'A@b.c' }, { isMatched: true, subjects: [] }],
+  ['id', { subjectClaim: 'oid' }, { oid: 'Id' }, { isMatched: true, subjects: ['Id'] }],
+  ['asmith', { nameClaim: 'upn' }, { upn: 'asmith' }, { isMatched: true }],
+  ['asmith', {}, { upn: 'asmith' }, { isMatched: false, otherClaims: ['upn'] }],
+  ['staff', {}, { groups: 'staff' }, { isMatched: false, otherClaims: ['groups'] }],
+  ['nobody', {}, { groups: 'staff' }, { isMatched: false, subjects: [], otherClaims: [] }],
+])('what a block of %s finds in a policy with %j and the rule %j', (name, oidc, when, mentions) => {
+  expect(mentionsOf(new DirectiveSet([policy(oidc, when)]), name)).toMatchObject(mentions);
+});

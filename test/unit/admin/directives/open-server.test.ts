@@ -1,0 +1,71 @@
+import { createPrivateKey } from 'node:crypto';
+import { afterEach, expect, it, vi } from 'vitest';
+import { openAuthServer } from '../../../../src/admin/directives/open-server.ts';
+import { ok } from '../../../../src/base/result.ts';
+import * as signature from '../../../../src/policy/signature.ts';
+import { PolicyServer } from '../../../../src/remote/auth-server/policy-server.ts';
+import { newUserKey } from '../../../../src/security/user-key.ts';
+import type { Directive } from '../../../../src/store/directive.ts';
+import { freeze } from '../../../helpers/fake-time.ts';
+import { MESH, PolicyAuthor } from '../../../helpers/policy-author.ts';
+
+const author = new PolicyAuthor();
+const genuine = author.sign('alice');
+const damaged = { ...genuine, content: Uint8Array.of(2) };
+
+afterEach(() => void vi.restoreAllMocks());
+
+/** Searches among servers that each hold one directive, and reach `reach` clusters. */
+async function search(held: Readonly<Record<string, Directive>>, reach: number) {
+  const { pem, publicKey } = newUserKey();
+  const warnings: unknown[] = [];
+  vi.spyOn(process.stderr, 'write').mockImplementation((text) => warnings.push(text) > 0);
+  vi.spyOn(PolicyServer, 'ofAuthServer').mockImplementation(({ id }) => {
+    const server = {
+      held: async () => ok({ mesh: MESH, cluster: id, keys: [publicKey, author.publicKey], directives: [held[id]] }),
+      members: async () => ok(Array.from({ length: reach }, () => ({ peerState: 'HEALTHY' }))),
+    };
+    return server as unknown as PolicyServer;
+  });
+  const clusters = Object.keys(held).map((id) => ({
+    id,
+    address: '127.0.0.1:1',
+    authPort: 1,
+    notBefore: '',
+    notAfter: '',
+  }));
+  const sources = { caFile: undefined, list: { mesh: MESH, clusters }, named: undefined };
+  const requirements = { key: createPrivateKey(pem), refused: new Map<string, string>() };
+  const { id, directives } = await openAuthServer('muster block', sources, requirements, new AbortController().signal);
+  return { id, directives: [...directives.values()], warnings };
+}
+
+it.each([2, 1])(
+  'slow signature checks do not count against servers that reach %i of 2, and run once',
+  async (reach) => {
+    freeze('setTimeout', 'clearTimeout');
+    const check = vi.spyOn(signature, 'verifyDirective').mockImplementation(async () => {
+      await vi.advanceTimersByTimeAsync(60_000);
+      return true;
+    });
+    expect(await search({ eu: genuine, us: genuine }, reach)).toEqual({
+      id: 'eu',
+      directives: [genuine],
+      warnings: [],
+    });
+    expect(check).toHaveBeenCalledOnce();
+  },
+);
+
+it.each([2, 1])('a server with an invalid signature is passed over, if all reach %i of 2', async (reach) => {
+  expect(await search({ eu: damaged, us: genuine }, reach)).toEqual({
+    id: 'us',
+    directives: [genuine],
+    warnings: ['muster block: passed over eu: it has sent directives whose signature is invalid\n'],
+  });
+  await expect(search({ eu: damaged, us: damaged }, reach)).rejects.toThrow('no auth server can be used');
+});
+
+it('blames the key only if a server has refused it', async () => {
+  await expect(search({ eu: damaged }, 1)).rejects.toThrow('must reach a running one that ca.crt verifies');
+});

@@ -1,0 +1,137 @@
+import { X509Certificate } from 'node:crypto';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { createFolder } from '../../../../src/admin/folder/create.ts';
+import { recordRemoval } from '../../../../src/admin/folder/removals.ts';
+import { inviteCluster } from '../../../../src/admin/invitation/invite.ts';
+import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/flags.ts';
+import { createAuthority } from '../../../../src/security/authority.ts';
+
+const NOW = Date.parse('2026-11-21T12:00:00Z');
+const HOUR_MS = 3_600_000;
+
+let folder = '';
+beforeEach(async () => {
+  folder = join(await mkdtemp(join(tmpdir(), 'muster-labels-')), 'acme');
+  await createFolder(folder, 'acme', await createAuthority('acme', new Date(NOW)));
+  await invite('hq', { host: 'hq.example.com' });
+});
+afterEach(async () => rm(join(folder, '..'), { recursive: true }));
+
+/** @throws {Error} with what the command would print */
+async function invite(id: string, flags: InviteFlags, now = NOW) {
+  const given = parseInviteFlags(id, flags);
+  if (!given.ok) throw new Error(given.error.join());
+  const invited = await inviteCluster(folder, given.value, new Date(now));
+  if (!invited.ok) throw new Error(invited.error);
+  // Helm reads YAML 1.1.
+  const file = parse(invited.value.config, { version: '1.1' }) as {
+    cluster?: { labels?: object };
+    gossip: { tls: { cert: string } };
+  };
+  return { file, labels: file.cluster?.labels, notices: invited.value.notices.join('\n') };
+}
+
+async function listText(): Promise<string> {
+  return readFile(join(folder, 'clusters.yaml'), 'utf8');
+}
+
+async function edit(path: string, change: (text: string) => string): Promise<void> {
+  await writeFile(path, change(await readFile(path, 'utf8')));
+}
+
+const many = (count: number, prefix = '') => Array.from({ length: count }, (_, at) => `${prefix}k${at}=v`);
+
+describe('muster invite --label', () => {
+  it.each([
+    [{ host: 'a.example.com' }, false],
+    [{ outbound: true }, false],
+    [{ outbound: true }, true],
+  ])('writes the labels as text, and keeps them: %j, with a Secret: %s', async (reach, hasSecret) => {
+    const secret = hasSecret ? { secretFile: join(folder, '..', 'keys.yaml') } : {};
+    const labels = { on: 'no', 'example.com/zone': '010', empty: '' };
+    const label = ['on=no,example.com/zone=010', 'empty='];
+    expect((await invite('a', { ...reach, ...secret, label })).labels).toEqual(labels);
+    expect(parse(await listText())).toMatchObject({ clusters: [{ id: 'hq' }, { labels }] });
+    expect((await invite('a', secret)).labels).toEqual(labels);
+  });
+
+  it('changes and drops single labels, also in the file that it replaces', async () => {
+    const output = join(folder, '..', 'a.yaml');
+    await invite('a', { outbound: true, output, label: ['env=dev', 'team=shop'] });
+    await edit(output, (text) => text.replace('  labels:\n', '  labels:\n    own: mine\n'));
+    await edit(join(folder, 'clusters.yaml'), (text) => `# my note\n${text}`);
+    expect((await invite('a', { output, label: ['env=prod', 'team-'] })).labels).toEqual({ env: 'prod', own: 'mine' });
+
+    await edit(output, (text) => text.replace('"prod"', '"test"'));
+    const restored = await invite('a', { output, label: ['evn-'] });
+    expect(restored.labels).toEqual({ env: 'prod', own: 'mine' });
+    expect(restored.notices).toMatch(/no label evn to drop\nthe label env is "prod" again/);
+
+    expect((await invite('a', { output, label: ['env-', 'own-'] })).file).not.toHaveProperty('cluster');
+    expect(await listText()).toMatch(/^# my note\n(?!.*labels)/s);
+  });
+
+  it.each([
+    [['env'], /must be KEY=VALUE/],
+    [[''], /must be KEY=VALUE/],
+    [['env=a b'], /the value of label "env"/],
+    [['-env=a'], /the key of a label/],
+    [['env=a', 'env=b'], /given twice/],
+    [['env=a', 'env-'], /given twice/],
+    [many(64), /at most 64 labels, got 65/],
+    [many(60, `${'abcde.'.repeat(30)}com/`), /must be shorter/],
+  ])('refuses what an agent would refuse, and changes nothing (%#)', async (label, message) => {
+    await invite('a', { outbound: true, label: ['first=1'] });
+    const before = await listText();
+    await expect(invite('a', { label })).rejects.toThrow(message);
+    expect(await listText()).toBe(before);
+  });
+
+  it('keeps a note of the user that is called labels', async () => {
+    await edit(join(folder, 'clusters.yaml'), (text) => `${text}    labels: { ask: the shop team }\n`);
+    expect((await invite('hq', {})).labels).toBeUndefined();
+    expect(await listText()).toContain('ask: the shop team');
+  });
+});
+
+describe('muster invite after muster remove', () => {
+  const from = NOW - HOUR_MS + 1;
+
+  it.each([
+    ['in the same second', 0, NOW - HOUR_MS + 1_000],
+    ['with a clock that is two hours slow', -2 * HOUR_MS, NOW - HOUR_MS + 1_000],
+    ['a day later', 24 * HOUR_MS, NOW + 23 * HOUR_MS],
+  ])('issues a certificate that the removal admits: %s', async (_, shift, start) => {
+    await invite('ci', { outbound: true });
+    await recordRemoval(folder, 'ci', { revoked: false, from, removed: true });
+    const { file } = await invite('ci', { outbound: true }, NOW + shift);
+    expect(Date.parse(new X509Certificate(file.gossip.tls.cert).validFrom)).toBe(start);
+  });
+
+  it('deletes only that cluster from the list, and its successor inherits no labels', async () => {
+    const output = join(folder, '..', 'ci.yaml');
+    await edit(join(folder, 'clusters.yaml'), (text) => `${text}    room: "0123" # my note\n`);
+    const before = await listText();
+    await invite('ci', { outbound: true, output, label: ['env=prod'] });
+    await recordRemoval(folder, 'ci', { revoked: false, from, removed: true });
+    expect(await listText()).toBe(before);
+    expect((await invite('ci', { outbound: true, output })).labels).toBeUndefined();
+    await recordRemoval(folder, 'ci', { revoked: false, from, removed: true });
+    expect(await listText()).toContain('id: ci');
+  });
+
+  it('says that a revoked cluster needs to be readmitted', async () => {
+    await recordRemoval(folder, 'ci', { revoked: true, issued: from, removed: true });
+    expect((await invite('ci', { outbound: true })).notices).toContain('muster revoke --undo ci');
+    expect(await listText()).toContain('revoked: true');
+  });
+
+  it('names a damaged file of removals', async () => {
+    await writeFile(join(folder, 'removals.json'), '<<<<<<< HEAD');
+    await expect(invite('ci', { outbound: true })).rejects.toThrow('removals.json is damaged');
+  });
+});
