@@ -12,6 +12,11 @@ import type { ApiServer } from './api-server.ts';
 
 const MINUTE = 60_000;
 const NOON = Date.UTC(2026, 10, 21, 12);
+
+import { SECRET_READER } from '../../src/kubernetes/cluster-profiles/token-sync.ts';
+import type { Pass } from '../../src/kubernetes/sync/pass.ts';
+import type { SyncKey } from '../../src/kubernetes/sync/secret-claims.ts';
+
 const TYPE = 'argocd.argoproj.io/secret-type';
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 const NOTHING = { created: [], changed: [], deleted: [], problems: [], notices: [] };
@@ -65,6 +70,20 @@ class Source implements CredentialSource<SecretMember> {
   }
 }
 
+/** The same mesh with a key. Its token and its receipt are the name of that key. */
+class KeySource extends Source {
+  readonly key: SyncKey;
+  /** Whether the credentials of other keys have stopped working. */
+  haveOthersEnded = false;
+
+  constructor(id: string, members: SecretMember[]) {
+    super();
+    this.members = members;
+    this.credentials = { ...this.credentials, token: id, receipt: id };
+    this.key = { id, owns: (receipt) => ['', id].includes(receipt), hasEnded: async () => this.haveOthersEnded };
+  }
+}
+
 function member(id: string, labels: Strings = {}): SecretMember {
   return { id, state: { labels: { env: 'prod', ...labels } } };
 }
@@ -109,7 +128,8 @@ async function setUp(hub: ApiServer, format: SecretFormat, ...members: SecretMem
       return response;
     },
   };
-  const start = () => new SecretSync(source, new SecretStore(client, namespace, format), () => clock.now);
+  const start = (from: Source = source) =>
+    new SecretSync(from, new SecretStore(client, namespace, format), () => clock.now);
   const read = async (name: string) => {
     const { metadata, data } = (await send({ method: 'GET', path: `${path}/${name}` })) as Secret;
     const decoded = Object.entries(data).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]);
@@ -121,6 +141,26 @@ async function setUp(hub: ApiServer, format: SecretFormat, ...members: SecretMem
     post(path, name, { metadata: { name, labels, annotations }, stringData });
   const remove = async (name: string) => send({ method: 'DELETE', path: `${path}/${name}` });
   return { source, clock, seen, start, sync: start(), read, patch, create, remove };
+}
+
+/** The sync of the key `first` has written the Secret of the cluster `a`, and that of `second` has not made a pass yet. */
+async function setUpTwoKeys(hub: ApiServer, format: SecretFormat = FLUX) {
+  const { start, read, clock, seen } = await setUp(hub, format);
+  const members = [member('a')];
+  const sources = { first: new KeySource('first', members), second: new KeySource('second', members) };
+  const [first, second] = [start(sources.first), start(sources.second)];
+  await first.pass();
+  const token = async (id = 'a') => format.held((await read(format.nameOf(id))).data)?.token;
+  /** Makes a pass of each sync once a minute, and returns the last. */
+  const run = async (minutes: number, ...syncs: readonly (typeof first)[]) => {
+    let last: Pass | undefined;
+    for (let minute = 0; minute < minutes; minute += 1) {
+      clock.now += MINUTE;
+      for (const sync of syncs) last = await sync.pass();
+    }
+    return last;
+  };
+  return { first, second, sources, members, token, run, seen };
 }
 
 /** Runs kubectl with a kubeconfig, and returns the status of the API server. */
@@ -244,6 +284,62 @@ export function describeSecretSync(hub: () => ApiServer): void {
       clock.now += 11 * MINUTE;
       expect(await sync.pass()).toMatchObject(NOTHING);
       expect(seen.writes).toBe(0);
+    });
+
+    test.for([ARGO_CD, FLUX, SECRET_READER])(
+      'for $kind stays with the first key, and a sync with another key reports the conflict',
+      async (format) => {
+        const { first, second, members, token, run, seen } = await setUpTwoKeys(hub(), format);
+        expect((await second.pass()).notices).toEqual([
+          expect.stringContaining('may belong to a sync with another key'),
+        ]);
+        expect(await run(5, first, second)).toMatchObject({
+          problems: [expect.stringContaining(`another sync keeps the Secret ${format.nameOf('a')}`)],
+          isRefused: false,
+        });
+        // The Secret, the claim and the response.
+        expect([await token(), seen.writes]).toEqual(['first', 3]);
+        members.push(member('new'));
+        expect(await run(1, second, first)).toMatchObject({ ...NOTHING, created: [format.nameOf('new')] });
+        expect(await token('new')).toBe('first');
+      },
+    );
+
+    test('stays with a first sync that is blocked, and goes to the second when the first has stopped', async () => {
+      const { first, second, sources, token, run } = await setUpTwoKeys(hub());
+      await run(2, first, second);
+      sources.first.isDown = true;
+      sources.second.haveOthersEnded = true;
+      await run(8, first, second);
+      expect(await token()).toBe('first');
+      expect(await run(6, second)).toMatchObject(NOTHING);
+      expect(await token()).toBe('second');
+      sources.first.isDown = false;
+      expect((await run(3, second, first))?.problem).toContain('conflict');
+      expect(await token()).toBe('second');
+    });
+
+    test('goes to a sync with a new key after 2 minutes, or at once if its credentials have ended', async () => {
+      const waiting = await setUpTwoKeys(hub());
+      await waiting.run(2, waiting.second);
+      expect(await waiting.token()).toBe('first');
+      await waiting.run(1, waiting.second);
+      expect(await waiting.token()).toBe('second');
+
+      const { second, sources, token } = await setUpTwoKeys(hub());
+      sources.second.haveOthersEnded = true;
+      await second.pass();
+      await second.pass();
+      expect(await token()).toBe('second');
+    });
+
+    test('of another key is deleted for not being selected only after its sync has stopped', async () => {
+      const { first, second, sources, token, run } = await setUpTwoKeys(hub());
+      sources.second.env = 'dev';
+      expect(await run(12, first, second)).toMatchObject(NOTHING);
+      expect(await token()).toBe('first');
+      await run(22, second);
+      await expect(token()).rejects.toThrow('not found');
     });
 
     test('stays if the cluster is dead or refuses, the user is blocked, or the memberlist is empty', async () => {

@@ -5,8 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
+import { accountInToken } from '../../src/auth/sessions/objects.ts';
 import { parseLabelSelector } from '../../src/base/label-selector.ts';
 import { signTicket, type Ticket } from '../../src/gateway/tunnel/ticket.ts';
+import { KubernetesClient } from '../../src/kubernetes/client.ts';
+import { FLUX } from '../../src/kubernetes/sync/secret-formats.ts';
+import { SecretStore } from '../../src/kubernetes/sync/secret-store.ts';
+import { SecretSync } from '../../src/kubernetes/sync/secret-sync.ts';
 import type { ClusterAccess, ClusterCredentials } from '../../src/login/standing/standing-cluster.ts';
 import { StandingLogin, type StandingOptions } from '../../src/login/standing/standing-login.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
@@ -277,7 +282,7 @@ step('a stream through two auth servers outlasts its ticket, and ends with its e
   await expect.poll(() => hasExited || output.includes('"after"'), { timeout: 30_000 }).toBe(true);
   expect(hasExited).toBe(false);
 
-  await api.run('kubectl', '-n', 'muster-sessions', 'delete', 'signin', ticket.session?.name ?? '');
+  await api.run('kubectl', 'delete', 'signin', ticket.session?.name ?? '');
   await expect.poll(() => hasExited, { timeout: 60_000 }).toBe(true);
 });
 
@@ -307,6 +312,19 @@ step('standing login: a selector or an id that matches no cluster is reported on
     'no cluster matches the selector; "muster members" shows the labels',
   ]);
 });
+
+step(
+  'standing login: a receipt of 0.2.0 belongs to the key of its session, also after a change of the flags',
+  async () => {
+    const stored = argo.stored.get('old');
+    const receipt = JSON.stringify({ ...JSON.parse(stored?.receipt ?? ''), key: undefined, rights: undefined });
+    for (const [key, isOwn] of Object.entries({ 'first.key': true, 'guest.key': false })) {
+      const { login } = new Program({ keyFile: path(key), renewAfterMs: HOUR });
+      await login.fetchMesh();
+      expect([await login.key.hasEnded('old', receipt, stored), login.key.owns(receipt)]).toEqual([false, isOwn]);
+    }
+  },
+);
 
 step('standing login: a restart goes on with the stored credentials, unless they were edited', async () => {
   const restarted = await new Program({}, argo.stored).pass();
@@ -382,10 +400,55 @@ step('muster proxy: after a session with impersonation was deleted, the second c
   const added = (await signIns()).filter((name) => !before.includes(name));
   const pods = 'kubectl --context=store -n shop get pods';
   await writeFile(path('admin'), (await api.run('kubectl', 'config', 'view', '--raw')).stdout);
-  const end = `kubectl --kubeconfig=${path('admin')} -n muster-sessions delete ${added.join(' ')}`;
+  const end = `kubectl --kubeconfig=${path('admin')} delete ${added.join(' ')}`;
   const job = await runMuster(['proxy', '--', 'sh', '-ec', `${pods}; ${end}; ${pods} || ${pods}`], { env });
   expect(job, job.stderr).toMatchObject({ code: 0 });
   expect(await runMuster(['logout'], { env })).toMatchObject({ code: 0 });
+});
+
+step('two syncs with different keys: the first user keeps the Secret, and the second takes over after it', async () => {
+  await api.run('kubectl', 'create', 'namespace', 'flux');
+  const access = { server: new URL(api.url), tls: { ca: readFileSync(api.authority, 'utf8') }, namespace: 'flux' };
+  const hub = new KubernetesClient({ ...access, credentials: async () => ({ token: 'secret' }) }, ended.signal);
+  const store = new SecretStore(hub, 'flux', FLUX);
+  const start = (key: string) =>
+    new SecretSync(new Program({ name: 'flux', ids: ['old'], keyFile: path(key) }).login, store, now);
+  const kubeconfig = async (): Promise<string> => {
+    const found = await store.find('kubeconfig-old');
+    return (found.ok ? found.value?.data['value'] : undefined) ?? '';
+  };
+  const user = async () => accountInToken(FLUX.held({ value: await kubeconfig() })?.token ?? '') ?? '';
+  const passUntil = async (what: string, sync: ReturnType<typeof start>, holds: () => Promise<boolean>) =>
+    eventually({ what, deadlineMs: 60_000, read: async () => sync.pass().then(holds), until: Boolean });
+  const [first, second] = [start('first.key'), start('guest.key')];
+  await passUntil('the Secret exists', first, async () => (await user()) !== '');
+  const [account, sessions] = [await user(), await sessionsIn(oldApi)];
+  for (let minute = 0; minute < 4; minute += 1) {
+    await second.pass();
+    expect(await user()).toBe(account);
+    leadMs += MINUTE;
+    expect((await first.pass()).problems).toEqual([]);
+  }
+  expect((await second.pass()).problem).toContain('another sync keeps the Secret kubeconfig-old');
+  expect(await sessionsIn(oldApi)).toBe(sessions);
+
+  const restarted = start('guest.key');
+  await restarted.pass();
+  leadMs += 2 * MINUTE;
+  await passUntil('the second has it', restarted, async () => (await user()) !== account);
+
+  // A new key need not wait for credentials that have ended.
+  const taken = await user();
+  await oldApi.run('kubectl', 'delete', 'signins', '--all');
+  await writeFile(path('flux.kubeconfig'), await kubeconfig());
+  const request = ['get', '--raw=/api', `--kubeconfig=${path('flux.kubeconfig')}`];
+  const isRefused = async () =>
+    api.run('kubectl', ...request).then(
+      () => false,
+      () => true,
+    );
+  await expect.poll(isRefused, { timeout: 60_000 }).toBe(true);
+  await passUntil('the first has it again', start('first.key'), async () => (await user()) !== taken);
 });
 
 step('standing login: a block ends the access, and after an unblock it goes on by itself', async () => {

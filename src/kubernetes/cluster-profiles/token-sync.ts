@@ -52,7 +52,8 @@ export class ProfileTokenSync<Member extends SecretMember> {
       },
       fetchRemoved: async () => login.fetchRemoved(),
       selects: (member) => login.selects(member),
-      access: async (receipts, held) => login.access(receipts, held),
+      access: async (...args) => login.access(...args),
+      key: login.key,
     };
     this.#profiles = profiles;
     this.#secrets = new SecretSync(source, store, now);

@@ -47,6 +47,8 @@ export interface Plan<Member> {
   readonly update: (member: Member) => Promise<void>;
   /** The names of objects that are to be deleted without a delay. */
   readonly dropped?: ReadonlySet<string>;
+  /** The names of objects that are another sync's to delete, unless their members were removed. */
+  readonly foreign?: ReadonlySet<string>;
 }
 
 /** Keeps one object in a namespace for each member of a mesh. A subclass decides what the objects contain. */
@@ -100,16 +102,17 @@ export abstract class ObjectSync<Member extends { readonly id: string }, Stored 
     else if (previous.resourceVersion !== object.resourceVersion) pass.changed.push(name);
   }
 
+  /** Reads the objects again if that is due. Returns whether {@link stored} is current. */
+  protected async refresh(pass: Pass): Promise<boolean> {
+    if (this.#listedAt !== undefined && this.now() - this.#listedAt < LIST_MS) return true;
+    const listed = await this.#store.list();
+    if (listed.ok) [this.stored, this.#listedAt] = [listed.value, this.now()];
+    else pass.failRequest(listed.error);
+    return listed.ok;
+  }
+
   async #compare(mesh: Mesh<Member>, pass: Pass): Promise<void> {
-    if (this.#listedAt === undefined || this.now() - this.#listedAt >= LIST_MS) {
-      const listed = await this.#store.list();
-      if (!listed.ok) {
-        pass.failRequest(listed.error);
-        return;
-      }
-      this.stored = listed.value;
-      this.#listedAt = this.now();
-    }
+    if (!(await this.refresh(pass))) return;
     const plan = await this.plan(mesh, pass);
     const limit = pLimit(PARALLEL);
     await limit.map(plan.members, async (member) => (pass.isCutOff ? undefined : plan.update(member)));
@@ -121,7 +124,7 @@ export abstract class ObjectSync<Member extends { readonly id: string }, Stored 
    * The objects whose members were removed from the mesh. An agent that has restarted does not know that, and may not know all members yet.
    * It must miss them for {@link MISSING_MS}.
    */
-  async #findMissing(mesh: Mesh<Member>, { members, dropped }: Plan<Member>): Promise<readonly string[]> {
+  async #findMissing(mesh: Mesh<Member>, { members, dropped, foreign }: Plan<Member>): Promise<readonly string[]> {
     const listed = new Set(members.map(({ id }) => this.nameOf(id)));
     const names = [...this.stored]
       .filter(([name, stored]) => stored.mesh === mesh.name && !stored.isDeleted && !listed.has(name))
@@ -131,9 +134,8 @@ export abstract class ObjectSync<Member extends { readonly id: string }, Stored 
     if (names.length === 0) return [];
     const removed = new Set([...(await this.#source.fetchRemoved())].map((id) => this.nameOf(id)));
     const isOverdue = (name: string): boolean => now - (this.#missing.get(name) ?? now) >= MISSING_MS;
-    return names.filter(
-      (name) => removed.has(name) || dropped?.has(name) === true || (mesh.isConclusive && isOverdue(name)),
-    );
+    const isDue = (name: string): boolean => dropped?.has(name) === true || (mesh.isConclusive && isOverdue(name));
+    return names.filter((name) => removed.has(name) || (foreign?.has(name) !== true && isDue(name)));
   }
 
   async #delete(name: string, pass: Pass): Promise<void> {

@@ -1,6 +1,6 @@
 import { printable } from '../../base/text.ts';
 import { type Mesh, type MeshSource, MISSING_MS, ObjectSync, type Plan } from './object-sync.ts';
-import type { Pass } from './pass.ts';
+import { Pass } from './pass.ts';
 import {
   EXPIRES_AT,
   type IssuedCredentials,
@@ -9,6 +9,7 @@ import {
   type SecretMember,
   secretChanges,
 } from './secret-changes.ts';
+import { CLAIM, CLAIM_MS, type Ownership, SecretClaims, type SyncKey } from './secret-claims.ts';
 import type { HeldCredentials } from './secret-formats.ts';
 import { CLUSTER, type SecretStore, type StoredSecret } from './secret-store.ts';
 
@@ -22,16 +23,20 @@ type Access =
 
 /** The memberlist, and the credentials for its clusters. */
 export interface CredentialSource<Member> extends MeshSource<Member> {
+  /** Without it, all Secrets of the mesh count as those of this sync. */
+  readonly key?: SyncKey | undefined;
   selects(member: Member): boolean;
   /**
    * The access to each selected member. Never rejects. All maps are by the id of the cluster.
    *
    * @param receipts those in the Secrets. The source ends a previous session only after it has got the receipt of the next one
    * @param held the credentials in the Secrets
+   * @param excluded the clusters that need no access, although they are selected
    */
   access(
     receipts: ReadonlyMap<string, string>,
     held: ReadonlyMap<string, HeldCredentials>,
+    excluded: ReadonlySet<string>,
   ): Promise<ReadonlyMap<string, Access>>;
 }
 
@@ -45,6 +50,8 @@ interface Trouble {
 export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, StoredSecret> {
   readonly #source: CredentialSource<Member>;
   readonly #store: SecretStore;
+  readonly #claims: SecretClaims | undefined;
+  #hasPlanned = false;
   /** The names of the Secrets whose clusters this process has seen selected. */
   readonly #wasSelected = new Set<string>();
   /** Of the present pass, by the name of the Secret. */
@@ -57,6 +64,7 @@ export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, 
     super(source, store, now);
     this.#source = source;
     this.#store = store;
+    this.#claims = source.key && new SecretClaims(source.key, store.format, now);
   }
 
   /** When the credentials in the Secrets end, and when they are due to be replaced; in milliseconds since 1970. */
@@ -68,7 +76,7 @@ export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, 
     }));
   }
 
-  /** The Secrets of this sync with the ids of their clusters. */
+  /** The Secrets of this kind of sync and this mesh, with the ids of their clusters. */
   get #own(): readonly (readonly [string, StoredSecret])[] {
     return [...this.stored.values()]
       .filter(({ mesh, isDeleted }) => mesh !== undefined && mesh === (this.#mesh ?? mesh) && !isDeleted)
@@ -76,12 +84,13 @@ export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, 
   }
 
   override async pass(): Promise<Pass> {
+    this.#hasPlanned = false;
     const pass = await super.pass();
     // The tokens end also if the mesh has never responded, so `secrets` must know them.
     if (this.#mesh === undefined) {
       const listed = await this.#store.list();
       if (listed.ok) this.stored = listed.value;
-    }
+    } else if (!this.#hasPlanned) await this.#holdOn(pass);
     for (const name of pass.deleted) this.#troubles.delete(name);
     this.#report(pass);
     return pass;
@@ -94,27 +103,98 @@ export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, 
   protected override async plan(mesh: Mesh<Member>, pass: Pass): Promise<Plan<Member>> {
     this.#mesh = mesh.name;
     this.#troubles.clear();
-    const own = this.#own;
+    this.#hasPlanned = true;
+    const members = mesh.members.filter((member) => this.#source.selects(member));
+    await this.#respondToClaims(pass);
+    const foreign = await this.#claimForeign(pass);
+    const excluded = this.#leaveToOthers(members, foreign, pass);
+    const own = this.#own.filter(([id]) => !foreign.has(this.nameOf(id)));
     const access = await this.#source.access(
       mapOf(own, ({ annotations }) => annotations[RECEIPT]),
       mapOf(own, ({ data }) => this.#store.format.held(data)),
+      excluded,
     );
-    const members = mesh.members.filter((member) => this.#source.selects(member));
-    const dropped = this.#findDropped(mesh, new Set(members.map(({ id }) => id)));
-    const update = async (member: Member) => this.#update(member, mesh.name, access.get(member.id), pass);
-    return { members, dropped, update };
+    const dropped = this.#findDropped(mesh, new Set(members.map(({ id }) => id)), own);
+    const update = async (member: Member) =>
+      excluded.has(member.id) ? undefined : this.#update(member, mesh.name, access.get(member.id), pass);
+    return { members, dropped, foreign: new Set(foreign.keys()), update };
+  }
+
+  /** A sync that is blocked or has no gateway still keeps its Secrets. Its pass has reported the problem already. */
+  async #holdOn({ retryAfterMs, isCutOff }: Pass): Promise<void> {
+    if (this.#claims === undefined) return;
+    this.#claims.restart();
+    const unreported = new Pass();
+    if (retryAfterMs === 0 && !isCutOff && (await this.refresh(unreported))) await this.#respondToClaims(unreported);
+  }
+
+  async #respondToClaims(pass: Pass): Promise<void> {
+    for (const [id, secret] of this.#own)
+      if (this.#claims?.mustRespond(secret) === true) await this.#setClaim(this.nameOf(id), secret, null, pass);
+  }
+
+  /** Returns the Secrets that this sync must leave alone, by name. */
+  async #claimForeign(pass: Pass): Promise<ReadonlyMap<string, Ownership>> {
+    const foreign = new Map<string, Ownership>();
+    this.#claims?.retain(this.stored);
+    for (const [id, secret] of this.#own) {
+      const name = this.nameOf(id);
+      const { ownership = 'free', claim } = this.#claims?.observe(name, secret) ?? {};
+      if (ownership !== 'free') foreign.set(name, ownership);
+      const claimed = claim === undefined ? undefined : await this.#setClaim(name, secret, claim, pass);
+      // Otherwise a quick response would look like a claim that was never written.
+      if (claimed !== undefined) this.#claims?.observe(name, claimed);
+    }
+    return foreign;
+  }
+
+  async #setClaim(
+    name: string,
+    secret: StoredSecret,
+    claim: string | null,
+    pass: Pass,
+  ): Promise<StoredSecret | undefined> {
+    if (pass.isCutOff) return undefined;
+    const written = await this.#store.change(name, secret, { labels: {}, annotations: { [CLAIM]: claim }, data: {} });
+    if (written.ok) this.stored.set(name, written.value);
+    else pass.failRequest(written.error);
+    return written.ok ? written.value : undefined;
+  }
+
+  /** Reports the selected clusters whose Secrets are those of another key, and returns their ids. */
+  #leaveToOthers(members: readonly Member[], foreign: ReadonlyMap<string, Ownership>, pass: Pass): ReadonlySet<string> {
+    const hasRival = members.some(({ id }) => foreign.get(this.nameOf(id)) === 'kept');
+    const excluded = new Set<string>();
+    for (const { id } of members) {
+      const name = this.nameOf(id);
+      const ownership = foreign.get(name);
+      // Otherwise chance would decide as which user the controller acts in a new cluster.
+      if (ownership !== undefined || (hasRival && !this.stored.has(name))) excluded.add(id);
+      if (ownership === 'kept')
+        pass.fail(`conflict: another sync keeps the Secret ${name} with another key; stop one of the two`, true);
+      if (ownership === 'claimed') {
+        const outcome = `it is taken over in ${CLAIM_MS / 60_000} minutes, unless that sync still runs`;
+        const line = `the Secret ${name} may belong to a sync with another key; ${outcome}`;
+        this.#troubles.set(name, { kind: ownership, line });
+      }
+    }
+    return excluded;
   }
 
   /**
    * The Secrets whose clusters have changed a label and no longer match. If a cluster has never matched in this process, the cause may be
    * a mistake in the flags, so its Secret gets the delay of a missing member.
    */
-  #findDropped({ members, isConclusive }: Mesh<Member>, selected: ReadonlySet<string>): ReadonlySet<string> {
+  #findDropped(
+    { members, isConclusive }: Mesh<Member>,
+    selected: ReadonlySet<string>,
+    own: readonly (readonly [string, StoredSecret])[],
+  ): ReadonlySet<string> {
     for (const name of this.#wasSelected) if (!this.stored.has(name)) this.#wasSelected.delete(name);
     for (const id of selected) this.#wasSelected.add(this.nameOf(id));
     const listed = new Set(members.map(({ id }) => id));
     const dropped = new Set<string>();
-    for (const [id] of this.#own) {
+    for (const [id] of own) {
       if (selected.has(id)) continue;
       const name = this.nameOf(id);
       if (listed.has(id) && this.#wasSelected.has(name)) dropped.add(name);
@@ -136,6 +216,8 @@ export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, 
       const found = await this.#store.find(name);
       if (!found.ok) return void pass.failRequest(found.error);
       if (found.value !== undefined) this.stored.set(name, found.value);
+      // Another sync has been faster. The next pass reports that.
+      if (this.#source.key?.owns(found.value?.annotations[RECEIPT] ?? '') === false) return;
     }
     const previous = this.stored.get(name);
     if (previous !== undefined && previous.mesh !== mesh) {

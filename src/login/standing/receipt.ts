@@ -16,6 +16,8 @@ const RECEIPT = z.object({
   terms: z.string(),
   /** A digest of the key and the requested access alone. Absent in a receipt of 0.2.0. */
   rights: z.string().optional(),
+  /** A digest of the key alone. Absent in a receipt of 0.2.0. */
+  key: z.string().optional(),
   /** As {@link sealOf} gives it. */
   seal: z.string(),
   server: z.url(),

@@ -61,6 +61,7 @@ export interface Situation {
   /** As in a receipt. */
   readonly terms: string;
   readonly rights?: string;
+  readonly key?: string;
   /** The time between two checks of the credentials. */
   readonly checkMs: number;
 }
@@ -156,6 +157,15 @@ export class StandingCluster {
     } finally {
       scope.abort();
     }
+  }
+
+  /** Whether a login with the present key has a session. Only the key that has begun a session finds it. */
+  async hasSession(member: ListedMember, login: string, ended: AbortSignal): Promise<boolean> {
+    const { link } = this.#shared;
+    const [{ connection }, gateway] = [link, await link.gateway()];
+    if (connection === undefined || gateway === undefined) return false;
+    const user = await this.#userOf(login, connection.key, connection);
+    return (await contactAs(user, member, gateway, ended)).before.ok;
   }
 
   get #nextLogin(): string {
@@ -259,7 +269,7 @@ export class StandingCluster {
     const [situation, { connection }] = [this.#situation, link];
     const gateway = await link.gateway();
     if (situation?.member === undefined || connection === undefined || gateway === undefined) return;
-    const { member, receipt: stored, terms, rights } = situation;
+    const { member, receipt: stored, terms, rights, key } = situation;
     const isNew = stored === undefined && this.#held === undefined && member.id !== gateway.id;
     if (isNew && member.peerState === 'DEAD') return this.#fail({ kind: 'unknown', why: 'it is dead' });
     if (isNew && !offersSignIn(member)) return this.#fail({ kind: 'refused', why: 'it has no auth server' });
@@ -281,6 +291,7 @@ export class StandingCluster {
       previousUntil: this.#hasSameRights(stored) ? now() + OVERLAP_MS : undefined,
       terms,
       rights,
+      key,
       seal: sealOf(credentials),
       server,
       tlsServerName,
@@ -318,14 +329,8 @@ export class StandingCluster {
       if (connection === undefined || gateway === undefined || login === undefined) return;
       this.#logins.delete(name);
       if (member === undefined) continue;
-      const found = clusterOf(member, gateway);
       const user = await this.#userOf(name, login.key, connection);
-      const { server, before } = await contact(
-        serverBehind(gateway, found),
-        user,
-        found.hasPlaceholder === true,
-        ended,
-      );
+      const { server, before } = await contactAs(user, member, gateway, ended);
       if (before.ok) await server.endSessions('own');
     }
   }
@@ -334,6 +339,11 @@ export class StandingCluster {
   async #userOf(login: string, key: KeyObject, { info }: Connection): Promise<User> {
     return signInWithKey(info, key, JSON.stringify([info.mesh, this.#shared.name, this.#id, login]));
   }
+}
+
+async function contactAs(user: User, member: ListedMember, gateway: Gateway, ended: AbortSignal) {
+  const found = clusterOf(member, gateway);
+  return contact(serverBehind(gateway, found), user, found.hasPlaceholder === true, ended);
 }
 
 function clusterOf(member: ListedMember, gateway: Gateway): FoundCluster {

@@ -7,7 +7,8 @@ import { isConclusive, type ListedMember } from '../../remote/agent/agent-api.ts
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { RequestedAccess } from '../requested-access.ts';
 import { gatewayOf } from '../routes/tunnel.ts';
-import { type LinkOptions, MeshLink, type MeshProblem } from './mesh-link.ts';
+import { type Connection, type LinkOptions, MeshLink, type MeshProblem } from './mesh-link.ts';
+import { ProgramKey } from './program-key.ts';
 import { parseReceipt, type StoredCredentials, shortDigest } from './receipt.ts';
 import { scopeIn, type Unattended } from './scope.ts';
 import { type ClusterAccess, type Shared, StandingCluster } from './standing-cluster.ts';
@@ -46,6 +47,7 @@ interface ListedMesh {
  * receipts. docs/reference/sessions.md, "Sessions of a sync", has the rules. No method rejects.
  */
 export class StandingLogin {
+  readonly key: ProgramKey;
   readonly #options: StandingOptions;
   readonly #shared: Shared;
   readonly #clusters = new Map<string, StandingCluster>();
@@ -59,6 +61,12 @@ export class StandingLogin {
   constructor(options: StandingOptions, { ended, warn }: Unattended) {
     const { name, access = {}, renewAfterMs = Number.POSITIVE_INFINITY, now = Date.now } = options;
     const link = new MeshLink(options, { ended, warn }, now);
+    this.key = new ProgramKey({
+      inTurn: this.#inTurn,
+      hasSession: async (...args) => this.#hasSession(...args),
+      ended,
+      now,
+    });
     this.#options = options;
     this.#shared = { link, name, access, renewAfterMs, now, ended, warn, suspect: (gateway) => this.#hurry(gateway) };
   }
@@ -76,6 +84,10 @@ export class StandingLogin {
     this.#problem = mesh.ok ? undefined : mesh.error;
     if (!mesh.ok) return mesh;
     if (previous !== undefined && previous !== link.known?.url) this.#hurry(gatewayOf(previous));
+    if (link.connection !== undefined) {
+      const { key, terms } = this.#digestsOf(link.connection);
+      this.key.use(key, terms);
+    }
     const { name, members } = mesh.value;
     this.#members = members;
     this.#reportMismatches();
@@ -98,12 +110,16 @@ export class StandingLogin {
    *
    * @param receipts those that are stored now, by the id of the cluster. A session ends only after its receipt is gone from here.
    * @param stored the credentials that are stored with them. With these, a restart needs no new ones.
+   * @param excluded the ids of clusters that count as not selected
    */
   async access(
     receipts: ReadonlyMap<string, string>,
     stored: ReadonlyMap<string, StoredCredentials> = new Map(),
+    excluded: ReadonlySet<string> = new Set(),
   ): Promise<ReadonlyMap<string, ClusterAccess>> {
-    const selected = this.#members.filter((member) => this.selects(member)).map(({ id }) => id);
+    const selected = this.#members
+      .filter((member) => this.selects(member) && !excluded.has(member.id))
+      .map(({ id }) => id);
     const problem = this.#problem;
     if (problem?.isBlocked === true)
       return new Map(selected.map((id) => [id, { kind: 'blocked', why: problem.message }]));
@@ -136,25 +152,39 @@ export class StandingLogin {
     receipts: ReadonlyMap<string, string>,
     stored: ReadonlyMap<string, StoredCredentials>,
   ): readonly Promise<void>[] {
-    const { link, access, renewAfterMs } = this.#shared;
-    const { connection } = link;
+    const { connection } = this.#shared.link;
     if (connection === undefined) return [];
     const members = new Map(this.#members.map((member) => [member.id, member]));
-    const terms = shortDigest([publicKeyOf(connection.key), connection.server.ca, access, renewAfterMs]);
-    const rights = shortDigest([publicKeyOf(connection.key), access]);
+    const digests = this.#digestsOf(connection);
     const checkMs = Math.max(CHECK_MS.least, selected.size * CHECK_MS.perCluster);
     const begun: Promise<void>[] = [];
     for (const id of new Set([...selected, ...receipts.keys(), ...this.#clusters.keys()])) {
       if (this.#running.has(id)) continue;
       const cluster = this.#clusterOf(id);
       const found = { member: members.get(id), receipt: parseReceipt(receipts.get(id)), stored: stored.get(id) };
-      if (cluster.update({ ...found, isSelected: selected.has(id), terms, rights, checkMs }, connection)) {
+      if (cluster.update({ ...found, ...digests, isSelected: selected.has(id), checkMs }, connection)) {
         const work = this.#inTurn(async () => cluster.work()).finally(() => this.#running.delete(id));
         this.#running.set(id, work);
         begun.push(work);
       } else if (cluster.isOver) this.#clusters.delete(id);
     }
     return begun;
+  }
+
+  async #hasSession(id: string, login: string, ended: AbortSignal): Promise<boolean> {
+    const member = this.#members.find((each) => each.id === id);
+    return member !== undefined && new StandingCluster(id, this.#shared).hasSession(member, login, ended);
+  }
+
+  /** As in a receipt. */
+  #digestsOf({ key, server }: Connection): Readonly<Record<'terms' | 'rights' | 'key', string>> {
+    const { access, renewAfterMs } = this.#shared;
+    const publicKey = publicKeyOf(key);
+    return {
+      terms: shortDigest([publicKey, server.ca, access, renewAfterMs]),
+      rights: shortDigest([publicKey, access]),
+      key: shortDigest([publicKey]),
+    };
   }
 
   #clusterOf(id: string): StandingCluster {

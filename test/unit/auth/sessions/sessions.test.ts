@@ -172,6 +172,28 @@ describe('one session per login', () => {
   });
 });
 
+/** Lets time go by for the timers too. */
+async function elapse(ms: number): Promise<void> {
+  for (let done = 0; done < ms; done += 2_000) {
+    await wait(2_000);
+    await vi.advanceTimersByTimeAsync(2_000);
+  }
+}
+
+/** Opens a tunnel with the ticket of a new session of an hour. `ends` gets whether it has expired. */
+async function openTunnel() {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const auth = new Replica(cluster);
+  const { name, uid } = (await auth.sessions.signIn(user('alice', VIEW), {})).metadata;
+  const watch = new SessionWatch(auth.store, { isGrantedNow: async () => true });
+  const closed = new AbortController();
+  onTestFinished(() => closed.abort());
+  const ends: boolean[] = [];
+  await watch.followTicket({ name, uid, until: Date.now() + HOUR }, closed.signal, (each) => ends.push(each));
+  return { auth, ends };
+}
+
 describe('a tunnel', () => {
   it.each(['a logout', 'another role', 'a removed grant', 'the expiry'])(
     'ends after %s, but not while the API server is down',
@@ -203,28 +225,6 @@ describe('a tunnel', () => {
       expect(await open()).toBe(event === 'another role');
     },
   );
-
-  /** Lets time go by for the timers too. */
-  async function elapse(ms: number): Promise<void> {
-    for (let done = 0; done < ms; done += 2_000) {
-      await wait(2_000);
-      await vi.advanceTimersByTimeAsync(2_000);
-    }
-  }
-
-  /** Opens a tunnel with the ticket of a new session of an hour. `ends` gets whether it has expired. */
-  async function openTunnel() {
-    vi.useFakeTimers();
-    onTestFinished(() => void vi.useRealTimers());
-    const auth = new Replica(cluster);
-    const { name, uid } = (await auth.sessions.signIn(user('alice', VIEW), {})).metadata;
-    const watch = new SessionWatch(auth.store, { isGrantedNow: async () => true });
-    const closed = new AbortController();
-    onTestFinished(() => closed.abort());
-    const ends: boolean[] = [];
-    await watch.followTicket({ name, uid, until: Date.now() + HOUR }, closed.signal, (each) => ends.push(each));
-    return { auth, ends };
-  }
 
   it.each([180_000, 2_000])('lasts as long as a session that is extended %d ms before its end', async (aheadMs) => {
     const { auth, ends } = await openTunnel();

@@ -1,0 +1,54 @@
+import { checkCredentials } from './long-credentials.ts';
+import { parseReceipt, type StoredCredentials } from './receipt.ts';
+import { scopeIn } from './scope.ts';
+
+interface KeyOptions {
+  /** Runs requests to a cluster when it is their turn. */
+  readonly inTurn: (requests: () => Promise<boolean>) => Promise<boolean>;
+  /** Whether a login with the present key has a session in a cluster. */
+  readonly hasSession: (cluster: string, login: string, ended: AbortSignal) => Promise<boolean>;
+  readonly ended: AbortSignal;
+  readonly now: () => number;
+}
+
+/** Distinguishes the receipts of a program from those of other keys. Its key file may be replaced while it runs. */
+export class ProgramKey {
+  /** A digest of the present public key; empty until it has been read. */
+  id = '';
+  /** The digests of keys and terms that are known to be those of this program. */
+  readonly #own = new Set<string>();
+  readonly #options: KeyOptions;
+
+  constructor(options: KeyOptions) {
+    this.#options = options;
+  }
+
+  use(id: string, terms: string): void {
+    this.id = id;
+    this.#own.add(id).add(terms);
+  }
+
+  owns(text: string): boolean {
+    const receipt = parseReceipt(text);
+    return receipt === undefined || this.#own.has(receipt.key ?? receipt.terms);
+  }
+
+  /** Whether stored credentials no longer work. It may also find that the program {@link owns} them. Never rejects. */
+  async hasEnded(cluster: string, text: string, stored: StoredCredentials | undefined): Promise<boolean> {
+    const { inTurn, hasSession, ended, now } = this.#options;
+    const receipt = parseReceipt(text);
+    if (receipt === undefined || stored === undefined || now() >= receipt.expiresAt) return true;
+    const { key, login, terms, server, tlsServerName } = receipt;
+    const scope = scopeIn(ended);
+    const check = async (): Promise<boolean> => {
+      const verdict = await checkCredentials({ ...stored, server, tlsServerName }, scope.signal);
+      if (key !== undefined) return verdict === 'ended';
+      // A receipt of 0.2.0 does not name its key, and its terms also change with the CA and the flags.
+      if (verdict === 'works' && (await hasSession(cluster, login, scope.signal))) this.#own.add(terms);
+      return verdict !== 'works';
+    };
+    return inTurn(check)
+      .catch(() => false)
+      .finally(() => scope.abort());
+  }
+}
