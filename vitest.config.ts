@@ -15,7 +15,7 @@ const thorough = [
   'test/integration/extensions.test.ts',
   'test/property/{gossip,kubeconfig,recording,replicas,secrets,sim-fuzz,wire}.test.ts',
   'test/unit/architecture/boundaries.test.ts',
-  'test/unit/cli/invite/{invite,labels-and-removals,outbound,policy-keys}.test.ts',
+  'test/unit/admin/invitation/{invite,labels-and-removals,outbound,policy-keys}.test.ts',
   'test/unit/config/{laws,yaml-size}.test.ts',
   'test/unit/gossip/{direct-broadcast,hub,outbound,outbound-replicas,overload,replica-precedence,replicas}.test.ts',
   'test/unit/http/api/openapi.test.ts',
