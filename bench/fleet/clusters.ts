@@ -1,12 +1,13 @@
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { CLUSTER_LIST } from '../../src/admin/folder/create.ts';
+import { CLUSTER_LIST } from '../../src/admin/folder/files.ts';
 import { inviteCluster } from '../../src/admin/invitation/invite.ts';
 import { parseInviteFlags } from '../../src/cli/invite/flags.ts';
 import { newUserKey } from '../../src/security/user-key.ts';
 import { makeCa, makeCertificate } from '../../test/helpers/certificates.ts';
 import { reservePorts } from '../../test/helpers/ports.ts';
+import { recordingInvocation } from '../../test/helpers/recording-invocation.ts';
 import { kubeconfigFor } from '../../test/helpers/server-process.ts';
 import { type StandInApiServer, startApiServer } from './api-server.ts';
 
@@ -58,7 +59,7 @@ export async function inviteFleet(
       days: String(INVITED_DAYS),
     });
     if (!flags.ok) throw new Error(flags.error.join('; '));
-    const invited = await inviteCluster(join(home, MESH), flags.value, new Date());
+    const invited = await inviteCluster(join(home, MESH), flags.value, recordingInvocation());
     if (!invited.ok) throw new Error(invited.error);
     // Each invitation parses the whole list, so the outbound entries are kept out of it until the end.
     const listed = await readFile(list, 'utf8');

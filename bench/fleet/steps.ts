@@ -102,7 +102,7 @@ export async function spreadLabel(fleet: RunningFleet, label: string): Promise<n
 export async function spreadBlock(fleet: RunningFleet, name: string): Promise<number> {
   const content = (await heldBy(fleet)).get(BLOCK_KIND, USER)?.content;
   if (content === undefined) throw new Error('the relay holds no block');
-  const key = await readPolicyKey(join(fleet.home, MESH), undefined);
+  const key = await readPolicyKey(join(fleet.home, MESH));
   const directive = signDirective({ kind: BLOCK_KIND, name, version: Date.now(), content }, MESH, key);
   const seconds = await spread(fleet, { block: name }, async () => agentOf(fleet).sendDirectives([directive]));
   await untilEnforced(fleet);

@@ -142,3 +142,18 @@ export function forLog(text: string): string {
   );
   return characters.length > SHOWN_CHARACTERS ? `${safe}...` : safe;
 }
+
+/** Makes untrusted text safe for a terminal: each unprintable character is replaced by U+FFFD, so that its presence stays visible. */
+export function visible(text: string): string {
+  return text.replaceAll(UNPRINTABLE, '\uFFFD');
+}
+
+/** Ends each line with a line break. */
+export function asLines(lines: readonly string[]): string {
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** A number with its noun: `1 member`, `2 members`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

@@ -2,11 +2,11 @@
  * Why a block, an unblock, a revocation, a readmission or a removal was signed. It is the field `reason` of the content, which ae4f214 ignores.
  * It is read apart from the rest, so that it never decides what is enforced, and no refusal can show it.
  */
+
 import * as z from 'zod';
 import type { Directive } from '../store/directive.ts';
-import { BLOCK_KIND } from './block.ts';
 import { readContent } from './json.ts';
-import { REVOCATION } from './revocation.ts';
+import { isKnownKind, KINDS } from './kinds.ts';
 
 const MAX_REASON = 256;
 
@@ -21,6 +21,6 @@ const CONTENT = z.object({ reason: DIRECTIVE_REASON });
 
 /** Not safe to print. Undefined if the directive has no valid reason. */
 export function reasonOf(directive: Pick<Directive, 'kind' | 'content'>): string | undefined {
-  if (directive.kind !== BLOCK_KIND && directive.kind !== REVOCATION) return undefined;
+  if (!isKnownKind(directive.kind) || !KINDS[directive.kind].hasReason) return undefined;
   return readContent(CONTENT, directive)?.reason;
 }

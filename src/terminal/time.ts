@@ -1,15 +1,7 @@
 import { age } from '../base/duration.ts';
+import { dateTime } from '../fleet/local-time.ts';
 
-/** Time of day in the local time zone: `12:30:01`. Default: now. */
-export function timeOfDay(at = new Date()): string {
-  return [at.getHours(), at.getMinutes(), at.getSeconds()].map((part) => String(part).padStart(2, '0')).join(':');
-}
-
-/** Date and time in the local time zone: `2026-11-21 12:30:01`. */
-export function dateTime(at: Date): string {
-  const date = [at.getFullYear(), at.getMonth() + 1, at.getDate()].map((part) => String(part).padStart(2, '0'));
-  return `${date.join('-')} ${timeOfDay(at)}`;
-}
+export { dateTime, timeOfDay } from '../fleet/local-time.ts';
 
 /**
  * A time and its age: `2026-11-21 12:30:01, 5m ago`.

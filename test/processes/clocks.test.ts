@@ -35,7 +35,7 @@ it('clocks: commands name a wrong clock, work in spite of it, and date nothing b
     rename(await mesh.write(`${machine}.next`, String(minutes * MINUTE_MS)), mesh.path(`${machine}.clock`));
   const sessions = () => [eu.sessions(), kiosk.sessions()];
   const { ca = '' } = await profiles.of('acme');
-  const key = await readPolicyKey(mesh.path('acme'), undefined);
+  const key = await readPolicyKey(mesh.path('acme'));
   const signed = async (name: string) => {
     const held = await PolicyServer.ofAuthServer(
       { url: eu.url, mesh: 'acme', id: 'eu', ca },

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { readPolicyKey } from '../../src/admin/folder/keys.ts';
 import { probeAuthServer } from '../../src/agent/auth-server/probe.ts';
 import { AUTH_SERVER } from '../../src/auth/paths.ts';
+import { readKeyFile } from '../../src/login/credentials/key-file.ts';
 import { credentialsOf } from '../../src/login/credentials/user.ts';
 import { JsonClient } from '../../src/net/json-client.ts';
 import { fetchInfo } from '../../src/remote/agent/agent-api.ts';
@@ -80,7 +80,7 @@ it('error wording: the servers keep the sentences that the commands and agents o
   const { ca = '', user, clusters } = await profiles.of('acme');
   const address = { url: eu.url, mesh: 'acme', id: 'eu', ca };
 
-  const otherKey = await readPolicyKey(undefined, mesh.path('other.key'));
+  const otherKey = await readKeyFile(mesh.path('other.key'));
   expect(await PolicyServer.ofAuthServer(address, otherKey, NEVER).directives()).toMatchObject({
     error: { status: 401, detail: expect.stringContaining('policy.keys'), challengeError: 'untrusted' },
   });

@@ -13,6 +13,7 @@ import { runInProcess } from '../helpers/in-process.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { runMuster, startMuster } from '../helpers/program.ts';
+import { invokedAt } from '../helpers/recording-invocation.ts';
 import { kubeconfigFor } from '../helpers/server-process.ts';
 import { musterThere, Terminal } from '../helpers/terminal.ts';
 
@@ -211,7 +212,7 @@ test('muster doctor: still checks the peers when a valid certificate has to be r
   await runMuster(['invite', 'c1', '--dir', folder, '--host', '127.0.0.1', '--gossip-port', String(other)]);
   const invitation = parseInviteFlags('c0', { host: '127.0.0.1', gossipPort: String(gossip), days: '365' });
   if (!invitation.ok) throw new Error(invitation.error.join());
-  const issued = await inviteCluster(folder, invitation.value, new Date(Date.now() - 300 * DAY_MS));
+  const issued = await inviteCluster(folder, invitation.value, invokedAt(Date.now() - 300 * DAY_MS));
   if (!issued.ok) throw new Error(issued.error);
   const file = join(parent, 'c0.yaml');
   await writeFile(file, issued.value.config);

@@ -1,4 +1,5 @@
 /** Reaches the auth servers of all clusters, through tunnels of the server that the command has opened. */
+
 import type { KeyObject } from 'node:crypto';
 import pLimit from 'p-limit';
 import { err, type Result } from '../../base/result.ts';
@@ -8,15 +9,13 @@ import { proxyTo } from '../../login/routes/tunnel.ts';
 import { isRevoked } from '../../policy/revocation.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { PolicyServer } from '../../remote/auth-server/policy-server.ts';
-import { awaitClusters } from '../../terminal/progress.ts';
-import type { Opened } from './open-server.ts';
+import type { Connected, Opened } from './open-server.ts';
 
 const AT_ONCE = 32;
 
 /** An opened server, with the policy key that proves the requests. */
-export interface Asking extends Opened {
+export interface Asking extends Opened, Connected {
   readonly key: KeyObject;
-  readonly ended: AbortSignal;
 }
 
 /**
@@ -51,5 +50,5 @@ export async function askAll<Value>(
   const inTurn = pLimit(AT_ONCE);
   const results = others.map(async (member) => [member.id, await inTurn(askMember, member)] as const);
   const own = ask(context.server).then((result) => [context.id, result] as const);
-  return new Map(await awaitClusters('Asking', [own, ...results], ended));
+  return new Map(await context.awaitClusters('Asking', [own, ...results], ended));
 }

@@ -1,9 +1,9 @@
 /** `muster block` and `muster unblock`. */
+
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ListedSession } from '../../auth/sessions/listing.ts';
-import { err, ok, type Result } from '../../base/result.ts';
-import { ExplainedError, invisibleCharacterIn, nearest, printable, quote } from '../../base/text.ts';
+import { counted, ExplainedError, nearest, printable, quote } from '../../base/text.ts';
 import {
   BLOCK_KIND,
   type Block,
@@ -16,28 +16,20 @@ import {
   readBlock,
   subjectForms,
 } from '../../policy/block.ts';
-import type { ExitCode } from '../../process/exit-code.ts';
-import { hasPrivateKey, parsePublicKey } from '../../security/user-key.ts';
-import { misused, warn } from '../../terminal/complain.ts';
-import { allValid, eachValid } from '../../terminal/flags.ts';
-import { counted } from '../../terminal/text.ts';
+import { parsePublicKey } from '../../security/user-key.ts';
+import type { AdminInvocation } from '../invocation.ts';
 import { askAll } from './ask-all.ts';
-import { type PolicyContext, withPolicyContext } from './context.ts';
+import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
 import { type Mentions, mentionsOf, similarUser } from './named-users.ts';
-import { askToSend, publish, report, say } from './publish.ts';
-import { announceReason, isNewReason, parseReason, type ReasonFlags, warnOfUnusedReason } from './reason.ts';
+import { askToSend, type Outcome, publish, report } from './publish.ts';
+import { announceReason, isNewReason, warnOfUnusedReason } from './reason.ts';
 import { sessionsAt } from './session-lists.ts';
 
 /** How long a block waits for the sessions of silent clusters. In an incident it must go out first. */
 const LOOKUP_MS = 3_000;
 /** That one command takes from sessions. More come from a cluster that lies. */
 const MAX_FOUND_SUBJECTS = 16;
-const NAME = /^[^\p{Cc}\p{Cs}]{1,253}$/u;
-const SUBJECT = /^[^\p{Cc}\p{Cs}]{1,1024}$/u;
-
-interface BlockFlags extends ReasonFlags {
-  readonly subject?: readonly string[] | undefined;
-}
+export const BLOCKED_SUBJECT = /^[^\p{Cc}\p{Cs}]{1,1024}$/u;
 
 interface Found {
   readonly sessions: readonly ListedSession[];
@@ -47,15 +39,21 @@ interface Found {
   readonly isComplete: boolean;
 }
 
-export async function runBlock(user: string, flags: BlockFlags): Promise<ExitCode> {
-  const parsed = allValid({
-    name: parseVisibleName(user),
-    given: eachValid(flags.subject ?? [], parseSubject),
-    reason: parseReason(flags.reason),
-  });
-  if (!parsed.ok) return misused(parsed.error);
-  const { name, given, reason } = parsed.value;
-  return withPolicyContext('muster block', flags, async (context) => {
+interface BlockRequest {
+  /** As `blockName` returns it. */
+  readonly name: string;
+  /** Further subjects or public keys of the user. */
+  readonly subjects?: readonly string[];
+  readonly reason?: string | undefined;
+}
+
+/** Makes all clusters end the sessions of a user, and refuse new ones. */
+export async function blockUser(
+  target: MeshTarget,
+  { name, subjects: given = [], reason }: BlockRequest,
+  invocation: AdminInvocation,
+): Promise<MeshResult<Outcome>> {
+  return withMesh(target, invocation, async (context) => {
     const previous = blockOf(context, name);
     const standing = previous?.blocked === true ? context.directives.get(BLOCK_KIND, name) : undefined;
     // An unblock is the way to get rid of a wrong subject.
@@ -65,34 +63,35 @@ export async function runBlock(user: string, flags: BlockFlags): Promise<ExitCod
     const found = await findSessions(context, name, named);
     const subjects = [...new Set([...named, ...subjectsOf(found, name)])];
     if (previous?.blocked === true && subjects.length === kept.length && !isNewReason(reason, standing)) {
-      say(`${printable(name)} is blocked already.`, ...subjectLines(subjects));
+      context.say(`${printable(name)} is blocked already.`, ...subjectLines(subjects));
       return report(context, { kind: BLOCK_KIND, name });
     }
     const isUnknown = found.sessions.length === 0 && previous?.blocked !== true && !mentions.isMatched;
     const meant = isUnknown ? similarUser(context.directives, name, found.names) : undefined;
-    if (isUnknown) warn(context.command, unknownUser(name, found, mentions, subjects));
-    if (meant !== undefined) warn(context.command, `did you mean ${quote(meant)}?`);
-    say(`${printable(name)} has ${counted(found.sessions.length, 'session')}${inWhich(found)}.`);
-    if (subjects.length > 0) say(...subjectLines(subjects));
-    const signedReason = announceReason(reason, standing);
+    if (isUnknown) context.warn(unknownUser(name, found, mentions, subjects));
+    if (meant !== undefined) context.warn(`did you mean ${quote(meant)}?`);
+    context.say(`${printable(name)} has ${counted(found.sessions.length, 'session')}${inWhich(found)}.`);
+    if (subjects.length > 0) context.say(...subjectLines(subjects));
+    const signedReason = announceReason(context, reason, standing);
     const question = `Block ${printable(name)} in all clusters?`;
     await askToSend(context, question);
     const content = blockContent({ blocked: true, subjects, since: context.clock.now() }, signedReason);
-    const code = await publish({ ...context, isConfirmed: true }, { kind: BLOCK_KIND, name, content }, question);
+    const outcome = await publish({ ...context, isConfirmed: true }, { kind: BLOCK_KIND, name, content }, question);
     // Otherwise the last line would be "In force", and the user who was meant could still sign in.
     if (meant !== undefined) {
       const remedy = `If you meant ${quote(meant)}, block that name and unblock this one`;
-      warn(context.command, `the block is for ${quote(name)}, a name that nobody is known to have. ${remedy}`);
+      context.warn(`the block is for ${quote(name)}, a name that nobody is known to have. ${remedy}`);
     }
-    return code;
+    return outcome;
   });
 }
 
-export async function runUnblock(user: string, flags: ReasonFlags): Promise<ExitCode> {
-  const parsed = allValid({ typed: parseName(user), reason: parseReason(flags.reason) });
-  if (!parsed.ok) return misused(parsed.error);
-  const { typed, reason } = parsed.value;
-  return withPolicyContext('muster unblock', flags, async (context) => {
+export async function unblockUser(
+  target: MeshTarget,
+  { name: typed, reason }: Omit<BlockRequest, 'subjects'>,
+  invocation: AdminInvocation,
+): Promise<MeshResult<Outcome>> {
+  return withMesh(target, invocation, async (context) => {
     const index = new BlockIndex(context.directives);
     const { standing } = index;
     // ae4f214 has signed names with characters that nobody can type.
@@ -117,46 +116,20 @@ export async function runUnblock(user: string, flags: ReasonFlags): Promise<Exit
     const isOfSameUser = ([other, { subjects }]: (typeof others)[number]): boolean =>
       comparableName(other) === comparableName(name) || subjects.some((subject) => own.has(subject));
     for (const [other] of others.filter(isOfSameUser)) {
-      warn(
-        context.command,
+      context.warn(
         `the block of ${quote(other)} has the same subject, and keeps this user out until you unblock it too`,
       );
     }
     if (!previous.blocked) {
-      say(`${printable(name)} is not blocked any more.`);
+      context.say(`${printable(name)} is not blocked any more.`);
       warnOfUnusedReason(context, reason, context.directives.get(BLOCK_KIND, name));
       return report(context, { kind: BLOCK_KIND, name });
     }
     // A block that a wrong clock has dated ahead would go on ending new logins. An earlier time than its true one would bring old ones back.
-    const since = Math.min(previous.since, Math.max(Date.now(), context.clock.now()));
-    const content = blockContent({ ...previous, blocked: false, since }, announceReason(reason));
+    const since = Math.min(previous.since, Math.max(context.localTime(), context.clock.now()));
+    const content = blockContent({ ...previous, blocked: false, since }, announceReason(context, reason));
     return publish(context, { kind: BLOCK_KIND, name, content }, `Let ${printable(name)} sign in again?`);
   });
-}
-
-function parseName(given: string): Result<string, string> {
-  const name = blockName(given);
-  return NAME.test(name) ? ok(name) : err(`the user must be 1 to 253 printable characters, got ${quote(given)}`);
-}
-
-function parseVisibleName(given: string): Result<string, string> {
-  const problem = invisibleProblem(given.trim());
-  return problem === undefined ? parseName(given) : err(`the user ${problem}`);
-}
-
-function parseSubject(given: string): Result<string, string> {
-  const subject = given.trim();
-  // All members can read a block.
-  if (hasPrivateKey(subject)) return err('--subject: is a private key; "muster key show FILE" prints the public one');
-  const problem = SUBJECT.test(subject)
-    ? invisibleProblem(subject)
-    : `must be 1 to 1024 printable characters, got ${quote(given)}`;
-  return problem === undefined ? ok(subject) : err(`--subject: ${problem}`);
-}
-
-function invisibleProblem(text: string): string | undefined {
-  const character = invisibleCharacterIn(text);
-  return character && `has the invisible character ${character}: ${quote(text)}. Type it instead of pasting it`;
 }
 
 function blockOf({ directives }: PolicyContext, name: string): Block | undefined {
@@ -195,7 +168,9 @@ function subjectsOf({ sessions }: Found, name: string): readonly string[] {
   const ids = sessions.flatMap(({ source, subject, aliases = [] }) =>
     source === 'file' ? [subject, ...aliases.filter(isPublicKey)] : [subject],
   );
-  return [...new Set(ids)].filter((id) => blockName(id) !== name && SUBJECT.test(id)).slice(0, MAX_FOUND_SUBJECTS);
+  return [...new Set(ids)]
+    .filter((id) => blockName(id) !== name && BLOCKED_SUBJECT.test(id))
+    .slice(0, MAX_FOUND_SUBJECTS);
 }
 
 function unknownUser(name: string, found: Found, { otherClaims }: Mentions, subjects: readonly string[]): string {

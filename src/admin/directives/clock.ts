@@ -27,7 +27,7 @@ export async function meshClock(
   context: Asking & { readonly invited: readonly InvitedCluster[] },
   excluding?: string,
 ): Promise<MeshClock> {
-  const { id, server, invited, members } = context;
+  const { id, server, invited, members, localTime } = context;
   const lead = server.clockOffset;
   const others = members.filter((member) => member.id !== excluding);
   const second = lead === 0 ? 0 : await secondOffset({ ...context, members: others });
@@ -35,7 +35,7 @@ export async function meshClock(
   // The only cluster of a mesh has no other whose changes it could undo. The limit is for a server that only claims to be alone.
   const isAlone = [...invited, ...members].every((cluster) => cluster.id === id);
   const confirmed = second === undefined ? Math.min(lead, isAlone ? HOUR_MS : 0) : likely;
-  return { now: () => Date.now() + likely, version: () => Date.now() + confirmed };
+  return { now: () => localTime() + likely, version: () => localTime() + confirmed };
 }
 
 /** How far the clock of the first other cluster that responds is ahead of this one, in milliseconds. */

@@ -1,15 +1,18 @@
 /** What a set of directives says, for people and scripts. */
+
 import { shortKey } from '../../base/metadata.ts';
+import { visible } from '../../base/text.ts';
 import { given } from '../../config/read.ts';
+import { dateTime } from '../../fleet/local-time.ts';
 import { BLOCK_KIND, readBlock } from '../../policy/block.ts';
+import { type DirectiveKind, isKnownKind } from '../../policy/kinds.ts';
 import { reasonOf } from '../../policy/reason.ts';
-import { RETIREMENT } from '../../policy/retirement.ts';
 import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
 import type { Directive } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { visible } from '../../terminal/text.ts';
-import { dateTime } from '../../terminal/time.ts';
 import { type Admin, keyHolder } from '../folder/admins.ts';
+
+type Described = Pick<Directive, 'kind' | 'name' | 'content'>;
 
 export const POLICY_SLOT = { kind: 'policy', name: '' } as const;
 
@@ -22,7 +25,7 @@ export function textOf({ content }: Directive): string {
 }
 
 /** Sorted by name. */
-function ofKind(directives: Directives, kind: string): readonly Directive[] {
+function ofKind(directives: Directives, kind: DirectiveKind): readonly Directive[] {
   return [...directives.values()].filter((each) => each.kind === kind).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
@@ -73,28 +76,32 @@ export function signedBy(
 }
 
 /** One line, safe to print: `block alice (SUBJECT), reason "INC-12"`. It leaves out the text of a policy. */
-export function summaryOfDirective(directive: Pick<Directive, 'kind' | 'name' | 'content'>): string {
+export function summaryOfDirective(directive: Described): string {
   const reason = reasonOf(directive);
   return `${effectOf(directive)}${reason === undefined ? '' : `, reason ${visible(JSON.stringify(reason))}`}`;
 }
 
-function effectOf(directive: Pick<Directive, 'kind' | 'name' | 'content'>): string {
-  const { kind, name } = directive;
-  if (kind === BLOCK_KIND) {
+const kindAndName = ({ kind, name }: Described): string => `${kind} ${name}`.trim();
+
+const EFFECTS: Record<DirectiveKind, (directive: Described) => string> = {
+  policy: kindAndName,
+  block: (directive) => {
     const { blocked, subjects } = readBlock(directive);
-    return visible(
-      `${blocked ? 'block' : 'unblock'} ${name}${subjects.length === 0 ? '' : ` (${subjects.join(', ')})`}`,
-    );
-  }
-  if (kind === REVOCATION) {
+    return `${blocked ? 'block' : 'unblock'} ${directive.name}${subjects.length === 0 ? '' : ` (${subjects.join(', ')})`}`;
+  },
+  revocation: (directive) => {
+    const { name } = directive;
     const revocation = revocationOf(directive);
-    if (revocation.revoked) return visible(`${revocation.removed ? 'remove and revoke' : 'revoke'} ${name}`);
+    if (revocation.revoked) return `${revocation.removed ? 'remove and revoke' : 'revoke'} ${name}`;
     const from = dateTime(new Date(revocation.from));
-    return visible(
-      revocation.removed
-        ? `remove ${name} with certificates before ${from}`
-        : `readmit ${name} with certificates from ${from}`,
-    );
-  }
-  return visible(kind === RETIREMENT ? `retirement of the key ${shortKey(name)}` : `${kind} ${name}`.trim());
+    return revocation.removed
+      ? `remove ${name} with certificates before ${from}`
+      : `readmit ${name} with certificates from ${from}`;
+  },
+  retirement: ({ name }) => `retirement of the key ${shortKey(name)}`,
+  certificate: kindAndName,
+};
+
+function effectOf(directive: Described): string {
+  return visible((isKnownKind(directive.kind) ? EFFECTS[directive.kind] : kindAndName)(directive));
 }

@@ -1,38 +1,48 @@
-/** What each command with a policy key begins with: the folder, the key, and a server through which it reads and sends. */
+/** What each operation with a policy key begins with: the folder, the key, and a server through which it reads and sends. */
+import type { KeyObject } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Millis } from '../../base/brands.ts';
-import { err, ok } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
 import { fullnessWarning } from '../../policy/capacity.ts';
 import { retirementOf } from '../../policy/retirement.ts';
-import type { ExitCode } from '../../process/exit-code.ts';
-import { nodeAccess } from '../../remote/agent/node-access.ts';
+import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
-import { attempt, misused, warn } from '../../terminal/complain.ts';
-import { allValid, parseTimeLimit } from '../../terminal/flags.ts';
+import type { Directive } from '../../store/directive.ts';
 import { type Admin, adminName } from '../folder/admins.ts';
+import { readAdmins } from '../folder/admins-file.ts';
 import type { InvitedCluster } from '../folder/cluster-list.ts';
-import { CA_CERTIFICATE, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY, readAdmins } from '../folder/create.ts';
-import { findMeshFolder, keyIn, keysInFolder, noFolder, readClusterList, readPolicyKey } from '../folder/keys.ts';
+import { CLUSTER_LIST, folderHas, NEXT_POLICY_KEY, POLICY_KEY } from '../folder/files.ts';
+import { keyIn, keysInFolder, readPolicyKey } from '../folder/keys.ts';
+import { readClusterList } from '../folder/list-file.ts';
+import { type AdminInvocation, resultOf } from '../invocation.ts';
 import type { Asking } from './ask-all.ts';
 import { type MeshClock, meshClock } from './clock.ts';
-import { isRemovedEntry, openAgent, openAuthServer } from './open-server.ts';
+import { type Connected, isRemovedEntry, openAgent, openAuthServer } from './open-server.ts';
 
-/** The flags of `withPolicyKey` and `withPublishing`. */
-export interface PolicyFlags {
-  readonly dir?: string | undefined;
-  readonly key?: string | undefined;
+const DEFAULT_TIMEOUT_MS = 15_000;
+
+/** The mesh that an operation is for, and how it is reached. Without a folder that has a list, it needs `agent`, or `server` and `caFile`. */
+export interface MeshTarget {
+  readonly folder: string | undefined;
+  /** Reads the policy key. Default: that of the folder. */
+  readonly key?: (() => Promise<KeyObject>) | undefined;
+  /** The id or address of the auth server. Default: the first listed one that reaches most of the mesh. */
   readonly server?: string | undefined;
-  readonly ca?: string | undefined;
-  readonly http?: string | undefined;
-  readonly yes?: boolean | undefined;
-  readonly timeout?: string | undefined;
+  readonly caFile?: string | undefined;
+  /** Is used in place of an auth server. */
+  readonly agent?: NodeAccess | undefined;
+  /** Whether changes are sent without a question. */
+  readonly isConfirmed?: boolean | undefined;
+  /** How long it waits for the clusters, in milliseconds. */
+  readonly timeout?: number | undefined;
 }
 
+/** The result of an operation on a mesh. Its error is safe to print. */
+export type MeshResult<Value> = Result<Value, string> & {
+  /** What it has sent to its server. After a failure, these may still be in force. */
+  readonly sent: readonly Directive[];
+};
+
 export interface PolicyContext extends Asking {
-  /** As typed, for messages: `muster block`. */
-  readonly command: string;
   readonly folder: string | undefined;
   /** From clusters.yaml, without the removed clusters that an older copy still has. */
   readonly invited: readonly InvitedCluster[];
@@ -43,11 +53,14 @@ export interface PolicyContext extends Asking {
   /** The names of policy keys that the CA has signed. Undefined unless the folder is that of a team. */
   readonly admins: readonly Admin[] | undefined;
   readonly isConfirmed: boolean;
-  readonly timeout: Millis;
+  /** In milliseconds. */
+  readonly timeout: number;
   readonly clock: MeshClock;
+  /** Gets each directive before it is sent. */
+  readonly sent: Directive[];
 }
 
-interface ContextOptions {
+export interface ContextOptions {
   /** The id of a cluster that must not be used as the server. */
   readonly excluding?: string;
   /** Whether a server that does not obey `--key` is read with the key of the folder. */
@@ -56,69 +69,65 @@ interface ContextOptions {
   readonly acceptsExpired?: boolean;
 }
 
-/** Runs a command with a server that obeys the key, and reports what it throws. */
-export async function withPolicyContext(
-  command: string,
-  flags: PolicyFlags,
-  action: (context: PolicyContext) => Promise<ExitCode>,
-  { excluding, mayUseFolderKey = false, acceptsExpired }: ContextOptions = {},
-): Promise<ExitCode> {
-  const parsed = allValid({
-    timeout: parseTimeLimit('--timeout', flags.timeout ?? '15s'),
-    agent: flags.http === undefined ? ok(undefined) : nodeAccess({ http: flags.http }, process.env),
-    one: flags.http === undefined || flags.server === undefined ? ok(true) : err('give either --server or --http'),
-    ca: flags.http === undefined || flags.ca === undefined ? ok(true) : err('--ca is for --server, not for --http'),
-  });
-  if (!parsed.ok) return misused(parsed.error);
-  const { timeout, agent } = parsed.value;
-  return attempt(command, async (ended) => {
-    setMaxListeners(0, ended);
-    // These three say all, and a folder that happens to be here may be that of another mesh.
-    const isComplete = [flags.server, flags.ca, flags.key].every((flag) => flag !== undefined);
-    const folder = isComplete ? flags.dir : await findMeshFolder(flags.dir);
-    const hasList = folder !== undefined && existsSync(join(folder, CLUSTER_LIST));
-    const caFile = flags.ca ?? (hasList ? join(folder, CA_CERTIFICATE) : undefined);
-    if (!hasList && agent === undefined && (caFile === undefined || flags.server === undefined)) {
-      throw noFolder(flags.dir);
-    }
-    const list = hasList ? await readClusterList(folder) : undefined;
-    const key = await readPolicyKey(folder, flags.key);
-    const ownKeys = [...new Set([publicKeyOf(key), ...(folder === undefined ? [] : await keysInFolder(folder))])];
-    const team = folder === undefined ? undefined : await readAdmins(folder);
-    // A block must not wait for the repair of that file.
-    if (team?.problem !== undefined) warn(command, `warning: ${team.problem}`);
-    const invited = list?.clusters ?? [];
-    const refused = new Map(invited.filter(({ revoked }) => revoked).map(({ id }) => [id, 'it is revoked']));
-    if (excluding !== undefined) refused.set(excluding, 'it is the cluster that this command is about; use another');
-    const hasSpare = mayUseFolderKey && flags.key !== undefined && folder !== undefined;
-    const spareKey = hasSpare ? await keyIn(join(folder, POLICY_KEY)) : undefined;
-    const isNamed = adminName(publicKeyOf(key), team?.admins) !== undefined;
-    const requirements = { key, spareKey, excluding, refused, acceptsExpired, isNamed };
-    const opened =
-      agent === undefined
-        ? await openAuthServer(command, { caFile, list, named: flags.server }, requirements, ended)
-        : await openAgent(agent, list?.mesh, requirements, ended);
-    const isInUse = (publicKey: string): boolean => retirementOf(opened.directives, publicKey) === undefined;
-    // Until a rotation is complete, policy.key is the retired key. A block must not wait for that.
-    const isRotating = flags.key === undefined && folder !== undefined && !isInUse(publicKeyOf(key));
-    const nextKey = isRotating ? await keyIn(join(folder, NEXT_POLICY_KEY)) : undefined;
-    const context = {
-      ...opened,
-      command,
-      folder,
-      invited: invited.filter((cluster) => !isRemovedEntry(opened.directives, cluster)),
-      removed: invited.filter((cluster) => isRemovedEntry(opened.directives, cluster)).map(({ id }) => id),
-      key: nextKey !== undefined && opened.keys.includes(publicKeyOf(nextKey)) ? nextKey : key,
-      ownKeys: ownKeys.filter(isInUse),
-      admins: team?.admins,
-      isConfirmed: flags.yes === true,
-      timeout,
-      ended,
-    };
-    const clockProblem = opened.server.clockProblem(opened.id);
-    if (clockProblem !== undefined) warn(command, clockProblem);
-    const fullness = fullnessWarning(opened.directives.size);
-    if (fullness !== undefined) warn(command, `warning: ${fullness}`);
-    return action({ ...context, clock: await meshClock(context, excluding) });
-  });
+/** Runs an operation with a server that obeys the key, and closes its connections afterwards. What it throws becomes the error. */
+export async function withMesh<Value>(
+  target: MeshTarget,
+  invocation: AdminInvocation,
+  action: (context: PolicyContext) => Promise<Value>,
+  options: ContextOptions = {},
+): Promise<MeshResult<Value>> {
+  const end = new AbortController();
+  setMaxListeners(0, end.signal);
+  const sent: Directive[] = [];
+  const run = { ...invocation, ended: end.signal };
+  const result = await resultOf(async () => action({ ...(await connect(target, run, options)), sent }));
+  end.abort();
+  return { ...result, sent };
+}
+
+async function connect(
+  target: MeshTarget,
+  run: Connected,
+  { excluding, mayUseFolderKey = false, acceptsExpired }: ContextOptions,
+): Promise<Omit<PolicyContext, 'sent'>> {
+  const { folder, agent, caFile, server: named } = target;
+  const hasList = folder !== undefined && folderHas(folder, CLUSTER_LIST);
+  const list = hasList ? await readClusterList(folder, run.notice) : undefined;
+  const key = await (target.key?.() ?? readPolicyKey(folder));
+  const ownKeys = [...new Set([publicKeyOf(key), ...(folder === undefined ? [] : await keysInFolder(folder))])];
+  const team = folder === undefined ? undefined : await readAdmins(folder);
+  // A block must not wait for the repair of that file.
+  if (team?.problem !== undefined) run.warn(`warning: ${team.problem}`);
+  const invited = list?.clusters ?? [];
+  const refused = new Map(invited.filter(({ revoked }) => revoked).map(({ id }) => [id, 'it is revoked']));
+  if (excluding !== undefined) refused.set(excluding, 'it is the cluster that this command is about; use another');
+  const hasSpare = mayUseFolderKey && target.key !== undefined && folder !== undefined;
+  const spareKey = hasSpare ? await keyIn(folder, POLICY_KEY) : undefined;
+  const isNamed = adminName(publicKeyOf(key), team?.admins) !== undefined;
+  const requirements = { key, spareKey, excluding, refused, acceptsExpired, isNamed };
+  const opened =
+    agent === undefined
+      ? await openAuthServer({ folder, caFile, list, named }, requirements, run)
+      : await openAgent(agent, list?.mesh, requirements, run);
+  const isInUse = (publicKey: string): boolean => retirementOf(opened.directives, publicKey) === undefined;
+  // Until a rotation is complete, policy.key is the retired key. A block must not wait for that.
+  const isRotating = target.key === undefined && folder !== undefined && !isInUse(publicKeyOf(key));
+  const nextKey = isRotating ? await keyIn(folder, NEXT_POLICY_KEY) : undefined;
+  const context = {
+    ...run,
+    ...opened,
+    folder,
+    invited: invited.filter((cluster) => !isRemovedEntry(opened.directives, cluster)),
+    removed: invited.filter((cluster) => isRemovedEntry(opened.directives, cluster)).map(({ id }) => id),
+    key: nextKey !== undefined && opened.keys.includes(publicKeyOf(nextKey)) ? nextKey : key,
+    ownKeys: ownKeys.filter(isInUse),
+    admins: team?.admins,
+    isConfirmed: target.isConfirmed === true,
+    timeout: target.timeout ?? DEFAULT_TIMEOUT_MS,
+  };
+  const clockProblem = opened.server.clockProblem(opened.id);
+  if (clockProblem !== undefined) run.warn(clockProblem);
+  const fullness = fullnessWarning(opened.directives.size);
+  if (fullness !== undefined) run.warn(`warning: ${fullness}`);
+  return { ...context, clock: await meshClock(context, excluding) };
 }

@@ -1,13 +1,12 @@
 /** Which clusters enforce the directives, judged by what they publish. */
 
 import { shortKey } from '../../base/metadata.ts';
-import { short, shortMessage } from '../../base/text.ts';
+import { counted, short, shortMessage } from '../../base/text.ts';
 import { authServerPresence } from '../../fleet/auth-server.ts';
 import { BlockIndex } from '../../policy/block.ts';
 import { isRevoked, revokedInReports } from '../../policy/revocation.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { counted } from '../../terminal/text.ts';
 import { byCause, namesOf } from '../names.ts';
 import { blocksByAlias } from './named-users.ts';
 

@@ -1,6 +1,6 @@
 /** The difference between two policies, in the unified format. */
 import { structuredPatch } from 'diff';
-import { asLines, visible } from '../../terminal/text.ts';
+import { asLines, visible } from '../../base/text.ts';
 
 const CONTEXT_LINES = 3;
 /** Bounds time and memory. Beyond it, all lines are shown as replaced. */

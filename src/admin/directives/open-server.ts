@@ -1,13 +1,12 @@
 /** Finds a server that obeys the key, and reads what it holds. */
 
 import type { KeyObject } from 'node:crypto';
-import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { err, ok, type Result } from '../../base/result.ts';
-import { ExplainedError, printable, quote, short } from '../../base/text.ts';
+import { ExplainedError, quote, short } from '../../base/text.ts';
 import { SERVER_SEARCH } from '../../login/routes/login-routes.ts';
-import { authoritiesOfFile, isAuthServerOf, originOf } from '../../login/trust/trust.ts';
+import { isAuthServerOf, originOf } from '../../login/trust/trust.ts';
 import { staggered } from '../../net/staggered.ts';
 import { isRevoked, refusedUpTo, wasRemoved } from '../../policy/revocation.ts';
 import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
@@ -18,10 +17,10 @@ import { NOT_OBEYED, PolicyServer } from '../../remote/auth-server/policy-server
 import { publicKeyOf } from '../../security/user-key.ts';
 import { type Directive, hashOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
-import { warn } from '../../terminal/complain.ts';
-import { withProgress } from '../../terminal/progress.ts';
 import { authAddressesOf, type ClusterList, type InvitedCluster } from '../folder/cluster-list.ts';
-import { ADMINS, CA_CERTIFICATE, CLUSTER_LIST } from '../folder/create.ts';
+import { ADMINS, CLUSTER_LIST } from '../folder/files.ts';
+import { readTrustedCas } from '../folder/trusted-cas.ts';
+import type { AdminInvocation } from '../invocation.ts';
 import { byCause, namesOf } from '../names.ts';
 import { whyReportedRevoked } from './reported-revocation.ts';
 
@@ -46,6 +45,12 @@ export interface Opened {
   readonly members: readonly ListedMember[];
 }
 
+/** An operation while it has connections. */
+export interface Connected extends AdminInvocation {
+  /** Aborted at its end, which closes the connections that are still open. */
+  readonly ended: AbortSignal;
+}
+
 interface Requirements {
   readonly key: KeyObject;
   /** For a command that only reads: opens a server that does not obey `key`. */
@@ -64,29 +69,31 @@ export async function openAgent(
   agent: NodeAccess,
   mesh: string | undefined,
   requirements: Requirements,
-  ended: AbortSignal,
+  run: Connected,
 ): Promise<Opened> {
-  const opened = await openWithAnyKey(() => PolicyServer.ofAgent(agent, ended), { mesh }, requirements);
-  if (opened.ok && (await hasValidSignatures(opened.value))) return { ...opened.value, authServer: undefined };
+  const opened = await openWithAnyKey(() => PolicyServer.ofAgent(agent, run.ended), { mesh }, requirements);
+  if (opened.ok && (await hasValidSignatures(opened.value, run))) return { ...opened.value, authServer: undefined };
   throw new ExplainedError(`the agent of --http can not be used: ${opened.ok ? INVALID_SIGNATURE : opened.error}`);
 }
 
 interface ServerSources {
-  readonly caFile: string | undefined;
+  readonly folder?: string | undefined;
+  /** The value of `--ca`. Default: the `ca.crt` of the folder. */
+  readonly caFile?: string | undefined;
   /** Absent without a folder. */
   readonly list: ClusterList | undefined;
   /** The value of `--server`. */
-  readonly named: string | undefined;
+  readonly named?: string | undefined;
 }
 
 /** @throws {Error} */
 export async function openAuthServer(
-  command: string,
-  { caFile, list, named }: ServerSources,
+  { folder, caFile, list, named }: ServerSources,
   requirements: Requirements,
-  ended: AbortSignal,
+  run: Connected,
 ): Promise<Opened> {
-  const ca = (await authoritiesOfFile(caFile)) ?? '';
+  const { ended } = run;
+  const { ca, name: caName } = await readTrustedCas(folder, caFile);
   const listed = list?.clusters ?? [];
   const chosen = named === undefined ? undefined : await namedServer(named, list, ca, ended);
   const mesh = chosen?.mesh ?? list?.mesh ?? '';
@@ -111,14 +118,14 @@ export async function openAuthServer(
       : await whyReportedRevoked(usable, requirements.excluding, ended);
     return why === undefined ? ok(usable) : err(why);
   };
-  const { found, tried, failures } = await search(candidates, tryOne, listed, ended);
+  const { found, tried, failures } = await search(candidates, tryOne, listed, run);
   const before = found === undefined ? tried : candidates.findIndex(({ id }) => id === found.id);
   const removed = listed.filter((cluster) => found !== undefined && isRemovedEntry(found.directives, cluster));
   const causes = candidates
     .slice(0, before)
     .filter(({ id }) => !removed.some((cluster) => cluster.id === id))
     .map((each) => [each.id, failures.get(each) ?? 'it does not respond in time'] as const);
-  for (const { names, cause } of byCause(causes)) warn(command, `passed over ${names}: ${cause}`);
+  for (const { names, cause } of byCause(causes)) run.warn(`passed over ${names}: ${cause}`);
   if (found !== undefined) return found;
   const isKeyRefused = causes.some(([, cause]) => cause === NOT_OBEYED);
   if (requirements.isNamed === true && isKeyRefused) {
@@ -128,7 +135,7 @@ export async function openAuthServer(
   }
   const remedy = isKeyRefused
     ? 'a cluster must have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key'
-    : `this machine must reach a running one that ${printable(basename(caFile ?? CA_CERTIFICATE))} verifies, and that has policy.keys`;
+    : `this machine must reach a running one that ${caName} verifies, and that has policy.keys`;
   throw new ExplainedError(`no auth server can be used: ${remedy}${named === undefined ? `. Or ${advice}` : ''}`);
 }
 
@@ -147,7 +154,7 @@ async function search(
   candidates: readonly Candidate[],
   tryOne: (candidate: Candidate) => Promise<Result<Opened, string>>,
   listed: readonly InvitedCluster[],
-  ended: AbortSignal,
+  run: Connected,
 ): Promise<SearchOutcome> {
   let tried = 0;
   const cutOff: Opened[] = [];
@@ -160,16 +167,16 @@ async function search(
     if (cutOff.push(opened.value) === 1) setTimeout(() => enough.abort(), SECOND_OPINION_MS).unref();
     return err('it reaches no more than half of the clusters');
   };
-  const signal = AbortSignal.any([ended, enough.signal]);
-  const { winner, failures } = await withProgress(
+  const signal = AbortSignal.any([run.ended, enough.signal]);
+  const { winner, failures } = await run.withProgress(
     () => 'Looking for an auth server',
     async () => staggered(candidates, attempt, { ...SERVER_SEARCH, signal }),
   );
   const usable = winner === undefined ? cutOff.toSorted((a, b) => reachOf(b) - reachOf(a)) : [winner.value];
   for (const [at, one] of usable.entries()) {
-    if (await hasValidSignatures(one, usable[at - 1])) continue;
+    if (await hasValidSignatures(one, run, usable[at - 1])) continue;
     const tryOthers: typeof tryOne = async (each) => (each.id === one.id ? err(INVALID_SIGNATURE) : tryOne(each));
-    return search(candidates, tryOthers, listed, ended);
+    return search(candidates, tryOthers, listed, run);
   }
   const isTrusted = (one: Opened): boolean =>
     !usable.some(({ directives }) => isRevoked(directives, one.id, one.server.certificate));
@@ -177,12 +184,16 @@ async function search(
 }
 
 /** @param checked a server with valid signatures, whose directives need no second check */
-async function hasValidSignatures(opened: Omit<Opened, 'authServer'>, checked?: Opened): Promise<boolean> {
+async function hasValidSignatures(
+  opened: Omit<Opened, 'authServer'>,
+  run: Connected,
+  checked?: Opened,
+): Promise<boolean> {
   const { directives, keys } = opened;
   const unchecked = [...directives.values()].filter(
     (each) => !keys.includes(each.signer) || !isDeepStrictEqual(each, checked?.directives.get(each.kind, each.name)),
   );
-  return (await verified(unchecked, opened)).size === unchecked.length;
+  return (await verified(unchecked, opened, run)).size === unchecked.length;
 }
 
 /** For a list without candidates. Undefined unless that is because of the cluster that the command is about. */
@@ -293,6 +304,7 @@ async function open(
 export async function verified(
   directives: readonly Directive[],
   trust: PolicyTrust,
+  run: AdminInvocation,
   known: Pick<DirectiveSet, 'get'> = new DirectiveSet(),
 ): Promise<DirectiveSet> {
   let begun = 0;
@@ -302,7 +314,7 @@ export async function verified(
     if (same !== undefined && hashOf(same) === hashOf(directive)) return [same];
     return (await verifyDirective(directive, trust)) ? [directive] : [];
   };
-  const checked = await withProgress(
+  const checked = await run.withProgress(
     () => `Checking signatures: ${begun} of ${directives.length}`,
     async () => pLimit(CHECKS_AT_ONCE).map(directives, check),
   );

@@ -2,17 +2,15 @@
 
 import { ExplainedError, errorMessage, quote } from '../../base/text.ts';
 import { portionsOf } from '../../policy/api.ts';
+import type { DirectiveKind } from '../../policy/kinds.ts';
 import { retirementNotice } from '../../policy/retirement.ts';
+import { revokedInReports } from '../../policy/revocation.ts';
 import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
-import { ExitCode } from '../../process/exit-code.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import { type Directive, hashOf, MAX_DIRECTIVES } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { confirm } from '../../terminal/confirm.ts';
-import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
-import { asLines } from '../../terminal/text.ts';
 import type { PolicyContext } from './context.ts';
-import { coverageLines, coverageNotes, isComplete } from './coverage.ts';
+import { type ClusterCoverage, coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { retiredKeyLines } from './retired-keys.ts';
 import { readDirectives, type View, watch } from './watch.ts';
 
@@ -27,15 +25,18 @@ const REFUSALS: Readonly<Record<string, string>> = {
   full: `it holds ${MAX_DIRECTIVES} directives, which is the limit`,
 };
 
-export type Draft = Omit<UnsignedDirective, 'version'>;
+/** An operation drafts only the kinds that this release knows. */
+export type Draft = Omit<UnsignedDirective, 'version'> & { readonly kind: DirectiveKind };
 type Slot = Pick<Draft, 'kind' | 'name'>;
 
-let output: StandardOutput | undefined;
-
-/** Writes lines, which must be safe to print, to the standard output. */
-export function say(...lines: readonly string[]): void {
-  output ??= standardOutput();
-  output.write(asLines(lines));
+/** How far a change has got. */
+export interface Outcome {
+  /** Whether all clusters that count have confirmed it. */
+  readonly isMet: boolean;
+  /** The clusters that count. Those in the state `current` have confirmed, and the others have a cause. None in a dry run. */
+  readonly clusters: readonly ClusterCoverage[];
+  /** The ids that were only named, such as those of revoked clusters. */
+  readonly uncounted: readonly string[];
 }
 
 /**
@@ -44,7 +45,7 @@ export function say(...lines: readonly string[]): void {
  * @param question safe to print: `Block alice in all clusters?`
  * @throws {ExplainedError} if it is not sent, or if a concurrent change of the same slot has won
  */
-export async function publish(context: PolicyContext, draft: Draft, question: string): Promise<ExitCode> {
+export async function publish(context: PolicyContext, draft: Draft, question: string): Promise<Outcome> {
   const previous = context.directives.get(draft.kind, draft.name);
   await askToSend(context, question);
   const held = await readDirectives(context);
@@ -76,7 +77,7 @@ export async function publish(context: PolicyContext, draft: Draft, question: st
       `${concurrent(draft)} at the same time, and that change has won. Run this again to undo it`,
     );
   }
-  return reportView(view);
+  return reportView(context, view);
 }
 
 /** A server of ae4f214 would take the directive, and so would one that has not got the retirement yet. */
@@ -91,25 +92,25 @@ function refuseRetired({ key }: PolicyContext, held: Directives, outcome = 'noth
  * @param slot what the command has found as wanted. The server may have lagged
  * @throws {ExplainedError} if that changes meanwhile
  */
-export async function report(context: PolicyContext, slot?: Slot): Promise<ExitCode> {
+export async function report(context: PolicyContext, slot?: Slot): Promise<Outcome> {
   refuseRetired(context, context.directives);
   const view = await watch(context, context.directives, context.timeout, isSettled);
   const [found, latest] = [context, view].map(({ directives }) => slot && directives.get(slot.kind, slot.name));
   if (slot !== undefined && latest !== undefined && (found === undefined || !hasContent(latest, found))) {
     throw new ExplainedError(`${concurrent(slot)} since this command began; nothing was sent. Run it again`);
   }
-  return reportView(view);
+  return reportView(context, view);
 }
 
-export function reportView({ clusters, directives }: View): ExitCode {
-  say(...coverageLines(clusters), ...coverageNotes(clusters, directives), ...retiredKeyLines(directives));
-  return isComplete(clusters) ? ExitCode.ok : ExitCode.unmet;
+export function reportView(context: PolicyContext, { clusters, directives }: View): Outcome {
+  context.say(...coverageLines(clusters), ...coverageNotes(clusters, directives), ...retiredKeyLines(directives));
+  return { isMet: isComplete(clusters), clusters, uncounted: revokedInReports(directives) };
 }
 
 /** @throws {ExplainedError} with a retired key, and without `--yes` or a yes on the terminal */
 export async function askToSend(context: PolicyContext, question: string): Promise<void> {
   refuseRetired(context, context.directives);
-  const consent = context.isConfirmed ? 'yes' : await confirm(question);
+  const consent = context.isConfirmed ? 'yes' : await context.confirm(question);
   if (consent === 'no') throw new ExplainedError('nothing was sent');
   if (consent === 'unasked') throw new ExplainedError('nothing was sent: there is no terminal to ask on, so add --yes');
 }
@@ -126,7 +127,7 @@ export async function deliver(
   isLost: (held: Directives) => boolean,
 ): Promise<View> {
   for (const portion of portionsOf(directives)) await send(context, portion);
-  say(`Sent to ${context.id}.`);
+  context.say(`Sent to ${context.id}.`);
   try {
     return await watch(
       context,
@@ -154,6 +155,7 @@ function concurrent({ kind, name }: Slot): string {
 
 /** @throws {ExplainedError} */
 export async function send(context: PolicyContext, directives: readonly Directive[]): Promise<void> {
+  context.sent.push(...directives);
   const sent = await context.server.sendDirectives(directives);
   if (!sent.ok) {
     throw new ExplainedError(`${context.id} has not confirmed it: ${sent.error.message}. Run this command again`);

@@ -1,9 +1,10 @@
 /** What the commands say about keys that `muster policy rotate` has retired. */
+
 import { shortKey } from '../../base/metadata.ts';
+import { visible } from '../../base/text.ts';
 import { RETIREMENT, retirementOf } from '../../policy/retirement.ts';
 import { type Directive, slotOf } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { visible } from '../../terminal/text.ts';
 import { namesOf } from '../names.ts';
 
 /** The directives that a cluster discards when a retired key is removed from its `policy.keys`. */

@@ -1,4 +1,5 @@
 /** The file of `muster policy rotate --reviewed`: the output of `muster policy status -o yaml`, as its owner has corrected it. */
+
 import * as z from 'zod';
 import { shownPath } from '../../base/secrets.ts';
 import { ExplainedError, printable, quote, shortMessage } from '../../base/text.ts';
@@ -8,6 +9,7 @@ import { MAX_BYTES } from '../../files/limits.ts';
 import { readSmallFile } from '../../files/read.ts';
 import { BLOCK_KIND, blockContent, blockName } from '../../policy/block.ts';
 import { DIRECTIVE_JSON } from '../../policy/json.ts';
+import type { DirectiveKind } from '../../policy/kinds.ts';
 import { DIRECTIVE_REASON } from '../../policy/reason.ts';
 import { MAX_DIRECTIVES, slotOf } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
@@ -80,17 +82,24 @@ export function reviewedDrafts({ drafts, keepsRemovals }: Reviewed, held: Direct
   return [...drafts, ...kept.filter((draft) => !listed.has(slotOf(draft)))];
 }
 
+/** What survives the replacement of a stolen key. */
 function draftsOf(file: z.infer<typeof FILE>): readonly Draft[] {
   const { blocks, unblocks, revocations, readmissions, removals = [] } = file;
-  return [
-    ...blocks.map((each) => blockDraft(true, each)),
-    ...unblocks.map((each) => blockDraft(false, each)),
-    ...revocations.map(({ id, issued, removed, address, reason }) =>
-      revocationDraft(id, { revoked: true, issued, removed, address }, reason),
-    ),
-    ...readmissions.map(({ id, from, reason }) => revocationDraft(id, { revoked: false, from }, reason)),
-    ...removals.map(removalDraft),
-  ];
+  const drafts: Record<DirectiveKind, readonly Draft[]> = {
+    block: [...blocks.map((each) => blockDraft(true, each)), ...unblocks.map((each) => blockDraft(false, each))],
+    revocation: [
+      ...revocations.map(({ id, issued, removed, address, reason }) =>
+        revocationDraft(id, { revoked: true, issued, removed, address }, reason),
+      ),
+      ...readmissions.map(({ id, from, reason }) => revocationDraft(id, { revoked: false, from }, reason)),
+      ...removals.map(removalDraft),
+    ],
+    // The owner applies the policy and renews again, and the rotation drafts its own retirements.
+    policy: [],
+    certificate: [],
+    retirement: [],
+  };
+  return Object.values(drafts).flat();
 }
 
 function removalDraft({ id, from, address, reason }: z.infer<typeof ADMISSION>): Draft {

@@ -1,6 +1,6 @@
 /** What `muster revoke` and `muster remove` have in common. */
-import { nearest, printable, quote } from '../../base/text.ts';
-import { SETTINGS } from '../../config/settings.ts';
+
+import { nearest, printable } from '../../base/text.ts';
 import {
   isRevoked,
   REVOCATION,
@@ -9,8 +9,7 @@ import {
   revocationContent,
   wasRemoved,
 } from '../../policy/revocation.ts';
-import { warn } from '../../terminal/complain.ts';
-import { CLUSTER_LIST } from '../folder/create.ts';
+import { CLUSTER_LIST } from '../folder/files.ts';
 import { namesOf } from '../names.ts';
 import type { PolicyContext } from './context.ts';
 import type { Draft } from './publish.ts';
@@ -20,13 +19,6 @@ const BACKDATED_MS = 3_601_000;
 
 export function revocationDraft(id: string, revocation: Revocation, reason?: string): Draft {
   return { kind: REVOCATION, name: id, content: revocationContent(revocation, reason) };
-}
-
-/** Why an argument is not the id of a cluster, safe to print. */
-export function idProblem(id: string): string | undefined {
-  const { kind } = SETTINGS.nodeId;
-  const isValid = kind.read([{ at: 'id', text: id }], quote).ok && id === id.trim();
-  return isValid ? undefined : `the id must be ${kind.expects}, got ${quote(id)}`;
 }
 
 /** Sentences, safe to print, if no cluster has this id. */
@@ -55,7 +47,7 @@ export function latestStart({ invited, members, directives, clock }: PolicyConte
  *
  * @returns the end of a question that names them; empty if there are none
  */
-export function warnOfStranded({ command, members, invited, directives }: PolicyContext, id: string): string {
+export function warnOfStranded({ warn, members, invited, directives }: PolicyContext, id: string): string {
   const known = new Set([...members, ...invited].map((each) => each.id));
   const isGone = (each: string): boolean =>
     each === id || isRevoked(directives, each) || (wasRemoved(directives, each) && !known.has(each));
@@ -67,6 +59,6 @@ export function warnOfStranded({ command, members, invited, directives }: Policy
   const stranded = [...new Set(ids)].filter((each) => !isGone(each)).toSorted();
   if (stranded.length === 0) return '';
   const remedy = 'they are cut off until they reach another one; "muster invite ID --relay OTHER" allows that';
-  warn(command, `${id} is the only relay of ${namesOf(stranded)}: ${remedy}`);
+  warn(`${id} is the only relay of ${namesOf(stranded)}: ${remedy}`);
   return `, and strand ${namesOf(stranded)}`;
 }

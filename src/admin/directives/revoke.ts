@@ -1,44 +1,57 @@
 import { join } from 'node:path';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
+import { dateTime } from '../../fleet/local-time.ts';
 import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
-import type { ExitCode } from '../../process/exit-code.ts';
 import { validityOf } from '../../security/certificate.ts';
 import { parseCertificates } from '../../security/credentials.ts';
-import { misused, warn } from '../../terminal/complain.ts';
-import { dateTime } from '../../terminal/time.ts';
 import { type ClusterList, withCluster } from '../folder/cluster-list.ts';
-import { CLUSTER_LIST } from '../folder/create.ts';
-import { changeClusterList } from '../folder/keys.ts';
-import { type PolicyContext, withPolicyContext } from './context.ts';
-import { publish, report, say } from './publish.ts';
-import { announceReason, isNewReason, parseReason, type ReasonFlags, warnOfUnusedReason } from './reason.ts';
-import { idProblem, latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
+import { CLUSTER_LIST } from '../folder/files.ts';
+import { changeClusterList } from '../folder/list-file.ts';
+import type { AdminInvocation } from '../invocation.ts';
+import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
+import { type Outcome, publish, report } from './publish.ts';
+import { announceReason, isNewReason, warnOfUnusedReason } from './reason.ts';
+import { latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
 
-const COMMAND = 'muster revoke';
-
-interface RevokeFlags extends ReasonFlags {
-  readonly undo?: boolean;
-  readonly force?: boolean;
-  readonly cert?: readonly string[];
+interface RevokeRequest {
+  readonly id: string;
+  /** Whether the id may be unknown. */
+  readonly isForced?: boolean;
+  readonly reason?: string | undefined;
 }
 
-/** `muster revoke`: makes all clusters refuse one, or readmits it. */
-export async function runRevoke(id: string, flags: RevokeFlags): Promise<ExitCode> {
-  const { undo = false, force = false, cert = [] } = flags;
-  const problem = idProblem(id);
-  if (problem !== undefined) return misused([problem]);
-  if (cert.length > 0 && !undo) return misused(['--cert needs --undo: a revocation is for all certificates of an id']);
-  const reason = parseReason(flags.reason);
-  if (!reason.ok) return misused([reason.error]);
-  const action = async (context: PolicyContext): Promise<ExitCode> => {
-    const code = await (undo
-      ? readmit(context, id, cert, force, reason.value)
-      : revoke(context, id, force, reason.value));
-    await markInList(context, id, !undo);
-    return code;
+/** Makes all clusters refuse the certificates of one. */
+export async function revokeCluster(
+  target: MeshTarget,
+  { id, isForced = false, reason }: RevokeRequest,
+  invocation: AdminInvocation,
+): Promise<MeshResult<Outcome>> {
+  const action = async (context: PolicyContext): Promise<Outcome> => {
+    const outcome = await revoke(context, id, isForced, reason);
+    await markInList(context, id, true);
+    return outcome;
   };
-  return withPolicyContext(COMMAND, flags, action, { excluding: id });
+  return withMesh(target, invocation, action, { excluding: id });
+}
+
+/** Makes all clusters accept the new certificates of a revoked one. */
+export async function readmitCluster(
+  target: MeshTarget,
+  {
+    id,
+    certificateFiles = [],
+    isForced = false,
+    reason,
+  }: RevokeRequest & { readonly certificateFiles?: readonly string[] },
+  invocation: AdminInvocation,
+): Promise<MeshResult<Outcome>> {
+  const action = async (context: PolicyContext): Promise<Outcome> => {
+    const outcome = await readmit(context, id, certificateFiles, isForced, reason);
+    await markInList(context, id, false);
+    return outcome;
+  };
+  return withMesh(target, invocation, action, { excluding: id });
 }
 
 async function revoke(
@@ -46,18 +59,18 @@ async function revoke(
   id: string,
   isForced: boolean,
   reason: string | undefined,
-): Promise<ExitCode> {
+): Promise<Outcome> {
   const invited = context.invited.find((cluster) => cluster.id === id);
   const latest = invited === undefined ? 0 : Date.parse(invited.notBefore);
   const directive = context.directives.get(REVOCATION, id);
   const previous = directive && revocationOf(directive);
   // An invitation since then is revoked too, so that --undo never readmits it.
   if (previous?.revoked === true && latest <= (previous.issued ?? 0)) {
-    say(`${id} is revoked already.`);
+    context.say(`${id} is revoked already.`);
     if (isNewReason(reason, directive)) {
       return publish(
         context,
-        revocationDraft(id, previous, announceReason(reason)),
+        revocationDraft(id, previous, announceReason(context, reason)),
         'Sign the revocation again with this reason?',
       );
     }
@@ -67,7 +80,7 @@ async function revoke(
   if (unknown !== undefined) throw new ExplainedError(`${unknown} To revoke this id anyway, add --force`);
   const strands = warnOfStranded(context, id);
   const issued = latestStart(context, id);
-  const signedReason = announceReason(reason, previous?.revoked === true ? directive : undefined);
+  const signedReason = announceReason(context, reason, previous?.revoked === true ? directive : undefined);
   const draft = revocationDraft(id, { revoked: true, issued }, signedReason);
   return publish(context, draft, `Revoke all certificates of ${id}${strands}?`);
 }
@@ -79,7 +92,7 @@ async function readmit(
   files: readonly string[],
   isForced: boolean,
   reason: string | undefined,
-): Promise<ExitCode> {
+): Promise<Outcome> {
   // The cluster joins only after this, so nobody waits for it.
   const others = { ...context, invited: context.invited.filter((cluster) => cluster.id !== id) };
   const directive = context.directives.get(REVOCATION, id);
@@ -87,7 +100,7 @@ async function readmit(
     throw new ExplainedError(`${id} is not revoked; "muster policy status" lists those that are`);
   const previous = revocationOf(directive);
   if (!previous.revoked) {
-    say(
+    context.say(
       previous.removed
         ? `${id} was removed, and is not revoked: a new invitation is enough.`
         : `${id} is readmitted already.`,
@@ -100,9 +113,13 @@ async function readmit(
   const from = files.length === 0 ? invitedFrom : await earliestStart(files, id);
   const { version } = directive;
   const { issued = version } = previous;
-  const admit = async (start: number): Promise<ExitCode> => {
+  const admit = async (start: number): Promise<Outcome> => {
     const question = `Readmit ${id} with certificates that start at ${dateTime(new Date(start))} or later?`;
-    return publish(others, revocationDraft(id, { revoked: false, from: start }, announceReason(reason)), question);
+    return publish(
+      others,
+      revocationDraft(id, { revoked: false, from: start }, announceReason(context, reason)),
+      question,
+    );
   };
   if (from === undefined) {
     // Every later invitation starts after that.
@@ -142,7 +159,7 @@ async function earliestStart(files: readonly string[], id: string): Promise<numb
 }
 
 /** So later commands do not send to the cluster, and invitations omit its address. A CI job may have a list that it cannot change. */
-async function markInList({ folder, invited }: PolicyContext, id: string, isMarked: boolean): Promise<void> {
+async function markInList({ folder, invited, warn }: PolicyContext, id: string, isMarked: boolean): Promise<void> {
   const listed = invited.find((cluster) => cluster.id === id);
   if (folder === undefined || listed === undefined || (listed.revoked === true) === isMarked) return;
   const path = join(folder, CLUSTER_LIST);
@@ -154,5 +171,5 @@ async function markInList({ folder, invited }: PolicyContext, id: string, isMark
   };
   const problem = await changeClusterList(folder, mark, id);
   const change = isMarked ? `add "revoked: true" to ${id}` : `delete "revoked" of ${id}`;
-  if (problem !== undefined) warn(COMMAND, `${change} in ${printable(path)} yourself: ${problem}`);
+  if (problem !== undefined) warn(`${change} in ${printable(path)} yourself: ${problem}`);
 }

@@ -1,40 +1,28 @@
 import type { KeyObject } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { rename } from 'node:fs/promises';
-import { join } from 'node:path';
 import { shortKey } from '../../base/metadata.ts';
-import { err, ok } from '../../base/result.ts';
-import { ExplainedError, errorMessage, printable, quote } from '../../base/text.ts';
+import { counted, ExplainedError, quote } from '../../base/text.ts';
 import { EXTENSION } from '../../policy/extension.ts';
+import { isKnownKind, KINDS } from '../../policy/kinds.ts';
 import { RETIREMENT, retirementOf } from '../../policy/retirement.ts';
 import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
-import { ExitCode } from '../../process/exit-code.ts';
-import { hasPrivateKey, parsePublicKey, publicKeyOf } from '../../security/user-key.ts';
+import { parsePublicKey, publicKeyOf } from '../../security/user-key.ts';
 import { type Directive, slotOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
-import { failed, misused, warn } from '../../terminal/complain.ts';
-import { eachValid } from '../../terminal/flags.ts';
-import { counted } from '../../terminal/text.ts';
 import { ADMIN_NAME, type Admin, adminName, keyHolder } from '../folder/admins.ts';
-import { ADMINS, NEXT_POLICY_KEY, POLICY_KEY } from '../folder/create.ts';
-import { changeAdmins, findMeshFolder, isTeamFolder, keyIn } from '../folder/keys.ts';
+import { changeAdmins } from '../folder/admins-file.ts';
+import { ADMINS, NEXT_POLICY_KEY, POLICY_KEY } from '../folder/files.ts';
+import { keyIn, replaceKeyFile } from '../folder/keys.ts';
+import type { AdminInvocation } from '../invocation.ts';
 import { byCause, namesOf } from '../names.ts';
 import { askAll } from './ask-all.ts';
 import { POLICY_SLOT, policyIn, signedBy, summaryOfDirective, textOf } from './contents.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from './context.ts';
+import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
 import { linesOf, shownLine } from './difference.ts';
 import { verified } from './open-server.ts';
-import { askToSend, type Draft, deliver, hasContent, reportView, say, send } from './publish.ts';
+import { askToSend, type Draft, deliver, hasContent, type Outcome, reportView, send } from './publish.ts';
 import { bySlot } from './retired-keys.ts';
-import { type Reviewed, readReviewed, reviewedDrafts } from './reviewed.ts';
+import { type Reviewed, reviewedDrafts } from './reviewed.ts';
 import { reinstatement, replacing, retirements, signedAgain } from './rotation-plan.ts';
-
-const COMMAND = 'muster policy rotate';
-
-interface RotateFlags extends PolicyFlags {
-  readonly from?: readonly string[];
-  readonly reviewed?: string;
-}
 
 /** The user's keys other than the new one. */
 interface OldKeys {
@@ -46,55 +34,44 @@ interface OldKeys {
   readonly colleagues: readonly string[];
 }
 
-/** `muster policy rotate`: signs all directives again with a new key, and retires the old one. */
-export async function runRotate(flags: RotateFlags): Promise<ExitCode> {
-  const from = eachValid(flags.from ?? [], (text) => {
-    const key = ADMIN_NAME.test(text) && !hasPrivateKey(text) ? ok(text) : parsePublicKey(text);
-    return key.ok ? key : err(`--from: ${key.error}`);
-  });
-  if (!from.ok) return misused(from.error);
-  let key = flags.key;
-  let usesNextKey = false;
-  let reviewed: Reviewed | undefined;
-  try {
-    const namesAdmin = from.value.some((text) => ADMIN_NAME.test(text));
-    const folder = key === undefined || namesAdmin ? await findMeshFolder(flags.dir) : undefined;
-    if (namesAdmin && !isTeamFolder(folder)) {
-      return misused([`--from: must be the 60 characters that "muster key show FILE" prints, or a name in ${ADMINS}`]);
-    }
-    const ownFile = join(folder ?? '.', POLICY_KEY);
-    // An administrator takes over from a colleague with the key that they have.
-    if (from.value.length > 0 && isTeamFolder(folder) && existsSync(ownFile)) key ??= ownFile;
-    usesNextKey = key === undefined;
-    key ??= join(folder ?? '.', NEXT_POLICY_KEY);
-    if (flags.reviewed !== undefined) reviewed = await readReviewed(flags.reviewed);
-  } catch (error) {
-    return failed(COMMAND, errorMessage(error));
-  }
-  if (usesNextKey && !existsSync(key)) {
-    return failed(
-      COMMAND,
-      `${printable(key)} does not exist: run "muster policy init --next", or give the new key with --key`,
-    );
-  }
-  return withPolicyContext(COMMAND, { ...flags, key }, async (context) => {
-    const named = from.value.flatMap((text) => keysOf(text, context));
+interface RotateRequest {
+  /** The keys that go beside those in the folder: public keys, or names of administrators. */
+  readonly from?: readonly string[];
+  /** What is signed in place of the directives of a stolen key. */
+  readonly reviewed?: Reviewed | undefined;
+  /** The folder whose next key is the new key, and becomes its `policy.key` at the end. */
+  readonly nextKeyIn?: string | undefined;
+}
+
+/**
+ * Signs all directives again with a new key, and retires the old one.
+ *
+ * @param target with the new key, which is usually that of `rotationKeyFile`
+ */
+export async function rotatePolicyKey(
+  target: MeshTarget,
+  { from = [], reviewed, nextKeyIn }: RotateRequest,
+  invocation: AdminInvocation,
+): Promise<MeshResult<Outcome>> {
+  return withMesh(target, invocation, async (context) => {
+    const named = from.flatMap((text) => keysOf(text, context));
     const old = await oldKeys(context, named, reviewed !== undefined);
-    const { code, hasOwnPolicy } = await rotate(context, old, reviewed);
+    const { outcome, hasOwnPolicy } = await rotate(context, old, reviewed);
     // A stolen key goes also if some clusters are away.
-    if (code !== ExitCode.ok && reviewed === undefined) {
+    if (!outcome.isMet && reviewed === undefined) {
       if (old.trusted.length > 0 && context.admins === undefined)
-        say('The old key is retired: give the new one to the CI jobs that had it.');
-      say('Keep the old key in policy.keys, and run this command again when all clusters can confirm.');
-      return code;
+        context.say('The old key is retired: give the new one to the CI jobs that had it.');
+      context.say('Keep the old key in policy.keys, and run this command again when all clusters can confirm.');
+      return outcome;
     }
-    if (usesNextKey) await replaceKeyFile(context.folder ?? '.');
-    else if (old.files.length > 0) say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
-    if (reviewed !== undefined && !hasOwnPolicy) say('First run "muster policy apply".');
+    if (nextKeyIn !== undefined) await replaceKeyFile(nextKeyIn, context);
+    else if (old.files.length > 0)
+      context.say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
+    if (reviewed !== undefined && !hasOwnPolicy) context.say('First run "muster policy apply".');
     if (context.admins !== undefined) await removeAdmins(context, [...named, ...old.files.map(publicKeyOf)]);
     else if (context.keys.length > 1)
-      say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(context.key)}`);
-    return code;
+      context.say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(context.key)}`);
+    return outcome;
   });
 }
 
@@ -114,10 +91,10 @@ function keysOf(text: string, { admins = [], key }: PolicyContext): readonly str
   );
 }
 
-async function removeAdmins({ folder = '.', key, admins }: PolicyContext, retired: readonly string[]): Promise<void> {
+async function removeAdmins({ folder, key, admins, say }: PolicyContext, retired: readonly string[]): Promise<void> {
   const isGone = ({ publicKey }: Admin): boolean => retired.includes(publicKey) && publicKey !== publicKeyOf(key);
   const gone = admins?.filter(isGone).map(({ publicKey }) => keyHolder(publicKey, admins)) ?? [];
-  if (gone.length > 0) {
+  if (folder !== undefined && gone.length > 0) {
     await changeAdmins(folder, (all) => all.filter((admin) => !isGone(admin)));
     say(`Removed ${gone.join(', ')} from ${ADMINS}. Commit that file.`);
   }
@@ -138,7 +115,7 @@ async function oldKeys(
   // The key in the folder may be that of a colleague who stays.
   const goesInTeam = (file: string): boolean =>
     named.length > 0 ? named.includes(file) : adminName(file, admins) === adminName(own, admins);
-  const read = async (name: string) => (folder === undefined ? undefined : keyIn(join(folder, name)));
+  const read = async (name: string) => (folder === undefined ? undefined : keyIn(folder, name));
   const [current, next] = await Promise.all([read(POLICY_KEY), read(NEXT_POLICY_KEY)]);
   const held = [...directives.values()];
   // A next key that has signed nothing is for a later rotation.
@@ -177,8 +154,8 @@ async function rotate(context: PolicyContext, old: OldKeys, reviewed: Reviewed |
     reviewed === undefined
       ? showAll(merged, staying, context)
       : showReviewed(merged, staying, reviewed, context).map(replace);
-  if (reinstated !== undefined) say(`The key ${shortKey(own)} is retired, and will be put back into use.`);
-  say(...retiring.map(({ name }) => `The key ${shortKey(name)}${ofAdmin(name, context)} will be retired.`));
+  if (reinstated !== undefined) context.say(`The key ${shortKey(own)} is retired, and will be put back into use.`);
+  context.say(...retiring.map(({ name }) => `The key ${shortKey(name)}${ofAdmin(name, context)} will be retired.`));
   const unsigned = [...retiring, ...changes];
   if (reinstated !== undefined) unsigned.push({ ...reinstated, version: reinstated.version + 1 });
   // Of two for one slot, the later version stays.
@@ -200,10 +177,10 @@ async function rotate(context: PolicyContext, old: OldKeys, reviewed: Reviewed |
   if (hasOthers(view.directives)) {
     throw new ExplainedError('another key has signed a change meanwhile, which stays in force. Run this command again');
   }
-  const code = reportView(view);
+  const outcome = reportView(context, view);
   // A cluster that publishes the checksum of this set holds nothing else, also if it was not read.
-  if (!isWhole && code === ExitCode.ok) say('The clusters that were not read hold the same directives.');
-  return { code, hasOwnPolicy: stays(policyIn(view.directives)) };
+  if (!isWhole && outcome.isMet) context.say('The clusters that were not read hold the same directives.');
+  return { outcome, hasOwnPolicy: stays(policyIn(view.directives)) };
 }
 
 function ofAdmin(key: string, { admins }: PolicyContext): string {
@@ -250,11 +227,12 @@ function reinstaterOf(own: string, held: Directives, { files }: OldKeys): KeyObj
  *
  * @throws {ExplainedError}
  */
-function checkNotEmptied({ id, keys }: PolicyContext, held: Directives, { trusted }: OldKeys): void {
-  if (trusted.length === 0 || [...held.values()].some(({ kind }) => kind !== RETIREMENT && kind !== EXTENSION)) return;
+function checkNotEmptied({ id, keys, warn }: PolicyContext, held: Directives, { trusted }: OldKeys): void {
+  if (trusted.length === 0 || [...held.values()].some(({ kind }) => !isKnownKind(kind) || KINDS[kind].decidesAccess))
+    return;
   const found = 'the clusters hold no policy, block or revocation';
   if (trusted.some((key) => keys.includes(key))) {
-    warn(COMMAND, `warning: ${found}`);
+    warn(`warning: ${found}`);
     return;
   }
   throw new ExplainedError(
@@ -266,7 +244,7 @@ function checkNotEmptied({ id, keys }: PolicyContext, held: Directives, { truste
 function showAll(
   held: Directives,
   staying: readonly string[],
-  { admins }: PolicyContext,
+  { admins, say }: PolicyContext,
 ): readonly UnsignedDirective[] {
   const others = [...held.values()].filter(({ signer }) => !staying.includes(signer));
   const lines = bySlot(others).flatMap((each) => describe(each, admins));
@@ -280,7 +258,7 @@ function showReviewed(
   held: Directives,
   staying: readonly string[],
   reviewed: Reviewed,
-  { admins }: PolicyContext,
+  { admins, say }: PolicyContext,
 ): readonly Draft[] {
   const stays = (directive: Directive | undefined): boolean => staying.includes(directive?.signer ?? '');
   const drafts = reviewedDrafts(reviewed, held);
@@ -316,12 +294,12 @@ async function merge(
   const results = await askAll(context, async (server) => {
     const held = await server.held();
     if (!held.ok) return held;
-    const valid = await verified(held.value.directives, { mesh: context.mesh, keys }, merged);
+    const valid = await verified(held.value.directives, { mesh: context.mesh, keys }, context, merged);
     for (const directive of valid.values()) merged.add(directive);
     return { ok: true, value: undefined };
   });
   const unread = [...results].flatMap(([id, result]) => (result.ok ? [] : [[id, result.error] as const]));
-  for (const { names, cause } of byCause(unread)) warn(COMMAND, `could not read ${names}: ${cause}`);
+  for (const { names, cause } of byCause(unread)) context.warn(`could not read ${names}: ${cause}`);
   return { merged, isWhole: unread.length === 0 };
 }
 
@@ -329,16 +307,4 @@ function describe(directive: Directive, admins: readonly Admin[] | undefined): r
   const head = `${summaryOfDirective(directive)}, signed ${signedBy(directive, admins)}`;
   if (directive.kind !== POLICY_SLOT.kind) return [head];
   return [`${head}:`, ...linesOf(textOf(directive)).map((line) => `  ${shownLine(line)}`)];
-}
-
-/** Commands must not go on signing with a key that is about to be removed. */
-async function replaceKeyFile(folder: string): Promise<void> {
-  const current = join(folder, POLICY_KEY);
-  if (existsSync(current)) {
-    const retired = join(folder, `policy.retired-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.key`);
-    await rename(current, retired);
-    say(`The old key is now ${printable(retired)}.`);
-  }
-  await rename(join(folder, NEXT_POLICY_KEY), current);
-  say(`The new key is now ${printable(current)}. Give it to the CI jobs that had the old one.`);
 }

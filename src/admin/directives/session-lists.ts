@@ -17,9 +17,11 @@ import { isRevoked } from '../../policy/revocation.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { isAboutClock } from '../../remote/auth-server/client.ts';
 import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
-import { awaitClusters } from '../../terminal/progress.ts';
+import type { Directives } from '../../store/directive-set.ts';
+import type { AdminInvocation } from '../invocation.ts';
 import { askAll } from './ask-all.ts';
-import type { PolicyContext } from './context.ts';
+import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
+import type { Connected } from './open-server.ts';
 
 const AT_ONCE = 16;
 const UNAUTHENTICATED = 401;
@@ -39,7 +41,19 @@ export async function sessionsAt(server: PolicyServer): Promise<Listed> {
   return listed.ok ? listed : err(causeOf(listed.error));
 }
 
-export async function listWithKey(context: PolicyContext, isWanted: ClusterFilter): Promise<SessionLists> {
+/** Asks with the policy key. The directives show who is blocked, and which clusters are revoked. */
+export async function listSessions(
+  target: MeshTarget,
+  isWanted: ClusterFilter,
+  invocation: AdminInvocation,
+): Promise<MeshResult<{ readonly lists: SessionLists; readonly directives: Directives }>> {
+  return withMesh(target, invocation, async (context) => ({
+    lists: await listWithKey(context, isWanted),
+    directives: context.directives,
+  }));
+}
+
+async function listWithKey(context: PolicyContext, isWanted: ClusterFilter): Promise<SessionLists> {
   const byId = new Map(context.members.map((member) => [member.id, member]));
   const wants = (id: string): boolean => isWanted(id, byId.get(id)?.state.labels);
   const lists = await askAll({ ...context, members: context.members.filter(({ id }) => wants(id)) }, sessionsAt);
@@ -54,7 +68,7 @@ export async function listWithKey(context: PolicyContext, isWanted: ClusterFilte
 export async function listWithLogin(
   profile: Profile,
   isWanted: ClusterFilter,
-  ended: AbortSignal,
+  { ended, awaitClusters }: Connected,
 ): Promise<SessionLists> {
   const { gateway, members } = await findGateway(profile, ended);
   const ask = async (member: ListedMember): Promise<Listed> => {

@@ -1,15 +1,13 @@
 /** Follows the memberlist until the clusters publish what the server holds. */
-import { ExplainedError } from '../../base/text.ts';
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { counted, ExplainedError } from '../../base/text.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { warn } from '../../terminal/complain.ts';
-import { pause } from '../../terminal/poll.ts';
-import { withProgress } from '../../terminal/progress.ts';
-import { counted } from '../../terminal/text.ts';
 import type { PolicyContext } from './context.ts';
 import { type ClusterCoverage, coverageOf } from './coverage.ts';
-import { verified } from './open-server.ts';
+import { type Connected, verified } from './open-server.ts';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;
@@ -24,7 +22,7 @@ export interface View {
 export async function readDirectives(context: PolicyContext): Promise<Directives> {
   const held = await context.server.held();
   if (!held.ok) throw new ExplainedError(`${context.id} does not show its directives: ${held.error}`);
-  return verified(held.value.directives, context, context.directives);
+  return verified(held.value.directives, context, context, context.directives);
 }
 
 /**
@@ -43,11 +41,11 @@ export async function watch(
     line = waitingLine(view.clusters.filter(({ state }) => state === 'current').length, view.clusters.length);
     return isDone(view);
   };
-  const { whyIncomplete, ...view } = await withProgress(
+  const { whyIncomplete, ...view } = await context.withProgress(
     () => line,
     async () => pollViews(context, first, waitMs, judge),
   );
-  if (whyIncomplete !== undefined) warn('muster', `${context.id}: ${whyIncomplete}`);
+  if (whyIncomplete !== undefined) context.notice(`${context.id}: ${whyIncomplete}`);
   return view;
 }
 
@@ -91,6 +89,11 @@ async function pollViews(
     } else if (left <= 0) {
       throw new ExplainedError(`${context.id} does not list the clusters: ${list.error.message}`);
     }
-    await pause(Math.min(pauseMs, left), context.ended);
+    await pause(context, Math.min(pauseMs, left));
   }
+}
+
+/** Waits, but not beyond the end of the operation. */
+export async function pause({ ended }: Connected, millis: number): Promise<void> {
+  await delay(millis, undefined, { signal: ended }).catch(() => undefined);
 }

@@ -1,44 +1,35 @@
-import { join } from 'node:path';
+import type { KeyObject } from 'node:crypto';
 import { MAX_POLICY_KEYS, shortKey } from '../../base/metadata.ts';
-import { err, ok } from '../../base/result.ts';
-import { ExplainedError, printable, quote } from '../../base/text.ts';
-import { ExitCode } from '../../process/exit-code.ts';
-import { parsePublicKey } from '../../security/user-key.ts';
-import { attempt, misused, warn } from '../../terminal/complain.ts';
-import { allValid } from '../../terminal/flags.ts';
-import { say } from '../directives/publish.ts';
-import { ADMIN_NAME, keyHolder, signAdmin } from './admins.ts';
-import { readCa } from './authority.ts';
-import { ADMINS, CLUSTER_LIST, GIT_IGNORE, ignoreSecrets, POLICY_KEY } from './create.ts';
-import { changeAdmins, findMeshFolder, keysInFolder } from './keys.ts';
+import type { Result } from '../../base/result.ts';
+import { ExplainedError } from '../../base/text.ts';
+import { resultOf } from '../invocation.ts';
+import { type Admin, signAdmin } from './admins.ts';
+import { changeAdmins } from './admins-file.ts';
+import { ignoreSecrets } from './create.ts';
+import { ADMINS, POLICY_KEY } from './files.ts';
+import { keysInFolder } from './keys.ts';
 
-const COMMAND = 'muster policy admin';
-
-interface AdminFlags {
-  readonly dir?: string;
-  readonly caKey?: string;
+interface NewAdmin {
+  /** It must match `ADMIN_NAME`. */
+  readonly name: string;
+  /** Default: the keys in the folder. */
+  readonly publicKey?: string | undefined;
+  readonly caKey: KeyObject;
 }
 
-/** `muster policy admin`: gives a policy key a name in the folder, so that invitations give it to the clusters. */
-export async function runAdmin(name: string, publicKey: string | undefined, flags: AdminFlags): Promise<ExitCode> {
-  const key = publicKey === undefined ? ok(undefined) : parsePublicKey(publicKey.replace(/^\s*publicKey:/, ''));
-  const parsed = allValid({
-    name: ADMIN_NAME.test(name)
-      ? ok(name)
-      : err(
-          `NAME: must be 1 to 50 letters, digits and ._@-, such as alice or ci${name.length > 50 ? '' : `, got ${quote(name)}`}`,
-        ),
-    key: key.ok ? key : err(`PUBLIC_KEY: ${key.error}`),
-  });
-  if (!parsed.ok) return misused(parsed.error);
-  return attempt(COMMAND, async () => {
-    const folder = await findMeshFolder(flags.dir);
-    if (folder === undefined) {
-      throw new ExplainedError(`--dir must name the folder that "muster init" created, which has ${CLUSTER_LIST}`);
-    }
-    const { caKey } = await readCa(folder, flags.caKey);
-    const given = parsed.value.key;
-    const keys = given === undefined ? await keysInFolder(folder) : [given];
+interface AddedAdmin {
+  readonly added: readonly Admin[];
+  /** All keys that the name has now, shortened. */
+  readonly held: readonly string[];
+}
+
+/** Gives a policy key a name in the folder, so that invitations give it to the clusters. */
+export async function addAdmin(
+  folder: string,
+  { name, publicKey, caKey }: NewAdmin,
+): Promise<Result<AddedAdmin, string>> {
+  return resultOf(async () => {
+    const keys = publicKey === undefined ? await keysInFolder(folder) : [publicKey];
     if (keys.length === 0) {
       throw new ExplainedError(
         `the folder has no ${POLICY_KEY}: give the public key that "muster key show FILE" prints`,
@@ -59,19 +50,6 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
       if (all.length <= MAX_POLICY_KEYS) return all;
       throw new ExplainedError(`a cluster obeys at most ${MAX_POLICY_KEYS} policy keys; nothing was changed`);
     });
-    say(
-      ...keys.map((each) => `Added ${keyHolder(each, added)} to ${printable(join(folder, ADMINS))}.`),
-      ...(given === undefined
-        ? [`You gave no public key, so ${name} is now the holder of ${POLICY_KEY} in that folder.`]
-        : []),
-      `Commit ${ADMINS} and ${GIT_IGNORE}. A cluster obeys a new key only after you invite it again and install its new file.`,
-    );
-    if (given !== undefined && held.length > 1) {
-      warn(
-        COMMAND,
-        `warning: ${name} now has ${held.length} keys, ${held.join(', ')}, and clusters will obey each. If you meant another person, delete the new entry from ${ADMINS}`,
-      );
-    }
-    return ExitCode.ok;
+    return { added, held };
   });
 }

@@ -4,7 +4,6 @@ import * as z from 'zod';
 import { type NodeId, nodeId } from '../../base/brands.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { nearest, quote, short } from '../../base/text.ts';
-import { parseMeshName } from '../../cli/invite/flags.ts';
 import { isPlaceholder, LABELS } from '../../config/kinds.ts';
 import { splitAtCommas } from '../../config/layer.ts';
 import { listUntilProblem } from '../../config/list-shape.ts';
@@ -15,6 +14,7 @@ import { contentOf, lineOf, parseYaml, parseYamlWithProblems } from '../../confi
 import { quoteAmbiguousTexts, stringifyYaml } from '../../config/yaml-writer.ts';
 import { formatHostPort, parseHostPort, parseTarget } from '../../net/address.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
+import { parseMeshName } from './mesh-name.ts';
 
 /** Scripts read the times of this file with line tools, and all releases write them without quotes. */
 const QUOTING = { hasPlainTimes: true };

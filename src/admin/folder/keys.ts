@@ -1,116 +1,27 @@
-/** What the commands read from the folder of a mesh. Unlike `muster invite`, they do not need `ca.key`. */
+/** The policy keys in the folder of a mesh. */
 import type { KeyObject } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { err, ok, type Result } from '../../base/result.ts';
-import { ExplainedError, errorMessage, printable, short } from '../../base/text.ts';
+import { ExplainedError, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
-import { whileLocked } from '../../files/lock.ts';
-import { readIfExists, readSmallFile } from '../../files/read.ts';
-import { replaceLocked, writeWhole } from '../../files/write.ts';
+import { readIfExists } from '../../files/read.ts';
 import { readKeyFile } from '../../login/credentials/key-file.ts';
-import { publicKeyOf } from '../../security/user-key.ts';
-import { type Admin, formatAdmins, parseAdmins } from './admins.ts';
-import { type ClusterList, editClusterList, parseClusterList } from './cluster-list.ts';
-import { ADMINS, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from './create.ts';
-import { warnOfSlips } from './list-warnings.ts';
-
-const PUBLIC = 0o644;
+import { parsePrivateKey, publicKeyOf } from '../../security/user-key.ts';
+import type { AdminInvocation } from '../invocation.ts';
+import type { Admin } from './admins.ts';
+import { readAdmins } from './admins-file.ts';
+import { ADMINS, folderHas, isTeamFolder, NEXT_POLICY_KEY, POLICY_KEY } from './files.ts';
 
 /**
- * The folder of `--dir`, or else the only one of a mesh here.
+ * The key with which an operation signs, unless it is given another one.
  *
- * @throws {ExplainedError} if there are several
- */
-export async function findMeshFolder(dir: string | undefined): Promise<string | undefined> {
-  if (dir !== undefined) return dir;
-  const found = ['.', ...(await readdir('.'))].filter((path) =>
-    [CLUSTER_LIST, POLICY_KEY].some((name) => existsSync(join(path, name))),
-  );
-  const withList = found.filter((path) => existsSync(join(path, CLUSTER_LIST)));
-  const candidates = withList.length > 0 ? withList : found;
-  if (candidates.length <= 1) return candidates[0];
-  throw new ExplainedError(
-    `--dir must name the folder of the mesh: there are several, ${short(candidates.join(', '))}`,
-  );
-}
-
-export function noFolder(dir: string | undefined): ExplainedError {
-  const lack = dir !== undefined && existsSync(dir) ? `has no ${CLUSTER_LIST}` : 'does not exist';
-  const cause = dir === undefined ? `no folder here has a ${CLUSTER_LIST}` : `${short(dir)} ${lack}`;
-  return new ExplainedError(
-    `--dir must name the folder that "muster init" created, because ${cause}; with a CA of your own, give --server URL, --ca FILE and --key FILE; in a mesh without certificates, use --http`,
-  );
-}
-
-/** @throws {Error} */
-export async function readClusterList(folder: string): Promise<ClusterList> {
-  const path = join(folder, CLUSTER_LIST);
-  const text = await readSmallFile(path, 'cluster list', path, MAX_BYTES.clusterList);
-  warnOfSlips(path, text);
-  const list = parseClusterList(text);
-  if (!list.ok) throw new ExplainedError(`${path} ${list.error}`);
-  return list.value;
-}
-
-/**
- * Changes entries of the list while it is locked. The comments and keys that the user has added stay.
- *
- * @param changed the id of the only cluster that changes
- * @returns why it was not written
- */
-export async function changeClusterList(
-  folder: string,
-  change: (list: ClusterList) => Promise<ClusterList>,
-  changed?: string,
-): Promise<string | undefined> {
-  const path = join(folder, CLUSTER_LIST);
-  const edit = async (): Promise<Result<unknown, string>> => {
-    const text = await readIfExists(path, MAX_BYTES.clusterList);
-    if (!text.ok || text.value === undefined) return text;
-    const list = parseClusterList(text.value);
-    if (!list.ok) return list;
-    const wanted = await change(list.value);
-    if (isDeepStrictEqual(wanted, list.value)) return list;
-    return replaceLocked(path, text.value, editClusterList(text.value, wanted, changed));
-  };
-  return whileLocked(path, edit).then((result) => (result.ok ? undefined : result.error), errorMessage);
-}
-
-/**
- * Changes the entries of the administrators while their file is locked. `change` also gets those that the CA has not signed.
- *
- * @throws {Error}
- */
-export async function changeAdmins(
-  folder: string,
-  change: (admins: readonly Admin[]) => readonly Admin[],
-): Promise<void> {
-  const path = join(folder, ADMINS);
-  const written = await whileLocked(path, async (): Promise<Result<unknown, string>> => {
-    const text = await readIfExists(path, MAX_BYTES.credentials);
-    if (!text.ok) return text;
-    const admins = parseAdmins(text.value ?? '[]');
-    if (!admins.ok) return err(`${printable(path)} ${admins.error}`);
-    return ok(await writeWhole(path, formatAdmins(change(admins.value)), PUBLIC));
-  });
-  if (!written.ok) throw new ExplainedError(written.error);
-}
-
-export function isTeamFolder(folder: string | undefined): boolean {
-  return folder !== undefined && existsSync(join(folder, ADMINS));
-}
-
-/**
- * @param file the value of `--key`
  * @throws {ExplainedError}
  */
-export async function readPolicyKey(folder: string | undefined, file: string | undefined): Promise<KeyObject> {
-  if (file !== undefined) return readKeyFile(file);
-  const path = join(folder ?? '.', POLICY_KEY);
-  if (existsSync(path)) return readKeyFile(path);
+export async function readPolicyKey(folder: string | undefined): Promise<KeyObject> {
+  const path = join(folder ?? '', POLICY_KEY);
+  if (folderHas(folder, POLICY_KEY)) return readKeyFile(path);
   if (isTeamFolder(folder)) {
     throw new ExplainedError(
       `${path} does not exist: give your own policy key with --key FILE, or link that file there`,
@@ -128,15 +39,79 @@ export async function readPolicyKey(folder: string | undefined, file: string | u
 
 /** The public keys. A file that is no key is left out: a checkout may have it encrypted, beside a key from `--key`. */
 export async function keysInFolder(folder: string): Promise<readonly string[]> {
-  const keys = await Promise.all([POLICY_KEY, NEXT_POLICY_KEY].map(async (name) => keyIn(join(folder, name))));
+  const keys = await Promise.all([POLICY_KEY, NEXT_POLICY_KEY].map(async (name) => keyIn(folder, name)));
   return keys.flatMap((key) => (key === undefined ? [] : [publicKeyOf(key)]));
 }
 
 /** Undefined if the file is no key, or is a pipe, which can be read only once. */
-export async function keyIn(path: string): Promise<KeyObject | undefined> {
+export async function keyIn(folder: string, name: string): Promise<KeyObject | undefined> {
+  const path = join(folder, name);
   try {
     return statSync(path).isFile() ? await readKeyFile(path) : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** The public keys of `policy.key` and `policy.next.key`. A folder without either is that of a mesh without a policy. */
+export interface FolderKeys {
+  readonly present: string | undefined;
+  readonly next: string | undefined;
+  /** Absent unless the folder is that of a team. Then they include the two keys above. */
+  readonly admins?: readonly Admin[] | undefined;
+}
+
+/** @returns the keys, or an error message, safe to print */
+export async function readPolicyKeys(folder: string): Promise<Result<FolderKeys, string>> {
+  const { admins, problem } = await readAdmins(folder);
+  if (problem !== undefined) return err(problem);
+  const keys = new Map<string, string>();
+  for (const name of [POLICY_KEY, NEXT_POLICY_KEY]) {
+    const path = join(folder, name);
+    const text = await readIfExists(path, MAX_BYTES.credentials);
+    if (!text.ok) return text;
+    if (text.value === undefined) continue;
+    const key = parsePrivateKey(text.value);
+    if (!key.ok) return err(`${printable(path)} is invalid: ${key.error}`);
+    const publicKey = publicKeyOf(key.value);
+    // A commit can bring a key file, and the key of somebody who has left must not come back.
+    if (admins?.every((admin) => admin.publicKey !== publicKey) === true) {
+      return err(
+        `${printable(path)} has no name in ${ADMINS}. If it is yours and in use, run "muster policy admin NAME". Otherwise delete it`,
+      );
+    }
+    keys.set(name, publicKey);
+  }
+  return ok({ present: keys.get(POLICY_KEY), next: keys.get(NEXT_POLICY_KEY), admins });
+}
+
+/**
+ * The file of the key to which a rotation goes, unless it is given another one.
+ *
+ * @param takesOver whether the rotation names the keys that go
+ * @throws {ExplainedError} if it does not exist
+ */
+export function rotationKeyFile(
+  folder: string,
+  takesOver: boolean,
+): { readonly path: string; readonly isNext: boolean } {
+  // An administrator takes over from a colleague with the key that they have.
+  const isNext = !(takesOver && isTeamFolder(folder) && folderHas(folder, POLICY_KEY));
+  const path = join(folder, isNext ? NEXT_POLICY_KEY : POLICY_KEY);
+  if (existsSync(path)) return { path, isNext };
+  throw new ExplainedError(
+    `${printable(path)} does not exist: run "muster policy init --next", or give the new key with --key`,
+  );
+}
+
+/** Commands must not go on signing with a key that is about to be removed. */
+export async function replaceKeyFile(folder: string, { say, localTime }: AdminInvocation): Promise<void> {
+  const current = join(folder, POLICY_KEY);
+  if (existsSync(current)) {
+    const retired = join(folder, `policy.retired-${new Date(localTime()).toISOString().replaceAll(/[-:.]/g, '')}.key`);
+    await rename(current, retired);
+    say(`The old key is now ${printable(retired)}.`);
+  }
+  await rename(join(folder, NEXT_POLICY_KEY), current);
+  say(`The new key is now ${printable(current)}. Give it to the CI jobs that had the old one.`);
 }

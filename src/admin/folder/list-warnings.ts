@@ -1,10 +1,11 @@
 /** Slips in clusters.yaml that have no effect. They are no errors, because ae4f214 accepts them as notes of the user. */
+
 import * as z from 'zod';
 import { nearest, printable, quote, short } from '../../base/text.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
 import { hasStrictLimits, sizeExcess } from '../../config/yaml-size.ts';
-import { warn } from '../../terminal/complain.ts';
+import type { AdminInvocation } from '../invocation.ts';
 import { labelsShape, policyKeysShape, switchShape } from './cluster-list.ts';
 
 const MAX_WARNINGS = 10;
@@ -17,9 +18,9 @@ interface Slip {
   readonly message: string;
 }
 
-/** Prints the warnings of a list, also of one that is invalid for another reason. */
-export function warnOfSlips(path: string, text: string): void {
-  warnOfSize(path, text);
+/** Reports the warnings of a list, also of one that is invalid for another reason. */
+export function warnOfSlips(path: string, text: string, notice: AdminInvocation['notice']): void {
+  warnOfSize(path, text, notice);
   const document = parseYaml(withPlainSpaces(text));
   const content = document.ok ? contentOf(document.value, { asText: true }) : document;
   const list = content.ok ? OUTLINE.safeParse(content.value).data : undefined;
@@ -31,20 +32,17 @@ export function warnOfSlips(path: string, text: string): void {
       .map((key) => ({ path: [key], message: `${short(key)} has no effect here: indent it below a cluster` })),
   ];
   for (const slip of slips.slice(0, MAX_WARNINGS)) {
-    warn('muster', `${printable(path)}: line ${lineOf(text, document.value, slip.path)}: ${slip.message}`);
+    notice(`${printable(path)}: line ${lineOf(text, document.value, slip.path)}: ${slip.message}`);
   }
-  if (slips.length > MAX_WARNINGS) warn('muster', `${printable(path)}: and ${slips.length - MAX_WARNINGS} more`);
+  if (slips.length > MAX_WARNINGS) notice(`${printable(path)}: and ${slips.length - MAX_WARNINGS} more`);
 }
 
 /** Comes before the parser, because V8 names no file when the heap is exhausted. */
-function warnOfSize(path: string, text: string): void {
+function warnOfSize(path: string, text: string, notice: AdminInvocation['notice']): void {
   const excess = hasStrictLimits() ? undefined : sizeExcess(text);
   if (excess === undefined) return;
   const line = text.slice(0, excess.offset).split('\n').length;
-  warn(
-    'muster',
-    `${printable(path)}: line ${line}: ${excess.reason}, so reading it is slow and may exhaust the memory`,
-  );
+  notice(`${printable(path)}: line ${line}: ${excess.reason}, so reading it is slow and may exhaust the memory`);
 }
 
 function slipsOf(cluster: Readonly<Record<string, unknown>>, at: number): readonly Slip[] {

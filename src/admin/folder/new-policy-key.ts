@@ -1,39 +1,40 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ExplainedError, printable } from '../../base/text.ts';
-import { codeOf, fileErrorReason } from '../../files/read.ts';
+import { shortKey } from '../../base/metadata.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { ExplainedError, errorMessage, printable, short } from '../../base/text.ts';
+import { MAX_BYTES } from '../../files/limits.ts';
+import { whileLocked } from '../../files/lock.ts';
+import { codeOf, fileErrorReason, readIfExists } from '../../files/read.ts';
+import { replaceLocked } from '../../files/write.ts';
 import { createKeyFile } from '../../login/credentials/key-file.ts';
-import { ExitCode } from '../../process/exit-code.ts';
 import { newUserKey } from '../../security/user-key.ts';
-import { attempt, misused } from '../../terminal/complain.ts';
-import { say } from '../directives/publish.ts';
-import { shellWord } from '../invitation/advice.ts';
-import { listNewPolicyKey } from '../invitation/policy-keys.ts';
-import { CA_KEY, CLUSTER_LIST, NEXT_POLICY_KEY, POLICY_KEY } from './create.ts';
-import { findMeshFolder, isTeamFolder, keysInFolder } from './keys.ts';
+import { type AdminInvocation, resultOf } from '../invocation.ts';
+import { editClusterList, type InvitedCluster, parseClusterList } from './cluster-list.ts';
+import { CLUSTER_LIST, folderHas, isTeamFolder, NEXT_POLICY_KEY, POLICY_KEY } from './files.ts';
+import { keysInFolder } from './keys.ts';
+import { warnOfSlips } from './list-warnings.ts';
 
-interface InitFlags {
-  readonly dir?: string;
-  readonly key?: string;
-  readonly next?: boolean;
+/** The folder of a mesh, or a file for a mesh without one. */
+type KeyPlace = { readonly folder: string; readonly isNext: boolean } | { readonly file: string };
+
+interface CreatedKey {
+  readonly path: string;
+  readonly publicKey: string;
+  /** The public keys that the folder had before. */
+  readonly previous: readonly string[];
+  /** Whether it is the next key of a folder that has the present one. */
+  readonly hasFormer: boolean;
 }
 
-/** `muster policy init`: creates a policy key in the folder of a mesh, or in the file of `--key`. */
-export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
-  const isNext = flags.next === true;
-  if (flags.key !== undefined && (isNext || flags.dir !== undefined)) {
-    return misused(['--key is for a mesh without a folder: leave out --dir and --next']);
-  }
-  if (flags.key === '' || flags.key === '-') return misused(['--key must name a new file: the key is never printed']);
-  return attempt('muster policy init', async () => {
-    const folder = flags.key === undefined ? await findMeshFolder(flags.dir) : undefined;
-    const path = folder === undefined ? flags.key : join(folder, isNext ? NEXT_POLICY_KEY : POLICY_KEY);
-    if (path === undefined) {
-      throw new ExplainedError(
-        `--dir must name the folder that "muster init" created, because no folder here has a ${CLUSTER_LIST}; without such a folder, name the new file with --key`,
-      );
-    }
-    const hasFormer = isNext && existsSync(join(folder ?? '.', POLICY_KEY));
+/** Creates a policy key. It never overwrites a file. */
+export async function createPolicyKey(
+  place: KeyPlace,
+  invocation: AdminInvocation,
+): Promise<Result<CreatedKey, string>> {
+  const { folder, isNext } = 'file' in place ? { folder: undefined, isNext: false } : place;
+  const path = 'file' in place ? place.file : join(place.folder, isNext ? NEXT_POLICY_KEY : POLICY_KEY);
+  return resultOf(async () => {
+    const hasFormer = isNext && folderHas(folder, POLICY_KEY);
     const previous = folder === undefined ? [] : await keysInFolder(folder);
     const { pem, publicKey } = newUserKey();
     await createKeyFile(path, pem).catch((error: unknown) => {
@@ -44,30 +45,43 @@ export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
         `${path} exists, and is never overwritten; ${next}. "muster key show" prints its public key`,
       );
     });
-    if (isTeamFolder(folder)) {
-      say(
-        `Created ${printable(path)}. Keep it secret. Whoever has ${CA_KEY} gives it your name, and invites each cluster again:`,
-        `  muster policy admin NAME ${publicKey}`,
-      );
-      if (hasFormer) say('Then run: muster policy rotate');
-      return ExitCode.ok;
-    }
-    if (folder !== undefined) await listNewPolicyKey(folder, publicKey, isNext);
-    say(
-      `Created ${printable(path)}. Keep it secret and off the clusters: whoever has it decides who may sign in.`,
-      '',
-      `Put this into the configuration file or the Helm values of each cluster${folder === undefined ? '' : ', or invite the cluster again'}:`,
-      '  policy:',
-      '    keys:',
-      ...[...previous, publicKey].map((key) => `      - ${key}`),
-      '',
-    );
-    if (folder === undefined)
-      say(`Then run: muster policy apply policy.yaml --server URL --ca ca.crt --key ${printable(shellWord(path))}`);
-    else if (!isNext) say('Then run: muster policy apply policy.yaml');
-    else if (hasFormer)
-      say('If the old key was stolen, follow docs/guides/stolen-key.md. Otherwise run: muster policy rotate');
-    else say('Keep the former key in that list. Then run: muster policy rotate --from FORMER_PUBLIC_KEY');
-    return ExitCode.ok;
+    if (folder !== undefined && !isTeamFolder(folder)) await listNewPolicyKey(folder, publicKey, isNext, invocation);
+    return { path, publicKey, previous, hasFormer };
   });
+}
+
+/** Appends a key of `muster policy init` to the keys of each cluster in the list, so that invitations let it replace them. */
+export async function listNewPolicyKey(
+  folder: string,
+  key: string,
+  isNext: boolean,
+  { warn, notice }: AdminInvocation,
+): Promise<void> {
+  const path = join(folder, CLUSTER_LIST);
+  const withKey = (cluster: InvitedCluster) => ({ ...cluster, policyKeys: [...(cluster.policyKeys ?? []), key] });
+  const append = async (): Promise<Result<unknown, string>> => {
+    const text = await readIfExists(path, MAX_BYTES.clusterList);
+    if (!text.ok || text.value === undefined) return text;
+    warnOfSlips(path, text.value, notice);
+    const list = parseClusterList(text.value);
+    if (!list.ok) return err(`it ${list.error}`);
+    if (list.value.clusters.length === 0) return ok(undefined);
+    const previous = [...new Set(list.value.clusters.flatMap(({ policyKeys = [] }) => policyKeys))];
+    if (!isNext && previous.length > 0) {
+      const remedy =
+        'If that key is lost and not stolen, see "Recover from a lost folder" in docs/guides/certificates.md';
+      warn(
+        `new invitations take away the policy key ${short(previous.map(shortKey).join(', '))}, and all that it has signed. ${remedy}`,
+      );
+    }
+    const clusters = list.value.clusters.map(withKey);
+    return replaceLocked(path, text.value, editClusterList(text.value, { ...list.value, clusters }));
+  };
+  const problem = await whileLocked(path, append).then(
+    (result) => (result.ok ? undefined : result.error),
+    errorMessage,
+  );
+  if (problem === undefined) return;
+  const effect = '"muster invite" will need --drop-policy-keys to remove the old key';
+  warn(`${printable(path)} was not updated, so ${effect}: ${problem}`);
 }

@@ -2,6 +2,7 @@
  * What the folder keeps of removed clusters. `muster invite` asks no server for them, and with a slow clock, or within the same second, it would
  * issue a certificate that the removal refuses.
  */
+
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../../base/json.ts';
@@ -13,7 +14,7 @@ import { readIfExists } from '../../files/read.ts';
 import { replaceLocked } from '../../files/write.ts';
 import type { Revocation } from '../../policy/revocation.ts';
 import { editClusterList, parseClusterList } from './cluster-list.ts';
-import { CLUSTER_LIST, REMOVALS } from './create.ts';
+import { CLUSTER_LIST, REMOVALS } from './files.ts';
 import { deleteRecorded } from './recorded-certificates.ts';
 
 const SECOND_MS = 1_000;

@@ -1,9 +1,10 @@
 /** The files that `muster invite` writes for a cluster. */
+
 import { type BigIntStats, fstatSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { printable } from '../../base/text.ts';
-import type { InviteArguments } from '../../cli/invite/flags.ts';
+import type { InviteArguments } from '../invitation/arguments.ts';
 import {
   ADMINS,
   CA_CERTIFICATE,
@@ -14,14 +15,14 @@ import {
   POLICY_KEY,
   REMOVALS,
   USER_KEY,
-} from './create.ts';
+} from './files.ts';
 
 /**
  * Returns an error message, safe to print, if a file would replace the other output or a file of the mesh, under any name.
  * Call it while the cluster list is locked, so that the lock file exists.
  */
 export async function targetProblem(
-  { output, secret }: Pick<InviteArguments, 'output' | 'secret'>,
+  { output, secret, printedTo }: Pick<InviteArguments, 'output' | 'secret' | 'printedTo'>,
   folder: string,
 ): Promise<string | undefined> {
   const taken = new Map<string, string>();
@@ -39,8 +40,8 @@ export async function targetProblem(
   ]) {
     taken.set(await identityOf(join(folder, name)), `the ${name} of the mesh`);
   }
-  if (output === undefined) {
-    taken.set(inodeOf(fstatSync(process.stdout.fd, { bigint: true })), 'standard output, which gets the values');
+  if (output === undefined && printedTo !== undefined) {
+    taken.set(inodeOf(fstatSync(printedTo, { bigint: true })), 'standard output, which gets the values');
   }
   for (const [flag, file] of Object.entries({ '--output': output, '--secret-file': secret?.file })) {
     if (file === undefined) continue;

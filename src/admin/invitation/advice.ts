@@ -1,7 +1,7 @@
 import { printable, quote } from '../../base/text.ts';
-import { DEFAULT_SECRET_NAME, type InviteArguments, type SecretTarget } from '../../cli/invite/flags.ts';
 import type { Authority } from '../../security/authority.ts';
 import type { ClusterList, InvitedCluster } from '../folder/cluster-list.ts';
+import { DEFAULT_SECRET_NAME, type InviteArguments, type SecretTarget } from './arguments.ts';
 
 /** The command that invites a cluster again, without its output file. */
 export function renewalCommand(id: string, secret: Pick<SecretTarget, 'name'> | undefined): string {

@@ -1,16 +1,11 @@
 /** How an invited cluster is reached, from the flags and its last invitation. */
+
 import { DAY_MS } from '../../base/duration.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import {
-  type Addresses,
-  type GivenInvitation,
-  type Invitation,
-  type Reach,
-  reachableFlags,
-} from '../../cli/invite/flags.ts';
 import { given } from '../../config/read.ts';
 import { formatHostPort, parseHostPort } from '../../net/address.ts';
 import type { InvitedCluster } from '../folder/cluster-list.ts';
+import { type Addresses, type GivenInvitation, type Invitation, type Reach, reachableFlags } from './arguments.ts';
 
 const FIRST_UNPRIVILEGED_PORT = 1_024;
 

@@ -1,10 +1,8 @@
 /** The labels of an invited cluster, from `--label` and its last invitation. */
-import { labelKeyProblem } from '../../base/metadata.ts';
-import { err, ok, type Result } from '../../base/result.ts';
+
 import { quote } from '../../base/text.ts';
 import { metadataSizeProblem } from '../../config/conflicts.ts';
 import { LABELS } from '../../config/kinds.ts';
-import { splitAtCommas } from '../../config/layer.ts';
 import { formatProblem } from '../../config/problem.ts';
 
 export type Labels = Readonly<Record<string, string>>;
@@ -13,22 +11,6 @@ export interface LabelChanges {
   readonly set: Labels;
   /** Keys. */
   readonly dropped: readonly string[];
-}
-
-const isDrop = (item: string): boolean => item.endsWith('-') && labelKeyProblem(item.slice(0, -1)) === undefined;
-
-/** Reads `KEY=VALUE` as the agent does, and `KEY-` as `kubectl label` does. */
-export function parseLabelChanges(texts: readonly string[] = []): Result<LabelChanges, readonly string[]> {
-  // An unset variable in a script must not pass for "no labels".
-  const items = texts.flatMap((text) => (text.trim() === '' ? [text] : splitAtCommas(text)));
-  const dropped = items.filter(isDrop).map((item) => item.slice(0, -1));
-  const set = LABELS.read(
-    items.filter((item) => !isDrop(item)).map((text) => ({ at: '--label', text })),
-    quote,
-  );
-  if (!set.ok) return err(set.error.map(formatProblem));
-  const both = dropped.find((key) => Object.hasOwn(set.value, key));
-  return both === undefined ? ok({ set: set.value, dropped }) : err([`--label: label ${quote(both)} is given twice`]);
 }
 
 export function changedLabels(previous: Labels | undefined, { set, dropped }: LabelChanges): Labels {

@@ -1,8 +1,8 @@
 import { isIPv6 } from 'node:net';
-import type { Addresses, Invitation, SecretTarget } from '../../cli/invite/flags.ts';
 import { formatHostPort } from '../../net/address.ts';
 import type { KeyedCertificate } from '../../security/authority.ts';
 import { renewalCommand } from './advice.ts';
+import type { Addresses, Invitation, SecretTarget } from './arguments.ts';
 import type { Labels } from './labels.ts';
 
 const AUTH_START = `# The auth server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.

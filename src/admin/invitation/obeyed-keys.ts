@@ -1,16 +1,16 @@
 /** Asks the mesh which policy keys it obeys, because an outdated clone of a team's folder does not know the key of a new colleague. */
+
 import { setMaxListeners } from 'node:events';
-import { join } from 'node:path';
 import { shortKey } from '../../base/metadata.ts';
-import type { InviteArguments } from '../../cli/invite/flags.ts';
-import { warn } from '../../terminal/complain.ts';
 import { openAuthServer } from '../directives/open-server.ts';
 import { retiredShortKeys } from '../directives/retired-keys.ts';
-import { ADMINS, CA_CERTIFICATE, POLICY_KEY } from '../folder/create.ts';
-import { keyIn, readClusterList } from '../folder/keys.ts';
+import { ADMINS, POLICY_KEY } from '../folder/files.ts';
+import { keyIn } from '../folder/keys.ts';
+import { readClusterList } from '../folder/list-file.ts';
+import type { AdminInvocation } from '../invocation.ts';
 import { namesOf } from '../names.ts';
+import type { InviteArguments } from './arguments.ts';
 
-const COMMAND = 'muster invite';
 const ASK_MS = 6_000;
 
 /**
@@ -23,20 +23,23 @@ export async function obeyedKeysProblem(
   folder: string,
   { id, mayDropKeys }: InviteArguments,
   offered: readonly string[],
+  invocation: AdminInvocation,
 ): Promise<string | undefined> {
-  const key = await keyIn(join(folder, POLICY_KEY));
+  const key = await keyIn(folder, POLICY_KEY);
   const done = new AbortController();
   const limit = setTimeout(() => done.abort(), ASK_MS);
   setMaxListeners(0, done.signal);
   try {
-    if (key === undefined) return unchecked(`the folder has no ${POLICY_KEY} with which to ask the mesh`);
+    if (key === undefined) return unchecked(invocation, `the folder has no ${POLICY_KEY} with which to ask the mesh`);
     // The invitation itself reports a damaged list.
-    const list = await readClusterList(folder).catch(() => undefined);
+    const list = await readClusterList(folder, invocation.notice).catch(() => undefined);
     if (list === undefined) return undefined;
     const refused = new Map(list.clusters.filter(({ revoked }) => revoked).map((each) => [each.id, 'it is revoked']));
-    const sources = { caFile: join(folder, CA_CERTIFICATE), list, named: undefined };
-    const opened = await openAuthServer(COMMAND, sources, { key, refused }, done.signal).catch(() => undefined);
-    if (opened === undefined) return unchecked('no auth server can be asked');
+    const sources = { folder, list };
+    const opened = await openAuthServer(sources, { key, refused }, { ...invocation, ended: done.signal }).catch(
+      () => undefined,
+    );
+    if (opened === undefined) return unchecked(invocation, 'no auth server can be asked');
     const { keys, members, directives } = opened;
     const obeyed = [...keys.map(shortKey), ...(members.find((each) => each.id === id)?.state.policy?.keys ?? [])];
     const signers = new Set(Array.from(directives.values(), ({ signer }) => shortKey(signer)));
@@ -54,9 +57,8 @@ export async function obeyedKeysProblem(
   }
 }
 
-function unchecked(cause: string): undefined {
+function unchecked({ warn }: AdminInvocation, cause: string): undefined {
   warn(
-    COMMAND,
     `warning: ${cause}, so the file may lack the key of a new administrator. If "git pull" changes ${ADMINS}, invite again before you install it`,
   );
 }

@@ -1,9 +1,9 @@
 /** What `muster invite` says about outbound clusters and their relays. All texts are safe to print. */
 
 import { short } from '../../base/text.ts';
-import type { Invitation } from '../../cli/invite/flags.ts';
 import { firstOf } from '../../fleet/relays.ts';
 import { authAddressesOf, type ClusterList, type InvitedCluster } from '../folder/cluster-list.ts';
+import type { Invitation } from './arguments.ts';
 
 const MAX_NAMES = 5;
 

@@ -1,20 +1,13 @@
 /** Keeps an invitation from taking a policy key away by mistake: a cluster discards the policy, blocks and revocations of a key that it loses. */
-import { join } from 'node:path';
+
 import { shortKey } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { errorMessage, printable, short } from '../../base/text.ts';
-import type { InviteArguments } from '../../cli/invite/flags.ts';
-import { MAX_BYTES } from '../../files/limits.ts';
-import { whileLocked } from '../../files/lock.ts';
-import { readIfExists } from '../../files/read.ts';
-import { replaceLocked } from '../../files/write.ts';
-import { warn } from '../../terminal/complain.ts';
+import { short } from '../../base/text.ts';
 import { type Admin, keyHolder } from '../folder/admins.ts';
-import { editClusterList, type InvitedCluster, parseClusterList } from '../folder/cluster-list.ts';
-import { ADMINS, CLUSTER_LIST, type FolderKeys, POLICY_KEY } from '../folder/create.ts';
-import { warnOfSlips } from '../folder/list-warnings.ts';
-
-const INIT = 'muster policy init';
+import type { InvitedCluster } from '../folder/cluster-list.ts';
+import { ADMINS, POLICY_KEY } from '../folder/files.ts';
+import type { FolderKeys } from '../folder/keys.ts';
+import type { InviteArguments } from './arguments.ts';
 
 /** The keys that a cluster was given before. */
 interface PreviousKeys {
@@ -98,36 +91,4 @@ function withoutReplaced(keys: readonly string[], present: string | undefined): 
 
 function namesOf(keys: readonly string[]): string {
   return short(keys.map(shortKey).join(', '));
-}
-
-/** Appends a key of `muster policy init` to the keys of each cluster in the list, so that invitations let it replace them. */
-export async function listNewPolicyKey(folder: string, key: string, isNext: boolean): Promise<void> {
-  const path = join(folder, CLUSTER_LIST);
-  const withKey = (cluster: InvitedCluster) => ({ ...cluster, policyKeys: [...(cluster.policyKeys ?? []), key] });
-  const append = async (): Promise<Result<unknown, string>> => {
-    const text = await readIfExists(path, MAX_BYTES.clusterList);
-    if (!text.ok || text.value === undefined) return text;
-    warnOfSlips(path, text.value);
-    const list = parseClusterList(text.value);
-    if (!list.ok) return err(`it ${list.error}`);
-    if (list.value.clusters.length === 0) return ok(undefined);
-    const previous = [...new Set(list.value.clusters.flatMap(({ policyKeys = [] }) => policyKeys))];
-    if (!isNext && previous.length > 0) {
-      const remedy =
-        'If that key is lost and not stolen, see "Recover from a lost folder" in docs/guides/certificates.md';
-      warn(
-        INIT,
-        `new invitations take away the policy key ${namesOf(previous)}, and all that it has signed. ${remedy}`,
-      );
-    }
-    const clusters = list.value.clusters.map(withKey);
-    return replaceLocked(path, text.value, editClusterList(text.value, { ...list.value, clusters }));
-  };
-  const problem = await whileLocked(path, append).then(
-    (result) => (result.ok ? undefined : result.error),
-    errorMessage,
-  );
-  if (problem === undefined) return;
-  const effect = '"muster invite" will need --drop-policy-keys to remove the old key';
-  warn(INIT, `${printable(path)} was not updated, so ${effect}: ${problem}`);
 }

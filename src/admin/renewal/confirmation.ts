@@ -1,10 +1,10 @@
 /** Finds out which clusters use their extensions. To hold the directive is not enough: an agent of ae4f214 holds it and ignores it. */
+
 import type { X509Certificate } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { isExtensionOf } from '../../policy/extension.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { validityOf } from '../../security/certificate.ts';
-import { withProgress } from '../../terminal/progress.ts';
 import type { PolicyContext } from '../directives/context.ts';
 import type { ClusterCoverage } from '../directives/coverage.ts';
 import { readDirectives, type View, waitingLine, watch } from '../directives/watch.ts';
@@ -61,7 +61,7 @@ export async function confirmations(
     });
     return !judged.some(({ isAwaited }) => isAwaited === true);
   };
-  await withProgress(
+  await context.withProgress(
     () => waitingLine(judged.filter(({ state }) => state === 'current').length, renewals.length),
     async () => watch(context, held, context.timeout, isDone),
   );

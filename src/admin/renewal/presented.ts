@@ -1,4 +1,5 @@
 /** Asks the clusters for their certificates. Nothing here is verified. */
+
 import type { X509Certificate } from 'node:crypto';
 import { TLSSocket } from 'node:tls';
 import pLimit from 'p-limit';
@@ -10,8 +11,6 @@ import { dialUrl, type HttpProxy } from '../../net/dial.ts';
 import { failureReason } from '../../net/failure-reason.ts';
 import { parseExtension } from '../../policy/extension.ts';
 import { tunnelTurn } from '../../remote/auth-server/client.ts';
-import { warn } from '../../terminal/complain.ts';
-import { awaitClusters } from '../../terminal/progress.ts';
 import { type Asking, askAll } from '../directives/ask-all.ts';
 import { authAddressesOf, type InvitedCluster } from '../folder/cluster-list.ts';
 
@@ -35,10 +34,7 @@ export async function certificatesInRecords(context: Asking): Promise<ReadonlyMa
   }
   if (!listed.ok) {
     const remedy = 'if it runs an earlier release, upgrade one reachable cluster first';
-    warn(
-      'muster renew',
-      `${context.id} does not list the certificates of the members: ${listed.error.message}; ${remedy}`,
-    );
+    context.warn(`${context.id} does not list the certificates of the members: ${listed.error.message}; ${remedy}`);
   }
   return new Map(
     (listed.ok ? listed.value : []).flatMap(({ id, certificate }) => {
@@ -50,11 +46,11 @@ export async function certificatesInRecords(context: Asking): Promise<ReadonlyMa
 
 /** What the gossip ports of reachable clusters present. An agent shows its certificate before it asks for that of the client. */
 export async function certificatesOfAgents(
-  { ended }: Asking,
+  context: Asking,
   clusters: readonly InvitedCluster[],
 ): Promise<ReadonlyMap<string, Presented>> {
-  return forEach(clusters, async ({ address }) =>
-    address === undefined ? err('it is outbound') : presentedAt(`https://${address}`, ended),
+  return forEach(context, clusters, async ({ address }) =>
+    address === undefined ? err('it is outbound') : presentedAt(`https://${address}`, context.ended),
   );
 }
 
@@ -72,7 +68,7 @@ export async function certificatesOfAuthServers(
   const issued = authServer && clusters.some(({ id }) => id !== context.id) ? await context.server.ticket() : undefined;
   const ticket = issued?.ok === true ? issued.value : undefined;
   const members = new Map(context.members.map((member) => [member.id, member]));
-  return forEach(clusters, async (cluster) => {
+  return forEach(context, clusters, async (cluster) => {
     const { id } = cluster;
     if (authServer !== undefined && id === context.id) return presentedAt(authServer.url, ended);
     const member = members.get(id);
@@ -103,6 +99,7 @@ export async function presentedAt(url: string, signal: AbortSignal, proxy?: Http
 }
 
 async function forEach(
+  { awaitClusters }: Asking,
   clusters: readonly InvitedCluster[],
   ask: (cluster: InvitedCluster) => Promise<Presented>,
 ): Promise<ReadonlyMap<string, Presented>> {

@@ -1,91 +1,54 @@
-import type { X509Certificate } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { formatSelector, type LabelSelector, selects } from '../../base/label-selector.ts';
-import { err, ok } from '../../base/result.ts';
-import { ExplainedError, errorMessage, nearest, printable, quote } from '../../base/text.ts';
-import { parseDays } from '../../cli/invite/flags.ts';
+import { counted, ExplainedError, errorMessage, nearest, printable, quote } from '../../base/text.ts';
 import { portionsOf } from '../../policy/api.ts';
 import { EXTENSION } from '../../policy/extension.ts';
 import { isRevoked, REVOCATION } from '../../policy/revocation.ts';
 import { signDirective } from '../../policy/signature.ts';
-import { ExitCode } from '../../process/exit-code.ts';
-import type { Authority } from '../../security/authority.ts';
 import { validityOf } from '../../security/certificate.ts';
 import { hashOf } from '../../store/directive.ts';
-import { attempt, misused, warn } from '../../terminal/complain.ts';
-import { allValid, parseSelector } from '../../terminal/flags.ts';
-import { counted } from '../../terminal/text.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from '../directives/context.ts';
+import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from '../directives/context.ts';
 import { type ClusterCoverage, coverageLines, isComplete, storageWarning } from '../directives/coverage.ts';
-import { askToSend, type Draft, say, send } from '../directives/publish.ts';
+import { askToSend, type Draft, type Outcome, send } from '../directives/publish.ts';
 import { replacing } from '../directives/rotation-plan.ts';
 import { readDirectives } from '../directives/watch.ts';
-import { readCa, recordRenewals } from '../folder/authority.ts';
+import type { MeshCa } from '../folder/authority.ts';
 import type { InvitedCluster } from '../folder/cluster-list.ts';
-import { CLUSTER_LIST } from '../folder/create.ts';
-import { findMeshFolder } from '../folder/keys.ts';
+import { CLUSTER_LIST } from '../folder/files.ts';
+import type { AdminInvocation } from '../invocation.ts';
 import { byCause, namesOf } from '../names.ts';
 import { findCandidates } from './candidates.ts';
 import { confirmations, unlikelyToConfirm } from './confirmation.ts';
 import { isRefused, OUTDATED_LIST, type Plan, planFor } from './plan.ts';
+import { recordRenewals } from './record.ts';
 import { draftFor, extend, type Renewal } from './renewal.ts';
 
-const COMMAND = 'muster renew';
-const STANDARD_INPUT: ReadonlySet<string | undefined> = new Set(['-', '/dev/stdin']);
-
-interface RenewFlags extends PolicyFlags {
-  readonly selector?: string;
-  readonly days?: string;
-  readonly caKey?: string;
-  readonly dryRun?: boolean;
-}
-
-interface Request {
+interface RenewRequest extends Pick<MeshCa, 'authority' | 'ca'> {
+  /** Empty for all. */
   readonly ids: readonly string[];
   readonly selector: LabelSelector;
-  readonly days: number | undefined;
-  readonly isDryRun: boolean;
-  readonly folder: string;
-  readonly authority: Authority;
-  readonly ca: X509Certificate;
+  /** Default: those of each cluster's last invitation or renewal. */
+  readonly days?: number | undefined;
+  readonly isDryRun?: boolean;
 }
 
-/** `muster renew`: extends the certificates of the invited clusters, and sends the extensions to them. */
-export async function runRenew(ids: readonly string[], flags: RenewFlags): Promise<ExitCode> {
-  const { caKey, key, yes = false, dryRun: isDryRun = false } = flags;
-  const isPiped = STANDARD_INPUT.has(caKey);
-  const parsed = allValid({
-    selector: parseSelector(flags.selector),
-    days: parseDays(flags.days),
-    one:
-      isPiped && STANDARD_INPUT.has(key) ? err('only one of --ca-key and --key can be the standard input') : ok(true),
-    consent:
-      isPiped && !yes && !isDryRun
-        ? err('--ca-key - needs --yes, because the key takes the standard input; --dry-run shows what would be sent')
-        : ok(true),
-  });
-  if (!parsed.ok) return misused(parsed.error);
-  const { selector, days } = parsed.value;
-  return attempt(COMMAND, async () => {
-    const folder = await findMeshFolder(flags.dir);
-    if (folder === undefined || !existsSync(join(folder, CLUSTER_LIST))) {
-      throw new ExplainedError(`--dir must name the folder that "muster init" created, which has ${CLUSTER_LIST}`);
-    }
-    const request = { ids, selector, days, isDryRun, folder, ...(await readCa(folder, caKey)) };
-    return withPolicyContext(COMMAND, { ...flags, dir: folder }, async (context) => renew(context, request), {
-      acceptsExpired: true,
-    });
+/** Extends the certificates of the invited clusters, and sends the extensions to them. */
+export async function renewClusters(
+  target: MeshTarget & { readonly folder: string },
+  request: RenewRequest,
+  invocation: AdminInvocation,
+): Promise<MeshResult<Outcome>> {
+  return withMesh(target, invocation, async (context) => renew(context, target.folder, request), {
+    acceptsExpired: true,
   });
 }
 
-async function renew(context: PolicyContext, request: Request): Promise<ExitCode> {
-  const { folder, authority, ca, days } = request;
+async function renew(context: PolicyContext, folder: string, request: RenewRequest): Promise<Outcome> {
+  const { authority, ca, days } = request;
   const renewing = { mesh: context.mesh, ca, days, directives: context.directives, now: context.clock.now() };
   const caEnd = validityOf(ca).to;
   if (caEnd <= renewing.now) throw new ExplainedError(`the CA expired on ${dayOf(caEnd)}: replace it`);
   const plans: Plan[] = [];
-  const { selected, returned } = select(context, request);
+  const { selected, returned, uncounted } = select(context, request);
   const unplanned = returned.map((id): ClusterCoverage => ({ id, state: 'problem', cause: OUTDATED_LIST }));
   for (const candidate of await findCandidates(context, folder, selected, renewing)) {
     const plan = planFor(candidate, renewing);
@@ -94,40 +57,44 @@ async function renew(context: PolicyContext, request: Request): Promise<ExitCode
   }
   const renewals = await Promise.all(plans.map(async (plan) => extend(plan, authority, renewing)));
   const drafts = renewals.flatMap((each) => draftFor(context, each) ?? []);
-  show(renewals, drafts, unplanned);
+  context.say(...planLines(renewals, drafts, unplanned));
   if (renewals.some(({ until }) => until >= caEnd)) {
-    warn(COMMAND, `warning: the CA ends on ${dayOf(caEnd)}, and no certificate can end later: replace it before then`);
+    context.warn(`warning: the CA ends on ${dayOf(caEnd)}, and no certificate can end later: replace it before then`);
   }
   const unkept = storageWarning(context.members, 'renewal');
-  if (unkept !== undefined) warn(COMMAND, unkept);
-  if (request.isDryRun) {
+  if (unkept !== undefined) context.warn(unkept);
+  if (request.isDryRun === true) {
     const unlikely = await unlikelyToConfirm(context, renewals, renewing);
     for (const { names, cause } of byCause(unlikely.map((each) => [each.id, each.cause ?? ''] as const)))
-      say(`Would not be confirmed by ${names}: ${cause}`);
+      context.say(`Would not be confirmed by ${names}: ${cause}`);
     const isMet = unplanned.length + unlikely.length === 0 && renewals.every(({ lack }) => lack === undefined);
-    return isMet ? ExitCode.ok : ExitCode.unmet;
+    return { isMet, clusters: [], uncounted };
   }
   if (drafts.length > 0) await publishAll(context, drafts);
   const problem = await recordRenewals(folder, renewals);
-  if (problem !== undefined) warn(COMMAND, `warning: ${problem}`);
+  if (problem !== undefined) context.warn(`warning: ${problem}`);
   const judged = await confirmations(context, renewals, renewing).catch((error: unknown) => {
     throw new ExplainedError(`${drafts.length > 0 ? 'it was sent, but ' : ''}${errorMessage(error)}. Run this again`);
   });
   const clusters = [...judged, ...unplanned].toSorted((a, b) => (a.id < b.id ? -1 : 1));
-  say(...coverageLines(clusters, drafts.length > 0 ? 'Renewed in' : 'Nothing was extended. Up to date in'));
-  return isComplete(clusters) ? ExitCode.ok : ExitCode.unmet;
+  context.say(...coverageLines(clusters, drafts.length > 0 ? 'Renewed in' : 'Nothing was extended. Up to date in'));
+  return { isMet: isComplete(clusters), clusters, uncounted };
 }
 
 /**
- * The clusters that the arguments name. It prints those that are left out although the user may expect them.
+ * The clusters that the arguments name. It names those that are left out although the user may expect them.
  *
  * @returns them, and apart from them the members whose listed invitation was removed or revoked, and which have joined with a later one
  * @throws {ExplainedError} if none remains
  */
 function select(
-  { invited, removed, members, directives }: PolicyContext,
-  { ids, selector }: Request,
-): { readonly selected: readonly InvitedCluster[]; readonly returned: readonly string[] } {
+  { invited, removed, members, directives, say }: PolicyContext,
+  { ids, selector }: RenewRequest,
+): {
+  readonly selected: readonly InvitedCluster[];
+  readonly returned: readonly string[];
+  readonly uncounted: readonly string[];
+} {
   const listed = invited.map(({ id }) => id);
   const unknown = ids.find((id) => !listed.includes(id) && !removed.includes(id));
   if (unknown !== undefined) {
@@ -157,14 +124,18 @@ function select(
   for (const [id, own] of ids.length > 0 ? [] : labels) {
     if (!listed.includes(id) && selects(selector, own)) skipped.push([id, `not in ${CLUSTER_LIST}`]);
   }
-  for (const { names, cause } of byCause(skipped.filter(([id]) => !returned.includes(id))))
-    say(`Skipped ${names}: ${cause}`);
-  if (selected.length + returned.length > 0) return { selected, returned };
+  const named = skipped.filter(([id]) => !returned.includes(id));
+  for (const { names, cause } of byCause(named)) say(`Skipped ${names}: ${cause}`);
+  if (selected.length + returned.length > 0) return { selected, returned, uncounted: named.map(([id]) => id) };
   const matching = selector.length === 0 ? '' : ` that matches ${printable(formatSelector(selector))}`;
   throw new ExplainedError(`there is no cluster to renew${matching}; nothing was sent`);
 }
 
-function show(renewals: readonly Renewal[], drafts: readonly Draft[], unplanned: readonly ClusterCoverage[]): void {
+function planLines(
+  renewals: readonly Renewal[],
+  drafts: readonly Draft[],
+  unplanned: readonly ClusterCoverage[],
+): readonly string[] {
   const sent = new Set(drafts.map(({ name }) => name));
   const groups = new Map<string, string[]>();
   for (const { cluster, until } of renewals) {
@@ -174,11 +145,10 @@ function show(renewals: readonly Renewal[], drafts: readonly Draft[], unplanned:
   const causes = [...unplanned, ...renewals.map(({ cluster, lack }) => ({ id: cluster.id, cause: lack }))].flatMap(
     ({ id, cause }) => (cause === undefined ? [] : [[id, cause] as const]),
   );
-  const lines = [
+  return [
     ...Array.from(groups, ([lead, ids]) => `${lead}: ${namesOf(ids)}`).toSorted(),
     ...byCause(causes).map(({ names, cause }) => `Can not renew ${names}: ${cause}`),
   ];
-  say(...lines);
 }
 
 /** @throws {ExplainedError} */
@@ -197,7 +167,7 @@ async function publishAll(context: PolicyContext, drafts: readonly Draft[]): Pro
     return signDirective(replacing(draft, latest, version), context.mesh, context.key);
   });
   for (const portion of portionsOf(directives)) await send(context, portion);
-  say(`Sent to ${context.id}.`);
+  context.say(`Sent to ${context.id}.`);
 }
 
 function dayOf(time: number): string {

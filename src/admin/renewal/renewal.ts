@@ -34,7 +34,7 @@ export function draftFor(
   }
   // An auth server whose certificate is unknown may still need what the previous directive has for it.
   const authServer = wanted.authServer ?? extensionsOf(directives, cluster.id).authServer;
-  const draft = { kind: EXTENSION, name: cluster.id, content: extensionContent({ ...wanted, authServer }) };
+  const draft: Draft = { kind: EXTENSION, name: cluster.id, content: extensionContent({ ...wanted, authServer }) };
   const held = directives.get(EXTENSION, cluster.id);
   return held !== undefined && hasContent(held, draft) && ownKeys.includes(held.signer) ? undefined : draft;
 }

@@ -1,11 +1,11 @@
 import type { Logger } from 'pino';
 import { type DirectiveEvent, writeAudit } from '../../observability/audit.ts';
 import { directiveFields, logManyDirectives } from '../../observability/log-directives.ts';
-import { BLOCK_KIND, readBlock } from '../../policy/block.ts';
-import { EXTENSION } from '../../policy/extension.ts';
+import { readBlock } from '../../policy/block.ts';
+import { type DirectiveKind, isKnownKind } from '../../policy/kinds.ts';
 import { reasonOf } from '../../policy/reason.ts';
-import { RETIREMENT, retirementOf } from '../../policy/retirement.ts';
-import { REVOCATION, revocationOf } from '../../policy/revocation.ts';
+import { retirementOf } from '../../policy/retirement.ts';
+import { revocationOf } from '../../policy/revocation.ts';
 import { type Directive, hashOf } from '../../store/directive.ts';
 import type { HeldDirectives } from './held.ts';
 
@@ -46,24 +46,19 @@ export function recordDirectives(held: HeldDirectives, logger: Logger): () => vo
   return write;
 }
 
+const EVENTS: Record<DirectiveKind, (directive: Directive) => DirectiveEvent> = {
+  policy: () => 'policy',
+  block: (directive) => (readBlock(directive).blocked ? 'block' : 'unblock'),
+  revocation: (directive) => {
+    const { removed, revoked } = revocationOf(directive);
+    if (removed === true) return 'removal';
+    return revoked ? 'revocation' : 'readmission';
+  },
+  retirement: (directive) =>
+    retirementOf({ get: () => directive }, directive.name) === undefined ? 'key-reinstatement' : 'key-retirement',
+  certificate: () => 'renewal',
+};
+
 function eventOf(directive: Directive): DirectiveEvent {
-  switch (directive.kind) {
-    case 'policy':
-      return 'policy';
-    case BLOCK_KIND:
-      return readBlock(directive).blocked ? 'block' : 'unblock';
-    case REVOCATION: {
-      const { removed, revoked } = revocationOf(directive);
-      if (removed === true) return 'removal';
-      return revoked ? 'revocation' : 'readmission';
-    }
-    case EXTENSION:
-      return 'renewal';
-    case RETIREMENT:
-      return retirementOf({ get: () => directive }, directive.name) === undefined
-        ? 'key-reinstatement'
-        : 'key-retirement';
-    default:
-      return 'unknown-directive';
-  }
+  return isKnownKind(directive.kind) ? EVENTS[directive.kind](directive) : 'unknown-directive';
 }

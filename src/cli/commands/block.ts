@@ -24,7 +24,7 @@ Examples:
   muster block alice@example.com --reason "INC-12: laptop stolen"
   muster block deploy-bot --dir acme --yes`,
     )
-    .action(lazily(async () => (await import('../../admin/directives/block.ts')).runBlock));
+    .action(lazily(async () => (await import('../policy/block.ts')).runBlock));
   withPublishing(program.command('unblock'))
     .description('let a blocked user sign in again')
     .argument('<user>', 'name of the user, in any letter case')
@@ -39,7 +39,7 @@ ${PUBLISHING_HELP}
 Examples:
   muster unblock alice@example.com`,
     )
-    .action(lazily(async () => (await import('../../admin/directives/block.ts')).runUnblock));
+    .action(lazily(async () => (await import('../policy/block.ts')).runUnblock));
   program
     .command('sessions')
     .description('list who is signed in to which cluster')

@@ -21,7 +21,7 @@ Examples:
   muster init acme --user alice
   muster init acme --dir ~/secrets/acme`,
     )
-    .action(lazily(async () => (await import('../../admin/folder/init.ts')).runInit));
+    .action(lazily(async () => (await import('../invite/init.ts')).runInit));
 
   program
     .command('invite')
@@ -87,7 +87,7 @@ Examples:
   muster invite prod-eu --output prod-eu-new.yaml
   muster invite prod-eu --secret-file prod-eu-keys.yaml --output values.yaml`,
     )
-    .action(lazily(async () => (await import('../../admin/invitation/invite.ts')).runInvite));
+    .action(lazily(async () => (await import('../invite/invite.ts')).runInvite));
 }
 
 /** Registers `muster renew`. */
@@ -119,7 +119,7 @@ Examples:
   muster renew --selector env=prod --dry-run
   printenv CA_KEY | muster renew --dir acme --ca-key - --yes`,
     )
-    .action(lazily(async () => (await import('../../admin/renewal/renew.ts')).runRenew));
+    .action(lazily(async () => (await import('../renew/renew.ts')).runRenew));
 }
 
 /** Registers `muster cert` with its subcommand. */

@@ -27,7 +27,7 @@ Examples:
   muster policy init --dir acme --next
   muster policy init --key policy.key`,
     )
-    .action(lazily(async () => (await import('../../admin/folder/new-policy-key.ts')).runPolicyInit));
+    .action(lazily(async () => (await import('../policy/init.ts')).runPolicyInit));
   policy
     .command('admin')
     .description('add the policy key of an administrator or a CI job to the folder, with a name')
@@ -46,7 +46,7 @@ Examples:
   muster policy admin alice
   muster policy admin bob "$BOB_PUBLIC_KEY"`,
     )
-    .action(lazily(async () => (await import('../../admin/folder/add-admin.ts')).runAdmin));
+    .action(lazily(async () => (await import('../policy/admin.ts')).runAdmin));
   policy
     .command('check')
     .description('check a policy for mistakes, without a key or a cluster')
@@ -98,7 +98,7 @@ Examples:
   muster policy apply policy.yaml --server https://muster.eu.example.com:8443 \\
     --ca ca.crt --key policy.key`,
     )
-    .action(lazily(async () => (await import('../../admin/directives/apply.ts')).runApply));
+    .action(lazily(async () => (await import('../policy/apply.ts')).runApply));
   withPolicyKey(policy.command('status'))
     .description('show what is in force, and name the clusters that do not enforce it')
     .option('--show <policy|blocks|revocations>', 'print only this; or unblocks, readmissions, removals')
@@ -151,5 +151,5 @@ Examples:
   muster policy rotate --from bob
   muster policy rotate --reviewed reviewed.yaml`,
     )
-    .action(lazily(async () => (await import('../../admin/directives/rotate.ts')).runRotate));
+    .action(lazily(async () => (await import('../policy/rotate.ts')).runRotate));
 }

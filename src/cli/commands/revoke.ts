@@ -25,7 +25,7 @@ Examples:
   muster invite store-17 --output store-17.yaml
   muster revoke store-17 --undo`,
     )
-    .action(lazily(async () => (await import('../../admin/directives/revoke.ts')).runRevoke));
+    .action(lazily(async () => (await import('../policy/revoke.ts')).runRevoke));
 
   withPublishing(program.command('remove'), 'how long to wait for it to stop, and then for all clusters; default 30s')
     .description('retire a stopped cluster for good, and refuse its certificates')
@@ -51,5 +51,5 @@ Examples:
   muster remove store-17
   helm uninstall muster --namespace muster && muster remove ci-3 --yes`,
     )
-    .action(lazily(async () => (await import('../../admin/directives/remove.ts')).runRemove));
+    .action(lazily(async () => (await import('../policy/revoke.ts')).runRemove));
 }

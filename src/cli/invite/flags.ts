@@ -1,10 +1,16 @@
-import { type LabelChanges, parseLabelChanges } from '../../admin/invitation/labels.ts';
+import {
+  DEFAULT_SECRET_NAME,
+  type InviteArguments,
+  reachableFlags,
+  type SecretTarget,
+} from '../../admin/invitation/arguments.ts';
+import type { LabelChanges } from '../../admin/invitation/labels.ts';
 import type { NodeId } from '../../base/brands.ts';
-import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
+import { DNS_SUBDOMAIN, labelKeyProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { type Kind, single, text as textKind, wholeNumber } from '../../config/kind.ts';
-import { isPlaceholder } from '../../config/kinds.ts';
+import { isPlaceholder, LABELS } from '../../config/kinds.ts';
 import { splitAtCommas } from '../../config/layer.ts';
 import { formatProblem } from '../../config/problem.ts';
 import { SETTINGS } from '../../config/settings.ts';
@@ -31,73 +37,6 @@ export interface InviteFlags {
   readonly secretName?: string;
   readonly policyKey?: readonly string[];
   readonly dropPolicyKeys?: boolean;
-}
-
-export const DEFAULT_SECRET_NAME = 'muster-keys';
-
-/** The file that gets the keys as the manifest of a Kubernetes Secret, and the name of that Secret. */
-export interface SecretTarget {
-  readonly file: string;
-  readonly name: string;
-}
-
-/** Where a reachable cluster is. A host is a DNS name, an IPv4 address, or an IPv6 address without brackets. */
-export interface Addresses {
-  /** Where other clusters reach the agent. */
-  readonly host: string;
-  readonly gossipPort: number;
-  /** Where people and other clusters reach the auth server. */
-  readonly authHost: string;
-  readonly authPort: number;
-  /** The ports on which the two listen. They differ from the public ones behind a load balancer or NAT. */
-  readonly gossipBindPort: number;
-  readonly authBindPort: number;
-}
-
-/** How other clusters reach a cluster: at its addresses, or through its relays. No relays means any. */
-export type Reach =
-  | (Addresses & { readonly outbound: false; readonly noRelay: boolean })
-  | { readonly outbound: true; readonly relays: readonly NodeId[] };
-
-/** All that `muster invite` needs to know of a cluster. `days` is how long its certificates are valid. */
-export type Invitation = Reach & { readonly id: NodeId; readonly days: number };
-
-type GivenAddresses = { readonly [Name in keyof Addresses]: Addresses[Name] | undefined };
-
-/** The parts of an invitation that the flags give. */
-export interface GivenInvitation extends GivenAddresses {
-  readonly id: NodeId;
-  readonly days: number | undefined;
-  readonly outbound: boolean;
-  readonly relays: readonly NodeId[] | undefined;
-  readonly noRelay: boolean;
-}
-
-const REACHABLE_FLAGS = [
-  ['host', '--host'],
-  ['gossipPort', '--gossip-port'],
-  ['gossipBindPort', '--gossip-bind-port'],
-  ['authHost', '--auth-host'],
-  ['authPort', '--auth-port'],
-  ['authBindPort', '--auth-bind-port'],
-  ['noRelay', '--no-relay'],
-] as const;
-
-/** The given flags that only a reachable cluster can have. */
-export function reachableFlags(flags: InviteFlags | GivenInvitation): readonly string[] {
-  return REACHABLE_FLAGS.filter(([name]) => (flags[name] ?? false) !== false).map(([, flag]) => flag);
-}
-
-/** The validated arguments of `muster invite`. */
-export interface InviteArguments extends GivenInvitation {
-  readonly dir: string | undefined;
-  /** The file that gets the configuration, in place of standard output. */
-  readonly output: string | undefined;
-  readonly secret: SecretTarget | undefined;
-  /** The public keys that the cluster obeys beside those of the folder. */
-  readonly furtherKeys: readonly string[];
-  readonly mayDropKeys: boolean;
-  readonly labels: LabelChanges;
 }
 
 /** A value, or one line per problem, safe to print. */
@@ -154,13 +93,6 @@ export function parseDays(days: string | undefined): Parsed<number | undefined> 
   return readIfGiven(wholeNumber(1, MAX_DAYS), '--days', days);
 }
 
-/** Validates the name of a mesh with certificates. It is the trust domain of a SPIFFE ID, which has no capital letters. */
-export function parseMeshName(name: string): Parsed<string> {
-  const mesh = read(SETTINGS.mesh.kind, 'MESH', name);
-  if (!mesh.ok) return mesh;
-  return mesh.value === mesh.value.toLowerCase() ? mesh : err([`MESH: must be in lower case, got ${quote(name)}`]);
-}
-
 function readOutbound(flags: InviteFlags): Parsed<boolean> {
   if (flags.outbound !== true) return ok(false);
   const problems = reachableFlags(flags).map(
@@ -197,4 +129,20 @@ function readIfGiven<Value>(kind: Kind<Value>, at: string, text: string | undefi
 function read<Value>(kind: Kind<Value>, at: string, text: string): Parsed<Value> {
   const value = kind.read([{ at, text }], quote);
   return value.ok ? value : err(value.error.map(formatProblem));
+}
+
+const isDrop = (item: string): boolean => item.endsWith('-') && labelKeyProblem(item.slice(0, -1)) === undefined;
+
+/** Reads `KEY=VALUE` as the agent does, and `KEY-` as `kubectl label` does. */
+function parseLabelChanges(texts: readonly string[] = []): Result<LabelChanges, readonly string[]> {
+  // An unset variable in a script must not pass for "no labels".
+  const items = texts.flatMap((text) => (text.trim() === '' ? [text] : splitAtCommas(text)));
+  const dropped = items.filter(isDrop).map((item) => item.slice(0, -1));
+  const set = LABELS.read(
+    items.filter((item) => !isDrop(item)).map((text) => ({ at: '--label', text })),
+    quote,
+  );
+  if (!set.ok) return err(set.error.map(formatProblem));
+  const both = dropped.find((key) => Object.hasOwn(set.value, key));
+  return both === undefined ? ok({ set: set.value, dropped }) : err([`--label: label ${quote(both)} is given twice`]);
 }

@@ -1,6 +1,6 @@
 import { policyIn } from '../../admin/directives/contents.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from '../../admin/directives/context.ts';
-import { findMeshFolder } from '../../admin/folder/keys.ts';
+import { type MeshSnapshot, readMesh } from '../../admin/directives/status.ts';
+import { findMeshFolder } from '../../admin/folder/find.ts';
 import { byCause, namesOf } from '../../admin/names.ts';
 import { aliasesIn } from '../../auth/identity/aliases.ts';
 import { parseSignedPolicy } from '../../auth/policy/effective-policy.ts';
@@ -15,12 +15,13 @@ import { authServerPresence } from '../../fleet/auth-server.ts';
 import { BlockIndex } from '../../policy/block.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
-import { attempt, misused, warn } from '../../terminal/complain.ts';
+import { attempt, failed, misused, warn } from '../../terminal/complain.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { asLines, visible } from '../../terminal/text.ts';
 import { readPolicyFile } from './check.ts';
 import { type PersonFlags, personProblem, readPerson } from './explain-person.ts';
+import { type PolicyFlags, withTarget } from './target.ts';
 
 const COMMAND = 'muster policy explain';
 const COLUMNS = ['CLUSTER', 'ROLE', 'NAMESPACES', 'PERIOD', 'GIVEN', 'BY'].map((title) => ({ title }));
@@ -62,7 +63,10 @@ export async function runExplain(path: string | undefined, flags: ExplainFlags):
     if (file !== undefined && !hasPolicyContext && (isByHand || (await findMeshFolder(undefined)) === undefined)) {
       return show(file, await readPerson(flags, file), [byHand], undefined);
     }
-    return withPolicyContext(COMMAND, flags, async (context) => {
+    return withTarget(COMMAND, flags, async (target, invocation) => {
+      const read = await readMesh(target, {}, invocation);
+      if (!read.ok) return failed(COMMAND, read.error);
+      const context = read.value;
       const policy = file ?? policyInForce(context);
       const clusters = flags.label === undefined ? membersOf(context, flags.cluster) : [byHand];
       return show(policy, await readPerson(flags, policy), clusters, context);
@@ -70,7 +74,7 @@ export async function runExplain(path: string | undefined, flags: ExplainFlags):
   });
 }
 
-function policyInForce({ directives }: PolicyContext): Policy {
+function policyInForce({ directives }: MeshSnapshot): Policy {
   const directive = policyIn(directives);
   if (directive === undefined) throw new ExplainedError('the mesh has no policy yet: name a file');
   const policy = parseSignedPolicy(directive);
@@ -78,7 +82,7 @@ function policyInForce({ directives }: PolicyContext): Policy {
   throw new ExplainedError(`this release can not read the latest policy: ${visible(policy.error)}`);
 }
 
-function membersOf({ members }: PolicyContext, only: string | undefined): readonly Cluster[] {
+function membersOf({ members }: MeshSnapshot, only: string | undefined): readonly Cluster[] {
   const chosen = members.filter(({ id }) => id === (only ?? id));
   if (chosen.length === 0) throw new ExplainedError('--cluster: no member has this id; give its labels with --label');
   return chosen.map((member) => ({
@@ -99,7 +103,7 @@ function show(
   policy: Policy,
   person: Person,
   clusters: readonly Cluster[],
-  context: PolicyContext | undefined,
+  context: MeshSnapshot | undefined,
 ): ExitCode {
   const explanations = clusters.map((cluster) => {
     const explained = explain(policy, person, cluster);

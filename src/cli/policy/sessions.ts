@@ -1,17 +1,14 @@
 /** `muster sessions`. */
 
 import { setMaxListeners } from 'node:events';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { type PolicyFlags, withPolicyContext } from '../../admin/directives/context.ts';
 import {
   type ClusterFilter,
-  listWithKey,
+  listSessions,
   listWithLogin,
   type SessionLists,
 } from '../../admin/directives/session-lists.ts';
-import { POLICY_KEY } from '../../admin/folder/create.ts';
-import { findMeshFolder } from '../../admin/folder/keys.ts';
+import { folderHas, POLICY_KEY } from '../../admin/folder/files.ts';
+import { findMeshFolder } from '../../admin/folder/find.ts';
 import { byCause, namesOf } from '../../admin/names.ts';
 import type { ListedSession } from '../../auth/sessions/listing.ts';
 import { selects } from '../../base/label-selector.ts';
@@ -21,12 +18,14 @@ import { Profiles } from '../../login/profile/profile.ts';
 import { BlockIndex, blockName, comparableName, namesOfUser } from '../../policy/block.ts';
 import { revokedInReports } from '../../policy/revocation.ts';
 import { ExitCode } from '../../process/exit-code.ts';
-import { attempt, misused, warn } from '../../terminal/complain.ts';
+import { attempt, failed, misused, warn } from '../../terminal/complain.ts';
 import { documentText } from '../../terminal/document.ts';
 import { allValid, parseOutput, parseSelector } from '../../terminal/flags.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { asLines } from '../../terminal/text.ts';
+import { type PolicyFlags, withTarget } from './target.ts';
+import { adminTerminal } from './terminal.ts';
 
 const COMMAND = 'muster sessions';
 const FORMS = ['table', 'wide', 'json', 'yaml'] as const;
@@ -59,10 +58,12 @@ export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
   return attempt(COMMAND, async (ended) => {
     setMaxListeners(0, ended);
     if (namesKey || (mesh === undefined && (await hasKeyHere()))) {
-      return withPolicyContext(COMMAND, flags, async (context) => {
-        const lists = await listWithKey(context, isWanted);
-        const code = show(lists, revokedInReports(context.directives), flags, form);
-        warnOfBlocked(lists, new BlockIndex(context.directives));
+      return withTarget(COMMAND, flags, async (target, invocation) => {
+        const listed = await listSessions(target, isWanted, invocation);
+        if (!listed.ok) return failed(COMMAND, listed.error);
+        const { lists, directives } = listed.value;
+        const code = show(lists, revokedInReports(directives), flags, form);
+        warnOfBlocked(lists, new BlockIndex(directives));
         return code;
       });
     }
@@ -71,7 +72,7 @@ export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
       const revoked = (profile.revoked ?? [])
         .filter(({ from, removed }) => from === undefined && !removed)
         .map(({ id }) => id);
-      return show(await listWithLogin(profile, isWanted, ended), revoked, flags, form);
+      return show(await listWithLogin(profile, isWanted, { ...adminTerminal(COMMAND), ended }), revoked, flags, form);
     }
     const which = mesh === undefined ? '' : ` to ${quote(mesh)}`;
     throw new ExplainedError(
@@ -81,8 +82,7 @@ export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
 }
 
 async function hasKeyHere(): Promise<boolean> {
-  const folder = await findMeshFolder(undefined);
-  return folder !== undefined && existsSync(join(folder, POLICY_KEY));
+  return folderHas(await findMeshFolder(undefined), POLICY_KEY);
 }
 
 function show(

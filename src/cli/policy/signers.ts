@@ -3,7 +3,7 @@
 import { signedBy } from '../../admin/directives/contents.ts';
 import { retiredShortKeys } from '../../admin/directives/retired-keys.ts';
 import { type Admin, keyHolder } from '../../admin/folder/admins.ts';
-import { ADMINS } from '../../admin/folder/create.ts';
+import { ADMINS } from '../../admin/folder/files.ts';
 import { namesOf } from '../../admin/names.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { short } from '../../base/text.ts';

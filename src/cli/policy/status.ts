@@ -1,28 +1,35 @@
 import { contentsOf, policyIn, removalsOf, signedBy } from '../../admin/directives/contents.ts';
-import { type PolicyContext, type PolicyFlags, withPolicyContext } from '../../admin/directives/context.ts';
-import { coverageLines, coverageNotes, isComplete } from '../../admin/directives/coverage.ts';
+import { coverageLines, coverageNotes } from '../../admin/directives/coverage.ts';
 import { linesOf, shownLine } from '../../admin/directives/difference.ts';
-import { isSettled, say } from '../../admin/directives/publish.ts';
-import { retiredKeyLines, signedByRetiredKeys } from '../../admin/directives/retired-keys.ts';
-import { watch } from '../../admin/directives/watch.ts';
+import { retiredKeyLines } from '../../admin/directives/retired-keys.ts';
+import { type MeshSnapshot, policyStatus, readMesh } from '../../admin/directives/status.ts';
 import { adminName } from '../../admin/folder/admins.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExplainedError, printable, quote } from '../../base/text.ts';
-import { retirementOf } from '../../policy/retirement.ts';
+import type { DirectiveKind } from '../../policy/kinds.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { misused } from '../../terminal/complain.ts';
+import { failed, misused } from '../../terminal/complain.ts';
 import { type DocumentForm, documentText } from '../../terminal/document.ts';
 import { allValid, parseOutput, parseTimeLimit } from '../../terminal/flags.ts';
 import { renderTable } from '../../terminal/table.ts';
 import { counted } from '../../terminal/text.ts';
 import { dateTime } from '../../terminal/time.ts';
 import { adminLines, latestLines } from './signers.ts';
+import { type PolicyFlags, withTarget } from './target.ts';
+import { say } from './terminal.ts';
 
-/** Without `--wait`. A change that is spreading right now is no lag. */
-const SETTLE_MS = 3_000;
-const PARTS = ['policy', 'blocks', 'unblocks', 'revocations', 'readmissions', 'removals'] as const;
+const COMMAND = 'muster policy status';
+/** The values of `--show`. */
+const PARTS_OF_KINDS = {
+  policy: ['policy'],
+  block: ['blocks', 'unblocks'],
+  revocation: ['revocations', 'readmissions', 'removals'],
+  retirement: [],
+  certificate: [],
+} as const satisfies Record<DirectiveKind, readonly string[]>;
+const PARTS = Object.values(PARTS_OF_KINDS).flat();
 
 interface StatusFlags extends PolicyFlags {
   readonly show?: string;
@@ -35,7 +42,7 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
   const part = PARTS.find((known) => known === flags.show);
   const parsed = allValid({
     form: parseOutput(flags.output, ['text', 'json', 'yaml']),
-    wait: flags.wait === undefined ? ok(SETTLE_MS) : parseTimeLimit('--wait', flags.wait),
+    wait: flags.wait === undefined ? ok(undefined) : parseTimeLimit('--wait', flags.wait),
     show:
       part === flags.show
         ? ok(part)
@@ -43,18 +50,18 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
   });
   if (!parsed.ok) return misused(parsed.error);
   const { form, wait } = parsed.value;
-  const action = async (context: PolicyContext): Promise<ExitCode> => {
-    if (part !== undefined) return show(context, part, form);
-    const { admins } = context;
-    const { directives, clusters, members } = await watch(context, context.directives, wait, (view) =>
-      flags.wait === undefined ? isSettled(view) : isComplete(view.clusters),
-    );
-    const retiredKeys = context.keys.filter((key) => retirementOf(directives, key) !== undefined);
-    const endangered = signedByRetiredKeys(directives).map(({ kind, name, signer }) => ({ kind, name, signer }));
+  return withTarget(COMMAND, flags, async (target, invocation) => {
+    if (part !== undefined) {
+      const read = await readMesh(target, { mayUseFolderKey: true }, invocation);
+      return read.ok ? show(read.value, part, form) : failed(COMMAND, read.error);
+    }
+    const status = await policyStatus(target, { waitMs: wait }, invocation);
+    if (!status.ok) return failed(COMMAND, status.error);
+    const { mesh, id: server, admins, directives, clusters, members, retiredKeys, endangered, isMet } = status.value;
     if (form === 'text') {
       const coverage = coverageLines(clusters, policyIn(directives) === undefined ? 'Up to date:  ' : undefined);
       say(
-        `Mesh ${printable(context.mesh)}, as ${context.id} sees it`,
+        `Mesh ${printable(mesh)}, as ${server} sees it`,
         ...summaryOf(directives, retiredKeys, admins),
         ...(admins === undefined ? [] : adminLines(admins, members, directives)),
         ...coverage,
@@ -62,23 +69,21 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
         ...retiredKeyLines(directives),
       );
     } else {
-      const { mesh, id: server } = context;
       const keys = {
         retiredKeys,
-        signedByRetiredKeys: endangered,
+        signedByRetiredKeys: endangered.map(({ kind, name, signer }) => ({ kind, name, signer })),
         ...(admins && { admins: admins.map(({ name, publicKey }) => ({ name, publicKey })) }),
       };
       sayDocument({ mesh, server, checksum: directives.checksum, ...contentsOf(directives), ...keys, clusters }, form);
     }
-    return isComplete(clusters) && endangered.length === 0 ? ExitCode.ok : ExitCode.unmet;
-  };
-  return withPolicyContext('muster policy status', flags, action, { mayUseFolderKey: true });
+    return isMet ? ExitCode.ok : ExitCode.unmet;
+  });
 }
 
 function summaryOf(
   directives: Directives,
   retiredKeys: readonly string[],
-  admins: PolicyContext['admins'],
+  admins: MeshSnapshot['admins'],
 ): readonly string[] {
   const { policy, blocks, revocations, readmissions } = contentsOf(directives);
   const signers = Array.from(directives.values(), ({ signer }) => signer);
@@ -86,24 +91,30 @@ function summaryOf(
     (key) =>
       `${adminName(key, admins) ?? shortKey(key)} has signed ${counted(signers.filter((signer) => signer === key).length, 'directive')}`,
   );
+  const lines: Record<DirectiveKind, readonly string[]> = {
+    policy: [`Policy:       ${policy === null ? 'none' : `signed ${signedBy(policy, admins)}`}`],
+    block: [`Blocks:       ${blocks.length}`, ...latestLines(blocks, admins, 'blocks')],
+    revocation: [
+      `Revocations:  ${revocations.length}`,
+      ...latestLines(
+        revocations.map(({ id, version, signer }) => ({ name: id, version, signer })),
+        admins,
+        'revocations',
+      ),
+      ...(readmissions.length > 0 ? [`Readmissions: ${readmissions.length}`] : []),
+    ],
+    retirement: [],
+    certificate: [],
+  };
   return [
-    `Policy:       ${policy === null ? 'none' : `signed ${signedBy(policy, admins)}`}`,
-    `Blocks:       ${blocks.length}`,
-    ...latestLines(blocks, admins, 'blocks'),
-    `Revocations:  ${revocations.length}`,
-    ...latestLines(
-      revocations.map(({ id, version, signer }) => ({ name: id, version, signer })),
-      admins,
-      'revocations',
-    ),
-    ...(readmissions.length > 0 ? [`Readmissions: ${readmissions.length}`] : []),
+    ...Object.values(lines).flat(),
     ...(shares.length > 1 ? [`Keys:         ${shares.join(', ')}`] : []),
     ...(retiredKeys.length > 0 ? [`Retired keys: ${retiredKeys.map(shortKey).join(', ')}`] : []),
   ];
 }
 
 function show(
-  { directives, admins }: PolicyContext,
+  { directives, admins }: MeshSnapshot,
   part: (typeof PARTS)[number],
   form: DocumentForm | 'text',
 ): ExitCode {
@@ -126,6 +137,7 @@ function show(
       dateTime(new Date(each.from)),
     ]);
   } else {
+    part satisfies 'policy';
     if (policy === null) throw new ExplainedError('no policy is in force');
     // A file must get the exact text, so that applying it changes nothing.
     say((process.stdout.isTTY ? linesOf(policy.text).map(shownLine) : linesOf(policy.text)).join('\n'));

@@ -203,6 +203,18 @@ export const CROSSING: readonly Planted[] = [
     expected: { boundaries: /middleware-knows-no-memberlist.*p-empty/ },
   },
   {
+    what: 'an import of a command in admin',
+    file: 'src/admin/p-cli.ts',
+    code: "export type { X } from '../cli/p-empty.ts';",
+    expected: { boundaries: /admin-imports-by-the-table.*src\/cli/ },
+  },
+  {
+    what: 'an import of the terminal in admin',
+    file: 'src/admin/p-terminal.ts',
+    code: "export type { X } from '../terminal/p-empty.ts';",
+    expected: { boundaries: /admin-imports-by-the-table.*src\/terminal/ },
+  },
+  {
     what: 'a folder that is not in the table',
     file: 'src/extra/p-base.ts',
     code: "export { invariant } from '../base/invariant.ts';",
@@ -324,5 +336,7 @@ export const ALLOWED: readonly Planted[] = [
 /** Files that the planted files import. */
 export const IMPORTED_FILES: Readonly<Record<string, string>> = {
   'src/node/p-circle.ts': "import { here } from './p-circle-back.ts';\nexport const there = (): number => here();",
+  'src/cli/p-empty.ts': 'export type X = number;',
+  'src/terminal/p-empty.ts': 'export type X = number;',
   'test/fixture.ts': "export { tmpdir as fixture } from 'node:os';",
 };

@@ -8,6 +8,7 @@ import { newUserKey } from '../../../../src/security/user-key.ts';
 import type { Directive } from '../../../../src/store/directive.ts';
 import { freeze } from '../../../helpers/fake-time.ts';
 import { MESH, PolicyAuthor } from '../../../helpers/policy-author.ts';
+import { recordingInvocation } from '../../../helpers/recording-invocation.ts';
 
 const author = new PolicyAuthor();
 const genuine = author.sign('alice');
@@ -18,8 +19,7 @@ afterEach(() => void vi.restoreAllMocks());
 /** Searches among servers that each hold one directive, and reach `reach` clusters. */
 async function search(held: Readonly<Record<string, Directive>>, reach: number) {
   const { pem, publicKey } = newUserKey();
-  const warnings: unknown[] = [];
-  vi.spyOn(process.stderr, 'write').mockImplementation((text) => warnings.push(text) > 0);
+  const run = { ...recordingInvocation(), ended: new AbortController().signal };
   vi.spyOn(PolicyServer, 'ofAuthServer').mockImplementation(({ id }) => {
     const server = {
       held: async () => ok({ mesh: MESH, cluster: id, keys: [publicKey, author.publicKey], directives: [held[id]] }),
@@ -36,8 +36,8 @@ async function search(held: Readonly<Record<string, Directive>>, reach: number) 
   }));
   const sources = { caFile: undefined, list: { mesh: MESH, clusters }, named: undefined };
   const requirements = { key: createPrivateKey(pem), refused: new Map<string, string>() };
-  const { id, directives } = await openAuthServer('muster block', sources, requirements, new AbortController().signal);
-  return { id, directives: [...directives.values()], warnings };
+  const { id, directives } = await openAuthServer(sources, requirements, run);
+  return { id, directives: [...directives.values()], warnings: run.warnings };
 }
 
 it.each([2, 1])(
@@ -61,7 +61,7 @@ it.each([2, 1])('a server with an invalid signature is passed over, if all reach
   expect(await search({ eu: damaged, us: genuine }, reach)).toEqual({
     id: 'us',
     directives: [genuine],
-    warnings: ['muster block: passed over eu: it has sent directives whose signature is invalid\n'],
+    warnings: ['passed over eu: it has sent directives whose signature is invalid'],
   });
   await expect(search({ eu: damaged, us: damaged }, reach)).rejects.toThrow('no auth server can be used');
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { noFolder } from '../../../../src/admin/folder/keys.ts';
+import { noFolder } from '../../../../src/admin/folder/find.ts';
 
 test.each([
   [undefined, 'no folder here has a clusters.yaml'],

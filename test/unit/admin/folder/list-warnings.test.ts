@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createFolder } from '../../../../src/admin/folder/create.ts';
-import { readClusterList } from '../../../../src/admin/folder/keys.ts';
+import { readClusterList } from '../../../../src/admin/folder/list-file.ts';
 import { warnOfSlips } from '../../../../src/admin/folder/list-warnings.ts';
-import { runInvite } from '../../../../src/admin/invitation/invite.ts';
+import { runInvite } from '../../../../src/cli/invite/invite.ts';
+import { adminTerminal } from '../../../../src/cli/policy/terminal.ts';
 import { createAuthority } from '../../../../src/security/authority.ts';
 
 const listWith = (lines: string): string => `mesh: acme
@@ -27,7 +28,8 @@ async function stderrOf(action: () => unknown): Promise<string> {
   }
 }
 
-const warningsOf = async (text: string): Promise<string> => stderrOf(() => warnOfSlips('clusters.yaml', text));
+const { notice } = adminTerminal('muster invite');
+const warningsOf = async (text: string): Promise<string> => stderrOf(() => warnOfSlips('clusters.yaml', text, notice));
 
 it.each([
   ['    revoked: yes', 'revoked must be true or false, got "yes", so this cluster does not count as revoked'],
@@ -66,5 +68,5 @@ it('muster invite and the commands with a policy key warn of a slip in clusters.
   await writeFile(join(dir, 'clusters.yaml'), listWith('    revoked: yes'));
   const flags = { dir, host: 'eu.example.com', output: join(parent, 'eu.yaml') };
   expect(await stderrOf(async () => expect(await runInvite('eu', flags)).toBe(0))).toContain('line 7: revoked');
-  expect(await stderrOf(async () => readClusterList(dir))).toContain('line 7: revoked');
+  expect(await stderrOf(async () => readClusterList(dir, notice))).toContain('line 7: revoked');
 });

@@ -4,17 +4,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { createFolder, findFolder } from '../../../../src/admin/folder/create.ts';
+import { createFolder } from '../../../../src/admin/folder/create.ts';
+import { findFolder } from '../../../../src/admin/folder/find.ts';
 import { firstUserFiles } from '../../../../src/admin/folder/init.ts';
+import { parseMeshName } from '../../../../src/admin/folder/mesh-name.ts';
 import { inviteCluster } from '../../../../src/admin/invitation/invite.ts';
 import { parsePolicy } from '../../../../src/auth/policy/file.ts';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../../../src/base/node-identity.ts';
 import { short } from '../../../../src/base/text.ts';
-import { type InviteFlags, parseInviteFlags, parseMeshName } from '../../../../src/cli/invite/flags.ts';
+import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/flags.ts';
 import { createAuthority } from '../../../../src/security/authority.ts';
 import { type PemCredentials, parseCredentials } from '../../../../src/security/credentials.ts';
 import { newUserKey, publicKeyOf } from '../../../../src/security/user-key.ts';
+import { invokedAt } from '../../../helpers/recording-invocation.ts';
 import { configOf } from '../../config/inputs.ts';
 
 const NOW = new Date('2026-11-21T12:00:00Z');
@@ -32,7 +35,7 @@ afterEach(async () => rm(parent, { recursive: true }));
 async function printed(id: string, flags: InviteFlags = { host: `${id}.example.com` }) {
   const invitation = parseInviteFlags(id, flags);
   if (!invitation.ok) throw new Error(invitation.error.join());
-  const invited = await inviteCluster(folder, invitation.value, NOW);
+  const invited = await inviteCluster(folder, invitation.value, invokedAt(NOW));
   if (!invited.ok) throw new Error(invited.error);
   return invited.value;
 }

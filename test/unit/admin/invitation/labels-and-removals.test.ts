@@ -9,6 +9,7 @@ import { recordRemoval } from '../../../../src/admin/folder/removals.ts';
 import { inviteCluster } from '../../../../src/admin/invitation/invite.ts';
 import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/flags.ts';
 import { createAuthority } from '../../../../src/security/authority.ts';
+import { invokedAt } from '../../../helpers/recording-invocation.ts';
 
 const NOW = Date.parse('2026-11-21T12:00:00Z');
 const HOUR_MS = 3_600_000;
@@ -25,7 +26,7 @@ afterEach(async () => rm(join(folder, '..'), { recursive: true }));
 async function invite(id: string, flags: InviteFlags, now = NOW) {
   const given = parseInviteFlags(id, flags);
   if (!given.ok) throw new Error(given.error.join());
-  const invited = await inviteCluster(folder, given.value, new Date(now));
+  const invited = await inviteCluster(folder, given.value, invokedAt(now));
   if (!invited.ok) throw new Error(invited.error);
   // Helm reads YAML 1.1.
   const file = parse(invited.value.config, { version: '1.1' }) as {

@@ -10,6 +10,7 @@ import { authCertificateProblem } from '../../../../src/auth/certificate.ts';
 import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/flags.ts';
 import { loadAuthConfig } from '../../../../src/config/auth.ts';
 import { createAuthority } from '../../../../src/security/authority.ts';
+import { recordingInvocation } from '../../../helpers/recording-invocation.ts';
 import { configOf, inputOf } from '../../config/inputs.ts';
 
 const OUTBOUND = { outbound: true };
@@ -26,7 +27,7 @@ afterEach(async () => rm(parent, { recursive: true }));
 async function invite(id: string, flags: InviteFlags = {}) {
   const invitation = parseInviteFlags(id, flags);
   if (!invitation.ok) throw new Error(invitation.error.join('\n'));
-  const invited = await inviteCluster(join(parent, 'acme'), invitation.value, new Date());
+  const invited = await inviteCluster(join(parent, 'acme'), invitation.value, recordingInvocation());
   if (!invited.ok) throw new Error(invited.error);
   const { config: file, notices } = invited.value;
   return { file, notices, settings: parse(file) as Record<string, unknown> };

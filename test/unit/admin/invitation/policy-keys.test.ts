@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, type MockInstance, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { createFolder } from '../../../../src/admin/folder/create.ts';
+import { listNewPolicyKey } from '../../../../src/admin/folder/new-policy-key.ts';
 import { inviteCluster } from '../../../../src/admin/invitation/invite.ts';
-import { listNewPolicyKey } from '../../../../src/admin/invitation/policy-keys.ts';
 import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/flags.ts';
 import { createAuthority } from '../../../../src/security/authority.ts';
 import { newUserKey } from '../../../../src/security/user-key.ts';
+import { recordingInvocation } from '../../../helpers/recording-invocation.ts';
 
 const [OLD, NEW, OTHER] = [newUserKey(), newUserKey(), newUserKey()];
 const REFUSAL = /^eu would lose the policy key \S{8}, .*--policy-key.*--drop-policy-keys$/;
@@ -33,14 +34,14 @@ afterEach(async () => {
 async function invite(flags: InviteFlags = {}, id = 'eu'): Promise<readonly string[] | undefined> {
   const given = parseInviteFlags(id, { host: `${id}.example.com`, ...flags });
   if (!given.ok) throw new Error(given.error.join());
-  const invited = await inviteCluster(path('acme'), given.value, new Date());
+  const invited = await inviteCluster(path('acme'), given.value, recordingInvocation());
   if (!invited.ok) throw new Error(invited.error);
   return (parse(invited.value.config) as { policy?: { keys: string[] } }).policy?.keys;
 }
 
 async function policyInit(name: 'policy.key' | 'policy.next.key'): Promise<void> {
   await writeFile(path(`acme/${name}`), NEW.pem);
-  await listNewPolicyKey(path('acme'), NEW.publicKey, name === 'policy.next.key');
+  await listNewPolicyKey(path('acme'), NEW.publicKey, name === 'policy.next.key', recordingInvocation());
 }
 
 const finishRotation = async (): Promise<void> => rename(path('acme/policy.next.key'), path('acme/policy.key'));

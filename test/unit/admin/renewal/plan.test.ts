@@ -4,12 +4,13 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readCa, recordRenewals } from '../../../../src/admin/folder/authority.ts';
+import { readCa } from '../../../../src/admin/folder/authority.ts';
 import { createFolder } from '../../../../src/admin/folder/create.ts';
-import { readClusterList } from '../../../../src/admin/folder/keys.ts';
+import { readClusterList } from '../../../../src/admin/folder/list-file.ts';
 import { readRecorded } from '../../../../src/admin/folder/recorded-certificates.ts';
 import { inviteCluster } from '../../../../src/admin/invitation/invite.ts';
 import { type Candidate, isRefused, planFor } from '../../../../src/admin/renewal/plan.ts';
+import { recordRenewals } from '../../../../src/admin/renewal/record.ts';
 import { draftFor, extend } from '../../../../src/admin/renewal/renewal.ts';
 import { DAY_MS } from '../../../../src/base/duration.ts';
 import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/flags.ts';
@@ -21,6 +22,7 @@ import { createAuthority } from '../../../../src/security/authority.ts';
 import { renewalDueAt, validityOf } from '../../../../src/security/certificate.ts';
 import { DirectiveSet } from '../../../../src/store/directive-set.ts';
 import { PolicyAuthor } from '../../../helpers/policy-author.ts';
+import { invokedAt, recordingInvocation } from '../../../helpers/recording-invocation.ts';
 
 const START = Date.parse('2030-01-01T12:00:00Z');
 const day = (count: number): number => START + count * DAY_MS;
@@ -41,11 +43,11 @@ async function setUp() {
   };
   const invite = async (at: number, flags: InviteFlags = {}, id = 'eu') => {
     const parsed = parseInviteFlags(id, { host: 'eu.example.com', ...flags });
-    assert.ok(parsed.ok && (await inviteCluster(folder, parsed.value, new Date(at))).ok);
+    assert.ok(parsed.ok && (await inviteCluster(folder, parsed.value, invokedAt(at))).ok);
     return recorded(id);
   };
   const listed = async () => {
-    const [cluster] = (await readClusterList(folder)).clusters;
+    const [cluster] = (await readClusterList(folder, recordingInvocation().notice)).clusters;
     assert.ok(cluster);
     return cluster;
   };

@@ -1,0 +1,37 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { err, ok, type Result } from '../../base/result.ts';
+import { printable } from '../../base/text.ts';
+import { readIfExists } from '../../files/read.ts';
+
+/** The files in the folder of a mesh. */
+export const CA_CERTIFICATE = 'ca.crt';
+export const CA_KEY = 'ca.key';
+export const CLUSTER_LIST = 'clusters.yaml';
+/** Exists after `muster remove`. */
+export const REMOVALS = 'removals.json';
+export const POLICY_KEY = 'policy.key';
+/** Exists during a rotation. */
+export const NEXT_POLICY_KEY = 'policy.next.key';
+/** With `muster init --user`. */
+export const FIRST_POLICY = 'policy.yaml';
+export const USER_KEY = 'user.key';
+/** Exists after `muster policy admin`. */
+export const ADMINS = 'admins.json';
+export const GIT_IGNORE = '.gitignore';
+
+export function folderHas(folder: string | undefined, name: string): boolean {
+  return folder !== undefined && existsSync(join(folder, name));
+}
+
+export function isTeamFolder(folder: string | undefined): boolean {
+  return folderHas(folder, ADMINS);
+}
+
+/** @returns the text, or an error message, safe to print */
+export async function readRequired(folder: string, name: string, maxBytes: number): Promise<Result<string, string>> {
+  const path = join(folder, name);
+  const text = await readIfExists(path, maxBytes);
+  if (!text.ok) return text;
+  return text.value === undefined ? err(`${printable(path)} does not exist`) : ok(text.value);
+}

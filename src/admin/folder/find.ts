@@ -1,0 +1,58 @@
+/** Finds the folder of a mesh for a command without `--dir`. */
+
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { err, ok, type Result } from '../../base/result.ts';
+import { ExplainedError, printable, short } from '../../base/text.ts';
+import { CA_KEY, CLUSTER_LIST, POLICY_KEY } from './files.ts';
+
+/**
+ * Finds the only folder of a mesh: this folder or one directly in it.
+ *
+ * @returns its path, or an error message, safe to print
+ */
+export async function findFolder(within: string): Promise<Result<string, string>> {
+  const candidates = [within, ...(await readdir(within)).map((name) => join(within, name))];
+  const hasKey = candidates.map((path) => existsSync(join(path, CA_KEY)));
+  const [found, ...others] = candidates.filter((_, at) => hasKey[at]);
+  if (found === undefined) {
+    const clone = candidates.find((path) => existsSync(join(path, CLUSTER_LIST)));
+    if (clone !== undefined) {
+      const name = clone === '.' ? 'this folder' : `the folder ${printable(clone)}`;
+      return err(
+        `${name} lacks ${CA_KEY}, which an invitation needs: copy it there, or ask somebody who has it to invite`,
+      );
+    }
+    return err(`--dir: must name the folder that "muster init" created, because no folder here has a ${CA_KEY}`);
+  }
+  if (others.length === 0) return ok(found);
+  const names = short([found, ...others].join(', '));
+  return err(`--dir: must name the folder of the mesh, because several here have a ${CA_KEY}: ${names}`);
+}
+
+/**
+ * The folder of `--dir`, or else the only one of a mesh in the working directory.
+ *
+ * @throws {ExplainedError} if there are several
+ */
+export async function findMeshFolder(dir: string | undefined): Promise<string | undefined> {
+  if (dir !== undefined) return dir;
+  const found = ['.', ...(await readdir('.'))].filter((path) =>
+    [CLUSTER_LIST, POLICY_KEY].some((name) => existsSync(join(path, name))),
+  );
+  const withList = found.filter((path) => existsSync(join(path, CLUSTER_LIST)));
+  const candidates = withList.length > 0 ? withList : found;
+  if (candidates.length <= 1) return candidates[0];
+  throw new ExplainedError(
+    `--dir must name the folder of the mesh: there are several, ${short(candidates.join(', '))}`,
+  );
+}
+
+export function noFolder(dir: string | undefined): ExplainedError {
+  const lack = dir !== undefined && existsSync(dir) ? `has no ${CLUSTER_LIST}` : 'does not exist';
+  const cause = dir === undefined ? `no folder here has a ${CLUSTER_LIST}` : `${short(dir)} ${lack}`;
+  return new ExplainedError(
+    `--dir must name the folder that "muster init" created, because ${cause}; with a CA of your own, give --server URL, --ca FILE and --key FILE; in a mesh without certificates, use --http`,
+  );
+}

@@ -1,0 +1,85 @@
+/** Reads and writes clusters.yaml. */
+
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { err, ok, type Result } from '../../base/result.ts';
+import { ExplainedError, errorMessage, printable } from '../../base/text.ts';
+import { MAX_BYTES } from '../../files/limits.ts';
+import { whileLocked } from '../../files/lock.ts';
+import { readIfExists, readSmallFile } from '../../files/read.ts';
+import { replaceLocked } from '../../files/write.ts';
+import type { AdminInvocation } from '../invocation.ts';
+import { type ClusterList, editClusterList, parseClusterList } from './cluster-list.ts';
+import { CLUSTER_LIST, readRequired } from './files.ts';
+import { warnOfSlips } from './list-warnings.ts';
+
+/** @throws {Error} */
+export async function readClusterList(folder: string, notice: AdminInvocation['notice']): Promise<ClusterList> {
+  const path = join(folder, CLUSTER_LIST);
+  const text = await readSmallFile(path, 'cluster list', path, MAX_BYTES.clusterList);
+  warnOfSlips(path, text, notice);
+  const list = parseClusterList(text);
+  if (!list.ok) throw new ExplainedError(`${path} ${list.error}`);
+  return list.value;
+}
+
+/**
+ * Changes entries of the list while it is locked. The comments and keys that the user has added stay.
+ *
+ * @param changed the id of the only cluster that changes
+ * @returns why it was not written
+ */
+export async function changeClusterList(
+  folder: string,
+  change: (list: ClusterList) => Promise<ClusterList>,
+  changed?: string,
+): Promise<string | undefined> {
+  const path = join(folder, CLUSTER_LIST);
+  const edit = async (): Promise<Result<unknown, string>> => {
+    const text = await readIfExists(path, MAX_BYTES.clusterList);
+    if (!text.ok || text.value === undefined) return text;
+    const list = parseClusterList(text.value);
+    if (!list.ok) return list;
+    const wanted = await change(list.value);
+    if (isDeepStrictEqual(wanted, list.value)) return list;
+    return replaceLocked(path, text.value, editClusterList(text.value, wanted, changed));
+  };
+  return whileLocked(path, edit).then((result) => (result.ok ? undefined : result.error), errorMessage);
+}
+
+/** The list for an operation that has locked it, and may have to undo its change. Errors are safe to print. */
+export interface LockedList {
+  /** Its path, safe to print. */
+  readonly name: string;
+  readonly list: ClusterList;
+  /** @param changed the id of the only cluster that changes */
+  write(wanted: ClusterList, changed: string): Promise<Result<unknown, string>>;
+  restore(): Promise<Result<unknown, string>>;
+}
+
+/** @param work gets a function that reads the list */
+export async function whileListLocked<Value>(
+  folder: string,
+  notice: AdminInvocation['notice'],
+  work: (read: () => Promise<Result<LockedList, string>>) => Promise<Result<Value, string>>,
+): Promise<Result<Value, string>> {
+  const path = join(folder, CLUSTER_LIST);
+  const read = async (): Promise<Result<LockedList, string>> => {
+    const text = await readRequired(folder, CLUSTER_LIST, MAX_BYTES.clusterList);
+    if (!text.ok) return text;
+    warnOfSlips(path, text.value, notice);
+    const list = parseClusterList(text.value);
+    if (!list.ok) return err(`${printable(path)} ${list.error}`);
+    let edited = text.value;
+    return ok({
+      name: printable(path),
+      list: list.value,
+      write: async (wanted, changed) => {
+        edited = editClusterList(text.value, wanted, changed);
+        return replaceLocked(path, text.value, edited);
+      },
+      restore: async () => replaceLocked(path, edited, text.value),
+    });
+  };
+  return whileLocked(path, async () => work(read));
+}

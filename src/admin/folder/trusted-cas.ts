@@ -1,0 +1,18 @@
+import { basename, join } from 'node:path';
+import { printable } from '../../base/text.ts';
+import { authoritiesOfFile } from '../../login/trust/trust.ts';
+import { CA_CERTIFICATE } from './files.ts';
+
+/**
+ * The certificates that verify the auth servers, in PEM, and the name of their file, safe to print.
+ *
+ * @param file is read in place of the folder's `ca.crt`
+ * @throws {Error}
+ */
+export async function readTrustedCas(
+  folder: string | undefined,
+  file: string | undefined,
+): Promise<{ readonly ca: string; readonly name: string }> {
+  const path = file ?? (folder === undefined ? undefined : join(folder, CA_CERTIFICATE));
+  return { ca: (await authoritiesOfFile(path)) ?? '', name: printable(basename(path ?? CA_CERTIFICATE)) };
+}

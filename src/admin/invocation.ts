@@ -1,0 +1,33 @@
+import { err, ok, type Result } from '../base/result.ts';
+import { errorMessage } from '../base/text.ts';
+import type { Invocation } from '../login/invocation.ts';
+
+/**
+ * One run of an administrator's operation. The operations print nothing: whatever the person should see or decide goes through here.
+ * All texts must be safe to print. As in an {@link Invocation}, the members are plain functions, so a context can include them.
+ */
+export interface AdminInvocation extends Pick<Invocation, 'warn' | 'confirm'> {
+  /** Shows lines of the regular output, such as what is about to change. */
+  readonly say: (...lines: readonly string[]) => void;
+  /** Like `warn`, for a problem of the folder or the mesh that any operation would meet. No command is named before it. */
+  readonly notice: (message: string) => void;
+  /** Runs long work. `describe` returns its current progress in one line. */
+  readonly withProgress: <Value>(describe: () => string, work: () => Promise<Value>) => Promise<Value>;
+  /** Like `Promise.all` for one task a cluster. Its progress is shown until `abandoned` aborts. */
+  readonly awaitClusters: <Value>(
+    activity: string,
+    tasks: readonly Promise<Value>[],
+    abandoned?: AbortSignal,
+  ) => Promise<Value[]>;
+  /** The wall time of this machine in milliseconds, which dates certificates and directives. Time limits do not use it. */
+  readonly localTime: () => number;
+}
+
+/** Returns what the steps of an operation throw as an error message, safe to print. */
+export async function resultOf<Value>(steps: () => Promise<Value>): Promise<Result<Value, string>> {
+  try {
+    return ok(await steps());
+  } catch (error) {
+    return err(errorMessage(error));
+  }
+}

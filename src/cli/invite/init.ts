@@ -1,0 +1,52 @@
+import { join } from 'node:path';
+import { CA_CERTIFICATE, CA_KEY, FIRST_POLICY, POLICY_KEY, USER_KEY } from '../../admin/folder/files.ts';
+import { firstUserFiles, initMesh } from '../../admin/folder/init.ts';
+import { parseMeshName } from '../../admin/folder/mesh-name.ts';
+import { shellWord } from '../../admin/invitation/advice.ts';
+import { ok } from '../../base/result.ts';
+import { printable } from '../../base/text.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { failed, misused } from '../../terminal/complain.ts';
+import { allValid } from '../../terminal/flags.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
+import { adminTerminal } from '../policy/terminal.ts';
+
+interface InitFlags {
+  readonly dir?: string;
+  readonly user?: string;
+}
+
+/** `muster init`: creates the folder with the CA and the policy key of a mesh. */
+export async function runInit(name: string, { dir = name, user }: InitFlags): Promise<ExitCode> {
+  const parsed = allValid({ mesh: parseMeshName(name), userFiles: user === undefined ? ok({}) : firstUserFiles(user) });
+  if (!parsed.ok) return misused(parsed.error);
+  const { mesh, userFiles } = parsed.value;
+  const created = await initMesh(dir, { mesh, userFiles }, adminTerminal('muster init'));
+  if (!created.ok) return failed('muster init', created.error);
+  const folder = printable(dir);
+  standardOutput().write(`Created ${folder} with the CA of the mesh ${mesh}.
+Keep ${folder}/${CA_KEY} secret: whoever has it can join the mesh as any cluster.
+Keep ${folder}/${POLICY_KEY} secret: whoever has it decides who may sign in to all clusters.
+
+Next, create a configuration file for each cluster. Start an agent there with it, or give it to the Helm chart:
+  muster invite prod-eu --host muster.eu.example.com > prod-eu.yaml
+  muster up prod-eu.yaml
+
+One cluster needs a --host, and two cover for each other. All further ones can dial out instead:
+  muster invite store-17 --outbound > store-17.yaml
+
+${signInAdvice(dir, user)}
+`);
+  return ExitCode.ok;
+}
+
+function signInAdvice(dir: string, user: string | undefined): string {
+  if (user === undefined) {
+    return `Then write who may sign in where (docs/guides/policy.md), and send that to all clusters:
+  muster policy apply policy.yaml`;
+  }
+  const path = (name: string): string => printable(shellWord(join(dir, name)));
+  return `Then send the policy that lets ${printable(user)} view all clusters, and sign in:
+  muster policy apply ${path(FIRST_POLICY)}
+  muster login https://muster.eu.example.com:8443 --ca ${path(CA_CERTIFICATE)} --key ${path(USER_KEY)}`;
+}

@@ -1,0 +1,59 @@
+import { fchmodSync, fstatSync } from 'node:fs';
+import { findFolder } from '../../admin/folder/find.ts';
+import { inviteCluster } from '../../admin/invitation/invite.ts';
+import { ok } from '../../base/result.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { failed, misused, warn } from '../../terminal/complain.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
+import { adminTerminal } from '../policy/terminal.ts';
+import { type InviteFlags, parseInviteFlags } from './flags.ts';
+
+const COMMAND = 'muster invite';
+const STANDARD_OUTPUT = 1;
+const OWNER_ONLY = 0o600;
+
+/** `muster invite`: issues a certificate for a cluster and prints or writes its configuration file. */
+export async function runInvite(id: string, flags: InviteFlags): Promise<ExitCode> {
+  const parsed = parseInviteFlags(id, flags);
+  if (!parsed.ok) return misused(parsed.error);
+  const folder = flags.dir === undefined ? await findFolder('.') : ok(flags.dir);
+  if (!folder.ok) return misused([folder.error]);
+  const invited = await inviteCluster(
+    folder.value,
+    { ...parsed.value, printedTo: STANDARD_OUTPUT },
+    adminTerminal(COMMAND),
+  );
+  if (!invited.ok) return failed(COMMAND, invited.error);
+  const { config, notices } = invited.value;
+  const { output, secret } = parsed.value;
+  if (output === undefined) {
+    if (secret === undefined) printWithKeys(id, config);
+    else standardOutput().write(config);
+  }
+  for (const notice of notices) warn(COMMAND, notice);
+  return ExitCode.ok;
+}
+
+function printWithKeys(id: string, config: string): void {
+  const output = standardOutput();
+  const isProtected = protectOutput();
+  output.write(config);
+  if (output.terminal) warn(COMMAND, `this contains a private key. Add "--output ${id}.yaml" to write it to a file`);
+  else if (!isProtected) warn(COMMAND, 'the output contains a private key, and others may read this file');
+}
+
+/**
+ * Gives only the owner access to the file that standard output is redirected to, since the shell usually lets others read it.
+ *
+ * @returns whether nobody else can read the file now, or standard output is no file
+ */
+function protectOutput(): boolean {
+  const output = fstatSync(STANDARD_OUTPUT);
+  if (!output.isFile() || (output.mode & 0o077) === 0) return true;
+  try {
+    fchmodSync(STANDARD_OUTPUT, OWNER_ONLY);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,15 @@
+import { err, ok, type Result } from '../../base/result.ts';
+import { DIRECTIVE_REASON } from '../../policy/reason.ts';
+import { hasPrivateKey } from '../../security/user-key.ts';
+import type { PolicyFlags } from './target.ts';
+
+export interface ReasonFlags extends PolicyFlags {
+  readonly reason?: string | undefined;
+}
+
+export function parseReason(given: string | undefined): Result<string | undefined, string> {
+  if (given === undefined) return ok(undefined);
+  if (hasPrivateKey(given)) return err('--reason: has a private key, and all clusters can read a reason');
+  const parsed = DIRECTIVE_REASON.safeParse(given);
+  return parsed.success ? ok(parsed.data) : err(`--reason: ${parsed.error.issues[0]?.message}`);
+}

@@ -1,0 +1,64 @@
+/** Turns the flags that all commands with a policy key share into the target of an operation. */
+import type { MeshResult, MeshTarget } from '../../admin/directives/context.ts';
+import type { Outcome } from '../../admin/directives/publish.ts';
+import { CLUSTER_LIST, folderHas } from '../../admin/folder/files.ts';
+import { findMeshFolder, noFolder } from '../../admin/folder/find.ts';
+import type { AdminInvocation } from '../../admin/invocation.ts';
+import { err, ok } from '../../base/result.ts';
+import { readKeyFile } from '../../login/credentials/key-file.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { nodeAccess } from '../../remote/agent/node-access.ts';
+import { attempt, failed, misused } from '../../terminal/complain.ts';
+import { allValid, parseTimeLimit } from '../../terminal/flags.ts';
+import { adminTerminal } from './terminal.ts';
+
+/** The flags of `withPolicyKey` and `withPublishing`. */
+export interface PolicyFlags {
+  readonly dir?: string | undefined;
+  readonly key?: string | undefined;
+  readonly server?: string | undefined;
+  readonly ca?: string | undefined;
+  readonly http?: string | undefined;
+  readonly yes?: boolean | undefined;
+  readonly timeout?: string | undefined;
+}
+
+/** Runs a command with its target, and reports what it throws. */
+export async function withTarget(
+  command: string,
+  flags: PolicyFlags,
+  action: (target: MeshTarget, invocation: AdminInvocation) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const parsed = allValid({
+    timeout: flags.timeout === undefined ? ok(undefined) : parseTimeLimit('--timeout', flags.timeout),
+    agent: flags.http === undefined ? ok(undefined) : nodeAccess({ http: flags.http }, process.env),
+    one: flags.http === undefined || flags.server === undefined ? ok(true) : err('give either --server or --http'),
+    ca: flags.http === undefined || flags.ca === undefined ? ok(true) : err('--ca is for --server, not for --http'),
+  });
+  if (!parsed.ok) return misused(parsed.error);
+  const { timeout, agent } = parsed.value;
+  const { dir, key: keyFile, server, ca: caFile, yes: isConfirmed } = flags;
+  return attempt(command, async () => {
+    // These three say all, and a folder that happens to be here may be that of another mesh.
+    const isComplete = [server, caFile, keyFile].every((flag) => flag !== undefined);
+    const folder = isComplete ? dir : await findMeshFolder(dir);
+    if (!folderHas(folder, CLUSTER_LIST) && agent === undefined && (caFile === undefined || server === undefined)) {
+      throw noFolder(dir);
+    }
+    const key = keyFile === undefined ? undefined : async () => readKeyFile(keyFile);
+    return action({ folder, key, server, caFile, agent, isConfirmed, timeout }, adminTerminal(command));
+  });
+}
+
+/** Runs an operation that changes the mesh, and turns its result into the exit code. */
+export async function runChange(
+  command: string,
+  flags: PolicyFlags,
+  change: (target: MeshTarget, invocation: AdminInvocation) => Promise<MeshResult<Outcome>>,
+): Promise<ExitCode> {
+  return withTarget(command, flags, async (target, invocation) => {
+    const result = await change(target, invocation);
+    if (!result.ok) return failed(command, result.error);
+    return result.value.isMet ? ExitCode.ok : ExitCode.unmet;
+  });
+}
