@@ -54,6 +54,14 @@ const TABLE = {
       'store/outbound-address.ts',
     ],
   },
+  admin: {
+    values: [...EDGE, 'store', 'auth', 'fleet', 'policy', 'remote', 'login'],
+    files: ['gateway/tunnel/auth-url.ts'],
+  },
+  'ui-server': {
+    values: [...EDGE, 'kubernetes', 'fleet', 'http', 'auth', 'gateway', 'remote', 'login', 'process'],
+    types: ['gossip'],
+  },
   terminal: { values: ['base', 'net', 'fleet', 'process'], files: ['config/yaml-writer.ts'] },
   demo: { values: [...EDGE, 'fleet', 'process', 'remote', 'terminal'] },
   cli: {
@@ -75,6 +83,8 @@ const TABLE = {
       'process',
       'remote',
       'login',
+      'admin',
+      'ui-server',
       'terminal',
     ],
   },
