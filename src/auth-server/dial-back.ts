@@ -3,12 +3,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { MAX_RELAYS } from '../base/metadata.ts';
 import { TunnelRelay } from '../gateway/dial-back/relay.ts';
 import { RelayLinks } from '../gateway/dial-back/relay-links.ts';
+import { judgeFirstBytes } from '../net/first-bytes.ts';
 import { TUNNEL_REPORT } from '../security/reports.ts';
 import type { ServerContext } from './context.ts';
 import { ReportSender } from './report-sender.ts';
 
 /** How long requests over dial-backs may take at a shutdown. */
 const DRAIN_MS = 3_000;
+/** How long a dial-back may be silent at first. After that the limits of the HTTP server apply. */
+const SILENT_MS = 15_000;
+/** The first byte of every TLS connection (RFC 8446, section 5.1). */
+const TLS_HANDSHAKE = 22;
 
 export interface DialBack {
   /** Present if the auth server relays tunnels. */
@@ -29,9 +34,12 @@ export interface DialBack {
 /**
  * Wires the part that an auth server has in dial-back, and reports it to its agent.
  *
- * @param accept gives a connection to the HTTP server
+ * @param accept gives a connection to the HTTP server, with the event of a connection before or after its TLS handshake
  */
-export function openDialBack(context: ServerContext, accept: (socket: Socket) => void): DialBack {
+export function openDialBack(
+  context: ServerContext,
+  accept: (event: 'connection' | 'secureConnection', socket: Socket) => void,
+): DialBack {
   const { config, certificate } = context;
   const report = new ReportSender(TUNNEL_REPORT, context, { relaysTunnels: false, tunnelRelays: [] });
   const relay = config.isRelay ? new TunnelRelay(context) : undefined;
@@ -40,8 +48,19 @@ export function openDialBack(context: ServerContext, accept: (socket: Socket) =>
   const serve = (socket: Socket): void => {
     if (socket.destroyed) return;
     dialledBack.set(socket, new Promise((closed) => socket.once('close', closed)));
-    socket.once('close', () => dialledBack.delete(socket));
-    accept(socket);
+    const silent = setTimeout(() => socket.destroy(), SILENT_MS).unref();
+    socket.once('close', () => {
+      clearTimeout(silent);
+      dialledBack.delete(socket);
+    });
+    judgeFirstBytes(
+      socket,
+      () => 'accepted',
+      (_isAccepted, [first]) => {
+        clearTimeout(silent);
+        accept(first === TLS_HANDSHAKE ? 'connection' : 'secureConnection', socket);
+      },
+    );
   };
   const links =
     config.outbound && certificate !== undefined

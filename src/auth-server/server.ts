@@ -73,7 +73,7 @@ export class AuthServer {
 
     const signIn = await openSignIn(context, usersFile);
     const { creation, effective, operator } = signIn;
-    const dialBack = openDialBack(context, (socket) => void app.server.emit('connection', socket));
+    const dialBack = openDialBack(context, (event, socket) => void app.server.emit(event, socket));
     const directives = keepDirectives(context, signIn);
     const ofSignIn = [creation, directives, operator, usersFile, effective, revoked];
     const parts = [...ofSignIn, certificate, publicCertificate?.source, dialBack.links];

@@ -59,6 +59,23 @@ describe('dial-back', () => {
     expect([eu, asia, store].flatMap(({ lines }) => lines.filter(({ level }) => level !== 'info'))).toEqual([]);
   });
 
+  it('has no second TLS inside at a gateway that is the relay, and a burst leaves no spare connection behind', async () => {
+    const { eu, ticket } = await startMesh();
+    const takesHttp = vi.spyOn(TunnelRelay.prototype, 'takesHttp');
+    onTestFinished(() => takesHttp.mockRestore());
+    for (let at = 0; at < 12; at += 1) {
+      const tunnel = await tunnelThrough(eu, ticket);
+      expect(await get(tunnel, `/${at}`)).toContain(`this is /${at}`);
+      tunnel.destroy();
+    }
+    expect(new Set(takesHttp.mock.results.map(({ value }) => value as boolean))).toEqual(new Set([true]));
+    await eventually({
+      what: 'only the link is left',
+      read: () => eu.front.accepted.filter(({ destroyed }) => !destroyed).length,
+      until: (open) => open === 1,
+    });
+  });
+
   it("leaves no ticket, bearer token or password in the relay's bytes", async () => {
     const relayed = recordRelayedBytes();
     const { asia, ticket } = await startMesh();

@@ -55,7 +55,7 @@ export async function connectByDialBack(member: Member, origin: Origin, options:
   const throughOthers: Attempt = async (signal) =>
     firstPath((await liveRelays(others, fetchMemberlist)).map(pathOf), signal);
   const attempts = [
-    ...(own === undefined ? [] : [secured(id, config.nodeId, config, async (signal) => own.dialBack(id, signal))]),
+    ...(own === undefined ? [] : [overOwnLink(id, own, config)]),
     ...(others.length === 0 ? [] : [throughOthers]),
   ];
   return firstPath(attempts).catch((error: unknown) => {
@@ -80,6 +80,18 @@ async function liveRelays(ids: readonly string[], fetchMemberlist: FetchMemberli
     throw new HttpError('CLUSTER_UNREACHABLE', `${ids.join(' and ')} ${ids.length === 1 ? 'is' : 'are'} down`);
   }
   return live.toSorted((a, b) => Number(b.peerState === 'HEALTHY') - Number(a.peerState === 'HEALTHY'));
+}
+
+/** A second TLS would protect nothing here, and costs both ends a handshake and its memory. Members of 0.2.0 and earlier need it. */
+function overOwnLink(id: string, relay: TunnelRelay, config: OwnCluster): Attempt {
+  return async (signal) => {
+    const socket = await relay.dialBack(id, signal);
+    if (relay.takesHttp(socket, id)) return socket;
+    return secured(id, config.nodeId, config, async () => Promise.resolve(socket))(signal).catch((error: unknown) => {
+      socket.destroy();
+      throw error;
+    });
+  };
 }
 
 /** Adds TLS inside a path. So the relay can neither read the tunnel nor lead it to another member. */

@@ -32,7 +32,7 @@ interface RelayLinksOptions {
   readonly config: OwnCluster & Pick<AuthConfig, 'relays' | 'replica'>;
   readonly fetchMemberlist: FetchMemberlist;
   readonly certificate: () => Certificate;
-  /** Gets each dial-back. A gateway begins a TLS handshake on it. */
+  /** Gets each dial-back. A gateway begins a TLS handshake on it, or sends HTTP if it is the relay itself. */
   readonly serve: (socket: Socket) => void;
   /** Gets the linked relays after each change. */
   readonly changed: (relays: readonly NodeId[]) => void;
@@ -250,7 +250,7 @@ export class RelayLinks {
   async #dialBack(route: Route, token: string, link: ControlLink): Promise<void> {
     const { serve } = this.#options;
     try {
-      serve(await this.#ask(route, { kind: 'dial-back', token }, this.#closed.signal));
+      serve(await this.#ask(route, { kind: 'dial-back', token, takesHttp: true }, this.#closed.signal));
     } catch (error) {
       link.send('failed', token);
       // The gateway has taken another path.

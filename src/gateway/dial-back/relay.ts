@@ -30,6 +30,8 @@ export class TunnelRelay {
   readonly #options: TunnelRelayOptions;
   /** By member. */
   readonly #links = new Map<string, HeldLinks>();
+  /** The dial-backs that take HTTP, with the member that has signed their request. */
+  readonly #takingHttp = new WeakMap<Socket, string>();
   readonly #warn: LimitedWarn;
   readonly #pending: PendingDialBacks;
   readonly #metrics;
@@ -51,8 +53,13 @@ export class TunnelRelay {
     return this.#links.has(member);
   }
 
+  /** Whether this auth server can send its own requests for a member over a dial-back as it is. Both ends have proven who they are. */
+  takesHttp(dialBack: Socket, member: string): boolean {
+    return this.#takingHttp.get(dialBack) === member;
+  }
+
   /**
-   * Has a member dial back, and returns that connection. The auth server of the member expects a TLS handshake on it.
+   * Has a member dial back, and returns that connection. The auth server of the member expects a TLS handshake on it, but see {@link takesHttp}.
    *
    * @throws {HttpError} CLUSTER_UNREACHABLE, CLUSTER_TIMEOUT or TOO_BUSY
    */
@@ -98,6 +105,7 @@ export class TunnelRelay {
       case 'link':
         return this.#addLink(request.client, request.replica, socket);
       case 'dial-back':
+        if (request.takesHttp === true) this.#takingHttp.set(socket, request.client);
         return this.#takeDialBack(request.client, request.token, socket);
       case 'path':
         return this.#openPath(request.member, socket);

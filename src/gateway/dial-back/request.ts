@@ -38,8 +38,8 @@ export type LinkingReplica = z.infer<typeof REPLICA>;
 const REQUEST = z.discriminatedUnion('kind', [
   /** The connection becomes the control link of the client. */
   z.object({ kind: z.literal('link'), replica: REPLICA.optional() }),
-  /** It is the dial-back that the relay has asked the client for. */
-  z.object({ kind: z.literal('dial-back'), token: z.string() }),
+  /** It is the dial-back that the relay has asked the client for. With `takesHttp`, the relay may send its own requests without a second TLS. */
+  z.object({ kind: z.literal('dial-back'), token: z.string(), takesHttp: z.boolean().optional() }),
   /** It is to lead to an outbound member. */
   z.object({ kind: z.literal('path'), member: z.string() }),
 ]);

@@ -32,6 +32,7 @@ import { awaitResponse, WAIT_HEADER, waitOf, waitPreference } from './next-hop.t
 import { type QueuedTunnel, TunnelQueue } from './queue.ts';
 import { tunnelCapacity } from './quota.ts';
 import { authoritiesOf, dialCluster, type OwnCluster } from './remote.ts';
+import { SpareConnections } from './spares.ts';
 import { readTicket, type Ticket } from './ticket.ts';
 
 const SESSION_ENDED = 'Your session has ended';
@@ -95,6 +96,7 @@ export class Gateway {
   readonly #server: Server;
   readonly #options: GatewayOptions;
   readonly #tunnels: TunnelQueue<Passenger>;
+  readonly #spares: SpareConnections;
   readonly #refusals: RefusalRecords;
   readonly #ended;
   readonly #openCount;
@@ -105,6 +107,7 @@ export class Gateway {
     this.#tunnels = new TunnelQueue(options.config.nodeId, options.capacity ?? tunnelCapacity(), ({ client }) =>
       client.destroy(Object.assign(new Error('another user needs its memory'), { code: 'displaced' })),
     );
+    this.#spares = new SpareConnections(async (cluster) => connectToCluster(cluster, options));
     this.#refusals = new RefusalRecords(options.logger);
     const { counter, gauge } = declarerIn(options.metrics.registry);
     this.#ended = counter('muster_tunnels_total', 'Tunnels that have ended or were refused, by result.', ['result']);
@@ -121,6 +124,7 @@ export class Gateway {
 
   /** Ends all tunnels, and logs them. */
   async close(): Promise<void> {
+    this.#spares.close();
     await Promise.all(this.#tunnels.all.map(async ({ client }) => once(client.destroy(), 'close')));
     this.#refusals.reportOmitted();
   }
@@ -233,7 +237,9 @@ export class Gateway {
     this.#options.blocks?.followTicket(passenger, closed, end);
     if (cluster !== own) {
       if (headers.via !== undefined) throw new HttpError('CLUSTER_UNREACHABLE', `${own} is not ${cluster}`);
-      const next = await connectToCluster(cluster, this.#options);
+      const next = await (passenger.isToAuthServer
+        ? connectToCluster(cluster, this.#options)
+        : this.#spares.take(cluster));
       // The next hop may make this user wait, which must not hold up the others.
       opened();
       const certificate = this.#options.certificate();

@@ -14,8 +14,8 @@ const IDLE_MS = 100_000;
 export const PROXY_REMEDY = 'run the command with "muster proxy --"';
 /** The most capacity. A relay has two of its 8,192 connections for each tunnel of a user's share. */
 export const MAX_CAPACITY = 5_000;
-/** What an auth server needs by itself, and for its most costly tunnel, rounded up from `npm run bench -- open-tunnels`. */
-const [OWN_BYTES, TUNNEL_BYTES] = [112 << 20, 256 << 10];
+/** What an auth server needs by itself, and for its most costly tunnel, the one through another relay, by `npm run bench -- open-tunnels`. */
+const [OWN_BYTES, TUNNEL_BYTES] = [104 << 20, 224 << 10];
 
 /** How many tunnels fit into a memory limit. Default: that of the container or service or, without one, a quarter of the machine. */
 export function tunnelCapacity(bytes = memoryLimit()): number {

@@ -18,9 +18,9 @@ function fill(quota: Quota, person: string, most = Number.POSITIVE_INFINITY) {
 describe('limits of tunnels', () => {
   it.each([
     [64, 100],
-    [256, 461],
-    [512, 1_280],
-    [1_536, 4_000],
+    [256, 556],
+    [512, 1_493],
+    [1_280, 4_000],
     [65_536, 4_000],
   ])('with %i MiB, a user gets %i, and is told why', (mebibytes, share) => {
     expect(fill(new TunnelQuota('eu', tunnelCapacity(mebibytes * MIB)), 'argo')).toMatchObject({
