@@ -29,6 +29,7 @@ import { ESTABLISHED, establish, LINGER_MS, splice } from '../forwarding.ts';
 import { connectToCluster } from './connect.ts';
 import { CLIENT_HEADER, readForwarded, reportClient } from './forwarded-client.ts';
 import { awaitResponse, WAIT_HEADER, waitOf, waitPreference } from './next-hop.ts';
+import { OverloadRetries } from './overload.ts';
 import { type QueuedTunnel, TunnelQueue } from './queue.ts';
 import { tunnelCapacity } from './quota.ts';
 import { authoritiesOf, dialCluster, type OwnCluster } from './remote.ts';
@@ -97,6 +98,7 @@ export class Gateway {
   readonly #options: GatewayOptions;
   readonly #tunnels: TunnelQueue<Passenger>;
   readonly #spares: SpareConnections;
+  readonly #retries = new OverloadRetries();
   readonly #refusals: RefusalRecords;
   readonly #ended;
   readonly #openCount;
@@ -239,7 +241,7 @@ export class Gateway {
       if (headers.via !== undefined) throw new HttpError('CLUSTER_UNREACHABLE', `${own} is not ${cluster}`);
       const next = await (passenger.isToAuthServer
         ? connectToCluster(cluster, this.#options)
-        : this.#spares.take(cluster));
+        : this.#retries.run(cluster, passenger.deadline, closed, async () => this.#spares.take(cluster)));
       // The next hop may make this user wait, which must not hold up the others.
       opened();
       const certificate = this.#options.certificate();

@@ -5,8 +5,8 @@ import { ASSURED, MAX_ASSURED, memoryRemedy, PROXY_REMEDY, TunnelQuota } from '.
 const MAX_OPENING = 32;
 /** So many may wait beyond those that fit into memory. After that, a user may have only as many waiting as are assured. */
 const MAX_SURPLUS = 500;
-/** So long before its deadline, a tunnel is no longer slowed down. */
-const HURRY_MS = 10_000;
+/** So long before its deadline, a tunnel is no longer slowed down. client-go gives a discovery request 32 s, with its `CONNECT`. */
+const HURRY_MS = 25_000;
 /** The longest time for which arriving connections keep the queue from moving. */
 const YIELD_MS = 100;
 

@@ -1,0 +1,59 @@
+import { describe, expect, it, vi } from 'vitest';
+import { OverloadRetries } from '../../../../src/gateway/tunnel/overload.ts';
+import { HttpError } from '../../../../src/http/middleware/errors.ts';
+import { freeze } from '../../../helpers/fake-time.ts';
+
+/**
+ * Connects so many times at once. Each attempt takes 5 s.
+ *
+ * @param outcomeOf gets the number of the attempt
+ */
+async function burst(
+  count: number,
+  outcomeOf: (at: number) => HttpError['code'] | 'open',
+  closed = new AbortController(),
+) {
+  freeze('setTimeout', 'performance');
+  const [retries, startedAt] = [new OverloadRetries(), performance.now()];
+  let attempts = 0;
+  const open = async (): Promise<string> => {
+    attempts += 1;
+    const outcome = outcomeOf(attempts);
+    await new Promise((resolve) => setTimeout(resolve, 5_000));
+    if (outcome !== 'open') throw new HttpError(outcome, 'failed');
+    return outcome;
+  };
+  const calls = Array.from({ length: count }, async () =>
+    retries.run('store', startedAt + 50_000, closed.signal, open).catch(({ code }: HttpError) => code),
+  );
+  await vi.runAllTimersAsync();
+  return { results: [...new Set(await Promise.all(calls))], attempts, tookMs: performance.now() - startedAt };
+}
+
+describe('a connection that fails in a burst', () => {
+  it('is repeated if the whole burst has timed out', async () => {
+    expect(await burst(32, (at) => (at <= 32 ? 'CLUSTER_TIMEOUT' : 'open'))).toMatchObject({ results: ['open'] });
+  });
+
+  it.each(['CLUSTER_TIMEOUT', 'CLUSTER_UNREACHABLE'] as const)(
+    'with %s is repeated if another got through',
+    async (code) => {
+      expect(await burst(2, (at) => (at === 2 ? code : 'open'))).toMatchObject({ results: ['open'], attempts: 3 });
+    },
+  );
+
+  it.each([
+    [1, 'CLUSTER_TIMEOUT'],
+    [32, 'CLUSTER_UNREACHABLE'],
+    [32, 'CLUSTER_DEAD'],
+  ] as const)('is not repeated if all %i fail with %s', async (count, code) => {
+    expect(await burst(count, () => code)).toMatchObject({ results: [code], attempts: count });
+  });
+
+  it('is given up before Go gives up, or when its client has gone', async () => {
+    expect((await burst(32, () => 'CLUSTER_TIMEOUT')).tookMs).toBeLessThanOrEqual(55_000);
+    const closed = new AbortController();
+    closed.abort();
+    expect((await burst(32, () => 'CLUSTER_TIMEOUT', closed)).attempts).toBe(32);
+  });
+});
