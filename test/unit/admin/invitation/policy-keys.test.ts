@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, type MockInstance, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { createFolder } from '../../../../src/admin/folder/create.ts';
 import { listNewPolicyKey } from '../../../../src/admin/folder/new-policy-key.ts';
@@ -15,18 +15,17 @@ const [OLD, NEW, OTHER] = [newUserKey(), newUserKey(), newUserKey()];
 const REFUSAL = /^eu would lose the policy key \S{8}, .*--policy-key.*--drop-policy-keys$/;
 
 let parent = '';
-let stderr: MockInstance;
+let invocation = recordingInvocation();
 const path = (name: string): string => join(parent, name);
 const read = async (name: string): Promise<string> => readFile(path(name), 'utf8');
 
 beforeEach(async () => {
   parent = await mkdtemp(join(tmpdir(), 'muster-policy-keys-'));
-  stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  invocation = recordingInvocation();
   await createFolder(path('acme'), 'acme', await createAuthority('acme', new Date()), { 'policy.key': OLD.pem });
   await invite({ output: path('eu.yaml') });
 });
 afterEach(async () => {
-  stderr.mockRestore();
   await rm(parent, { recursive: true });
 });
 
@@ -34,14 +33,14 @@ afterEach(async () => {
 async function invite(flags: InviteFlags = {}, id = 'eu'): Promise<readonly string[] | undefined> {
   const given = parseInviteFlags(id, { host: `${id}.example.com`, ...flags });
   if (!given.ok) throw new Error(given.error.join());
-  const invited = await inviteCluster(path('acme'), given.value, recordingInvocation());
+  const invited = await inviteCluster(path('acme'), given.value, invocation);
   if (!invited.ok) throw new Error(invited.error);
   return (parse(invited.value.config) as { policy?: { keys: string[] } }).policy?.keys;
 }
 
 async function policyInit(name: 'policy.key' | 'policy.next.key'): Promise<void> {
   await writeFile(path(`acme/${name}`), NEW.pem);
-  await listNewPolicyKey(path('acme'), NEW.publicKey, name === 'policy.next.key', recordingInvocation());
+  await listNewPolicyKey(path('acme'), NEW.publicKey, name === 'policy.next.key', invocation);
 }
 
 const finishRotation = async (): Promise<void> => rename(path('acme/policy.next.key'), path('acme/policy.key'));
@@ -86,7 +85,7 @@ describe.each([
 
   it('needs no flag after "muster policy init" has replaced the key', async () => {
     await policyInit('policy.key');
-    expect(String(stderr.mock.calls).includes('new invitations take away the policy key')).toBe(isListed);
+    expect(String(invocation.warnings).includes('new invitations take away the policy key')).toBe(isListed);
     expect(await again()).toEqual([NEW.publicKey]);
   });
 
