@@ -52,16 +52,32 @@ export function namesAfter(name: string): Names {
   return { cluster: name, context: name, user: loginUserOf(name) };
 }
 
-interface Variable {
+export interface Variable {
   readonly name: string;
   readonly value: string;
+  /** The name of a variable that must not stay beside it. */
+  readonly replaces?: string;
 }
 
-/** The `exec` of a user with this variable, in place of one with the same name. */
-export function withVariable(exec: Fields, variable: Variable): Fields {
+function isNamed(variable: unknown, name: string | undefined): boolean {
+  return name !== undefined && isRecord(variable) && variable['name'] === name;
+}
+
+/** The `exec` of a user with this variable, in place of those that it replaces or that have the same name. */
+export function withVariable(exec: Fields, { replaces, ...variable }: Variable): Fields {
   const env: readonly unknown[] = Array.isArray(exec['env']) ? exec['env'] : [];
-  const isSame = (each: unknown): boolean => isRecord(each) && each['name'] === variable.name;
-  return { ...exec, env: env.some(isSame) ? env.map((each) => (isSame(each) ? variable : each)) : [...env, variable] };
+  const isSame = (each: unknown): boolean => isNamed(each, variable.name);
+  const kept = env.filter((each) => !isNamed(each, replaces));
+  return {
+    ...exec,
+    env: kept.some(isSame) ? kept.map((each) => (isSame(each) ? variable : each)) : [...kept, variable],
+  };
+}
+
+/** The variables in the `exec` of a user, by name. */
+export function variablesIn({ exec }: Fields): ReadonlyMap<unknown, unknown> {
+  const env: readonly unknown[] = isRecord(exec) && Array.isArray(exec['env']) ? exec['env'] : [];
+  return new Map(env.filter(isRecord).map(({ name, value }) => [name, value]));
 }
 
 export function originOf({ mesh, name }: Pick<Entry, 'mesh' | 'name'>): Origin {

@@ -1,11 +1,18 @@
+import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isRecord } from '../../base/json.ts';
 import { ok, type Result } from '../../base/result.ts';
-import type { Entry, KubeconfigDocument } from '../../kubernetes/kubeconfig/document.ts';
+import { codeOf } from '../../files/read.ts';
+import {
+  type Entry,
+  type KubeconfigDocument,
+  type Variable,
+  variablesIn,
+} from '../../kubernetes/kubeconfig/document.ts';
 import { KubeconfigFiles } from '../../kubernetes/kubeconfig/files.ts';
 import { removeMembers } from '../../kubernetes/kubeconfig/merge.ts';
 import { namesForLogin, signedInNames } from '../../kubernetes/kubeconfig/names.ts';
-import { CREDENTIAL_COMMAND, LOGIN_DIR, profileFolder } from './credential-file.ts';
+import { CREDENTIAL_COMMAND, LOGIN_DIR, profileFolder, SHARED_CONTEXT } from './credential-file.ts';
 import { personalKubeconfigs, usesOnlyProxy } from './kubeconfigs.ts';
 
 /** The context of a login for a cluster. */
@@ -69,16 +76,36 @@ export function addLogins(
   program: readonly string[],
 ): ReadonlyMap<string, LoginContext> {
   const contexts = new Map<string, LoginContext>();
-  const folder = { name: LOGIN_DIR, value: profileFolder(process.env) };
+  const folder = profileFolder(process.env);
   for (const [entry, names] of namesForLogin(document, entries)) {
     const { context: name } = names;
     contexts.set(entry.name, { name, isRenamed: name !== entry.name && !document.contexts.has(name) });
     document.setCluster(entry, names);
-    document.setLogin(entry, [...program, ...CREDENTIAL_COMMAND, entry.mesh, entry.name], names, folder);
+    const variable = folderVariable(variablesIn(document.users.fieldsOf(names.user)), folder);
+    document.setLogin(entry, [...program, ...CREDENTIAL_COMMAND, entry.mesh, entry.name], names, variable);
   }
   const [first] = contexts.values();
   if (first !== undefined && document.currentContext === '') document.currentContext = first.name;
   return contexts;
+}
+
+/** An entry that logins in several folders write names none of them: the kubectl of one job would act as the user of another. */
+function folderVariable(present: ReadonlyMap<unknown, unknown>, folder: string): Variable {
+  const named = present.get(LOGIN_DIR);
+  const isShared = present.has(SHARED_CONTEXT.name) || (typeof named === 'string' && isOtherFolder(named, folder));
+  return isShared ? { ...SHARED_CONTEXT, replaces: LOGIN_DIR } : { name: LOGIN_DIR, value: folder };
+}
+
+/** A folder that does not exist has no login, as when the kubeconfig comes from another machine. */
+function isOtherFolder(named: string, folder: string): boolean {
+  if (named === folder) return false;
+  let found: string | undefined;
+  try {
+    found = realpathSync(named);
+    return found !== realpathSync(folder);
+  } catch (error) {
+    return found !== undefined || codeOf(error) !== 'ENOENT';
+  }
 }
 
 /** The command line that starts `muster` in a kubeconfig that {@link addLogins} has written; undefined if it has none. */
@@ -94,13 +121,8 @@ export async function readLoginFolders(): Promise<ReadonlySet<string>> {
   const document = await new KubeconfigFiles(personalKubeconfigs(process.env)).read();
   if (!document.ok) return new Set();
   const { users } = document.value;
-  const variables = users.names.flatMap((name): unknown => {
-    const { exec } = users.fieldsOf(name);
-    return isRecord(exec) ? exec['env'] : [];
-  });
-  return new Set(
-    variables.flatMap((each) => (isRecord(each) && each['name'] === LOGIN_DIR ? String(each['value']) : [])),
-  );
+  const folders = users.names.map((name) => variablesIn(users.fieldsOf(name)).get(LOGIN_DIR));
+  return new Set(folders.filter((folder) => typeof folder === 'string'));
 }
 
 /** Returns a function that gives the person's context for a cluster. It finds none in a kubeconfig that can not be read. */

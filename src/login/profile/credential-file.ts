@@ -26,6 +26,8 @@ const MAX_REFUSALS = 251;
 const API_VERSION = /^client\.authentication\.k8s\.io\/v1(?:alpha1|beta1)?$/;
 /** The variable in which a context names the folder of its login. Releases up to ae4f214 ignore it, and would refuse a flag. */
 export const LOGIN_DIR = 'MUSTER_LOGIN_DIR';
+/** A context has this variable in place of {@link LOGIN_DIR} once logins in several folders have written it. Each caller then uses its own. */
+export const SHARED_CONTEXT = { name: 'MUSTER_SHARED_CONTEXT', value: '1' } as const;
 /** What a kubeconfig of `muster login` calls, before the name of the mesh and the id of the cluster. */
 export const CREDENTIAL_COMMAND = ['credential', '--mesh'] as const;
 
@@ -71,6 +73,8 @@ export interface Notes {
   readonly until?: number | undefined;
   /** The URL of the tunnel to the API server, with the ticket. */
   readonly tunnel?: string | undefined;
+  /** Whether the session renews itself. The auth server is then asked for each command whether it goes on. */
+  readonly isRenewed?: true | undefined;
 }
 
 /** A credential from its file. */
@@ -138,7 +142,7 @@ export function textFor({ apiVersion }: Caller, { text }: Stored): string {
 /** The stored credential, if kubectl can use it at once. Otherwise a gateway or the auth server has to be asked. */
 export function readyCredential(file: string, cluster: string, env: Environment): Stored | undefined {
   const stored = storedCredential(file);
-  if (stored?.notes === undefined) return undefined;
+  if (stored?.notes === undefined || stored.notes.isRenewed === true) return undefined;
   const caller = callerOf(env, cluster);
   const tunnel = caller.tunnel === undefined ? stored.notes.tunnel : caller.tunnel;
   return tunnel || lastRefusal(file, caller) !== undefined || isRepeated(file) ? undefined : stored;

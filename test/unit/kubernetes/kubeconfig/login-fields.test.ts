@@ -1,5 +1,8 @@
-import { describe, expect, it } from 'vitest';
-import type { Entry } from '../../../../src/kubernetes/kubeconfig/document.ts';
+import { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type Entry, variablesIn } from '../../../../src/kubernetes/kubeconfig/document.ts';
 import { profileFolder } from '../../../../src/login/profile/credential-file.ts';
 import { afterLogin, documentOf } from '../../../helpers/kubeconfig-document.ts';
 
@@ -75,4 +78,28 @@ it("a login names its folder in place of an earlier one, and keeps the owner's v
       { name: 'BROWSER', value: 'firefox' },
     ],
   });
+});
+
+const newFolder = async () => mkdtemp(join(tmpdir(), 'muster-folder-'));
+const variablesAfter = (...folders: readonly string[]) => {
+  let text = '';
+  for (const folder of folders) {
+    vi.stubEnv('MUSTER_LOGIN_DIR', folder);
+    text = afterLogin(text, EU);
+  }
+  return Object.fromEntries(variablesIn(userIn(text)));
+};
+
+it('an entry that logins in two folders have written names neither, also after further logins', async () => {
+  const [one, other] = [await newFolder(), await newFolder()];
+  onTestFinished(async () => {
+    vi.unstubAllEnvs();
+    await Promise.all([one, other].map(async (folder) => rm(folder, { recursive: true })));
+  });
+  const link = join(other, 'link');
+  await symlink(one, link, 'junction');
+  expect(variablesAfter(one, one)).toEqual({ MUSTER_LOGIN_DIR: one });
+  expect(variablesAfter(one, link)).toEqual({ MUSTER_LOGIN_DIR: link });
+  expect(variablesAfter(one, other)).toEqual({ MUSTER_SHARED_CONTEXT: '1' });
+  expect(variablesAfter(one, other, other, one)).toEqual({ MUSTER_SHARED_CONTEXT: '1' });
 });
