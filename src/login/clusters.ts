@@ -90,6 +90,7 @@ export async function findClusters(
   const selected = members.filter(({ id, state }) => isIn(scope, id, state.labels));
   const now = Date.now();
   const inUse = new Set(previous?.clusters.filter(({ until = now }) => until >= now).map(({ id }) => id));
+  const down: string[] = [];
   const clusters = selected.flatMap((member): FoundCluster[] => {
     const { id, state } = member;
     const why = whyRevoked(server.revoked, id);
@@ -109,8 +110,10 @@ export async function findClusters(
       return [{ ...cluster, url: authUrlOf(member), hasPlaceholder: outbound, isUnannounced }];
     // Unlike other dead members, an outbound member whose relays are down probably runs.
     if (member.orphaned === true) warn(leftOut(id, relaysAreDown(state.relays)));
+    else if (!isUnannounced) down.push(id);
     return [];
   });
+  if (down.length > 0) warn(areDown(down));
   const isOffered = (member: ListedMember): boolean =>
     member.id !== server.id && member.peerState !== 'DEAD' && offersSignIn(member);
   if (!isForAllClusters(user) && server.ca !== undefined && selected.some(isOffered)) {
@@ -192,6 +195,11 @@ export function gatewaysAmong(members: readonly ListedMember[]): Profile['gatewa
 
 export function leftOut(id: string, why: string): string {
   return `${printable(id)} is left out: ${why}`;
+}
+
+function areDown(ids: readonly string[]): string {
+  const names = ids.toSorted().join(', ');
+  return ids.length === 1 ? leftOut(names, 'it is down') : `${printable(names)} are left out: they are down`;
 }
 
 function relaysAreDown(relays: readonly string[] = []): string {

@@ -7,6 +7,7 @@ import type { RequestError } from '../net/json-client.ts';
 import { hasNoSession, isBlocked } from '../remote/auth-server/client.ts';
 import type { ExecCredential } from '../remote/auth-server/responses.ts';
 import { whyRevoked } from '../remote/auth-server/revocations.ts';
+import { endedAmong } from './ended-sessions.ts';
 import type { Invocation } from './invocation.ts';
 import { loginAgain } from './login-again.ts';
 import {
@@ -17,12 +18,21 @@ import {
   lastRefusal,
   profileFolder,
   rememberRefusal,
+  SHARED_CONTEXT,
   type Stored,
   storedCredential,
   storedText,
 } from './profile/credential-file.ts';
 import { loginCommand, type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
-import { dueSessions, isRunning, nextRequestAt, renewIfDue, renewSessions, renewsItself } from './renewal.ts';
+import {
+  addSessions,
+  dueSessions,
+  isRunning,
+  nextRequestAt,
+  renewIfDue,
+  renewSessions,
+  renewsItself,
+} from './renewal.ts';
 import { checkTunnel, type Failover } from './routes/failover.ts';
 import { LoginRoutes } from './routes/login-routes.ts';
 import { avoidsTunnel, readEntry, type StoredEntry } from './routes/stored-routes.ts';
@@ -31,6 +41,7 @@ import { gatewayOf, whyProxyIsNeeded } from './routes/tunnel.ts';
 const AGAIN = 'run the command again';
 /** The caller may be a program that runs for days, and reads its kubeconfig only at its start. */
 const RESTART = `${AGAIN}, or restart the program`;
+const USE_PROXY = 'a job avoids this with "muster proxy -- PROGRAM"';
 /** The most attempts to get a token. Each further one follows a new login or a change of gateway. */
 const ATTEMPTS = 5;
 /** How often a server is asked for the account of a new session, which is ready within a moment. */
@@ -69,6 +80,10 @@ export class CredentialRequest {
     const refusal = lastRefusal(this.file, this.#caller);
     if (refusal !== undefined) throw new ExplainedError(refusal);
     let profile = await this.#profiles.of(this.#mesh);
+    if (this.#sessionIn(profile) === undefined && whyRevoked(profile.revoked, this.#id) === undefined) {
+      await addSessions(profile, [this.#id], this.#invocation);
+      profile = await this.#profiles.of(this.#mesh);
+    }
     const cluster = this.#clusterIn(profile);
     if (isRunning(cluster) && dueSessions(profile).includes(cluster)) {
       await renewIfDue(profile, (each) => each === cluster, this.#invocation);
@@ -95,31 +110,42 @@ export class CredentialRequest {
     const isOutdated = before !== undefined && this.#hasOtherTicket(before);
     const cluster = this.#clusterIn(profile);
     // The previous ticket of a shared or an extended session lasts until it expires.
-    const isReplaced = isOutdated && cluster.login !== undefined && !renewsItself(profile, cluster);
+    const isRenewed = renewsItself(profile, cluster);
+    // A shared context has the ticket of whoever has logged in last, which gives only the network path.
+    const isShared = process.env[SHARED_CONTEXT.name] === SHARED_CONTEXT.value;
+    const isReplaced = isOutdated && cluster.login !== undefined && !isRenewed && !isShared;
     let setback = isReplaced ? 'ended' : await this.#checkGateway(profile, this.#tunnel);
     if (isOutdated && setback === 'ended') {
+      if (isShared) {
+        throw this.#refusal(
+          'several logins share this kubeconfig, and its ticket has expired; give each a KUBECONFIG of its own, or use "muster proxy"',
+        );
+      }
       const files = printable(profile.kubeconfigs?.join(', ') ?? 'the kubeconfig of its shell');
       throw this.#refusal(
         `this program has read the kubeconfig of an earlier login; ${RESTART}. Your last login has written ${files}`,
       );
     }
+    // kubectl does not ask again if a gateway refuses its ticket, or if the API server still knows the token and refuses the request.
+    if (isUsable && setback === undefined && isRenewed && (await this.#hasEnded(profile))) setback = 'ended';
     if (isUsable && setback === undefined) return stored;
 
     before ??= await this.#entry();
     // Tab completion and prompts keep the terminal as standard input, but hide the messages: a login would only freeze the shell.
     let mayLogIn = this.#caller.hasTerminal && this.#invocation.isSeen;
     for (let attempts = 1; attempts <= ATTEMPTS; attempts += 1) {
-      const { signedInAt } = profile;
+      const previous = profile;
       profile = await this.#profiles.of(this.#mesh);
-      if (setback === 'ended' && profile.signedInAt === signedInAt) {
+      if (setback === 'ended' && this.#isSameSession(previous, profile)) {
         await this.#logIn(profile, mayLogIn);
         // After a 401, client-go gets a new token only for its next request.
         if (isRetry) this.#invocation.warn(`you are signed in again; if the command fails, run it again`);
         mayLogIn = false;
         profile = await this.#profiles.of(this.#mesh);
       }
-      const entry = setback === undefined && profile.signedInAt === signedInAt ? before : await this.#entry();
-      if (profile.signedInAt !== signedInAt) this.#compare(before, entry);
+      const isSame = this.#isSameSession(previous, profile);
+      const entry = setback === undefined && isSame ? before : await this.#entry();
+      if (!isSame) this.#compare(before, entry, isRenewed);
       const outcome = await this.#renew(profile, entry);
       if (typeof outcome === 'object') return outcome;
       setback = outcome;
@@ -136,11 +162,26 @@ export class CredentialRequest {
     return typeof tunnel === 'string' && new URL(tunnel).password !== URL.parse(stored?.tunnel ?? '')?.password;
   }
 
+  async #hasEnded(profile: Profile): Promise<boolean> {
+    return (await endedAmong(profile, [this.#clusterIn(profile)], this.#invocation.ended)).length > 0;
+  }
+
+  /** The renewal of another cluster also stores the login again, and may do so many times while this one waits. */
+  #isSameSession(previous: Profile, present: Profile): boolean {
+    if (previous.signedInAt === present.signedInAt) return true;
+    const [before, after] = [this.#sessionIn(previous), this.#sessionIn(present)];
+    if (after?.login === undefined || !renewsItself(present, after)) return false;
+    return before?.login === after.login && before.until === after.until;
+  }
+
+  #sessionIn({ clusters }: Profile): SignedInCluster | undefined {
+    return clusters.find(({ id }) => id === this.#id);
+  }
+
   #clusterIn(profile: Profile): SignedInCluster {
-    const { clusters, revoked } = profile;
-    const why = whyRevoked(revoked, this.#id);
+    const why = whyRevoked(profile.revoked, this.#id);
     if (why !== undefined) throw new ExplainedError(`${why}; if it was readmitted since, run ${loginCommand(profile)}`);
-    const cluster = clusters.find(({ id }) => id === this.#id);
+    const cluster = this.#sessionIn(profile);
     if (cluster !== undefined) return cluster;
     throw new ExplainedError(`you are not signed in to ${printable(this.#id)}; run ${loginCommand(profile)}`);
   }
@@ -156,13 +197,13 @@ export class CredentialRequest {
       const isRenewed = renewsItself(profile, cluster);
       const credential = isRenewed ? endingEarly(response.value.credential, cluster) : response.value.credential;
       // Without an end, nobody is warned of it.
-      const notes = { until: isRenewed ? undefined : response.value.until, tunnel };
+      const notes = isRenewed ? { isRenewed, tunnel } : { until: response.value.until, tunnel };
       // Without the file, such as on a full disk, the next command asks again.
       await this.#profiles.saveCredential(profile, id, storedText(credential, notes)).catch(() => undefined);
       return { text: JSON.stringify(credential), notes };
     }
     const { failure, message } = response.error;
-    if ((await this.#profiles.of(this.#mesh)).signedInAt !== profile.signedInAt) return 'changed';
+    if (!this.#isSameSession(profile, await this.#profiles.of(this.#mesh))) return 'changed';
     if (hasNoSession(response.error)) return 'ended';
     if (isBlocked(response.error)) throw new ExplainedError(BLOCKED_MESSAGE);
     throw failure === 'invalid_response' ? new ExplainedError(message) : new Unreached(message);
@@ -212,14 +253,15 @@ export class CredentialRequest {
   }
 
   /** Fails if a login has changed what the caller has read. */
-  #compare(before: StoredEntry, after: StoredEntry): void {
+  #compare(before: StoredEntry, after: StoredEntry, isRenewed: boolean): void {
     const { info, tunnel } = this.#caller;
     // `muster proxy` adds the new ticket itself.
     const [previous, present] = [before, after].map((entry) =>
       tunnel === null ? entry.identity : [entry.identity, entry.route],
     );
     if (info !== undefined && !isDeepStrictEqual(previous, present)) {
-      throw this.#refusal(`you are signed in again, and your kubeconfig has changed; ${RESTART}`);
+      const advice = isRenewed ? `${RESTART}; ${USE_PROXY}` : RESTART;
+      throw this.#refusal(`you are signed in again, and your kubeconfig has changed; ${advice}`);
     }
   }
 

@@ -73,6 +73,8 @@ interface LoginTask extends LoginRequest {
   readonly repeated?: { readonly profile: Profile; readonly stored: KubeconfigDocument };
   /** The login that renews itself. */
   readonly renews?: Profile;
+  /** The ids of the clusters for which it does. */
+  readonly needed?: ReadonlySet<string>;
 }
 
 /**
@@ -126,16 +128,26 @@ export async function repeatLogin(
 
 /**
  * Extends the sessions of a login by key in these clusters, or begins new ones where they have ended. The other sessions stay as they are.
+ * It also signs in to the selected clusters that the login lacks, such as one that was down, unless they have refused the user.
  *
- * @throws {Error} if it has renewed none
+ * @throws {Error} if it has renewed none of these clusters
  */
 export async function renewLogin(profile: Profile, ids: ReadonlySet<string>, invocation: Invocation): Promise<void> {
-  await repeat(profile, { renews: profile, scope: { selector: undefined, including: ids } }, invocation);
+  const { clusters, refusedBy = [], request } = profile;
+  const selector = parseLabelSelector(request?.selector ?? '');
+  if (!selector.ok) throw new ExplainedError(NOT_REPEATABLE);
+  const present = clusters.map(({ id }) => id);
+  const scope = {
+    selector: selector.value,
+    including: new Set(present.filter((id) => ids.has(id))),
+    excluding: new Set([...present, ...refusedBy].filter((id) => !ids.has(id))),
+  };
+  await repeat(profile, { renews: profile, needed: ids, scope }, invocation);
 }
 
 async function repeat(
   profile: Profile,
-  part: Pick<LoginTask, 'program' | 'scope' | 'renews'>,
+  part: Pick<LoginTask, 'program' | 'scope' | 'renews' | 'needed'>,
   invocation: Invocation,
 ): Promise<void> {
   const { mesh, kubeconfigs, request } = profile;
@@ -152,7 +164,7 @@ async function repeat(
 /** @throws {Error} if it has begun none */
 async function beginSessions(task: LoginTask, invocation: Invocation): Promise<readonly ShownSession['session'][]> {
   setMaxListeners(0, invocation.ended);
-  const { given, known, access, program, repeated, renews } = task;
+  const { given, known, access, program, repeated, renews, needed } = task;
   const hasToken = sendsToken(task.flags);
   const chosen = await chooseServer({ given, flags: task.flags, hasToken, known }, invocation);
   const { server, info, named, previous } = chosen;
@@ -182,7 +194,8 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
   const outcomes = await signInToAll(clusters, { ...gateway, login: randomUUID() }, user, access, invocation);
   if (outcomes.signedIn.length === 0 && previous?.user !== undefined)
     await storeRefusals(mesh, user, { ...outcomes, access, members });
-  if (renews !== undefined && outcomes.signedIn.length === 0) throw new ExplainedError(whyNotRenewed(outcomes));
+  const notRenewed = renews && needed && whyNotRenewed(outcomes, needed, renews);
+  if (notRenewed !== undefined && outcomes.signedIn.length === 0) throw new ExplainedError(notRenewed);
   await checkOutcomes(outcomes, { mesh, user, access }, previous, invocation);
 
   const variables = routeVariablesOf(process.env);
@@ -216,6 +229,7 @@ async function beginSessions(task: LoginTask, invocation: Invocation): Promise<r
     { ...outcomes, profile, access, members, entries, kubeconfig, command, renews },
     invocation,
   );
+  if (notRenewed !== undefined) throw new ExplainedError(notRenewed);
   // The person has had the advice at the login.
   if (renews !== undefined) return signedIn.map(({ session }) => session);
   adviseContexts(contexts, kubeconfigs, invocation);
@@ -288,8 +302,16 @@ async function checkOutcomes(
   throw new ExplainedError([notGranted(mesh, access), ...remedies].join('; '));
 }
 
-function whyNotRenewed({ leftOut: [first] }: Outcomes): string {
-  return first === undefined ? 'the cluster is down' : `${printable(first.id)}: ${first.why}`;
+/** Returns undefined if one of the needed clusters has a session now. */
+function whyNotRenewed(
+  { signedIn, leftOut }: Outcomes,
+  needed: ReadonlySet<string>,
+  { clusters }: Profile,
+): string | undefined {
+  if (signedIn.some(({ cluster }) => needed.has(cluster.id))) return undefined;
+  const first = leftOut.find(({ id }) => needed.has(id));
+  if (first !== undefined) return `${printable(first.id)}: ${first.why}`;
+  return `the cluster is down${clusters.some(({ id }) => needed.has(id)) ? '' : ', or your login does not select it'}`;
 }
 
 /** What `muster credential` needs to repeat a login. It never repeats an elevation. */

@@ -24,10 +24,12 @@ const WAIT_MS = 2 * 60_000;
 
 const ATTEMPTS = z.array(z.object({ at: z.number(), ids: z.array(z.string()), problem: z.string().optional() }));
 type Attempts = z.infer<typeof ATTEMPTS>;
+/** A session as a caller has read it. One that the login lacks has only an id. */
+type Seen = Pick<SignedInCluster, 'id' | 'until'>;
 type Caller = Pick<Invocation, 'ended' | 'warn'>;
 
 /** Whether the session in a cluster is renewed. One that an earlier login has left outside the selector is not. */
-export function renewsItself({ request }: Profile, { labels }: SignedInCluster): boolean {
+export function renewsItself({ request }: Profile, { labels }: Pick<SignedInCluster, 'labels'>): boolean {
   if (request?.staySignedIn !== true) return false;
   const selector = parseLabelSelector(request.selector ?? '');
   return selector.ok && selects(selector.value, labels);
@@ -62,34 +64,56 @@ export async function renewIfDue(
   if (result?.ok === false) caller.warn(`your login to ${printable(profile.mesh)} is not renewed: ${result.error}`);
 }
 
+/** Signs in to clusters that a login which renews itself lacks, if its selector has them. It warns of a failure, and never rejects. */
+export async function addSessions({ mesh, request }: Profile, ids: readonly string[], caller: Caller): Promise<void> {
+  if (request?.staySignedIn !== true || ids.length === 0) return;
+  const result = await renewSessions(
+    mesh,
+    ids.map((id) => ({ id })),
+    caller,
+  );
+  if (!result.ok) caller.warn(`a renewal has not added ${printable(ids.join(', '))}: ${result.error}`);
+}
+
 /**
- * Renews sessions, and with them all others that are due. Of the programs that want this at the same time, one logs in. Never rejects.
+ * Renews sessions, and with them all others that are due or have ended. Of the programs that want this at the same time, one logs in. Never rejects.
  *
  * @param seen the sessions as the caller has read them
  * @returns why none is renewed, safe to print
  */
 export async function renewSessions(
   mesh: string,
-  seen: readonly SignedInCluster[],
+  seen: readonly Seen[],
   caller: Caller,
 ): Promise<Result<undefined, string>> {
   const profiles = new Profiles();
   const renew = async (): Promise<Result<undefined, string>> => {
     const profile = await profiles.of(mesh);
-    const ends = new Map(seen.map(({ id, until }) => [id, until]));
-    const wanted = profile.clusters.filter(({ id, until }) => ends.has(id) && ends.get(id) === until);
+    const present = new Map(profile.clusters.map((cluster) => [cluster.id, cluster]));
+    const wanted = seen.filter(({ id, until }) => present.get(id)?.until === until);
     if (wanted.length === 0) return ok(undefined);
-    if (!wanted.every((cluster) => renewsItself(profile, cluster))) return err('your login has changed');
+    const sessions = wanted.flatMap(({ id }) => present.get(id) ?? []);
+    if (profile.request?.staySignedIn !== true || !sessions.every((cluster) => renewsItself(profile, cluster)))
+      return err('your login has changed');
 
     const file = profiles.renewalsOf(mesh);
     const recent = recentAttempts(file);
     const attemptsFor = (id: string) => recent.filter(({ ids }) => ids.includes(id));
-    const mayTry = ({ id }: SignedInCluster): boolean => attemptsFor(id).length < MAX_ATTEMPTS;
+    const mayTry = ({ id }: Seen): boolean => attemptsFor(id).length < MAX_ATTEMPTS;
     if (!wanted.some(mayTry)) {
       const { problem = 'its last renewals have not helped' } = attemptsFor(wanted[0]?.id ?? '').at(-1) ?? {};
       return err(`${problem} (it is tried again within a minute)`);
     }
-    const ids = new Set([...wanted, ...dueSessions(profile)].filter(mayTry).map(({ id }) => id));
+    const due = dueSessions(profile);
+    // A block or a logout ends all sessions at once, and the next command may be for another cluster.
+    const hasEndedEarly = sessions.some((cluster) => !due.includes(cluster));
+    const others = profile.clusters.filter(
+      (cluster) => !sessions.includes(cluster) && !due.includes(cluster) && renewsItself(profile, cluster),
+    );
+    const ended = hasEndedEarly
+      ? await (await import('./ended-sessions.ts')).endedAmong(profile, others, caller.ended)
+      : [];
+    const ids = new Set([...wanted, ...due, ...ended].filter(mayTry).map(({ id }) => id));
     const attempt = { at: Date.now(), ids: [...ids] };
     // Before the login, so that it also counts if this process is killed.
     if (!writeNote(file, JSON.stringify([...recent, attempt]))) return err(`${printable(file)} can not be written`);

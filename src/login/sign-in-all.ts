@@ -10,7 +10,7 @@ import type { RequestedAccess } from './requested-access.ts';
 import { type Gateway, isThere, serverBehind } from './routes/contact.ts';
 import { type LeftOut, type SignedIn, signIn } from './sign-in.ts';
 
-/** The most clusters that are asked at the same time. Each may need one of the 100 tunnels that a gateway grants a user. */
+/** The most clusters that are asked at the same time. Each may need one of the 100 tunnels of which a gateway assures a user. */
 const AT_ONCE = 64;
 /** The least time that an auth server gets to respond, if the record of its cluster does not announce it. */
 const UNANNOUNCED_MS = 1_000;

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { parse } from 'yaml';
 import { StoredPersons } from '../../src/auth/browser/stored-persons.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
+import { Profiles } from '../../src/login/profile/profile.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { startIdentityProvider } from '../helpers/identity-provider.ts';
@@ -139,7 +140,9 @@ beforeAll(async () => {
   await script('browser', 'curl --silent --location --cookie "" "$1"');
   await writeFile(join(folder, 'headlamp', 'index.html'), '');
   await writeFile(join(folder, 'token'), TOKEN);
-  await writeFile(join(folder, 'us.users'), JSON.stringify(USERS));
+  const key = parse((await runMuster(['key', 'new', join(folder, 'job.key')])).stdout) as object;
+  const job = { name: 'job', ...key, grants: [{ period: '1h' }] };
+  await writeFile(join(folder, 'us.users'), JSON.stringify({ ...USERS, users: [...USERS.users, job] }));
   await writeFile(join(folder, 'eu.users'), JSON.stringify({ rules: USERS.rules }));
 
   [api, gatewayApi] = await Promise.all([ApiServer.start('127.0.0.1', {}, { audit: true }), ApiServer.start()]);
@@ -397,6 +400,30 @@ describe('impersonation in a browser', () => {
     await browser.fetch(`${urls.eu}/logout`, { method: 'POST' });
     await eventually({ what: 'none is left', read: count, until: (left) => left === 0 });
   });
+});
+
+const endSession = async () => {
+  const name = (
+    await admin('get signins -n muster-sessions -o jsonpath={.items[?(@.spec.username=="job")].metadata.name}')
+  ).stdout;
+  await admin(`delete signin -n muster-sessions ${name}`);
+};
+
+test('a job that stays signed in has a new session by its second command, and behind muster proxy by its first', async () => {
+  await logIn('job', urls.us, '--key', join(folder, 'job.key'), '--stay-signed-in');
+  const first = await whoAmI('job');
+  await endSession();
+  await expect(whoAmI('job')).rejects.toThrow('your kubeconfig has changed');
+  const second = await whoAmI('job');
+  expect(second.username).toBe('muster:file:job');
+  expect(second.groups).not.toEqual(first.groups);
+
+  await endSession();
+  await new Profiles({ XDG_CONFIG_HOME: join(folder, 'job', '.config') }).changeKnown('acme', (known) => ({
+    ...known,
+    clusters: known.clusters.map((cluster) => ({ ...cluster, until: Date.now() })),
+  }));
+  expect(await shell('job', 'muster proxy -- kubectl auth whoami; muster logout')).toContain('muster:file:job');
 });
 
 test('impersonation names Bob through a tunnel, and with the prefix oidc: his existing binding applies', async () => {

@@ -49,6 +49,8 @@ interface KubectlCommand {
   readonly clusterFlag: string | undefined;
   /** Whether it names its own kubeconfig, in which each cluster is the context with its id. */
   readonly hasKubeconfig: boolean;
+  /** Whether it shows or changes the kubeconfig, or may need the entries of other clusters. */
+  readonly needsAllEntries: boolean;
 }
 
 export function analyse(all: readonly string[]): KubectlCommand {
@@ -62,6 +64,8 @@ export function analyse(all: readonly string[]): KubectlCommand {
     isEndless: has(/^(?:-A?wA?|--watch|--watch-only|--follow)(?:=true)?$/) || (first === 'logs' && has(/^-f$/)),
     clusterFlag: args.map((arg) => CHOOSES_CLUSTER.exec(arg)?.[1]).find((flag) => flag !== undefined),
     hasKubeconfig: has(/^--kubeconfig(?:=|$)/),
+    // An unknown flag before `config` hides the subcommand.
+    needsAllEntries: first === 'config' || (first === '' && has(/^config$/)) || has(/^--user(?:=|$)/),
   };
 }
 

@@ -1,9 +1,10 @@
 import pLimit from 'p-limit';
-import { selects } from '../../base/label-selector.ts';
+import { type LabelSelector, selects } from '../../base/label-selector.ts';
 import { escapedJson, printable, quote, short } from '../../base/text.ts';
+import type { Invocation } from '../../login/invocation.ts';
 import { type Profile, Profiles } from '../../login/profile/profile.ts';
 import { withUsableTunnels } from '../../login/proxy/serve.ts';
-import { renewIfDue } from '../../login/renewal.ts';
+import { addSessions, renewIfDue } from '../../login/renewal.ts';
 import { ensureGateways } from '../../login/routes/failover.ts';
 import { jsonIn } from '../../net/json-client.ts';
 import { ExitCode } from '../../process/exit-code.ts';
@@ -14,6 +15,7 @@ import { awaitClusters } from '../../terminal/progress.ts';
 import { type StandardOutput, standardOutput } from '../../terminal/standard-output.ts';
 import { onTerminal } from '../login/terminal.ts';
 import { analyse } from './arguments.ts';
+import { ContextFiles } from './context-files.ts';
 import { type Outcome, readAll, runIn } from './processes.ts';
 import { type Selected, selectClusters } from './selection.ts';
 
@@ -46,11 +48,7 @@ export async function runKubectl(args: readonly string[], flags: KubectlFlags): 
   const output = standardOutput();
   const read = async () => (await new Profiles().all()).filter((each) => mesh === undefined || each.mesh === mesh);
   return attempt(COMMAND, async (ended) => {
-    // Before each kubectl reads its ticket.
-    for (const profile of await read())
-      await renewIfDue(profile, ({ labels }) => selects(selector.value, labels), onTerminal(COMMAND, ended));
-    const profiles = await read();
-    const { clusters, doubts } = await selectClusters(profiles, selector.value);
+    const { profiles, clusters, doubts } = await renewAndSelect(read, selector.value, onTerminal(COMMAND, ended));
     for (const { why } of doubts) warn(COMMAND, why);
     for (const { label, leftOut } of clusters) {
       if (leftOut !== undefined) warn(COMMAND, `${printable(label)} is left out: ${leftOut.why}`);
@@ -77,6 +75,26 @@ export async function runKubectl(args: readonly string[], flags: KubectlFlags): 
   });
 }
 
+/** Renews the logins that do so by themselves, before each kubectl reads its ticket. */
+async function renewAndSelect(
+  read: () => Promise<readonly Profile[]>,
+  selector: LabelSelector,
+  invocation: Invocation,
+) {
+  const select = async () => {
+    const profiles = await read();
+    return { profiles, ...(await selectClusters(profiles, selector)) };
+  };
+  for (const profile of await read()) await renewIfDue(profile, ({ labels }) => selects(selector, labels), invocation);
+  const selection = await select();
+  const missing = selection.clusters.filter(({ leftOut }) => leftOut?.isAddable === true);
+  for (const profile of selection.profiles) {
+    const ids = missing.filter(({ mesh }) => mesh === profile.mesh).map(({ id }) => id);
+    await addSessions(profile, ids, invocation);
+  }
+  return missing.length === 0 ? selection : select();
+}
+
 /** Clusters with the same id would all run in one context of the person's kubeconfig. */
 function repeatedId(clusters: readonly Selected[]): string | undefined {
   return clusters.map(({ id }) => id).find((id, at, ids) => ids.indexOf(id) < at);
@@ -91,7 +109,7 @@ async function runInAll(
   ended: AbortSignal,
 ): Promise<Outcomes> {
   if (clusters.length === 0) return new Map();
-  const { readsInput, isEndless, hasKubeconfig } = analyse(args);
+  const { readsInput, isEndless, hasKubeconfig, needsAllEntries } = analyse(args);
   // Otherwise it may be the input of a loop in a script, or never end.
   const input = readsInput ? await readAll(process.stdin, 'standard input') : undefined;
   const idsIn = (mesh: string) => clusters.filter((cluster) => cluster.mesh === mesh).map(({ id }) => id);
@@ -105,8 +123,11 @@ async function runInAll(
     context: cluster.id,
   }));
   const limit = pLimit(isEndless ? Number.POSITIVE_INFINITY : AT_ONCE);
-  const run = async (each: (typeof contexts)[number]) =>
-    [each.cluster, await runIn(each, args, { input, output })] as const;
+  const small = hasKubeconfig || needsAllEntries ? undefined : new ContextFiles();
+  const run = async (each: (typeof contexts)[number]) => {
+    const runWith = async (kubeconfig: string) => runIn({ ...each, kubeconfig }, args, { input, output });
+    return [each.cluster, await (small === undefined ? runWith(each.kubeconfig) : small.use(each, runWith))] as const;
+  };
   const runAll = async (usable: readonly (typeof contexts)[number][]) => {
     const runs = usable.map(async (each) => limit(run, each));
     // The reader of a pipe may print to the same terminal, into the line of the progress.

@@ -4,6 +4,7 @@ import { offersSignIn } from '../../fleet/auth-server.ts';
 import { saysIncomplete } from '../../fleet/readiness.ts';
 import { isForAllClusters } from '../../login/credentials/user.ts';
 import { loginCommand, type Profile } from '../../login/profile/profile.ts';
+import { renewsItself } from '../../login/renewal.ts';
 import { SignedInNode } from '../../login/signed-in-node.ts';
 import { fetchMemberlist, type ListedMember } from '../../remote/agent/agent-api.ts';
 
@@ -22,6 +23,8 @@ interface LeftOut {
   readonly why: string;
   /** False if nobody can sign in there, or the login is for one cluster only. */
   readonly isFailure: boolean;
+  /** Whether a renewal of the login would sign in there. */
+  readonly isAddable?: boolean;
 }
 
 interface Selection {
@@ -66,7 +69,8 @@ export async function selectClusters(profiles: readonly Profile[], selector: Lab
   return { clusters, doubts };
 }
 
-function leftOutOf(member: ListedMember, { refusedBy = [], user, request }: Profile): LeftOut {
+function leftOutOf(member: ListedMember, profile: Profile): LeftOut {
+  const { refusedBy = [], user, request } = profile;
   if (!offersSignIn(member)) return { why: 'it has no auth server', isFailure: false };
   if (!isForAllClusters(user)) {
     const why = 'a token signs in to one cluster only; a key reaches all (see "muster key new --help")';
@@ -74,7 +78,8 @@ function leftOutOf(member: ListedMember, { refusedBy = [], user, request }: Prof
   }
   if (member.peerState === 'DEAD') return failure('it is down, and you have no session there');
   if (refusedBy.includes(member.id)) return failure('it has granted you no role');
-  return failure(`you have no session there; run ${loginCommand({ request })}`);
+  const why = `you have no session there; run ${loginCommand({ request })}`;
+  return { ...failure(why), isAddable: renewsItself(profile, member.state) };
 }
 
 function failure(why: string): LeftOut {

@@ -1,10 +1,13 @@
 import { isPort } from '../../base/metadata.ts';
 import { printable, quote } from '../../base/text.ts';
-import { personalKubeconfigs } from '../../login/profile/kubeconfigs.ts';
+import { keyOf, personalKubeconfigs } from '../../login/profile/kubeconfigs.ts';
+import { Profiles } from '../../login/profile/profile.ts';
 import { LOOPBACK } from '../../login/proxy/forwarder.ts';
 import { assignments, type LoopbackKubeconfig, variablesFor } from '../../login/proxy/loopback-kubeconfig.ts';
 import type { LoopbackProxy } from '../../login/proxy/loopback-proxy.ts';
 import { withSharedProxy, withTemporaryProxy } from '../../login/proxy/serve.ts';
+import { readTargets } from '../../login/proxy/targets.ts';
+import { dueSessions, renewIfDue } from '../../login/renewal.ts';
 import { ExitCode } from '../../process/exit-code.ts';
 import { endSoon, nextSignal } from '../../process/process.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';
@@ -34,8 +37,9 @@ export async function runProxy(program: readonly string[], flags: ProxyFlags): P
   }
   const options = { personal: personalKubeconfigs(process.env), context: flags.context, port };
   let code: number | undefined;
-  const own = await attempt(COMMAND, async () => {
+  const own = await attempt(COMMAND, async (ended) => {
     if (program.length > 0) {
+      await renewImpersonations(ended);
       code = await withTemporaryProxy(
         (line) => warn(COMMAND, line),
         options,
@@ -55,6 +59,18 @@ export async function runProxy(program: readonly string[], flags: ProxyFlags): P
     return ExitCode.ok;
   });
   return code ?? own;
+}
+
+/** A new session has another group for impersonation, which the program reads only at its start. */
+async function renewImpersonations(ended: AbortSignal): Promise<void> {
+  const profiles = new Profiles();
+  const due = (await profiles.all()).filter((profile) => dueSessions(profile).length > 0);
+  if (due.length === 0) return;
+  const keys = new Set(
+    (await readTargets(profiles)).filter(({ user }) => user['as'] !== undefined).map(({ key }) => key),
+  );
+  const caller = { ended, warn: (line: string) => warn(COMMAND, line) };
+  for (const profile of due) await renewIfDue(profile, ({ id }) => keys.has(keyOf(profile.mesh, id)), caller);
 }
 
 async function runWith(kubeconfig: LoopbackKubeconfig, program: readonly string[]): Promise<number> {

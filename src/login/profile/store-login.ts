@@ -105,7 +105,8 @@ function merged(login: NewLogin, previous: Profile | undefined): Profile {
     const present = (cluster: SignedInCluster): SignedInCluster =>
       profile.clusters.find(({ id }) => id === cluster.id) ?? withUser(cluster, previous.user);
     const added = profile.clusters.filter(({ id }) => !previous.clusters.some((cluster) => cluster.id === id));
-    return { ...profile, clusters: [...previous.clusters.map(present), ...added], refusedBy: previous.refusedBy };
+    const all = [...previous.clusters.map(present), ...added];
+    return { ...profile, clusters: all, refusedBy: refusedBy(login, previous, all) };
   }
   const kept = previous?.clusters.filter(goesOn).map((cluster) => withUser(cluster, previous.user)) ?? [];
   const clusters = [...profile.clusters, ...kept];

@@ -5,7 +5,7 @@ import { codeOf } from '../../files/read.ts';
 import { LINGER_MS } from '../../gateway/forwarding.ts';
 
 export const LOOPBACK = '127.0.0.1';
-/** The most open connections, for all clusters together. A gateway grants a user 100 tunnels to each. */
+/** The most open connections, for all clusters together. */
 export const MAX_CONNECTIONS = 500;
 /** How long a client may take to send its first byte. */
 const HELLO_MS = 10_000;

@@ -83,7 +83,9 @@ export async function readEntry(profiles: Profiles, mesh: string, id: string): P
 async function readExcerpt(path: string, mesh: string, id: string): Promise<KubeconfigDocument | undefined> {
   const text = await readKubeconfigText(path);
   if (!text.ok || text.value === undefined) return undefined;
-  const parsed = parseKubeconfigText(text.value.replaceAll(LIST_ITEM, (item) => (item.includes(id) ? item : '')));
+  // As a whole value: a short id is a part of many others, and of every certificate.
+  const mentions = (item: string): boolean => item.includes(`"${id}"`) || item.includes(` ${id}\n`);
+  const parsed = parseKubeconfigText(text.value.replaceAll(LIST_ITEM, (item) => (mentions(item) ? item : '')));
   if (!parsed.ok) return undefined;
   const document = new KubeconfigDocument(new KubeconfigFile(parsed.value));
   return loginContextsOf(document).some(({ key }) => key === keyOf(mesh, id)) ? document : undefined;

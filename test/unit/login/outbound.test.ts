@@ -147,13 +147,16 @@ describe('muster login to an outbound cluster', () => {
     expect(await problemOfFirst()).toContain(`us (through ${eu.url}) can not be reached: us has no link; log in again`);
   });
 
-  it('says that the relays of an orphan are down, and nothing of a cluster that is dead itself', async () => {
+  it('says that the relays of an orphan are down, and names a cluster that is dead itself', async () => {
     const { clusters, warnings } = await startGateway([
       outbound('crashed', { peerState: 'DEAD' }),
       outbound('orphan', { peerState: 'DEAD', orphaned: true, state: { relays: ['asia', 'us'] } }),
     ]);
     expect(clusters).toEqual([]);
-    expect(warnings).toEqual([expect.stringContaining('orphan is left out: its relays are down (asia, us); log in')]);
+    expect(warnings).toEqual([
+      expect.stringContaining('orphan is left out: its relays are down (asia, us); log in'),
+      'crashed is left out: it is down',
+    ]);
   });
 
   it.each([

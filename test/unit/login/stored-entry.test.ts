@@ -53,5 +53,5 @@ it.each([
 it('a request for a token does not parse the entries of the whole fleet', async () => {
   const parsing = vi.spyOn(parser, 'parseKubeconfigText');
   await entryIn(WRITTEN);
-  expect(parsing.mock.calls).toEqual([[expect.not.stringContaining('edge-2')]]);
+  expect(parsing.mock.calls).toEqual([[expect.not.stringMatching(/edge-2|edge-10\.test/)]]);
 });
