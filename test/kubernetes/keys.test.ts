@@ -4,7 +4,7 @@ import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
-import { calculateJwkThumbprint, type JWK } from 'jose';
+import { calculateJwkThumbprint, decodeJwt, type JWK } from 'jose';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { SIGN_INS } from '../../src/auth/sessions/store.ts';
@@ -30,7 +30,7 @@ import { Laptop } from './laptop.ts';
 const GUIDE = await readFile('docs/guides/keys.md', 'utf8');
 const blocks = (language: string): readonly string[] =>
   Array.from(GUIDE.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms')), ([, text = '']) => text);
-const [[CREATE = '', SIGN_IN = '', STAY = ''], [USERS = ''], [CI_JOB = '']] = [
+const [[CREATE = '', SIGN_IN = '', STAY = '', HOURLY = ''], [USERS = ''], [CI_JOB = '']] = [
   blocks('sh'),
   blocks('yaml'),
   blocks('bash'),
@@ -38,6 +38,7 @@ const [[CREATE = '', SIGN_IN = '', STAY = ''], [USERS = ''], [CI_JOB = '']] = [
 const SHOP = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'shop' } };
 
 const members: AuthProcess[] = [];
+const running = new Map<string, AuthProcess>();
 const apis: ApiServer[] = [];
 let folder: string;
 let laptop: Laptop;
@@ -46,6 +47,8 @@ let gateway: string;
 /** The agent of prod-eu. */
 let agent: string;
 let keyLine: string;
+let users: string;
+let eu: ApiServer;
 let us: ApiServer;
 
 const path = (...names: readonly string[]): string => join(folder, ...names);
@@ -78,10 +81,15 @@ async function start({ id, config }: Awaited<ReturnType<typeof invite>>, cluster
     auth: { ...config.auth, usersFile: path('users.yaml'), ...auth },
   };
   await writeFile(path(`${id}.yaml`), JSON.stringify(settings));
+  await run(id);
+  return `http://127.0.0.1:${http}`;
+}
+
+async function run(id: string): Promise<void> {
   const up = new AuthProcess([path(`${id}.yaml`)], ['up']);
   members.push(up);
+  running.set(id, up);
   await up.ready();
-  return `http://127.0.0.1:${http}`;
 }
 
 async function startApiServer(id: string): Promise<ApiServer> {
@@ -116,10 +124,11 @@ beforeAll(async () => {
   await outputOf(['init', 'acme', '--dir', path('acme')]);
   await copyFile(path('acme', 'ca.crt'), path('ca.crt'));
   keyLine = (await shell(CREATE)).stdout;
-  await writeFile(path('users.yaml'), USERS.replace(/publicKey: .*\n/, keyLine));
+  const auditor = `  - { name: auditor, groups: [ci], ${(await shell('muster key new auditor.key')).stdout.trim()} }\n`;
+  users = USERS.replace(/publicKey: .*\n/, keyLine).replace(/^rules:/m, `${auditor}$&`);
+  await writeFile(path('users.yaml'), users);
 
-  const [eu, other] = await Promise.all([startApiServer('eu'), startApiServer('us')]);
-  us = other;
+  [eu, us] = await Promise.all([startApiServer('eu'), startApiServer('us')]);
   const host = `--host=${laptop.server}`;
   const first = await invite('prod-eu', host, `--gossip-port=${euGossip}`, `--auth-port=${euAuth}`);
   const second = await invite('prod-us', host, `--gossip-port=${usGossip}`, `--auth-port=${usAuth}`);
@@ -169,6 +178,27 @@ step('two parallel CI jobs of the guide deploy to both clusters, and leave no se
   }
   await untilNoSessionIsLeft();
 });
+
+const jobOf = (name: string) => ({ XDG_CONFIG_HOME: path(`job-${name}`), KUBECONFIG: path('shared.kubeconfig') });
+const loginOf = (name: string) => `muster login ${gateway} --ca ca.crt --key ${name}.key -l env=store >/dev/null`;
+const actsAs = (name: string) => ({ code: 0, stdout: expect.stringContaining(`:signin-${name}-`) });
+
+step(
+  'two jobs with their own folders keep their identities in a shared kubeconfig, also after further logins',
+  async () => {
+    const whoami = 'kubectl auth whoami -o jsonpath={.status.userInfo.username}';
+    await shell(loginOf('deploy'), jobOf('deploy'));
+    expect(await shell(whoami, jobOf('nobody'))).toMatchObject(actsAs('deploy-bot'));
+    await shell(`${loginOf('auditor')}; ${loginOf('auditor')}`, jobOf('auditor'));
+    const [first, second, third] = await Promise.all(
+      ['deploy', 'auditor', 'nobody'].map(async (name) => shell(whoami, jobOf(name))),
+    );
+    expect.soft(first).toMatchObject(actsAs('deploy-bot'));
+    expect.soft(second).toMatchObject(actsAs('auditor'));
+    expect.soft(third).toMatchObject({ code: 1, stderr: expect.stringContaining('you are not signed in') });
+    await Promise.all(['deploy', 'auditor'].map(async (name) => shell('muster logout', jobOf(name))));
+  },
+);
 
 step('a key reaches an outbound cluster, also after the five minutes, and is not stored', async () => {
   const login = 'muster login https://muster.eu.example.com:8443 --ca ca.crt --key deploy.key -l env=store';
@@ -365,10 +395,129 @@ step(
     await leave(0, 'prod-eu', 'prod-us', 'store');
     expect(await shell('muster kubectl -l env=prod -- get pods --namespace shop')).toMatchObject({ code: 0 });
     await expireInUs();
-    expect((await shell(PODS)).stderr).toContain('you are signed in again, and your kubeconfig has changed');
+    expect((await shell(PODS)).stderr).toMatch(
+      /you are signed in again, and your kubeconfig has changed.*muster proxy/,
+    );
     expect(await shell(PODS)).toMatchObject({ code: 0 });
   },
 );
+
+const podsIn = (id: string): string => PODS.replace('prod-us', id);
+
+step('--stay-signed-in: the hourly job of the guide works at once after its sessions have expired', async () => {
+  // From now on, the route to prod-eu is direct, and no login waits for the timeouts of the other direct routes.
+  laptop.reachOnly(gateway, eu.url);
+  expect(await shell('nft add rule ip laptop reach meta l4proto tcp reject with tcp reset')).toMatchObject({ code: 0 });
+  await writeFile(path('report.sh'), `#!/bin/sh -e\n${PODS}\n${podsIn('store')}\n`, { mode: 0o755 });
+  await expireInUs();
+  expect(await shell(HOURLY)).toEqual({
+    code: 0,
+    stdout: '',
+    stderr: 'No resources found in shop namespace.\n'.repeat(2),
+  });
+});
+
+const untilUsIs = async (wanted: string) =>
+  eventually({
+    what: `prod-us is ${wanted}`,
+    deadlineMs: 60_000,
+    read: async () => (await (await fetch(`${agent}/api/v1alpha1/memberlist`)).json()) as readonly ListedMember[],
+    until: (listed) => listed.some(({ id, peerState }) => id === 'prod-us' && peerState === wanted),
+  });
+const forgetUs = async () =>
+  profiles().changeKnown('acme', (known) => ({
+    ...known,
+    clusters: known.clusters.filter(({ id }) => id !== 'prod-us'),
+  }));
+const hasUs = async () => (await profiles().of('acme')).clusters.some(({ id }) => id === 'prod-us');
+
+step('--stay-signed-in: a login names a cluster that is down, and a renewal adds it', async () => {
+  await shell('muster logout');
+  const stopped = running.get('prod-us');
+  stopped?.kill('SIGTERM');
+  await Promise.all([stopped?.exited, untilUsIs('DEAD')]);
+  expect(await shell(STAY_LOGIN)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('prod-us is left out: it is down'),
+  });
+  await run('prod-us');
+  await untilUsIs('HEALTHY');
+  await leave(100_000, 'prod-eu');
+  expect(await shell(podsIn('prod-eu'))).toMatchObject({ code: 0 });
+  expect(await hasUs()).toBe(true);
+  // A command that needs the cluster does not wait for the next renewal.
+  for (const command of [PODS, 'muster kubectl -l env=prod -- get pods --namespace shop']) {
+    await forgetUs();
+    expect(await shell(command)).toMatchObject({ code: 0 });
+    expect(await hasUs()).toBe(true);
+  }
+});
+
+const ROUTES = { direct: 'prod-eu', gateway: 'prod-us', outbound: 'store' } as const;
+const deleteAll = (kind: string) => async () =>
+  Promise.all(apis.map(async (api) => api.run('kubectl', 'delete', kind, '-n', 'muster-sessions', '--all')));
+const ENDS = {
+  'a deleted session': deleteAll('signins'),
+  'a logout on another machine': async () =>
+    shell(`${STAY_LOGIN}; muster logout --all`, { HOME: await mkdtemp(path('other-')) }),
+  'a block and an unblock': async () => {
+    await admin('block');
+    await untilNoSessionIsLeft();
+    await admin('unblock');
+  },
+  'a deleted account': async () => {
+    const stored = await readFile(path('home', '.config', 'muster', 'acme.credentials', 'prod-eu'), 'utf8');
+    const { token } = (JSON.parse(stored) as { readonly status: { readonly token: string } }).status;
+    const account = String(decodeJwt(token).sub?.split(':').at(-1));
+    await eu.run('kubectl', 'delete', 'serviceaccount', '-n', 'muster-sessions', account);
+    await eventually({
+      what: 'the API server has forgotten the token',
+      deadlineMs: 45_000,
+      read: async () => shell('kubectl --context prod-eu --token "$TOKEN" get --raw /api', { TOKEN: token }),
+      until: ({ stderr }) => stderr.includes('must be logged in'),
+    });
+  },
+};
+
+for (const [end, route] of [
+  ['a deleted session', 'gateway'],
+  ['a logout on another machine', 'direct'],
+  ['a block and an unblock', 'outbound'],
+  ['a deleted account', 'direct'],
+] as const) {
+  step(`--stay-signed-in: after ${end} and one command (${route}), kubectl works on all routes`, async () => {
+    const inAll = async () => Promise.all(Object.values(ROUTES).map(async (id) => shell(podsIn(id))));
+    const success = [{ code: 0 }, { code: 0 }, { code: 0 }];
+    // The tokens and tickets are on the disk, and have not expired.
+    expect(await inAll()).toMatchObject(success);
+    await ENDS[end]();
+    await leave(0);
+    const first = await shell(podsIn(ROUTES[route]));
+    if (end === 'a logout on another machine') expect(first).toMatchObject({ code: 0 });
+    expect(await inAll()).toMatchObject(success);
+  });
+}
+
+step('muster doctor checks the login, its gateways and its contexts, unless an agent is named', async () => {
+  const healthy = await shell('muster doctor');
+  expect(healthy).toMatchObject({ code: 0, stdout: expect.not.stringContaining('certificate') });
+  expect(healthy.stdout).toMatch(/^ok +login .* prod-eu, prod-us, store\nok +gateway .* responds\nok +contexts /m);
+  expect(await shell('muster doctor', { MUSTER_HTTP: '127.0.0.1:8080' })).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/^problem +agent /m),
+  });
+  const block = 'nft add table ip offline; nft "add chain ip offline out { type filter hook output priority -1; }"';
+  const offline = await shell(
+    `${block}; trap 'nft delete table ip offline' EXIT
+    nft add rule ip offline out tcp dport ${new URL(gateway).port} reject with tcp reset
+    muster doctor`,
+    { KUBECONFIG: path('empty.kubeconfig') },
+  );
+  expect(offline).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/^problem +login .*^problem +gateway .*^problem +contexts .* prod-us, store;/ms),
+  });
+});
 
 step('--stay-signed-in ends with a logout, and with a login without the flag', async () => {
   expect(await shell('muster logout')).toMatchObject({ code: 0 });
@@ -415,4 +564,17 @@ step('deleting the line with the key ends its sessions in all clusters, and thei
   });
   expect(await shell(SIGN_IN)).toMatchObject({ code: 1, stderr: expect.stringContaining('No user has this key') });
   for (const { output } of members) expect(output).not.toMatch(/eyJ/);
+});
+
+step('--stay-signed-in: a program gets back in when its key is granted again', async () => {
+  await writeFile(path('users.yaml'), users);
+  await eventually({
+    what: 'both clusters know the key',
+    deadlineMs: 45_000,
+    read: async () => shell(SIGN_IN, { HOME: await mkdtemp(path('other-')) }),
+    until: ({ code, stdout }) => code === 0 && stdout.includes('prod-eu'),
+  });
+  await leave(0);
+  await shell(PODS);
+  expect(await shell(`${PODS}; ${podsIn('prod-eu')}`)).toMatchObject({ code: 0 });
 });

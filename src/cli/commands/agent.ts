@@ -128,6 +128,9 @@ Asks each peer whether it reaches this agent, so it also finds ports that are
 closed on the way back. Exits with 3 if it finds a problem. If the agent
 requires a token, set MUSTER_TOKEN. MUSTER_HTTP overrides its HTTP address.
 
+On a machine with a login and no agent, it checks your sessions, gateways and
+contexts instead.
+
 Examples:
   muster doctor
   muster doctor --config prod-eu.yaml`,

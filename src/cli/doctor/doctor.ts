@@ -19,6 +19,7 @@ import { checkAuthServer, checkOutboundSignIn } from './auth-server.ts';
 import { openCertificate } from './certificate.ts';
 import { checkClock } from './clock.ts';
 import { type Finding, revocation, warning } from './finding.ts';
+import { checkLogins, hasOnlyLogin } from './login.ts';
 import { checkOutbound } from './outbound.ts';
 import { checkPeers } from './peers.ts';
 import { checkPolicy } from './policy.ts';
@@ -32,7 +33,7 @@ export interface DoctorFlags {
 }
 
 /**
- * `muster doctor`: checks everything that an agent needs, from this host and from its peers.
+ * `muster doctor`: checks everything that an agent needs, from this host and from its peers. On a laptop it checks the login.
  *
  * @returns the exit code; `unmet` if there is a problem
  */
@@ -63,6 +64,11 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   enableDirectFallback(({ server, reason, isBypassed }) => {
     if (isBypassed) show([warning('proxy', `is bypassed for ${server}: ${reason}`)]);
   });
+  if (flags.config === undefined && (await hasOnlyLogin(node.value))) {
+    const text = `none responds at ${node.value.url.origin}, so only your login is checked: --config checks an agent`;
+    show([warning('agent', text), ...(await checkLogins())]);
+    return isHealthy ? ExitCode.ok : ExitCode.unmet;
+  }
   if ((flags.config ?? process.env['MUSTER_CONFIG']) === undefined) {
     show([{ what: 'settings', text: 'of the environment only: --config reads the file of the agent' }]);
   }
