@@ -50,7 +50,7 @@ export async function startKubelet(api: ApiServer): Promise<{ log(line: string):
     { kind: 'ServiceAccount', metadata: { name: 'default', namespace: 'shop' } },
     { kind: 'Pod', metadata: { name: 'web', namespace: 'shop' }, spec: pod },
   ].map((item) => JSON.stringify({ apiVersion: 'v1', ...item }));
-  await api.run('bash', '-c', 'kubectl create --namespace shop --filename - <<< "$1"', 'bash', items.join('\n'));
+  await api.run('bash', '-c', 'kubectl apply --namespace shop --filename - <<< "$1"', 'bash', items.join('\n'));
   return {
     log: (line) => {
       for (const follower of followers) follower.write(`${line}\n`);

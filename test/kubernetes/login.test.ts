@@ -1,10 +1,11 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
 import { connect, createServer, type Server } from 'node:tls';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -19,13 +20,19 @@ import { type Finished, type ProgramOptions, runMuster } from '../helpers/progra
 import { buildRelease, node20, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
+import { startKubelet } from './kubelet.ts';
 import { Laptop } from './laptop.ts';
+import { KINDS, writeChart } from './large-deployment.ts';
 
 const run = promisify(execFile);
 const CHROMIUM = process.env['MUSTER_TEST_CHROMIUM'] ?? '/usr/bin/chromium';
 const GRANTS = `rules: [{ when: { groups: platform }, grants: [
   { role: view, period: 1h, priority: 1 },
   { role: edit, period: 1h, namespaces: [shop] }] }]`;
+/** They have keys. */
+const DEPLOYERS = ['deployer', 'colleague'] as const;
+/** The auth servers see the memory limit that the chart gives them. */
+const CHART_MEMORY = { NODE_OPTIONS: `--import=data:text/javascript,process.constrainedMemory=()=>${256 << 20}` };
 
 interface Cluster {
   readonly url: string;
@@ -48,7 +55,12 @@ beforeAll(async () => {
   const [eu = 0, us = 0] = await reservePorts(2);
   provider = await startIdentityProvider('muster', [`https://muster.test:${eu}/login/callback`]);
   laptop = await Laptop.start(provider.url);
-  await writeFile(join(folder, 'users.yaml'), GRANTS);
+  const users = DEPLOYERS.map(async (name) => {
+    const { stdout } = await muster('key', 'new', join(folder, `${name}.key`));
+    const { publicKey } = parse(stdout) as { readonly publicKey: string };
+    return { name, publicKey, grants: [{ role: 'edit', period: '1h', namespaces: ['shop'] }] };
+  });
+  await writeFile(join(folder, 'users.yaml'), `${GRANTS}\nusers: ${JSON.stringify(await Promise.all(users))}`);
   const browser = join(folder, 'browser');
   const flags = '--headless --no-sandbox --disable-gpu --disable-quic --no-first-run --disable-background-networking';
   await writeFile(browser, `#!/bin/sh\nexec ${CHROMIUM} ${flags} --user-data-dir=${folder}/chromium --dump-dom "$1"\n`);
@@ -113,12 +125,16 @@ async function startMember(id: string, flags: readonly string[], cluster: object
       },
     }),
   );
-  return { tls: config.auth.tls, agent, up: await new AuthProcess([file], ['up']).ready() };
+  return { tls: config.auth.tls, agent, up: await new AuthProcess([file], ['up'], { env: CHART_MEMORY }).ready() };
 }
 
 /** Starts `kubectl` until the test ends, and collects its output. */
 function startKubectl(...args: readonly string[]): { output: string } {
-  const child = spawn('ip', onLaptop('kubectl', ...args), { env: person(), stdio: ['ignore', 'pipe', 'ignore'] });
+  return startKubectlIn(person(), args);
+}
+
+function startKubectlIn(env: NodeJS.ProcessEnv, args: readonly string[]): { output: string } {
+  const child = spawn('ip', onLaptop('kubectl', ...args), { env, stdio: ['ignore', 'pipe', 'ignore'] });
   onTestFinished(() => void child.kill());
   const started = { output: '' };
   child.stdout.on('data', (text: Buffer) => {
@@ -316,6 +332,15 @@ describe('clusters that only dial out, on a laptop that reaches only the gateway
     outbound.push(up);
   }
 
+  /** Signs in to `store` alone, which becomes the current context. */
+  async function signInWithKey(name: (typeof DEPLOYERS)[number]) {
+    const env = { ...person(), HOME: join(folder, name), GOGC: process.env['GOGC'] ?? '' };
+    await mkdir(env.HOME);
+    const args = [...login(eu.url), '--key', join(folder, `${name}.key`), '-l', 'region=store'];
+    expect(await runMuster(args, { env, inside: laptop.inside })).toMatchObject({ code: 0 });
+    return { env, run: async (...command: readonly string[]) => run('ip', onLaptop(...command), { env }) };
+  }
+
   beforeAll(async () => {
     [eu, us] = clusters as [Cluster, Cluster];
     release = { ...programIn(await buildRelease('deddb0c')), node: await node20(join(folder, 'node20')) };
@@ -396,6 +421,57 @@ describe('clusters that only dial out, on a laptop that reaches only the gateway
     expect((await run('kubectl', ['--context=store', ...PODS], { env })).stdout).toContain('pod/till');
     expect(await runMuster(['logout'], { env })).toMatchObject({ code: 0 });
   });
+
+  test('kubectl and Helm deploy 500 objects, while quiet streams and the requests of another user go on', async () => {
+    const [deployer, colleague] = await Promise.all([signInWithKey('deployer'), signInWithKey('colleague')]);
+    const kubelet = await startKubelet(us.api);
+    onTestFinished(() => kubelet.stop());
+    const watch = startKubectlIn(deployer.env, [...PODS, '--watch']);
+    const logs = startKubectlIn(deployer.env, ['logs', '--namespace=shop', '--follow', 'web']);
+    const show = async (pod: string, line: string) =>
+      eventually({
+        what: `the watch has ${pod}, and the log ${line}`,
+        read: () => [watch.output, logs.output] as const,
+        until: ([pods, lines]) => pods.includes(pod) && lines.includes(line),
+      });
+    await show('pod/web', 'first');
+    /** Runs a command of the deployer, and the colleague's all the while. */
+    const deploy = async (...command: readonly string[]): Promise<void> => {
+      const done = deployer.run(...command, '--namespace=shop');
+      const hasEnded = done.then(
+        () => true,
+        () => true,
+      );
+      do {
+        expect((await colleague.run('kubectl', ...PODS)).stdout).toContain('pod/web');
+      } while (!(await Promise.race([hasEnded, delay(5_000, false)])));
+      await done;
+    };
+    const count = async (selector: string): Promise<number> => {
+      const lists = Object.keys(KINDS).map(async (path) => us.api.get(`${path}?labelSelector=${selector}`));
+      return (await Promise.all(lists)).flatMap((list) => (JSON.parse(list) as { items: object[] }).items).length;
+    };
+
+    const [plain, chart] = [join(folder, 'plain'), join(folder, 'chart')];
+    await Promise.all([writeChart(plain, 'plain', 500), writeChart(chart, 'chart', 500)]);
+    await deploy('kubectl', 'apply', '--filename', join(plain, 'templates'));
+    expect(await count('plain')).toBe(500);
+    await deploy('helm', 'install', 'chart', chart);
+    expect(await count('chart=1')).toBe(500);
+    await writeChart(chart, 'chart', 500, '2');
+    await deploy('helm', 'upgrade', 'chart', chart);
+    expect(await count('chart=2')).toBe(500);
+    await deploy('helm', 'uninstall', 'chart');
+    expect(await count('chart')).toBe(0);
+
+    kubelet.log('last');
+    await us.api.run('kubectl', 'run', 'last', '--image=last', '--namespace=shop');
+    await show('pod/last', 'last');
+    expect([eu.up, ...outbound].map(({ output }) => output).join()).not.toMatch(/MaxListeners|displaced/);
+    await Promise.all(
+      [deployer, colleague].map(async ({ env }) => runMuster(['logout'], { env, inside: laptop.inside })),
+    );
+  }, 900_000);
 
   test('after the other relay is killed, kubectl still works, and muster logout ends the session there', async () => {
     const begun = (await sessionsIn(us)).filter((name) => !sessionsBefore.includes(name));
