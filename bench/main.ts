@@ -8,6 +8,7 @@ import { resultLines, resultsJson } from './harness/report.ts';
 /** All benches by their names; each is loaded when it is run. */
 const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   codec: async () => (await import('./codec.ts')).codec,
+  deploy: async () => (await import('./deploy.ts')).deploy,
   directives: async () => (await import('./directives.ts')).directives,
   failures: async () => (await import('./mesh.ts')).failures,
   files: async () => (await import('./files.ts')).files,
@@ -42,6 +43,8 @@ const USAGE = `npm run bench -- [${Object.keys(BENCHES).join('|')} …] [options
                      directives: also with every second agent of another build (its main.js)
   --program <file>   directives, http, links, login, mesh, startup: the command that is measured; default dist/src/cli/main.js
 
+deploy takes --program. It installs Kubernetes and Helm as the tests do.
+open-tunnels takes --program and --rival (the main.js of another build).
 fleet takes --nodes (default 300; each run also has a tenth of them), --settle (quiet time before each step; default 10), --interval (default 10000)
 and --program. It needs kubectl.
 service takes --nodes (default 5), --settle (default 95), --idle (default 120) and --program.
@@ -83,7 +86,7 @@ const problems = [
   ...(values.rival === undefined || isRival(values.rival)
     ? []
     : ['--rival: must be serf, plaintext or the main.js of another build']),
-  ...(values.rival === 'serf' || values.rival === 'plaintext' ? ['directives', 'sidecar'] : [])
+  ...(values.rival === 'serf' || values.rival === 'plaintext' ? ['directives', 'open-tunnels', 'sidecar'] : [])
     .filter((name) => positionals.includes(name))
     .map((name) => `--rival: for ${name} it must be the main.js of another build`),
   ...(values.rival === 'serf' && spawnSync('serf', ['version']).error !== undefined
