@@ -5,6 +5,7 @@ import { isPem, NOT_SHOWN, shownPath } from '../base/secrets.ts';
 import { printable, shortMessage } from '../base/text.ts';
 import { decodeText } from '../net/decode-text.ts';
 import { formatLimit, MAX_BYTES } from './limits.ts';
+import { conflictProblem } from './merge-conflict.ts';
 
 const CHUNK_BYTES = 1 << 16;
 
@@ -37,7 +38,7 @@ export async function readSmallFile(
     throw Object.assign(new Error(message), { code });
   }
   if (bytes === undefined) throw new Error(`the ${name} ${path} is no file of up to ${formatLimit(maxBytes)}`);
-  const text = decodeText(bytes);
+  const text = textOf(bytes, maxBytes);
   if (!text.ok) throw new Error(`the ${name} ${path} can not be read: ${text.error}`);
   return text.value.replaceAll('\r\n', '\n');
 }
@@ -50,15 +51,17 @@ export async function readPem(source: string, name: string): Promise<string> {
 /**
  * Reads a text file that need not exist, such as a kubeconfig. It may be a pipe or a device. CRLF stays.
  *
+ * @param mayConflict whether a text with a merge conflict is returned too
  * @returns its text, undefined when the file does not exist, or an error message, safe to print
  */
 export async function readIfExists(
   path: string,
   maxBytes: number = MAX_BYTES.kubeconfig,
+  { mayConflict = false } = {},
 ): Promise<Result<string | undefined, string>> {
   let text: Result<string, string>;
   try {
-    text = textOf(await readBytes(path, maxBytes), maxBytes);
+    text = textOf(await readBytes(path, maxBytes), maxBytes, mayConflict);
   } catch (error) {
     if (codeOf(error) === 'ENOENT') return ok(undefined);
     text = err(shortMessage(fileErrorReason(error)));
@@ -163,8 +166,10 @@ function* chunksOf(path: string): Generator<Buffer, void> {
   }
 }
 
-function textOf(bytes: Buffer | undefined, maxBytes: number): Result<string, string> {
-  return bytes === undefined ? err(`it is larger than ${formatLimit(maxBytes)}`) : decodeText(bytes);
+function textOf(bytes: Buffer | undefined, maxBytes: number, mayConflict = false): Result<string, string> {
+  const text = bytes === undefined ? err(`it is larger than ${formatLimit(maxBytes)}`) : decodeText(bytes);
+  const conflict = text.ok && !mayConflict ? conflictProblem(text.value) : undefined;
+  return conflict === undefined ? text : err(conflict);
 }
 
 /** Whether a path is that of a file which this process may run. */

@@ -69,7 +69,7 @@ export async function replaceLocked(
   text: string,
 ): Promise<Result<undefined, string>> {
   try {
-    const now = await readIfExists(path);
+    const now = await readIfExists(path, undefined, { mayConflict: true });
     if (!now.ok) return now;
     if (now.value !== before)
       return err(`${printable(path)} was changed by another program meanwhile; nothing was written`);

@@ -6,21 +6,49 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, errorMessage, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { whileLocked } from '../../files/lock.ts';
+import { conflictProblem, sidesOf } from '../../files/merge-conflict.ts';
 import { readIfExists, readSmallFile } from '../../files/read.ts';
 import { replaceLocked } from '../../files/write.ts';
 import type { AdminInvocation } from '../invocation.ts';
-import { type ClusterList, editClusterList, parseClusterList } from './cluster-list.ts';
+import { type ClusterList, editClusterList, type InvitedCluster, parseClusterList } from './cluster-list.ts';
 import { CLUSTER_LIST, readRequired } from './files.ts';
 import { warnOfSlips } from './list-warnings.ts';
 
-/** @throws {Error} */
-export async function readClusterList(folder: string, notice: AdminInvocation['notice']): Promise<ClusterList> {
+/**
+ * @param isUrgent whether a merge conflict is only reported. Such a list must not be written.
+ * @throws {Error}
+ */
+export async function readClusterList(
+  folder: string,
+  notice: AdminInvocation['notice'],
+  isUrgent = false,
+): Promise<ClusterList> {
   const path = join(folder, CLUSTER_LIST);
+  const ofBothSides = isUrgent ? await readConflicting(path, notice) : undefined;
+  if (ofBothSides !== undefined) return ofBothSides;
   const text = await readSmallFile(path, 'cluster list', path, MAX_BYTES.clusterList);
   warnOfSlips(path, text, notice);
   const list = parseClusterList(text);
   if (!list.ok) throw new ExplainedError(`${path} ${list.error}`);
   return list.value;
+}
+
+/** The clusters of both sides of a merge conflict. Of two entries with one id, a revoked one counts, and otherwise the later one. */
+async function readConflicting(path: string, notice: AdminInvocation['notice']): Promise<ClusterList | undefined> {
+  const read = await readIfExists(path, MAX_BYTES.clusterList, { mayConflict: true });
+  const text = (read.ok && read.value) || '';
+  const conflict = conflictProblem(text);
+  if (conflict === undefined) return undefined;
+  const [ours, theirs] = sidesOf(text).map(parseClusterList);
+  if (!(ours?.ok && theirs?.ok) || ours.value.mesh !== theirs.value.mesh) return undefined;
+  notice(`${printable(path)}: ${conflict}, so this command uses the clusters of both sides`);
+  const clusters = new Map<string, InvitedCluster>();
+  for (const cluster of [...ours.value.clusters, ...theirs.value.clusters]) {
+    const other = clusters.get(cluster.id) ?? cluster;
+    const isLater = Date.parse(cluster.notBefore) >= Date.parse(other.notBefore);
+    if (cluster.revoked === other.revoked ? isLater : cluster.revoked) clusters.set(cluster.id, cluster);
+  }
+  return { mesh: ours.value.mesh, clusters: [...clusters.values()] };
 }
 
 /**

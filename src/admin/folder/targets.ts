@@ -5,6 +5,7 @@ import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { printable } from '../../base/text.ts';
 import type { InviteArguments } from '../invitation/arguments.ts';
+import { readOutput } from '../invitation/own-settings.ts';
 import {
   ADMINS,
   CA_CERTIFICATE,
@@ -18,8 +19,8 @@ import {
 } from './files.ts';
 
 /**
- * Returns an error message, safe to print, if a file would replace the other output or a file of the mesh, under any name.
- * Call it while the cluster list is locked, so that the lock file exists.
+ * Returns an error message, safe to print, if a file would replace the other output or a file of the mesh, under any name, or if it
+ * cannot be read. Call it while the cluster list is locked, so that the lock file exists.
  */
 export async function targetProblem(
   { output, secret, printedTo }: Pick<InviteArguments, 'output' | 'secret' | 'printedTo'>,
@@ -49,7 +50,8 @@ export async function targetProblem(
     if (taken.has(identity)) return `${flag} ${printable(file)} is ${taken.get(identity)}; name another file`;
     taken.set(identity, `the file of ${flag}`);
   }
-  return undefined;
+  const existing = output === undefined ? undefined : await readOutput(output);
+  return existing?.ok === false ? existing.error : undefined;
 }
 
 /** The same for all names of a file, also of one that does not exist yet. */

@@ -1,7 +1,9 @@
 /** Carries the settings that a user has added to a cluster's file over to the file that replaces it. */
 import { stat } from 'node:fs/promises';
 import { type Document, isMap, isScalar, isSeq, visit, type YAMLMap } from 'yaml';
+import { err, ok, type Result } from '../../base/result.ts';
 import { printable, short } from '../../base/text.ts';
+import { ALL_SETTING_LIST } from '../../config/auth-settings.ts';
 import { splitAtCommas } from '../../config/layer.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, parseYaml } from '../../config/yaml.ts';
@@ -13,6 +15,12 @@ import type { Labels } from './labels.ts';
 
 const KEYS = ['gossip.tls.cert', 'gossip.tls.key', 'gossip.tls.ca', 'auth.tls.cert', 'auth.tls.key'];
 const ADDRESSES = ['cluster.apiPort', 'gossip.bind', 'gossip.advertise', 'auth.bind'];
+const SECTIONS = new Set([
+  'kubernetes',
+  'nameOverride',
+  'fullnameOverride',
+  ...ALL_SETTING_LIST.map(({ key }) => key.split('.')[0]),
+]);
 
 interface Merged {
   readonly config: string;
@@ -24,7 +32,7 @@ interface Merged {
 }
 
 /**
- * Adds to a new configuration the settings that only the existing file has, if that is a file of the same cluster.
+ * Adds to a new configuration the settings that only the existing file has, unless that file is for something else.
  *
  * @param former the last invitation, which says what `muster invite` itself has written there
  * @param replaced further settings that must go
@@ -35,9 +43,13 @@ export async function withOwnSettings(
   former: InvitedCluster | undefined,
   replaced: readonly string[],
 ): Promise<Merged> {
-  const [fresh, old] = [documentOf(config), await readDocument(path)];
-  const isSameCluster = ['nodeId', 'mesh'].every((key) => String(old?.get(key)) === fresh?.get(key));
-  if (!(isSameCluster && isMap(fresh?.contents) && isMap(old?.contents))) return { config, policyKeys: [] };
+  const [fresh, old] = [documentOf(config), await readOutput(path)].map((read) => (read.ok ? read.value : undefined));
+  if (!isMap(fresh?.contents) || old?.contents === undefined || old.contents === null)
+    return { config, policyKeys: [] };
+  if (!(isMap(old.contents) && isForCluster(old.contents, fresh.contents))) {
+    const notice = `replaced all of ${printable(path)}, because it was not a file of this cluster`;
+    return { config, policyKeys: [], notice };
+  }
   const [policyKeys, labels] = [policyKeysOf(old), labelsOf(old)];
   const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : ['kubernetes.rollingUpdate'])];
   const kept = copyMissing(old.contents, fresh.contents, skipped, '');
@@ -48,6 +60,12 @@ export async function withOwnSettings(
     labels,
     notice: `kept your settings in ${printable(path)}: ${kept.map((key) => short(key)).join(', ')}`,
   };
+}
+
+/** A file without `nodeId` has only what the user has written, such as values for the chart. */
+function isForCluster(old: YAMLMap, fresh: YAMLMap): boolean {
+  if (old.has('nodeId')) return ['nodeId', 'mesh'].every((key) => String(old.get(key)) === fresh.get(key));
+  return old.items.every(({ key }) => SECTIONS.has(String(key)));
 }
 
 /** The settings that must go if the new invitation does not have them. */
@@ -93,16 +111,22 @@ function policyKeysOf(document: Document): readonly string[] {
   return texts.map(parsePublicKey).flatMap((key) => (key.ok ? [key.value] : []));
 }
 
-async function readDocument(path: string): Promise<Document | undefined> {
+/** @returns the existing file of `--output`, if there is one, or why it must not be replaced, safe to print */
+export async function readOutput(path: string): Promise<Result<Document | undefined, string>> {
   // Reading a pipe would wait for ever.
-  if ((await stat(path).catch(() => undefined))?.isFile() !== true) return undefined;
+  if ((await stat(path).catch(() => undefined))?.isFile() !== true) return ok(undefined);
   const text = await readIfExists(path, MAX_BYTES.configuration);
-  return text.ok && text.value !== undefined ? documentOf(withPlainSpaces(text.value)) : undefined;
+  const document = text.ok ? documentOf(withPlainSpaces(text.value ?? '')) : text;
+  if (document.ok) return document;
+  const cause = text.ok ? `${printable(path)} is not YAML: ${document.error}` : document.error;
+  return err(`--output ${cause}. Its settings would be lost, so nothing was changed: correct the file, or delete it`);
 }
 
-function documentOf(text: string): Document | undefined {
+function documentOf(text: string): Result<Document, string> {
   const parsed = parseYaml(text);
-  if (!parsed.ok || !contentOf(parsed.value, { asText: true }).ok) return undefined;
+  if (!parsed.ok) return parsed;
+  const content = contentOf(parsed.value, { asText: true });
+  if (!content.ok) return content;
   const document: Document = parsed.value;
   visit(document, {
     // Its anchor may be on a setting that is replaced.
@@ -113,5 +137,5 @@ function documentOf(text: string): Document | undefined {
       if (typeof value === 'number' && String(value) !== source) scalar.value = source;
     },
   });
-  return document;
+  return ok(document);
 }

@@ -70,7 +70,7 @@ export async function replaceWhole(
   entries: readonly Entry[],
   { yes }: Pick<KubeconfigRequest, 'yes'>,
 ): Outcome {
-  const read = await readIfExists(path);
+  const read = await readIfExists(path, undefined, { mayConflict: true });
   if (!read.ok) return read;
   const text = freshDocument(entries).toString();
   if (read.value !== undefined && read.value !== text && !yes) {
