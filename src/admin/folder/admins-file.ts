@@ -6,8 +6,9 @@ import { whileLocked } from '../../files/lock.ts';
 import { readIfExists } from '../../files/read.ts';
 import { writeWhole } from '../../files/write.ts';
 import { parseCertificates } from '../../security/credentials.ts';
-import { type Admin, formatAdmins, isSignedAdmin, keyHolder, parseAdmins } from './admins.ts';
+import { type Admin, isSignedAdmin, keyHolder, parseAdmins } from './admins.ts';
 import { ADMINS, CA_CERTIFICATE, CA_KEY } from './files.ts';
+import { formatJsonList } from './json-list.ts';
 
 const PUBLIC = 0o644;
 
@@ -53,7 +54,7 @@ export async function changeAdmins(
     if (!text.ok) return text;
     const admins = parseAdmins(text.value ?? '[]');
     if (!admins.ok) return err(`${printable(path)} ${admins.error}`);
-    return ok(await writeWhole(path, formatAdmins(change(admins.value)), PUBLIC));
+    return ok(await writeWhole(path, formatJsonList(change(admins.value)), PUBLIC));
   });
   if (!written.ok) throw new ExplainedError(written.error);
 }

@@ -4,11 +4,11 @@
  */
 import type { KeyObject } from 'node:crypto';
 import * as z from 'zod';
-import { parseJson } from '../../base/json.ts';
 import { MAX_POLICY_KEYS, shortKey } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { signParts, verifyPartsNow } from '../../security/signature.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
+import { parseJsonList } from './json-list.ts';
 
 /** It is safe to print, and no public key matches it. */
 export const ADMIN_NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}._@-]{0,49}$/u;
@@ -27,18 +27,14 @@ export type Admin = z.infer<typeof ENTRY>;
 
 /** @returns the entries, whose signatures are not verified yet, or an error message that continues the file's name */
 export function parseAdmins(text: string): Result<readonly Admin[], string> {
-  const parsed = z.array(ENTRY).max(MAX_POLICY_KEYS).safeParse(parseJson(text));
-  if (parsed.success) return ok(parsed.data);
-  const [at, field] = parsed.error.issues[0]?.path ?? [];
+  const parsed = parseJsonList(text, ENTRY);
+  if (parsed.success && parsed.data.length <= MAX_POLICY_KEYS) return ok(parsed.data);
+  const [at, field] = parsed.error?.issues[0]?.path ?? [];
   const cause =
     typeof at === 'number'
       ? `entry ${at + 1} has no valid ${String(field ?? 'name')}`
       : `it must be a JSON list of at most ${MAX_POLICY_KEYS} entries`;
   return err(`is damaged: ${cause}. Restore it from Git`);
-}
-
-export function formatAdmins(admins: readonly Admin[]): string {
-  return `${JSON.stringify(admins, null, 2)}\n`;
 }
 
 export function signAdmin(name: string, publicKey: string, caKey: KeyObject): Admin {

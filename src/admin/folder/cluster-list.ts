@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Document, isCollection, isMap, isNode, isScalar, isSeq, visit, type YAMLMap } from 'yaml';
+import { type Document, isCollection, isMap, isNode, isScalar, isSeq, type Node, visit, type YAMLMap } from 'yaml';
 import * as z from 'zod';
 import { type NodeId, nodeId } from '../../base/brands.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -30,6 +30,8 @@ const PORT_RULE = 'must be a number from 1 to 65535';
 const REACHABLE_KEYS = ['authPort', 'authHost', 'gossipBindPort', 'authBindPort', 'noRelay'] as const;
 /** The keys that have a default, or that an invitation may take away. */
 const OPTIONAL_KEYS = [...REACHABLE_KEYS, 'outbound', 'relays'] as const;
+/** The keys whose lines have no comment, because scripts read them with line tools. No more than three in a row can equal those of another entry. */
+const PLAIN_KEYS = ['id', 'address', 'authPort', 'outbound', 'notBefore', 'notAfter', 'renewedAt', 'revoked'];
 
 /** A cluster in the list. It has either `address` and `authPort`, or `outbound`. */
 export interface InvitedCluster {
@@ -245,12 +247,13 @@ function editedText(text: string, wanted: ClusterList, changed: string | undefin
       if (changed !== undefined && cluster.id !== changed) continue;
       const former = clusters.items[at];
       if (isMap(former)) editCluster(document, former, cluster);
-      else clusters.set(at, document.createNode(cluster));
+      else clusters.set(at, entryNode(document, cluster));
     }
     clusters.flow = false;
   } else {
     const { comment = null, commentBefore = null } = isNode(clusters) ? clusters : {};
-    document.set('clusters', Object.assign(document.createNode(wanted.clusters), { comment, commentBefore }));
+    const entries = wanted.clusters.map((cluster) => entryNode(document, cluster));
+    document.set('clusters', Object.assign(document.createNode(entries), { comment, commentBefore }));
   }
   quoteAmbiguousTexts(document, QUOTING);
   return document.toString({ lineWidth: 0, verifyAliasOrder: false });
@@ -268,9 +271,27 @@ function editCluster(document: Document, former: YAMLMap, cluster: InvitedCluste
     // A new list would lose the comments of the old one.
     const old = former.get(key);
     if (isCollection(old) && isDeepStrictEqual(old.toJSON(), value)) continue;
+    const node = valueNode(document, cluster.id, key, value, former.flow);
+    // After a merge, a new last line could belong to the entry that another branch has appended.
+    if (!former.has(key)) former.items.splice(Math.max(1, former.items.length - 1), 0, document.createPair(key, node));
     // A scalar keeps its node, and with it its comment.
-    former.set(key, typeof value !== 'object' && isScalar(former.get(key, true)) ? value : document.createNode(value));
+    else former.set(key, typeof value !== 'object' && isScalar(former.get(key, true)) ? value : node);
   }
+}
+
+function entryNode(document: Document, cluster: InvitedCluster): Node {
+  const pairs = Object.entries(cluster).filter(([, value]) => value !== undefined);
+  return document.createNode(new Map(pairs.map(([key, value]) => [key, valueNode(document, cluster.id, key, value)])));
+}
+
+/**
+ * If two branches each append an entry, Git keeps only one copy of their common last lines, and of four common lines in a row. So a
+ * value takes one line, which ends with the id.
+ */
+function valueNode(document: Document, id: string, key: string, value: unknown, isInBraces = false): Node {
+  const node = document.createNode(value, { flow: true });
+  if (!(isInBraces || PLAIN_KEYS.includes(key))) node.comment = ` ${id}`;
+  return node;
 }
 
 function asTexts({ items }: YAMLMap): Readonly<Record<string, string>> {

@@ -5,7 +5,6 @@
 
 import { join } from 'node:path';
 import * as z from 'zod';
-import { parseJson } from '../../base/json.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
@@ -15,25 +14,27 @@ import { replaceLocked } from '../../files/write.ts';
 import type { Revocation } from '../../policy/revocation.ts';
 import { editClusterList, parseClusterList } from './cluster-list.ts';
 import { CLUSTER_LIST, REMOVALS } from './files.ts';
+import { formatJsonList, parseJsonList } from './json-list.ts';
 import { deleteRecorded } from './recorded-certificates.ts';
 
 const SECOND_MS = 1_000;
 
-const FILE = z.array(
-  z.object({
-    id: z.string(),
-    /** The last whole second at which a refused certificate can start. */
-    refusedUpTo: z.iso.datetime(),
-    revoked: z.literal(true).optional(),
-  }),
-);
+const ENTRY = z.object({
+  id: z.string(),
+  /** The last whole second at which a refused certificate can start. */
+  refusedUpTo: z.iso.datetime(),
+  revoked: z.literal(true).optional(),
+});
 
-type Removal = z.infer<typeof FILE>[number];
+type Removal = z.infer<typeof ENTRY>;
 
 /** @returns the last removal of an id, or an error message, safe to print */
 export async function readRemoval(folder: string, id: string): Promise<Result<Removal | undefined, string>> {
   const file = await read(join(folder, REMOVALS));
-  return file.ok ? ok(file.value.removals.find((each) => each.id === id)) : file;
+  if (!file.ok) return file;
+  // After a merge, an id can have an entry from each branch.
+  const entries = file.value.removals.filter((each) => each.id === id);
+  return ok(entries.toSorted((left, right) => Date.parse(right.refusedUpTo) - Date.parse(left.refusedUpTo))[0]);
 }
 
 /**
@@ -51,7 +52,7 @@ export async function recordRemoval(folder: string, id: string, removal: Revocat
     if (!file.ok) return file;
     const others = file.value.removals.filter((each) => each.id !== id);
     const removals = [...others, { id, refusedUpTo, ...(removal.revoked && { revoked: true }) }];
-    const noted = await replaceLocked(path, file.value.text, `${JSON.stringify(removals, null, 2)}\n`);
+    const noted = await replaceLocked(path, file.value.text, formatJsonList(removals));
     if (!noted.ok) return noted;
     const text = await readIfExists(listPath, MAX_BYTES.clusterList);
     if (!text.ok || text.value === undefined) return text;
@@ -67,7 +68,7 @@ export async function recordRemoval(folder: string, id: string, removal: Revocat
 async function read(path: string): Promise<Result<{ text: string | undefined; removals: readonly Removal[] }, string>> {
   const text = await readIfExists(path, MAX_BYTES.clusterList);
   if (!text.ok) return text;
-  const removals = FILE.safeParse(parseJson(text.value ?? '[]')).data;
+  const removals = parseJsonList(text.value ?? '[]', ENTRY).data;
   if (removals !== undefined) return ok({ text: text.value, removals });
   return err(`${printable(path)} is damaged: restore it, or delete it if the last removal is more than a day ago`);
 }

@@ -132,7 +132,7 @@ describe('muster invite after muster remove', () => {
   });
 
   it('names a damaged file of removals', async () => {
-    await writeFile(join(folder, 'removals.json'), '<<<<<<< HEAD');
+    await writeFile(join(folder, 'removals.json'), '[{}]');
     await expect(invite('ci', { outbound: true })).rejects.toThrow('removals.json is damaged');
   });
 });

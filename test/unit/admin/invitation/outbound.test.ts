@@ -158,7 +158,8 @@ describe('the renewal of an outbound cluster', () => {
   });
 
   it('keeps the comments among its relays', async () => {
-    await writeFile(list, (await readFile(list, 'utf8')).replace(/- "?us"?\n/, '- us # the nearest\n'));
+    const relays = 'relays:\n      - eu\n      - us # the nearest';
+    await writeFile(list, (await readFile(list, 'utf8')).replace(/relays: .*/, relays));
     await invite('store');
     expect(await readFile(list, 'utf8')).toContain('- us # the nearest');
   });
