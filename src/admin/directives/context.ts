@@ -34,6 +34,8 @@ export interface MeshTarget {
   readonly isConfirmed?: boolean | undefined;
   /** How long it waits for the clusters, in milliseconds. */
   readonly timeout?: number | undefined;
+  /** Whether it goes on in spite of a merge conflict in the list. */
+  readonly isUrgent?: boolean;
 }
 
 /** The result of an operation on a mesh. Its error is safe to print. */
@@ -55,6 +57,8 @@ export interface PolicyContext extends Asking {
   readonly isConfirmed: boolean;
   /** In milliseconds. */
   readonly timeout: number;
+  /** Whether each confirmation starts the timeout again, because the user has set none. */
+  readonly isPatient: boolean;
   readonly clock: MeshClock;
   /** Gets each directive before it is sent. */
   readonly sent: Directive[];
@@ -92,7 +96,7 @@ async function connect(
 ): Promise<Omit<PolicyContext, 'sent'>> {
   const { folder, agent, caFile, server: named } = target;
   const hasList = folder !== undefined && folderHas(folder, CLUSTER_LIST);
-  const list = hasList ? await readClusterList(folder, run.notice) : undefined;
+  const list = hasList ? await readClusterList(folder, run.notice, target.isUrgent) : undefined;
   const key = await (target.key?.() ?? readPolicyKey(folder));
   const ownKeys = [...new Set([publicKeyOf(key), ...(folder === undefined ? [] : await keysInFolder(folder))])];
   const team = folder === undefined ? undefined : await readAdmins(folder);
@@ -124,6 +128,7 @@ async function connect(
     admins: team?.admins,
     isConfirmed: target.isConfirmed === true,
     timeout: target.timeout ?? DEFAULT_TIMEOUT_MS,
+    isPatient: target.timeout === undefined,
   };
   const clockProblem = opened.server.clockProblem(opened.id);
   if (clockProblem !== undefined) run.warn(clockProblem);
