@@ -499,9 +499,14 @@ for (const [end, route] of [
 }
 
 step('muster doctor checks the login, its gateways and its contexts, unless an agent is named', async () => {
-  const healthy = await shell('muster doctor');
+  const healthy = await shell('script -qec "muster doctor" /dev/null </dev/null', { NO_COLOR: '1' });
   expect(healthy).toMatchObject({ code: 0, stdout: expect.not.stringContaining('certificate') });
-  expect(healthy.stdout).toMatch(/^ok +login .* prod-eu, prod-us, store\nok +gateway .* responds\nok +contexts /m);
+  expect(healthy.stdout).toMatch(/^ok +login .* prod-eu, prod-us, store\s+ok +gateway .* responds\s+ok +contexts /m);
+  // A script still learns that no agent responds.
+  expect(await shell('muster doctor')).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/^problem +agent .*\nok +login /),
+  });
   expect(await shell('muster doctor', { MUSTER_HTTP: '127.0.0.1:8080' })).toMatchObject({
     code: 3,
     stdout: expect.stringMatching(/^problem +agent /m),

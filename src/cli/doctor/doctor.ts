@@ -18,7 +18,7 @@ import { checkAuthAddresses } from './auth-addresses.ts';
 import { checkAuthServer, checkOutboundSignIn } from './auth-server.ts';
 import { openCertificate } from './certificate.ts';
 import { checkClock } from './clock.ts';
-import { type Finding, revocation, warning } from './finding.ts';
+import { type Finding, problem, revocation, warning } from './finding.ts';
 import { checkLogins, hasOnlyLogin } from './login.ts';
 import { checkOutbound } from './outbound.ts';
 import { checkPeers } from './peers.ts';
@@ -66,7 +66,8 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
   });
   if (flags.config === undefined && (await hasOnlyLogin(node.value))) {
     const text = `none responds at ${node.value.url.origin}, so only your login is checked: --config checks an agent`;
-    show([warning('agent', text), ...(await checkLogins())]);
+    // A script may rely on the exit code to learn that the agent is down.
+    show([output.terminal ? warning('agent', text) : problem('agent', text), ...(await checkLogins())]);
     return isHealthy ? ExitCode.ok : ExitCode.unmet;
   }
   if ((flags.config ?? process.env['MUSTER_CONFIG']) === undefined) {
