@@ -7,12 +7,14 @@ import { retirementOf } from '../../policy/retirement.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { Directive } from '../../store/directive.ts';
+import { type Differences, differences, outdatedWarning } from '../differences.ts';
 import { type Admin, adminName } from '../folder/admins.ts';
 import { readAdmins } from '../folder/admins-file.ts';
 import type { InvitedCluster } from '../folder/cluster-list.ts';
 import { CLUSTER_LIST, folderHas, NEXT_POLICY_KEY, POLICY_KEY } from '../folder/files.ts';
 import { keyIn, keysInFolder, readPolicyKey } from '../folder/keys.ts';
 import { readClusterList } from '../folder/list-file.ts';
+import { isShared } from '../folder/shared.ts';
 import { type AdminInvocation, resultOf } from '../invocation.ts';
 import type { Asking } from './ask-all.ts';
 import { type MeshClock, meshClock } from './clock.ts';
@@ -54,6 +56,8 @@ export interface PolicyContext extends Asking {
   readonly ownKeys: readonly string[];
   /** The names of policy keys that the CA has signed. Undefined unless the folder is that of a team. */
   readonly admins: readonly Admin[] | undefined;
+  /** Between the folder and the mesh, when the operation began. */
+  readonly differences: Differences;
   readonly isConfirmed: boolean;
   /** In milliseconds. */
   readonly timeout: number;
@@ -117,11 +121,17 @@ async function connect(
   // Until a rotation is complete, policy.key is the retired key. A block must not wait for that.
   const isRotating = target.key === undefined && folder !== undefined && !isInUse(publicKeyOf(key));
   const nextKey = isRotating ? await keyIn(folder, NEXT_POLICY_KEY) : undefined;
+  const clusters = invited.filter((cluster) => !isRemovedEntry(opened.directives, cluster));
+  const keys = team?.admins?.map(({ publicKey }) => publicKey) ?? ownKeys;
+  const found = differences({ clusters, keys }, opened.members, opened.directives, opened.keys);
+  const outdated = hasList && isShared(folder) ? outdatedWarning(found) : undefined;
+  if (outdated !== undefined) run.warn(outdated);
   const context = {
     ...run,
     ...opened,
     folder,
-    invited: invited.filter((cluster) => !isRemovedEntry(opened.directives, cluster)),
+    invited: clusters,
+    differences: found,
     removed: invited.filter((cluster) => isRemovedEntry(opened.directives, cluster)).map(({ id }) => id),
     key: nextKey !== undefined && opened.keys.includes(publicKeyOf(nextKey)) ? nextKey : key,
     ownKeys: ownKeys.filter(isInUse),

@@ -1,6 +1,8 @@
+import { HOUR_MS } from '../../base/duration.ts';
 import { AUTH_IDENTITY } from '../../base/node-identity.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { writePrivateFile } from '../../files/write.ts';
+import { refusedUpTo as refusedInMesh } from '../../policy/revocation.ts';
 import { type Authority, daysProblem, issueCertificate, validityOf } from '../../security/authority.ts';
 import { readInvitingCa } from '../folder/authority.ts';
 import { type InvitedCluster, withCluster, withoutRevoked } from '../folder/cluster-list.ts';
@@ -16,8 +18,8 @@ import { bootstrapPeersOf } from './bootstrap-peers.ts';
 import { completed, listedReach, portNotices } from './invitation.ts';
 import { changedLabels, labelNotices, labelsProblem } from './labels.ts';
 import { type Membership, renderMemberConfig, renderSecret, renderValues } from './member-config.ts';
-import { obeyedKeysProblem } from './obeyed-keys.ts';
 import { nobodyToDialProblem, outboundNotices } from './outbound-advice.ts';
+import { type Asked, askMesh, outdatedProblem } from './outdated.ts';
 import { withOwnSettings } from './own-settings.ts';
 import { changeOfKeys, offeredKeys } from './policy-keys.ts';
 
@@ -50,16 +52,14 @@ export async function inviteCluster(
   if (!authority.ok) return authority;
   const policyKeys = await readPolicyKeys(folder);
   if (!policyKeys.ok) return policyKeys;
-  if (policyKeys.value.admins !== undefined) {
-    const problem = await obeyedKeysProblem(folder, given, offeredKeys(policyKeys.value, given), invocation);
-    if (problem !== undefined) return err(problem);
-  }
+  const asked = await askMesh(folder, invocation);
   return whileListLocked(folder, invocation.notice, async (read) => {
     const problem = await targetProblem(given, folder);
     if (problem !== undefined) return err(problem);
     const locked = await read();
     if (!locked.ok) return locked;
-    return addCluster(folder, locked.value, given, now, { ...authority.value, folderKeys: policyKeys.value });
+    const issuer = { ...authority.value, folderKeys: policyKeys.value };
+    return addCluster(folder, locked.value, given, { now, asked, invocation }, issuer);
   });
 }
 
@@ -68,7 +68,7 @@ async function addCluster(
   folder: string,
   locked: LockedList,
   given: InviteArguments,
-  now: Date,
+  { now, asked, invocation }: { readonly now: Date; readonly asked: Asked; readonly invocation: AdminInvocation },
   authority: Authority & Pick<Membership, 'authorities'> & { readonly folderKeys: FolderKeys },
 ): Promise<Result<Invited, string>> {
   const { list } = locked;
@@ -89,7 +89,7 @@ async function addCluster(
   if (!removal.ok) return removal;
   const { refusedUpTo, revoked: wasRevoked } = removal.value ?? {};
   const earlier = [former?.notBefore, refusedUpTo].flatMap((time) => (time === undefined ? [] : [Date.parse(time)]));
-  const validity = validityOf(days, now, new Date(Math.max(0, ...earlier)));
+  const validity = validityOf(days, now, new Date(Math.max(0, ...earlier, ...startsInMesh(asked, id, now))));
   const start = validity.notBefore.toISOString();
   const lateStart = `${id} was removed, and only certificates from ${start} on are accepted: check the clock of this machine`;
   if (validity.notBefore >= validity.notAfter) return err(lateStart);
@@ -130,8 +130,19 @@ async function addCluster(
   ];
   const own = output === undefined ? undefined : await withOwnSettings(fresh, output, former, replaced);
   const config = own?.config ?? fresh;
+  const kept = Object.entries(own?.labels ?? {}).filter(
+    ([key]) => !replaced.some((path) => ['cluster.labels', `cluster.labels.${key}`].includes(path)),
+  );
+  const planned = {
+    clusters: list.clusters,
+    keys: policyKeys,
+    labels: { ...Object.fromEntries(kept), ...labels },
+    isTeam: folderKeys.admins !== undefined,
+  };
   const keys = changeOfKeys(folderKeys, given, { listed: former?.policyKeys, inFile: own?.policyKeys ?? [] });
   if (!keys.ok) return keys;
+  const outdated = await outdatedProblem(asked, planned, given, invocation);
+  if (outdated !== undefined) return err(outdated);
   const cluster = { ...entry, ...keys.value.listed };
   const written = await locked.write(withCluster(list, cluster), id);
   if (!written.ok) return written;
@@ -155,6 +166,13 @@ async function addCluster(
   }
   const restored = await locked.restore();
   return err(restored.ok ? saved.error : `${saved.error}; ${restored.error}`);
+}
+
+/** A new certificate must start after these, also if the list lacks them. No server can move its start into the future. */
+function startsInMesh({ mesh }: Asked, id: string, now: Date): readonly number[] {
+  const used = Date.parse(mesh?.members.find((each) => each.id === id)?.certificateIssuedAt ?? '');
+  const starts = mesh === undefined ? [] : [used, refusedInMesh(mesh.directives, id)];
+  return starts.map((time) => Math.floor(time / 1_000) * 1_000).filter((time) => time < now.getTime() - HOUR_MS / 2);
 }
 
 /** Returns an error message if the dates of the last invitation would give a certificate that is not valid now. */

@@ -120,7 +120,12 @@ function whyUnknown({ cluster, found }: Candidate, user: CertificateUser, renewi
 }
 
 /** Whether ca.key has issued a certificate to this part of a cluster. It may have expired. */
-function isIssued(certificate: X509Certificate, id: string, user: CertificateUser, { mesh, ca }: Renewing): boolean {
+export function isIssued(
+  certificate: X509Certificate,
+  id: string,
+  user: CertificateUser,
+  { mesh, ca }: Renewing,
+): boolean {
   const at = unixMillis(Math.max(validityOf(certificate).from, validityOf(ca).from));
   return checkNodeCertificate(certificate, { authorities: [ca], mesh, identity: IDENTITIES[user], id: nodeId(id), at })
     .ok;

@@ -12,15 +12,17 @@ import { askToSend, type Draft, type Outcome, send } from '../directives/publish
 import { replacing } from '../directives/rotation-plan.ts';
 import { readDirectives } from '../directives/watch.ts';
 import type { MeshCa } from '../folder/authority.ts';
-import type { InvitedCluster } from '../folder/cluster-list.ts';
 import { CLUSTER_LIST } from '../folder/files.ts';
 import type { AdminInvocation } from '../invocation.ts';
 import { byCause, namesOf } from '../names.ts';
 import { findCandidates } from './candidates.ts';
 import { confirmations, unlikelyToConfirm } from './confirmation.ts';
-import { isRefused, OUTDATED_LIST, type Plan, planFor } from './plan.ts';
+import { isIssued, isRefused, OUTDATED_LIST, type Plan, planFor, type Renewing } from './plan.ts';
+import { certificatesInRecords } from './presented.ts';
 import { recordRenewals } from './record.ts';
 import { draftFor, extend, type Renewal } from './renewal.ts';
+
+const UNLISTED = `is not in ${CLUSTER_LIST}; run "git pull", or use the folder that has invited it`;
 
 interface RenewRequest extends Pick<MeshCa, 'authority' | 'ca'> {
   /** Empty for all. */
@@ -48,8 +50,7 @@ async function renew(context: PolicyContext, folder: string, request: RenewReque
   const caEnd = validityOf(ca).to;
   if (caEnd <= renewing.now) throw new ExplainedError(`the CA expired on ${dayOf(caEnd)}: replace it`);
   const plans: Plan[] = [];
-  const { selected, returned, uncounted } = select(context, request);
-  const unplanned = returned.map((id): ClusterCoverage => ({ id, state: 'problem', cause: OUTDATED_LIST }));
+  const { selected, unplanned, uncounted } = await select(context, request, renewing);
   for (const candidate of await findCandidates(context, folder, selected, renewing)) {
     const plan = planFor(candidate, renewing);
     if (plan.ok) plans.push(plan.value);
@@ -84,17 +85,11 @@ async function renew(context: PolicyContext, folder: string, request: RenewReque
 /**
  * The clusters that the arguments name. It names those that are left out although the user may expect them.
  *
- * @returns them, and apart from them the members whose listed invitation was removed or revoked, and which have joined with a later one
+ * @returns them, and apart from them the members that have joined with an invitation which the list lacks
  * @throws {ExplainedError} if none remains
  */
-function select(
-  { invited, removed, members, directives, say }: PolicyContext,
-  { ids, selector }: RenewRequest,
-): {
-  readonly selected: readonly InvitedCluster[];
-  readonly returned: readonly string[];
-  readonly uncounted: readonly string[];
-} {
+async function select(context: PolicyContext, { ids, selector }: RenewRequest, renewing: Renewing) {
+  const { invited, removed, members, directives, differences, say } = context;
   const listed = invited.map(({ id }) => id);
   const unknown = ids.find((id) => !listed.includes(id) && !removed.includes(id));
   if (unknown !== undefined) {
@@ -121,12 +116,22 @@ function select(
     const isAdmitted = directives.get(REVOCATION, id) !== undefined && !isRevoked(directives, id);
     return own !== undefined && isAdmitted && selects(selector, own) ? [id] : [];
   });
-  for (const [id, own] of ids.length > 0 ? [] : labels) {
-    if (!listed.includes(id) && selects(selector, own)) skipped.push([id, `not in ${CLUSTER_LIST}`]);
+  const unplanned = returned.map((id): ClusterCoverage => ({ id, state: 'problem', cause: OUTDATED_LIST }));
+  const hasAny = selected.length + returned.length > 0;
+  const unlisted = differences.unknownMembers.filter(
+    (id) => ids.length === 0 && !returned.includes(id) && selects(selector, labels.get(id) ?? {}),
+  );
+  const certificates = unlisted.length > 0 ? await certificatesInRecords(context) : undefined;
+  for (const id of unlisted) {
+    const certificate = certificates?.get(id);
+    // No clone can renew the certificate of another issuer.
+    const isOurs = certificate === undefined || isIssued(certificate, id, 'agent', renewing);
+    if (isOurs && hasAny) unplanned.push({ id, state: 'problem', cause: UNLISTED });
+    else skipped.push([id, `not in ${CLUSTER_LIST}`]);
   }
   const named = skipped.filter(([id]) => !returned.includes(id));
   for (const { names, cause } of byCause(named)) say(`Skipped ${names}: ${cause}`);
-  if (selected.length + returned.length > 0) return { selected, returned, uncounted: named.map(([id]) => id) };
+  if (hasAny) return { selected, unplanned, uncounted: named.map(([id]) => id) };
   const matching = selector.length === 0 ? '' : ` that matches ${printable(formatSelector(selector))}`;
   throw new ExplainedError(`there is no cluster to renew${matching}; nothing was sent`);
 }

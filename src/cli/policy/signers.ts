@@ -1,7 +1,7 @@
 /** What `muster policy status` says about the administrators of a team. */
 
+import { differences } from '../../admin/differences.ts';
 import { signedBy } from '../../admin/directives/contents.ts';
-import { retiredShortKeys } from '../../admin/directives/retired-keys.ts';
 import { type Admin, keyHolder } from '../../admin/folder/admins.ts';
 import { ADMINS } from '../../admin/folder/files.ts';
 import { namesOf } from '../../admin/names.ts';
@@ -38,22 +38,14 @@ export function adminLines(
   members: readonly ListedMember[],
   directives: Directives,
 ): readonly string[] {
-  const retired = retiredShortKeys(directives);
-  const where = (isMeant: (keys: readonly string[]) => boolean): readonly string[] =>
-    members.filter((member) => isMeant(keysOf(member))).map(({ id }) => id);
-  const named = admins.map(({ publicKey }) => {
-    const lacking = where((keys) => !keys.includes(shortKey(publicKey)));
-    return `  ${keyHolder(publicKey, admins)}${lacking.length === 0 ? '' : `: not obeyed by ${namesOf(lacking)}`}`;
+  const keys = admins.map(({ publicKey }) => publicKey);
+  const named = keys.map((key) => {
+    const lacking = members.filter(({ state }) => !state.policy?.keys.includes(shortKey(key))).map(({ id }) => id);
+    return `  ${keyHolder(key, admins)}${lacking.length === 0 ? '' : `: not obeyed by ${namesOf(lacking)}`}`;
   });
-  const unnamed = [...new Set(members.flatMap(keysOf))]
-    .filter((key) => !admins.some(({ publicKey }) => shortKey(publicKey) === key))
-    .map(
-      (key) =>
-        `  key ${short(key)}: not in ${ADMINS}, but obeyed by ${namesOf(where((keys) => keys.includes(key)))}${retired.includes(key) ? '' : '; run "git pull"'}`,
-    );
+  const unnamed = differences({ clusters: [], keys }, members, directives).missingKeys.map(
+    ({ key, obeyedBy, isRetired }) =>
+      `  key ${short(key)}: not in ${ADMINS}, but obeyed by ${namesOf(obeyedBy)}${isRetired ? '' : '; run "git pull"'}`,
+  );
   return ['Administrators:', ...named, ...unnamed];
-}
-
-function keysOf({ state }: ListedMember): readonly string[] {
-  return state.policy?.keys ?? [];
 }

@@ -1,0 +1,133 @@
+/** Asks the mesh before an invitation, because an outdated clone would undo what colleagues have done. */
+
+import { setMaxListeners } from 'node:events';
+import { shortKey } from '../../base/metadata.ts';
+import { short, visible } from '../../base/text.ts';
+import { NOT_OBEYED } from '../../remote/auth-server/policy-server.ts';
+import { publicKeyOf } from '../../security/user-key.ts';
+import { type Differences, differences, outdatedWarning } from '../differences.ts';
+import { summaryOfDirective } from '../directives/contents.ts';
+import { type Opened, openAuthServer } from '../directives/open-server.ts';
+import type { InvitedCluster } from '../folder/cluster-list.ts';
+import { ADMINS, CLUSTER_LIST, isTeamFolder, POLICY_KEY } from '../folder/files.ts';
+import { keyIn } from '../folder/keys.ts';
+import { readClusterList } from '../folder/list-file.ts';
+import { isShared } from '../folder/shared.ts';
+import type { AdminInvocation } from '../invocation.ts';
+import { namesOf } from '../names.ts';
+import type { InviteArguments } from './arguments.ts';
+import type { Labels } from './labels.ts';
+
+const TEAM_MS = 6_000;
+/** For a folder in Git without administrators. Scripts of 0.2.0 invite from it without any wait. */
+const CLONE_MS = 2_500;
+
+export interface Asked {
+  /** Absent if the folder is not shared, or no server has responded. */
+  readonly mesh?: Pick<Opened, 'keys' | 'members' | 'directives'>;
+  /** Safe to print. */
+  readonly doubt?: string;
+}
+
+/** Only warns if no server can be asked: an invitation must also work for a mesh that is down. */
+export async function askMesh(folder: string, invocation: AdminInvocation): Promise<Asked> {
+  // The invitation itself reports a damaged list.
+  const list = isShared(folder) && (await readClusterList(folder, () => undefined).catch(() => undefined));
+  if (!list) return {};
+  const key = await keyIn(folder, POLICY_KEY);
+  const ended = new AbortController();
+  const limit = setTimeout(() => ended.abort(), isTeamFolder(folder) ? TEAM_MS : CLONE_MS);
+  setMaxListeners(0, ended.signal);
+  const refused = new Map(list.clusters.filter(({ revoked }) => revoked).map((each) => [each.id, 'it is revoked']));
+  const passedOver: string[] = [];
+  const run = { ...invocation, warn: (text: string) => void passedOver.push(text), ended: ended.signal };
+  const mesh = key && (await openAuthServer({ folder, list }, { key, refused }, run).catch(() => undefined));
+  clearTimeout(limit);
+  ended.abort();
+  for (const text of passedOver) invocation.warn(text);
+  if (mesh !== undefined) return { mesh };
+  const cause = key ? 'no auth server can be asked' : `the folder has no ${POLICY_KEY} with which to ask the mesh`;
+  invocation.warn(
+    `warning: ${cause}, so this folder may be outdated. If "git pull" changes it, invite again before you install the file`,
+  );
+  if (key === undefined || !passedOver.some((text) => text.endsWith(NOT_OBEYED))) return {};
+  const own = shortKey(publicKeyOf(key));
+  const others = new Set(list.clusters.flatMap(({ policyKeys = [] }) => policyKeys.map(shortKey)));
+  const listed = others.delete(own) && others.size === 0 ? 'no other key' : namesOf([...others]) || 'no key';
+  return {
+    doubt: `the mesh does not obey ${POLICY_KEY}, the key ${own}. If a rotation has retired it, get the key in use, or the cluster may get no block; ${CLUSTER_LIST} has ${listed}`,
+  };
+}
+
+interface Planned {
+  /** The list before the invitation. */
+  readonly clusters: readonly InvitedCluster[];
+  /** The policy keys and the labels of the cluster's new file. */
+  readonly keys: readonly string[];
+  readonly labels: Labels;
+  readonly isTeam: boolean;
+}
+
+/**
+ * Names what the invitation would undo, and asks if there is a terminal.
+ *
+ * @returns an error message, safe to print, if it must not be written
+ */
+export async function outdatedProblem(
+  { mesh, doubt }: Asked,
+  { clusters, keys, labels, isTeam }: Planned,
+  given: InviteArguments,
+  { warn, confirm }: AdminInvocation,
+): Promise<string | undefined> {
+  const { id, mayDropKeys } = given;
+  const doubts = doubt === undefined ? [] : [doubt];
+  if (mesh !== undefined) {
+    const entries = [
+      ...clusters.filter((each) => each.id !== id),
+      { ...clusters.find((each) => each.id === id), id, labels },
+    ];
+    const found = differences({ clusters: entries, keys }, mesh.members, mesh.directives, mesh.keys);
+    // Another member may lie. A thief can keep a stolen key from being retired.
+    const lacking = found.missingKeys
+      .filter(({ key, obeyedBy }) => obeyedBy.includes(id) || mesh.keys.map(shortKey).includes(key))
+      .filter(
+        ({ isRetired, isListed, discarded }) => !isRetired && (!mayDropKeys || (discarded.length > 0 && !isListed)),
+      );
+    if (isTeam && lacking.length > 0) {
+      return `the mesh obeys the policy key ${namesOf(lacking.map(({ key }) => key))}, which is not in ${ADMINS}, and ${id} would discard all that it has signed; nothing was changed. Run "git pull". To take the key away, first retire it with "muster policy rotate --from"`;
+    }
+    const warning = outdatedWarning(found);
+    if (warning !== undefined) warn(warning);
+    doubts.push(...doubtsOf(found, given));
+  }
+  for (const each of doubts) warn(`warning: ${each}`);
+  return doubts.length > 0 && (await confirm(`Invite ${id} anyway?`)) === 'no' ? 'nothing was changed' : undefined;
+}
+
+function doubtsOf(found: Differences, { id, labels, mayDropKeys }: InviteArguments): readonly string[] {
+  const changes = found.otherLabels
+    .filter((each) => each.id === id && !Object.hasOwn(labels.set, each.key) && !labels.dropped.includes(each.key))
+    .map(({ key, listed, published }) => {
+      const [before, after] = [published, listed].map(
+        (value) => value !== undefined && visible(short(`${key}=${value}`)),
+      );
+      return before ? `${after ? `${after} in place of` : 'without'} ${before}` : `with ${after}`;
+    });
+  return [
+    found.unknownMembers.includes(id) &&
+      `${id} is a member already, and is not in ${CLUSTER_LIST}. Another machine with this file would lock it out`,
+    found.newerCertificates.includes(id) &&
+      `${id} has a later invitation than that in ${CLUSTER_LIST}. This file undoes its changes, and on another machine locks it out`,
+    found.otherRevocations.includes(id) && `${id} was revoked, removed or readmitted, and ${CLUSTER_LIST} lacks that`,
+    changes.length > 0 &&
+      `this file has other labels than ${id} publishes: ${changes.join(', ')}. Set them with --label`,
+    ...found.retiredKeys.map(
+      ({ key, by }) => `${id} would obey the retired key ${shortKey(key)}; the key in use is ${shortKey(by)}`,
+    ),
+    ...found.missingKeys.map(({ key, isRetired, isListed, discarded }) =>
+      discarded.length > 0
+        ? `${id} would discard what the key ${short(key)} has signed: ${namesOf(discarded.map(summaryOfDirective))}`
+        : !(isRetired || isListed || mayDropKeys) && `${id} would not obey the key ${short(key)}, which others obey`,
+    ),
+  ].filter((each) => each !== false);
+}
