@@ -1,0 +1,86 @@
+/** Clones of a folder without administrators, against a running cluster. admins.test.ts has those of a team. */
+import { cp, mkdir, readFile, rm } from 'node:fs/promises';
+import { expect, it, vi } from 'vitest';
+import { inviteCluster } from '../../src/admin/invitation/invite.ts';
+import { shortKey } from '../../src/base/metadata.ts';
+import { parseInviteFlags } from '../../src/cli/invite/flags.ts';
+import { readKeyFile } from '../../src/login/credentials/key-file.ts';
+import { fetchMemberlist } from '../../src/remote/agent/agent-api.ts';
+import { newUserKey, publicKeyOf } from '../../src/security/user-key.ts';
+import { eventually } from '../helpers/eventually.ts';
+import { runInProcess } from '../helpers/in-process.ts';
+import { InvitedMesh } from '../helpers/invited-mesh.ts';
+import { reservePorts } from '../helpers/ports.ts';
+import { recordingInvocation } from '../helpers/recording-invocation.ts';
+import { startCluster } from '../helpers/tunnel-mesh.ts';
+
+const warning = (text: string, code = 0) => ({ code, stderr: expect.stringContaining(text) });
+
+/** An invitation gives the mesh only a few seconds, which a busy machine may not meet. */
+async function withoutTimeLimits<Value>(work: () => Promise<Value>): Promise<Value> {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  return work().finally(() => vi.useRealTimers());
+}
+
+it('an outdated clone: names what it lacks, asks before it invites, and still blocks', async () => {
+  const mesh = await InvitedMesh.init({});
+  await mesh.write('users', '{"users":[]}');
+  const run = async (folder: string, ...args: readonly string[]) =>
+    runInProcess([...args, `--dir=${mesh.path(folder)}`]);
+  const [gossip, auth] = await reservePorts(2);
+  await run('acme', 'invite', 'eu', '--host=127.0.0.1', `--gossip-port=${gossip}`, `--auth-port=${auth}`);
+  await cp(mesh.path('acme'), mesh.path('old'), { recursive: true });
+  await run('acme', 'policy', 'init', '--next');
+  await run('acme', 'invite', 'eu', '--label=env=prod', `--output=${mesh.path('eu.yaml')}`);
+  await run('acme', 'invite', 'kiosk', '--outbound', `--output=${mesh.path('kiosk.yaml')}`);
+  const [old = '', next = ''] = await Promise.all(
+    ['policy.key', 'policy.next.key'].map(async (name) =>
+      shortKey(publicKeyOf(await readKeyFile(mesh.path(`acme/${name}`)))),
+    ),
+  );
+  const [eu] = await Promise.all([startCluster(mesh, 'eu'), startCluster(mesh, 'kiosk')]);
+  await eventually({
+    what: 'kiosk has joined',
+    read: async () => fetchMemberlist(eu.agent),
+    until: (list) => list.ok && list.value.members.filter(({ state }) => state.policy?.enforced).length === 2,
+  });
+  await mkdir(mesh.path('.git'));
+  /** Each command gets its own copy, because an invitation changes the folder. */
+  const inClone = async (folder: string, ...args: readonly string[]) => {
+    await rm(mesh.path('clone'), { recursive: true, force: true });
+    await cp(mesh.path(folder), mesh.path('clone'), { recursive: true });
+    return withoutTimeLimits(async () => run('clone', ...args));
+  };
+  const declining = async (folder: string, id: string) => {
+    const flags = parseInviteFlags(id, {});
+    if (!flags.ok) throw new Error(flags.error.join());
+    const invocation = recordingInvocation({ confirm: async () => 'no' });
+    return withoutTimeLimits(async () => inviteCluster(mesh.path(folder), flags.value, invocation));
+  };
+
+  expect((await inClone('acme', 'invite', 'eu')).stderr).not.toContain('warning');
+  expect(await declining('clone', 'eu')).toMatchObject({ ok: true });
+  const list = await readFile(mesh.path('old/clusters.yaml'), 'utf8');
+  expect(await declining('old', 'eu')).toEqual({ ok: false, error: 'nothing was changed' });
+  expect(await readFile(mesh.path('old/clusters.yaml'), 'utf8')).toBe(list);
+  const again = await inClone('old', 'invite', 'eu');
+  for (const text of ['eu has a later invitation', 'without env=prod', `would not obey the key ${next}`])
+    expect(again).toMatchObject(warning(text));
+  expect((await inClone('old', 'invite', 'eu', '--label=env=test')).stderr).not.toContain('other labels');
+  expect(await inClone('old', 'invite', 'kiosk', '--outbound')).toMatchObject(warning('kiosk is a member already'));
+
+  expect(await run('old', 'renew', '--yes')).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/ 0 of 2 clusters.*kiosk: is not in clusters.yaml/s),
+  });
+  expect(await run('old', 'block', 'mallory', '--yes')).toMatchObject(warning('clusters.yaml lacks kiosk'));
+
+  expect(await run('acme', 'policy', 'rotate', '--yes')).toMatchObject({ code: 0, stderr: '' });
+  expect(await run('acme', 'revoke', 'kiosk', '--yes')).toMatchObject({ code: 0 });
+  const late = await inClone('old', 'invite', 'lab', '--outbound');
+  expect(late).toMatchObject(warning(`retired key ${old}; the key in use is ${next}`));
+  expect(late).toMatchObject(warning(`discard what the key ${next} has signed: block mallory`));
+  expect(await inClone('old', 'invite', 'kiosk', '--outbound')).toMatchObject(warning('kiosk was revoked'));
+  await mesh.write('old/policy.key', newUserKey().pem);
+  expect(await inClone('old', 'invite', 'lab', '--outbound')).toMatchObject(warning('does not obey policy.key'));
+}, 120_000);
