@@ -26,7 +26,9 @@ async function createRepository() {
   const parent = await mkdtemp(join(tmpdir(), 'muster-merged-'));
   onTestFinished(async () => rm(parent, { recursive: true }));
   const folder = join(parent, 'acme');
-  const options = { cwd: folder, env: GIT_ENV, encoding: 'utf8', stdio: 'pipe' } as const;
+  // With `.git` in the folder, each invitation would ask the listed hosts.
+  const env = { ...GIT_ENV, GIT_DIR: join(parent, 'repository'), GIT_WORK_TREE: folder };
+  const options = { cwd: folder, env, encoding: 'utf8', stdio: 'pipe' } as const;
   const author = ['-c', 'user.name=bob', '-c', 'user.email=bob@example.com'];
   const git = (...args: readonly string[]): string => execFileSync('git', [...author, ...args], options);
   const commit = (): void => {
