@@ -25,6 +25,7 @@ type AuditEvent =
   | 'browser-logout'
   | 'refusal'
   | 'gap'
+  | 'discard'
   | DirectiveEvent;
 
 export interface AuditRecord {

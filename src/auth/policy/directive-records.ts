@@ -10,7 +10,7 @@ import { type Directive, hashOf } from '../../store/directive.ts';
 import type { HeldDirectives } from './held.ts';
 
 /**
- * Writes an audit record for each directive that an auth server takes. After a start the records wait for the stored directives, since only
+ * Writes an audit record for each directive that an auth server takes or discards. After a start the records wait for the stored directives, since only
  * those show what an earlier process has recorded.
  *
  * @returns a function that writes the waiting records, for a shutdown
@@ -24,18 +24,7 @@ export function recordDirectives(held: HeldDirectives, logger: Logger): () => vo
     for (const directive of added) {
       const repeated = held.wasStored(directive);
       if (repeated && areMany) continue;
-      const { name, signer, version } = directive;
-      const record = {
-        audit: eventOf(directive),
-        ...directiveFields(directive, checksum),
-        name: name || undefined,
-        signer,
-        // It is null for a version that is no date.
-        signedAt: new Date(version).toJSON(),
-        reason: reasonOf(directive),
-        id: hashOf(directive).slice(0, 32),
-        repeated,
-      };
+      const record = { audit: eventOf(directive), ...fieldsOf(directive, checksum), repeated };
       writeAudit(logger, record, 'the auth server has a new directive');
     }
   };
@@ -43,7 +32,33 @@ export function recordDirectives(held: HeldDirectives, logger: Logger): () => vo
     waiting.push(...added);
     if (held.isLoaded) write();
   });
+  held.onDiscard((directive) => {
+    const fields = {
+      ...fieldsOf(directive, held.current.checksum),
+      code: 'DIRECTIVE_DISCARDED',
+      of: eventOf(directive),
+    };
+    writeAudit(
+      logger,
+      { audit: 'discard', ...fields },
+      'discarded a directive whose key is not in policy.keys',
+      'warn',
+    );
+  });
   return write;
+}
+
+function fieldsOf(directive: Directive, checksum: string) {
+  const { name, signer, version } = directive;
+  return {
+    ...directiveFields(directive, checksum),
+    name: name || undefined,
+    signer,
+    // It is null for a version that is no date.
+    signedAt: new Date(version).toJSON(),
+    reason: reasonOf(directive),
+    id: hashOf(directive).slice(0, 32),
+  };
 }
 
 const EVENTS: Record<DirectiveKind, (directive: Directive) => DirectiveEvent> = {

@@ -1,6 +1,7 @@
 import { Listeners } from '../../base/listeners.ts';
 import type { DirectiveOutcome } from '../../policy/api.ts';
 import { type PolicyTrust, verifyDirective } from '../../policy/signature.ts';
+import { parsePublicKey } from '../../security/user-key.ts';
 import { type Directive, hashOf, supersedes } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 
@@ -15,6 +16,11 @@ export class HeldDirectives {
    * It gets none if some were discarded, or if the stored ones have been loaded.
    */
   readonly onChange = this.#listeners.add;
+  readonly #discards = new Listeners<Directive>();
+  /** Calls a listener once for each directive that is given up because its key is not trusted. */
+  readonly onDiscard = this.#discards.add;
+  /** Their hashes. The stored copy of a discarded directive is found later. */
+  readonly #discarded = new Set<string>();
   readonly #set = new DirectiveSet();
   readonly #stored = new WeakSet<Directive>();
   readonly #now: () => number;
@@ -68,6 +74,7 @@ export class HeldDirectives {
       if (held !== undefined && (outcomes[index] === 'added' || outcomes[index] === 'known')) this.#stored.add(held);
     }
     const added = directives.filter((_, index) => outcomes[index] === 'added');
+    for (const directive of added) this.#discarded.delete(hashOf(directive));
     if (added.length > 0) this.#listeners.notify(added);
     return outcomes;
   }
@@ -76,8 +83,22 @@ export class HeldDirectives {
   setKeys(keys: readonly string[]): void {
     if (keys.join() === this.#trust.keys.join()) return;
     this.#trust = { ...this.#trust, keys };
+    const lost = [...this.#set.values()].filter(({ signer }) => !keys.includes(signer));
     this.#set.keepSigners(keys);
+    for (const directive of lost) this.#noteDiscard(directive);
     this.#listeners.notify([]);
+  }
+
+  /** Reports a stored directive that is about to be deleted for its key, unless it is forged. */
+  async discardStored(directive: Directive): Promise<void> {
+    const keys = parsePublicKey(directive.signer).ok ? [directive.signer] : [];
+    if (await verifyDirective(directive, { ...this.#trust, keys })) this.#noteDiscard(directive);
+  }
+
+  #noteDiscard(directive: Directive): void {
+    if (this.#discarded.has(hashOf(directive))) return;
+    this.#discarded.add(hashOf(directive));
+    this.#discards.notify(directive);
   }
 
   markLoaded(): void {

@@ -171,6 +171,8 @@ export class DirectiveStorage {
         outcomes[index] === 'untrusted' ? !held.trust.keys.includes(signer) : name === FORMER_POLICY;
       others.push(...portion.filter(isOther));
     }
+    const arePurged = this.#purgedWith !== held.trust && name !== FORMER_POLICY;
+    for (const directive of arePurged ? others : []) await held.discardStored(directive);
     if (damaged + untrusted > 0) {
       logger.warn(
         { code: 'STORED_DIRECTIVES_IGNORED', object: name, damaged, untrusted },

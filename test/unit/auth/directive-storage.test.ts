@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { recordDirectives } from '../../../src/auth/policy/directive-records.ts';
 import type { PolicyInForce } from '../../../src/auth/policy/effective-policy.ts';
 import { HeldDirectives } from '../../../src/auth/policy/held.ts';
 import { DirectiveStorage } from '../../../src/auth/policy/storage.ts';
 import { createLogger } from '../../../src/observability/logger.ts';
 import { directiveJson } from '../../../src/policy/json.ts';
 import { type Directive, MAX_DIRECTIVE_BYTES } from '../../../src/store/directive.ts';
+import { auditLog } from '../../helpers/audit-log.ts';
 import { FakeCluster } from '../../helpers/fake-cluster.ts';
 import { MESH, PolicyAuthor } from '../../helpers/policy-author.ts';
 
@@ -88,6 +90,30 @@ describe('the storage of directives', () => {
     await store();
     expect(textsIn(cluster)).toBe('');
   });
+
+  it.each(['reload', 'restart'])(
+    'a discarded directive gets one audit record after a %s, and a forged one none',
+    async (how) => {
+      const cluster = new FakeCluster();
+      const running = replicaOf(cluster, { authors: [author, other] });
+      const block = other.sign('mallory', { kind: 'block' });
+      await running.store(note('a', 1), block);
+      const forged = [
+        { ...block, name: 'eve' },
+        { ...block, signer: 'no key' },
+      ].map((each) => JSON.stringify(directiveJson(each)));
+      for (const [path, object] of cluster.objects)
+        cluster.objects.set(path, { ...object, directives: [object.directives, ...forged].join('\n') });
+      const { held, store } = how === 'reload' ? running : replicaOf(cluster);
+      const { logger, records } = auditLog();
+      recordDirectives(held, logger);
+      held.setKeys([author.publicKey]);
+      expect(await store()).toEqual(['a@1']);
+      expect(records.filter(({ audit }) => audit === 'discard')).toMatchObject([
+        { code: 'DIRECTIVE_DISCARDED', of: 'block', name: 'mallory', signer: other.publicKey },
+      ]);
+    },
+  );
 
   it('keeps what a replica with a new key has stored', async () => {
     const cluster = new FakeCluster();
