@@ -4,7 +4,7 @@ import { createPrivateKey } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import type { Admin } from '../../src/admin/folder/admins.ts';
 import { createFolder } from '../../src/admin/folder/create.ts';
@@ -224,6 +224,37 @@ test('administrators: after their own change without a commit, they are told to 
   const refused = await apply('two');
   expect(refused.code).toBe(1);
   expect(refused.stderr).toMatch(/your key has signed it; nothing was sent.* Commit the applied text.*--force/);
+});
+
+test.for([
+  { variable: 'PATH', value: '/nonexistent', cause: 'git is not installed' },
+  { variable: 'GIT_TEST_ASSUME_DIFFERENT_OWNER', value: '1', cause: 'git says: .*dubious ownership' },
+])('administrators: apply says that it could not check the history if $cause', async ({ variable, value, cause }) => {
+  const { as, path } = await startTeam();
+  execFileSync('git', ['init'], { cwd: path(''), stdio: 'pipe' });
+  await as('ci', 'policy', 'apply', path('policy'), '--yes');
+  await writeFile(path('policy'), `${POLICY}# older\n`);
+  // The machine's own configuration may declare all repositories safe.
+  for (const name of ['GIT_CONFIG_GLOBAL', 'GIT_CONFIG_SYSTEM']) vi.stubEnv(name, '/dev/null');
+  vi.stubEnv(variable, value);
+  expect(await as('ci', 'policy', 'apply', path('policy'), '--yes')).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(new RegExp(`could not check whether .* is older than the policy in force: ${cause}`)),
+  });
+});
+
+test('an administrator leaves: a key whose retirement was undone stays in use', async () => {
+  const { as, agent } = await startTeam();
+  const undone = {
+    kind: RETIREMENT,
+    name: ALICE.publicKey,
+    content: retirementContent({ retired: false }),
+    version: 1,
+  };
+  await agent.node.addDirectives([signDirective(undone, MESH, createPrivateKey(ALICE.pem))]);
+  const { stdout } = await as('ci', 'policy', 'rotate', '--yes', '--from=bob');
+  expect(stdout.match(/\w+ will be retired/g)).toEqual(['bob will be retired']);
+  expect(await as('policy.key', 'block', 'dave', '--yes')).toMatchObject({ code: 0 });
 });
 
 test('an administrator leaves: only their directives are signed again, of each kind', async () => {

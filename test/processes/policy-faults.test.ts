@@ -7,16 +7,17 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { shortKey } from '../../src/base/metadata.ts';
 import { SENT_DIRECTIVES } from '../../src/policy/api.ts';
 import { blockContent, readBlock } from '../../src/policy/block.ts';
 import { directiveJson } from '../../src/policy/json.ts';
-import { revocationContent } from '../../src/policy/revocation.ts';
+import { type Revocation, revocationContent } from '../../src/policy/revocation.ts';
 import { signDirective, type UnsignedDirective } from '../../src/policy/signature.ts';
 import { newUserKey } from '../../src/security/user-key.ts';
-import type { Directive } from '../../src/store/directive.ts';
+import { type Directive, supersedes } from '../../src/store/directive.ts';
 import { DirectiveSet } from '../../src/store/directive-set.ts';
+import { freeze } from '../helpers/fake-time.ts';
 import { runInProcess } from '../helpers/in-process.ts';
 import { PolicyAuthor } from '../helpers/policy-author.ts';
 import { onTerminal } from '../helpers/terminal.ts';
@@ -66,6 +67,7 @@ async function startAgent(invited: readonly string[] = []) {
     const name = `${request.method} ${request.url?.split('/').at(-1)}`;
     const bodyOf = async (): Promise<object> => {
       if (name === 'GET memberlist') return [member('eu'), ...hooks.others()];
+      if (name === 'GET sessions') return { sessions: [] };
       const { checksum } = held;
       if (name === 'GET directives')
         return { mesh: 'acme', cluster: 'eu', keys, checksum, directives: [...held.values()].map(directiveJson) };
@@ -141,6 +143,76 @@ test('policy apply: an unchanged file fails if the server has lagged behind anot
     stderr: expect.stringContaining('has changed the policy'),
   });
 });
+
+const revocation = (content: Revocation) => ({ kind: 'revocation', name: 'lab', content: revocationContent(content) });
+const user = (blocked: boolean) => ({
+  kind: 'block',
+  name: 'alice',
+  content: blockContent({ blocked, subjects: [], since: 0 }),
+});
+const REPEATED = [
+  { command: 'block alice', made: user(true), wins: true },
+  { command: 'unblock alice', made: user(false), wins: true },
+  { command: 'policy apply FILE', made: policy('developers'), wins: true },
+  { command: 'revoke lab', made: revocation({ revoked: true, issued: 5 }), wins: true },
+  { command: 'remove lab', made: revocation({ revoked: true, issued: 5, removed: true }), wins: true },
+  { command: 'remove lab', made: revocation({ revoked: false, from: 5, removed: true }), wins: false },
+  { command: 'revoke --undo lab', made: revocation({ revoked: false, from: 5 }), wins: false },
+];
+
+test.for(
+  REPEATED.flatMap((each) => [
+    { ...each, yes: ['--yes'] },
+    { ...each, yes: [], wins: false },
+  ]),
+)(
+  'a server that lags: $command $yes believes no old record, and wins over the missed change: $wins',
+  async ({ command, made, wins, yes }) => {
+    const { file, flags, held, sent, hooks, member, sign } = await startAgent();
+    held.add(sign({ ...made, version: 1_000 }));
+    const args = [...command.split(' ').map((word) => (word === 'FILE' ? file : word)), ...yes, ...flags];
+    const cutOff = member('us');
+    hooks.others = () => [cutOff];
+    expect(await runInProcess([...args, '--timeout=1ms'])).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining('In force in 1 of 2'),
+      stderr: expect.stringContaining('could not confirm this with us'),
+    });
+    const missed = sign({ ...made, version: 2_000, content: Buffer.from('{}') });
+    expect(sent.map((each) => supersedes(each, missed))).toEqual([wins]);
+    hooks.others = () => [member('us')];
+    expect(await runInProcess(args)).toMatchObject({ code: 0 });
+  },
+);
+
+test('a server that lags: it gets no readmission signed by naming a key of its own', async () => {
+  const { flags, held, sent, keys, hooks, member } = await startAgent();
+  const other = new PolicyAuthor();
+  keys.push(other.publicKey);
+  held.add(other.sign('lab', revocation({ revoked: false, from: 0 })));
+  hooks.others = () => [member('us')];
+  expect((await runInProcess(['revoke', '--undo', 'lab', '--yes', ...flags])).stderr).toContain('could not confirm');
+  expect(sent).toEqual([]);
+});
+
+test.for([
+  { timeout: [], confirmed: 5 },
+  { timeout: ['--timeout=15s'], confirmed: 3 },
+])(
+  'waiting: with $timeout, $confirmed of 6 clusters count if one confirms every 10 s',
+  async ({ timeout, confirmed }) => {
+    const { file, sent, hooks, member, run } = await startAgent();
+    freeze('performance');
+    let polls = 0;
+    hooks.others = () => {
+      if (sent.length > 0 && polls++ > 0) vi.advanceTimersByTime(10_000);
+      const policyOf = (at: number) => (at < Math.min(polls - 1, 4) ? {} : { held: '0' });
+      return Array.from({ length: 5 }, (_, at) => member(`store-${at}`, { policy: policyOf(at) }));
+    };
+    const { code, stdout } = await run('apply', file, '--yes', ...timeout);
+    expect([code, /In force in (\d)/.exec(stdout)?.[1]]).toEqual([3, String(confirmed)]);
+  },
+);
 
 test('policy commands: a server gets nothing signed by forging a directive or naming a key', async () => {
   const { folder, file, held, sent, keys, run, sign } = await startAgent();

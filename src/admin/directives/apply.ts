@@ -2,16 +2,17 @@ import type { Policy } from '../../auth/policy/file.ts';
 import { policyWarnings } from '../../auth/policy/file-warnings.ts';
 import { shortKey } from '../../base/metadata.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
-import { retirementNotice, retirementOf } from '../../policy/retirement.ts';
+import { retirementNotice } from '../../policy/retirement.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
 import type { Directive } from '../../store/directive.ts';
-import { adminName, keyHolder } from '../folder/admins.ts';
+import { keyHolder } from '../folder/admins.ts';
 import type { AdminInvocation } from '../invocation.ts';
+import { type CaughtUp, catchUp } from './catch-up.ts';
 import { POLICY_SLOT, policyIn, signedBy, textOf } from './contents.ts';
 import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
 import { difference } from './difference.ts';
 import { wasCommitted } from './history.ts';
-import { type Outcome, publish, report } from './publish.ts';
+import { isKnownKey, type Outcome, publish, reaffirm } from './publish.ts';
 
 const DRY_RUN: Outcome = { isMet: true, clusters: [], uncounted: [] };
 
@@ -31,22 +32,23 @@ export async function applyPolicy(
   request: ApplyRequest,
   invocation: AdminInvocation,
 ): Promise<MeshResult<Outcome>> {
-  return withMesh(target, invocation, async (context) => apply(context, request));
+  return withMesh(target, invocation, async (context) =>
+    apply(await catchUp(context, POLICY_SLOT.kind, POLICY_SLOT.name), request),
+  );
 }
 
-async function apply(context: PolicyContext, request: ApplyRequest): Promise<Outcome> {
+async function apply(context: CaughtUp, request: ApplyRequest): Promise<Outcome> {
   const { file, policy, text, isDryRun = false, isForced = false } = request;
   const retirement = retirementNotice(context.directives, publicKeyOf(context.key));
   if (isDryRun && retirement !== undefined) context.warn(`warning: ${retirement}`);
   const inForce = policyIn(context.directives);
   const signer = inForce?.signer ?? publicKeyOf(context.key);
-  const isColleague = adminName(signer, context.admins) !== undefined;
-  const isKnown = context.ownKeys.includes(signer) || (isColleague && !retirementOf(context.directives, signer));
+  const isKnown = isKnownKey(context, signer);
   if (inForce === undefined) context.say('No policy is in force yet.');
   if (!isKnown) context.say(`The policy in force is signed by another key, ${shortKey(signer)}.`);
   if (inForce !== undefined && textOf(inForce) === text && isKnown) {
     context.say('The policy is unchanged.');
-    return isDryRun ? DRY_RUN : report(context, POLICY_SLOT);
+    return isDryRun ? DRY_RUN : reaffirm(context, POLICY_SLOT, inForce.content);
   }
   const replaced = inForce && `the policy that was signed ${signedBy(inForce, context.admins)}`;
   // A job gets no question.
@@ -77,7 +79,10 @@ async function apply(context: PolicyContext, request: ApplyRequest): Promise<Out
 }
 
 /** Whether the file of a team may be outdated. In Git the own key proves nothing: CI repeats old jobs, and a rotation takes over a colleague's policy. */
-async function mayUndo({ admins, ownKeys }: PolicyContext, file: string, inForce: Directive): Promise<boolean> {
+async function mayUndo({ admins, ownKeys, warn }: PolicyContext, file: string, inForce: Directive): Promise<boolean> {
   if (admins === undefined) return false;
-  return !((await wasCommitted(file, textOf(inForce))) ?? ownKeys.includes(inForce.signer));
+  const committed = await wasCommitted(file, textOf(inForce));
+  if (committed.ok) return !committed.value;
+  warn(`warning: could not check whether ${printable(file)} is older than the policy in force: ${committed.error}`);
+  return !ownKeys.includes(inForce.signer);
 }

@@ -1,6 +1,8 @@
 /** Reaches the auth servers of all clusters, through tunnels of the server that the command has opened. */
 
 import type { KeyObject } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
 import pLimit from 'p-limit';
 import { err, type Result } from '../../base/result.ts';
 import { authServerPresence } from '../../fleet/auth-server.ts';
@@ -12,6 +14,11 @@ import { PolicyServer } from '../../remote/auth-server/policy-server.ts';
 import type { Connected, Opened } from './open-server.ts';
 
 const AT_ONCE = 32;
+/** How long a change waits for silent clusters before it is sent. In an incident a block must go out first. */
+const BRIEF_MS = 3_000;
+
+/** Never rejects. Its error is safe to print. */
+type Ask<Value> = (server: PolicyServer, id: string) => Promise<Result<Value, string>>;
 
 /** An opened server, with the policy key that proves the requests. */
 export interface Asking extends Opened, Connected {
@@ -21,12 +28,11 @@ export interface Asking extends Opened, Connected {
 /**
  * Asks the server and each member with an auth server, except those that have left or are revoked.
  *
- * @param ask never rejects; its error is safe to print
  * @returns by the id of the cluster
  */
 export async function askAll<Value>(
   context: Asking,
-  ask: (server: PolicyServer) => Promise<Result<Value, string>>,
+  ask: Ask<Value>,
 ): Promise<ReadonlyMap<string, Result<Value, string>>> {
   const { authServer, mesh, key, ended } = context;
   const others = context.members
@@ -41,7 +47,7 @@ export async function askAll<Value>(
     if (peerState === 'DEAD') return err('it is down or cut off');
     if (!URL.canParse(url)) return err('the address of its auth server is invalid');
     const by = async (proxy?: string) =>
-      ask(PolicyServer.ofAuthServer({ url, mesh, id, ca: authServer.ca, proxy }, key, ended, context.directives));
+      ask(PolicyServer.ofAuthServer({ url, mesh, id, ca: authServer.ca, proxy }, key, ended, context.directives), id);
     const tunnelled = ticket === undefined ? undefined : await by(proxyTo(id, authServer.url, ticket));
     if (tunnelled?.ok === true) return tunnelled;
     if (outbound === true) return tunnelled ?? err(`${context.id} opens no tunnel to it`);
@@ -49,6 +55,20 @@ export async function askAll<Value>(
   };
   const inTurn = pLimit(AT_ONCE);
   const results = others.map(async (member) => [member.id, await inTurn(askMember, member)] as const);
-  const own = ask(context.server).then((result) => [context.id, result] as const);
+  const own = ask(context.server, context.id).then((result) => [context.id, result] as const);
   return new Map(await context.awaitClusters('Asking', [own, ...results], ended));
+}
+
+/**
+ * Like {@link askAll}, but gives up soon, or when `enough` is aborted.
+ *
+ * @returns whether all have responded
+ */
+export async function askBriefly(context: Asking, ask: Ask<unknown>, enough = new AbortController()): Promise<boolean> {
+  const ended = AbortSignal.any([context.ended, enough.signal]);
+  setMaxListeners(0, ended);
+  const limit = delay(BRIEF_MS, undefined, { signal: ended }).catch(() => undefined);
+  const all = await Promise.race([askAll({ ...context, ended }, ask), limit]);
+  enough.abort();
+  return all !== undefined && [...all.values()].every((each) => each.ok);
 }

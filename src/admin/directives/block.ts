@@ -1,7 +1,5 @@
 /** `muster block` and `muster unblock`. */
 
-import { setMaxListeners } from 'node:events';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { ListedSession } from '../../auth/sessions/listing.ts';
 import { counted, ExplainedError, nearest, printable, quote } from '../../base/text.ts';
 import {
@@ -16,17 +14,17 @@ import {
   readBlock,
   subjectForms,
 } from '../../policy/block.ts';
+import { reasonOf } from '../../policy/reason.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
 import type { AdminInvocation } from '../invocation.ts';
-import { askAll } from './ask-all.ts';
+import { askBriefly } from './ask-all.ts';
+import { catchUp } from './catch-up.ts';
 import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
 import { type Mentions, mentionsOf, similarUser } from './named-users.ts';
-import { askToSend, type Outcome, publish, report } from './publish.ts';
+import { askToSend, type Outcome, publish, reaffirm } from './publish.ts';
 import { announceReason, isNewReason, warnOfUnusedReason } from './reason.ts';
 import { sessionsAt } from './session-lists.ts';
 
-/** How long a block waits for the sessions of silent clusters. In an incident it must go out first. */
-const LOOKUP_MS = 3_000;
 /** That one command takes from sessions. More come from a cluster that lies. */
 const MAX_FOUND_SUBJECTS = 16;
 export const BLOCKED_SUBJECT = /^[^\p{Cc}\p{Cs}]{1,1024}$/u;
@@ -53,7 +51,8 @@ export async function blockUser(
   { name, subjects: given = [], reason }: BlockRequest,
   invocation: AdminInvocation,
 ): Promise<MeshResult<Outcome>> {
-  return withMesh(target, invocation, async (context) => {
+  return withMesh(target, invocation, async (opened) => {
+    const context = await catchUp(opened, BLOCK_KIND, name);
     const previous = blockOf(context, name);
     const standing = previous?.blocked === true ? context.directives.get(BLOCK_KIND, name) : undefined;
     // An unblock is the way to get rid of a wrong subject.
@@ -62,9 +61,10 @@ export async function blockUser(
     const named = new Set([...kept, ...given, ...mentions.subjects]);
     const found = await findSessions(context, name, named);
     const subjects = [...new Set([...named, ...subjectsOf(found, name)])];
-    if (previous?.blocked === true && subjects.length === kept.length && !isNewReason(reason, standing)) {
+    if (standing !== undefined && subjects.length === kept.length && !isNewReason(reason, standing)) {
       context.say(`${printable(name)} is blocked already.`, ...subjectLines(subjects));
-      return report(context, { kind: BLOCK_KIND, name });
+      const again = blockContent({ blocked: true, subjects, since: context.clock.now() }, reasonOf(standing));
+      return reaffirm(context, { kind: BLOCK_KIND, name }, again);
     }
     const isUnknown = found.sessions.length === 0 && previous?.blocked !== true && !mentions.isMatched;
     const meant = isUnknown ? similarUser(context.directives, name, found.names) : undefined;
@@ -91,14 +91,15 @@ export async function unblockUser(
   { name: typed, reason }: Omit<BlockRequest, 'subjects'>,
   invocation: AdminInvocation,
 ): Promise<MeshResult<Outcome>> {
-  return withMesh(target, invocation, async (context) => {
-    const index = new BlockIndex(context.directives);
-    const { standing } = index;
+  return withMesh(target, invocation, async (opened) => {
+    const names = [...new BlockIndex(opened.directives).standing.keys()];
     // ae4f214 has signed names with characters that nobody can type.
-    const alike = [...standing.keys()].find((each) => comparableName(each) === comparableName(typed));
-    const name = standing.has(typed) ? typed : (alike ?? typed);
+    const alike = names.find((each) => comparableName(each) === comparableName(typed));
+    const name = names.includes(typed) ? typed : (alike ?? typed);
+    const context = await catchUp(opened, BLOCK_KIND, name);
+    const index = new BlockIndex(context.directives);
     const previous = blockOf(context, name);
-    const others = [...standing].filter(([other]) => other !== name);
+    const others = [...index.standing].filter(([other]) => other !== name);
     const aliases = mentionsOf(context.directives, name).subjects;
     const [byAlias] = index.blocking({ username: name, subject: name, aliases });
     if (previous?.blocked !== true && byAlias !== undefined) {
@@ -120,13 +121,15 @@ export async function unblockUser(
         `the block of ${quote(other)} has the same subject, and keeps this user out until you unblock it too`,
       );
     }
-    if (!previous.blocked) {
-      context.say(`${printable(name)} is not blocked any more.`);
-      warnOfUnusedReason(context, reason, context.directives.get(BLOCK_KIND, name));
-      return report(context, { kind: BLOCK_KIND, name });
-    }
     // A block that a wrong clock has dated ahead would go on ending new logins. An earlier time than its true one would bring old ones back.
     const since = Math.min(previous.since, Math.max(context.localTime(), context.clock.now()));
+    if (!previous.blocked) {
+      const directive = context.directives.get(BLOCK_KIND, name);
+      context.say(`${printable(name)} is not blocked any more.`);
+      if (context.unheard.length === 0) warnOfUnusedReason(context, reason, directive);
+      const again = blockContent({ ...previous, since }, reason ?? (directive && reasonOf(directive)));
+      return reaffirm(context, { kind: BLOCK_KIND, name }, again);
+    }
     const content = blockContent({ ...previous, blocked: false, since }, announceReason(context, reason));
     return publish(context, { kind: BLOCK_KIND, name, content }, `Let ${printable(name)} sign in again?`);
   });
@@ -143,10 +146,7 @@ async function findSessions(context: PolicyContext, name: string, subjects: Read
     namesOfUser(session).includes(name) || idsOfUser(session).some((id) => subjects.has(id));
   const sessions: ListedSession[] = [];
   const names = new Set<string>();
-  const enough = new AbortController();
-  const ended = AbortSignal.any([context.ended, enough.signal]);
-  setMaxListeners(0, ended);
-  const asking = askAll({ ...context, ended }, async (server) => {
+  const isComplete = await askBriefly(context, async (server) => {
     const listed = await sessionsAt(server);
     for (const session of listed.ok ? listed.value.sessions : []) {
       if (matches(session)) sessions.push(session);
@@ -154,9 +154,6 @@ async function findSessions(context: PolicyContext, name: string, subjects: Read
     }
     return listed;
   });
-  const all = await Promise.race([asking, delay(LOOKUP_MS, undefined, { signal: ended }).catch(() => undefined)]);
-  enough.abort();
-  const isComplete = all !== undefined && [...all.values()].every((each) => each.ok);
   return { sessions: [...sessions], names: [...names], isComplete };
 }
 

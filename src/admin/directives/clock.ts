@@ -1,13 +1,9 @@
 /** Finds the time with which a command dates what it signs. */
-import { setMaxListeners } from 'node:events';
-import { setTimeout as delay } from 'node:timers/promises';
 import { HOUR_MS } from '../../base/duration.ts';
 import { err, ok } from '../../base/result.ts';
+import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
 import type { InvitedCluster } from '../folder/cluster-list.ts';
-import { type Asking, askAll } from './ask-all.ts';
-
-/** How long a command waits for the time of other clusters. In an incident a block must go out first. */
-const OTHERS_MS = 3_000;
+import { type Asking, askBriefly } from './ask-all.ts';
 
 /** Both are wall times in milliseconds. */
 export interface MeshClock {
@@ -41,18 +37,15 @@ export async function meshClock(
 /** How far the clock of the first other cluster that responds is ahead of this one, in milliseconds. */
 async function secondOffset(context: Asking): Promise<number | undefined> {
   const enough = new AbortController();
-  const ended = AbortSignal.any([context.ended, enough.signal]);
-  setMaxListeners(0, ended);
   let offset: number | undefined;
-  const asking = askAll({ ...context, ended }, async (server) => {
+  const ask = async (server: PolicyServer) => {
     if (server === context.server) return ok(undefined);
     const info = await server.signInInfo();
     if (!info.ok) return err(info.error.message);
     offset ??= server.clockOffset;
     enough.abort();
     return info;
-  });
-  await Promise.race([asking, delay(OTHERS_MS, undefined, { signal: ended }).catch(() => undefined)]);
-  enough.abort();
+  };
+  await askBriefly(context, ask, enough);
   return offset;
 }

@@ -1,28 +1,34 @@
 /** Asks Git whether a policy file descends from the policy in force. */
-import { execFile } from 'node:child_process';
+import { type ExecFileException, execFile } from 'node:child_process';
 import { basename, dirname } from 'node:path';
 import { isDeepStrictEqual, promisify } from 'node:util';
+import { err, ok, type Result } from '../../base/result.ts';
+import { shortMessage } from '../../base/text.ts';
 import { linesOf } from './difference.ts';
 
 /** The most commits of the file to look at. The policy in force is nearly always one of the last two. */
 const MAX_COMMITS = 100;
 const GIT_MS = 10_000;
 
-/** Whether a commit that leads to HEAD has this text in the file. Undefined if the file is not in Git, or Git is not installed. */
-export async function wasCommitted(file: string, text: string): Promise<boolean | undefined> {
-  if (file === '-') return undefined;
-  const git = async (...args: readonly string[]): Promise<string> =>
+/** Whether a commit that leads to HEAD has this text in the file. The error says why Git cannot tell, and is safe to print. */
+export async function wasCommitted(file: string, text: string): Promise<Result<boolean, string>> {
+  if (file === '-') return err('the standard input has no history');
+  const git = async (...args: readonly string[]): Promise<Result<string, string>> =>
     promisify(execFile)('git', ['--literal-pathspecs', ...args], { cwd: dirname(file), timeout: GIT_MS }).then(
-      ({ stdout }) => stdout,
-      () => '',
+      ({ stdout }) => ok(stdout),
+      ({ code, killed, stderr, message }: ExecFileException) => {
+        if (code === 'ENOENT') return err('git is not installed');
+        return err(killed ? 'git does not respond' : `git says: ${shortMessage(linesOf(stderr || message)[0] ?? '')}`);
+      },
     );
   const path = `./${basename(file)}`;
-  const commits = linesOf(await git('rev-list', '--full-history', `--max-count=${MAX_COMMITS}`, 'HEAD', '--', path));
-  if (commits.length === 0) return undefined;
-  for (const commit of commits) {
+  const commits = await git('rev-list', '--full-history', `--max-count=${MAX_COMMITS}`, 'HEAD', '--', path);
+  if (!commits.ok) return commits;
+  if (commits.value === '') return err('no commit has that file');
+  for (const commit of linesOf(commits.value)) {
+    const blob = await git('cat-file', 'blob', `${commit}:${path}`);
     // A checkout on Windows has other line ends, and the text reader drops a byte order mark.
-    const committed = (await git('cat-file', 'blob', `${commit}:${path}`)).replace(/^\uFEFF/, '');
-    if (isDeepStrictEqual(linesOf(committed), linesOf(text))) return true;
+    if (blob.ok && isDeepStrictEqual(linesOf(blob.value.replace(/^\uFEFF/, '')), linesOf(text))) return ok(true);
   }
-  return false;
+  return ok(false);
 }

@@ -3,16 +3,19 @@
 import { ExplainedError, errorMessage, quote } from '../../base/text.ts';
 import { portionsOf } from '../../policy/api.ts';
 import type { DirectiveKind } from '../../policy/kinds.ts';
-import { retirementNotice } from '../../policy/retirement.ts';
+import { retirementNotice, retirementOf } from '../../policy/retirement.ts';
 import { revokedInReports } from '../../policy/revocation.ts';
 import { signDirective, type UnsignedDirective } from '../../policy/signature.ts';
 import { publicKeyOf } from '../../security/user-key.ts';
-import { type Directive, hashOf, MAX_DIRECTIVES } from '../../store/directive.ts';
+import { type Directive, MAX_DIRECTIVES, supersedes } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
+import { adminName } from '../folder/admins.ts';
+import { namesOf } from '../names.ts';
+import type { CaughtUp } from './catch-up.ts';
 import type { PolicyContext } from './context.ts';
 import { type ClusterCoverage, coverageLines, coverageNotes, isComplete } from './coverage.ts';
 import { retiredKeyLines } from './retired-keys.ts';
-import { readDirectives, type View, watch } from './watch.ts';
+import { deadlineFor, readDirectives, type View, watch } from './watch.ts';
 
 /** Leaves room for rotations, which add 1: what they sign again must not win over its successor. */
 export const VERSION_STEP = 100;
@@ -43,19 +46,26 @@ export interface Outcome {
  * Asks, signs, sends, waits and reports. Show what will change before.
  *
  * @param question safe to print: `Block alice in all clusters?`
+ * @param yields whether a later change of the slot, which the server has missed, still wins
  * @throws {ExplainedError} if it is not sent, or if a concurrent change of the same slot has won
  */
-export async function publish(context: PolicyContext, draft: Draft, question: string): Promise<Outcome> {
+export async function publish(
+  context: PolicyContext,
+  draft: Draft,
+  question: string,
+  yields = false,
+): Promise<Outcome> {
   const previous = context.directives.get(draft.kind, draft.name);
   await askToSend(context, question);
   const held = await readDirectives(context);
   refuseRetired(context, held);
-  const latest = held.get(draft.kind, draft.name);
-  if (latest !== undefined && hashOf(latest) !== (previous && hashOf(previous)) && !hasContent(latest, draft)) {
+  const present = held.get(draft.kind, draft.name);
+  const latest = present !== undefined && supersedes(present, previous) ? present : previous;
+  if (latest !== undefined && latest !== previous && !hasContent(latest, draft)) {
     throw new ExplainedError(`${concurrent(draft)} since this command began; nothing was sent. Run it again`);
   }
   const now = context.clock.version();
-  const version = Math.max(now, (latest?.version ?? 0) + VERSION_STEP);
+  const version = yields ? (latest?.version ?? 0) + 1 : Math.max(now, (latest?.version ?? 0) + VERSION_STEP);
   if (latest !== undefined && !context.ownKeys.includes(latest.signer) && version > now + FOREIGN_LEAD_MS) {
     const what = `${context.id} has a version that is ahead of this clock, signed by a key that is not in the folder`;
     const remedy = `correct the clock or, if that key is yours, run "muster policy rotate --key FILE --from PUBLIC_KEY". If it was stolen, remove it from policy.keys`;
@@ -86,17 +96,35 @@ function refuseRetired({ key }: PolicyContext, held: Directives, outcome = 'noth
   if (notice !== undefined) throw new ExplainedError(`${outcome}, because ${notice}`);
 }
 
+/** Whether a key is the user's or that of a colleague. A server can make up any other. */
+export function isKnownKey({ ownKeys, admins, directives }: PolicyContext, key: string): boolean {
+  return ownKeys.includes(key) || (adminName(key, admins) !== undefined && !retirementOf(directives, key));
+}
+
 /**
- * Waits and reports like {@link publish}, for a command that has nothing to change.
+ * For a command that finds its change made. If a cluster was not heard, its record may be older than a change that it holds. So the
+ * directive is signed again, and only a new record confirms it.
  *
- * @param slot what the command has found as wanted. The server may have lagged
- * @throws {ExplainedError} if that changes meanwhile
+ * @param content wins over such a change, if the user consents. Without it, that change still wins, and its cluster does not confirm
+ * @throws {ExplainedError} like {@link publish}
  */
-export async function report(context: PolicyContext, slot?: Slot): Promise<Outcome> {
+export async function reaffirm(context: CaughtUp, slot: Slot, content?: Uint8Array): Promise<Outcome> {
   refuseRetired(context, context.directives);
-  const view = await watch(context, context.directives, context.timeout, isSettled);
-  const [found, latest] = [context, view].map(({ directives }) => slot && directives.get(slot.kind, slot.name));
-  if (slot !== undefined && latest !== undefined && (found === undefined || !hasContent(latest, found))) {
+  const found = context.directives.get(slot.kind, slot.name);
+  if (found !== undefined && context.unheard.length > 0) {
+    context.warn(`warning: could not confirm this with ${namesOf(context.unheard)}, which may have a later change`);
+    const consent = context.isConfirmed ? 'yes' : await context.confirm('Sign it again?');
+    if (consent === 'no') throw new ExplainedError('nothing was sent');
+    const confirmed = { ...context, isConfirmed: true };
+    if (consent === 'yes' && content !== undefined) return publish(confirmed, { ...slot, content }, '');
+    context.warn(
+      `such a change would win: ${content ? 'add --yes' : 'if a cluster does not confirm, run this again when it is back'}`,
+    );
+    if (isKnownKey(context, found.signer)) return publish(confirmed, { ...slot, content: found.content }, '', true);
+  }
+  const view = await watch(context, context.directives, deadlineFor(context), isSettled);
+  const latest = view.directives.get(slot.kind, slot.name);
+  if (latest !== undefined && (found === undefined || !hasContent(latest, found))) {
     throw new ExplainedError(`${concurrent(slot)} since this command began; nothing was sent. Run it again`);
   }
   return reportView(context, view);
@@ -132,7 +160,7 @@ export async function deliver(
     return await watch(
       context,
       await readDirectives(context),
-      context.timeout,
+      deadlineFor(context),
       (view) => isLost(view.directives) || isSettled(view),
     );
   } catch (error) {

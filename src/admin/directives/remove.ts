@@ -6,11 +6,12 @@ import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { CLUSTER_LIST, folderHas } from '../folder/files.ts';
 import { recordRemoval } from '../folder/removals.ts';
 import type { AdminInvocation } from '../invocation.ts';
+import { type CaughtUp, catchUp } from './catch-up.ts';
 import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
 import { storageWarning } from './coverage.ts';
-import { type Outcome, publish, report } from './publish.ts';
+import { type Outcome, publish } from './publish.ts';
 import { announceReason, warnOfUnusedReason } from './reason.ts';
-import { latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
+import { latestStart, reaffirmRevocation, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
 import { pause } from './watch.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
@@ -25,19 +26,19 @@ export async function removeCluster(
   invocation: AdminInvocation,
 ): Promise<MeshResult<Outcome>> {
   const timeout = target.timeout ?? DEFAULT_TIMEOUT_MS;
-  return withMesh({ ...target, timeout }, invocation, async (context) => remove(context, id, reason), {
-    excluding: id,
-  });
+  const action = async (context: PolicyContext) =>
+    remove(await catchUp({ ...context, timeout }, REVOCATION, id), id, reason);
+  return withMesh(target, invocation, action, { excluding: id });
 }
 
-async function remove(opened: PolicyContext, id: string, reason: string | undefined): Promise<Outcome> {
+async function remove(opened: CaughtUp, id: string, reason: string | undefined): Promise<Outcome> {
   const directive = opened.directives.get(REVOCATION, id);
   const unknown = whyUnknown(opened, id);
   if (directive !== undefined && unknown !== undefined && wasRemoved(opened.directives, id)) {
     opened.say(`${id} is removed already.`);
     warnOfUnusedReason(opened, reason, directive);
     await updateFolder(opened, id, revocationOf(directive));
-    return report(opened, { kind: REVOCATION, name: id });
+    return reaffirmRevocation(opened, directive);
   }
   if (unknown !== undefined && !isRevoked(opened.directives, id)) {
     throw new ExplainedError(

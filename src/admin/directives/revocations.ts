@@ -1,24 +1,37 @@
 /** What `muster revoke` and `muster remove` have in common. */
 
 import { nearest, printable } from '../../base/text.ts';
+import { reasonOf } from '../../policy/reason.ts';
 import {
   isRevoked,
   REVOCATION,
   type Revocation,
   refusedUpTo,
   revocationContent,
+  revocationOf,
   wasRemoved,
 } from '../../policy/revocation.ts';
+import type { Directive } from '../../store/directive.ts';
 import { CLUSTER_LIST } from '../folder/files.ts';
 import { namesOf } from '../names.ts';
+import type { CaughtUp } from './catch-up.ts';
 import type { PolicyContext } from './context.ts';
-import type { Draft } from './publish.ts';
+import { type Draft, type Outcome, reaffirm } from './publish.ts';
 
 /** A certificate of `muster invite` starts an hour before it is issued, in whole seconds. */
 const BACKDATED_MS = 3_601_000;
 
 export function revocationDraft(id: string, revocation: Revocation, reason?: string): Draft {
   return { kind: REVOCATION, name: id, content: revocationContent(revocation, reason) };
+}
+
+/** Only a refusal of all certificates may win over a change that the server has missed. Anything else could admit a stolen one again. */
+export async function reaffirmRevocation(context: CaughtUp, directive: Directive): Promise<Outcome> {
+  const [{ name }, found] = [directive, revocationOf(directive)];
+  const again = found.revoked
+    ? revocationContent({ ...found, issued: latestStart(context, name) }, reasonOf(directive))
+    : undefined;
+  return reaffirm(context, { kind: REVOCATION, name }, again);
 }
 
 /** Sentences, safe to print, if no cluster has this id. */

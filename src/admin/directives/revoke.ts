@@ -9,10 +9,11 @@ import { type ClusterList, withCluster } from '../folder/cluster-list.ts';
 import { CLUSTER_LIST } from '../folder/files.ts';
 import { changeClusterList } from '../folder/list-file.ts';
 import type { AdminInvocation } from '../invocation.ts';
+import { type CaughtUp, catchUp } from './catch-up.ts';
 import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
-import { type Outcome, publish, report } from './publish.ts';
+import { type Outcome, publish } from './publish.ts';
 import { announceReason, isNewReason, warnOfUnusedReason } from './reason.ts';
-import { latestStart, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
+import { latestStart, reaffirmRevocation, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
 
 interface RevokeRequest {
   readonly id: string;
@@ -28,7 +29,7 @@ export async function revokeCluster(
   invocation: AdminInvocation,
 ): Promise<MeshResult<Outcome>> {
   const action = async (context: PolicyContext): Promise<Outcome> => {
-    const outcome = await revoke(context, id, isForced, reason);
+    const outcome = await revoke(await catchUp(context, REVOCATION, id), id, isForced, reason);
     await markInList(context, id, true);
     return outcome;
   };
@@ -47,25 +48,20 @@ export async function readmitCluster(
   invocation: AdminInvocation,
 ): Promise<MeshResult<Outcome>> {
   const action = async (context: PolicyContext): Promise<Outcome> => {
-    const outcome = await readmit(context, id, certificateFiles, isForced, reason);
+    const outcome = await readmit(await catchUp(context, REVOCATION, id), id, certificateFiles, isForced, reason);
     await markInList(context, id, false);
     return outcome;
   };
   return withMesh(target, invocation, action, { excluding: id });
 }
 
-async function revoke(
-  context: PolicyContext,
-  id: string,
-  isForced: boolean,
-  reason: string | undefined,
-): Promise<Outcome> {
+async function revoke(context: CaughtUp, id: string, isForced: boolean, reason: string | undefined): Promise<Outcome> {
   const invited = context.invited.find((cluster) => cluster.id === id);
   const latest = invited === undefined ? 0 : Date.parse(invited.notBefore);
   const directive = context.directives.get(REVOCATION, id);
   const previous = directive && revocationOf(directive);
   // An invitation since then is revoked too, so that --undo never readmits it.
-  if (previous?.revoked === true && latest <= (previous.issued ?? 0)) {
+  if (directive !== undefined && previous?.revoked === true && latest <= (previous.issued ?? 0)) {
     context.say(`${id} is revoked already.`);
     if (isNewReason(reason, directive)) {
       return publish(
@@ -74,7 +70,7 @@ async function revoke(
         'Sign the revocation again with this reason?',
       );
     }
-    return report(context, { kind: REVOCATION, name: id });
+    return reaffirmRevocation(context, directive);
   }
   const unknown = isForced ? undefined : whyUnknown(context, id);
   if (unknown !== undefined) throw new ExplainedError(`${unknown} To revoke this id anyway, add --force`);
@@ -87,7 +83,7 @@ async function revoke(
 
 /** @param files with the new certificates; default: those of the latest invitation */
 async function readmit(
-  context: PolicyContext,
+  context: CaughtUp,
   id: string,
   files: readonly string[],
   isForced: boolean,
@@ -106,7 +102,7 @@ async function readmit(
         : `${id} is readmitted already.`,
     );
     warnOfUnusedReason(context, reason, directive);
-    return report(others, { kind: REVOCATION, name: id });
+    return reaffirmRevocation(others, directive);
   }
   const notBefore = context.invited.find((cluster) => cluster.id === id)?.notBefore;
   const invitedFrom = notBefore === undefined ? undefined : Date.parse(notBefore);

@@ -55,8 +55,7 @@ export async function rotatePolicyKey(
 ): Promise<MeshResult<Outcome>> {
   return withMesh(target, invocation, async (context) => {
     const named = from.flatMap((text) => keysOf(text, context));
-    const old = await oldKeys(context, named, reviewed !== undefined);
-    const { outcome, hasOwnPolicy } = await rotate(context, old, reviewed);
+    const { outcome, old, hasOwnPolicy } = await rotate(context, named, reviewed);
     // A stolen key goes also if some clusters are away.
     if (!outcome.isMet && reviewed === undefined) {
       if (old.trusted.length > 0 && context.admins === undefined)
@@ -128,20 +127,25 @@ async function oldKeys(
   const given = [...files.map(publicKeyOf), ...named];
   // The user has named these in an earlier rotation, unless a thief has signed the retirement.
   const authors = isStolen ? [own] : [own, ...given, ...team];
-  const earlier = held.filter(({ kind, signer }) => kind === RETIREMENT && authors.includes(signer));
+  const earlier = held.filter(
+    ({ kind, name }) => kind === RETIREMENT && authors.includes(retirementOf(directives, name)?.by ?? ''),
+  );
   const trusted = [...given, ...earlier.flatMap(({ name }) => (parsePublicKey(name).ok ? [name] : []))];
   const colleagues = team.filter((each) => each !== own && !trusted.includes(each));
   return { files, trusted: [...new Set(trusted)].filter((each) => each !== own), colleagues };
 }
 
-async function rotate(context: PolicyContext, old: OldKeys, reviewed: Reviewed | undefined) {
+async function rotate(context: PolicyContext, named: readonly string[], reviewed: Reviewed | undefined) {
+  const known = await oldKeys(context, named, reviewed !== undefined);
   const own = publicKeyOf(context.key);
   if (reviewed !== undefined && reviewed.mesh !== context.mesh) {
     throw new ExplainedError(`the file of --reviewed is of the mesh ${quote(reviewed.mesh)}; nothing was sent`);
   }
+  const { merged, isWhole } = await merge(context, [own, ...known.colleagues, ...known.trusted]);
+  // The server may have missed that a retirement was undone.
+  const old = await oldKeys({ ...context, directives: merged }, named, reviewed !== undefined);
   const staying = [own, ...old.colleagues];
   const stays = (directive: Directive | undefined): boolean => staying.includes(directive?.signer ?? '');
-  const { merged, isWhole } = await merge(context, [...staying, ...old.trusted]);
   if (reviewed === undefined) {
     refuseUnreviewed(merged, own, old, context.id);
     checkNotEmptied(context, merged, old);
@@ -180,7 +184,7 @@ async function rotate(context: PolicyContext, old: OldKeys, reviewed: Reviewed |
   const outcome = reportView(context, view);
   // A cluster that publishes the checksum of this set holds nothing else, also if it was not read.
   if (!isWhole && outcome.isMet) context.say('The clusters that were not read hold the same directives.');
-  return { outcome, hasOwnPolicy: stays(policyIn(view.directives)) };
+  return { outcome, old, hasOwnPolicy: stays(policyIn(view.directives)) };
 }
 
 function ofAdmin(key: string, { admins }: PolicyContext): string {

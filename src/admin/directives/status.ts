@@ -7,7 +7,7 @@ import { type ContextOptions, type MeshResult, type MeshTarget, type PolicyConte
 import { type ClusterCoverage, isComplete } from './coverage.ts';
 import { isSettled } from './publish.ts';
 import { signedByRetiredKeys } from './retired-keys.ts';
-import { type View, watch } from './watch.ts';
+import { deadlineFor, type View, watch } from './watch.ts';
 
 /** A change that is spreading right now is no lag. */
 const SETTLE_MS = 3_000;
@@ -42,7 +42,8 @@ export async function policyStatus(
 ): Promise<MeshResult<PolicyStatus>> {
   const isDone = (view: View): boolean => (waitMs === undefined ? isSettled(view) : isComplete(view.clusters));
   const action = async (context: PolicyContext): Promise<PolicyStatus> => {
-    const view = await watch(context, context.directives, waitMs ?? SETTLE_MS, isDone);
+    const deadline = deadlineFor({ timeout: waitMs ?? SETTLE_MS, isPatient: false });
+    const view = await watch(context, context.directives, deadline, isDone);
     const retiredKeys = context.keys.filter((key) => retirementOf(view.directives, key) !== undefined);
     const endangered = signedByRetiredKeys(view.directives);
     const isMet = isComplete(view.clusters) && endangered.length === 0;

@@ -11,6 +11,32 @@ import { type Connected, verified } from './open-server.ts';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;
+/** A server could make up new clusters for ever. */
+const LONGEST_WAIT_MS = 1_800_000;
+
+interface Deadline {
+  /** In milliseconds. */
+  readonly left: () => number;
+  /** Takes a name for what a cluster has confirmed. Only the first call with each name counts. */
+  readonly confirm: (step: string) => void;
+}
+
+/** @param moved called whenever a confirmation starts the timeout again */
+export function deadlineFor(
+  { timeout, isPatient }: Pick<PolicyContext, 'timeout' | 'isPatient'>,
+  moved?: () => void,
+): Deadline {
+  const start = performance.now();
+  const steps = new Set<string>();
+  let end = start + timeout;
+  const confirm = (step: string): void => {
+    if (!isPatient || steps.has(step) || performance.now() > start + LONGEST_WAIT_MS) return;
+    steps.add(step);
+    end = performance.now() + timeout;
+    moved?.();
+  };
+  return { left: () => end - performance.now(), confirm };
+}
 
 export interface View {
   readonly directives: Directives;
@@ -33,7 +59,7 @@ export async function readDirectives(context: PolicyContext): Promise<Directives
 export async function watch(
   context: PolicyContext,
   first: Directives,
-  waitMs: number,
+  deadline: Deadline,
   isDone: (view: View) => boolean | Promise<boolean>,
 ): Promise<View> {
   let line = '';
@@ -43,7 +69,7 @@ export async function watch(
   };
   const { whyIncomplete, ...view } = await context.withProgress(
     () => line,
-    async () => pollViews(context, first, waitMs, judge),
+    async () => pollViews(context, first, deadline, judge),
   );
   if (whyIncomplete !== undefined) context.notice(`${context.id}: ${whyIncomplete}`);
   return view;
@@ -56,10 +82,9 @@ export function waitingLine(confirmed: number, all: number): string {
 async function pollViews(
   context: PolicyContext,
   first: Directives,
-  waitMs: number,
+  deadline: Deadline,
   isDone: (view: View) => Promise<boolean>,
 ): Promise<View & { readonly whyIncomplete: string | undefined }> {
-  const deadline = performance.now() + waitMs;
   const checksums = new Set([first.checksum]);
   const expected = {
     checksums,
@@ -70,7 +95,6 @@ async function pollViews(
   let directives = first;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
     const list = await context.server.memberlist();
-    const left = deadline - performance.now();
     if (list.ok) {
       const { members, whyIncomplete } = list.value;
       const own = members.find(({ id }) => id === context.id)?.state.policy?.held;
@@ -83,13 +107,15 @@ async function pollViews(
         members,
         clusters: coverageOf(members, { ...expected, directives }),
       };
+      for (const { id, state } of members) if (checksums.has(state.policy?.held ?? '')) deadline.confirm(`${id} holds`);
+      for (const { id, state } of view.clusters) if (state === 'current') deadline.confirm(`${id} enforces`);
       // An agent that has peers will soon list all members. One without any may wait for ever.
       const isGrowing = whyIncomplete !== undefined && members.length > 1;
-      if (((await isDone(view)) && !isGrowing) || left <= 0) return { ...view, whyIncomplete };
-    } else if (left <= 0) {
+      if (((await isDone(view)) && !isGrowing) || deadline.left() <= 0) return { ...view, whyIncomplete };
+    } else if (deadline.left() <= 0) {
       throw new ExplainedError(`${context.id} does not list the clusters: ${list.error.message}`);
     }
-    await pause(context, Math.min(pauseMs, left));
+    await pause(context, Math.min(pauseMs, deadline.left()));
   }
 }
 

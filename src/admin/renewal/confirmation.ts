@@ -7,13 +7,13 @@ import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { validityOf } from '../../security/certificate.ts';
 import type { PolicyContext } from '../directives/context.ts';
 import type { ClusterCoverage } from '../directives/coverage.ts';
-import { readDirectives, type View, waitingLine, watch } from '../directives/watch.ts';
+import { deadlineFor, readDirectives, type View, waitingLine, watch } from '../directives/watch.ts';
 import { CERTIFICATES_FOLDER } from '../folder/recorded-certificates.ts';
 import { mayHaveAuthServer, type Renewing } from './plan.ts';
 import { certificatesOfAuthServers } from './presented.ts';
 import type { Renewal } from './renewal.ts';
 
-/** The last round of TLS handshakes may end so long after `--timeout`. */
+/** The last round of TLS handshakes may end so long after the deadline. */
 const LAST_ROUND_MS = 5_000;
 const UPGRADE = `if it runs an earlier release, upgrade it or give it its files in ${CERTIFICATES_FOLDER}/`;
 
@@ -22,19 +22,25 @@ interface Judgement extends ClusterCoverage {
   readonly isAwaited?: boolean;
 }
 
-/** Waits until no further cluster is likely to confirm, or for `--timeout`. */
+/** Waits until no further cluster is likely to confirm, or until the deadline. */
 export async function confirmations(
   context: PolicyContext,
   renewals: readonly Renewal[],
   { ca, now }: Renewing,
 ): Promise<readonly ClusterCoverage[]> {
   const held = await readDirectives(context);
-  const ended = AbortSignal.any([context.ended, AbortSignal.timeout(context.timeout + LAST_ROUND_MS)]);
+  const over = new AbortController();
+  const lastRound = setTimeout(() => over.abort(), context.timeout + LAST_ROUND_MS).unref();
+  const deadline = deadlineFor(context, () => lastRound.refresh());
+  const ended = AbortSignal.any([context.ended, over.signal]);
   setMaxListeners(0, ended);
   const wanted = new Map(renewals.map((each) => [each.cluster.id, each.wanted.authServer]));
   const isWanted = (id: string, certificate: X509Certificate): boolean => {
     const own = wanted.get(id);
-    return own !== undefined && (certificate.raw.equals(own.raw) || isExtensionOf(certificate, own, [ca]));
+    const isOwn = own !== undefined && (certificate.raw.equals(own.raw) || isExtensionOf(certificate, own, [ca]));
+    // One round over hundreds of clusters takes longer than the timeout.
+    if (isOwn) deadline.confirm(`${id} presents`);
+    return isOwn;
   };
   /** By cluster: why its auth server has not confirmed, or undefined if it has. */
   const authServers = new Map<string, string | undefined>();
@@ -43,6 +49,7 @@ export async function confirmations(
   const isDone = async (view: View): Promise<boolean> => {
     const members = new Map(view.members.map((member) => [member.id, member]));
     const agents = judgeAgents(renewals, view, now);
+    for (const { id, agent } of agents) if (agent === undefined) deadline.confirm(`${id} uses`);
     const asked = agents
       .filter(({ id, agent, renewal }) => agent === undefined && renewal.lack === undefined && isOpen(id))
       .filter(({ id }) => mayHaveAuthServer(members.get(id)))
@@ -63,7 +70,7 @@ export async function confirmations(
   };
   await context.withProgress(
     () => waitingLine(judged.filter(({ state }) => state === 'current').length, renewals.length),
-    async () => watch(context, held, context.timeout, isDone),
+    async () => watch(context, held, deadline, isDone),
   );
   return judged;
 }
@@ -74,7 +81,7 @@ export async function unlikelyToConfirm(
   renewals: readonly Renewal[],
   { now }: Renewing,
 ): Promise<readonly ClusterCoverage[]> {
-  const view = await watch(context, context.directives, 0, () => true);
+  const view = await watch(context, context.directives, deadlineFor({ timeout: 0, isPatient: false }), () => true);
   return judgeAgents(renewals, view, now).flatMap(({ agent }) =>
     agent === undefined || agent.isAwaited === true ? [] : [agent],
   );

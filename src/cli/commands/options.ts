@@ -55,7 +55,7 @@ export function withPolicyKey(command: Command): Command {
 /** Adds the flags of the commands that sign and send a directive. */
 export function withPublishing(
   command: Command,
-  timeoutHelp = 'how long to wait until all clusters have it; default 15s',
+  timeoutHelp = 'how long to wait until all clusters have it; default: until none has confirmed for 15s',
 ): Command {
   return withPolicyKey(command)
     .option('-y, --yes', 'do not ask; required without a terminal')

@@ -27,7 +27,10 @@ Examples:
     )
     .action(lazily(async () => (await import('../policy/revoke.ts')).runRevoke));
 
-  withPublishing(program.command('remove'), 'how long to wait for it to stop, and then for all clusters; default 30s')
+  withPublishing(
+    program.command('remove'),
+    'how long to wait for it to stop, and then for all clusters; default 30s, and longer while they confirm',
+  )
     .description('retire a stopped cluster for good, and refuse its certificates')
     .argument('<id>', 'name of the cluster')
     .option('--reason <text>', REASON_HELP)

@@ -1,0 +1,38 @@
+/** Asks the other clusters about one directive. The server may have missed a change, and so may the records in its memberlist. */
+
+import { ok } from '../../base/result.ts';
+import { isRevoked, REVOCATION } from '../../policy/revocation.ts';
+import { type Directive, hashOf } from '../../store/directive.ts';
+import { DirectiveSet } from '../../store/directive-set.ts';
+import { askBriefly } from './ask-all.ts';
+import type { PolicyContext } from './context.ts';
+import { verified } from './open-server.ts';
+
+/** Each sends all its directives. Hundreds would keep the relays busy just when the change must pass them. */
+const MAX_ASKED = 32;
+
+export interface CaughtUp extends PolicyContext {
+  /** The clusters that have not just shown the directive that `directives` has in the slot. They may hold a later one. */
+  readonly unheard: readonly string[];
+}
+
+const hashIn = (directive: Directive | undefined): string | undefined => directive && hashOf(directive);
+
+/** Adds the latest directive of a slot that any cluster shows soon. */
+export async function catchUp(context: PolicyContext, kind: string, name: string): Promise<CaughtUp> {
+  const counts = (id: string): boolean => !isRevoked(context.directives, id) && (kind !== REVOCATION || id !== name);
+  const members = context.members.filter(({ id, state }) => counts(id) && state.policy !== undefined);
+  const asked = members.toSorted((a, b) => Number(a.outbound === true) - Number(b.outbound === true));
+  const shown = new Map<string, Directive | undefined>([[context.id, context.directives.get(kind, name)]]);
+  await askBriefly({ ...context, members: asked.slice(0, MAX_ASKED) }, async (server, id) => {
+    const held = id === context.id ? undefined : await server.held();
+    const found = held?.ok && held.value.directives.find((each) => each.kind === kind && each.name === name);
+    if (found) shown.set(id, (await verified([found], context, context, context.directives)).get(kind, name));
+    return ok(undefined);
+  });
+  const directives = new DirectiveSet(context.directives.values());
+  for (const directive of shown.values()) if (directive !== undefined) directives.add(directive);
+  const isBehind = (id: string): boolean => hashIn(shown.get(id)) !== hashIn(directives.get(kind, name));
+  const absent = context.invited.filter(({ id }) => counts(id) && !context.members.some((each) => each.id === id));
+  return { ...context, directives, unheard: [...members, ...absent].map(({ id }) => id).filter(isBehind) };
+}
