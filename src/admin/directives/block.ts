@@ -51,7 +51,7 @@ export async function blockUser(
   { name, subjects: given = [], reason }: BlockRequest,
   invocation: AdminInvocation,
 ): Promise<MeshResult<Outcome>> {
-  return withMesh(target, invocation, async (opened) => {
+  return withMesh({ ...target, isUrgent: true }, invocation, async (opened) => {
     const context = await catchUp(opened, BLOCK_KIND, name);
     const previous = blockOf(context, name);
     const standing = previous?.blocked === true ? context.directives.get(BLOCK_KIND, name) : undefined;
