@@ -6,6 +6,7 @@ import { shortKey } from '../../src/base/metadata.ts';
 import { parseInviteFlags } from '../../src/cli/invite/flags.ts';
 import { readKeyFile } from '../../src/login/credentials/key-file.ts';
 import { fetchMemberlist } from '../../src/remote/agent/agent-api.ts';
+import { createAuthority } from '../../src/security/authority.ts';
 import { newUserKey, publicKeyOf } from '../../src/security/user-key.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { runInProcess } from '../helpers/in-process.ts';
@@ -73,6 +74,12 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
     code: 3,
     stdout: expect.stringMatching(/ 0 of 2 clusters.*kiosk: is not in clusters.yaml/s),
   });
+  // To a folder with a new CA, kiosk has another issuer, so no clone could renew it.
+  const other = await createAuthority('acme', new Date());
+  await cp(mesh.path('old'), mesh.path('other'), { recursive: true });
+  await mesh.write('other/ca.key', other.key);
+  await mesh.write('other/ca.crt', `${other.certificate}\n${await readFile(mesh.path('old/ca.crt'), 'utf8')}`);
+  expect((await run('other', 'renew', '--dry-run')).stdout).toContain('Skipped kiosk: not in clusters.yaml');
   expect(await run('old', 'block', 'mallory', '--yes')).toMatchObject(warning('clusters.yaml lacks kiosk'));
 
   expect(await run('acme', 'policy', 'rotate', '--yes')).toMatchObject({ code: 0, stderr: '' });
