@@ -103,11 +103,13 @@ test('administrators: --drop-policy-keys takes away an unused key, and a stolen 
   expect(await invite()).toMatchObject(failure('obeys the policy key'));
   await send('ci', 'block', 'mallory');
   await edit((all) => all.slice(0, 2));
-  expect(await invite('--drop-policy-keys')).toMatchObject({ code: 0, stderr: expect.not.stringContaining('warning') });
+  expect(await invite('--drop-policy-keys')).toMatchObject(
+    failure(`discard what the key ${shortKey(CI.publicKey)} has signed: block mallory`, 0),
+  );
   expect(await invitedKeys()).toEqual(TEAM.slice(0, 2));
 });
 
-test('administrators: an invitation warns if it cannot ask the mesh, and asks only for a team', async () => {
+test('administrators: an invitation warns if it cannot ask the mesh, and asks only for a shared folder', async () => {
   const { invite, server, path } = await startOutdatedClone();
   await server.stop();
   expect(await invite()).toMatchObject(failure('no auth server can be asked', 0));
