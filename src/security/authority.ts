@@ -1,4 +1,4 @@
-import { createPrivateKey, KeyObject, X509Certificate as ParsedCertificate, randomBytes, webcrypto } from 'node:crypto';
+import { KeyObject, X509Certificate as ParsedCertificate, randomBytes, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import {
   AuthorityKeyIdentifierExtension,
@@ -17,6 +17,7 @@ import { nodeIdentity, STANDARD_IDENTITY } from '../base/node-identity.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { rawMessageOf } from '../base/text.ts';
 import { extensionSerial } from './certificate.ts';
+import { privateKeyIn } from './user-key.ts';
 
 const P256 = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const SECOND_MS = 1_000;
@@ -89,7 +90,8 @@ export async function createAuthority(mesh: string, now: Date): Promise<KeyedCer
 export async function readAuthority(pem: KeyedCertificate): Promise<Result<Authority, string>> {
   try {
     const certificate = new ParsedCertificate(pem.certificate);
-    const key = createPrivateKey(pem.key);
+    const key = privateKeyIn(pem.key);
+    if (key === undefined) return err('ca.crt or ca.key is damaged: ca.key has no private key without a passphrase');
     if (!certificate.checkPrivateKey(key))
       return err('ca.key is not the key of ca.crt, or not of its first certificate');
     const der = key.export({ type: 'pkcs8', format: 'der' });

@@ -1,9 +1,10 @@
-import { constants, createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { constants, type KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId, UnixMillis } from '../base/brands.ts';
 import { invariant } from '../base/invariant.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { checkNodeCertificate, issuerOf } from './certificate.ts';
+import { privateKeyIn, privateKeyPem } from './user-key.ts';
 
 /**
  * The groups for the key exchange. Each takes less than 1 ms. By default a peer could choose ffdhe8192, which blocks the event loop for 170
@@ -60,7 +61,7 @@ export function parseCredentials({ cert, key, ca }: PemCredentials, owner: Owner
   const tls: SecureContextOptions = {
     // Without the certificates that may follow it: peers know their CAs.
     cert: certificate.toString(),
-    key,
+    key: privateKeyPem(privateKey),
     // `MeshTls.check` verifies the certificates of peers. A second verification in OpenSSL would double the CPU time of a handshake.
     ca: [],
     minVersion: 'TLSv1.3',
@@ -83,10 +84,6 @@ export function parseCertificates(pem: string): readonly X509Certificate[] | und
 
 /** Returns the private key, or undefined if it is invalid or belongs to another certificate. */
 export function privateKeyOf(certificate: X509Certificate, pem: string): KeyObject | undefined {
-  try {
-    const key = createPrivateKey(pem);
-    return certificate.checkPrivateKey(key) ? key : undefined;
-  } catch {
-    return undefined;
-  }
+  const key = privateKeyIn(pem);
+  return key !== undefined && certificate.checkPrivateKey(key) ? key : undefined;
 }

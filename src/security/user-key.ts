@@ -12,7 +12,7 @@ const MAKE_ONE = 'create one with "muster key new FILE"';
 /** A new private key of a user: Ed25519, in PKCS #8 and PEM. */
 export function newUserKey(): { readonly pem: string; readonly publicKey: string } {
   const { privateKey } = generateKeyPairSync('ed25519');
-  return { pem: String(privateKey.export({ type: 'pkcs8', format: 'pem' })), publicKey: publicKeyOf(privateKey) };
+  return { pem: privateKeyPem(privateKey), publicKey: publicKeyOf(privateKey) };
 }
 
 /** The public key as a users file has it, which is the middle line of its PEM. */
@@ -45,28 +45,42 @@ export function parsePublicKey(text: string): Result<string, string> {
 }
 
 /**
- * Reads a private key. Secret stores change line breaks, and some take only one line. So it also accepts PEM with spaces or `\n` in their
- * place, PEM in base64, and the middle line alone.
- *
- * @returns the key, or the cause without any of the text
+ * Reads a private key of any type. Secret stores change line breaks, and some take only one line. So it also accepts PEM with spaces or `\n`
+ * in their place, PEM in base64, and the body alone.
  */
+export function privateKeyIn(written: string): KeyObject | undefined {
+  const text = unwrapped(written);
+  const key = Buffer.from(/-----BEGIN [A-Z ]*PRIVATE KEY-----([^-]*)/.exec(text)?.[1] ?? text, 'base64');
+  const bodies = (['pkcs8', 'sec1', 'pkcs1'] as const).map((type) => ({ key, type, format: 'der' }) as const);
+  for (const form of [written, ...bodies]) {
+    try {
+      return createPrivateKey(form);
+    } catch {
+      // The next form may fit.
+    }
+  }
+  return undefined;
+}
+
+/** The only form that TLS takes. */
+export function privateKeyPem(privateKey: KeyObject): string {
+  return String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+}
+
+/** @returns the key of a user or a policy key, or the cause without any of the text */
 export function parsePrivateKey(written: string): Result<KeyObject, string> {
-  const unescaped = written.replaceAll(/\\[rn]/g, '\n');
-  const decoded = Buffer.from(unescaped, 'base64').toString();
-  const text = decoded.includes('-----BEGIN ') ? decoded : unescaped;
+  const text = unwrapped(written);
   const bodies = Array.from(text.matchAll(PRIVATE_BLOCK), ([, body = '']) => body);
   if (bodies.length > 1) return err('it has several keys: keep one');
-  const key = pkcs8In(bodies[0] ?? text);
+  const key = privateKeyIn(bodies[0] ?? text);
   if (key === undefined) return err(mistakeIn(text));
   return key.asymmetricKeyType === 'ed25519' ? ok(key) : err(`it is no Ed25519 key: ${MAKE_ONE}`);
 }
 
-function pkcs8In(base64: string): KeyObject | undefined {
-  try {
-    return createPrivateKey({ key: Buffer.from(base64, 'base64'), type: 'pkcs8', format: 'der' });
-  } catch {
-    return undefined;
-  }
+function unwrapped(written: string): string {
+  const unescaped = written.replaceAll(/\\[rn]/g, '\n');
+  const decoded = Buffer.from(unescaped, 'base64').toString();
+  return decoded.includes('-----BEGIN ') ? decoded : unescaped;
 }
 
 function mistakeIn(text: string): string {

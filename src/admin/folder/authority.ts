@@ -1,6 +1,6 @@
 /** Reads the CA of a mesh with its private key. */
 
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { type KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -9,6 +9,7 @@ import { ExplainedError, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readInput, readSmallFile } from '../../files/read.ts';
 import { type Authority, readAuthority } from '../../security/authority.ts';
+import { privateKeyIn } from '../../security/user-key.ts';
 import { CA_CERTIFICATE, CA_KEY, readRequired } from './files.ts';
 
 export interface MeshCa {
@@ -30,9 +31,10 @@ export async function readCa(folder: string, keyFile = join(folder, CA_KEY)): Pr
     throw new ExplainedError(`the key of the CA ${printable(shownPath(keyFile))} can not be read: ${key.error}`);
   const certificate = await readSmallFile(join(folder, CA_CERTIFICATE), 'certificate authority');
   const authority = await readAuthority({ certificate, key: key.value });
-  if (authority.ok)
-    return { authority: authority.value, ca: new X509Certificate(certificate), caKey: createPrivateKey(key.value) };
-  if (keyFile === join(folder, CA_KEY)) throw new ExplainedError(`${printable(folder)}: ${authority.error}`);
+  const caKey = privateKeyIn(key.value);
+  if (authority.ok && caKey) return { authority: authority.value, ca: new X509Certificate(certificate), caKey };
+  if (!authority.ok && keyFile === join(folder, CA_KEY))
+    throw new ExplainedError(`${printable(folder)}: ${authority.error}`);
   const cause =
     key.value.trim() === '' ? 'is empty' : `is not the private key of ${printable(join(folder, CA_CERTIFICATE))}`;
   throw new ExplainedError(`the key of --ca-key ${cause}`);

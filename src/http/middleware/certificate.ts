@@ -1,4 +1,4 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContextOptions, type Server } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
@@ -8,6 +8,7 @@ import { readPem } from '../../files/read.ts';
 import { Reloaded, type ReloadKind, type Source } from '../../files/reloaded-file.ts';
 import type { ServerMetrics } from '../../observability/server-metrics.ts';
 import { KEY_EXCHANGE_GROUPS } from '../../security/credentials.ts';
+import { privateKeyIn, privateKeyPem } from '../../security/user-key.ts';
 
 /** A certificate chain and its private key, both in PEM. */
 export interface Certificate {
@@ -85,11 +86,14 @@ function sourceOf(sources: Certificate, adapt: CertificateSource['adapt']): Sour
 
 async function readCertificate(sources: Certificate): Promise<Certificate> {
   const cert = await readPem(sources.cert, 'certificate');
-  const key = await readPem(sources.key, 'private key for HTTPS');
+  const privateKey = privateKeyIn(await readPem(sources.key, 'private key for HTTPS'));
   try {
+    if (privateKey === undefined) throw new Error('that is no private key without a passphrase');
+    const key = privateKeyPem(privateKey);
     createSecureContext({ cert, key });
-    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+    if (!new X509Certificate(cert).checkPrivateKey(privateKey))
       throw new Error('the key belongs to another certificate');
+    return { cert, key };
   } catch (error) {
     const reason = rawMessageOf(error);
     const [certName, keyName] = [sources.cert, sources.key].map((each) =>
@@ -99,5 +103,4 @@ async function readCertificate(sources: Certificate): Promise<Certificate> {
       cause: error,
     });
   }
-  return { cert, key };
 }
