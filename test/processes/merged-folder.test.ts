@@ -1,6 +1,6 @@
 /** The folder of a mesh in Git. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -11,8 +11,10 @@ import { initMesh } from '../../src/admin/folder/init.ts';
 import { changeClusterList, readClusterList } from '../../src/admin/folder/list-file.ts';
 import { readRemoval, recordRemoval } from '../../src/admin/folder/removals.ts';
 import { inviteCluster } from '../../src/admin/invitation/invite.ts';
+import { parseJson } from '../../src/base/json.ts';
 import { type InviteFlags, parseInviteFlags } from '../../src/cli/invite/flags.ts';
 import { newUserKey } from '../../src/security/user-key.ts';
+import { runInProcess } from '../helpers/in-process.ts';
 import { invokedAt } from '../helpers/recording-invocation.ts';
 
 /** All invitations have the same times, so that their entries have the most lines in common. */
@@ -117,7 +119,7 @@ test.for([true, false])('merge: "accept both" keeps administrators and removals,
     expect(await readRemoval(folder, id)).toMatchObject({ value: { refusedUpTo: `1970-01-01T00:00:0${second}.000Z` } });
   }
   // 0.2.0 reads only valid JSON.
-  if (!isNew) expect(texts.map((text) => (JSON.parse(text) as unknown[]).length)).toEqual([3, 5]);
+  expect(texts.map((text) => parseJson(text) !== undefined)).toEqual([!isNew, !isNew]);
 });
 
 test.for(['merge', 'diff3'])(
@@ -160,4 +162,52 @@ test('invite --output keeps the values of a file that has no invitation yet', as
   await writeFile(output, 'kubernetes:\n  gossipService:\n    loadBalancerSourceRanges: [192.0.2.0/24]\n');
   await invite('a', { host: 'a.example.com', output });
   expect(await readFile(output, 'utf8')).toMatch(/^nodeId: "a"$.*192\.0\.2\.0\/24/ms);
+});
+
+test('.gitignore admits encrypted files, CODEOWNERS and values without keys, and no file with a plain key', async () => {
+  const { folder, git, invite } = await createRepository();
+  const admitted = [
+    'ca.key.enc',
+    'ca.key.age',
+    'policy.key.gpg',
+    'eu.sops.yaml',
+    '.sops.yaml',
+    'CODEOWNERS',
+    'values-without-keys/eu.yaml',
+  ];
+  const ignored = [
+    'ca.key',
+    'eu.yaml',
+    'eu',
+    'ca.key.enc.dec',
+    'eu.sops.yaml.dec',
+    'values/eu.yaml',
+    'values-without-keys/ci.key',
+  ];
+  expect(
+    git('check-ignore', ...admitted, ...ignored)
+      .trim()
+      .split('\n'),
+  ).toEqual(ignored);
+
+  await mkdir(join(folder, 'values-without-keys'));
+  const flags = { host: 'eu.example.com', output: join(folder, 'values-without-keys/eu.yaml') };
+  await expect(invite('eu', flags)).rejects.toThrow('would have private keys');
+  await expect(invite('eu', { ...flags, secretFile: `${flags.output}.secret` })).rejects.toThrow(
+    'would have private keys',
+  );
+  await invite('eu', { ...flags, secretFile: join(folder, 'eu-secret.yaml') });
+  git('add', '.');
+  expect(git('ls-files')).toContain('values-without-keys/eu.yaml');
+  expect(git('diff', '--cached')).not.toContain('PRIVATE KEY');
+});
+
+test('.gitignore is announced by the command that writes it', async () => {
+  const folder = join((await createRepository()).parent, 'other');
+  const announcement = '.gitignore lets Git add only';
+  const addAlice = async () => (await runInProcess(['policy', 'admin', 'alice', `--dir=${folder}`])).stdout;
+  expect((await runInProcess(['init', 'other', `--dir=${folder}`])).stdout).toContain(announcement);
+  expect(await addAlice()).not.toContain(announcement);
+  await rm(join(folder, '.gitignore'));
+  expect(await addAlice()).toContain(announcement);
 });

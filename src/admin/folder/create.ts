@@ -6,18 +6,39 @@ import { MAX_BYTES } from '../../files/limits.ts';
 import { readIfExists } from '../../files/read.ts';
 import type { KeyedCertificate } from '../../security/authority.ts';
 import { formatClusterList } from './cluster-list.ts';
-import { ADMINS, CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, FIRST_POLICY, GIT_IGNORE, REMOVALS } from './files.ts';
+import {
+  ADMINS,
+  CA_CERTIFICATE,
+  CA_KEY,
+  CLUSTER_LIST,
+  FIRST_POLICY,
+  GIT_IGNORE,
+  PUBLIC_VALUES,
+  REMOVALS,
+} from './files.ts';
 
 /** It lists what may be committed, because the file of an invitation has private keys and can have any name. */
 const IGNORED = `# Keys and the files of "muster invite" are secret, so Git ignores all but these files. Add a line for each file of your own.
 /*
 ${[GIT_IGNORE, ADMINS, CA_CERTIFICATE, CLUSTER_LIST, FIRST_POLICY, REMOVALS].map((name) => `!/${name}`).join('\n')}
 !/certificates/
+!/${PUBLIC_VALUES}/
 !/README.md
+!/CODEOWNERS
+!/.gitattributes
 !/.github/
+!/.gitlab/
 !/.gitlab-ci.yml
+# Encrypted files
+${['enc', 'age', 'gpg', 'sops', 'enc.yaml', 'sops.yaml'].map((ending) => `!/*.${ending}`).join('\n')}
 *.key
 `;
+
+/** For the person who gets that file, safe to print. */
+export function ignoreNotice(folder: string): string {
+  return `${printable(join(folder, GIT_IGNORE))} lets Git add only the public files of the mesh, encrypted files such as ${CA_KEY}.enc, and ${PUBLIC_VALUES}/.
+Add a line there for any other file that you want to commit.`;
+}
 
 /**
  * Creates the folder of a mesh, which must not exist yet.

@@ -18,6 +18,8 @@ export const FIRST_POLICY = 'policy.yaml';
 export const USER_KEY = 'user.key';
 /** Exists after `muster policy admin`. */
 export const ADMINS = 'admins.json';
+/** A folder for the values of `muster invite --secret-file`, which Git does not ignore. */
+export const PUBLIC_VALUES = 'values-without-keys';
 export const GIT_IGNORE = '.gitignore';
 
 export function folderHas(folder: string | undefined, name: string): boolean {

@@ -2,7 +2,7 @@
 
 import { type BigIntStats, fstatSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { printable } from '../../base/text.ts';
 import type { InviteArguments } from '../invitation/arguments.ts';
 import { readOutput } from '../invitation/own-settings.ts';
@@ -14,6 +14,7 @@ import {
   FIRST_POLICY,
   NEXT_POLICY_KEY,
   POLICY_KEY,
+  PUBLIC_VALUES,
   REMOVALS,
   USER_KEY,
 } from './files.ts';
@@ -49,6 +50,10 @@ export async function targetProblem(
     const identity = await identityOf(file);
     if (taken.has(identity)) return `${flag} ${printable(file)} is ${taken.get(identity)}; name another file`;
     taken.set(identity, `the file of ${flag}`);
+  }
+  const withKeys = secret?.file ?? output;
+  if (withKeys !== undefined && resolve(withKeys).startsWith(resolve(folder, PUBLIC_VALUES) + sep)) {
+    return `${printable(withKeys)} would have private keys, and Git adds that folder; give --secret-file a file outside it`;
   }
   const existing = output === undefined ? undefined : await readOutput(output);
   return existing?.ok === false ? existing.error : undefined;

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { ignoreNotice } from '../../admin/folder/create.ts';
 import { CA_CERTIFICATE, CA_KEY, FIRST_POLICY, POLICY_KEY, USER_KEY } from '../../admin/folder/files.ts';
 import { firstUserFiles, initMesh } from '../../admin/folder/init.ts';
 import { parseMeshName } from '../../admin/folder/mesh-name.ts';
@@ -27,6 +28,7 @@ export async function runInit(name: string, { dir = name, user }: InitFlags): Pr
   standardOutput().write(`Created ${folder} with the CA of the mesh ${mesh}.
 Keep ${folder}/${CA_KEY} secret: whoever has it can join the mesh as any cluster.
 Keep ${folder}/${POLICY_KEY} secret: whoever has it decides who may sign in to all clusters.
+${ignoreNotice(dir)}
 
 Next, create a configuration file for each cluster. Start an agent there with it, or give it to the Helm chart:
   muster invite prod-eu --host muster.eu.example.com > prod-eu.yaml

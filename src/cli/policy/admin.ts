@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { addAdmin } from '../../admin/folder/add-admin.ts';
 import { ADMIN_NAME, keyHolder } from '../../admin/folder/admins.ts';
 import { readCa } from '../../admin/folder/authority.ts';
-import { ADMINS, CLUSTER_LIST, GIT_IGNORE, POLICY_KEY } from '../../admin/folder/files.ts';
+import { ignoreNotice } from '../../admin/folder/create.ts';
+import { ADMINS, CLUSTER_LIST, folderHas, GIT_IGNORE, POLICY_KEY } from '../../admin/folder/files.ts';
 import { findMeshFolder } from '../../admin/folder/find.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExplainedError, printable, quote } from '../../base/text.ts';
@@ -38,6 +39,7 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
     }
     const { caKey } = await readCa(folder, flags.caKey);
     const given = parsed.value.key;
+    const hadIgnoreFile = folderHas(folder, GIT_IGNORE);
     const result = await addAdmin(folder, { name, publicKey: given, caKey });
     if (!result.ok) return failed(COMMAND, result.error);
     const { added, held } = result.value;
@@ -46,6 +48,7 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
       ...(given === undefined
         ? [`You gave no public key, so ${name} is now the holder of ${POLICY_KEY} in that folder.`]
         : []),
+      ...(hadIgnoreFile ? [] : [ignoreNotice(folder)]),
       `Commit ${ADMINS} and ${GIT_IGNORE}. A cluster obeys a new key only after you invite it again and install its new file.`,
     );
     if (given !== undefined && held.length > 1) {
