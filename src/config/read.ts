@@ -8,6 +8,7 @@ import { type Environment, type FlagValues, flagAttribute, type Layer, readEnvir
 import type { ConfigProblem } from './problem.ts';
 import type { Host, Server, Setting } from './setting.ts';
 import { CONFIG_FILE } from './settings.ts';
+import { headOf } from './yaml-head.ts';
 
 /** All inputs of the configuration. Nothing else is read. */
 export interface ConfigInput extends Host {
@@ -41,19 +42,21 @@ export function readSettings(
   isUsed: (key: string, draft: Draft) => boolean = () => true,
 ): { readonly draft: Draft; readonly problems: ConfigProblem[] } {
   const environment = readEnvironment(ALL_SETTING_LIST, input.env);
-  const file = readFile(input);
-  const layers = [readFlags(settings, input.flags), environment, file];
-  const problems = layers.flatMap((layer) => layer.problems);
-  const settled = new Map<string, Settled>();
-  const invalid = new Map<string, readonly ConfigProblem[]>();
-  for (const setting of ALL_SETTING_LIST) {
-    const outcome = settle(setting, layers, input);
-    if (outcome.ok) settled.set(setting.key, outcome.value);
-    else if (settings.some(({ key }) => key === setting.key)) invalid.set(setting.key, outcome.error);
-  }
-  const draft = new Draft(settled, file.slips);
-  for (const [key, errors] of invalid) if (isUsed(key, draft)) problems.push(...errors);
-  return { draft, problems };
+  const withFile = (file: Layer) => {
+    const layers = [readFlags(settings, input.flags), environment, file];
+    const problems = layers.flatMap((layer) => layer.problems);
+    const settled = new Map<string, Settled>();
+    const invalid = new Map<string, readonly ConfigProblem[]>();
+    for (const setting of ALL_SETTING_LIST) {
+      const outcome = settle(setting, layers, input);
+      if (outcome.ok) settled.set(setting.key, outcome.value);
+      else if (settings.some(({ key }) => key === setting.key)) invalid.set(setting.key, outcome.error);
+    }
+    const draft = new Draft(settled, file.slips);
+    for (const [key, errors] of invalid) if (isUsed(key, draft)) problems.push(...errors);
+    return { draft, problems };
+  };
+  return withFile(readFile(input, (head) => withFile(head).problems));
 }
 
 type Given<Fields> = { readonly [Name in keyof Fields]?: Exclude<Fields[Name], undefined> };
@@ -71,7 +74,10 @@ export function configFileOf({ flags, env }: Pick<ConfigInput, 'flags' | 'env'>)
   return variable === '' ? undefined : variable;
 }
 
-function readFile({ flags, env, readFile }: ConfigInput): Layer {
+function readFile(
+  { flags, env, readFile }: ConfigInput,
+  problemsWith: (file: Layer) => readonly ConfigProblem[],
+): Layer {
   const path = configFileOf({ flags, env });
   if (path === undefined) return { given: new Map(), problems: [] };
   let content: string;
@@ -86,6 +92,9 @@ function readFile({ flags, env, readFile }: ConfigInput): Layer {
     const message = `must name a file that can be read, got ${quote(shownPath(path))} (${reason})`;
     return { given: new Map(), problems: [{ code: 'MUSTER_CONFIG_FILE_UNREADABLE', source, message }] };
   }
+  const head = headOf(content);
+  const first = head === undefined ? undefined : readFileLayer(ALL_SETTING_LIST, path, head);
+  if (first && problemsWith(first).some(({ source }) => source.startsWith(`${path}:`))) return first;
   return readFileLayer(ALL_SETTING_LIST, path, content);
 }
 

@@ -4,6 +4,8 @@ import { CST, Lexer } from 'yaml';
 export const MAX_TOKENS = 2_000_000;
 /** Of all lists and maps. A file with one entry on each line reaches both limits at about the same length. */
 const MAX_ENTRIES = 300_000;
+/** The parser refuses deeper nesting. */
+const MAX_BRACKETS = 128;
 
 type Types = ReadonlySet<CST.TokenType | null>;
 /** A colon begins an entry only outside brackets. A document costs more than an entry. */
@@ -27,30 +29,54 @@ export function hasStrictLimits(): boolean {
   return !['', 'false', '0', 'no', 'off'].includes(process.env['MUSTER_STRICT_LIMITS']?.toLowerCase() ?? '');
 }
 
+interface Excess {
+  readonly offset: number;
+  readonly reason: string;
+  /** The entries before that place, with their brackets closed. */
+  readonly head: string;
+}
+
 /**
  * Finds the place at which a text becomes too large to parse. The parser needs up to a kilobyte for an entry, which may be two characters.
  * The lexer keeps nothing.
+ *
+ * @param maxItems of a list of texts
  */
 export function sizeExcess(
   text: string,
   maxEntries = MAX_ENTRIES,
-): { readonly offset: number; readonly reason: string } | undefined {
-  if (text.length <= Math.min(maxEntries, MAX_ENTRIES)) return undefined;
-  let [offset, tokens, entries, brackets] = [0, 0, 0, 0];
+  maxItems = Number.POSITIVE_INFINITY,
+): Excess | undefined {
+  if (text.length <= Math.min(maxEntries, maxItems, MAX_ENTRIES)) return undefined;
+  let [offset, tokens, entries, items] = [0, 0, 0, 0];
+  /** The brackets that would close the open ones, the innermost first. */
+  let open = '';
+  let last = { offset, open };
   let previous: CST.TokenType | null = null;
+  const excess = (reason: string): Excess => {
+    const end = last.open === '' ? text.lastIndexOf('\n', last.offset) + 1 : last.offset;
+    return { offset, reason: `it has more than ${reason}`, head: text.slice(0, end) + last.open };
+  };
   for (const lexeme of new Lexer().lex(text)) {
     // The type `scalar` is a mark before the text of a value, which may look like any sign.
     const type: CST.TokenType | null = previous === 'scalar' ? null : CST.tokenType(lexeme);
     previous = type;
     tokens += 1;
-    if (type === 'flow-seq-start' || type === 'flow-map-start') brackets += 1;
-    else if (type === 'flow-seq-end' || type === 'flow-map-end') brackets -= 1;
-    else if (type === 'flow-error-end') brackets = 0;
+    const isClosing = type === 'flow-seq-end' || type === 'flow-map-end';
+    const isKey = type === 'map-value-ind' && open === '';
+    const isItem = type === 'comma' || type === 'seq-item-ind';
     // A bracket that closes nothing becomes an error, which costs as much as an entry.
-    if (BEGIN_ENTRY.has(type) || (type === 'map-value-ind' && brackets <= 0) || brackets < 0) entries += 1;
-    brackets = Math.max(0, brackets);
-    if (entries > maxEntries) return { offset, reason: `it has more than ${maxEntries} entries in lists and maps` };
-    if (tokens > MAX_TOKENS) return { offset, reason: `it has more than ${MAX_TOKENS} words and signs` };
+    if (BEGIN_ENTRY.has(type) || isKey || (isClosing && open === '')) entries += 1;
+    if (isItem || isKey) last = { offset, open };
+    if (isItem && !open.startsWith('}')) items += 1;
+    else if (isClosing || type === 'map-value-ind') items = 0;
+    if (type === 'flow-seq-start' || type === 'flow-map-start')
+      open = (lexeme === '[' ? ']' : '}') + open.slice(0, MAX_BRACKETS);
+    else if (isClosing) open = open.slice(1);
+    else if (type === 'flow-error-end') open = '';
+    if (entries > maxEntries) return excess(`${maxEntries} entries in lists and maps`);
+    if (items > maxItems) return excess(`${maxItems} items in one list`);
+    if (tokens > MAX_TOKENS) return excess(`${MAX_TOKENS} words and signs`);
     if (!MARKS.has(type)) offset += lexeme.length;
   }
   return undefined;

@@ -39,6 +39,8 @@ export interface YamlOptions {
   readonly maxDepth?: number;
   /** Of all lists and maps together, if {@link hasStrictLimits}. Default: 300,000. */
   readonly maxEntries?: number;
+  /** Of one list of texts. Default: no limit. */
+  readonly maxItems?: number;
   /**
    * For the files that only Muster reads, and in which every value counts. Non-breaking spaces are spaces, the first documents may be
    * empty, and tags and typographic quotes are errors. Default: false.
@@ -82,7 +84,11 @@ export function parseYamlWithProblems(
     const { line, col } = lines.linePos(offset);
     return { line, column: col, reason };
   };
-  const tooLarge = sizeExcess(text, hasStrictLimits() ? options.maxEntries : Number.POSITIVE_INFINITY);
+  const tooLarge = sizeExcess(
+    text,
+    hasStrictLimits() ? options.maxEntries : Number.POSITIVE_INFINITY,
+    options.maxItems,
+  );
   const { tokens, excess, negation } = tokensOf(tooLarge ? text.slice(0, PROBED_LENGTH) : text, maxDepth, lines);
   if (tooLarge !== undefined && excess === undefined) {
     const before = text.slice(0, tooLarge.offset);

@@ -2,9 +2,13 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { initMesh } from '../../src/admin/folder/init.ts';
+import { reservePorts } from '../helpers/ports.ts';
 import { runMuster } from '../helpers/program.ts';
+import { recordingInvocation } from '../helpers/recording-invocation.ts';
 
 const STRICT = { env: { MUSTER_STRICT_LIMITS: 'true' } };
+const USERS = ['auth-server', '--auth-users-file'];
 
 async function fileWith(text: string, name = 'dense.yaml'): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-dense-'));
@@ -53,4 +57,36 @@ test('a dense clusters.yaml gets a warning, and is refused only with strict limi
   const refused = await runMuster(args, STRICT);
   expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining(cause) });
   expect(refused.stderr).not.toContain('is slow');
+});
+
+test.for([
+  ['bootstrap peers', `gossip:\n  bootstrapPeers: [${'a,'.repeat(130_000)}]`, ['agent', '--config'], 'got "a"'],
+  ['empty users', `users: [${'{},'.repeat(85_000)}]`, ['policy', 'check'], 'the user on line 1 has no name'],
+  ['groups', `users:\n- name: a\n  groups: [${'a,'.repeat(600_000)}]`, USERS, 'line 3: users.0.groups: must have at most 100'],
+  ['claims', `rules:\n- when: { a: [${'a,'.repeat(600_000)}] }`, USERS, 'more than 100000 items in one list'],
+] as const)(
+  'a dense file with %s that no release accepts is refused with a small heap',
+  async ([, text, args, cause]) => {
+    const [port] = await reservePorts(1);
+    const kubeconfig = await fileWith(`current-context: a
+contexts: [{ name: a, context: { cluster: a, user: a } }]
+clusters: [{ name: a, cluster: { server: "https://127.0.0.1:${port}" } }]
+users: [{ name: a, user: { token: a } }]`);
+    const env = { KUBECONFIG: kubeconfig, NODE_OPTIONS: '--max-old-space-size=80' };
+    const { stderr } = await runMuster([...args, await fileWith(text)], { env });
+    expect(stderr).toContain(cause);
+  },
+);
+
+test.for([
+  ['clusters.yaml', `mesh: acme\nclusters: [${'{},'.repeat(1_000_000)}]`, 'line 2: id is missing'],
+  ['removals.json', `[${'{},'.repeat(1_000_000)}{}]`, 'removals.json is damaged'],
+  ['admins.json', `[${'{},'.repeat(340_000)}{}]`, 'entry 1 has no valid name'],
+] as const)('%s with only empty entries is refused with a small heap', async ([name, text, cause]) => {
+  const folder = join(dirname(await fileWith('')), 'acme');
+  await initMesh(folder, { mesh: 'acme' }, recordingInvocation());
+  await writeFile(join(folder, name), text);
+  const env = { NODE_OPTIONS: '--max-old-space-size=160' };
+  const exit = await runMuster(['invite', 'eu', '--host=eu.example.com', `--dir=${folder}`], { env });
+  expect(exit).toMatchObject({ code: 1, stderr: expect.stringContaining(cause) });
 });

@@ -11,6 +11,7 @@ import { given } from '../../config/read.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml, parseYamlWithProblems } from '../../config/yaml.ts';
+import { upToMistake } from '../../config/yaml-head.ts';
 import { quoteAmbiguousTexts, stringifyYaml } from '../../config/yaml-writer.ts';
 import { formatHostPort, parseHostPort, parseTarget } from '../../net/address.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
@@ -31,7 +32,7 @@ const REACHABLE_KEYS = ['authPort', 'authHost', 'gossipBindPort', 'authBindPort'
 /** The keys that have a default, or that an invitation may take away. */
 const OPTIONAL_KEYS = [...REACHABLE_KEYS, 'outbound', 'relays'] as const;
 /** The keys whose lines have no comment, because scripts read them with line tools. No more than three in a row can equal those of another entry. */
-const PLAIN_KEYS = ['id', 'address', 'authPort', 'outbound', 'notBefore', 'notAfter', 'renewedAt', 'revoked'];
+const PLAIN_KEYS = new Set(['id', 'address', 'authPort', 'outbound', 'notBefore', 'notAfter', 'renewedAt', 'revoked']);
 
 /** A cluster in the list. It has either `address` and `authPort`, or `outbound`. */
 export interface InvitedCluster {
@@ -190,9 +191,15 @@ const listShape = z.object(
 /** The invited clusters of a mesh, in the order of their first invitation. */
 export type ClusterList = z.infer<typeof listShape>;
 
+/** The part of a list that needs parsing. */
+export function listUpToMistake(text: string): string {
+  return upToMistake(withPlainSpaces(text), listShape);
+}
+
 /** Returns the list, or an error message that continues the file's name, safe to print. */
-export function parseClusterList(text: string): Result<ClusterList, string> {
-  const yaml = parseYamlWithProblems(withPlainSpaces(text));
+export function parseClusterList(whole: string): Result<ClusterList, string> {
+  const text = listUpToMistake(whole);
+  const yaml = parseYamlWithProblems(text);
   if (!yaml.ok) return err(`is not YAML: line ${yaml.error[0].line}: ${yaml.error[0].reason}`);
   const document = yaml.value;
   const content = contentOf(document, { asText: true });
@@ -290,7 +297,7 @@ function entryNode(document: Document, cluster: InvitedCluster): Node {
  */
 function valueNode(document: Document, id: string, key: string, value: unknown, isInBraces = false): Node {
   const node = document.createNode(value, { flow: true });
-  if (!(isInBraces || PLAIN_KEYS.includes(key))) node.comment = ` ${id}`;
+  if (!(isInBraces || PLAIN_KEYS.has(key))) node.comment = ` ${id}`;
   return node;
 }
 

@@ -2,11 +2,10 @@
 
 import * as z from 'zod';
 import { nearest, printable, quote, short } from '../../base/text.ts';
-import { withPlainSpaces } from '../../config/typography.ts';
 import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
 import { hasStrictLimits, sizeExcess } from '../../config/yaml-size.ts';
 import type { AdminInvocation } from '../invocation.ts';
-import { labelsShape, policyKeysShape, switchShape } from './cluster-list.ts';
+import { labelsShape, listUpToMistake, policyKeysShape, switchShape } from './cluster-list.ts';
 
 const MAX_WARNINGS = 10;
 /** A misspelling of any other key makes the list invalid. */
@@ -19,9 +18,10 @@ interface Slip {
 }
 
 /** Reports the warnings of a list, also of one that is invalid for another reason. */
-export function warnOfSlips(path: string, text: string, notice: AdminInvocation['notice']): void {
+export function warnOfSlips(path: string, whole: string, notice: AdminInvocation['notice']): void {
+  const text = listUpToMistake(whole);
   warnOfSize(path, text, notice);
-  const document = parseYaml(withPlainSpaces(text));
+  const document = parseYaml(text);
   const content = document.ok ? contentOf(document.value, { asText: true }) : document;
   const list = content.ok ? OUTLINE.safeParse(content.value).data : undefined;
   if (!document.ok || list === undefined) return;

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { err, ok, type Result } from '../../base/result.ts';
 import { schemaProblems } from '../../config/schema-problems.ts';
 import { contentWithProblem, lineOf, negationLine, parseYamlWithProblems } from '../../config/yaml.ts';
+import { upToMistake } from '../../config/yaml-head.ts';
 import { type Piece, piecesOf } from '../../config/yaml-pieces.ts';
 import { bareToken } from '../../files/token.ts';
 import { digestOf } from '../../security/tokens.ts';
@@ -13,6 +14,8 @@ import { type Grant, withGrantableRoles } from './grants.ts';
 import { WRITTEN_GRANTS, writtenList } from './written-lists.ts';
 
 export const MOST = { users: 100_000, rules: 10_000 } as const;
+/** No list of a users file or a policy may be longer than that of the users. */
+export const ACCESS_YAML = { isOwnFormat: true, maxItems: MOST.users } as const;
 const MAX_GROUPS = 100;
 const MAX_KEYS = 20;
 
@@ -119,8 +122,9 @@ class AccessReader {
   }
 
   /** @returns the first problem */
-  read({ text, linesBefore, continues }: Piece): string | undefined {
-    const yaml = parseYamlWithProblems(text, { isOwnFormat: true });
+  read({ text: whole, linesBefore, continues }: Piece): string | undefined {
+    const text = upToMistake(whole, this.#shape, ACCESS_YAML);
+    const yaml = parseYamlWithProblems(text, ACCESS_YAML);
     if (!yaml.ok) {
       const [{ line, reason }] = yaml.error;
       // The parser counts the lines of the piece.

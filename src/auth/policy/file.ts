@@ -11,13 +11,14 @@ import {
   negationLine,
   parseYamlWithProblems,
 } from '../../config/yaml.ts';
+import { upToMistake } from '../../config/yaml-head.ts';
 import { type Piece, piecesOf } from '../../config/yaml-pieces.ts';
 import { sizeExcess } from '../../config/yaml-size.ts';
 import { MAX_DIRECTIVE_BYTES } from '../../store/directive.ts';
 import { CLAIM_RULE } from '../identity/claim-rules.ts';
 import { inPlainWords, misplacedKey } from '../identity/file-problems.ts';
 import { booleanOf, GRANT, MAX_GRANTS } from '../identity/grants.ts';
-import { MOST, USER } from '../identity/parse-access.ts';
+import { ACCESS_YAML, MOST, USER } from '../identity/parse-access.ts';
 import { tidyGrant, writtenList } from '../identity/written-lists.ts';
 import { POLICY_OIDC, refusedKey } from './file-oidc.ts';
 import { negatedSelector, SCOPE } from './file-scope.ts';
@@ -76,9 +77,11 @@ export type PolicyGrant = PolicyRule['grants'][number];
  *
  * @returns the policy, or its mistakes with line and cause, safe to print
  */
-export function parsePolicy(text: string): Result<Policy, string> {
-  const problem = textProblem(text);
+export function parsePolicy(whole: string): Result<Policy, string> {
+  const problem = textProblem(whole);
   if (problem !== undefined) return err(problem);
+  const shape = z.preprocess((content) => withLines(content, [], () => 1), FILE);
+  const text = upToMistake(whole, shape, ACCESS_YAML);
   const pieces = piecesOfPolicy(text);
   const policy = pieces.length > 1 ? parseInPieces(pieces) : undefined;
   return policy === undefined ? parseWhole(text) : ok(policy);
@@ -109,7 +112,7 @@ function parseInPieces(pieces: readonly Piece[]): Policy | undefined {
   const counts = new Map<string, number>();
   const parts: Policy[] = [];
   for (const { text, linesBefore, continues } of pieces) {
-    const yaml = parseYamlWithProblems(text, { isOwnFormat: true });
+    const yaml = parseYamlWithProblems(text, ACCESS_YAML);
     if (!yaml.ok || negationLine(yaml.value) !== undefined) return undefined;
     const content = contentWithProblem(yaml.value, { asText: true, mayHaveAliases: false });
     if (!content.ok || !isRecord(content.value)) return undefined;
@@ -129,7 +132,7 @@ function parseInPieces(pieces: readonly Piece[]): Policy | undefined {
 }
 
 function parseWhole(text: string): Result<Policy, string> {
-  const yaml = parseYamlWithProblems(text, { isOwnFormat: true });
+  const yaml = parseYamlWithProblems(text, ACCESS_YAML);
   if (!yaml.ok) return err(`line ${yaml.error[0].line} is not valid YAML: ${yaml.error[0].reason}`);
   const document: Document = yaml.value;
   const content = contentWithProblem(document, { asText: true, mayHaveAliases: false });

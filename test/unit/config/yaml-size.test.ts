@@ -22,7 +22,7 @@ describe('the size of YAML, with strict limits', () => {
   });
 
   it('is limited in clusters.yaml, also far below its limit of bytes', () => {
-    expect(parseClusterList(`mesh: acme\nclusters: [${'a,'.repeat(650_000)}]`)).toEqual(
+    expect(parseClusterList(`mesh: acme\nnotes: [${'a,'.repeat(650_000)}]\nclusters: []`)).toEqual(
       err('is not YAML: line 2: it has more than 300000 entries in lists and maps'),
     );
   });
