@@ -8,13 +8,17 @@ import { addAdmin } from '../../src/admin/folder/add-admin.ts';
 import { readAdmins } from '../../src/admin/folder/admins-file.ts';
 import { readCa } from '../../src/admin/folder/authority.ts';
 import { initMesh } from '../../src/admin/folder/init.ts';
+import { keysInFolder } from '../../src/admin/folder/keys.ts';
 import { changeClusterList, readClusterList } from '../../src/admin/folder/list-file.ts';
 import { readRemoval, recordRemoval } from '../../src/admin/folder/removals.ts';
 import { inviteCluster } from '../../src/admin/invitation/invite.ts';
 import { parseJson } from '../../src/base/json.ts';
 import { type InviteFlags, parseInviteFlags } from '../../src/cli/invite/flags.ts';
+import { BlockIndex } from '../../src/policy/block.ts';
 import { newUserKey } from '../../src/security/user-key.ts';
 import { runInProcess } from '../helpers/in-process.ts';
+import { MESH } from '../helpers/policy-author.ts';
+import { CLUSTER, startAgent } from '../helpers/policy-cluster.ts';
 import { invokedAt } from '../helpers/recording-invocation.ts';
 
 /** All invitations have the same times, so that their entries have the most lines in common. */
@@ -37,7 +41,7 @@ async function createRepository() {
     git('add', '.');
     git('commit', '--allow-empty', '--message=change');
   };
-  await initMesh(folder, { mesh: 'acme' }, invokedAt(NOW));
+  await initMesh(folder, { mesh: MESH }, invokedAt(NOW));
   git('init', '--initial-branch=main');
   return {
     parent,
@@ -210,4 +214,17 @@ test('.gitignore is announced by the command that writes it', async () => {
   expect(await addAlice()).not.toContain(announcement);
   await rm(join(folder, '.gitignore'));
   expect(await addAlice()).toContain(announcement);
+});
+
+test('merge conflict: one in clusters.yaml stops an unblock, but not a block', async () => {
+  const { folder, invite, merge } = await createRepository();
+  const inviting = (id: string) => async () => invite(id, { host: '127.0.0.1' });
+  await merge(inviting(CLUSTER), inviting('other'));
+  const agent = await startAgent(await keysInFolder(folder));
+  const run = async (command: string) =>
+    runInProcess([command, 'dave', `--dir=${folder}`, `--http=${agent.address}`, '--timeout=1s', '--yes']);
+  const stderr = expect.stringMatching(/clusters.yaml.* line \d has an unresolved merge conflict/);
+  expect(await run('block')).toMatchObject({ stderr });
+  expect(await run('unblock')).toMatchObject({ code: 1, stderr });
+  expect([...new BlockIndex(agent.node.directives).standing.keys()]).toEqual(['dave']);
 });
