@@ -1,5 +1,6 @@
 /** Clones of a folder without administrators, against a running cluster. admins.test.ts has those of a team. */
-import { cp, mkdir, readFile, rm } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { cp, readFile, rm } from 'node:fs/promises';
 import { expect, it, vi } from 'vitest';
 import { inviteCluster } from '../../src/admin/invitation/invite.ts';
 import { shortKey } from '../../src/base/metadata.ts';
@@ -45,7 +46,6 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
     read: async () => fetchMemberlist(eu.agent),
     until: (list) => list.ok && list.value.members.filter(({ state }) => state.policy?.enforced).length === 2,
   });
-  await mkdir(mesh.path('.git'));
   /** Each command gets its own copy, because an invitation changes the folder. */
   const inClone = async (folder: string, ...args: readonly string[]) => {
     await rm(mesh.path('clone'), { recursive: true, force: true });
@@ -58,6 +58,11 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
     const invocation = recordingInvocation({ confirm: async () => 'no' });
     return withoutTimeLimits(async () => inviteCluster(mesh.path(folder), flags.value, invocation));
   };
+
+  const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: mesh.folder, stdio: 'pipe' });
+  git('init');
+  expect((await inClone('old', 'invite', 'eu')).stderr, 'an untracked folder').not.toContain('warning');
+  git('add', ...['acme', 'old', 'clone'].map((folder) => `${folder}/clusters.yaml`));
 
   expect((await inClone('acme', 'invite', 'eu')).stderr).not.toContain('warning');
   expect(await declining('clone', 'eu')).toMatchObject({ ok: true });

@@ -124,8 +124,8 @@ async function connect(
   const clusters = invited.filter((cluster) => !isRemovedEntry(opened.directives, cluster));
   const keys = team?.admins?.map(({ publicKey }) => publicKey) ?? ownKeys;
   const found = differences({ clusters, keys }, opened.members, opened.directives, opened.keys);
-  const outdated = hasList && isShared(folder) ? outdatedWarning(found) : undefined;
-  if (outdated !== undefined) run.warn(outdated);
+  const outdated = outdatedWarning(found);
+  if (outdated !== undefined && hasList && (await isShared(folder))) run.warn(outdated);
   const context = {
     ...run,
     ...opened,

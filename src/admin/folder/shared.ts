@@ -1,9 +1,19 @@
+import { execFile } from 'node:child_process';
 import { dirname, resolve } from 'node:path';
-import { folderHas, isTeamFolder } from './files.ts';
+import { CLUSTER_LIST, folderHas, isTeamFolder } from './files.ts';
 
-/** Whether a folder may be one of several clones: it is that of a team, or is in Git. */
-export function isShared(folder: string | undefined): boolean {
-  return folder !== undefined && (isTeamFolder(folder) || isInGit(resolve(folder)));
+const GIT_MS = 2_000;
+/** Any other failure of Git, such as its absence, leaves the question open. */
+const UNTRACKED = 1;
+
+/** Whether a folder may be one of several clones: it is that of a team, or Git may track its list. */
+export async function isShared(folder: string): Promise<boolean> {
+  if (isTeamFolder(folder)) return true;
+  if (!isInGit(resolve(folder))) return false;
+  return new Promise((done) => {
+    const args = ['ls-files', '--error-unmatch', CLUSTER_LIST];
+    execFile('git', args, { cwd: folder, timeout: GIT_MS }, (error) => done(error?.code !== UNTRACKED));
+  });
 }
 
 function isInGit(path: string): boolean {

@@ -32,7 +32,7 @@ export interface Asked {
 /** Only warns if no server can be asked: an invitation must also work for a mesh that is down. */
 export async function askMesh(folder: string, invocation: AdminInvocation): Promise<Asked> {
   // The invitation itself reports a damaged list.
-  const list = isShared(folder) && (await readClusterList(folder, () => undefined).catch(() => undefined));
+  const list = (await isShared(folder)) && (await readClusterList(folder, () => undefined).catch(() => undefined));
   if (!list) return {};
   const key = await keyIn(folder, POLICY_KEY);
   const ended = new AbortController();
