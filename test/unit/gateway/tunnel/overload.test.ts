@@ -58,29 +58,29 @@ describe('a connection that fails in a burst', () => {
   });
 });
 
-describe('a lone connection that times out', () => {
-  /** Connects so many times in a row, waits, and then meets a cluster that stalls for so many attempts of 5 s. */
-  async function afterSuccesses(count: number, waitMs: number, stalls: number) {
-    freeze('setTimeout', 'performance');
-    const retries = new OverloadRetries();
-    const run = async (open: () => Promise<string>) =>
-      retries.run('store', performance.now() + 50_000, new AbortController().signal, open);
-    for (let at = 0; at < count; at += 1) await run(async () => Promise.resolve('open'));
-    await vi.advanceTimersByTimeAsync(waitMs);
-    const startedAt = performance.now();
-    let attempts = 0;
-    const outcome = run(async () => {
-      attempts += 1;
-      if (attempts > stalls) return 'open';
-      await new Promise((resolve) => setTimeout(resolve, 5_000));
-      throw new HttpError('CLUSTER_TIMEOUT', 'failed');
-    })
-      .catch(({ code }: HttpError) => code)
-      .then((result) => ({ result, tookMs: performance.now() - startedAt }));
-    await vi.runAllTimersAsync();
-    return outcome;
-  }
+/** Connects so many times in a row, waits, and then meets a cluster that stalls for so many attempts of 5 s. */
+async function afterSuccesses(count: number, waitMs: number, stalls: number) {
+  freeze('setTimeout', 'performance');
+  const retries = new OverloadRetries();
+  const run = async (open: () => Promise<string>) =>
+    retries.run('store', performance.now() + 50_000, new AbortController().signal, open);
+  for (let at = 0; at < count; at += 1) await run(async () => Promise.resolve('open'));
+  await vi.advanceTimersByTimeAsync(waitMs);
+  const startedAt = performance.now();
+  let attempts = 0;
+  const outcome = run(async () => {
+    attempts += 1;
+    if (attempts > stalls) return 'open';
+    await new Promise((resolve) => setTimeout(resolve, 5_000));
+    throw new HttpError('CLUSTER_TIMEOUT', 'failed');
+  })
+    .catch(({ code }: HttpError) => code)
+    .then((result) => ({ result, tookMs: performance.now() - startedAt }));
+  await vi.runAllTimersAsync();
+  return outcome;
+}
 
+describe('a lone connection that times out', () => {
   it('is repeated during a deployment', async () => {
     expect(await afterSuccesses(50, 1_000, 2)).toMatchObject({ result: 'open' });
   });

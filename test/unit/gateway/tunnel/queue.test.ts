@@ -83,7 +83,7 @@ describe('the queue of tunnels', () => {
 
   it("does not slow down a user's tunnels to auth servers", async () => {
     const { hold, queue } = setUp(1_000);
-    times(760, async () => hold('helm'));
+    void times(760, async () => hold('helm'));
     await vi.advanceTimersByTimeAsync(500);
     expect(queue.open).toBe(751);
     void hold('helm', { isToAuthServer: true });
@@ -93,7 +93,7 @@ describe('the queue of tunnels', () => {
 
   it('is bounded in length and time, and one user can not fill it', async () => {
     const { enter, hold, queue } = setUp(100);
-    times(32, async () => enter('stuck'));
+    void times(32, async () => enter('stuck'));
     await vi.advanceTimersByTimeAsync(10);
     const [greedy, other] = [
       times(600, async () => hold('greedy')),
