@@ -62,7 +62,12 @@ test('a dense clusters.yaml gets a warning, and is refused only with strict limi
 test.for([
   ['bootstrap peers', `gossip:\n  bootstrapPeers: [${'a,'.repeat(130_000)}]`, ['agent', '--config'], 'got "a"'],
   ['empty users', `users: [${'{},'.repeat(85_000)}]`, ['policy', 'check'], 'the user on line 1 has no name'],
-  ['groups', `users:\n- name: a\n  groups: [${'a,'.repeat(600_000)}]`, USERS, 'line 3: users.0.groups: must have at most 100'],
+  [
+    'groups',
+    `users:\n- name: a\n  groups: [${'a,'.repeat(600_000)}]`,
+    USERS,
+    'line 3: users.0.groups: must have at most 100',
+  ],
   ['claims', `rules:\n- when: { a: [${'a,'.repeat(600_000)}] }`, USERS, 'more than 100000 items in one list'],
 ] as const)(
   'a dense file with %s that no release accepts is refused with a small heap',

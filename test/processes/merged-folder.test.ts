@@ -48,13 +48,13 @@ async function createRepository() {
     folder,
     git,
     clusters: async (isUrgent = false) => (await readClusterList(folder, () => undefined, isUrgent)).clusters,
-    async invite(id: string, flags: InviteFlags) {
+    invite: async (id: string, flags: InviteFlags) => {
       const given = parseInviteFlags(id, flags);
       const invited = given.ok ? await inviteCluster(folder, given.value, invokedAt(NOW)) : given;
       if (!invited.ok) throw new Error(String(invited.error));
       return invited.value.cluster;
     },
-    async merge(ours: Change, theirs: Change, style = 'merge'): Promise<void> {
+    merge: async (ours: Change, theirs: Change, style = 'merge'): Promise<void> => {
       commit();
       git('switch', '--create', 'theirs');
       await theirs();
@@ -64,7 +64,7 @@ async function createRepository() {
       commit();
       spawnSync('git', [...author, '-c', `merge.conflictStyle=${style}`, 'merge', '--no-edit', 'theirs'], options);
     },
-    async acceptBoth(name: string): Promise<string> {
+    acceptBoth: async (name: string): Promise<string> => {
       const text = (await readFile(join(folder, name), 'utf8')).replaceAll(/^[<=>]{7}.*\n/gm, '');
       await writeFile(join(folder, name), text);
       return text;
