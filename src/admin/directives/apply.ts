@@ -65,7 +65,8 @@ async function apply(context: CaughtUp, request: ApplyRequest): Promise<Outcome>
           'Commit the applied text, which "muster policy status --show policy" prints, or update an outdated checkout',
         ]
       : [`${missing}, so this may undo a change by ${keyHolder(signer, context.admins)}`, 'Run "git pull"'];
-    if (context.isConfirmed && !isDryRun && !isForced) {
+    // Scripts of 0.2.0 with a shared key get only the warning.
+    if (context.admins !== undefined && context.isConfirmed && !isDryRun && !isForced) {
       throw new ExplainedError(
         `${risk}; nothing was sent. ${remedy}. In CI, fetch the whole history. To replace it anyway, add --force`,
       );
@@ -78,11 +79,11 @@ async function apply(context: CaughtUp, request: ApplyRequest): Promise<Outcome>
   return publish(context, draft, `Apply this policy to all clusters of ${printable(context.mesh)}${instead}?`);
 }
 
-/** Whether the file of a team may be outdated. In Git the own key proves nothing: CI repeats old jobs, and a rotation takes over a colleague's policy. */
+/** Whether the file may be outdated. In Git the own key proves nothing: CI repeats old jobs, and a rotation takes over a colleague's policy. */
 async function mayUndo({ admins, ownKeys, warn }: PolicyContext, file: string, inForce: Directive): Promise<boolean> {
-  if (admins === undefined) return false;
   const committed = await wasCommitted(file, textOf(inForce));
   if (committed.ok) return !committed.value;
+  if (admins === undefined) return false;
   warn(`warning: could not check whether ${printable(file)} is older than the policy in force: ${committed.error}`);
   return !ownKeys.includes(inForce.signer);
 }
