@@ -34,6 +34,20 @@ export async function reaffirmRevocation(context: CaughtUp, directive: Directive
   return reaffirm(context, { kind: REVOCATION, name }, again);
 }
 
+/**
+ * A cluster that was not heard may hold a later revocation of the very certificate that is to be readmitted. So the readmission gets the time
+ * of that certificate's invitation as its version, and loses to each revocation since.
+ *
+ * @param start of the certificate
+ */
+export function yieldingToLater(context: CaughtUp, revocation: Directive, start: number): CaughtUp {
+  const { unheard, clock, warn } = context;
+  if (unheard.length === 0) return context;
+  warn(`warning: could not ask ${namesOf(unheard)}; a revocation there since the invitation would win`);
+  const invitedAt = Math.max(start + BACKDATED_MS, revocation.version);
+  return { ...context, clock: { ...clock, version: () => Math.min(clock.version(), invitedAt) } };
+}
+
 /** Sentences, safe to print, if no cluster has this id. */
 export function whyUnknown({ invited, members }: PolicyContext, id: string): string | undefined {
   const ids = [...invited, ...members].map((each) => each.id);

@@ -13,7 +13,14 @@ import { type CaughtUp, catchUp } from './catch-up.ts';
 import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
 import { type Outcome, publish } from './publish.ts';
 import { announceReason, isNewReason, warnOfUnusedReason } from './reason.ts';
-import { latestStart, reaffirmRevocation, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
+import {
+  latestStart,
+  reaffirmRevocation,
+  revocationDraft,
+  warnOfStranded,
+  whyUnknown,
+  yieldingToLater,
+} from './revocations.ts';
 
 interface RevokeRequest {
   readonly id: string;
@@ -112,7 +119,7 @@ async function readmit(
   const admit = async (start: number): Promise<Outcome> => {
     const question = `Readmit ${id} with certificates that start at ${dateTime(new Date(start))} or later?`;
     return publish(
-      others,
+      yieldingToLater(others, directive, start),
       revocationDraft(id, { revoked: false, from: start }, announceReason(context, reason)),
       question,
     );
