@@ -91,7 +91,7 @@ export async function readAuthority(pem: KeyedCertificate): Promise<Result<Autho
   try {
     const certificate = new ParsedCertificate(pem.certificate);
     const key = privateKeyIn(pem.key);
-    if (key === undefined) return err('ca.crt or ca.key is damaged: ca.key has no private key without a passphrase');
+    if (key === undefined) return err('ca.key is encrypted or is no private key: put the decrypted key in its place');
     if (!certificate.checkPrivateKey(key))
       return err('ca.key is not the key of ca.crt, or not of its first certificate');
     const der = key.export({ type: 'pkcs8', format: 'der' });

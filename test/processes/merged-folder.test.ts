@@ -1,6 +1,6 @@
 /** The folder of a mesh in Git. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -173,6 +173,8 @@ test('.gitignore admits encrypted files, CODEOWNERS and values without keys, and
   const admitted = [
     'ca.key.enc',
     'ca.key.age',
+    'ca.key.asc',
+    'ca.key.sops.json',
     'policy.key.gpg',
     'eu.sops.yaml',
     '.sops.yaml',
@@ -194,7 +196,6 @@ test('.gitignore admits encrypted files, CODEOWNERS and values without keys, and
       .split('\n'),
   ).toEqual(ignored);
 
-  await mkdir(join(folder, 'values-without-keys'));
   const flags = { host: 'eu.example.com', output: join(folder, 'values-without-keys/eu.yaml') };
   await expect(invite('eu', flags)).rejects.toThrow('would have private keys');
   await expect(invite('eu', { ...flags, secretFile: `${flags.output}.secret` })).rejects.toThrow(
@@ -204,6 +205,19 @@ test('.gitignore admits encrypted files, CODEOWNERS and values without keys, and
   git('add', '.');
   expect(git('ls-files')).toContain('values-without-keys/eu.yaml');
   expect(git('diff', '--cached')).not.toContain('PRIVATE KEY');
+});
+
+test('an encrypted key of the CA is called that, in PEM or binary, and under any name', async () => {
+  const { folder, invite } = await createRepository();
+  const { caKey } = await readCa(folder);
+  const form = { type: 'pkcs8', cipher: 'aes-256-cbc', passphrase: 'secret' } as const;
+  for (const encrypted of [caKey.export({ ...form, format: 'der' }), caKey.export({ ...form, format: 'pem' })]) {
+    for (const file of ['ca.key.enc', 'ca.key'].map((name) => join(folder, name))) {
+      await writeFile(file, encrypted);
+      await expect(readCa(folder, file)).rejects.toThrow(/is encrypted or is no private key: pipe .* --ca-key -/);
+    }
+  }
+  await expect(invite('a', { host: 'a.example.com' })).rejects.toThrow('ca.key is encrypted or is no private key');
 });
 
 test('.gitignore is announced by the command that writes it', async () => {
@@ -216,7 +230,7 @@ test('.gitignore is announced by the command that writes it', async () => {
   expect(await addAlice()).toContain(announcement);
 });
 
-test('merge conflict: one in clusters.yaml stops an unblock, but not a block', async () => {
+test('merge conflict: one in clusters.yaml stops an unblock, but not a block or a command that reads', async () => {
   const { folder, invite, merge } = await createRepository();
   const inviting = (id: string) => async () => invite(id, { host: '127.0.0.1' });
   await merge(inviting(CLUSTER), inviting('other'));
@@ -227,4 +241,11 @@ test('merge conflict: one in clusters.yaml stops an unblock, but not a block', a
   expect(await run('block')).toMatchObject({ stderr });
   expect(await run('unblock')).toMatchObject({ code: 1, stderr });
   expect([...new BlockIndex(agent.node.directives).standing.keys()]).toEqual(['dave']);
+  const read = async (...args: readonly string[]) =>
+    runInProcess([...args, `--dir=${folder}`, `--http=${agent.address}`]);
+  expect(await read('policy', 'status')).toMatchObject({ stderr, stdout: expect.stringMatching(/^Blocks: +1$/m) });
+  expect(await read('policy', 'status', '--show=blocks')).toMatchObject({
+    stderr,
+    stdout: expect.stringContaining('dave'),
+  });
 });

@@ -12,6 +12,9 @@ import { type Authority, readAuthority } from '../../security/authority.ts';
 import { privateKeyIn } from '../../security/user-key.ts';
 import { CA_CERTIFICATE, CA_KEY, readRequired } from './files.ts';
 
+const NO_KEY =
+  'is encrypted or is no private key: pipe it decrypted into --ca-key -, such as from "openssl pkey -in FILE"';
+
 export interface MeshCa {
   readonly authority: Authority;
   readonly ca: X509Certificate;
@@ -27,12 +30,15 @@ export async function readCa(folder: string, keyFile = join(folder, CA_KEY)): Pr
     throw new ExplainedError(`${printable(keyFile)} does not exist: give the key of the CA with --ca-key FILE`);
   }
   const key = await readInput(keyFile, MAX_BYTES.credentials);
+  const subject = `the key of the CA ${printable(shownPath(keyFile))}`;
+  // age and GnuPG write binary files.
   if (!key.ok)
-    throw new ExplainedError(`the key of the CA ${printable(shownPath(keyFile))} can not be read: ${key.error}`);
+    throw new ExplainedError(`${subject} ${key.error.includes('UTF-8') ? NO_KEY : `can not be read: ${key.error}`}`);
   const certificate = await readSmallFile(join(folder, CA_CERTIFICATE), 'certificate authority');
   const authority = await readAuthority({ certificate, key: key.value });
   const caKey = privateKeyIn(key.value);
   if (authority.ok && caKey) return { authority: authority.value, ca: new X509Certificate(certificate), caKey };
+  if (!caKey && key.value.trim() !== '') throw new ExplainedError(`${subject} ${NO_KEY}`);
   if (!authority.ok && keyFile === join(folder, CA_KEY))
     throw new ExplainedError(`${printable(folder)}: ${authority.error}`);
   const cause =

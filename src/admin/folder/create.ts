@@ -30,7 +30,7 @@ ${[GIT_IGNORE, ADMINS, CA_CERTIFICATE, CLUSTER_LIST, FIRST_POLICY, REMOVALS].map
 !/.gitlab/
 !/.gitlab-ci.yml
 # Encrypted files
-${['enc', 'age', 'gpg', 'sops', 'enc.yaml', 'sops.yaml'].map((ending) => `!/*.${ending}`).join('\n')}
+${['enc', 'age', 'gpg', 'asc', 'sops', 'enc.yaml', 'sops.yaml', 'sops.json'].map((ending) => `!/*.${ending}`).join('\n')}
 *.key
 `;
 

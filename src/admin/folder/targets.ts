@@ -52,11 +52,15 @@ export async function targetProblem(
     taken.set(identity, `the file of ${flag}`);
   }
   const withKeys = secret?.file ?? output;
-  if (withKeys !== undefined && resolve(withKeys).startsWith(resolve(folder, PUBLIC_VALUES) + sep)) {
+  if (withKeys !== undefined && isInPublicValues(withKeys, folder)) {
     return `${printable(withKeys)} would have private keys, and Git adds that folder; give --secret-file a file outside it`;
   }
   const existing = output === undefined ? undefined : await readOutput(output);
   return existing?.ok === false ? existing.error : undefined;
+}
+
+export function isInPublicValues(file: string, folder: string): boolean {
+  return resolve(file).startsWith(resolve(folder, PUBLIC_VALUES) + sep);
 }
 
 /** The same for all names of a file, also of one that does not exist yet. */

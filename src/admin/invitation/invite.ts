@@ -1,3 +1,5 @@
+import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { HOUR_MS } from '../../base/duration.ts';
 import { AUTH_IDENTITY } from '../../base/node-identity.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -10,7 +12,7 @@ import { type FolderKeys, readPolicyKeys } from '../folder/keys.ts';
 import { type LockedList, whileListLocked } from '../folder/list-file.ts';
 import { recordCertificates } from '../folder/recorded-certificates.ts';
 import { readRemoval } from '../folder/removals.ts';
-import { targetProblem } from '../folder/targets.ts';
+import { isInPublicValues, targetProblem } from '../folder/targets.ts';
 import type { AdminInvocation } from '../invocation.ts';
 import { bootstrapNotice, keysInValuesProblem, meshNotice } from './advice.ts';
 import type { InviteArguments } from './arguments.ts';
@@ -156,6 +158,9 @@ async function addCluster(
     ...labelNotices(given.labels, former?.labels, own?.labels),
     own?.notice,
   ];
+  // Git keeps no empty folder. If it cannot be created, the write reports that.
+  if (output && isInPublicValues(output, folder))
+    await mkdir(dirname(output), { recursive: true }).catch(() => undefined);
   // The file with the keys comes last because only the list can be restored: the former file may be the only copy of its keys.
   let saved = output === undefined ? ok(undefined) : await writePrivateFile(output, config);
   if (saved.ok && secret) saved = await writePrivateFile(secret.file, renderSecret(id, secret, membership));

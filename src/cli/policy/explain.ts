@@ -64,7 +64,7 @@ export async function runExplain(path: string | undefined, flags: ExplainFlags):
       return show(file, await readPerson(flags, file), [byHand], undefined);
     }
     return withTarget(COMMAND, flags, async (target, invocation) => {
-      const read = await readMesh(target, {}, invocation);
+      const read = await readMesh({ ...target, isUrgent: true }, {}, invocation);
       if (!read.ok) return failed(COMMAND, read.error);
       const context = read.value;
       const policy = file ?? policyInForce(context);

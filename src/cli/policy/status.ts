@@ -50,7 +50,8 @@ export async function runStatus(flags: StatusFlags): Promise<ExitCode> {
   });
   if (!parsed.ok) return misused(parsed.error);
   const { form, wait } = parsed.value;
-  return withTarget(COMMAND, flags, async (target, invocation) => {
+  return withTarget(COMMAND, flags, async (given, invocation) => {
+    const target = { ...given, isUrgent: true };
     if (part !== undefined) {
       const read = await readMesh(target, { mayUseFolderKey: true }, invocation);
       return read.ok ? show(read.value, part, form) : failed(COMMAND, read.error);

@@ -52,7 +52,7 @@ describe('the CA of a mesh', () => {
 
   it('is refused when a file is damaged', async () => {
     const read = await readAuthority({ ...ca, key: 'nothing' });
-    expect(read.ok ? '' : read.error).toMatch(/^ca.crt or ca.key is damaged: /);
+    expect(read.ok ? '' : read.error).toMatch(/^ca.key is encrypted or is no private key: /);
   });
 
   it('is the first certificate of a file that has a former CA too', async () => {
