@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { allows, type Grant } from '../../../../src/auth/identity/grants.ts';
 import { CreationCheck } from '../../../../src/auth/operator/creation-check.ts';
 import type { Rules } from '../../../../src/auth/operator/verdicts.ts';
@@ -138,7 +138,10 @@ function openCheck() {
   const codes: unknown[] = [];
   const write = (line: string): unknown => codes.push((JSON.parse(line) as { code?: string }).code);
   const logger = createLogger({ level: 'info', format: 'json' }, { write });
-  const { signal: ended } = new AbortController();
+  const end = new AbortController();
+  // Otherwise it would go on checking with the fake timers of later files.
+  onTestFinished(() => end.abort());
+  const ended = end.signal;
   return { codes, creation: new CreationCheck({ api: cluster, settings: {}, isReady: () => true, logger, ended }) };
 }
 
