@@ -129,7 +129,7 @@ closed on the way back. Exits with 3 if it finds a problem. If the agent
 requires a token, set MUSTER_TOKEN. MUSTER_HTTP overrides its HTTP address.
 
 On a machine with a login and no agent, it checks your sessions, gateways and
-contexts instead.
+contexts. In a script, the missing agent still counts as a problem.
 
 Examples:
   muster doctor

@@ -83,7 +83,7 @@ async function checkContexts(profile: Profile): Promise<Finding> {
   const { mesh, clusters } = profile;
   const contextOf = await readContextNames();
   const missing = clusters.map(({ id }) => id).filter((id) => contextOf(mesh, id) === undefined);
-  if (missing.length === 0) return { what: 'contexts', text: `your kubeconfig has one for each cluster of ${mesh}` };
+  if (missing.length === 0) return { what: 'contexts', text: 'your kubeconfig has one for each cluster of your login' };
   const remedy = `check KUBECONFIG, or run ${loginCommand(profile)}`;
   return problem('contexts', `your kubeconfig has none for ${missing.toSorted().join(', ')}; ${remedy}`);
 }
