@@ -305,6 +305,26 @@ export function describeSecretSync(hub: () => ApiServer): void {
       },
     );
 
+    test('is not made while a claim is open, unless the other sync has other clusters', async () => {
+      const rivals = await setUpTwoKeys(hub());
+      await rivals.second.pass();
+      rivals.members.push(member('new'));
+      expect((await rivals.second.pass()).created).toEqual([]);
+      expect((await rivals.run(1, rivals.first, rivals.second))?.problem).toContain('and restart the other');
+      expect(await rivals.token('new')).toBe('first');
+
+      const replaced = await setUpTwoKeys(hub());
+      replaced.members.push(member('new'));
+      await replaced.run(3, replaced.second);
+      expect(await replaced.token('new')).toBe('second');
+
+      const { second, sources, members, token } = await setUpTwoKeys(hub());
+      sources.second.env = 'dev';
+      members.push(member('new', { env: 'dev' }));
+      await second.pass();
+      expect(await token('new')).toBe('second');
+    });
+
     test('stays with a first sync that is blocked, and goes to the second when the first has stopped', async () => {
       const { first, second, sources, token, run } = await setUpTwoKeys(hub());
       await run(2, first, second);

@@ -15,6 +15,7 @@ import { CLUSTER, type SecretStore, type StoredSecret } from './secret-store.ts'
 
 /** A sign-in that is under way is not worth a line. */
 const PATIENCE_MS = 30_000;
+const REMEDY = 'stop one of the two, and restart the other';
 
 /** `why` is safe to print. */
 type Access =
@@ -163,7 +164,8 @@ export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, 
 
   /** Reports the selected clusters whose Secrets are those of another key, and returns their ids. */
   #leaveToOthers(members: readonly Member[], foreign: ReadonlyMap<string, Ownership>, pass: Pass): ReadonlySet<string> {
-    const hasRival = members.some(({ id }) => foreign.get(this.nameOf(id)) === 'kept');
+    // An open claim counts too, since its owner may still run. A sync with other clusters is no rival.
+    const hasRival = members.some(({ id }) => foreign.has(this.nameOf(id)));
     const excluded = new Set<string>();
     for (const { id } of members) {
       const name = this.nameOf(id);
@@ -171,9 +173,9 @@ export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, 
       // Otherwise chance would decide as which user the controller acts in a new cluster.
       if (ownership !== undefined || (hasRival && !this.stored.has(name))) excluded.add(id);
       if (ownership === 'kept')
-        pass.fail(`conflict: another sync keeps the Secret ${name} with another key; stop one of the two`, true);
+        pass.fail(`conflict: another sync keeps the Secret ${name} with another key; ${REMEDY}`, true);
       if (ownership === 'claimed') {
-        const outcome = `it is taken over in ${CLAIM_MS / 60_000} minutes, unless that sync still runs`;
+        const outcome = `it is taken over in ${CLAIM_MS / 60_000} minutes, unless that sync still runs, and new clusters wait for that`;
         const line = `the Secret ${name} may belong to a sync with another key; ${outcome}`;
         this.#troubles.set(name, { kind: ownership, line });
       }
