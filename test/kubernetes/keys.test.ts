@@ -189,14 +189,17 @@ step(
     const whoami = 'kubectl auth whoami -o jsonpath={.status.userInfo.username}';
     await shell(loginOf('deploy'), jobOf('deploy'));
     expect(await shell(whoami, jobOf('nobody'))).toMatchObject(actsAs('deploy-bot'));
-    await shell(`${loginOf('auditor')}; ${loginOf('auditor')}`, jobOf('auditor'));
+    const { stderr } = await shell(`${loginOf('auditor')}; ${loginOf('auditor')}`, jobOf('auditor'));
+    expect(stderr.match(/give each login its own KUBECONFIG/g)).toHaveLength(1);
     const [first, second, third] = await Promise.all(
       ['deploy', 'auditor', 'nobody'].map(async (name) => shell(whoami, jobOf(name))),
     );
     expect.soft(first).toMatchObject(actsAs('deploy-bot'));
     expect.soft(second).toMatchObject(actsAs('auditor'));
     expect.soft(third).toMatchObject({ code: 1, stderr: expect.stringContaining('you are not signed in') });
-    await Promise.all(['deploy', 'auditor'].map(async (name) => shell('muster logout', jobOf(name))));
+    await shell('muster logout', jobOf('auditor'));
+    expect(await shell(`muster proxy -- ${whoami}`, jobOf('deploy'))).toMatchObject(actsAs('deploy-bot'));
+    await shell('muster logout', jobOf('deploy'));
   },
 );
 
@@ -429,6 +432,8 @@ const forgetUs = async () =>
     ...known,
     clusters: known.clusters.filter(({ id }) => id !== 'prod-us'),
   }));
+const deleteAll = (kind: string) => async () =>
+  Promise.all(apis.map(async (api) => api.run('kubectl', 'delete', kind, '-n', 'muster-sessions', '--all')));
 const hasUs = async () => (await profiles().of('acme')).clusters.some(({ id }) => id === 'prod-us');
 
 step('--stay-signed-in: a login names a cluster that is down, and a renewal adds it', async () => {
@@ -446,16 +451,19 @@ step('--stay-signed-in: a login names a cluster that is down, and a renewal adds
   expect(await shell(podsIn('prod-eu'))).toMatchObject({ code: 0 });
   expect(await hasUs()).toBe(true);
   // A command that needs the cluster does not wait for the next renewal.
-  for (const command of [PODS, 'muster kubectl -l env=prod -- get pods --namespace shop']) {
+  for (const command of [PODS, 'muster kubectl -l env=prod -- get pods --namespace shop', HOURLY]) {
     await forgetUs();
     expect(await shell(command)).toMatchObject({ code: 0 });
     expect(await hasUs()).toBe(true);
   }
+  // Without a session, the proxy can not see which clusters there are.
+  await deleteAll('signins')();
+  await forgetUs();
+  await leave(0, 'prod-eu', 'store');
+  expect(await shell(`muster proxy --context prod-us -- ${PODS}`)).toMatchObject({ code: 0 });
 });
 
 const ROUTES = { direct: 'prod-eu', gateway: 'prod-us', outbound: 'store' } as const;
-const deleteAll = (kind: string) => async () =>
-  Promise.all(apis.map(async (api) => api.run('kubectl', 'delete', kind, '-n', 'muster-sessions', '--all')));
 const ENDS = {
   'a deleted session': deleteAll('signins'),
   'a logout on another machine': async () =>
@@ -502,6 +510,7 @@ step('muster doctor checks the login, its gateways and its contexts, unless an a
   const healthy = await shell('script -qec "muster doctor" /dev/null </dev/null', { NO_COLOR: '1' });
   expect(healthy).toMatchObject({ code: 0, stdout: expect.not.stringContaining('certificate') });
   expect(healthy.stdout).toMatch(/^ok +login .* prod-eu, prod-us, store\s+ok +gateway .* responds\s+ok +contexts /m);
+  expect(healthy.stdout).toContain('each cluster of your login');
   // A script still learns that no agent responds.
   expect(await shell('muster doctor')).toMatchObject({
     code: 3,

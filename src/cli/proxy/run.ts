@@ -38,6 +38,7 @@ export async function runProxy(program: readonly string[], flags: ProxyFlags): P
   const options = { personal: personalKubeconfigs(process.env), context: flags.context, port };
   let code: number | undefined;
   const own = await attempt(COMMAND, async (ended) => {
+    await completeLogins(ended);
     if (program.length > 0) {
       await renewImpersonations(ended);
       code = await withTemporaryProxy(
@@ -59,6 +60,14 @@ export async function runProxy(program: readonly string[], flags: ProxyFlags): P
     return ExitCode.ok;
   });
   return code ?? own;
+}
+
+/** A program reads its contexts only at its start, so it can not ask for a cluster that was down at the login. */
+async function completeLogins(ended: AbortSignal): Promise<void> {
+  const renewing = (await new Profiles().all()).filter(({ request }) => request?.staySignedIn === true);
+  if (renewing.length === 0) return;
+  const { addMissingClusters } = await import('../../login/proxy/missing-clusters.ts');
+  for (const profile of renewing) await addMissingClusters(profile, { ended, warn: (line) => warn(COMMAND, line) });
 }
 
 /** A new session has another group for impersonation, which the program reads only at its start. */

@@ -39,6 +39,8 @@ interface WrittenContexts {
   /** The names of the entries that were deleted. */
   readonly deleted: ReadonlySet<string>;
   readonly current: string;
+  /** Whether an entry belonged to the login in another folder until now. */
+  readonly isNewlyShared: boolean;
 }
 
 /**
@@ -53,14 +55,21 @@ export async function writeContexts(
   removed: { readonly mesh: string; readonly ids: ReadonlySet<string> } = { mesh: '', ids: new Set() },
 ): Promise<Result<WrittenContexts, string>> {
   const changed = await files.change((document) => {
+    const shared = countShared(document);
     const contexts = addLogins(document, entries, program);
+    const isNewlyShared = countShared(document) > shared;
     return ok({
       contexts,
+      isNewlyShared,
       deleted: removeMembers(document, removed.mesh, removed.ids),
       current: document.currentContext,
     });
   });
   return changed.ok ? ok(changed.value.value) : changed;
+}
+
+function countShared({ users }: KubeconfigDocument): number {
+  return users.names.filter((name) => variablesIn(users.fieldsOf(name)).has(SHARED_CONTEXT.name)).length;
 }
 
 /**

@@ -10,6 +10,10 @@ import type { Outcomes } from '../sign-in-all.ts';
 import { type LoginContext, writeContexts } from './contexts.ts';
 import { type Profile, Profiles, type SignedInCluster } from './profile.ts';
 
+const SHARED_WARNING =
+  'a login in another folder uses the same contexts, and its kubectl can now fail behind a gateway or with impersonation; ' +
+  'give each login its own KUBECONFIG, or use "muster proxy -- PROGRAM"';
+
 interface LoginOutcome extends Outcomes {
   readonly access: RequestedAccess;
   /** Ids of all clusters in the mesh; undefined if they are not known. */
@@ -58,13 +62,14 @@ export async function storeLogin(login: NewLogin, { warn }: Invocation): Promise
       throw error;
     }
   };
-  const { previous, isSame, contexts, deleted, current } = await profiles
+  const { previous, isSame, contexts, deleted, current, isNewlyShared } = await profiles
     .whileLocked(mesh, store)
     .catch(async (error: unknown) => {
       const fresh = login.signedIn.filter(({ isNew }) => isNew).map(({ cluster }) => cluster);
       await endSessions({ ...profile, clusters: fresh }, warn);
       throw error;
     });
+  if (isNewlyShared) warn(SHARED_WARNING);
   if (deleted.has(current)) {
     warn(
       `the cluster of your current context ${printable(current)} was removed; choose another with "kubectl config use-context"`,
