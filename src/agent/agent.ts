@@ -13,7 +13,7 @@ import { systemClock } from '../node/clock.ts';
 import { MusterNode } from '../node/muster-node.ts';
 import { createRecording, Recorder } from '../node/snapshot/recorder.ts';
 import { createLogger } from '../observability/logger.ts';
-import { createMetrics } from '../observability/metrics.ts';
+import { createMetrics, type Metrics } from '../observability/metrics.ts';
 import type { Tracing } from '../observability/tracing.ts';
 import { configInput } from '../process/config-input.ts';
 import { ExitCode } from '../process/exit-code.ts';
@@ -82,7 +82,15 @@ export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: (
   Buffer.poolSize = BUFFER_POOL_BYTES;
   const logger = createLogger(config.log);
   const record = recording && new Recorder(recording.value, version, logger);
-  const open = async (): Promise<Service<EffectiveConfig>> => openAgent(running, { logger, record, tracing, stopped });
+  const open = async (): Promise<Service<EffectiveConfig>> => {
+    const metrics = createMetrics({ version });
+    const node = new MusterNode({ config, logger, metrics, tracing, record });
+    leaveOnUncaughtException(logger, async () => {
+      await node.leave();
+      await record?.close();
+    });
+    return openAgent(running, { node, logger, metrics, tracing, stopped });
+  };
   const explain = (error: unknown): string => {
     logger.debug({ code: 'AGENT_FAILED', err: error }, 'the agent failed');
     return startProblem(error, config);
@@ -91,24 +99,20 @@ export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: (
 }
 
 interface AgentParts {
+  /** It must not have started. */
+  readonly node: MusterNode;
   readonly logger: Logger;
-  readonly record: Recorder | undefined;
-  readonly tracing: Tracing | undefined;
-  readonly stopped: (() => Promise<void>) | undefined;
+  readonly metrics: Metrics;
+  readonly tracing?: Tracing | undefined;
+  readonly stopped?: (() => Promise<void>) | undefined;
 }
 
-async function openAgent(
+/** Builds the agent around a node. It installs no handler of the process, so several agents can share one. */
+export async function openAgent(
   running: RunningConfig<EffectiveConfig>,
-  parts: AgentParts,
+  { node, logger, metrics, tracing, stopped }: AgentParts,
 ): Promise<Service<EffectiveConfig>> {
-  const { logger, record, tracing, stopped } = parts;
   const config = running.current;
-  const metrics = createMetrics({ version });
-  const node = new MusterNode({ config, logger, metrics, tracing, record });
-  leaveOnUncaughtException(logger, async () => {
-    await node.leave();
-    await record?.close();
-  });
   if (config.isRelay) saveMemoryOnceRelaying(node);
   const current = (): EffectiveConfig => running.current;
   const reported = { node, config, meshCa: () => current().gossip.tls.ca, now: () => systemClock().wall };
