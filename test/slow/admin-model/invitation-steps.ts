@@ -1,0 +1,103 @@
+/** The steps that give a cluster its file. */
+import assert from 'node:assert/strict';
+import { parse } from 'yaml';
+import { inviteCluster } from '../../../src/admin/invitation/invite.ts';
+import { shortKey } from '../../../src/base/metadata.ts';
+import { parseInviteFlags } from '../../../src/cli/invite/flags.ts';
+import { BLOCK_KIND } from '../../../src/policy/block.ts';
+import { retirementOf } from '../../../src/policy/retirement.ts';
+import type { Cluster, ClusterFile } from './cluster.ts';
+import { blockedIn } from './ledger.ts';
+import { type Command, runOnFolder } from './operation.ts';
+import type { Team } from './team.ts';
+
+interface Invitation extends Command {
+  readonly id: string;
+  /** `KEY=VALUE` or `KEY-` */
+  readonly label?: string | undefined;
+  readonly dropsKeys?: boolean;
+  /** Default: the file is installed at once. */
+  readonly isKeptBack?: boolean;
+}
+
+/** The administrator reads this, and does not rely on the file. */
+const COULD_NOT_CHECK = /no auth server can be asked|(?:could|can) ?not (?:be )?(?:check|compare|ask)/;
+
+export async function invite(team: Team, invitation: Invitation): Promise<void> {
+  const { by, id, label, dropsKeys = false, isKeptBack = false } = invitation;
+  const cluster = team.mesh.cluster(id);
+  const listed = team.clones[by].entries.get(id);
+  const address = { host: '127.0.0.1', gossipPort: String(cluster.gossipPort), authPort: String(cluster.authPort) };
+  const flags = parseInviteFlags(id, {
+    ...(listed === undefined && address),
+    ...(label !== undefined && { label: [label] }),
+    dropPolicyKeys: dropsKeys,
+    output: team.clones[by].path(`${id}.yaml`),
+  });
+  assert(flags.ok);
+  const { result, output } = await runOnFolder(team, invitation, { id }, async ({ folder }, run) => {
+    const invited = await inviteCluster(folder, flags.value, run);
+    if (invited.ok) run.say(...invited.value.notices);
+    return invited;
+  });
+  if (!result.ok) return;
+  const { config: text, cluster: entry } = result.value;
+  const settings = parse(text) as { cluster: Partial<Pick<ClusterFile, 'labels'>>; policy: Pick<ClusterFile, 'keys'> };
+  const labels = { ...settings.cluster.labels };
+  const file = { text, from: Date.parse(entry.notBefore), keys: settings.policy.keys, labels };
+  const namedLabel = label?.split(/[=-]/)[0];
+  for (const [key, value] of Object.entries(listed?.labels ?? {})) {
+    assert(key === namedLabel || labels[key] === value, `invariant 5: the label ${key} has changed`);
+  }
+  if (!COULD_NOT_CHECK.test(output)) {
+    checkKeys(team, cluster, file, output);
+    const isOutdated = Date.parse(listed?.notBefore ?? '1970') < (cluster.file?.from ?? 0);
+    if (isOutdated && team.mesh.isKnownMember(cluster)) {
+      const changed = Object.keys(cluster.file?.labels ?? {}).filter(
+        (key) => labels[key] !== cluster.file?.labels[key],
+      );
+      if (listed === undefined) assert.match(output, /member/, `invariant 6: it does not say that ${id} is a member`);
+      for (const key of changed.filter((each) => each !== namedLabel && listed !== undefined)) {
+        assert(output.includes(key), `invariant 6: it does not say that the colleague's label ${key} changes`);
+      }
+    }
+  }
+  team.pending.set(id, file);
+  if (!isKeptBack) await install(team, { id });
+}
+
+function checkKeys({ mesh }: Team, cluster: Cluster, { keys }: ClusterFile, output: string): void {
+  const lines = output.split('\n');
+  for (const key of keys.filter((each) => !cluster.obeys(each))) {
+    if (!mesh.allKnow(({ directives }) => retirementOf(directives, key) !== undefined)) continue;
+    const isWarned = lines.some((line) => line.includes(shortKey(key)) && line.includes('retired'));
+    assert(isWarned, `invariant 4: ${cluster.id} gains the retired key ${shortKey(key)} without a warning`);
+  }
+  if (!mesh.isKnownMember(cluster)) return;
+  for (const user of blockedIn(cluster.directives)) {
+    const signer = cluster.directives.get(BLOCK_KIND, user)?.signer ?? '';
+    const isKnown = mesh.allKnow(
+      ({ directives }) => blockedIn(directives).includes(user) && directives.get(BLOCK_KIND, user)?.signer === signer,
+    );
+    if (keys.includes(signer) || !isKnown) continue;
+    assert(output.includes(user), `invariant 3: it does not say that ${cluster.id} will discard the block of ${user}`);
+  }
+}
+
+/** Installs the latest invitation. What a lost key has signed since then, no command could announce. */
+export async function install({ mesh, ledger, pending }: Team, { id }: { readonly id: string }): Promise<void> {
+  const [cluster, file] = [mesh.cluster(id), pending.get(id)];
+  if (file === undefined) return;
+  pending.delete(id);
+  ledger.discard(cluster.file?.keys.filter((key) => !file.keys.includes(key)) ?? []);
+  await cluster.install(file);
+  mesh.introduce();
+}
+
+/** Invites each cluster of the clone again and installs its file, as the guides ask after a change of keys. */
+export async function rollOut(team: Team, command: Command & { readonly dropsKeys?: boolean }): Promise<void> {
+  for (const id of team.clones[command.by].entries.keys()) {
+    await invite(team, { ...command, id });
+    await team.mesh.settle();
+  }
+}

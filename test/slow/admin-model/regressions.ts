@@ -1,0 +1,68 @@
+import type { Step } from './steps.ts';
+import type { Setup } from './team.ts';
+
+/** Sequences that once broke an invariant, by the behaviour that they now show. */
+export const REGRESSIONS: Readonly<Record<string, readonly [Setup, ...Step[]]>> = {
+  'renew counts a cluster that a colleague has invited': [
+    'own keys',
+    ['invite', { by: 'alice', id: 'lab' }],
+    ['renew', { by: 'bob' }],
+  ],
+  "invite names a colleague's label that it would drop": [
+    'own keys',
+    ['invite', { by: 'alice', id: 'eu', label: 'env=prod' }],
+    ['invite', { by: 'bob', id: 'eu' }],
+  ],
+  'invite says that the id belongs to a live member': [
+    'own keys',
+    ['invite', { by: 'alice', id: 'lab' }],
+    ['invite', { by: 'bob', id: 'lab' }],
+  ],
+  'invite does not silently hand out the key of a removed administrator': [
+    'own keys',
+    ['block', { by: 'alice', user: 'dave' }],
+    ['addAdmin', { by: 'alice', admin: 'carol' }],
+    ['push', { by: 'alice' }],
+    ['pull', { by: 'bob' }],
+    ['removeAdmin', { by: 'alice', admin: 'carol' }],
+    ['invite', { by: 'bob', id: 'lab' }],
+  ],
+  'invite does not silently hand out the policy.key from before a rotation': [
+    'shared key',
+    ['rotate', { by: 'alice' }],
+    ['invite', { by: 'bob', id: 'lab' }],
+  ],
+  'a block wins over an earlier unblock that its server has missed': [
+    'own keys',
+    ['block', { by: 'alice', user: 'dave' }],
+    ['partition', { id: 'ap' }],
+    ['unblock', { by: 'alice', user: 'dave' }],
+    ['block', { by: 'bob', via: 'ap', user: 'dave' }],
+  ],
+  'the blocks of an administrator who was deleted by hand are named and audited when they are discarded': [
+    'own keys',
+    ['block', { by: 'bob', user: 'dave' }],
+    ['deleteAdmin', { by: 'alice', admin: 'bob' }],
+    ['invite', { by: 'alice', id: 'eu', dropsKeys: true }],
+  ],
+  'two new clusters keep their labels when a merge accepts both': [
+    'shared key',
+    ['invite', { by: 'alice', id: 'lab', label: 'env=prod', isKeptBack: true }],
+    ['invite', { by: 'bob', id: 'edge', label: 'env=prod', isKeptBack: true }],
+    ['push', { by: 'alice' }],
+    ['pull', { by: 'bob' }],
+  ],
+  'apply warns that an outdated clone rolls the policy back, also with a shared key': [
+    'shared key',
+    ['apply', { by: 'alice', isEdited: true }],
+    ['apply', { by: 'bob', isEdited: false }],
+  ],
+  'a readmission does not undo a revocation of its certificate that the server has missed': [
+    'own keys',
+    ['revoke', { by: 'alice', id: 'us' }],
+    ['partition', { id: 'ap' }],
+    ['invite', { by: 'alice', id: 'us' }],
+    ['revoke', { by: 'alice', id: 'us' }],
+    ['readmit', { by: 'alice', via: 'ap', id: 'us', invitesFirst: false }],
+  ],
+};
