@@ -23,7 +23,9 @@ import {
   storedCredential,
   storedText,
 } from './profile/credential-file.ts';
+import { usesOnlyProxy } from './profile/kubeconfigs.ts';
 import { loginCommand, type Profile, Profiles, type SignedInCluster } from './profile/profile.ts';
+import { awaitRewrite } from './proxy/await-rewrite.ts';
 import {
   addSessions,
   dueSessions,
@@ -145,7 +147,7 @@ export class CredentialRequest {
       }
       const isSame = this.#isSameSession(previous, profile);
       const entry = setback === undefined && isSame ? before : await this.#entry();
-      if (!isSame) this.#compare(before, entry, isRenewed);
+      if (!isSame) await this.#compare(before, entry, isRenewed);
       const outcome = await this.#renew(profile, entry);
       if (typeof outcome === 'object') return outcome;
       setback = outcome;
@@ -253,14 +255,16 @@ export class CredentialRequest {
   }
 
   /** Fails if a login has changed what the caller has read. */
-  #compare(before: StoredEntry, after: StoredEntry, isRenewed: boolean): void {
+  async #compare(before: StoredEntry, after: StoredEntry, isRenewed: boolean): Promise<void> {
     const { info, tunnel } = this.#caller;
     // `muster proxy` adds the new ticket itself.
     const [previous, present] = [before, after].map((entry) =>
       tunnel === null ? entry.identity : [entry.identity, entry.route],
     );
     if (info !== undefined && !isDeepStrictEqual(previous, present)) {
-      const advice = isRenewed ? `${RESTART}; ${USE_PROXY}` : RESTART;
+      const isProxied = usesOnlyProxy(process.env);
+      if (isProxied) await awaitRewrite(process.env['KUBECONFIG'] ?? '', after.groups);
+      const advice = isRenewed && !isProxied ? `${RESTART}; ${USE_PROXY}` : RESTART;
       throw this.#refusal(`you are signed in again, and your kubeconfig has changed; ${advice}`);
     }
   }

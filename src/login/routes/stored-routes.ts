@@ -57,6 +57,8 @@ export interface StoredEntry {
   readonly route: unknown;
   /** As whom and in which namespace it acts, to compare. */
   readonly identity: unknown;
+  /** The groups that it impersonates, if any. */
+  readonly groups: unknown;
 }
 
 /** @throws {Error} if the kubeconfig of the sign-in is damaged */
@@ -71,7 +73,7 @@ export async function readEntry(profiles: Profiles, mesh: string, id: string): P
   } = loginContextsOf(document).find(({ key }) => key === keyOf(mesh, id)) ?? {};
   const { as, 'as-groups': groups } = document.users.fieldsOf(user);
   const identity = [as, groups, document.contexts.textOf(name, 'namespace')];
-  return { tunnel, route: document.clusters.fieldsOf(cluster), identity };
+  return { tunnel, route: document.clusters.fieldsOf(cluster), identity, groups };
 }
 
 /**
