@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { summarize } from '../harness/figure.ts';
 import type { Agent } from './agent.ts';
 import { FAILURE_UNITS, timeFailures } from './failures.ts';
-import { cpuMs, loopbackBytes, rssMiB } from './process-figures.ts';
+import { cpuMs, loopbackBytes, privateMiB, rssMiB } from './process-figures.ts';
 import { DEADLINE_MS, type RunningMesh } from './running-mesh.ts';
 
 /** Thirty agents still open connections after a minute. After so many seconds their traffic is that of an idle mesh. */
@@ -18,6 +18,7 @@ export const UNITS = {
   'idle CPU': 'ms/s',
   'idle traffic': 'B/s',
   RSS: 'MiB',
+  'private memory': 'MiB',
   'a newcomer is known by all, from its exec': 'ms',
   'an update has reached the last node, median': 'ms',
   'an update has reached the last node, slowest': 'ms',
@@ -78,6 +79,7 @@ export async function watchIdle(agents: readonly Agent[], nodes: number, idleMs:
     'idle CPU': (cpu() - before.cpu) / (pids.length * seconds),
     'idle traffic': (loopbackBytes() - before.bytes) / (nodes * seconds),
     RSS: rss(agents),
+    'private memory': summarize(pids.map(privateMiB)).median,
   };
 }
 
