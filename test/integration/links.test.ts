@@ -1,8 +1,9 @@
 import type { Socket } from 'node:net';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeId } from '../../src/base/brands.ts';
 import { DemoNetwork } from '../../src/demo/network.ts';
 import { parseHostPort } from '../../src/net/address.ts';
+import { GrpcConnection } from '../../src/node/grpc/connection.ts';
 import { gossipService } from '../../src/node/grpc/service.ts';
 import { outboundAddress } from '../../src/store/outbound-address.ts';
 import { MemberRecord } from '../../src/store/record.ts';
@@ -154,23 +155,21 @@ describe('liveness of a link', () => {
 
   test('the relay pings only a link without calls, which keeps it open at both ends', async () => {
     const { relay, member } = await linked();
-    await (await startMember('edge2')).link(relay);
-    const bytesRead = (): number => member.sockets[0]?.bytesRead ?? 0;
+    const ping = vi.spyOn(GrpcConnection.prototype, 'ping');
+    onTestFinished(() => ping.mockRestore());
     for (let second = 0; second < 12; second += 4) {
-      await relay.call('edge');
-      await relay.call('edge2');
-      const before = bytesRead();
+      expect(await relay.call('edge')).toBe('edge');
       relay.tick(4);
       member.tick(4);
-      await relay.call('edge2');
-      expect(bytesRead()).toBe(before);
     }
+    expect(ping).not.toHaveBeenCalled();
     for (let second = 0; second < 30; second += 1) {
       relay.tick();
       member.tick();
-      // A ping is answered by the time that a call to another member has returned.
-      await relay.call('edge2');
+      // The test's seconds take no time, so a ping gets the time that it needs.
+      await ping.mock.results.at(-1)?.value;
     }
+    expect(ping).toHaveBeenCalledTimes(6);
     expect([relay.causes, member.causes]).toEqual([[], []]);
   });
 

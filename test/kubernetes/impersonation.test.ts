@@ -325,8 +325,10 @@ describe('impersonation in a browser', () => {
 
   test('keeps 300 groups out of the cookie, and encrypts them in the cluster', async () => {
     expect(browser.cookiesFor('/').length).toBeLessThan(1_500);
-    expect(await personMarkers(gatewayApi)).toContain('name: login-');
-    expect(await personMarkers(gatewayApi)).not.toContain('bob');
+    const markers = await personMarkers(gatewayApi);
+    expect(markers).toContain('name: login-');
+    // Each is too long to occur in the ciphertext by chance.
+    for (const text of ['bob@example.com', ...GROUPS.slice(1)]) expect(markers).not.toContain(text);
   });
 
   test('names Bob through a gateway, which has restarted since the login', async () => {
