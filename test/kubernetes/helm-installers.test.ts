@@ -2,7 +2,7 @@ import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { parse, parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments, stringify } from 'yaml';
 import { codeBlock } from '../cluster/lab/manual.ts';
 import { runMuster } from '../helpers/program.ts';
 import { upgradedReleases } from '../helpers/release.ts';
@@ -347,6 +347,44 @@ describe('values', () => {
     expect(ofKind(objects, 'PodDisruptionBudget')).toMatchObject([{ spec: { maxUnavailable: most } }]);
   });
 
+  test('the API server admits what envsubst makes of placeholders', async () => {
+    const kubernetes = {
+      replicas: 3,
+      disruptionBudget: { maxUnavailable: '$MOST' },
+      podLabels: { team: `\${TEAM}`, 'app.kubernetes.io/name': '$APP' },
+      gossipService: { loadBalancerSourceRanges: [`\${OFFICE}`] },
+      resources: { requests: { memory: '$MEMORY' } },
+    };
+    const values = await write('placeholders.json', { kubernetes });
+    const manifests = await helm('template', 'eu', CHART, `--namespace=\${NS}`, small, '--values', values);
+    const variables = [`NS=${NAMESPACE}`, 'MOST=2', 'TEAM=shop', 'APP=muster', 'OFFICE=192.0.2.0/24', 'MEMORY=256Mi'];
+    const file = await write('placeholders.yaml', manifests);
+    const { stdout } = await server.run('env', ...variables, 'sh', '-c', 'envsubst <"$0"', file);
+    const objects = await admitted(stdout);
+    expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set([NAMESPACE]));
+    expect(ofKind(objects, 'Deployment')).toHaveProperty('0.spec.template.metadata.labels.team', 'shop');
+    expect(podOf(objects)).toHaveProperty('containers.0.resources.requests.memory', '256Mi');
+    expect(ofKind(objects, 'PodDisruptionBudget')).toHaveProperty('0.spec.maxUnavailable', 2);
+    const balancer = objects.find(({ metadata }) => metadata.name === 'eu-gossip');
+    expect(balancer).toHaveProperty('spec.loadBalancerSourceRanges', ['192.0.2.0/24']);
+  });
+
+  test('a mount may get its volume from a post-renderer, and the API server names a volume that is missing', async () => {
+    const mounts = '--set-json=kubernetes.extraVolumeMounts=[{"name":"ca","mountPath":"/ca"}]';
+    const manifests = await template('eu', CHART, small, mounts);
+    await expect(admitted(manifests)).rejects.toThrow('Not found: "ca"');
+    const patch = '[{ op: add, path: /spec/template/spec/volumes/-, value: { name: ca, configMap: { name: ca } } }]';
+    await mkdir(join(folder, 'overlay'));
+    await write('overlay/chart.yaml', manifests);
+    await write('overlay/kustomization.yaml', {
+      resources: ['chart.yaml'],
+      patches: [{ target: { kind: 'Deployment' }, patch: stringify(parse(patch)) }],
+    });
+    expect(podOf(await admitted(await kubectl('kustomize', join(folder, 'overlay'))))).toMatchObject({
+      containers: [{ volumeMounts: expect.arrayContaining([{ name: 'ca', mountPath: '/ca' }]) }],
+    });
+  });
+
   test.each([
     ['--namespace=eu.prod', 'the namespace must be'],
     ['--set=enabled=false', 'condition: muster.enabled'],
@@ -363,7 +401,6 @@ describe('values', () => {
     ],
     ['--set=kubernetes.extraVolumes[0].name=data', 'two volumes have the name data'],
     ['--set-json=kubernetes.extraContainers=[{"name":"agent","image":"web"}]', 'two containers have the name agent'],
-    ['--set-json=kubernetes.extraVolumeMounts=[{"name":"ca","mountPath":"/ca"}]', 'extraVolumes lacks the volume ca'],
     [
       '--set-json=kubernetes.extraVolumeMounts=[{"name":"data","mountPath":"/etc/muster"}]',
       'two volumes at /etc/muster',

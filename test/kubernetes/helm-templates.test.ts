@@ -444,9 +444,25 @@ describe('the options of the Helm chart', () => {
   it('policy.keys: alone they start no auth server, and the agent announces none', async () => {
     const settings: unknown = parse(settingsOf(await render(invited)));
     expect(settings).toMatchObject({ policy: { keys: [expect.any(String)] }, cluster: { hasAuthServer: false } });
-    expect(await notes(invited)).toContain('--set kubernetes.authServer.enabled=true');
+    expect(await notes(invited)).toContain('kubernetes: { authServer: { enabled: true } }');
     // An agent of an earlier release refuses the key.
     expect(settingsOf(await render(invited, '--set-json=policy.keys=[]'))).not.toContain('hasAuthServer');
+  });
+
+  it.each([
+    [[]],
+    [['authServer.enabled=true']],
+    [['authServer.enabled=true', ROLLING, HEADLAMP, SYNC]],
+    [['authServer.enabled=true', 'authServer.grantNamespaces={shop}', 'serviceMonitor.enabled=true']],
+  ])("without the cluster's file, the error asks for that file: %j", async (shared) => {
+    await expect(render('/dev/null', '--namespace=muster', ...set(...shared))).rejects.toThrow(
+      /nodeId is missing: add --values with this cluster's file/,
+    );
+  });
+
+  it('notes: say that no registry has the default image', async () => {
+    expect(await notes(invited)).toContain('ImagePullBackOff');
+    expect(await notes(invited, ...set('image.repository=example.com/muster'))).not.toContain('ImagePullBackOff');
   });
 
   it('notes: say that a cluster with replicas does not relay', async () => {

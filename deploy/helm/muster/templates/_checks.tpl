@@ -1,3 +1,15 @@
+{{/* Whether a text has $NAME or ${NAME}, which envsubst or Flux replaces in the rendered objects. Only the API server can check the result. */}}
+{{- define "muster.hasPlaceholder" -}}
+{{- if regexMatch "\\$[{A-Za-z_]" (toString .) }}yes{{ end }}
+{{- end }}
+
+{{/* Fails without the file of `muster invite`. It precedes the checks that would blame another value of that file. */}}
+{{- define "muster.checkNodeId" -}}
+{{- if not .Values.nodeId }}
+{{- fail "nodeId is missing: add --values with this cluster's file, which `muster invite` writes, and repeat --values for each of your other files" }}
+{{- end }}
+{{- end }}
+
 {{/* Fails if two items have the same value in a field: (list ITEMS FIELD MESSAGE). The message ends with that value. */}}
 {{- define "muster.checkUnique" -}}
 {{- $seen := dict }}
@@ -20,7 +32,7 @@
 {{- $resources := first . | default dict }}
 {{- range $name, $request := $resources.requests }}
 {{- $limit := get ($resources.limits | default dict) $name }}
-{{- if and $request $limit }}
+{{- if and $request $limit (not (include "muster.hasPlaceholder" (list $request $limit))) }}
 {{- if gt (include "muster.thousandths" $request | float64) (include "muster.thousandths" $limit | float64) }}
 {{- fail (printf "%s requests %v of %s, which is more than its limit of %v: set both in its resources" (last $) $request $name $limit) }}
 {{- end }}

@@ -2,7 +2,8 @@
 
 {{- define "muster.image" -}}
 {{- with .Values.kubernetes.image -}}
-{{- if and (regexMatch ":[^/]*$" .repository) (not .digest) }}{{ fail "kubernetes.image.repository has a tag: move it to kubernetes.image.tag" }}{{ end }}
+{{- /* The colon in a placeholder such as ${IMAGE:=muster} begins no tag. */}}
+{{- if and (regexMatch ":[^/}]*$" .repository) (not .digest) }}{{ fail "kubernetes.image.repository has a tag: move it to kubernetes.image.tag" }}{{ end }}
 {{- /* A tag cannot have the + of a version. Helm replaces it in the same way for registries. */ -}}
 {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default ($.Chart.AppVersion | replace "+" "_") | required "kubernetes.image.tag is missing, and the chart has no appVersion" }}{{ end }}
 {{- end }}
@@ -72,6 +73,7 @@ readinessProbe:
 
 {{/* Whether people can sign in to this cluster. */}}
 {{- define "muster.hasAuthServer" -}}
+{{- include "muster.checkNodeId" . }}
 {{- $auth := .Values.auth | default dict }}
 {{- if or .Values.kubernetes.authServer.enabled .Values.kubernetes.authServer.usersSecret }}
 {{- if not (or .Values.kubernetes.authServer.usersSecret (.Values.policy).keys) }}

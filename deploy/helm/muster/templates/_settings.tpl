@@ -52,7 +52,7 @@
 {{- if and (hasKey (.Values.auth | default dict) "grantableRoles") (kindIs "slice" .Values.auth.grantableRoles) (not .Values.auth.grantableRoles) }}
 {{- fail "auth.grantableRoles is empty, which would allow edit and admin in namespaces: list a role, or remove the key" }}
 {{- end }}
-{{- $_ := required "nodeId is missing: pass the file that `muster invite` has printed, with -f" .Values.nodeId }}
+{{- include "muster.checkNodeId" . }}
 {{- include "muster.checkOutbound" . }}
 {{- $settings := omit .Values "kubernetes" "global" "enabled" "nameOverride" "fullnameOverride" "rollingUpdate" | deepCopy }}
 {{- $hasAuthServer := include "muster.hasAuthServer" . }}

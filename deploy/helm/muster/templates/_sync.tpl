@@ -1,5 +1,6 @@
 {{/* kubernetes.sync as YAML, or nothing if it is off. The resources are those of values.yaml, which `--reuse-values` leaves out. */}}
 {{- define "muster.sync" -}}
+{{- include "muster.checkNodeId" . }}
 {{- if (.Values.kubernetes.sync).controller }}
 {{- $sync := deepCopy .Values.kubernetes.sync }}
 {{- $_ := required "kubernetes.sync.url is missing: the address of an auth server, as for `muster login`" $sync.url }}

@@ -28,7 +28,8 @@ spec:
   {{- with $.Values.cluster.authUrl }}{{ $hosts = append $hosts (urlParse .).hostname }}{{ end }}
   {{- $names := dict }}
   {{- range uniq $hosts }}
-  {{- $kind := regexMatch "^[0-9.]+$|:" . | ternary "ipAddresses" "dnsNames" }}
+  {{- /* A placeholder such as ${HOST:=eu.example.com} counts as its default. */}}
+  {{- $kind := regexReplaceAll "\\$\\{\\w+:?[=-]([^}]*)\\}" . "$1" | regexMatch "^[0-9.]+$|:" | ternary "ipAddresses" "dnsNames" }}
   {{- $_ := set $names $kind (append (get $names $kind | default list) .) }}
   {{- end }}
   {{- toYaml $names | nindent 2 }}

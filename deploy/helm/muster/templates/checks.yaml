@@ -1,5 +1,5 @@
 {{- /* This file has no object. It refuses values with which the API server would stop an installation half way. */}}
-{{- if not (regexMatch "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$" .Release.Namespace) }}
+{{- if not (or (regexMatch "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$" .Release.Namespace) (include "muster.hasPlaceholder" .Release.Namespace)) }}
 {{- fail (printf "the namespace must be at most 63 lower-case letters, digits and \"-\", with a letter or digit at each end, got %q" .Release.Namespace) }}
 {{- end }}
 {{- if and (hasKey .Values "enabled") (not .Values.enabled) }}
@@ -19,19 +19,16 @@
 
 {{- $pod := (include (print .Template.BasePath "/deployment.yaml") . | fromYaml).spec.template }}
 {{- range $key, $value := include "muster.selector" . | fromYaml }}
-{{- if ne (get $pod.metadata.labels $key) $value }}{{ fail (printf "kubernetes.podLabels must not change %s, by which the Deployment finds its pods" $key) }}{{ end }}
+{{- $label := get $pod.metadata.labels $key }}
+{{- if not (or (eq $label $value) (include "muster.hasPlaceholder" $label)) }}{{ fail (printf "kubernetes.podLabels must not change %s, by which the Deployment finds its pods" $key) }}{{ end }}
 {{- end }}
 
 {{- $containers := concat $pod.spec.containers ($pod.spec.initContainers | default list) }}
 {{- include "muster.checkUnique" (list $containers "name" "kubernetes.extraContainers: two containers have the name") }}
 {{- include "muster.checkUnique" (list $pod.spec.volumes "name" "kubernetes.extraVolumes: two volumes have the name") }}
-{{- $volumes := dict }}
-{{- range $pod.spec.volumes }}{{ $_ := set $volumes .name true }}{{ end }}
-{{- range $container := $containers }}
+{{- /* A mount may lack its volume, because a post-renderer can add that. */}}
+{{- range $containers }}
 {{- include "muster.checkUnique" (list .volumeMounts "mountPath" (printf "extraVolumeMounts: the container %s has two volumes at" .name)) }}
-{{- range .volumeMounts }}
-{{- if not (hasKey $volumes .name) }}{{ fail (printf "kubernetes.extraVolumes lacks the volume %s, which the container %s mounts" .name $container.name) }}{{ end }}
-{{- end }}
 {{- include "muster.checkResources" (list .resources (printf "the container %s" .name)) }}
 {{- end }}
 {{- include "muster.checkResources" (list .Values.kubernetes.testResources "kubernetes.testResources") }}

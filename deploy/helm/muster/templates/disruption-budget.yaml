@@ -5,7 +5,12 @@ kind: PodDisruptionBudget
 metadata: {{- include "muster.metadata" (list . (include "muster.name" .)) | nindent 2 }}
 spec:
   {{- $most := dig "disruptionBudget" "maxUnavailable" 1 .Values.kubernetes }}
+  {{- if include "muster.hasPlaceholder" $most }}
+  {{- /* Without quotes, because it may become a number. */}}
+  maxUnavailable: {{ $most }}
+  {{- else }}
   maxUnavailable: {{ toString $most | hasSuffix "%" | ternary (quote $most) (float64 $most | int) }}
+  {{- end }}
   # A broken auth server makes all pods unready, which must not block the drain of a node.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
