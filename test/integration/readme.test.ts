@@ -63,7 +63,7 @@ test('README: CI runs all other commands, those of Docker and Helm on real nodes
     FOLLOW,
     'npm ci && npm run build',
     'docker build',
-    'helm install muster deploy/helm/muster',
+    'helm upgrade',
   ]);
   const ci = await readFile('.ci/run', 'utf8');
   expect(ci).toMatch(/^ +npm ci$/m);

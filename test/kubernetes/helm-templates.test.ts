@@ -105,8 +105,12 @@ describe('the Helm chart', () => {
   it('runs the image that the README builds, with the command of the README', async () => {
     const readme = await readFile('README.md', 'utf8');
     const [, image = ''] = /docker build --tag (\S+)/.exec(readme) ?? [];
-    const [, flags = ''] = /^helm install ([^]*?)\n```/m.exec(readme) ?? [];
-    const { stdout } = await run('bash', ['-c', `helm template ${flags.replace('eu.yaml', invited)}`]);
+    const [, flags = ''] = /^helm upgrade --install (.*)/m.exec(readme) ?? [];
+    const [, settings = ''] = /`settings\.yaml`[^]*?^```yaml\n([^]*?)^```/m.exec(readme) ?? [];
+    const file = join(folder, 'settings.yaml');
+    await writeFile(file, settings);
+    const args = flags.replace('eu.yaml', invited).replace('settings.yaml', file).split(' ');
+    const { stdout } = await run('helm', ['template', ...args]);
     expect(stdout).toContain(`image: "${image}"`);
   });
 
