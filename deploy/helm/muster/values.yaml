@@ -45,8 +45,8 @@ kubernetes:
   existingSecret: ""
 
   # For an outbound cluster: the old pod serves until the new one has reached a relay, so that `helm upgrade` works through Muster.
-  # `muster invite` does not set it.
-  rollingUpdate: false
+  # `muster invite` does not set it. Default: off. It has no value here, because an upgrade through Muster turns it off only with false.
+  # rollingUpdate: true
 
   # With more than one, the pods are one member of the mesh (the setting `replicated`), upgrades replace one pod after the other, and
   # a PodDisruptionBudget lets Kubernetes evict only so many at once. Such a member cannot relay for outbound clusters.
@@ -61,8 +61,10 @@ kubernetes:
 
   # Lets people sign in to this cluster: docs/guides/set-up-sign-in.md.
   authServer:
-    # Runs the auth server for the users of the mesh's policy. It needs policy.keys, which `muster invite` writes.
-    enabled: false
+    # Runs the auth server for the users of the mesh's policy. It needs policy.keys, which `muster invite` writes. Default: off.
+    # It has no value here, for the same reason as rollingUpdate.
+    # enabled: true
+
     # A Secret whose key users.yaml has users of this cluster alone. It runs the auth server too, whatever `enabled` is.
     usersSecret: ""
     # A Secret with tls.crt and tls.key of a public certificate for the name in cluster.authPublicUrl.
