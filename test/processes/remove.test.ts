@@ -65,6 +65,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect(await muster('remove', 'kiosk', '--yes')).toMatchObject({
     code: 0,
     stdout: 'Sent to eu.\nIn force in 1 of 1 cluster.\nkiosk is removed.\n',
+    stderr: expect.stringMatching(/if kiosk was only switched off, its sessions keep their roles.*helm uninstall/),
   });
   expect(await readFile(mesh.path('acme/clusters.yaml'), 'utf8')).not.toContain('kiosk');
   expect(await readdir(mesh.path('acme/certificates'))).toEqual(['eu.auth.crt', 'eu.gossip.crt']);

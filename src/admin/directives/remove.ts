@@ -1,5 +1,6 @@
 import { DAY_MS, HOUR_MS } from '../../base/duration.ts';
 import { ExplainedError, errorMessage } from '../../base/text.ts';
+import { authServerPresence } from '../../fleet/auth-server.ts';
 import { dateTime } from '../../fleet/local-time.ts';
 import { isRevoked, REVOCATION, type Revocation, revocationOf, wasRemoved } from '../../policy/revocation.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
@@ -67,7 +68,18 @@ async function remove(opened: CaughtUp, id: string, reason: string | undefined):
   const outcome = await publish(others, revocationDraft(id, removal, signedReason), `Remove ${id} for good${strands}?`);
   await updateFolder(context, id, removal);
   context.say(`${id} is removed.`);
+  const leftovers = leftoverNotice(
+    context.members.find((each) => each.id === id),
+    id,
+  );
+  if (leftovers !== undefined) context.warn(leftovers);
   return outcome;
+}
+
+/** No record shows whether Muster was uninstalled: a shutdown announces a leave too, and an uninstalled replica announces none. */
+function leftoverNotice(member: ListedMember | undefined, id: string): string | undefined {
+  if (member !== undefined && authServerPresence(member) === 'none') return undefined;
+  return `if ${id} was only switched off, its sessions keep their roles there until their tokens expire, and once it starts, its auth server signs people in by its last policy, without later blocks. To end that, run "helm uninstall" there with your own access, or erase the cluster`;
 }
 
 /**

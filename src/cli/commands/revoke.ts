@@ -37,8 +37,12 @@ Examples:
     .addHelpText(
       'after',
       `
-Stop the cluster first. It leaves all memberlists, clusters.yaml and the reports,
-and the next login removes its context. "muster invite" can use the name again.
+Uninstall Muster in the cluster first. The cluster leaves all memberlists,
+clusters.yaml and the reports, and the next login removes its context.
+"muster invite" can use the name again.
+
+The command changes nothing inside the cluster. If that was only switched off,
+its sessions keep their roles, and its auth server signs people in when it starts.
 
 A revoked cluster stays revoked. A cluster whose certificates are not from
 "muster invite" is revoked too, because its issuer could renew them.
