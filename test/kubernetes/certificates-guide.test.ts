@@ -16,6 +16,7 @@ const fleet = new GuidePage('operate-a-fleet.md');
 const outbound = new GuidePage('outbound.md');
 const mesh = GuideMesh.forAllTests();
 const step = procedure();
+const KEEP_KEYS = "Change a cluster's file and keep its keys";
 
 /** Runs a command that the page gives for `prod-eu` for each running cluster, and replaces their files one after the other. */
 async function forEveryCluster(command = page.block('Replace the keys of a cluster')): Promise<void> {
@@ -73,6 +74,14 @@ step(
   },
 );
 
+step(`certificates.md, "${KEEP_KEYS}": a new pod starts with the earlier file, also after a renewal`, async () => {
+  const [store, earlier] = [mesh.cluster('store-17'), await mesh.read('store-17.yaml')];
+  await forEveryCluster(page.block(KEEP_KEYS));
+  expect(await mesh.read('store-17.yaml')).not.toBe(earlier);
+  await store.restart(earlier);
+  await mesh.expectIntact();
+});
+
 step('certificates.md, "Replace the keys of a cluster": the cluster uses the new one without a restart', async () => {
   const eu = mesh.cluster('prod-eu');
   const { tls } = eu.file.gossip;
@@ -90,7 +99,7 @@ step('certificates.md, "Replace the CA": keeps the policy, the block and the rev
   const heading = 'Replace the CA';
   const previous = await mesh.read('acme/ca.crt');
   await mesh.run(page.block(heading, 'muster init'));
-  await forEveryCluster();
+  await forEveryCluster(page.block(KEEP_KEYS));
   await giveOutCa(heading);
   await mesh.expectIntact();
 
@@ -99,7 +108,7 @@ step('certificates.md, "Replace the CA": keeps the policy, the block and the rev
   await mesh.expectIntact();
 
   await mesh.run(page.block(heading, 'rm acme/old.crt'));
-  await forEveryCluster();
+  await forEveryCluster(page.block(KEEP_KEYS));
   await giveOutCa(heading);
   await expectOnlyCaOfFolder(previous);
 
@@ -191,7 +200,8 @@ step('outbound.md, "Invite an outbound cluster": it joins, and follows each row 
   await mesh.expectIntact();
 
   const change = async (id: string, flags: string): Promise<void> => {
-    await mesh.run(`muster invite ${id} ${outbound.inline('Choose relays', flags)} --output ${id}.yaml`);
+    const keeping = flags.includes('relay') ? '--keep-keys' : '';
+    await mesh.run(`muster invite ${id} ${keeping} ${outbound.inline('Choose relays', flags)} --output ${id}.yaml`);
     await mesh.cluster(id).restart(await mesh.read(`${id}.yaml`));
   };
   await Promise.all([change('store-17', '--relay prod-eu'), change('staging', '--outbound')]);
@@ -216,7 +226,7 @@ step(
     await mesh.run(page.block(heading));
     expect(parse(await mesh.read('store-17.yaml'))).toHaveProperty('cluster.labels', { env: 'prod', region: 'eu' });
     const changes = ['--label env=test', '--label region-'].map((flag) => page.inline(heading, flag)).join(' ');
-    await mesh.run(`muster invite store-17 ${changes} --output store-17.yaml`);
+    await mesh.run(`muster invite store-17 --keep-keys ${changes} --output store-17.yaml`);
     await mesh.install('store-17');
     await eventually({
       what: 'the memberlist has the labels',

@@ -193,6 +193,24 @@ describe('work-as-a-team.md', () => {
     );
   });
 
+  step('"Change a cluster from a clone": a colleague adds a label without ca.key', async () => {
+    const eu = mesh.cluster('prod-eu');
+    const { key } = eu.file.gossip.tls;
+    // Helm prints the values with sorted keys and without comments. test/cluster runs the real one.
+    await mesh.write('installed.yaml', stringify(eu.file, { sortMapEntries: true }));
+    const helm = `helm() { cat ${mesh.path('installed.yaml')}; }`;
+    await succeeds('bob', `${helm}\n${team.block('Change a cluster from a clone')}cp prod-eu.yaml ../../admin`);
+    await mesh.install('prod-eu');
+    expect(eu.file.gossip.tls.key).toBe(key);
+    await eventually({
+      what: 'the memberlist has the label',
+      read: async () => mesh.run('muster members -o name -l tier=gold'),
+      until: ({ stdout }) => stdout === 'prod-eu\n',
+    });
+    await succeeds('bob', 'git commit --all --message label; git push');
+    await succeeds('admin', 'git pull');
+  });
+
   step('"Apply the policy from CI": an outdated clone does not undo what the job has applied', async () => {
     await succeeds('admin', 'echo "# by alice" >>policy.yaml; git commit --all --message change; git push');
     await mesh.run('git clone "$REPOSITORY" acme', 'ci', variables());

@@ -172,7 +172,7 @@ step('stolen-key.md, "The only reachable cluster": another relay takes over', as
   });
   await mesh.run(commandWith('muster invite hq-2'));
   await mesh.cluster('hq-2').useRealApiServer();
-  await mesh.run('muster invite store-17 --output store-17.yaml');
+  await mesh.run(commandWith('muster invite store-17'));
   await mesh.install('hq-2', 'store-17');
   await mesh.run(commandWith('muster policy status'));
   await mesh.run(commandWith('muster revoke hq'));

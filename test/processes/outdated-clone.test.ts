@@ -30,7 +30,8 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
   const run = async (folder: string, ...args: readonly string[]) =>
     runInProcess([...args, `--dir=${mesh.path(folder)}`]);
   const [gossip, auth] = await reservePorts(2);
-  await run('acme', 'invite', 'eu', '--host=127.0.0.1', `--gossip-port=${gossip}`, `--auth-port=${auth}`);
+  const firstFile = `--output=${mesh.path('first.yaml')}`;
+  await run('acme', 'invite', 'eu', '--host=127.0.0.1', `--gossip-port=${gossip}`, `--auth-port=${auth}`, firstFile);
   await cp(mesh.path('acme'), mesh.path('old'), { recursive: true });
   await run('acme', 'policy', 'init', '--next');
   await run('acme', 'invite', 'eu', '--label=env=prod', `--output=${mesh.path('eu.yaml')}`);
@@ -73,6 +74,9 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
   for (const text of ['eu has a later invitation', 'without env=prod', `would not obey the key ${next}`])
     expect(again).toMatchObject(warning(text));
   expect((await inClone('old', 'invite', 'eu', '--label=env=test')).stderr).not.toContain('other labels');
+  expect(await inClone('old', 'invite', 'eu', '--keep-keys', firstFile)).toMatchObject(
+    warning('eu uses the keys of a later invitation', 1),
+  );
   expect(await inClone('old', 'invite', 'kiosk', '--outbound')).toMatchObject(warning('kiosk is a member already'));
 
   expect(await run('old', 'renew', '--yes')).toMatchObject({
@@ -88,7 +92,11 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
   expect(await run('old', 'block', 'mallory', '--yes')).toMatchObject(warning('clusters.yaml lacks kiosk'));
 
   expect(await run('acme', 'policy', 'rotate', '--yes')).toMatchObject({ code: 0, stderr: '' });
+  await cp(mesh.path('acme'), mesh.path('unrevoked'), { recursive: true });
   expect(await run('acme', 'revoke', 'kiosk', '--yes')).toMatchObject({ code: 0 });
+  expect(
+    await inClone('unrevoked', 'invite', 'kiosk', '--keep-keys', `--output=${mesh.path('kiosk.yaml')}`),
+  ).toMatchObject(warning('kiosk is revoked', 1));
   const late = await inClone('old', 'invite', 'lab', '--outbound');
   expect(late).toMatchObject(warning(`retired key ${old}; the key in use is ${next}`));
   expect(late).toMatchObject(warning(`discard what the key ${next} has signed: block mallory`));

@@ -44,6 +44,8 @@ function settingsIn(text: string): Record<string, unknown> {
   >;
 }
 
+const keysIn = (text: string) => text.match(/BEGIN PRIVATE KEY[^]*?END/g);
+
 function clustersIn(text: string): object {
   const times = new Set<unknown>(['notBefore', 'notAfter', 'renewedAt']);
   return parse(text, (key, value) => (times.has(key) ? undefined : value)) as object;
@@ -59,6 +61,23 @@ async function folderOf(mesh: ReleasedMesh, context: TestContext): Promise<strin
 
 describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
   const nextDay = at(mesh.writtenAt + DAY_MS);
+
+  test('its folder and files give each cluster a label without new keys and without ca.key', async (context) => {
+    const dir = await folderOf(mesh, context);
+    await rm(join(dir, 'ca.key'));
+    for (const id of ['eu', 'store']) {
+      const output = join(dir, `${id}.yaml`);
+      await cp(mesh.path(`${id}.yaml`), output);
+      // Some of these files are from before a change of administrators.
+      const flags = ['--keep-keys', '--label=rack=7', ...(mesh.isSince020 ? ['--drop-policy-keys'] : [])];
+      await outputOf(['invite', id, '--dir', dir, '--output', output, ...flags], nextDay);
+      const text = await readFile(output, 'utf8');
+      expect(keysIn(text)).toEqual(keysIn(mesh.text(`${id}.yaml`)));
+      expect(settingsIn(text)).toHaveProperty('cluster.labels.rack', '7');
+    }
+    const values = await outputOf(['invite', 'ap', '--dir', dir, '--keep-keys'], nextDay);
+    expect(settingsIn(values)).toMatchObject(settingsIn(mesh.text('ap.yaml')));
+  });
 
   test('its folder renews each cluster with the same settings, CA and policy keys', async (context) => {
     const dir = await folderOf(mesh, context);

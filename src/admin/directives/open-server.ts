@@ -130,7 +130,7 @@ export async function openAuthServer(
   const isKeyRefused = causes.some(([, cause]) => cause === NOT_OBEYED);
   if (requirements.isNamed === true && isKeyRefused) {
     throw new ExplainedError(
-      `no auth server can be used: ${ADMINS} has this key, but a cluster obeys it only after you invite it again and install the cluster's new file. If the key was removed meanwhile, "git pull" shows that`,
+      `no auth server can be used: ${ADMINS} has this key, but a cluster obeys it only after you invite it again with --keep-keys and install the cluster's new file. If the key was removed meanwhile, "git pull" shows that`,
     );
   }
   const remedy = isKeyRefused

@@ -85,7 +85,8 @@ export function warnOfStranded({ warn, members, invited, directives }: PolicyCon
   const ids = [...linked, ...invited.filter(({ relays }) => isOnly(relays))].map((each) => each.id);
   const stranded = [...new Set(ids)].filter((each) => !isGone(each)).toSorted();
   if (stranded.length === 0) return '';
-  const remedy = 'they are cut off until they reach another one; "muster invite ID --relay OTHER" allows that';
+  const remedy =
+    'they are cut off until they reach another one; "muster invite ID --keep-keys --relay OTHER" allows that';
   warn(`${id} is the only relay of ${namesOf(stranded)}: ${remedy}`);
   return `, and strand ${namesOf(stranded)}`;
 }

@@ -97,7 +97,7 @@ async function removeAdmins({ folder, key, admins, say }: PolicyContext, retired
     await changeAdmins(folder, (all) => all.filter((admin) => !isGone(admin)));
     say(`Removed ${gone.join(', ')} from ${ADMINS}. Commit that file.`);
   }
-  say('Now invite each cluster again with --drop-policy-keys, and install its new file.');
+  say('Now invite each cluster again with --keep-keys and --drop-policy-keys, and install its new file.');
 }
 
 async function oldKeys(

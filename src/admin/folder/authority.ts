@@ -9,6 +9,7 @@ import { ExplainedError, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readInput, readSmallFile } from '../../files/read.ts';
 import { type Authority, readAuthority } from '../../security/authority.ts';
+import { parseCertificates } from '../../security/credentials.ts';
 import { privateKeyIn } from '../../security/user-key.ts';
 import { CA_CERTIFICATE, CA_KEY, readRequired } from './files.ts';
 
@@ -44,6 +45,14 @@ export async function readCa(folder: string, keyFile = join(folder, CA_KEY)): Pr
   const cause =
     key.value.trim() === '' ? 'is empty' : `is not the private key of ${printable(join(folder, CA_CERTIFICATE))}`;
   throw new ExplainedError(`the key of --ca-key ${cause}`);
+}
+
+/** @returns the text of `ca.crt`, or an error message, safe to print */
+export async function readCaCertificates(folder: string): Promise<Result<string, string>> {
+  const text = await readRequired(folder, CA_CERTIFICATE, MAX_BYTES.credentials);
+  if (!text.ok) return text;
+  if (parseCertificates(text.value)?.[0]?.ca === true) return ok(text.value.replaceAll('\r\n', '\n'));
+  return err(`${printable(join(folder, CA_CERTIFICATE))} is damaged, or does not begin with the certificate of a CA`);
 }
 
 /** @returns the CA with all certificates of `ca.crt`, which may have several, or an error message, safe to print */

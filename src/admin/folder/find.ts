@@ -10,25 +10,28 @@ import { CA_KEY, CLUSTER_LIST, POLICY_KEY } from './files.ts';
 /**
  * Finds the only folder of a mesh: this folder or one directly in it.
  *
+ * @param needed the file that it must have
  * @returns its path, or an error message, safe to print
  */
-export async function findFolder(within: string): Promise<Result<string, string>> {
+export async function findFolder(
+  within: string,
+  needed: typeof CA_KEY | typeof CLUSTER_LIST = CA_KEY,
+): Promise<Result<string, string>> {
   const candidates = [within, ...(await readdir(within)).map((name) => join(within, name))];
-  const hasKey = candidates.map((path) => existsSync(join(path, CA_KEY)));
-  const [found, ...others] = candidates.filter((_, at) => hasKey[at]);
+  const [found, ...others] = candidates.filter((path) => existsSync(join(path, needed)));
   if (found === undefined) {
     const clone = candidates.find((path) => existsSync(join(path, CLUSTER_LIST)));
     if (clone !== undefined) {
       const name = clone === '.' ? 'this folder' : `the folder ${printable(clone)}`;
       return err(
-        `${name} lacks ${CA_KEY}, which an invitation needs: copy it there, or ask somebody who has it to invite`,
+        `${name} lacks ${CA_KEY}, which new keys need: copy it there, or ask somebody who has it to invite. To change only labels, policy keys, peers or relays, add --keep-keys`,
       );
     }
-    return err(`--dir: must name the folder that "muster init" created, because no folder here has a ${CA_KEY}`);
+    return err(`--dir: must name the folder that "muster init" created, because no folder here has a ${needed}`);
   }
   if (others.length === 0) return ok(found);
   const names = short([found, ...others].join(', '));
-  return err(`--dir: must name the folder of the mesh, because several here have a ${CA_KEY}: ${names}`);
+  return err(`--dir: must name the folder of the mesh, because several here have a ${needed}: ${names}`);
 }
 
 /**

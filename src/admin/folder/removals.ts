@@ -26,7 +26,7 @@ const ENTRY = z.object({
   revoked: z.literal(true).optional(),
 });
 
-type Removal = z.infer<typeof ENTRY>;
+export type Removal = z.infer<typeof ENTRY>;
 
 /** @returns the last removal of an id, or an error message, safe to print */
 export async function readRemoval(folder: string, id: string): Promise<Result<Removal | undefined, string>> {

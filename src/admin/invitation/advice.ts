@@ -23,13 +23,12 @@ export function bootstrapNotice(
   const [first, second] = before.clusters.filter(({ outbound }) => !outbound);
   if (second !== undefined) return undefined;
   if (first === undefined || first.id === id) {
-    return `${id} is the first cluster, so its only bootstrap peer is itself. Its auth server stores the addresses of later ones. If it runs none, invite it again after them`;
+    return `${id} is the first cluster, so its only bootstrap peer is itself. Its auth server stores the addresses of later ones. If it runs none, invite it again after them, with --keep-keys`;
   }
   const folder = dir === undefined ? '' : ` --dir ${shellWord(dir)}`;
-  const secret = first.secretName === undefined ? undefined : { name: first.secretName };
-  const command = `${renewalCommand(first.id, secret)}${folder} --output ${first.id}-new.yaml`;
+  const command = `muster invite ${first.id} --keep-keys${folder} --output ${first.id}.yaml`;
   return printable(
-    `${first.id} has only itself as a bootstrap peer. Its auth server stores the address of ${id}. If it runs none, replace its file: ${command}`,
+    `${first.id} has only itself as a bootstrap peer. Its auth server stores the address of ${id}. If it runs none, update its file: ${command}`,
   );
 }
 
@@ -40,7 +39,17 @@ export function keysInValuesProblem(
 ): string | undefined {
   if (name === undefined || secret !== undefined) return undefined;
   const other = 'To print the keys instead, delete its secretName in clusters.yaml';
-  return `${id} has its keys in the Secret ${name}. Run: ${renewalCommand(id, { name })}. ${other}`;
+  return `${id} has its keys in the Secret ${name}. To keep them, add --keep-keys. To replace them, run: ${renewalCommand(id, { name })}. ${other}`;
+}
+
+/** What follows from new keys for a cluster that has some. Safe to print. */
+export function replacementNotices({ id, secretName }: InvitedCluster): readonly string[] {
+  const rollback = `a Helm rollback to the old values locks ${id} out; --secret-file keeps keys out of Helm's history`;
+  return [
+    `replaced the keys of ${id}. To change only labels, policy keys, peers or relays, use --keep-keys`,
+    `the new certificate displaces the installed one as soon as any agent uses it, so give it to the agent that ${id} has, and not to a second one, such as a sidecar beside the chart`,
+    `from then on, ${secretName === undefined ? rollback : `the old Secret locks ${id} out`}`,
+  ];
 }
 
 /** The notice that the list names another mesh than the CA. It is no error, because two meshes may share a CA. */

@@ -70,5 +70,7 @@ export interface InviteArguments extends GivenInvitation {
   /** The public keys that the cluster obeys beside those of the folder. */
   readonly furtherKeys: readonly string[];
   readonly mayDropKeys: boolean;
+  /** Whether the cluster keeps its certificates and their private keys. */
+  readonly keepsKeys: boolean;
   readonly labels: LabelChanges;
 }

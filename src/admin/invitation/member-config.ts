@@ -1,8 +1,8 @@
 import { isIPv6 } from 'node:net';
 import { formatHostPort } from '../../net/address.ts';
-import type { KeyedCertificate } from '../../security/authority.ts';
 import { renewalCommand } from './advice.ts';
 import type { Addresses, Invitation, SecretTarget } from './arguments.ts';
+import type { ClusterKeys } from './cluster-keys.ts';
 import type { Labels } from './labels.ts';
 
 const AUTH_START = `# The auth server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.
@@ -10,28 +10,26 @@ auth:
   # usersFile: /etc/muster/users.yaml`;
 
 /** What an invited cluster gets from its mesh. */
-export interface Membership {
+interface Membership {
   readonly mesh: string;
   /** The addresses of reachable clusters that were invited so far. */
   readonly peers: readonly string[];
-  /** The certificate of the agent. */
-  readonly issued: KeyedCertificate;
-  /** The certificate of the auth server. */
-  readonly auth: KeyedCertificate;
   readonly notAfter: Date;
-  /** The certificates of the mesh's CAs, in PEM. */
-  readonly authorities: string;
   /** The public keys whose policy the cluster obeys. */
   readonly policyKeys: readonly string[];
   readonly labels: Labels;
 }
 
 /** The configuration file of an invited cluster, with its keys. */
-export function renderMemberConfig(invitation: Invitation, membership: Membership): string {
+export function renderMemberConfig(
+  invitation: Invitation,
+  membership: Membership,
+  { agent, authServer, authorities }: ClusterKeys,
+): string {
   const { id } = invitation;
-  const { mesh, issued, auth, notAfter, authorities } = membership;
-  const gossipTls = tlsSection({ cert: issued.certificate, key: issued.key, ca: authorities });
-  const authTls = tlsSection({ cert: auth.certificate, key: auth.key });
+  const { mesh, notAfter } = membership;
+  const gossipTls = tlsSection({ cert: agent.certificate, key: agent.key, ca: authorities });
+  const authTls = tlsSection({ cert: authServer.certificate, key: authServer.key });
   return `# Configuration of ${id} in the mesh ${mesh}, for: muster up FILE
 #
 # Keep this file secret: it contains the private keys of ${id}.
@@ -42,7 +40,11 @@ ${settings(invitation, membership, { gossipTls, authTls })}`;
 }
 
 /** The Helm values of an invited cluster whose keys are in a Secret. */
-export function renderValues(invitation: Invitation, secret: SecretTarget, membership: Membership): string {
+export function renderValues(
+  invitation: Invitation,
+  secret: Pick<SecretTarget, 'name'>,
+  membership: Membership,
+): string {
   const { id } = invitation;
   const { mesh, notAfter } = membership;
   return `# Helm values of ${id} in the mesh ${mesh}. This file has no secrets, so it may go into git.
@@ -74,7 +76,7 @@ ${reach}${policySection(policyKeys)}`;
 function labelSetting(labels: Labels): string {
   const lines = Object.entries(labels).map(([key, value]) => `    ${JSON.stringify(key)}: ${JSON.stringify(value)}\n`);
   if (lines.length === 0) return '';
-  return `  # The policy selects the cluster by these. Change them with "muster invite --label".\n  labels:\n${lines.join('')}`;
+  return `  # The policy selects the cluster by these. Change them with "muster invite --keep-keys --label".\n  labels:\n${lines.join('')}`;
 }
 
 function policySection(keys: readonly string[]): string {
@@ -160,8 +162,12 @@ function indented(pem: string): string {
 }
 
 /** The manifest of the Secret with the keys of a cluster. It has `data`, because server-side apply does not track `stringData`. */
-export function renderSecret(id: string, { name }: SecretTarget, membership: Membership): string {
-  const { mesh, issued, auth, authorities } = membership;
+export function renderSecret(
+  id: string,
+  mesh: string,
+  { name }: SecretTarget,
+  { agent, authServer, authorities }: ClusterKeys,
+): string {
   return `# Certificates and private keys of ${id} in the mesh ${mesh}. Keep this file secret.
 # Apply it in the namespace of the Helm release: kubectl apply --namespace NAMESPACE -f FILE
 apiVersion: v1
@@ -170,10 +176,10 @@ metadata:
   name: ${JSON.stringify(name)}
 type: Opaque
 data:
-  gossip.crt: ${base64(issued.certificate)}
-  gossip.key: ${base64(issued.key)}
-  auth.crt: ${base64(auth.certificate)}
-  auth.key: ${base64(auth.key)}
+  gossip.crt: ${base64(agent.certificate)}
+  gossip.key: ${base64(agent.key)}
+  auth.crt: ${base64(authServer.certificate)}
+  auth.key: ${base64(authServer.key)}
   ca.crt: ${base64(authorities)}
 `;
 }

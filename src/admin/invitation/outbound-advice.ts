@@ -50,7 +50,7 @@ function dialNotices(id: string, relays: readonly InvitedCluster[]): readonly st
     `${id} needs no open port. It dials ${names(gossip)}, and for sign-in ${names(auth)}`,
     'behind a proxy, set gossip.proxy in its file or Helm values, or MUSTER_GOSSIP_PROXY',
     // The file does not have the value, because the chart and the agent of ae4f214 refuse it.
-    'to upgrade it through Muster later, install the Helm chart with --set kubernetes.rollingUpdate=true',
+    'to upgrade it through Muster later, set kubernetes.rollingUpdate to true in its Helm values',
   ];
 }
 
@@ -77,7 +77,7 @@ function fewRelaysNotices(
 }
 
 function formerAddressNotice({ id, address }: InvitedCluster): string {
-  return `${id} was reachable at ${address}, which other clusters may have as a bootstrap peer. Invite those again that have no other`;
+  return `${id} was reachable at ${address}, which other clusters may have as a bootstrap peer. Invite those that have no other again, with --keep-keys`;
 }
 
 /** When a cluster stops relaying: the outbound clusters that it leaves with fewer than two relays. */
@@ -100,7 +100,7 @@ function secondPeerNotices(before: ClusterList, after: ClusterList, id: string):
   const waiting = outboundOf(after, id).map((cluster) => cluster.id);
   if (first === undefined || second !== undefined || reachableOf(after).length < 2 || waiting.length === 0) return [];
   return [
-    `${first.id} is the only bootstrap peer of ${names(waiting)}. An auth server there stores the address of ${id}; invite those again that run none`,
+    `${first.id} is the only bootstrap peer of ${names(waiting)}. An auth server there stores the address of ${id}; invite those that run none again, with --keep-keys`,
   ];
 }
 

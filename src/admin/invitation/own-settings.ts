@@ -22,6 +22,9 @@ const SECTIONS = new Set([
   ...ALL_SETTING_LIST.map(({ key }) => key.split('.')[0]),
 ]);
 
+/** Whether a setting of the existing file goes into the new one. */
+export type SettingFilter = (path: readonly string[], value: unknown) => boolean;
+
 interface Merged {
   readonly config: string;
   /** Those of the existing file. */
@@ -42,6 +45,7 @@ export async function withOwnSettings(
   path: string,
   former: InvitedCluster | undefined,
   replaced: readonly string[],
+  keeps: SettingFilter = () => true,
 ): Promise<Merged> {
   const [fresh, old] = [documentOf(config), await readOutput(path)].map((read) => (read.ok ? read.value : undefined));
   if (!isMap(fresh?.contents) || old?.contents === undefined || old.contents === null)
@@ -52,7 +56,7 @@ export async function withOwnSettings(
   }
   const [policyKeys, labels] = [policyKeysOf(old), labelsOf(old)];
   const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : ['kubernetes.rollingUpdate'])];
-  const kept = copyMissing(old.contents, fresh.contents, skipped, '');
+  const kept = copyMissing(old.contents, fresh.contents, { skipped, keeps }, []);
   if (kept.length === 0) return { config, policyKeys, labels };
   return {
     config: fresh.toString({ lineWidth: 0 }),
@@ -82,21 +86,27 @@ function writtenBy(former: InvitedCluster | undefined): readonly string[] {
 }
 
 /** @returns the paths of the copied settings */
-function copyMissing(from: YAMLMap, to: YAMLMap, skipped: readonly string[], prefix: string): readonly string[] {
+function copyMissing(
+  from: YAMLMap,
+  to: YAMLMap,
+  rules: { readonly skipped: readonly string[]; readonly keeps: SettingFilter },
+  parents: readonly string[],
+): readonly string[] {
   return from.items.flatMap((pair) => {
     const key = String(pair.key);
-    const path = `${prefix}${key}`;
-    if (skipped.includes(path)) return [];
+    const path = [...parents, key];
+    if (rules.skipped.includes(path.join('.'))) return [];
     if (isMap(pair.value)) {
       const section: unknown = to.get(key) ?? Object.assign(pair.value.clone(), { items: [] });
       if (!isMap(section)) return [];
-      const kept = copyMissing(pair.value, section, skipped, `${path}.`);
+      const kept = copyMissing(pair.value, section, rules, path);
       if (kept.length > 0) to.set(pair.key, section);
       return kept;
     }
     if (to.has(key) || pair.value === null || (isScalar(pair.value) && pair.value.value === null)) return [];
+    if (!rules.keeps(path, pair.value)) return [];
     to.items.push(pair);
-    return [path];
+    return [path.join('.')];
   });
 }
 
@@ -112,14 +122,14 @@ function policyKeysOf(document: Document): readonly string[] {
 }
 
 /** @returns the existing file of `--output`, if there is one, or why it must not be replaced, safe to print */
-export async function readOutput(path: string): Promise<Result<Document | undefined, string>> {
+export async function readOutput(path: string, flag = '--output'): Promise<Result<Document | undefined, string>> {
   // Reading a pipe would wait for ever.
   if ((await stat(path).catch(() => undefined))?.isFile() !== true) return ok(undefined);
   const text = await readIfExists(path, MAX_BYTES.configuration);
   const document = text.ok ? documentOf(withPlainSpaces(text.value ?? '')) : text;
   if (document.ok) return document;
   const cause = text.ok ? `${printable(path)} is not YAML: ${document.error}` : document.error;
-  return err(`--output ${cause}. Its settings would be lost, so nothing was changed: correct the file, or delete it`);
+  return err(`${flag} ${cause}. Its settings would be lost, so nothing was changed: correct the file, or delete it`);
 }
 
 function documentOf(text: string): Result<Document, string> {

@@ -32,6 +32,7 @@ Examples:
     .option('--relay <id>', 'a relay that an outbound cluster may choose; repeatable; default: any', collect)
     .addOption(plainOption('--no-relay', 'the cluster does not relay for outbound ones'))
     .option('--label <key=value>', 'a label of the cluster; KEY- drops one; repeatable', collect)
+    .option('--keep-keys', 'keep the certificates and keys in the file of --output or --secret-file')
     .option('--dir <folder>', 'the folder that `muster init` created; default: the only one here')
     .option('--gossip-port <port>', 'port of the agent for other clusters; default 7946')
     .option('--gossip-bind-port <port>', 'port on which the agent listens; default: that of --gossip-port')
@@ -66,12 +67,20 @@ relays. Invite those first.
 
 "muster renew" extends the certificates, and needs no new file.
 
-To replace the keys, invite the cluster again. It keeps its hosts, ports, relays,
-labels and days, unless you give others: --outbound makes it outbound, --host
-makes it reachable, and --relay "" allows any relay again. If the first cluster
-runs no auth server, invite it again after the other reachable ones: until then
-it knows only its own address. If the file of --output exists, the settings that
-you have added to it stay.
+To change labels, policy keys, peers or relays, invite the cluster again with
+--keep-keys. That needs no ca.key, only the cluster's current file, which
+"helm get values muster --namespace muster --output yaml" prints. If the keys
+are in a Secret, it needs no file. If the first cluster runs no auth server, do
+this after you have invited the other reachable ones: until then it knows only
+its own address.
+
+Without --keep-keys, a further invitation replaces the keys. Once the cluster
+uses the new ones, its earlier files lock it out, also in a Helm rollback.
+
+The cluster keeps its hosts, ports, relays, labels and days, unless you give
+others: --relay "" allows any relay again. With new keys, --outbound makes it
+outbound, and --host makes it reachable. If the file of --output exists, the
+settings that you have added to it stay.
 
 The command refuses to take a policy key away from a cluster, unless a key of
 "muster policy init" has replaced it as policy.key, or you give --drop-policy-keys.
@@ -84,6 +93,7 @@ Examples:
   muster invite store-17 --outbound --output store-17.yaml
   muster invite store-18 --outbound --label env=prod --output store-18.yaml
   muster up prod-eu.yaml
+  muster invite store-17 --keep-keys --label env=prod --output store-17.yaml
   muster invite prod-eu --output prod-eu-new.yaml
   muster invite prod-eu --secret-file prod-eu-keys.yaml --output values.yaml`,
     )

@@ -39,8 +39,8 @@ Examples:
       'after',
       `
 Writes the name and the key to admins.json, signed with the key of the CA. A
-cluster obeys the key after you invite it again and install its new file.
-"muster policy rotate --from NAME" takes an administrator out again.
+cluster obeys the key after you invite it again with --keep-keys and install its
+new file. "muster policy rotate --from NAME" takes an administrator out again.
 
 Examples:
   muster policy admin alice

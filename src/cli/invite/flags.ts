@@ -37,6 +37,7 @@ export interface InviteFlags {
   readonly secretName?: string;
   readonly policyKey?: readonly string[];
   readonly dropPolicyKeys?: boolean;
+  readonly keepKeys?: boolean;
 }
 
 /** A value, or one line per problem, safe to print. */
@@ -85,12 +86,18 @@ export function parseInviteFlags(id: string, flags: InviteFlags): Parsed<InviteA
       return key.ok ? key : err(`--policy-key: ${key.error}`);
     }),
     mayDropKeys: ok(flags.dropPolicyKeys === true),
+    keepsKeys: readKeepKeys(flags),
     labels: parseLabelChanges(flags.label),
   });
 }
 
 export function parseDays(days: string | undefined): Parsed<number | undefined> {
   return readIfGiven(wholeNumber(1, MAX_DAYS), '--days', days);
+}
+
+function readKeepKeys({ keepKeys, days }: InviteFlags): Parsed<boolean> {
+  if (keepKeys !== true || days === undefined) return ok(keepKeys === true);
+  return err(['--days: must not be given with --keep-keys, which issues no certificate. "muster renew" extends them']);
 }
 
 function readOutbound(flags: InviteFlags): Parsed<boolean> {

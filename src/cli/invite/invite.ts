@@ -1,4 +1,5 @@
 import { fchmodSync, fstatSync } from 'node:fs';
+import { CA_KEY, CLUSTER_LIST } from '../../admin/folder/files.ts';
 import { findFolder } from '../../admin/folder/find.ts';
 import { inviteCluster } from '../../admin/invitation/invite.ts';
 import { ok } from '../../base/result.ts';
@@ -16,7 +17,8 @@ const OWNER_ONLY = 0o600;
 export async function runInvite(id: string, flags: InviteFlags): Promise<ExitCode> {
   const parsed = parseInviteFlags(id, flags);
   if (!parsed.ok) return misused(parsed.error);
-  const folder = flags.dir === undefined ? await findFolder('.') : ok(flags.dir);
+  const folder =
+    flags.dir === undefined ? await findFolder('.', parsed.value.keepsKeys ? CLUSTER_LIST : CA_KEY) : ok(flags.dir);
   if (!folder.ok) return misused([folder.error]);
   const invited = await inviteCluster(
     folder.value,
@@ -24,10 +26,9 @@ export async function runInvite(id: string, flags: InviteFlags): Promise<ExitCod
     adminTerminal(COMMAND),
   );
   if (!invited.ok) return failed(COMMAND, invited.error);
-  const { config, notices } = invited.value;
-  const { output, secret } = parsed.value;
-  if (output === undefined) {
-    if (secret === undefined) printWithKeys(id, config);
+  const { cluster, config, notices } = invited.value;
+  if (parsed.value.output === undefined) {
+    if (cluster.secretName === undefined) printWithKeys(id, config);
     else standardOutput().write(config);
   }
   for (const notice of notices) warn(COMMAND, notice);

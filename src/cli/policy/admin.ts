@@ -49,7 +49,7 @@ export async function runAdmin(name: string, publicKey: string | undefined, flag
         ? [`You gave no public key, so ${name} is now the holder of ${POLICY_KEY} in that folder.`]
         : []),
       ...(hadIgnoreFile ? [] : [ignoreNotice(folder)]),
-      `Commit ${ADMINS} and ${GIT_IGNORE}. A cluster obeys a new key only after you invite it again and install its new file.`,
+      `Commit ${ADMINS} and ${GIT_IGNORE}. A cluster obeys a new key only after you invite it again with --keep-keys and install its new file.`,
     );
     if (given !== undefined && held.length > 1) {
       warn(

@@ -36,7 +36,7 @@ export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
     const { path, publicKey, previous, hasFormer } = created.value;
     if (isTeamFolder(folder)) {
       say(
-        `Created ${printable(path)}. Keep it secret. Whoever has ${CA_KEY} gives it your name, and invites each cluster again:`,
+        `Created ${printable(path)}. Keep it secret. Whoever has ${CA_KEY} gives it your name, and invites each cluster again with --keep-keys:`,
         `  muster policy admin NAME ${publicKey}`,
       );
       if (hasFormer) say('Then run: muster policy rotate');
@@ -45,7 +45,7 @@ export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
     say(
       `Created ${printable(path)}. Keep it secret and off the clusters: whoever has it decides who may sign in.`,
       '',
-      `Put this into the configuration file or the Helm values of each cluster${folder === undefined ? '' : ', or invite the cluster again'}:`,
+      `Put this into the configuration file or the Helm values of each cluster${folder === undefined ? '' : ', or invite it again with --keep-keys'}:`,
       '  policy:',
       '    keys:',
       ...[...previous, publicKey].map((key) => `      - ${key}`),

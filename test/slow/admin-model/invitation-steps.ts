@@ -1,6 +1,8 @@
 /** The steps that give a cluster its file. */
 import assert from 'node:assert/strict';
-import { parse } from 'yaml';
+import { isDeepStrictEqual } from 'node:util';
+import { parse, stringify } from 'yaml';
+import type { InvitedCluster } from '../../../src/admin/folder/cluster-list.ts';
 import { inviteCluster } from '../../../src/admin/invitation/invite.ts';
 import { shortKey } from '../../../src/base/metadata.ts';
 import { parseInviteFlags } from '../../../src/cli/invite/flags.ts';
@@ -18,20 +20,27 @@ interface Invitation extends Command {
   readonly dropsKeys?: boolean;
   /** Default: the file is installed at once. */
   readonly isKeptBack?: boolean;
+  /** `--keep-keys`, with the file that `helm get values` prints, or with the one that the clone has. Default: new keys. */
+  readonly keysFrom?: 'cluster' | 'own file' | undefined;
 }
 
 /** The administrator reads this, and does not rely on the file. */
 const COULD_NOT_CHECK = /no auth server can be asked|(?:could|can) ?not (?:be )?(?:check|compare|ask)/;
 
 export async function invite(team: Team, invitation: Invitation): Promise<void> {
-  const { by, id, label, dropsKeys = false, isKeptBack = false } = invitation;
+  const { by, id, label, dropsKeys = false, isKeptBack = false, keysFrom } = invitation;
   const cluster = team.mesh.cluster(id);
   const listed = team.clones[by].entries.get(id);
   const address = { host: '127.0.0.1', gossipPort: String(cluster.gossipPort), authPort: String(cluster.authPort) };
+  if (keysFrom === 'cluster' && cluster.file !== undefined) {
+    team.clones[by].write(`${id}.yaml`, stringify(parse(cluster.file.text), { sortMapEntries: true }));
+  }
+  const previous = team.clones[by].has(`${id}.yaml`) ? team.clones[by].read(`${id}.yaml`) : '';
   const flags = parseInviteFlags(id, {
     ...(listed === undefined && address),
     ...(label !== undefined && { label: [label] }),
     dropPolicyKeys: dropsKeys,
+    keepKeys: keysFrom !== undefined,
     output: team.clones[by].path(`${id}.yaml`),
   });
   assert(flags.ok);
@@ -51,8 +60,10 @@ export async function invite(team: Team, invitation: Invitation): Promise<void> 
   }
   if (!COULD_NOT_CHECK.test(output)) {
     checkKeys(team, cluster, file, output);
-    const isOutdated = Date.parse(listed?.notBefore ?? '1970') < (cluster.file?.from ?? 0);
-    if (isOutdated && team.mesh.isKnownMember(cluster)) {
+    // A colleague's invitation with --keep-keys shows in no certificate.
+    const showsLabels = (server: Cluster): boolean =>
+      isDeepStrictEqual({ ...server.viewOf(cluster)?.labels }, cluster.file?.labels);
+    if (team.mesh.isKnownMember(cluster) && team.mesh.allKnow(showsLabels)) {
       const changed = Object.keys(cluster.file?.labels ?? {}).filter(
         (key) => labels[key] !== cluster.file?.labels[key],
       );
@@ -62,8 +73,25 @@ export async function invite(team: Team, invitation: Invitation): Promise<void> 
       }
     }
   }
+  if (keysFrom !== undefined) {
+    assert.deepEqual(privateKeysIn(text), privateKeysIn(previous), 'invariant 5: --keep-keys has changed the keys');
+    assert.deepEqual(datesOf(entry), datesOf(listed), 'invariant 5: --keep-keys has changed the dates');
+    if (file.from < (cluster.file?.from ?? 0)) {
+      const couldKnow = !COULD_NOT_CHECK.test(output) && team.mesh.isKnownMember(cluster);
+      assert(!couldKnow, `invariant 6: it keeps keys that would lock ${id} out`);
+      return;
+    }
+  }
   team.pending.set(id, file);
   if (!isKeptBack) await install(team, { id });
+}
+
+function privateKeysIn(text: string): readonly string[] {
+  return text.replaceAll(/\s/g, '').match(/BEGINPRIVATEKEY.*?ENDPRIVATEKEY/g) ?? [];
+}
+
+function datesOf(entry: InvitedCluster | undefined): readonly (string | undefined)[] {
+  return [entry?.notBefore, entry?.notAfter, entry?.renewedAt];
 }
 
 function checkKeys({ mesh }: Team, cluster: Cluster, { keys }: ClusterFile, output: string): void {
@@ -95,7 +123,10 @@ export async function install({ mesh, ledger, pending }: Team, { id }: { readonl
 }
 
 /** Invites each cluster of the clone again and installs its file, as the guides ask after a change of keys. */
-export async function rollOut(team: Team, command: Command & { readonly dropsKeys?: boolean }): Promise<void> {
+export async function rollOut(
+  team: Team,
+  command: Command & Pick<Invitation, 'dropsKeys' | 'keysFrom'>,
+): Promise<void> {
   for (const id of team.clones[command.by].entries.keys()) {
     await invite(team, { ...command, id });
     await team.mesh.settle();

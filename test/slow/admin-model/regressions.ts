@@ -13,6 +13,14 @@ export const REGRESSIONS: Readonly<Record<string, readonly [Setup, ...Step[]]>> 
     ['invite', { by: 'alice', id: 'eu', label: 'env=prod' }],
     ['invite', { by: 'bob', id: 'eu' }],
   ],
+  "invite --keep-keys names a colleague's label that it would drop, and refuses keys that a colleague has replaced": [
+    'own keys',
+    ['renew', { by: 'alice' }],
+    ['invite', { by: 'bob', id: 'eu', label: 'env=prod', keysFrom: 'cluster' }],
+    ['invite', { by: 'alice', id: 'eu', keysFrom: 'own file' }],
+    ['invite', { by: 'bob', id: 'eu' }],
+    ['invite', { by: 'alice', id: 'eu', keysFrom: 'own file' }],
+  ],
   'invite says that the id belongs to a live member': [
     'own keys',
     ['invite', { by: 'alice', id: 'lab' }],

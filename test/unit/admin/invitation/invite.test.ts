@@ -271,6 +271,15 @@ describe('a cluster that is invited again', () => {
     expect(moved).toContain('The certificates expire on 2026-12-21.');
   });
 
+  it('says that it replaces the keys, and what would then lock the cluster out', async () => {
+    expect((await printed('prod-eu')).notices.join()).not.toContain('replaced');
+    expect((await printed('prod-eu', {})).notices.slice(0, 3)).toEqual([
+      expect.stringMatching(/^replaced the keys of prod-eu\. .* use --keep-keys$/),
+      expect.stringMatching(/displaces the installed one .* sidecar beside the chart$/),
+      expect.stringMatching(/Helm rollback to the old values locks prod-eu out; --secret-file/),
+    ]);
+  });
+
   it('needs its host again after it was deleted from the list', async () => {
     await expect(invite('prod-eu', {})).rejects.toThrow(/^--host is required, because .*clusters.yaml has no address/);
   });
@@ -355,6 +364,8 @@ describe('a cluster list that was edited by hand', () => {
   });
 });
 
+const aboutPeers = (notices: readonly string[]) => notices.filter((notice) => notice.includes('bootstrap peer'));
+
 describe('the bootstrap peers of the first cluster', () => {
   it('include the others after it is invited again', async () => {
     expect(parse(await invite('a'))).toMatchObject({ gossip: { bootstrapPeers: ['a.example.com:7946'] } });
@@ -367,17 +378,17 @@ describe('the bootstrap peers of the first cluster', () => {
 
   it('have a notice while it is alone and when the second cluster is new, and none later', async () => {
     const notices = [];
-    for (const id of ['a', 'a', 'b', 'b', 'a', 'c']) notices.push((await printed(id)).notices);
+    for (const id of ['a', 'a', 'b', 'b', 'a', 'c']) notices.push(aboutPeers((await printed(id)).notices));
     const alone = expect.stringMatching(/^a is the first cluster, .* invite it again/);
-    const command = expect.stringMatching(/^a has only itself .*: muster invite a --output a-new.yaml$/);
+    const command = expect.stringMatching(/^a has only itself .*: muster invite a --keep-keys --output a.yaml$/);
     expect(notices).toEqual([[alone], [alone], [command], [], [], []]);
   });
 
-  it('have a notice whose command keeps the folder and the Secret', async () => {
+  it('have a notice whose command keeps the folder', async () => {
     await printed('a', { host: 'a', secretFile: join(parent, 'keys.yaml'), secretName: 'keys' });
     const flags = { host: 'b', dir: "Bo's mesh" };
     expect((await printed('b', flags)).notices[0]).toContain(
-      String.raw`muster invite a --secret-file a-keys.yaml --secret-name keys --dir 'Bo'\''s mesh' --output a-new.yaml`,
+      String.raw`muster invite a --keep-keys --dir 'Bo'\''s mesh' --output a.yaml`,
     );
   });
 });

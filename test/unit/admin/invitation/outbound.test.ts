@@ -143,10 +143,10 @@ describe('the renewal of an outbound cluster', () => {
     await invite('store', { outbound: true, relay: ['eu', 'us,eu'] });
   });
 
-  it.each([{}, OUTBOUND])('keeps it outbound with its relays, and prints no notice, with %j', async (flags) => {
+  it.each([{}, OUTBOUND])('keeps it outbound with its relays, and prints no notice of them, with %j', async (flags) => {
     expect(await invite('store', flags)).toMatchObject({
       settings: { outbound: true, relays: ['eu', 'us'] },
-      notices: [],
+      notices: expect.not.arrayContaining([expect.stringMatching(/dials|relay of/)]),
     });
   });
 
@@ -213,7 +213,7 @@ describe('the notices about outbound clusters', () => {
     expect((await invite('store', OUTBOUND)).notices).toEqual([
       'store needs no open port. It dials eu.example.com:7946, us.example.com:7946, and for sign-in login.example.com:443, us.example.com:8443',
       expect.stringMatching(/^behind a proxy, set gossip\.proxy/),
-      expect.stringMatching(/--set kubernetes\.rollingUpdate=true$/),
+      expect.stringMatching(/set kubernetes\.rollingUpdate to true in its Helm values$/),
     ]);
   });
 
@@ -225,7 +225,7 @@ describe('the notices about outbound clusters', () => {
     expect((await invite('us', { host: 'us.example.com' })).notices).toEqual([
       expect.stringMatching(/^eu has only itself as a bootstrap peer/),
       expect.stringMatching(
-        /^eu is the only bootstrap peer of store.* address of us; invite those again that run none$/,
+        /^eu is the only bootstrap peer of store.* address of us; invite those that run none again, with --keep-keys$/,
       ),
     ]);
   });

@@ -1,0 +1,77 @@
+/**
+ * `helm get values` merges all files of a release. A setting that stayed in the cluster's file would override the values in Git, or
+ * come back after it is deleted there.
+ */
+
+import { readdir } from 'node:fs/promises';
+import { join, sep } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { type Document, isNode } from 'yaml';
+import { printable, short } from '../../base/text.ts';
+import { PUBLIC_VALUES } from '../folder/files.ts';
+import { readOutput, type SettingFilter } from './own-settings.ts';
+
+const YAML_ENDING = /\.ya?ml$/;
+const MAX_FILES = 1_000;
+
+export interface SharedValues {
+  readonly keeps: SettingFilter;
+  /** What `keeps` has left out and let through so far. Safe to print. */
+  notices(): readonly string[];
+}
+
+/**
+ * @param ids those of all clusters. A file that is named after another one than `id` does not count.
+ * @returns undefined unless `output` is Helm's, which shows in the lack of comments
+ */
+export async function readSharedValues(
+  folder: string,
+  output: string,
+  id: string,
+  ids: readonly string[],
+): Promise<SharedValues | undefined> {
+  const merged = await readOutput(output);
+  if (!merged.ok || merged.value === undefined || /^\s*#/m.test(merged.value.toString())) return undefined;
+  const files = await readValues(folder, (name) => (ownerOf(name, ids) ?? id) === id);
+  const [file, inGit] = [printable(output), `${PUBLIC_VALUES}/`];
+  const unlessOwn = 'so unless they are for this cluster alone';
+  const leads = {
+    same: `left out of ${file}, because Helm gets them from ${inGit}`,
+    other: `${inGit} has other values for these settings, ${unlessOwn}, delete them from ${file}`,
+    absent: `${inGit} lacks these settings, ${unlessOwn}, move them there from ${file}`,
+  };
+  const settingsByLead = new Map<string, readonly string[]>();
+  return {
+    keeps(path, value) {
+      const values = files.filter((each) => each.hasIn(path)).map((each) => plain(each.getIn(path)));
+      const isSame = values.some((each) => isDeepStrictEqual(each, plain(value)));
+      const lead = isSame ? leads.same : leads[values.length > 0 ? 'other' : 'absent'];
+      settingsByLead.set(lead, [...(settingsByLead.get(lead) ?? []), short(path.join('.'))]);
+      return !isSame;
+    },
+    notices: () => Array.from(settingsByLead, ([lead, settings]) => `${lead}: ${settings.join(', ')}`),
+  };
+}
+
+/** The cluster after which a file or its folder is named, as in `hq.yaml`, `hq-settings.yaml` or `hq/values.yaml`. */
+function ownerOf(name: string, ids: readonly string[]): string | undefined {
+  const parts = name.replace(YAML_ENDING, '').split(sep);
+  const named = ids.filter((id) => parts.some((part) => `${part}-`.startsWith(`${id}-`)));
+  return named.toSorted((one, other) => other.length - one.length)[0];
+}
+
+/** A file that cannot be read has no settings, so nothing is left out for it. */
+async function readValues(folder: string, counts: (name: string) => boolean): Promise<readonly Document[]> {
+  const all = await readdir(join(folder, PUBLIC_VALUES), { recursive: true }).catch(() => []);
+  const names = all.filter((name) => YAML_ENDING.test(name) && counts(name)).toSorted();
+  const files: Document[] = [];
+  for (const name of names.slice(0, MAX_FILES)) {
+    const read = await readOutput(join(folder, PUBLIC_VALUES, name));
+    if (read.ok && read.value?.has('nodeId') === false) files.push(read.value);
+  }
+  return files;
+}
+
+function plain(value: unknown): unknown {
+  return isNode(value) ? value.toJSON() : value;
+}
