@@ -56,6 +56,8 @@ tests:
       - { series: 'muster_member_up{job="muster",instance="a",member="us"}', values: 0x80 }
       - { series: 'muster_member_left{job="muster",instance="a",member="us"}', values: 1x80 }
       - { series: 'muster_member_up{job="muster",instance="a",member="ap"}', values: 1x80 }
+      - { series: 'muster_member_lockout_risk{job="muster",instance="a",member="ap"}', values: 1x80 }
+      - { series: 'muster_member_lockout_risk{job="muster",instance="b",member="ap"}', values: 1x80 }
       # Its API server is UNKNOWN.
       - { series: 'muster_member_up{job="muster",instance="a",member="edge"}', values: 1x80 }
       - { series: 'muster_cluster_api_ready{job="muster",instance="a",member="ap"}', values: 1x73 0x10 }
@@ -92,6 +94,7 @@ tests:
           - { labels: '{alertname="ClusterAgentDown"}', value: 2 }
           - { labels: '{alertname="ClusterApiDown"}', value: 1 }
           - { labels: '{alertname="ClusterApiUnknown"}', value: 1 }
+          - { labels: '{alertname="ClusterLockoutRisk"}', value: 1 }
           - { labels: '{alertname="MusterIsolated"}', value: 1 }
           - { labels: '{alertname="MusterMembersSuspected"}', value: 1 }
           - { labels: '{alertname="MusterViewsDiffer"}', value: 1 }

@@ -27,11 +27,12 @@ import {
 import { leaveOnUncaughtException } from '../process/process.ts';
 import { type Reloaded, RunningConfig } from '../process/reload.ts';
 import { version } from '../process/version.ts';
-import { monitorApiServer } from './api-server/open.ts';
+import { monitorApiServer, openAuthority } from './api-server/open.ts';
 import { AuthServerMonitor } from './auth-server/monitor.ts';
 import { joinKnownAddresses } from './known-addresses.ts';
 import { controlPort, membershipPort } from './membership-port.ts';
 import { AgentPolicy } from './policy.ts';
+import { publishRestartProblem } from './restart-check.ts';
 import { ServiceMonitor } from './service/monitor.ts';
 import { shutDown } from './shutdown.ts';
 import { publishTunnels } from './tunnels.ts';
@@ -138,7 +139,10 @@ export async function openAgent(
     version,
     tracing: tracing?.http,
   });
-  const apiServer = await monitorApiServer(node, current, logger, metrics);
+  const authority = await openAuthority(config.cluster.apiCaFile, logger, metrics);
+  const apiServer = monitorApiServer(node, current, authority, logger);
+  const refusedFiles = (): readonly string[] => [...http.warnings(), ...(authority?.warnings ?? [])];
+  const stopRestartChecks = publishRestartProblem({ node, running, refusedFiles });
   return {
     start: async (signal) => {
       try {
@@ -155,6 +159,7 @@ export async function openAgent(
         const { nodeId, mesh } = config;
         return node.status().leaving ? undefined : { nodeId, mesh, gossipAddress: node.address, ...addresses };
       } catch (error) {
+        stopRestartChecks();
         apiServer.stop();
         service.stop();
         await Promise.all([http.close(), node.stop(), tracing?.stop()]);
@@ -173,6 +178,7 @@ export async function openAgent(
     failure: node.failure,
     stopping: isReplica(config) ? 'stopping this replica' : 'leaving the mesh and stopping',
     stop: async () => {
+      stopRestartChecks();
       apiServer.stop();
       authServer.stop();
       service.stop();

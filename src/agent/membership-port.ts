@@ -53,6 +53,7 @@ function shown(node: MusterNode, member: MemberView): ShownMember {
   const added = {
     decoded: metadata.ok ? metadata.value : NOTHING,
     lastError: node.lastErrorOf(member),
+    refusedCertificate: node.refusedCertificateOf(member),
     certificate: node.certificateDerOf(member.id),
     certificateIssuedAt: certificate?.from,
     certificateExpiresAt: certificate?.to,

@@ -94,6 +94,8 @@ export interface ClusterObservations {
   readonly certificateAuthority?: string;
   /** Another running agent has the same id and the same address, which no other node can detect. */
   readonly hasDuplicate?: true;
+  /** Why the agent would fail or be refused if it started with its files as they are now, in printable ASCII. */
+  readonly restartProblem?: string;
   /** The version of Muster that the member runs. */
   readonly musterVersion?: string;
   /** The name in the certificate of the API server, if it is not the host of the endpoint. */

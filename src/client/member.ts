@@ -24,6 +24,7 @@ export interface Member {
   readonly isLocal: boolean;
   readonly reachability?: 'direct' | 'indirect' | undefined;
   readonly lastError?: string | undefined;
+  readonly refusedCertificate?: string | undefined;
   readonly verified?: boolean | undefined;
   readonly left?: boolean | undefined;
   readonly outbound?: boolean | undefined;
@@ -41,6 +42,7 @@ export interface Member {
     readonly authPublicUrl?: string | undefined;
     readonly hasAuthServer?: boolean | undefined;
     readonly hasDuplicate?: boolean | undefined;
+    readonly restartProblem?: string | undefined;
     readonly relaysGossip?: boolean | undefined;
     readonly relaysTunnels?: boolean | undefined;
     readonly relays?: readonly string[] | undefined;

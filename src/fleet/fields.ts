@@ -76,6 +76,12 @@ export const FIELDS = {
     listing: 'unlisted',
     description: 'True while another live agent has the same id and address.',
   },
+  restartProblem: {
+    type: 'text',
+    name: 'problem of a restart',
+    listing: 'unlisted',
+    description: 'Why its agent would fail or be refused if it started with its files as they are now.',
+  },
   musterVersion: {
     type: 'text',
     name: 'version of Muster',

@@ -8,6 +8,8 @@ import {
   apiServerProblem,
   certificateProblem,
   duplicateProblem,
+  refusalProblem,
+  restartProblem,
   serviceProblem,
   signInProblem,
 } from './problems.ts';
@@ -69,6 +71,8 @@ export class Fleet {
     const signIn = signInProblem(authServer);
     const found = [
       duplicateProblem(member),
+      refusalProblem(member),
+      restartProblem(member),
       apiServerProblem(member),
       signIn,
       serviceProblem(member),

@@ -19,11 +19,16 @@ interface PublishedPolicy {
 export interface MemberFacts extends RelayFacts {
   readonly state: RelayFacts['state'] &
     AuthServerSigns['state'] &
-    ListedValues & { readonly policy?: PublishedPolicy | undefined; readonly hasDuplicate?: boolean | undefined };
+    ListedValues & {
+      readonly policy?: PublishedPolicy | undefined;
+      readonly hasDuplicate?: boolean | undefined;
+      readonly restartProblem?: string | undefined;
+    };
   readonly since?: number | undefined;
   readonly reachability?: ShownMember['reachability'] | undefined;
   readonly via?: string | undefined;
   readonly lastError?: string | undefined;
+  readonly refusedCertificate?: string | undefined;
   readonly apiServer: ServerFacts;
   /** Absent if the member publishes nothing about it. */
   readonly authServer?: ServerFacts | undefined;
@@ -45,6 +50,7 @@ export function factsOf(member: ShownMember): MemberFacts {
     reachability: member.reachability,
     via: member.via,
     lastError: member.lastError,
+    refusedCertificate: member.refusedCertificate,
     apiServer: apiServerOf(member),
     authServer: member.decoded.authServer,
     service: serviceOf(member),

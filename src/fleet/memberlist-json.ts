@@ -36,6 +36,7 @@ export function memberJson(member: ShownMember) {
     isLocal: member.isLocal,
     reachability: member.reachability,
     ...(member.lastError === undefined ? {} : { lastError: member.lastError }),
+    ...(member.refusedCertificate === undefined ? {} : { refusedCertificate: member.refusedCertificate }),
     verified: member.verified,
     ...(member.left ? { left: true } : {}),
     ...(member.outbound === true ? { outbound: true } : {}),

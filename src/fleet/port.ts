@@ -8,6 +8,8 @@ export interface ShownMember extends MemberView {
   readonly decoded: NodeMetadata;
   /** Why the last call of this node has failed, if the member is indirect, suspected or dead. */
   readonly lastError?: string | undefined;
+  /** Why an agent with its id keeps being refused, such as `certificate_replaced`. Listeners are not called for a change. */
+  readonly refusedCertificate?: string | undefined;
   readonly via?: NodeId | undefined;
   /** Its certificate for gossip, in DER. */
   readonly certificate?: Uint8Array | undefined;

@@ -78,6 +78,24 @@ export function certificateProblem(member: MemberFacts, now: number): Problem | 
   return { kind, severity: 'warning', summary, message: `its certificate expires on ${day}` };
 }
 
+/** A live member has this problem if a second agent with its id has a later invitation. The list then shows that agent. */
+export function refusalProblem({ refusedCertificate, peerState, isLocal }: MemberFacts): Problem | undefined {
+  if (refusedCertificate === undefined) return undefined;
+  const isGone = peerState === 'DEAD' || isLocal;
+  const what = refusedCertificate === 'certificate_revoked' ? 'was revoked' : 'a later invitation has replaced';
+  const message = isGone
+    ? `its agent is refused for a certificate that ${what}: install the file of its latest invitation`
+    : `one of its agents is refused for a certificate that ${what}: keep one agent, with the file of the latest invitation`;
+  return { kind: 'certificate', severity: isGone ? 'error' : 'warning', summary: 'certificate refused', message };
+}
+
+/** The last record of a dead member keeps the problem, which is then the likely cause. */
+export function restartProblem({ peerState, state: { restartProblem: cause } }: MemberFacts): Problem | undefined {
+  if (cause === undefined) return undefined;
+  const text = peerState === 'DEAD' ? 'its agent last reported' : 'its agent would not return after a restart';
+  return { kind: 'restart', severity: 'warning', summary: 'restart would fail', message: withCause(text, cause) };
+}
+
 /** Formats a remaining time as `12d` or `30h`. It is rounded up, so that the filter by expiry matches the value shown. */
 export function timeLeftText(leftMs: number): string {
   return leftMs > 2 * DAY_MS ? `${Math.ceil(leftMs / DAY_MS)}d` : `${Math.ceil(leftMs / HOUR_MS)}h`;

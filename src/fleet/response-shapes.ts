@@ -162,6 +162,11 @@ export const MEMBER = z.object({
       'Why the node that answers does not reach it, for people to read. Only if it is indirect, suspected or dead.',
     )
     .optional(),
+  refusedCertificate: text
+    .describe(
+      'certificate_replaced or certificate_revoked while the responding node keeps refusing an agent with this id, or is itself refused.',
+    )
+    .optional(),
   verified: z
     .boolean()
     .describe('True if the member has signed its record. Always false in a mesh without certificates.')

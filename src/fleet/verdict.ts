@@ -27,6 +27,7 @@ export const PROBLEM_KINDS = [
   'policy',
   'link',
   'service',
+  'restart',
 ] as const;
 
 export const AUTH_STATUSES = [...API_SERVER_STATUSES, 'NONE', 'UNKNOWN'] as const;

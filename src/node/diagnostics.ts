@@ -28,7 +28,7 @@ export function figuresOf(
   // A node that has left no longer learns who is alive, and its old knowledge would silence the alerts.
   const status = core.status();
   const isTold = views.length <= config.metrics.members && !status.leaving;
-  const each = isTold ? views.map((view) => memberFigures(view, certificateOf)) : [];
+  const each = isTold ? views.map((view) => memberFigures(view, certificateOf, tls?.refused.of(view, now))) : [];
   const { tombstoneCount: tombstones, ownVersion, lastContact } = core;
   const certificate = tls && { expiresAt: tls.expiresAt, isRenewalDue: tls.isRenewalDue };
   return {
@@ -45,6 +45,7 @@ export function figuresOf(
 function memberFigures(
   { id, state, left, metadata, isLocal }: MemberView,
   certificateOf: (id: NodeId) => Validity | undefined,
+  refusal: string | undefined,
 ): MemberFigures {
   const published: ClusterObservations = validMetadataOf(metadata) ?? {};
   const { apiServer, authServer, service, kubernetesVersion, musterVersion } = published;
@@ -63,6 +64,7 @@ function memberFigures(
     kubernetesVersion,
     musterVersion,
     certificateExpiry,
+    risksLockout: isUp && (published.restartProblem ?? refusal) !== undefined,
   };
 }
 

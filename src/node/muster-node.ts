@@ -222,6 +222,16 @@ export class MusterNode {
     return this.#peers.lastErrorOf(member);
   }
 
+  /** Why this node keeps refusing an agent of a member or, for its own id, is refused by its peers. */
+  refusedCertificateOf(member: MemberView): string | undefined {
+    return this.#tls?.refused.of(member, this.#clock().wall);
+  }
+
+  /** Why the files of the certificate for gossip are not used as they are now. */
+  get certificateFileProblem(): MeshTls['fileProblem'] {
+    return this.#tls?.fileProblem;
+  }
+
   /** Of the certificate of a member, within that of its CA. Undefined in plaintext. */
   certificateOf(id: NodeId): Validity | undefined {
     return this.#signing?.verifier.validityOf(id);

@@ -102,13 +102,14 @@ export class OwnMetadata {
   }
 
   #fitting(observed: ClusterObservations): NodeMetadata {
-    const { relaysTunnels: _tunnels, tunnelRelays: _relays, authServer, kubernetesVersion, ...all } = observed;
+    const { relaysTunnels: _tunnels, tunnelRelays: _relays, ...others } = observed;
+    const { authServer, kubernetesVersion, restartProblem, ...all } = others;
     const { certificateAuthority: _, ...small } = all;
     const { authUrl: __, authPublicUrl: ___, ...smallest } = small;
     const required = { ...this.#published, ...this.#relayKeys() };
     const most = DEFAULT_WIRE_LIMITS.maxMetadataBytes - (this.#role === 'outbound' ? RELAYS_BYTES : 0);
     for (const observations of [all, small, smallest, given({ policy: all.policy })]) {
-      for (const shown of [given({ authServer, kubernetesVersion }), {}]) {
+      for (const shown of [given({ authServer, kubernetesVersion, restartProblem }), {}]) {
         const metadata = { ...observations, ...shown, ...required };
         if (encodeMetadata(metadata).length <= most) return metadata;
       }

@@ -184,6 +184,8 @@ export class Peers {
 
   noteEvent(event: GossipEvent): void {
     if (event.kind !== 'memberChanged') return;
+    // The refused agent may be the one that has returned, with the right certificate.
+    if (event.to === 'HEALTHY' && event.from !== 'HEALTHY') this.#options.tls?.refused.forget(event.id);
     this.#noteMember(event.id, event.to === undefined ? undefined : event.address);
   }
 

@@ -38,6 +38,7 @@ const TEXTS = {
   policyHeld: ({ policy }) => policy?.held,
   policyEnforced: ({ policy }) => policy?.enforced,
   policyProblem: ({ policy }) => policy?.problem,
+  restartProblem: ({ restartProblem }) => restartProblem,
   address: ({ address }) => address,
   relaysGossip: ({ relaysGossip }) => String(relaysGossip === true),
   relaysTunnels: ({ relaysTunnels }) => String(relaysTunnels === true),

@@ -16,6 +16,8 @@ export interface MemberFigures {
   readonly isAuthReady?: boolean | undefined;
   /** Whether its service is ready; undefined if it has none, or nobody knows. */
   readonly isServiceReady?: boolean | undefined;
+  /** Whether it is alive, but a restart would fail or one of its agents is refused. */
+  readonly risksLockout?: boolean;
   readonly kubernetesVersion?: string | undefined;
   readonly musterVersion?: string | undefined;
   /** When its certificate for gossip expires; undefined for dead members, this node, and those that it was never connected to. */
@@ -83,6 +85,11 @@ export function createMetrics(options: MetricsOptions) {
   const serviceReady = gauge(
     'muster_cluster_service_ready',
     "For each live member 1 if its cluster's service is ready, else 0. No series if it has none, or that is not known.",
+    ['member'],
+  );
+  const lockoutRisk = gauge(
+    'muster_member_lockout_risk',
+    '1 for each live member whose restart would fail, or with an agent whose certificate is refused. No series for the others.',
     ['member'],
   );
   const info = gauge('muster_member_info', 'For each member 1, with the versions that it has published.', [
@@ -226,15 +233,17 @@ export function createMetrics(options: MetricsOptions) {
 
   function show(now: NodeFigures): void {
     for (const [state, count] of Object.entries(now.members)) members.set({ state }, count);
-    for (const byMember of [up, left, apiReady, authReady, serviceReady, info, peerExpiry]) byMember.reset();
+    for (const byMember of [up, left, apiReady, authReady, serviceReady, lockoutRisk, info, peerExpiry])
+      byMember.reset();
     for (const { id, isUp, hasLeft, isApiReady, isAuthReady, certificateExpiry: expiry, ...others } of now.each) {
-      const { isServiceReady, kubernetesVersion = '', musterVersion = '' } = others;
+      const { isServiceReady, risksLockout, kubernetesVersion = '', musterVersion = '' } = others;
       info.set({ member: id, kubernetes_version: kubernetesVersion, muster_version: musterVersion }, 1);
       up.set({ member: id }, Number(isUp));
       left.set({ member: id }, Number(hasLeft));
       if (isApiReady !== undefined) apiReady.set({ member: id }, Number(isApiReady));
       if (isAuthReady !== undefined) authReady.set({ member: id }, Number(isAuthReady));
       if (isServiceReady !== undefined) serviceReady.set({ member: id }, Number(isServiceReady));
+      if (risksLockout === true) lockoutRisk.set({ member: id }, 1);
       if (expiry !== undefined) peerExpiry.set({ member: id }, expiry / 1_000);
     }
     indirect.set(now.indirect);

@@ -27,6 +27,7 @@ export class RunningConfig<Config extends { readonly warnings?: readonly ConfigP
   #applied: Draft;
   #current: Config;
   #problems: readonly ConfigProblem[] = [];
+  #needRestart: readonly string[] = [];
 
   private constructor(reader: ConfigReader<Config>, input: ConfigInput, started: Draft) {
     this.reader = reader;
@@ -53,6 +54,11 @@ export class RunningConfig<Config extends { readonly warnings?: readonly ConfigP
     return this.#problems;
   }
 
+  /** That of the last reload that was not refused. */
+  get needRestart(): Reloaded<Config>['needRestart'] {
+    return this.#needRestart;
+  }
+
   /** Reads the configuration again. An invalid one changes nothing. */
   reload(): Result<Reloaded<Config>, readonly ConfigProblem[]> {
     const { reader, input } = this;
@@ -67,10 +73,11 @@ export class RunningConfig<Config extends { readonly warnings?: readonly ConfigP
     const [before, previous] = [this.#applied, this.#current];
     this.#applied = before.with(reloadable, next);
     this.#current = reader.assemble(this.#applied, input);
+    this.#needRestart = sinceStart.filter((key) => !reloadable.includes(key));
     return ok({
       previous,
       changed: reader.changes(before, this.#applied, input).filter((key) => reloadable.includes(key)),
-      needRestart: sinceStart.filter((key) => !reloadable.includes(key)),
+      needRestart: this.#needRestart,
       warnings: reader.assemble(next, input).warnings ?? [],
     });
   }

@@ -191,6 +191,7 @@ export function shownMember(member: ListedMember): ShownMember {
     metadata: Uint8Array.of(),
     decoded: decoded as NodeMetadata,
     lastError: member.lastError,
+    refusedCertificate: member.refusedCertificate,
     certificateIssuedAt: certificateIssuedAt === undefined ? undefined : timeOf(certificateIssuedAt),
     certificateExpiresAt: certificateExpiresAt === undefined ? undefined : timeOf(certificateExpiresAt),
   };

@@ -77,6 +77,7 @@ const OBSERVATIONS: { readonly [Key in keyof Observed]: WireField<Observed[Key]>
   hasAuthServer: { source: 'setting', read: readBoolean },
   relaysTunnels: { source: 'setting', read: readTrue },
   hasDuplicate: { source: 'agent', read: readTrue },
+  restartProblem: { source: 'agent', read: textReader(isApiMessage) },
   relays: { source: 'links', read: readRelays, write: unlessEmpty },
   tunnelRelays: { source: 'links', read: readRelays, write: unlessEmpty },
   authPublicUrl: { source: 'setting', read: textReader(isWebUrl) },

@@ -46,18 +46,17 @@ export async function openAuthority(
  * Creates the monitor that checks the API server of a node's cluster and lets the node publish the result.
  *
  * @param current returns the configuration after the last reload
- * @throws {Error} if the certificate authority cannot be read
+ * @param authority from {@link openAuthority}
  */
-export async function monitorApiServer(
+export function monitorApiServer(
   node: MusterNode,
   current: () => EffectiveConfig,
+  authority: ReloadedFile<string> | undefined,
   logger: Logger,
-  metrics: Metrics,
-): Promise<ApiServerMonitor> {
+): ApiServerMonitor {
   const { cluster, hasAuthServer } = current();
   const { apiTlsServerName: tlsServerName, authUrl, authPublicUrl } = cluster;
   const constant = { musterVersion: version, ...given({ authUrl, authPublicUrl, hasAuthServer, tlsServerName }) };
-  const authority = await openAuthority(cluster.apiCaFile, logger, metrics);
   node.observe({ ...node.observations, ...constant });
   return new ApiServerMonitor({
     endpoint: () => node.metadata.apiEndpoint,

@@ -18,7 +18,7 @@ import { checkAuthAddresses } from './auth-addresses.ts';
 import { checkAuthServer, checkOutboundSignIn } from './auth-server.ts';
 import { openCertificate } from './certificate.ts';
 import { checkClock } from './clock.ts';
-import { type Finding, problem, revocation, warning } from './finding.ts';
+import { type Finding, problem, replacedCertificate, revocation, warning } from './finding.ts';
 import { checkLogins, hasOnlyLogin } from './login.ts';
 import { checkOutbound } from './outbound.ts';
 import { checkPeers } from './peers.ts';
@@ -87,15 +87,21 @@ export async function runDoctor(flags: DoctorFlags): Promise<ExitCode> {
     tls?.close();
     return ExitCode.unmet;
   }
-  const own = members.find(({ isLocal }) => isLocal)?.state;
+  const local = members.find(({ isLocal }) => isLocal);
+  const own = local?.state;
   const hasAuthServer = isAuthServerConfigured(draft) ?? authServerPresence({ state: own ?? {} }) !== 'none';
   if (hasAuthServer) show(await checkAuthServer(input));
   const hasDirectives = /[^0]/.test(own?.policy?.held ?? '');
   if (config.outbound) show(await checkOutboundSignIn(draft, hasAuthServer, hasDirectives));
   show(checkPolicy(members, config.policy.keys));
   show(await checkAuthAddresses({ ...config.cluster, mesh: config.mesh, id, meshCa: config.gossip.tls.ca }));
-  const showOfPeers = (found: readonly Finding[]): void =>
-    show(tls?.revocationNotices.isRevoked === true ? [revocation(config.nodeId)] : found);
+  const showOfPeers = (found: readonly Finding[]): void => {
+    // The agent may have another certificate than this command has read.
+    const refusals = [tls?.refused.latestOf(config.nodeId), local?.refusedCertificate];
+    if (tls?.revocationNotices.isRevoked === true) show([revocation(config.nodeId)]);
+    // The advice on firewalls and the MTU would mislead.
+    else show(refusals.includes('certificate_replaced') ? [replacedCertificate(config.nodeId)] : found);
+  };
   // Without a valid certificate every peer refuses the connection.
   const isRefused = config.gossip.tls.cert !== undefined && tls === undefined;
   if (!config.outbound) {

@@ -1,3 +1,4 @@
+import { replacement } from '../../node/tls/refusals.ts';
 import { readmission } from '../../policy/revocation.ts';
 
 /** The result of one check. */
@@ -19,6 +20,13 @@ export function problem(what: string, text: string): Finding {
 
 export function warning(what: string, text: string): Finding {
   return { what, text, isWarning: true };
+}
+
+export function replacedCertificate(id: string): Finding {
+  return problem(
+    'certificate',
+    `a peer refuses the certificate of this node (certificate_replaced): ${replacement(id)}`,
+  );
 }
 
 export function revocation(id: string): Finding {

@@ -170,7 +170,7 @@ function facts(member: JudgedListedMember): [string, string][] {
 /** Leaves out the problems that another line reports. */
 function problemsText(problems: readonly Problem[]): string {
   return problems
-    .flatMap(({ kind, summary }) => (['certificate', 'policy', 'link'].includes(kind) ? [summary] : []))
+    .flatMap(({ kind, summary }) => (['certificate', 'policy', 'link', 'restart'].includes(kind) ? [summary] : []))
     .join(', ');
 }
 

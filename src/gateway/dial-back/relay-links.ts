@@ -143,9 +143,13 @@ export class RelayLinks {
   async #readRoutes(): Promise<ReadonlyMap<string, Route>> {
     const { config, fetchMemberlist } = this.#options;
     const members = await verifiedMembers(fetchMemberlist);
+    const own = members.find(({ id }) => id === config.nodeId);
     // The choice rests on them, and no gateway leads to a member without any.
-    if (!members.some(({ id, state }) => id === config.nodeId && state.relays.length > 0)) {
-      throw new Error('its agent has no relay');
+    if (own === undefined || own.state.relays.length === 0) {
+      const refusal = own?.refusedCertificate;
+      throw new Error(
+        `its agent has no relay${refusal === undefined ? '' : `: peers refuse its certificate (${refusal})`}`,
+      );
     }
     const relays = rankedRelays(config.nodeId, config.relays, members, config.replica !== undefined);
     if (relays.length === 0) {
@@ -171,7 +175,7 @@ export class RelayLinks {
     if (this.#opening.has(id)) return;
     this.#opening.add(id);
     const socket = await this.#ask(route, this.#linkRequest(), this.#withdrawn.signal).catch((error: unknown) =>
-      this.#failed(id, errorMessage(error)),
+      this.#failed(id, errorMessage(error), error instanceof RelayRefusal && error.status === 403 ? 'refusal' : 'link'),
     );
     this.#opening.delete(id);
     if (socket === undefined) return;
@@ -235,13 +239,14 @@ export class RelayLinks {
     this.#options.changed([...this.#links.keys()].slice(-MAX_RELAYS).map(nodeId));
   }
 
-  #failed(relay: string, reason: string): undefined {
+  /** @param kind limits the log lines, so that the end of a link does not hide the refusal of the next one */
+  #failed(relay: string, reason: string, kind: 'link' | 'refusal' = 'link'): undefined {
     if (this.#withdrawn.signal.aborted) return;
     const count = (this.#failures.get(relay)?.count ?? 0) + 1;
     const delayMs = Math.min(FIRST_RETRY_MS * 2 ** (count - 1), LAST_RETRY_MS) * (1 - Math.random() / 2);
     this.#failures.set(relay, { count, retryAt: performance.now() + delayMs });
     this.#problem = reason;
-    this.#warn('link', [relay], { code: 'TUNNEL_LINK_FAILED', relay, reason }, 'a control link to a relay has failed');
+    this.#warn(kind, [relay], { code: 'TUNNEL_LINK_FAILED', relay, reason }, 'a control link to a relay has failed');
     // All members of a relay lose it at the same time.
     this.#wake(0, Math.random() * FIRST_RETRY_MS);
   }

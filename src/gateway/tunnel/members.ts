@@ -10,6 +10,7 @@ const MEMBER = z.object({
   outbound: z.boolean().optional(),
   orphaned: z.boolean().optional(),
   certificateIssuedAt: z.string().optional(),
+  refusedCertificate: z.string().optional(),
   left: z.boolean().optional(),
   state: z.object({
     authUrl: z.string().optional(),

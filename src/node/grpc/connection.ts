@@ -270,7 +270,7 @@ export class GrpcConnection {
           tls === undefined
             ? 'the mesh of the peer uses certificates, and this node has none: see --gossip-tls-cert'
             : refusedCertificate(String(reason), tls.id);
-        tls?.revocationNotices.noteRefusal(this.peer, String(reason));
+        tls?.noteRefusal(this.peer, String(reason));
         this.#socket.distrust('refused_by_peer', detail);
       } else if (String(reason) === PROXY_PROTOCOL) {
         this.abort(CAUSES.proxyProtocol);

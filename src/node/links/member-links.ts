@@ -105,7 +105,9 @@ export class MemberLinks {
     request: Request,
     late?: (answer: Incoming<Response>) => void,
   ): Promise<CallOutcome<Response>> {
-    const links = openLinksOf(this.#members.get(address));
+    const open = openLinksOf(this.#members.get(address));
+    // A response to a probe proves nothing if a replaced key has signed it, and it could be the first.
+    const links = method.step === undefined ? withNewestCertificate(open) : open;
     const message = method.requestSerialize(request);
     const result = await firstSuccess(
       links.map(async (link) => ({
@@ -194,6 +196,11 @@ export class MemberLinks {
 function openLinksOf(member: Member | undefined): readonly MemberLink[] {
   const ofReplicas = [...(member?.replicas ?? [])].flatMap(([link, isOpen]) => (isOpen ? [link] : []));
   return member?.open === undefined ? ofReplicas : [member.open, ...ofReplicas];
+}
+
+function withNewestCertificate(links: readonly MemberLink[]): readonly MemberLink[] {
+  const newest = Math.max(...links.map(({ peer }) => peer.validity.from));
+  return links.filter(({ peer }) => peer.validity.from === newest);
 }
 
 /** The first call that succeeds, or else the last one that fails; undefined if there is none. */

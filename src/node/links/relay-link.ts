@@ -107,7 +107,7 @@ export class RelayLink {
 
   #refused(reason: string | undefined): void {
     const cause = reason === undefined ? 'the relay does not speak HTTP/2' : LINK_REFUSALS.get(reason);
-    this.#options.tls.revocationNotices.noteRefusal(this.peer?.id, reason ?? '');
+    this.#options.tls.noteRefusal(this.peer?.id, reason ?? '');
     if (cause !== undefined) this.#end(cause);
     else this.#socket.distrust('refused_by_peer', refusedCertificate(reason ?? '', this.#options.tls.id));
   }

@@ -31,12 +31,14 @@ import {
 } from '../../security/credentials.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { RevocationNotices } from './refusals.ts';
+import { RefusedCertificates } from './refused-certificates.ts';
 import { type ShownCertificate, ShownCertificates } from './shown-certificates.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** To replace a CA, every cluster needs new certificates, three times. */
 const CA_WARNING_MS = 180 * DAY_MS;
 const CHECK_CLOCK = 'If that time is still to come, the clock of this host is ahead: correct it instead.';
+const OLDER = 'it was issued before the present one, so peers would refuse it';
 
 export interface MeshTlsOptions {
   readonly mesh: string;
@@ -81,6 +83,7 @@ export class MeshTls {
   /** Shared by all work for peers, so that the event loop is free in between. */
   readonly turns = new Turns();
   readonly revocationNotices = new RevocationNotices();
+  readonly refused = new RefusedCertificates();
   /** Is notified of each peer that this node has dialled, and whose certificate has expired. */
   readonly expiredPeers = new Listeners<{ readonly address: string; readonly certificate: X509Certificate }>();
   readonly #options: MeshTlsOptions;
@@ -175,6 +178,23 @@ export class MeshTls {
     return [...(problem === undefined ? [] : [refused]), ...this.#ownRevocation(), ...this.#dueRenewals()];
   }
 
+  /** Why the files are not used as they are now. */
+  get fileProblem(): 'older' | 'unusable' | undefined {
+    const problem = this.#files?.problem;
+    if (problem === undefined) return undefined;
+    return problem === OLDER ? 'older' : 'unusable';
+  }
+
+  /**
+   * Notes that a peer has refused the certificate of this node.
+   *
+   * @param reason as the peer has sent it
+   */
+  noteRefusal(peer: NodeId | undefined, reason: string): void {
+    this.revocationNotices.noteRefusal(peer, reason);
+    this.refused.note(this.id, reason, this.now());
+  }
+
   get isRenewalDue(): boolean {
     return this.#dueRenewals().length > 0;
   }
@@ -210,11 +230,18 @@ export class MeshTls {
       const { id } = checked.value;
       const directives = this.#options.directives?.();
       const command = directives !== undefined && wasRemoved(directives, id) ? 'remove' : 'revoke';
+      this.#noteRefused(id, 'certificate_revoked');
       return err({ code: 'certificate_revoked', detail: `was revoked with "muster ${command} ${id}"` });
     }
     if (acceptsExpired ? !this.isReplaced(checked.value) : this.accept(checked.value, certificate.raw)) return checked;
     const detail = `was replaced: "${checked.value.id}" has used one that was issued later`;
+    this.#noteRefused(checked.value.id, 'certificate_replaced');
     return err({ code: 'certificate_replaced', detail });
+  }
+
+  /** If this node refuses another agent with its own id, it is not the one that is locked out. */
+  #noteRefused(id: NodeId, reason: CertificateProblem['code']): void {
+    if (id !== this.id) this.refused.note(id, reason, this.now());
   }
 
   /**
@@ -308,6 +335,7 @@ export class MeshTls {
 
   #adopt(): void {
     this.revocationNotices.clear();
+    this.refused.forget(this.id);
     this.noticeRevocation();
     const { certificate } = this.current.credentials;
     this.accept({ id: this.#options.id, validity: validityOf(certificate) }, certificate.raw);
@@ -337,9 +365,7 @@ export class MeshTls {
     const loaded = this.#parse(pem, [present.certificate], true);
     if (!loaded.credentials.certificate.raw.equals(present.certificate.raw)) this.#parse(loaded.pem, []);
     // A rollback can bring an older certificate back.
-    if (issuedAt(loaded.credentials) < issuedAt(present)) {
-      throw new Error('it was issued before the present one, so peers would refuse it');
-    }
+    if (issuedAt(loaded.credentials) < issuedAt(present)) throw new Error(OLDER);
     return loaded;
   }
 

@@ -22,8 +22,15 @@ export function refusedCertificate(reason: string, id: NodeId): string {
   if (reason === 'certificate_revoked') {
     return `the peer refuses the certificate of this node, because it is revoked, or was removed: ${readmission(id)}`;
   }
-  const remedy = REMEDIES.get(reason) ?? `replace it by a new one, such as with "muster invite ${id}"`;
+  const fallback =
+    reason === 'certificate_replaced' ? replacement(id) : `replace it by a new one, such as with "muster invite ${id}"`;
+  const remedy = REMEDIES.get(reason) ?? fallback;
   return `the peer refuses the certificate of this node (${forLog(reason)}): ${remedy}`;
+}
+
+/** Why a certificate counts as replaced, and how its cluster returns. */
+export function replacement(id: string): string {
+  return `${id} was invited again since. Install the latest file of "muster invite ${id}", and stop any second agent with this id`;
 }
 
 /**

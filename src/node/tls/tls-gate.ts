@@ -182,7 +182,9 @@ export class TlsGate {
     }
     const checked = this.#options.tls.check(certificate, acceptsExpired);
     if (checked.ok) return { socket, certificate, ...checked.value };
-    this.#refuse(socket, checked.error.code, checked.error.detail);
+    this.#options.refused(checked.error.code, remoteOf(socket), checked.error.detail);
+    // The peer has finished its handshake and is sending already. An immediate close would reset the connection, and it would lose the reason.
+    turnAway(socket, checked.error.code);
     return undefined;
   }
 

@@ -75,6 +75,15 @@ groups:
           summary: The service of {{ $labels.member }} does not answer or is not ready
           description: "`muster describe {{ $labels.member }}` says why. Its agent is alive."
 
+      - alert: ClusterLockoutRisk
+        expr: max by (job, member) (muster_member_lockout_risk unless on (job, instance) muster_relay_links == 0) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A restart of {{ $labels.member }} would fail, or one of its agents is refused
+          description: "`muster describe {{ $labels.member }}` says why. Correct its files before its pod is replaced."
+
       # ClusterApiDown can not fire for such a cluster.
       - alert: ClusterApiUnknown
         expr: |

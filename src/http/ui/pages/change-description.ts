@@ -147,6 +147,7 @@ const SENTENCES: { readonly [Field in FieldChange['field']]?: (to: string) => st
     return `Its auth server enforces ${NO_POLICY.test(to) ? 'no policy' : `the policy ${to.slice(0, 8)}`}.`;
   },
   policyProblem: problem('Its policy'),
+  restartProblem: (to) => (to === '' ? 'Its files no longer prevent a restart.' : `A restart would fail: ${to}.`),
   relaysGossip: (to) => `It ${to === 'true' ? 'now' : 'no longer'} relays gossip for outbound clusters.`,
   relaysTunnels: (to) => `It ${to === 'true' ? 'now' : 'no longer'} relays sign-in and kubectl for outbound clusters.`,
 };

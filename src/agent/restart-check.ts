@@ -1,0 +1,47 @@
+import { toApiMessage } from '../base/metadata.ts';
+import { given } from '../config/read.ts';
+import { everySecond } from '../net/every-second.ts';
+import type { MusterNode } from '../node/muster-node.ts';
+import type { RunningConfig } from '../process/reload.ts';
+
+interface RestartCheckOptions {
+  readonly node: Pick<MusterNode, 'certificateFileProblem' | 'observations' | 'observe'>;
+  readonly running: Pick<RunningConfig<object>, 'problems' | 'needRestart'>;
+  /** The other files that were changed and refused, each in a sentence that anybody may read. */
+  readonly refusedFiles: () => readonly string[];
+}
+
+/**
+ * A running agent keeps the last usable content of its files, but its successor has only the files. This publishes why the successor would
+ * fail or be refused (docs/reference/health.md, "Problems of a restart").
+ *
+ * @returns a function that stops it
+ */
+export function publishRestartProblem(options: RestartCheckOptions): () => void {
+  const { node } = options;
+  return everySecond(() => {
+    const { restartProblem: published, ...others } = node.observations;
+    const restartProblem = restartProblemOf(options);
+    if (restartProblem !== published) node.observe({ ...others, ...given({ restartProblem }) });
+  });
+}
+
+/** All members can read the text, so it quotes no file. */
+function restartProblemOf({ node, running, refusedFiles }: RestartCheckOptions): string | undefined {
+  const { problems, needRestart } = running;
+  if (problems.length > 0) return 'its changed configuration is invalid: see RELOAD_REFUSED in its log';
+  if (needRestart.includes('nodeId') || needRestart.includes('mesh')) {
+    return 'its configuration now has another id or mesh: check that it has the file of this cluster';
+  }
+  if (needRestart.includes('gossip.tls.cert')) {
+    return 'its configuration has gained or lost the certificate for gossip, so its present peers would refuse it';
+  }
+  if (node.certificateFileProblem === 'older') {
+    return 'its certificate file is older than the certificate in use, so peers would refuse it: install the file of its latest invitation';
+  }
+  if (node.certificateFileProblem === 'unusable') {
+    return 'its changed certificate for gossip can not be used: see GOSSIP_CERTIFICATE_UNUSABLE in its log';
+  }
+  const [refused] = refusedFiles();
+  return refused && toApiMessage(refused.charAt(0).toLowerCase() + refused.slice(1).replace(/\.$/, ''));
+}

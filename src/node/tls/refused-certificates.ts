@@ -1,0 +1,54 @@
+import { LRUCache } from 'lru-cache';
+import type { NodeId, UnixMillis } from '../../base/brands.ts';
+import { entriesUpTo } from '../../base/cache-limit.ts';
+import type { MemberView } from '../../gossip/view.ts';
+
+/** As many as a mesh has members. */
+const MAX_NODES = 10_000;
+/** Shorter refusals are those of connections that began just before their node got a new certificate. */
+const LASTING_MS = 3_000;
+/** How long a refusal counts for a member that is not healthy. */
+const MEMORY_MS = 60_000;
+/** The same for a healthy member, whose refused agent may have been stopped. With the default interval that agent retries within 4 s. */
+const HEALTHY_MEMORY_MS = 15_000;
+
+interface Refusals {
+  readonly reason: 'certificate_replaced' | 'certificate_revoked';
+  readonly firstAt: UnixMillis;
+  readonly lastAt: UnixMillis;
+}
+
+/**
+ * The members with an agent that keeps being refused for an outdated certificate. Such an agent cannot publish that, so only the nodes that
+ * refuse it know. Other reasons do not count: most leave the id in the certificate unproven.
+ */
+export class RefusedCertificates {
+  readonly #refusals = new LRUCache<NodeId, Refusals>(entriesUpTo(MAX_NODES));
+
+  /** @param id that of this node if a peer has refused it */
+  note(id: NodeId, reason: string, now: UnixMillis): void {
+    if (reason !== 'certificate_replaced' && reason !== 'certificate_revoked') return;
+    const known = this.#refusals.get(id);
+    const firstAt = known !== undefined && now - known.lastAt < MEMORY_MS ? known.firstAt : now;
+    this.#refusals.set(id, { reason, firstAt, lastAt: now });
+  }
+
+  forget(id: NodeId): void {
+    this.#refusals.delete(id);
+  }
+
+  /** The reason of the latest refusal, however short or old. */
+  latestOf(id: NodeId): Refusals['reason'] | undefined {
+    return this.#refusals.peek(id)?.reason;
+  }
+
+  /** The reason, if the refusals of a member have lasted and are recent. */
+  of({ id, state }: Pick<MemberView, 'id' | 'state'>, now: UnixMillis): Refusals['reason'] | undefined {
+    const known = this.#refusals.peek(id);
+    if (known === undefined || known.lastAt - known.firstAt < LASTING_MS) return undefined;
+    const age = now - known.lastAt;
+    if (state !== 'HEALTHY') return age < MEMORY_MS ? known.reason : undefined;
+    // A thief who still tries the revoked key is no problem of the readmitted cluster.
+    return known.reason === 'certificate_replaced' && age < HEALTHY_MEMORY_MS ? known.reason : undefined;
+  }
+}
