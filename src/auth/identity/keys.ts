@@ -9,12 +9,19 @@ import { ListedUsers } from './listed-users.ts';
 import type { Access } from './parse-access.ts';
 import { followsLogin, RequestProofs, refused } from './proofs.ts';
 
+const NO_POLICY =
+  'No user has this key, because this cluster has no policy yet. An administrator sends it with "muster policy apply FILE".';
+const UNKNOWN_KEY =
+  'No user has this key. Add the line of "muster key show FILE" to the policy and run "muster policy apply", or add it to the users file.';
+
 interface KeyOptions {
   readonly mesh: string;
   /** The identity of this auth server, for which proofs are made. */
   readonly server: string;
   /** The present users and rules. */
   readonly users: () => Access;
+  /** Whether only a policy could bring users, and none has arrived. */
+  readonly awaitsPolicy?: () => boolean;
   readonly sessions: Pick<Sessions, 'findByKey'>;
   /** Wall time in milliseconds. */
   readonly now: () => number;
@@ -50,9 +57,7 @@ export class KeySource extends ListedUsers implements IdentitySource {
     const proof = await this.#proofs.read(request, token);
     if (proof.key !== proofKey) throw refused('The proof was not made with the key of this sign-in.');
     const user = this.identityWith({ publicKey });
-    if (user === undefined) {
-      throw refused('No user has this key. Add the line of "muster key show FILE" to the policy or the users file.');
-    }
+    if (user === undefined) throw refused(this.#options.awaitsPolicy?.() === true ? NO_POLICY : UNKNOWN_KEY);
     this.#proofs.useOnce(request, proof);
     const identity = { ...user, login: { id: `key:${proofKey}`, key: proofKey } };
     if (await this.#isInTime(assertion, identity, request)) return identity;

@@ -70,7 +70,8 @@ export class EffectiveSources {
     this.#policy = new PolicyInForce(held, logger);
     this.#proven = { server, sessions, now: Date.now, proofs: new RequestProofs(server, Date.now) };
     this.#tokens = usersFile === undefined ? [] : [new UsersFileSource(users)];
-    this.#keys = new KeySource({ ...this.#proven, mesh, users });
+    const awaitsPolicy = (): boolean => usersFile === undefined && held.current.get('policy', '') === undefined;
+    this.#keys = new KeySource({ ...this.#proven, mesh, users, awaitsPolicy });
     this.#tailscale = tailscale === undefined ? [] : [new TailscaleSource(tailscale, ended, grantableRoles)];
     this.#update();
     held.onChange(() => this.#update());

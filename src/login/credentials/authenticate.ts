@@ -42,7 +42,7 @@ export async function authenticate(info: SignInInfo, flags: CredentialFlags, inv
   if (info.sources.some(({ type }) => type === 'tailscale')) return { type: 'tailscale' };
   throw new ExplainedError(
     keyProblem(info) === undefined
-      ? 'this auth server has no identity provider: give your key with --key FILE, or your token with --token-file FILE'
+      ? 'this auth server has no identity provider: give your key with --key FILE, or your token with --token-file FILE. If the policy names a provider, an administrator must first run "muster policy apply"'
       : 'this auth server needs a token: give its file with --token-file',
   );
 }

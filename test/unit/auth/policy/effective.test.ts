@@ -87,6 +87,16 @@ describe('the policy in an auth server', () => {
     expect(await sessionCount()).toBe(0);
   });
 
+  it('refuses a key before the first policy with that cause, and afterwards as unknown', async () => {
+    const { apply, post } = await setUp();
+    expect(await post()).toMatchObject({ status: 401, message: expect.stringMatching(/no policy yet.*policy apply/) });
+    await apply({ users: [], rules: [CI] });
+    const unknown = { status: 401, message: expect.stringMatching(/muster key show.*policy apply/) };
+    expect(await post()).toMatchObject(unknown);
+    // A cluster with a users file may never get a policy.
+    expect(await (await setUp({ file: { users: [] } })).post()).toMatchObject(unknown);
+  });
+
   it('keeps a signed policy with a dropped "!" in force, and reports it until it is corrected', async () => {
     const { apply, held, effective, post, log } = await setUp();
     const rules = JSON.stringify([{ ...CI, clusters: 'env=prod' }]).replace('"env=prod"', '! env=prod');
