@@ -105,7 +105,7 @@ export function createUiApp({ base, login, fleet, servers, frontend }: UiAppOpti
 function refusalOf({ headers, method, originalUrl, socket }: FastifyRequest, base: string): HttpError | undefined {
   const { host, origin, 'sec-fetch-site': site = 'none', 'sec-fetch-dest': purpose } = headers;
   const own = new URL(`http://${LOOPBACK}:${socket.localPort}`);
-  if (host !== own.host) return new HttpError('UNKNOWN_HOST', `This server responds only as ${own.host}.`);
+  if (host !== own.host) return new HttpError('UNKNOWN_HOST', hostAdvice(host, own));
   if (!timingSafeEqual(digestOf(originalUrl.slice(0, base.length + 1)), digestOf(`${base}/`))) {
     return new HttpError(
       'FORBIDDEN',
@@ -117,6 +117,19 @@ function refusalOf({ headers, method, originalUrl, socket }: FastifyRequest, bas
   const isOwnSite = site === 'same-origin' || site === 'none' || isArrival;
   if (isOwnSite && (origin === undefined || origin === own.origin)) return undefined;
   return new HttpError('CROSS_ORIGIN', 'Pages of other origins may not use this server.');
+}
+
+/** Any web page can cause this response, so it has neither the secret nor the page's own text. */
+function hostAdvice(host: string | undefined, own: URL): string {
+  const port = own.port || '80';
+  const cause = `This server responds only as ${own.host}`;
+  if ((/:(\d+)$/.exec(host ?? '')?.[1] ?? '80') === port) {
+    return `${cause}. Replace the name in the address with ${LOOPBACK}, and keep the rest.`;
+  }
+  return (
+    `${cause}, and you came through another port. Forward the same port, as in "ssh -L ${port}:${LOOPBACK}:${port} HOST", ` +
+    'and open the address that "muster ui" has printed. If that port is taken on your side, choose one with "muster ui --port".'
+  );
 }
 
 function digestOf(text: string): Buffer {

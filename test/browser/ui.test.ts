@@ -37,6 +37,16 @@ async function expectRefusals({ address, send }: Awaited<ReturnType<typeof start
     expect(response.status, `${path} ${JSON.stringify(headers)}`).toBe(403);
     expect(JSON.stringify(response)).not.toContain(pathname.slice(1, -1));
   }
+  const remedies = [
+    [`localhost:${port}`, 'Replace the name in the address with 127.0.0.1'],
+    ['127.0.0.1:1', `ssh -L ${port}:127.0.0.1:${port}`],
+    ['localhost', `ssh -L ${port}:127.0.0.1:${port}`],
+  ] as const;
+  for (const [host, remedy] of remedies) {
+    const response = await send('', { ...HTML, host });
+    expect(response).toMatchObject({ status: 403, body: expect.stringContaining(remedy) });
+    expect(JSON.stringify(response)).not.toContain(pathname.slice(1, -1));
+  }
   expect((await send(PAGE, HTML)).status).toBe(200);
 }
 
@@ -57,6 +67,7 @@ test('muster ui shows the live fleet with roles to the person alone, and follows
   const env = { HOME: mesh.folder, XDG_CONFIG_HOME: mesh.folder, BROWSER: launcher };
   const ui = await startUi(['--headlamp', mesh.path('frontend')], { env });
   await expectRefusals(ui);
+  await ui.prints('as in a snap or under WSL');
 
   // Other users see the arguments of the launcher.
   await eventually({ what: 'the browser opens', read: () => existsSync(`${launcher}.arguments`), until: Boolean });

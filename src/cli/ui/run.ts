@@ -33,6 +33,10 @@ export interface UiFlags {
   readonly port?: string;
 }
 
+/** Nothing tells this process whether the browser could read the file of {@link launch}. */
+const BROWSER_HINT =
+  'If no page opens, or the browser can not read a file (as in a snap or under WSL), paste the address into it.';
+
 /** `muster ui`: serves the pages on loopback with the person's login, until Ctrl-C. */
 export async function runUi(flags: UiFlags): Promise<ExitCode> {
   if (flags.port !== undefined && !isPort(Number(flags.port))) {
@@ -63,8 +67,10 @@ async function serve(flags: UiFlags, invocation: Invocation): Promise<void> {
     `The page of the mesh ${printable(mesh)} is at this address. Keep it to yourself:`,
     '',
     `  ${address}`,
+    '',
+    ...(flags.browser ? [BROWSER_HINT] : []),
   ];
-  standardOutput().write(`${[...lines, '', 'Leave this running; Ctrl-C ends it.'].join('\n')}\n`);
+  standardOutput().write(`${[...lines, 'Leave this running; Ctrl-C ends it.'].join('\n')}\n`);
   const launcher = join(proxyFolder(process.env), `ui-${randomUUID()}.html`);
   if (flags.browser) await launch(launcher, address).catch(() => invocation.warn('open the address in your browser'));
   // The terminal learns of the end of the login also while no page is open.
