@@ -19,6 +19,9 @@ RUN npm run build -- "$REVISION"
 ARG BUILDARCH
 ARG TARGETARCH
 RUN [ "$BUILDARCH" = "$TARGETARCH" ] || rm -f dist/src/cli/*.cache
+# COPY keeps the modes of the checkout, whose umask may hide its files from the image's user.
+COPY LICENSE ./
+RUN chmod -R u=rwX,go=rX package.json LICENSE dist
 
 FROM ${NODE_IMAGE} AS runtime
 ARG VERSION=0.3.0
@@ -38,7 +41,7 @@ RUN rm -rf /usr/local/lib/node_modules /usr/local/include/node /opt/yarn-* /root
     && chown 65532:65532 /var/lib/muster
 
 WORKDIR /app
-COPY package.json LICENSE ./
+COPY --from=build /app/package.json /app/LICENSE ./
 COPY --from=build /app/dist ./dist
 
 # The gossip server listens on all addresses, so it needs a certificate (MUSTER_GOSSIP_TLS_CERT, _KEY and _CA), or MUSTER_GOSSIP_INSECURE=true

@@ -40,6 +40,11 @@ expect(
 
 const app = readdirSync(join(root, 'app')).toSorted();
 expect(app.join() === ['LICENSE', 'dist', 'package.json'].join(), `/app holds ${app.join(', ')}`);
+for (const path of ['.', ...readdirSync(join(root, 'app'), { recursive: true })]) {
+  const file = statSync(join(root, 'app', path));
+  const needed = file.isDirectory() ? 0o005 : 0o004;
+  expect((file.mode & needed) === needed, `the user can not read /app/${path}`);
+}
 
 const user = /^(?<uid>[1-9]\d*):(?<gid>[1-9]\d*)$/.exec(config.User ?? '');
 expect(user !== null, `the user is "${config.User}", not a number other than 0 with its group`);

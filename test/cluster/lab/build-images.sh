@@ -12,7 +12,12 @@ images=$(realpath "$1")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-scripts/prove-image.sh "$images/muster.tar" "registry.example.com/muster:$(node -p 'require("./package.json").version')" >&2
+# From a copy that only its owner can read, like a checkout with umask 077. The image's user must still read the program.
+mkdir "$work/checkout"
+git ls-files -z --cached --others --exclude-standard | tar -c --null --files-from - --ignore-failed-read | tar -x -C "$work/checkout"
+chmod -R go= "$work/checkout"
+git rev-parse --absolute-git-dir | sed 's/^/gitdir: /' >"$work/checkout/.git"
+"$work/checkout/scripts/prove-image.sh" "$images/muster.tar" "registry.example.com/muster:$(node -p 'require("./package.json").version')" >&2
 
 releases=$(npx tsx -e "import { upgradedReleases } from './test/helpers/release.ts'; console.log(...upgradedReleases())")
 for release in $releases; do
