@@ -8,5 +8,4 @@ export const VERSION_PLACES: Readonly<Record<string, RegExp>> = {
   'docs/getting-started/install-kubernetes.md': /(?<=\/muster:)\d[\w.-]*/g,
   'docs/getting-started/install.md': /(?<=muster-mesh-)\d[\w.-]*(?=\.tgz)/g,
   'docs/guides/sidecar.md': /(?<=\/muster:)\d[\w.-]*/g,
-  'docs/guides/operate-a-fleet.md': /(?<=image\.tag=)\d[\w.-]*/g,
 };

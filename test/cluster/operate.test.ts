@@ -8,8 +8,9 @@ import { eventually } from '../helpers/eventually.ts';
 import { inviteBriefly } from '../helpers/invite-briefly.ts';
 import { procedure } from '../helpers/procedure.ts';
 import { Deployer, hostOf, targetValues } from './lab/deployer.ts';
-import { codeBlock } from './lab/manual.ts';
+import { codeBlock, commandsOf } from './lab/manual.ts';
 import { Node } from './lab/node.ts';
+import { editSettings } from './lab/settings.ts';
 import {
   testSyncBlock,
   testSyncGatewayLoss,
@@ -25,6 +26,7 @@ import { type Command, DEADLINE_MS, Terminal } from './lab/terminal.ts';
 const step = procedure();
 
 const PAGE = 'guides/operate-a-fleet.md';
+const PREPARE = 'Prepare for upgrades through Muster';
 const UPGRADE = 'Upgrade a cluster';
 /** Of the first certificates. The fleet must be installed, renewed and upgraded in this time; a slow machine begins again with the next. */
 const LIFETIMES_MS = [150_000, 400_000];
@@ -135,7 +137,9 @@ const untilExpiry = async (script: string, expected?: RegExp) =>
 async function installFleet(lifetimeMs: number): Promise<void> {
   await laptop.run('muster init acme --user alice');
   const folder = join(laptop.folder, 'acme');
-  appendFileSync(join(folder, 'policy.yaml'), codeBlock(PAGE, UPGRADE, 'yaml', 'reasonRequired'));
+  appendFileSync(join(folder, 'policy.yaml'), codeBlock(PAGE, PREPARE, 'yaml', 'reasonRequired'));
+  editSettings(laptop, 'getting-started/quick-start.md', 'Set up three clusters');
+  editSettings(laptop, PAGE, PREPARE);
   const chartOfRelease = await storeNode.importRelease('ae4f214');
 
   firstExpiry = Date.now() + lifetimeMs;
@@ -168,7 +172,7 @@ async function renewAllButStore(): Promise<void> {
 
 async function upgradeAndRenewStore(): Promise<void> {
   await laptop.run(documented(UPGRADE, 'muster login').split('\n')[0] ?? '');
-  const [helm = '', kubectl = ''] = documented(UPGRADE, 'rollingUpdate=true').split(/(?<!\\)\n/);
+  const [helm = '', kubectl = ''] = commandsOf(documented(UPGRADE, 'rollout status'));
   await laptop.run(helm);
   await untilExpiry(kubectl);
   expect((await revisions()).map(({ status }) => status)).toEqual(['superseded', 'deployed']);
@@ -201,7 +205,7 @@ beforeAll(async () => {
   storeNode.dropInbound();
   hqNode.addAddress(hostOf('hq'), hq.loadBalancer);
   backupNode.addAddress(hostOf('backup'), backup.loadBalancer);
-  laptop.write('admin.yaml', codeBlock(PAGE, UPGRADE, 'yaml', 'grantableRoles'));
+  laptop.write('admin.yaml', codeBlock(PAGE, PREPARE, 'yaml', 'grantableRoles'));
   laptop.write('target.yaml', targetValues());
 });
 beforeEach(({ onTestFailed }) => {
@@ -240,8 +244,10 @@ testSyncStart(step, deployer, hq);
 step(
   'upgrade: helm upgrade --wait through Muster succeeds five times in a row, and nobody shows the store as dead or stopped',
   async () => {
-    const [login = '', helm = ''] = documented(UPGRADE, 'muster login').split(/(?<!\\)\n/);
+    const [login = '', invite = '', helm = ''] = commandsOf(documented(UPGRADE, 'muster login'));
     await laptop.run(login);
+    // On a copy, because later steps need the expired certificates in the store's Secret.
+    await laptop.run(`cp store-17.yaml copy.yaml && ${invite.replace('store-17.yaml', 'copy.yaml')}`);
     const since = new Date();
     const pods = new Set([await podsOfStore()]);
     for (const round of [1, 2, 3, 4, 5]) {
@@ -262,7 +268,7 @@ for (const [what, value] of [
   ['proxy', 'kubernetes.proxy.url=http://10.77.0.254:9'],
 ]) {
   step(`upgrade: with a wrong ${what} the store stays reachable, and Helm rolls back`, async () => {
-    const [, helm = ''] = documented(UPGRADE, 'muster login').split(/(?<!\\)\n/);
+    const [, , helm = ''] = commandsOf(documented(UPGRADE, 'muster login'));
     const since = new Date();
     const pod = await podsOfStore();
     await expect(laptop.run(`${helm} --timeout 20s --set ${value}`)).rejects.toThrow(/has been rolled back/);

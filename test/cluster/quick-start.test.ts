@@ -3,12 +3,15 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { TestBrowser } from '../helpers/browser.ts';
 import { procedure } from '../helpers/procedure.ts';
-import { codeBlock, codeBlocks } from './lab/manual.ts';
+import { type Fleet, testLabels, testRetirement, testTeam, testUpgrades } from './lab/administration.ts';
+import { codeBlock, codeBlocks, commandsOf } from './lab/manual.ts';
 import { Node } from './lab/node.ts';
+import { editSettings } from './lab/settings.ts';
 import { testStreams, WEB_POD } from './lab/streams.ts';
 import { Terminal } from './lab/terminal.ts';
 
-// The steps follow docs/getting-started/quick-start.md. A cluster can have only one auth server, so they have nodes of their own.
+// The steps follow docs/getting-started/quick-start.md, and then the guides that continue it.
+// A cluster can have only one auth server, so they have nodes of their own.
 const step = procedure();
 
 const PAGE = 'getting-started/quick-start.md';
@@ -21,7 +24,9 @@ const nodes = [hq, store17, store18];
 const CONTEXTS = { 'hq-admin': hq, 'store-17-admin': store17, 'store-18-admin': store18, 'store-19-admin': store18 };
 const laptop = Terminal.open('quick-start');
 const adminOf = (node: Node) => laptop.at(node).with({ KUBECONFIG: node.kubeconfig });
-const everywhere = async (script: string) => Promise.all(nodes.map(async (node) => adminOf(node).run(script)));
+/** In the clusters that remain after store-17 is retired. */
+const everywhere = async (script: string) => Promise.all([hq, store18].map(async (node) => adminOf(node).run(script)));
+const fleet: Fleet = { alice: laptop, bob: Terminal.open('bob'), store: store17, inStore: adminOf(store17), type };
 
 beforeAll(async () => {
   await Promise.all(nodes.map(async (node) => node.start()));
@@ -33,7 +38,7 @@ beforeAll(async () => {
     mkdir .kube
     KUBECONFIG=${nodes.map(({ kubeconfig }) => kubeconfig).join(':')} kubectl config view --flatten > .kube/config
     ${contexts.join('\n')}`);
-  await adminOf(store17).run('kubectl create namespace shop');
+  for (const node of [store17, store18]) await adminOf(node).run('kubectl create namespace shop');
   await adminOf(store17).until(`kubectl run --namespace shop ${WEB_POD}`);
 });
 beforeEach(({ onTestFailed }) => {
@@ -44,7 +49,7 @@ beforeEach(({ onTestFailed }) => {
 afterAll(async () => void (await Promise.all(nodes.map(async (node) => node.stop()))));
 
 function commandsBelow(heading: string, page = PAGE): readonly string[] {
-  return codeBlocks(page, heading, 'sh').flatMap((block) => block.trim().split(/(?<!\\)\n/));
+  return codeBlocks(page, heading, 'sh').flatMap(commandsOf);
 }
 
 /** Runs a command of the page. One with an administrator's context runs behind the firewall of that cluster, as through a VPN. */
@@ -58,7 +63,8 @@ async function follow(heading: string): Promise<string> {
   let output = '';
   for (const command of commandsBelow(heading)) {
     const printed = await type(command);
-    // The one step that is no command.
+    // The steps that are no commands.
+    if (command.startsWith('mkdir ')) editSettings(laptop, PAGE, heading);
     if (command.includes('get service') && printed.includes(LOAD_BALANCER)) {
       hq.addAddress('muster.hq.example.com', LOAD_BALANCER);
     }
@@ -74,14 +80,14 @@ async function provideLoadBalancer(): Promise<void> {
 }
 
 test.each([
-  ['Set up three clusters', 11],
+  ['Set up three clusters', 12],
   ['Open the page', 1],
   ['Add a cluster', 2],
 ])('quick start: "%s" has %i commands, and none hides another', (heading, count) => {
   const commands = commandsBelow(heading);
   expect(commands).toHaveLength(count);
-  expect(commands.filter((command) => !/^(?:muster|helm|kubectl) [^;&|`$<>]+$/.test(command))).toEqual([]);
-  expect(() => codeBlocks(PAGE, heading, 'yaml')).toThrow(/has no yaml/);
+  expect(commands.filter((command) => !/^(?:muster|mkdir|helm|kubectl) [^;&|`$<>]+$/.test(command))).toEqual([]);
+  expect(commands.filter((command) => command.includes('--set'))).toEqual([]);
 });
 
 step('quick start: one login reaches three clusters, two of them outbound', async () => {
@@ -139,7 +145,8 @@ step('quick start: hq has no API endpoint, is checked at its inner address, and 
 
 step('quick start: a grant in a namespace of the values holds in the cluster that the policy names', async () => {
   await expect(laptop.run(`${KUBECTL} exec web -- hostname`)).rejects.toThrow(/forbidden/);
-  const grant = codeBlock(PAGE, 'Give more rights', 'yaml');
+  const grant = codeBlock(PAGE, 'Give more rights', 'yaml', 'role: edit');
+  editSettings(laptop, PAGE, 'Give more rights');
   appendFileSync(join(laptop.folder, 'acme/policy.yaml'), grant);
   await follow('Give more rights');
   expect(await laptop.run(`${KUBECTL} exec web -- hostname`)).toBe('web\n');
@@ -148,25 +155,29 @@ step('quick start: a grant in a namespace of the values holds in the cluster tha
 step('through a relay, kubectl get --watch shows a change', async () => {
   const watch = laptop.start(`${KUBECTL} get pods --watch --show-labels`);
   await watch.prints(/^web /m);
-  await adminOf(store17).run('kubectl label pod web --namespace shop watched=yes');
+  await laptop.run(`${KUBECTL} label pod web watched=yes`);
   expect(await watch.prints(/watched=yes/)).toMatch(/^web .*run=web\nweb .*watched=yes/m);
 });
 
 step('through a relay, kubectl logs --follow shows new lines', async () => {
   const logs = laptop.start(`${KUBECTL} logs web --follow`);
   await logs.prints(/first\n/);
-  await adminOf(store17).run(`kubectl exec web --namespace shop -- sh -c 'echo second >> /tmp/log'`);
+  await laptop.run(`${KUBECTL} exec web -- sh -c 'echo second >> /tmp/log'`);
   expect(await logs.prints(/second\n/)).toBe('first\nsecond\n');
 });
 
 // chart.test.ts forwards another port of the same laptop meanwhile.
 testStreams(step, laptop, KUBECTL, 7_002);
 
+testLabels(step, fleet);
+
 step('quick start: a block ends a tunnelled exec', async () => {
   const exec = laptop.start(`${KUBECTL} exec web -- sh -c 'echo begun; sleep 3600'`);
   await exec.prints(/begun/);
   expect(await follow('Block a user')).toContain('In force in 3 of 3 clusters.');
   await exec.ended;
+  await laptop.run('muster unblock alice --yes');
+  await laptop.until('muster login', /^store-17 +alice +edit /m);
 });
 
 step('the auth servers have logged nothing but JSON, such as a warning of Node.js', async () => {
@@ -177,29 +188,8 @@ step('the auth servers have logged nothing but JSON, such as a warning of Node.j
   }
 });
 
-step('a block and the policy survive the deletion of all pods', async () => {
-  // No new pod starts before all old ones have ended, so none can learn from one.
-  await everywhere(`
-    kubectl scale deployment muster --namespace muster --replicas 0
-    kubectl delete pods --namespace muster --all`);
-  await everywhere(`
-    kubectl scale deployment muster --namespace muster --replicas 1
-    kubectl rollout status deployment/muster --namespace muster`);
-
-  await laptop.until('muster policy status');
-  expect(await laptop.run('muster policy status --show blocks')).toContain('alice');
-  await expect(laptop.run('muster login')).rejects.toThrow(/blocked/);
-  await laptop.run('muster unblock alice --yes');
-  await laptop.until('muster login', /^hq +alice [^]*^store-17 +alice [^]*^store-18 +alice /m);
-});
-
-step('quick start: a fourth cluster gets the policy from the others', async () => {
-  await adminOf(store18).run('helm uninstall muster --namespace muster --wait');
-  await expect(adminOf(store18).run('kubectl get crd directivesets.muster.internal')).rejects.toThrow(/not found/);
-  await follow('Add a cluster');
-  expect(await laptop.run('muster login')).toMatch(/^store-19 +alice +muster-view /m);
-  expect(await laptop.run('kubectl --context store-19 get nodes --output name')).toBe('node/s18\n');
-});
+testTeam(step, fleet);
+testUpgrades(step, fleet);
 
 step(
   'Headlamp: after the commands of its guide, alice gets the frontend and the pods of an outbound cluster',
@@ -207,6 +197,7 @@ step(
     const guide = 'guides/headlamp.md';
     await adminOf(hq).run('kubectl label namespace muster pod-security.kubernetes.io/enforce=restricted');
     for (const command of commandsBelow('Choose how people log in', guide)) await type(command);
+    editSettings(laptop, guide, 'Turn it on with the chart');
     const [notes] = await Promise.all(commandsBelow('Turn it on with the chart', guide).map(type));
     const origin = 'https://muster.hq.example.com:8443';
     expect(notes).toContain(`Headlamp is at ${origin}/headlamp/\n`);
@@ -221,3 +212,30 @@ step(
     expect(JSON.parse(pods)).toMatchObject({ items: [{ metadata: { name: 'web' } }] });
   },
 );
+
+testRetirement(step, fleet);
+
+step('a block and the policy survive the deletion of all pods', async () => {
+  await laptop.until('muster block alice --yes');
+  // No new pod starts before all old ones have ended, so none can learn from one.
+  await everywhere(`
+    kubectl scale deployment muster --namespace muster --replicas 0
+    kubectl delete pods --namespace muster --all`);
+  await everywhere(`
+    kubectl scale deployment muster --namespace muster --replicas 1
+    kubectl rollout status deployment/muster --namespace muster`);
+
+  await laptop.until('muster policy status');
+  expect(await laptop.run('muster policy status --show blocks')).toContain('alice');
+  await expect(laptop.run('muster login')).rejects.toThrow(/blocked/);
+  await laptop.run('muster unblock alice --yes');
+  await laptop.until('muster login', /^hq +alice [^]*^store-18 +alice /m);
+});
+
+step('quick start: a fourth cluster gets the policy from the others', async () => {
+  await adminOf(store18).run('helm uninstall muster --namespace muster --wait');
+  await expect(adminOf(store18).run('kubectl get crd directivesets.muster.internal')).rejects.toThrow(/not found/);
+  await follow('Add a cluster');
+  expect(await laptop.run('muster login')).toMatch(/^store-19 +alice +muster-view /m);
+  expect(await laptop.run('kubectl --context store-19 get nodes --output name')).toBe('node/s18\n');
+});

@@ -148,7 +148,7 @@ step('replicas: all reload a renewed certificate without a restart', async () =>
   const before = { pods: await pods(), gone: shownAsGone().length };
   // For the next step, which would otherwise wait as long again.
   await breakServer(before.pods[0]);
-  await admin.run(codeBlock(PAGE, 'Change labels and other settings', 'sh', 'invite'));
+  await admin.run(codeBlock(PAGE, 'Change labels and other settings', 'sh', 'invite').replace(' --keep-keys', ''));
   for (const pod of before.pods) await admin.until(`kubectl logs ${pod} --namespace shop -c muster`, /"RELOADED"/);
   await delay(DETECTION_MS);
   expect({ pods: await pods(), gone: shownAsGone().length }).toEqual(before);

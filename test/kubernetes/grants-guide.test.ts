@@ -73,7 +73,7 @@ const step = procedure();
 step('grantable roles: the auth server warns until the manifest for its settings is applied', async () => {
   await expect
     .poll(readiness, PATIENCE)
-    .toContain('--print-manifest --auth-grantable-roles=muster-view,edit,cluster-admin');
+    .toContain('--print-manifest --auth-grantable-roles=view,muster-view,edit,admin,cluster-admin');
   await expect.poll(() => up.output, PATIENCE).toContain('do not fit the settings');
   await admin(codeBlock(PAGE, 'Choose the grantable roles', 'sh'));
   await eventually({

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { eventually } from '../../helpers/eventually.ts';
 import { codeBlock } from './manual.ts';
 import type { Node } from './node.ts';
+import { editSettings } from './settings.ts';
 import { DEADLINE_MS, type Terminal } from './terminal.ts';
 
 const PAGE = 'guides/deploy-to-all-clusters.md';
@@ -46,8 +47,10 @@ export class Deployer {
     const user = codeBlock(PAGE, USER, 'yaml', 'deployer').replace(/publicKey: \S+/, publicKey);
     appendFileSync(join(this.#laptop.folder, 'acme/policy.yaml'), user);
     await this.#admin.run(codeBlock(PAGE, USER, 'sh', 'policy apply'));
-    const helm = codeBlock(PAGE, 'Flux', 'sh', 'helm upgrade').replace('muster.hq.example.com', hostOf('hq'));
-    await this.#admin.run(`${helm.trim()} ${SHORT_RENEWALS}`);
+    editSettings(this.#laptop, PAGE, 'Flux');
+    await this.#admin.run(`
+      sed -i s/muster.hq.example.com/${hostOf('hq')}/ acme/values-without-keys/hq-settings.yaml
+      ${codeBlock(PAGE, 'Flux', 'sh', 'helm upgrade').trim()} ${SHORT_RENEWALS}`);
   }
 
   /** @returns the list of Secrets that the command of the guide prints */

@@ -39,7 +39,7 @@ export class Installation {
     return this.admin.run(this.documented(heading, 'sh', containing));
   }
 
-  /** Runs the command of the installation, with further values as a person would add them to values.yaml. */
+  /** Runs the command of the installation, with further values as a person would add them to the settings. */
   async install(values: readonly string[], chart = 'deploy/helm/muster'): Promise<void> {
     await this.admin.run(this.#command(values).replace('deploy/helm/muster', chart));
     this.node.assignLoadBalancer(this.namespace, 'muster-gossip', this.loadBalancer);
@@ -52,7 +52,7 @@ export class Installation {
       this.admin.write(name, text);
       return `--values ${name}`;
     });
-    return this.documented(heading, 'sh', 'helm upgrade').replace('--values values.yaml', files.join(' '));
+    return this.documented(heading, 'sh', 'helm upgrade').replace(/--values \S+-settings\.yaml/, files.join(' '));
   }
 
   async kubectl(args: string): Promise<string> {

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 
 /** The code blocks in one language below a heading of a page in docs/, in their order. */
 export function codeBlocks(page: string, heading: string, language: 'sh' | 'yaml'): readonly string[] {
-  const sections = readFileSync(`docs/${page}`, 'utf8').split(/^##? /m);
+  // A heading follows an empty line, unlike the comment that names the file of a block.
+  const sections = readFileSync(`docs/${page}`, 'utf8').split(/(?:^|\n\n)##? /);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const blocks = [...section.matchAll(/^( *)```(\w+)\n(.*?)^\1```$/gms)].filter((match) => match[2] === language);
   if (blocks.length === 0) throw new Error(`docs/${page} has no ${language} below "${heading}"`);
@@ -17,3 +18,6 @@ export function codeBlock(page: string, heading: string, language: 'sh' | 'yaml'
   }
   return block;
 }
+
+/** The commands of a shell block, each with its continuation lines. */
+export const commandsOf = (block: string): readonly string[] => block.trim().split(/(?<!\\)\n/);
