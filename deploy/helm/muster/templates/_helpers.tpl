@@ -77,7 +77,8 @@ readinessProbe:
 {{- $auth := .Values.auth | default dict }}
 {{- if or .Values.kubernetes.authServer.enabled .Values.kubernetes.authServer.usersSecret }}
 {{- if not (or .Values.kubernetes.authServer.usersSecret (.Values.policy).keys) }}
-{{- fail "kubernetes.authServer.enabled needs policy.keys or kubernetes.authServer.usersSecret: run `muster policy init`, and invite the cluster again" }}
+{{- $_ := required "nodeId is missing: pass the file that `muster invite` has printed, with -f" .Values.nodeId }}
+{{- fail "kubernetes.authServer.enabled needs policy.keys or kubernetes.authServer.usersSecret: run `muster policy init`, and invite the cluster again with --keep-keys" }}
 {{- end }}
 {{- if eq .Release.Namespace "muster-sessions" }}{{ fail "the namespace muster-sessions is only for the accounts of sessions: choose another --namespace" }}{{ end }}
 {{- "yes" }}
