@@ -1,10 +1,17 @@
 #!/usr/bin/env bash
 # install-kubernetes.sh: installs etcd, the programs of Kubernetes, and Helm, from conda-forge. It keeps them in a
 # cache folder, does nothing if KUBEBUILDER_ASSETS has them all, and prints the folder of the programs.
+# install-kubernetes.sh helm3: the same for Helm 3 alone, which needs a folder of its own.
 set -euo pipefail
 
 packages=(etcd=3.4.16 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 kubernetes-server=1.34.3)
 programs=(etcd kube-apiserver kube-controller-manager kube-proxy kube-scheduler kubelet kubectl helm)
+variable=KUBEBUILDER_ASSETS
+if [[ ${1:-} == helm3 ]]; then
+  packages=(kubernetes-helm=3.19.0)
+  programs=(helm)
+  variable=HELM3_ASSETS
+fi
 
 has_all() {
   for program in "${programs[@]}"; do
@@ -12,8 +19,8 @@ has_all() {
   done
 }
 
-if [[ -n ${KUBEBUILDER_ASSETS:-} ]] && has_all "$KUBEBUILDER_ASSETS"; then
-  echo "$KUBEBUILDER_ASSETS"
+if [[ -n ${!variable:-} ]] && has_all "${!variable}"; then
+  echo "${!variable}"
   exit
 fi
 
@@ -21,7 +28,7 @@ fi
 folder=${XDG_CACHE_HOME:-$HOME/.cache}/muster/$(IFS=_ && echo "${packages[*]}")
 if ! has_all "$folder/bin"; then
   if ! command -v micromamba >/dev/null; then
-    echo "Install micromamba (https://mamba.readthedocs.io), or put ${programs[*]} in a folder and set KUBEBUILDER_ASSETS to it." >&2
+    echo "Install micromamba (https://mamba.readthedocs.io), or put ${programs[*]} in a folder and set $variable to it." >&2
     exit 1
   fi
   rm -rf "$folder"
