@@ -174,3 +174,14 @@ describe('a rolling update of an outbound auth server', () => {
     await Promise.all([new Promise((closed) => tunnel.resume().once('close', closed)), store.stop()]);
   });
 });
+
+it('an outbound auth server without a link says so if the certificate of its agent is refused', async () => {
+  const mesh = await OutboundMesh.open();
+  const store = await mesh.start('store', { outbound: true });
+  Object.assign(store.record, { refusedCertificate: 'certificate_replaced' });
+  await eventually({
+    what: '/readyz has the cause',
+    read: async () => ask(store, '/readyz'),
+    until: (response) => response.text.includes('no relay: peers refuse its certificate (certificate_replaced)'),
+  });
+});

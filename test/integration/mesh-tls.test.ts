@@ -474,6 +474,12 @@ describe('a mesh with certificates', () => {
     const current = await connectAs(a.node.address, await certificateOf('b'));
     expect(await answerTo(current)).toBe('accepted');
     expect(await answerTo(await connectAs(a.node.address, stolen))).toBe('certificate_replaced');
+    a.node.configureTls({ ...(await certificateOf('a')), ca: ca.cert });
+    await eventually({
+      what: 'a has a new certificate too',
+      read: () => logged(a, 'GOSSIP_CERTIFICATE_RELOADED').length,
+      until: (count) => count === 1,
+    });
     expect(await answerTo(old)).toBe('accepted');
     a.clock.aheadMs = 61_000;
     await new Promise((resolve) => old.once('close', resolve));

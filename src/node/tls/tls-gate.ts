@@ -208,7 +208,9 @@ export class TlsGate {
   async #checkAll(): Promise<void> {
     let checks = 0;
     for (const guest of this.#guests.values()) {
-      if (!this.#options.tls.checkAgain(guest).ok) guest.socket.destroy();
+      const checked = this.#options.tls.checkAgain(guest);
+      // A peer that is renewing too keeps its minute to open a new connection.
+      if (!checked.ok && checked.error.code !== 'certificate_replaced') guest.socket.destroy();
       checks += 1;
       if (checks % CHECKS_AT_ONCE === 0) await nextTurn();
     }
