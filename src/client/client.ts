@@ -104,6 +104,9 @@ export function createClient({ server, token: serverToken, onReload }: ClientOpt
   if (server === undefined && location === undefined) {
     throw new TypeError('createClient needs the URL of an auth server or an agent: createClient({ server })');
   }
+  if (location === undefined && !/^\s*https?:/i.test(String(server))) {
+    throw new TypeError('createClient needs a server that begins with http:// or https://');
+  }
   const { origin, pathname } = new URL(server ?? '/', location?.href);
   const root = origin + pathname.replace(/\/$/, '');
   const hasCookies = origin === location?.origin;

@@ -119,6 +119,11 @@ test('README: the demo shows five agents, with the memberlist that the README sh
   await prints(ids.slice(0, -1));
   demo.kill('SIGINT');
   expect(await exit).toMatchObject({ code: 0 });
+  await eventually({
+    what: 'the program says that its agent is gone',
+    read: () => printed,
+    until: (text) => text.includes(`${port} can not be reached`),
+  });
 });
 
 test('README: npx finds the command', async () => {

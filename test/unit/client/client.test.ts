@@ -127,6 +127,10 @@ describe('a request to a cluster', () => {
 });
 
 describe('an error', () => {
+  it.each(['127.0.0.1:8080', 'localhost:8080', ''])('names the missing scheme of the server "%s"', (server) => {
+    expect(() => createClient({ server })).toThrow('begins with http:// or https://');
+  });
+
   it.each([
     [
       { kind: 'Status', message: 'pods "x" not found', reason: 'NotFound', code: 404 },
