@@ -31,11 +31,11 @@ Keep ${folder}/${POLICY_KEY} secret: whoever has it decides who may sign in to a
 ${ignoreNotice(dir)}
 
 Next, create a configuration file for each cluster. Start an agent there with it, or give it to the Helm chart:
-  muster invite prod-eu --host muster.eu.example.com > prod-eu.yaml
+  muster invite prod-eu --host muster.eu.example.com --output prod-eu.yaml
   muster up prod-eu.yaml
 
 One cluster needs a --host, and two cover for each other. All further ones can dial out instead:
-  muster invite store-17 --outbound > store-17.yaml
+  muster invite store-17 --outbound --output store-17.yaml
 
 ${signInAdvice(dir, user)}
 `);
