@@ -87,7 +87,7 @@ export async function invite(team: Team, invitation: Invitation): Promise<void> 
 }
 
 function privateKeysIn(text: string): readonly string[] {
-  return text.replaceAll(/\s/g, '').match(/BEGINPRIVATEKEY.*?ENDPRIVATEKEY/g) ?? [];
+  return (text.replaceAll(/\s/g, '').match(/BEGINPRIVATEKEY.*?ENDPRIVATEKEY/g) ?? []).toSorted();
 }
 
 function datesOf(entry: InvitedCluster | undefined): readonly (string | undefined)[] {
