@@ -13,7 +13,7 @@ import { checkNodeCertificate, issuerOf, validityOf } from '../../security/certi
 import { parseCertificates, privateKeyOf } from '../../security/credentials.ts';
 import { readInvitingCa } from '../folder/authority.ts';
 import type { InvitedCluster } from '../folder/cluster-list.ts';
-import { ADMINS, CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, isTeamFolder } from '../folder/files.ts';
+import { ADMINS, CA_CERTIFICATE, CA_KEY, CLUSTER_LIST, folderHas, isTeamFolder } from '../folder/files.ts';
 import { CERTIFICATE_USERS, type CertificateUser, readRecorded } from '../folder/recorded-certificates.ts';
 import { authHostsOf, type InvitationKeys, type KeyRequest } from './cluster-keys.ts';
 import { type KeyFile, readKeyFile } from './key-file.ts';
@@ -54,9 +54,12 @@ type Kept = Result<Omit<InvitationKeys, 'listed'>, string>;
 
 /** The values only name the Secret, so the certificates in the folder stand in for it. */
 async function keysInSecret(keeping: Keeping): Promise<Kept> {
-  const { former, given } = keeping;
+  const { folder, former, given } = keeping;
   const { id, secretName } = former;
   if (secretName === undefined || given.secret !== undefined) return err(missingProblem(keeping));
+  // All else here comes from Git, so only ca.key can show that the CA which vouches for the administrators is the team's.
+  const voucher = isTeamFolder(folder) && folderHas(folder, CA_KEY) ? await readInvitingCa(folder) : undefined;
+  if (voucher?.ok === false) return voucher;
   const recorded = await recordedCertificate('authServer', keeping);
   const problem = recorded && lackingHostProblem(recorded, keeping);
   if (problem !== undefined) return err(problem);

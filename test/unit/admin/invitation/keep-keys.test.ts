@@ -202,12 +202,14 @@ describe('muster invite --keep-keys while the CA is replaced', () => {
   });
 
   it('takes administrators from a new first CA only with its ca.key', async () => {
+    await keep('hq', { secretFile: secretFile() });
     const [other, { publicKey }] = [await createAuthority('acme', NOW), newUserKey()];
     await write('acme/ca.crt', other.certificate + (await read('acme/ca.crt')));
     await write('new.key', other.key);
     const { caKey } = await readCa(path('acme'), path('new.key'));
     await addAdmin(path('acme'), { name: 'bob', publicKey, caKey });
     await expectRefused('store', /the first CA in ca.crt, which has signed admins.json, has not issued/);
+    await expectRefused('hq', /ca.key is not the key of ca.crt/);
     await rename(path('new.key'), path('acme/ca.key'));
     await keep('store');
     expect(await settingsOf('store')).toHaveProperty('policy.keys', [publicKey]);
