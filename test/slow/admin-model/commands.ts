@@ -17,7 +17,6 @@ const via = sometimes(first);
 const user = fc.constantFrom('dave', 'erin');
 const admin = fc.constantFrom(...ADMINISTRATORS, 'carol' as const);
 const label = sometimes(fc.constantFrom('env=prod', 'env=test', 'env-', 'tier=gold'));
-const keysFrom = sometimes(fc.constantFrom('cluster' as const, 'own file' as const));
 
 /** How often each step is taken, and its arguments. */
 const CHOICES: {
@@ -27,9 +26,9 @@ const CHOICES: {
     only?: Setup,
   ];
 } = {
-  invite: [8, { by, id, label, dropsKeys: rarely, isKeptBack: rarely, keysFrom }],
+  invite: [8, { by, id, label, dropsKeys: rarely, isKeptBack: rarely }],
   install: [6, { id }],
-  rollOut: [2, { by, dropsKeys: fc.boolean(), keysFrom }],
+  rollOut: [2, { by, dropsKeys: fc.boolean() }],
   apply: [2, { by, via, isEdited: fc.boolean() }],
   block: [6, { by, via, user }],
   unblock: [6, { by, via, user }],

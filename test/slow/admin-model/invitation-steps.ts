@@ -63,7 +63,8 @@ export async function invite(team: Team, invitation: Invitation): Promise<void> 
     // A colleague's invitation with --keep-keys shows in no certificate.
     const showsLabels = (server: Cluster): boolean =>
       isDeepStrictEqual({ ...server.viewOf(cluster)?.labels }, cluster.file?.labels);
-    if (team.mesh.isKnownMember(cluster) && team.mesh.allKnow(showsLabels)) {
+    const isOutdated = Date.parse(listed?.notBefore ?? '1970') < (cluster.file?.from ?? 0);
+    if (team.mesh.isKnownMember(cluster) && (keysFrom === undefined ? isOutdated : team.mesh.allKnow(showsLabels))) {
       const changed = Object.keys(cluster.file?.labels ?? {}).filter(
         (key) => labels[key] !== cluster.file?.labels[key],
       );
