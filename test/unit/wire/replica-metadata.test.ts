@@ -33,6 +33,13 @@ describe('the metadata of replicas', () => {
     expect(RULES.differingSettings(bytes(UNKNOWN), bytes({ ...ready(1), ...authority(1) }))).toEqual([]);
   });
 
+  it('treat the problem of a restart as an observation, which a replica corrects only after minutes', () => {
+    const [troubled, well] = [bytes({ restartProblem: 'invalid' }), bytes({})];
+    expect([RULES.contradicts(well, troubled), RULES.contradicts(troubled, well)]).toEqual([true, true]);
+    expect([RULES.differingSettings(well, troubled), RULES.differingPaths(well, troubled)]).toEqual([[], []]);
+    expect(RULES.merge(well, troubled)).toEqual(well);
+  });
+
   it.each<[string, Fields, Fields, Fields, boolean]>([
     ['before the first check', {}, { ...ready(1), ...authority(1) }, { ...ready(1), ...authority(1) }, false],
     ['before the first check, with an unknown status', {}, UNKNOWN, UNKNOWN, false],
