@@ -692,7 +692,7 @@ describe('Headlamp in the Helm chart', () => {
     const publicUrl = '--set=cluster.authPublicUrl=https://login.example.com/';
     const text = await notes(invited, ...set(SIGN_IN, HEADLAMP), publicUrl);
     expect(text).toContain('Headlamp is at https://login.example.com/headlamp/\n');
-    expect(text).toContain("--set 'auth.trustedGateways={prod-eu}'");
+    expect(text).toContain('auth: { trustedGateways: ["prod-eu"] }');
   });
 });
 
