@@ -117,7 +117,8 @@ export function testTeam(step: Step, fleet: Fleet): void {
     }
     const git = 'Put the folder into Git';
     await alice.with({ REPOSITORY }).run(`cd acme\n${codeBlock(TEAM, git, 'sh', 'git init')}`);
-    await alice.until('muster policy status', /^(?![^]*not obey)[^]*bob/);
+    // With his key, because the auth server reloads its file at another moment than the agent.
+    await alice.until(`muster policy status --key ${bob.folder}/acme.key`, /^(?![^]*not obey)[^]*bob/);
     const cloned = await bob
       .with({ REPOSITORY })
       .run(codeBlock(TEAM, git, 'sh', 'git clone').replace('block dave', '$& --yes'));
@@ -225,12 +226,13 @@ export function testRetirement(step: Step, fleet: Fleet): void {
     for (const use of uses) await inStore.run(use);
 
     await alice.run(codeBlock('reference/chart.md', 'Retire an outbound cluster through Muster', 'sh'));
-    await alice.run(`${codeBlock(OPERATE, 'Remove a cluster', 'sh').trim()} --yes`);
 
     // The API server remembers a valid token for some seconds.
     for (const use of uses) await inStore.until(`${use} 2>&1 || true`, /Unauthorized/);
-    await inStore.until('kubectl get deployments --namespace muster --output name', /^$/);
+    await inStore.until('kubectl get namespaces muster muster-sessions --ignore-not-found', /^$/);
     await inStore.until('kubectl get rolebindings,clusterrolebindings --all-namespaces', /^(?![^]*signin-)/);
+
+    await alice.run(`${codeBlock(OPERATE, 'Remove a cluster', 'sh').trim()} --yes`);
     await alice.until('muster members --output name', /^hq\nstore-18\n$/);
   });
 }
