@@ -133,6 +133,7 @@ step(
 
 step('muster doctor and helm test pass in an outbound cluster', async () => {
   const check = codeBlock('getting-started/install-kubernetes.md', 'See all clusters', 'sh', 'doctor');
+  expect(await follow('If Helm times out')).toMatch(/^muster-\S+ +2\/2 +Running[^]*^ok /m);
   expect(await adminOf(store17).run(check)).toMatch(/^hq [^]*^store-18 [^]*Phase: +Succeeded/m);
 });
 
