@@ -43,7 +43,7 @@
 {{- else if .Values.relays }}
 {{- fail "relays is only for a cluster with outbound: true" }}
 {{- else if include "muster.wantsRolling" . }}
-{{- fail "kubernetes.rollingUpdate is only for a cluster with outbound: true. A reachable cluster that is no relay can have kubernetes.replicas" }}
+{{- fail (printf "these values are for %v, which is not outbound: is this the right cluster's file? kubernetes.rollingUpdate is only for a cluster with outbound: true. A reachable cluster that is no relay can have kubernetes.replicas" .Values.nodeId) }}
 {{- end }}
 {{- end }}
 
