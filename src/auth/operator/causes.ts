@@ -9,7 +9,7 @@ export const ROLE_REFUSED =
 export function causeOf(message: string, { namespace }: Pick<Binding, 'namespace'>): string {
   // RBAC refuses a request before the API server looks for its namespace, so these two cases look alike.
   if (namespace !== undefined && /cannot create resource|namespaces "[^"]+" not found/.test(message)) {
-    return 'the namespace does not exist here, or lacks the RoleBinding muster-grants; an administrator must create what is missing';
+    return 'the namespace does not exist, or lacks the RoleBinding muster-grants; an administrator must create it (Helm: kubernetes.authServer.grantNamespaces)';
   }
   if (namespace !== undefined && message.includes('is being terminated')) return 'the namespace is being deleted';
   if (message.includes('grants no roles in this namespace')) {

@@ -14,7 +14,8 @@ it.each([
   ['clusterrolebindings.rbac.authorization.k8s.io "muster-veiw" not found', undefined, 'no ClusterRole of that name'],
   ['rolebindings.rbac.authorization.k8s.io "muster-veiw" not found', 'shop', 'no ClusterRole of that name'],
   ['User "x" cannot create resource "rolebindings"', 'shop', 'muster-grants; an administrator must'],
-  ['namespaces "shop" not found', 'shop', 'does not exist here'],
+  ['namespaces "shop" not found', 'shop', 'the namespace does not exist'],
+  ['namespaces "pay" not found', 'pay', 'kubernetes.authServer.grantNamespaces'],
 ])('a refused binding has a short cause with a remedy: %s', (message, namespace, expected) => {
   const cause = causeOf(message, { namespace });
   expect(cause).toContain(expected);
