@@ -1,6 +1,7 @@
 import { printable, quote } from '../../base/text.ts';
 import type { Authority } from '../../security/authority.ts';
 import type { ClusterList, InvitedCluster } from '../folder/cluster-list.ts';
+import { namesOf } from '../names.ts';
 import { DEFAULT_SECRET_NAME, type InviteArguments, type SecretTarget } from './arguments.ts';
 
 /** The command that invites a cluster again, without its output file. */
@@ -25,11 +26,35 @@ export function bootstrapNotice(
   if (first === undefined || first.id === id) {
     return `${id} is the first cluster, so its only bootstrap peer is itself. Its auth server stores the addresses of later ones. If it runs none, invite it again after them, with --keep-keys`;
   }
-  const folder = dir === undefined ? '' : ` --dir ${shellWord(dir)}`;
-  const command = `muster invite ${first.id} --keep-keys${folder} --output ${first.id}.yaml`;
+  const command = updateCommand(first.id, dir);
   return printable(
     `${first.id} has only itself as a bootstrap peer. Its auth server stores the address of ${id}. If it runs none, update its file: ${command}`,
   );
+}
+
+/**
+ * The notice that other clusters were invited with the previous address of a reachable cluster.
+ *
+ * @param clusters the list without this invitation
+ * @returns text that is safe to print
+ */
+export function movedNotice(
+  clusters: readonly InvitedCluster[],
+  { id, address }: Pick<InvitedCluster, 'id' | 'address'>,
+  dir: string | undefined,
+): string | undefined {
+  const previous = clusters.find((each) => each.id === id)?.address;
+  const others = clusters.map((each) => each.id).filter((other) => other !== id);
+  const [first] = others;
+  if (previous === undefined || address === undefined || previous === address || first === undefined) return undefined;
+  return printable(
+    `${namesOf(others)} may still have ${previous}, the old address of ${id}, as a bootstrap peer. Update and install the file of each cluster that has no other, as in: ${updateCommand(first, dir)}`,
+  );
+}
+
+function updateCommand(id: string, dir: string | undefined): string {
+  const folder = dir === undefined ? '' : ` --dir ${shellWord(dir)}`;
+  return `muster invite ${id} --keep-keys${folder} --output ${id}.yaml`;
 }
 
 /** Returns an error message, safe to print, if keys would go into values that had none, and that may be in git. */

@@ -10,7 +10,7 @@ import { recordCertificates } from '../folder/recorded-certificates.ts';
 import { readRemoval } from '../folder/removals.ts';
 import { isInPublicValues, targetProblem } from '../folder/targets.ts';
 import type { AdminInvocation } from '../invocation.ts';
-import { bootstrapNotice } from './advice.ts';
+import { bootstrapNotice, movedNotice } from './advice.ts';
 import { DEFAULT_SECRET_NAME, type InviteArguments } from './arguments.ts';
 import { bootstrapPeersOf } from './bootstrap-peers.ts';
 import type { InvitationKeys, KeyRequest } from './cluster-keys.ts';
@@ -157,6 +157,7 @@ async function addCluster(
     keys.value.notice,
     ...labelNotices(given.labels, former?.labels, own?.labels),
     ...(sharedNotices.length > 0 ? sharedNotices : [own?.notice]),
+    movedNotice(before.clusters, entry, given.dir),
   ];
   // Git keeps no empty folder. If it cannot be created, the write reports that.
   if (output && isInPublicValues(output, folder))
