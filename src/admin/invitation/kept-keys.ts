@@ -128,7 +128,10 @@ function checkedCertificate(
     return err(`${file.name} is from a later invitation of ${id} than that in ${CLUSTER_LIST}. Run "git pull"`);
   }
   if (from < Date.parse(former.notBefore) || recorded?.publicKey.equals(certificate.publicKey) === false) {
-    return err(`another invitation of ${id} has replaced the keys in ${file.name}. ${remedy}`);
+    const rollback = file.isSecret ? '' : '. After a Helm rollback, add --revision with the one that had the new keys';
+    return err(
+      `another invitation of ${id} has replaced the keys in ${file.name}. ${fetchAdvice(file.isSecret, keeping)}${rollback}. ${NEW_KEYS}`,
+    );
   }
   return ok(certificate);
 }
@@ -137,7 +140,7 @@ function missingProblem(keeping: Keeping): string {
   const { id, output, secret } = keeping.given;
   const isInSecret = keeping.former.secretName !== undefined;
   const path = isInSecret ? secret?.file : output;
-  const cause = path === undefined ? '--output names no file' : `${printable(path)} has none`;
+  const cause = path === undefined ? '--output names no file' : `${printable(path)} has none, or does not exist`;
   const other = isInSecret ? 'To write only the values, leave out --secret-file' : NEW_KEYS;
   return `--keep-keys takes the keys from the current file of ${id}, but ${cause}. ${fetchAdvice(isInSecret, keeping)}. ${other}`;
 }

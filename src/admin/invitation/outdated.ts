@@ -120,7 +120,7 @@ function doubtsOf(found: Differences, { id, labels, mayDropKeys }: InviteArgumen
       `${id} has a later invitation than that in ${CLUSTER_LIST}. This file undoes its changes, and on another machine locks it out`,
     found.otherRevocations.includes(id) && `${id} was revoked, removed or readmitted, and ${CLUSTER_LIST} lacks that`,
     changes.length > 0 &&
-      `this file has other labels than ${id} publishes: ${changes.join(', ')}. Set them with --label`,
+      `this file has other labels than ${id} publishes: ${changes.join(', ')}. Set them with --label, or run "git pull" if a colleague has changed them`,
     ...found.retiredKeys.map(
       ({ key, by }) => `${id} would obey the retired key ${shortKey(key)}; the key in use is ${shortKey(by)}`,
     ),

@@ -69,6 +69,15 @@ beforeEach(async () => {
 afterEach(async () => rm(parent, { recursive: true }));
 
 describe('muster invite --keep-keys', () => {
+  it('is advised for the other clusters when an address changes, and gives them the new one', async () => {
+    expect(await invite('hq', { host: 'hq.example.com' })).not.toContain('old address');
+    expect(await invite('hq', { host: 'new.example.com' })).toMatch(
+      /^store may still have hq.example.com:7946, the old address of hq.*: muster invite store --keep-keys --output store.yaml$/m,
+    );
+    await keep('store');
+    expect(await settingsOf('store')).toHaveProperty('gossip.bootstrapPeers', ['new.example.com:7946']);
+  });
+
   it('changes labels, policy keys, peers and relays without ca.key, and keeps keys and dates', async () => {
     await invite('backup', { host: 'backup.example.com' });
     const { pem, publicKey } = newUserKey();
@@ -135,7 +144,9 @@ describe('muster invite --keep-keys refuses, and changes nothing,', () => {
   it('without a file that has the keys', async () => {
     await expectRefused('lab', /^lab is not in .*git pull/);
     await expectRefused('store', /--output names no file.*helm get values/, { output: '-' });
-    await expectRefused('store', /other\.yaml has none.*helm get values/, { output: path('other.yaml') });
+    await expectRefused('store', /other\.yaml has none, or does not exist.*helm get values/, {
+      output: path('other.yaml'),
+    });
     await edit('store.yaml', /\nauth:.*/s, '');
     await expectRefused('store', /lacks the certificate of the auth server.*without --keep-keys/);
   });
@@ -159,7 +170,7 @@ describe('muster invite --keep-keys refuses, and changes nothing,', () => {
   it.each([true, false])('keys that were replaced; the folder has certificates/: %s', async (isRecorded) => {
     await invite('store', { output: path('new.yaml') });
     if (!isRecorded) await rm(path('acme/certificates'), { recursive: true });
-    await expectRefused('store', /another invitation of store has replaced the keys in .*helm get values/);
+    await expectRefused('store', /another invitation of store has replaced the keys in .*helm get values.*--revision/);
   });
 
   it("a colleague's keys that the list lacks, also from the same second", async () => {
