@@ -4,7 +4,12 @@ import { ExplainedError, short, shortMessage } from '../../base/text.ts';
 import { readSmallFile } from '../../files/read.ts';
 import type { Entry } from '../../kubernetes/kubeconfig/document.ts';
 import { addressOf, isLoopback } from '../../net/address.ts';
-import { fetchSignInInfo, type KnownAuthServer, withCaRemedy } from '../../remote/auth-server/auth-api.ts';
+import {
+  fetchSignInInfo,
+  type KnownAuthServer,
+  withCaRemedy,
+  withPortHint,
+} from '../../remote/auth-server/auth-api.ts';
 import { identityOf } from '../../remote/auth-server/client.ts';
 import type { SignInInfo } from '../../remote/auth-server/responses.ts';
 import { type Revocations, whyRevoked } from '../../remote/auth-server/revocations.ts';
@@ -62,7 +67,7 @@ export async function findServer(
 async function inKnownMesh(url: string, known: readonly KnownMesh[], ended: AbortSignal) {
   if (known.every(({ ca }) => ca === undefined)) return undefined;
   const claimed = await fetchSignInInfo(url, 'anybody', ended);
-  if (!claimed.ok) throw new ExplainedError(claimed.error.message);
+  if (!claimed.ok) throw new ExplainedError(withPortHint(url, claimed.error));
   const { mesh = '', ca } = known.find((each) => each.mesh === claimed.value.mesh) ?? {};
   const asked = ca === undefined ? undefined : await fetchSignInInfo(url, { ca }, ended);
   return asked?.ok === true && isAuthServerOf(mesh, asked.value) ? foundAt(url, ca, asked.value) : undefined;
@@ -120,7 +125,7 @@ async function examine(
     );
   }
   if (asked.ok && (url.startsWith('http:') || pinned !== undefined)) return foundAt(url, pinned, asked.value);
-  if (!asked.ok && asked.error.failure !== 'other_authority') throw new ExplainedError(asked.error.message);
+  if (!asked.ok && asked.error.failure !== 'other_authority') throw new ExplainedError(withPortHint(url, asked.error));
   const publicly = await fetchSignInInfo(url, 'public', ended);
   if (publicly.ok) return followPublicAddress(url, publicly.value, { pinned, known }, invocation);
   if (!asked.ok) throw new ExplainedError(withCaRemedy(asked.error));

@@ -137,6 +137,13 @@ export async function fetchSignInInfo(
   return err({ ...response.error, message: `${message.replace(/\.$/, '')}; ${hint}` });
 }
 
+/** The message of an error. If nothing listens at an address without a port, it also names the usual port. */
+export function withPortHint(url: string, { detail = '', message }: RequestError): string {
+  const isClosed = detail === 'connection refused' || detail.includes('connecting stalled');
+  if (!isClosed || new URL(url).port !== '') return message;
+  return `${message}; if you left out the port, add it: auth servers usually listen on 8443`;
+}
+
 /** The message of an error. If the mesh may have replaced its CA since the last sign-in, it also says what to do. */
 export function withCaRemedy({ failure, message }: RequestError): string {
   const remedy = 'if the mesh has a new one, run "muster login URL --ca FILE" with its certificate';

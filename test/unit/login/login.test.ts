@@ -11,6 +11,8 @@ import { credentialFile, storedCredential } from '../../../src/login/profile/cre
 import { type Profile, Profiles } from '../../../src/login/profile/profile.ts';
 import { signIn } from '../../../src/login/sign-in.ts';
 import { authoritiesOfFile, findServer } from '../../../src/login/trust/trust.ts';
+import { unreachable } from '../../../src/net/json-client.ts';
+import { withPortHint } from '../../../src/remote/auth-server/auth-api.ts';
 import { makeCa, makeCertificate, makeNodeCertificate, selfSigned } from '../../helpers/certificates.ts';
 import { recordedInvocation } from '../../helpers/invocation.ts';
 import { HANG_MS } from '../../helpers/patience.ts';
@@ -187,4 +189,14 @@ it('muster login says how to trust the new CA of a mesh', async () => {
   await expect(findServer(url, undefined, [known], invocation())).rejects.toThrow(
     'if the mesh has a new one, run "muster login URL --ca FILE"',
   );
+});
+
+it.each([
+  ['https://eu.test', { code: 'ECONNREFUSED' }, true],
+  ['https://eu.test', { code: 'ETIMEDOUT', syscall: 'connect' }, true],
+  ['https://eu.test', { code: 'ENOTFOUND' }, false],
+  ['https://eu.test:9443', { code: 'ECONNREFUSED' }, false],
+])('muster login names the usual port only if none is given and nothing listens: %s, %j', (url, cause, isNamed) => {
+  const error = unreachable(Object.assign(new Error('failed'), cause), new URL(url), false);
+  expect(withPortHint(url, error).includes('usually listen on 8443')).toBe(isNamed);
 });
