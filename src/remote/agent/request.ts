@@ -18,7 +18,7 @@ const MAX_RESPONSE_MIB = 16;
 const BAD_REQUEST = 400;
 const UNAUTHENTICATED = 401;
 const NAME_THE_AGENT =
-  'name an agent with --http URL or MUSTER_HTTP. "muster demo" shows the URLs of its agents, and one in a cluster needs "kubectl port-forward"';
+  'name an agent with --http URL or MUSTER_HTTP. "muster demo" shows the URLs of its agents, and one in a cluster needs "kubectl port-forward". After "muster login", "muster members" needs no agent';
 
 /** Error codes whose message is shown without the node's address and the HTTP status. */
 const SELF_EXPLANATORY_CODES: ReadonlySet<string | undefined> = new Set([

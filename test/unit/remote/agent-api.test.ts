@@ -140,7 +140,11 @@ describe('fetching a memberlist', () => {
   it('says how to name an agent if none is at the default address', async () => {
     const url = new URL(`http://${await closedAddress()}`);
     expect(await fetchMemberlist({ url, isDefault: true })).toMatchObject({
-      error: { message: expect.stringMatching(/connection refused; name an agent with --http URL .*"muster demo"/) },
+      error: {
+        message: expect.stringMatching(
+          /connection refused; name an agent with --http URL .*"muster demo".*"muster login"/,
+        ),
+      },
     });
   });
 
