@@ -37,7 +37,7 @@ function restartProblemOf({ node, running, refusedFiles }: RestartCheckOptions):
     return 'its configuration has gained or lost the certificate for gossip, so its present peers would refuse it';
   }
   if (node.certificateFileProblem === 'older') {
-    return 'its certificate file is older than the certificate in use, so peers would refuse it: install the file of its latest invitation';
+    return 'its certificate file is older than the certificate in use, so peers would refuse it: install the file of its latest invitation, and do not restart it before that';
   }
   if (node.certificateFileProblem === 'unusable') {
     return 'its changed certificate for gossip can not be used: see GOSSIP_CERTIFICATE_UNUSABLE in its log';
