@@ -24,7 +24,7 @@ export async function findFolder(
     if (clone !== undefined) {
       const name = clone === '.' ? 'this folder' : `the folder ${printable(clone)}`;
       return err(
-        `${name} lacks ${CA_KEY}, which new keys need: copy it there, or ask somebody who has it to invite. To change only labels, policy keys, peers or relays, add --keep-keys`,
+        `${name} lacks ${CA_KEY}, which new keys need: copy it there, or ask somebody who has it to invite. To change only labels, policy keys, peers or relays of an invited cluster, add --keep-keys`,
       );
     }
     return err(`--dir: must name the folder that "muster init" created, because no folder here has a ${needed}`);
