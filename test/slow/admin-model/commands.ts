@@ -17,6 +17,7 @@ const via = sometimes(first);
 const user = fc.constantFrom('dave', 'erin');
 const admin = fc.constantFrom(...ADMINISTRATORS, 'carol' as const);
 const label = sometimes(fc.constantFrom('env=prod', 'env=test', 'env-', 'tier=gold'));
+const keysFrom = sometimes(fc.constantFrom('cluster' as const, 'own file' as const));
 
 /** How often each step is taken, and its arguments. */
 const CHOICES: {
@@ -26,9 +27,9 @@ const CHOICES: {
     only?: Setup,
   ];
 } = {
-  invite: [8, { by, id, label, dropsKeys: rarely, isKeptBack: rarely }],
+  invite: [8, { by, id, label, dropsKeys: rarely, isKeptBack: rarely, keysFrom }],
   install: [6, { id }],
-  rollOut: [2, { by, dropsKeys: fc.boolean() }],
+  rollOut: [2, { by, dropsKeys: fc.boolean(), keysFrom }],
   apply: [2, { by, via, isEdited: fc.boolean() }],
   block: [6, { by, via, user }],
   unblock: [6, { by, via, user }],
