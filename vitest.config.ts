@@ -41,7 +41,7 @@ const longest = [
   /\/slow\/(?:install|examples|release-commands|release-gateways|sim-scenarios|upgrade)\.test/,
   /\/e2e\/(?:links|outbound-failures|crash|outbound-idle|bootstrap|partition)\.test/,
   /\/browser\/(?:looks|use)\.test/,
-  /\/kubernetes\/(?:keys|sign-in|certificates-guide|sessions)\.test/,
+  /\/kubernetes\/(?:login|keys|helm-guard|sign-in|certificates-guide|sessions)\.test/,
   /\/cluster\/(?:operate|chart|quick-start)\.test/,
 ];
 
