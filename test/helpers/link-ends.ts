@@ -151,11 +151,16 @@ export async function startMember(
   { credentials, proxy, isReplica = false, isTwoWay = true, timeout = HANG_MS }: MemberOptions = {},
 ) {
   const end = await endOf(id, credentials);
-  const behaviour = { answersAs: id, isHolding: false, calls: 0 };
+  const behaviour = { answersAs: id, isHolding: false, calls: 0, probes: 0 };
   const held: (() => void)[] = [];
   const server: GossipServer = end.serve({
     isOutbound: true,
     input: (input) => {
+      if (input.kind === 'probeReceived') {
+        behaviour.probes += 1;
+        const message = { source: end.id, mesh: MESH, reached: true };
+        server.answer({ kind: 'answerProbe', call: input.call, message });
+      }
       if (input.kind !== 'heartbeatReceived') return undefined;
       behaviour.calls += 1;
       const message = {

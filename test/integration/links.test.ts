@@ -12,7 +12,7 @@ import { meshCa, startMember, startRelay, until } from '../helpers/link-ends.ts'
 import { certificateOf, MESH, sourcesOf } from '../helpers/linked-nodes.ts';
 import { closedAddress } from '../helpers/ports.ts';
 
-const { sendDiff } = gossipService({ bytes: () => undefined, delta: () => undefined });
+const { probe, sendDiff } = gossipService({ bytes: () => undefined, delta: () => undefined });
 const DAY_MS = 86_400_000;
 
 let ca: Issued;
@@ -237,6 +237,18 @@ describe('links of replicas', () => {
       credentials: await certificateOf('edge', ca, 60_000),
     });
     expect([await renewed.link(relay), relay.links.size]).toEqual([undefined, 8]);
+  });
+
+  test('get a probe only with the newest certificate, because a replaced one could answer first', async () => {
+    const { relay, member: replaced } = await linked();
+    const credentials = await certificateOf('edge', ca, 60_000);
+    const newest = await startMember('edge', { isReplica: true, credentials });
+    await newest.link(relay);
+    const request = { source: relay.id, mesh: MESH, target: newest.id };
+    expect(await relay.links.call(probe, outboundAddress(newest.id), request)).toMatchObject({ ok: true });
+    await relay.call('edge');
+    await until(() => expect([replaced, newest].map(({ behaviour }) => behaviour.calls)).toEqual([1, 1]));
+    expect([replaced, newest].map(({ behaviour }) => behaviour.probes)).toEqual([0, 1]);
   });
 
   test('count against the capacity of the relay', async () => {
