@@ -9,6 +9,20 @@ export function freeze(...toFake: readonly Clock[]): void {
 }
 
 /**
+ * Runs the fake timers until `work` has ended. Files share a process, so `vi.runAllTimersAsync` would never end if a loop that an earlier
+ * file has left sets its next timer meanwhile.
+ */
+export async function runTimersFor<Value>(work: Promise<Value>): Promise<Value> {
+  const state = { hasEnded: false };
+  const end = (): void => {
+    state.hasEnded = true;
+  };
+  work.then(end, end);
+  while (!state.hasEnded) await vi.advanceTimersToNextTimerAsync();
+  return work;
+}
+
+/**
  * Stops the CPU time of this process until the test ends. Not for concurrent tests.
  *
  * @returns a function that adds to it

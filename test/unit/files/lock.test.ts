@@ -6,6 +6,7 @@ import { ok } from '../../../src/base/result.ts';
 import { whenFree } from '../../../src/files/in-use.ts';
 import { whileLocked } from '../../../src/files/lock.ts';
 import { eventually } from '../../helpers/eventually.ts';
+import { runTimersFor } from '../../helpers/fake-time.ts';
 
 let [folder, path, lock] = ['', '', ''];
 beforeEach(async () => {
@@ -84,7 +85,6 @@ it.each([
       return 'done';
     };
     const result = whenFree(operation, platform).catch((error: Error) => error.message);
-    await vi.runAllTimersAsync();
-    expect([await result, count]).toEqual([attempts > failures ? 'done' : code, attempts]);
+    expect([await runTimersFor(result), count]).toEqual([attempts > failures ? 'done' : code, attempts]);
   },
 );

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { OverloadRetries } from '../../../../src/gateway/tunnel/overload.ts';
 import { HttpError } from '../../../../src/http/middleware/errors.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { freeze, runTimersFor } from '../../../helpers/fake-time.ts';
 
 /**
  * Connects so many times at once. Each attempt takes 5 s.
@@ -26,8 +26,12 @@ async function burst(
   const calls = Array.from({ length: count }, async () =>
     retries.run('store', startedAt + 50_000, closed.signal, open).catch(({ code }: HttpError) => code),
   );
-  await vi.runAllTimersAsync();
-  return { results: [...new Set(await Promise.all(calls))], attempts, tookMs: performance.now() - startedAt };
+  const outcome = Promise.all(calls).then((results) => ({
+    results: [...new Set(results)],
+    attempts,
+    tookMs: performance.now() - startedAt,
+  }));
+  return runTimersFor(outcome);
 }
 
 describe('a connection that fails in a burst', () => {
@@ -76,8 +80,7 @@ async function afterSuccesses(count: number, waitMs: number, stalls: number) {
   })
     .catch(({ code }: HttpError) => code)
     .then((result) => ({ result, tookMs: performance.now() - startedAt }));
-  await vi.runAllTimersAsync();
-  return outcome;
+  return runTimersFor(outcome);
 }
 
 describe('a lone connection that times out', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type QueuedTunnel, TunnelQueue } from '../../../../src/gateway/tunnel/queue.ts';
+import { runTimersFor } from '../../../helpers/fake-time.ts';
 
 const WAIT_MS = 50_000;
 /** After this time client-go closes an idle connection. */
@@ -41,8 +42,7 @@ function setUp(capacity: number) {
 const times = <Value>(length: number, make: () => Value): Value[] => Array.from({ length }, make);
 
 async function finished<Value>(work: readonly Promise<Value>[]): Promise<Value[]> {
-  const [values] = await Promise.all([Promise.all(work), vi.runAllTimersAsync()]);
-  return values;
+  return runTimersFor(Promise.all(work));
 }
 
 describe('the queue of tunnels', () => {
