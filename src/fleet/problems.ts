@@ -89,9 +89,10 @@ export function refusalProblem({ refusedCertificate, peerState, isLocal }: Membe
   return { kind: 'certificate', severity: isGone ? 'error' : 'warning', summary: 'certificate refused', message };
 }
 
-/** The last record of a dead member keeps the problem, which is then the likely cause. */
-export function restartProblem({ peerState, state: { restartProblem: cause } }: MemberFacts): Problem | undefined {
-  if (cause === undefined) return undefined;
+/** The last record of a dead member keeps the problem, which is the likely cause unless a refusal names it. */
+export function restartProblem({ peerState, refusedCertificate, state }: MemberFacts): Problem | undefined {
+  const cause = state.restartProblem;
+  if (cause === undefined || (peerState === 'DEAD' && refusedCertificate !== undefined)) return undefined;
   const text = peerState === 'DEAD' ? 'its agent last reported' : 'its agent would not return after a restart';
   return { kind: 'restart', severity: 'warning', summary: 'restart would fail', message: withCause(text, cause) };
 }

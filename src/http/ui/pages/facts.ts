@@ -79,12 +79,13 @@ export function serviceFact({ verdict: { service } }: JudgedMember): Fact {
 }
 
 export function certificateFact(
-  { certificateExpiresAt: at, verdict }: JudgedMember,
+  { certificateExpiresAt: at, refusedCertificate, verdict }: JudgedMember,
   now: UnixMillis,
 ): Fact | undefined {
   if (at === undefined) return undefined;
   const note = new Date(at).toISOString().slice(0, 10);
   if (at <= now) return { text: 'expired', note, tone: 'failing' };
+  if (refusedCertificate !== undefined) return { text: 'refused', tone: 'lacking' };
   const text = `${timeLeftText(at - now)} left`;
   return { text, note, tone: verdict.problems.some(({ kind }) => kind === 'certificate') ? 'lacking' : undefined };
 }

@@ -118,3 +118,16 @@ test('the table has only the columns that some member has a value for', async ()
     ['none', '–'],
   ]);
 });
+
+test('a refused certificate is named once as the cause, and is not shown as one that expires', async () => {
+  const gone = member('store', {
+    state: 'DEAD',
+    certificateExpiresAt: unixMillis(NOON + 800 * 86_400_000),
+    decoded: { restartProblem: 'its file is older' },
+  });
+  expect(text(await pageOf([SELF, gone]))).toMatch(/its file is older.*800d left/);
+  const shown = text(await pageOf([SELF, { ...gone, refusedCertificate: 'certificate_replaced' }]));
+  expect(shown).toContain('a later invitation has replaced');
+  expect(shown).not.toMatch(/its file is older|800d left/);
+  expect(shown).toContain('Failed refused');
+});
