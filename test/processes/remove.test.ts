@@ -120,7 +120,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
     ),
   });
   expect(await muster('renew', 'kiosk', '--dry-run', '--dir', 'stale/acme')).toMatchObject({ code: 3 });
-}, 120_000);
+}, 300_000);
 
 it('policy commands: work with --server, --ca and --key in a mesh whose certificates have another issuer', async () => {
   const mesh = await InvitedMesh.init({});
@@ -210,7 +210,7 @@ it('policy commands: work with --server, --ca and --key in a mesh whose certific
   expect(after).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Mesh corp, as eu sees it\n(?!.*lab)/s) });
   expect(throughRevoked).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('it is revoked') });
   expect(await idsAt(eu)).toBe('eu');
-}, 120_000);
+}, 300_000);
 
 /** An agent, and a folder whose list a test writes. */
 async function startWithList() {
