@@ -47,6 +47,12 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
     read: async () => fetchMemberlist(eu.agent),
     until: (list) => list.ok && list.value.members.filter(({ state }) => state.policy?.enforced).length === 2,
   });
+  // The rotation reads kiosk, and warns if it can not.
+  await eventually({
+    what: 'a tunnel leads to kiosk',
+    read: async () => fetchMemberlist(eu.agent),
+    until: (list) => list.ok && list.value.members.some(({ state }) => state.tunnelRelays?.length === 1),
+  });
   /** Each command gets its own copy, because an invitation changes the folder. */
   const inClone = async (folder: string, ...args: readonly string[]) => {
     await rm(mesh.path('clone'), { recursive: true, force: true });
