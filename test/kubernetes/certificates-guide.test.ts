@@ -1,10 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { presentedAt } from '../../src/admin/renewal/presented.ts';
 import { type Issued, makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
-import { HANG_MS } from '../helpers/patience.ts';
 import { procedure } from '../helpers/procedure.ts';
 import type { ClusterFile } from './guide-cluster.ts';
 import { GuideMesh } from './guide-mesh.ts';
@@ -55,10 +53,7 @@ step(
   'certificates.md, "Renew a certificate": all clusters use later certificates, and a revoked one stays out',
   async () => {
     const heading = 'Renew a certificate';
-    const endOf = async (id: string): Promise<number> => {
-      const presented = await presentedAt(mesh.cluster(id).authUrl, AbortSignal.timeout(HANG_MS));
-      return presented.ok ? Date.parse(presented.value.validTo) : Number.NaN;
-    };
+    const endOf = async (id: string): Promise<number> => Date.parse((await mesh.cluster(id).presented()).validTo);
     const { stdout } = await mesh.run(fleet.block('Renew the certificates'));
     expect(stdout).toMatch(/^Skipped lab: revoked$.*^Renewed in 3 of 3 clusters/ms);
     const invitedUntil = Date.parse(new X509Certificate(mesh.cluster('prod-us').file.auth.tls.cert).validTo);
@@ -76,9 +71,16 @@ step(
 
 step(`certificates.md, "${KEEP_KEYS}": a new pod starts with the earlier file, also after a renewal`, async () => {
   const [store, earlier] = [mesh.cluster('store-17'), await mesh.read('store-17.yaml')];
+  const renewed = await store.presented();
   await forEveryCluster(page.block(KEEP_KEYS));
   expect(await mesh.read('store-17.yaml')).not.toBe(earlier);
   await store.restart(earlier);
+  expect(new X509Certificate(store.file.auth.tls.cert).serialNumber).not.toBe(renewed.serialNumber);
+  await eventually({
+    what: 'the new pod has the renewed certificate again',
+    read: async () => (await store.presented()).serialNumber,
+    until: (serial) => serial === renewed.serialNumber,
+  });
   await mesh.expectIntact();
 });
 

@@ -3,11 +3,14 @@ import { once } from 'node:events';
 import { rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { connect } from 'node:tls';
 import { parse } from 'yaml';
+import { presentedAt } from '../../src/admin/renewal/presented.ts';
 import { millis, nodeId, unixMillis } from '../../src/base/brands.ts';
 import { SERVICE } from '../../src/cli/doctor/peers.ts';
 import { ClientPool } from '../../src/node/grpc/client-pool.ts';
+import { isExtensionOf } from '../../src/policy/extension.ts';
+import { fetchSignInInfo } from '../../src/remote/auth-server/auth-api.ts';
+import { parseCertificates } from '../../src/security/credentials.ts';
 import { AuthProcess } from '../helpers/auth-process.ts';
 import type { Issued } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
@@ -86,7 +89,7 @@ export class GuideCluster {
     await prepareForAuthServer(api, `${this.#stem}.kubeconfig`);
   }
 
-  /** Replaces the configuration file, and waits until the agent has read it and the auth server presents its certificate. Starts a stopped cluster. */
+  /** Replaces the configuration file, and waits until the agent has read it and the auth server has its certificate and CAs. Starts a stopped cluster. */
   async install(text: string): Promise<void> {
     const { up } = this;
     if (up !== undefined && text === this.text) return;
@@ -97,11 +100,27 @@ export class GuideCluster {
     await rename(`${this.#stem}.new`, `${this.#stem}.yaml`);
     if (up === undefined) await this.#start();
     else await eventually({ what: `${this.id} reloads its file`, read: reloads, until: (count) => count > before });
+    const { auth, gossip } = this.file;
+    const [own, authorities] = [new X509Certificate(auth.tls.cert), parseCertificates(gossip.tls.ca) ?? []];
+    // After a renewal, the auth server presents the certificate of an earlier file only until it finds the extension.
     await eventually({
       what: `the auth server of ${this.id} has its certificate`,
-      read: async () => presentedAt(this.ports.auth),
-      until: (serial) => serial === new X509Certificate(this.file.auth.tls.cert).serialNumber,
+      read: async () => this.presented(),
+      until: (presented) => presented.raw.equals(own.raw) || isExtensionOf(presented, own, authorities),
+      show: ({ serialNumber }) => serialNumber,
     });
+    await eventually({
+      what: `the auth server of ${this.id} has its CAs`,
+      read: async () => fetchSignInInfo(this.authUrl, 'anybody', AbortSignal.timeout(HANG_MS)),
+      until: (info) => info.ok && info.value.certificateAuthority?.trim() === gossip.tls.ca.trim(),
+    });
+  }
+
+  /** The certificate that the auth server presents now. */
+  async presented(): Promise<X509Certificate> {
+    const presented = await presentedAt(this.authUrl, AbortSignal.timeout(HANG_MS));
+    if (!presented.ok) throw new Error(presented.error);
+    return presented.value;
   }
 
   /** Starts the agent without a snapshot, as a new pod does. */
@@ -148,8 +167,14 @@ export class GuideCluster {
 
   async #start(): Promise<void> {
     if (this.#stopApi === undefined) await this.#useFakeApiServer();
-    this.up = new AuthProcess([`${this.#stem}.yaml`], ['up'], { env: this.env });
-    await this.up.ready();
+    const up = new AuthProcess([`${this.#stem}.yaml`], ['up'], { env: this.env });
+    this.up = up;
+    await up.ready();
+    await eventually({
+      what: `the agent of ${this.id} is ready`,
+      read: () => up.output,
+      until: (output) => /"code":"READY".*"httpAddress"/.test(output),
+    });
   }
 
   async #useFakeApiServer(): Promise<void> {
@@ -163,13 +188,4 @@ export class GuideCluster {
     const { port } = server.address() as AddressInfo;
     await writeFile(`${this.#stem}.kubeconfig`, kubeconfigFor({ server: `http://127.0.0.1:${port}` }));
   }
-}
-
-/** The serial number of the certificate at a port of loopback. */
-async function presentedAt(port: number): Promise<string> {
-  const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false });
-  await once(socket, 'secureConnect');
-  const { serialNumber } = socket.getPeerCertificate();
-  socket.destroy();
-  return serialNumber;
 }
