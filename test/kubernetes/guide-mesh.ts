@@ -137,20 +137,34 @@ export class GuideMesh {
     return this.attempt('kubectl --context prod-eu get configmaps --namespace shop', who);
   }
 
-  /** Waits until all running clusters list each other as healthy, and the outbound ones have a link for tunnels. */
-  async untilWhole(): Promise<void> {
-    const isReached = ({ id }: GuideCluster, members: readonly ListedMember[]): boolean => {
-      const member = members.find((each) => each.id === id);
-      const isLinked = this.cluster(id).file.outbound !== true || (member?.state.tunnelRelays ?? []).length > 0;
-      return member?.peerState === 'HEALTHY' && isLinked;
-    };
+  /**
+   * Waits until each running cluster lists each running one with a record that meets a condition.
+   *
+   * @param isMet also gets the own record of the cluster that lists it
+   */
+  async untilListed(what: string, isMet: (member: ListedMember, own: ListedMember) => boolean): Promise<void> {
     for (const { id, agentUrl } of this.running) {
       await eventually({
-        what: `${id} reaches all running clusters`,
+        what: `${id} lists all running clusters ${what}`,
         read: async () => (await (await fetch(`${agentUrl}/api/v1alpha1/memberlist`)).json()) as ListedMember[],
-        until: (members) => this.running.every((other) => isReached(other, members)),
+        until: (members) => {
+          const byId = new Map<string, ListedMember>(members.map((member) => [member.id, member]));
+          const own = byId.get(id);
+          const listed = this.running.map((other) => byId.get(other.id));
+          return own !== undefined && listed.every((member) => member !== undefined && isMet(member, own));
+        },
       });
     }
+  }
+
+  /** Waits until all running clusters are healthy and enforce the same directives, and the outbound ones have a link for tunnels. */
+  async untilWhole(): Promise<void> {
+    await this.untilListed('as healthy, linked and current', ({ id, peerState, state }, own) => {
+      const isLinked = this.cluster(id).file.outbound !== true || (state.tunnelRelays ?? []).length > 0;
+      // A new pod is healthy before it has the directives.
+      const isCurrent = [state.policy?.held, state.policy?.enforced].every((each) => each === own.state.policy?.held);
+      return peerState === 'HEALTHY' && isLinked && isCurrent;
+    });
   }
 
   /** Checks the policy, the block and the revocations by their effect, in all running clusters. */

@@ -4,7 +4,7 @@ import { blockContent } from '../../src/policy/block.ts';
 import { codeBlock } from '../cluster/lab/manual.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { procedure } from '../helpers/procedure.ts';
-import { arriveLate, obey, publicKeyIn } from './guide-keys.ts';
+import { arriveLate, obey, publicKeyIn, untilObeyed } from './guide-keys.ts';
 import { GuideMesh } from './guide-mesh.ts';
 import { GuidePage } from './guide-page.ts';
 
@@ -150,6 +150,7 @@ const inviteAll = async (command: string) => {
   const all = mesh.running.map(({ id }) => `${command.replaceAll('prod-eu', id)}; cp ${id}.yaml ..`);
   await succeeds('admin', all.join('\n'));
   await mesh.install();
+  await untilObeyed(mesh, await mesh.read('acme/policy.key'));
 };
 
 // These tests share the mesh above, which takes long to start.
