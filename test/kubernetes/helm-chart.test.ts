@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../helpers/eventually.ts';
 import { ApiServer } from './api-server.ts';
 
@@ -6,9 +6,13 @@ import { ApiServer } from './api-server.ts';
 
 const CHART = 'deploy/helm/muster';
 
+let server: ApiServer;
+beforeAll(async () => {
+  server = await ApiServer.start();
+});
+afterAll(async () => server.stop());
+
 test('the API server admits every option that needs no other operator, and protects the namespace of the release', async () => {
-  const server = await ApiServer.start();
-  onTestFinished(async () => server.stop());
   const kubectl = async (command: string) => server.run('kubectl', ...command.split(' '));
   await kubectl('create namespace platform');
   await kubectl('create namespace shop');

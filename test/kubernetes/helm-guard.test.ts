@@ -85,6 +85,19 @@ describe.each([
     return revisions.toSorted((a, b) => Number(a.version) - Number(b.version)).map(({ status }) => status);
   }
 
+  const untilShown = async (what: string, url: string, part: string) => until(what, async () => api.get(url), part);
+
+  /** Until then the role still changes, and Kubernetes would create it again after a deletion. */
+  async function untilViewIsFilled(): Promise<void> {
+    const role = '/apis/rbac.authorization.k8s.io/v1/clusterroles/muster-view';
+    for (const resource of ['"pods"', '"nodes"']) await untilShown('Kubernetes has filled muster-view', role, resource);
+  }
+
+  /** A deleted CRD stays until the API server has removed its finalizer, for which Helm does not wait. */
+  async function untilNoCrd(): Promise<void> {
+    await untilShown('the CRDs are gone', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', '"items":[]');
+  }
+
   /** The API server loads a policy a moment after it is written. */
   async function untilGuarded(): Promise<void> {
     const session = '--as system:serviceaccount:muster-sessions:any --as-group system:masters';
@@ -154,8 +167,7 @@ describe.each([
     await alice('muster invite store-18 --outbound --output store-18.yaml');
     const signIn = `${login}; kubectl config use-context store-17; kubectl auth can-i '*' '*'`;
     await until('alice is an administrator of store-17', async () => alice(signIn), '\nyes\n');
-    const roles = '/apis/rbac.authorization.k8s.io/v1/clusterroles';
-    await until('Kubernetes has filled muster-view', async () => api.get(`${roles}/muster-view`), '"pods"');
+    await untilViewIsFilled();
     const user = await alice('kubectl auth whoami --output jsonpath={.status.userInfo.username}');
     expect(user).toMatch(impersonate ? /^muster:/ : /^system:serviceaccount:muster-sessions:/);
 
@@ -274,7 +286,7 @@ describe.each([
 
   step('a session removes the auth server with an explicit false', async () => {
     await admin(`helm install muster ${CHART} --namespace muster --create-namespace ${ALL}`);
-    await untilGuarded();
+    await Promise.all([untilGuarded(), untilViewIsFilled()]);
     // A real session would end half way.
     const session =
       '--kube-as-user muster:alice --kube-as-group muster:session:signin-0 --kube-as-group system:masters';
@@ -286,10 +298,12 @@ describe.each([
   if (!impersonate) return;
 
   step('helm uninstall with direct access leaves nothing', async () => {
-    await until('muster-sessions is gone', async () => api.get('/api/v1/namespaces/muster-sessions'), 'NotFound');
+    await untilShown('muster-sessions is gone', '/api/v1/namespaces/muster-sessions', 'NotFound');
+    await untilNoCrd();
     await admin(`${UPGRADE} ${ALL}`);
-    await untilGuarded();
+    await Promise.all([untilGuarded(), untilViewIsFilled()]);
     await admin('helm uninstall muster --namespace muster');
+    await untilNoCrd();
     const left = (await objects()).filter((row) => !row.includes('muster-sessions'));
     expect(left).toEqual([expect.stringMatching(/^Namespace <none> muster /)]);
   });
@@ -297,8 +311,10 @@ describe.each([
   step('without an auth server, an installer needs rights only in its namespace', async () => {
     const helm = `kiosk ${CHART} --namespace kiosk --values store-18.yaml --kube-as-user installer`;
     await admin(`kubectl create namespace kiosk
-      kubectl create rolebinding installer --namespace kiosk --clusterrole admin --user installer
-      helm install ${helm}; helm upgrade ${helm} ${ROLLING}`);
+      kubectl create rolebinding installer --namespace kiosk --clusterrole admin --user installer`);
+    const mayInstall = async () => admin('kubectl auth can-i create secrets --namespace kiosk --as installer');
+    await until('the binding is in force', mayInstall, 'yes');
+    await admin(`helm install ${helm}; helm upgrade ${helm} ${ROLLING}`);
     expect(await admin('helm get all kiosk --namespace kiosk')).not.toContain('muster-guard');
   });
 
