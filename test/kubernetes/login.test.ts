@@ -147,9 +147,10 @@ test('one sign-in in a browser gives access to every cluster, also through anoth
   const [eu, us] = clusters;
   if (eu === undefined || us === undefined) throw new Error('no clusters');
   await eventually({
-    what: 'both agents know each other',
+    what: 'both agents know each other, and their auth servers take logins',
     read: async () => (await fetch(`${eu.agent}/api/v1alpha1/memberlist?peerState=HEALTHY`)).json(),
-    until: (members) => Array.isArray(members) && members.length === 2,
+    until: (members) =>
+      (members as readonly ListedMember[]).filter(({ authServer }) => authServer?.status === 'READY').length === 2,
   });
   laptop.reachOnly(eu.url, eu.api.url);
   const signedIn = await muster('login', eu.url, '--ca', join(folder, 'acme', 'ca.crt'));
