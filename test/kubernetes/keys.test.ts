@@ -53,6 +53,9 @@ let us: ApiServer;
 
 const path = (...names: readonly string[]): string => join(folder, ...names);
 const prod = ({ url, authority }: ApiServer) => ({ apiEndpoint: url, apiCaFile: authority, labels: { env: 'prod' } });
+/** An auth server listens before it has read the blocks, and refuses logins until then. */
+const takesLogins = ({ peerState, authServer }: ListedMember): boolean =>
+  peerState === 'HEALTHY' && authServer?.status === 'READY';
 
 /** Runs commands of the guide on the laptop. */
 async function shell(script: string, env: Readonly<Record<string, string>> = {}) {
@@ -140,11 +143,12 @@ beforeAll(async () => {
     start(await invite('store', '--outbound'), store, { kubeconfig: path('us.kubeconfig') }),
   ]);
   await eventually({
-    what: 'all are healthy, and the outbound cluster has a link',
-    deadlineMs: 30_000,
+    what: 'all are healthy and ready for logins, and the outbound cluster has a link',
+    deadlineMs: 60_000,
     read: async () =>
       (await (await fetch(`${agent}/api/v1alpha1/memberlist?peerState=HEALTHY`)).json()) as readonly ListedMember[],
-    until: (listed) => listed.length === 3 && listed.some(({ state }) => (state.tunnelRelays ?? []).length > 0),
+    until: (listed) =>
+      listed.filter(takesLogins).length === 3 && listed.some(({ state }) => (state.tunnelRelays ?? []).length > 0),
   });
 });
 afterAll(async () => {
@@ -420,12 +424,12 @@ step('--stay-signed-in: the hourly job of the guide works at once after its sess
   });
 });
 
-const untilUsIs = async (wanted: string) =>
+const untilUsIs = async (wanted: string, holds: (member: ListedMember) => boolean) =>
   eventually({
     what: `prod-us is ${wanted}`,
     deadlineMs: 60_000,
     read: async () => (await (await fetch(`${agent}/api/v1alpha1/memberlist`)).json()) as readonly ListedMember[],
-    until: (listed) => listed.some(({ id, peerState }) => id === 'prod-us' && peerState === wanted),
+    until: (listed) => listed.some((member) => member.id === 'prod-us' && holds(member)),
   });
 const forgetUs = async () =>
   profiles().changeKnown('acme', (known) => ({
@@ -440,13 +444,13 @@ step('--stay-signed-in: a login names a cluster that is down, and a renewal adds
   await shell('muster logout');
   const stopped = running.get('prod-us');
   stopped?.kill('SIGTERM');
-  await Promise.all([stopped?.exited, untilUsIs('DEAD')]);
+  await Promise.all([stopped?.exited, untilUsIs('dead', ({ peerState }) => peerState === 'DEAD')]);
   expect(await shell(STAY_LOGIN)).toMatchObject({
     code: 0,
     stderr: expect.stringContaining('prod-us is left out: it is down'),
   });
   await run('prod-us');
-  await untilUsIs('HEALTHY');
+  await untilUsIs('ready for logins', takesLogins);
   await leave(100_000, 'prod-eu');
   expect(await shell(podsIn('prod-eu'))).toMatchObject({ code: 0 });
   expect(await hasUs()).toBe(true);
@@ -582,11 +586,12 @@ step('deleting the line with the key ends its sessions in all clusters, and thei
 
 step('--stay-signed-in: a program gets back in when its key is granted again', async () => {
   await writeFile(path('users.yaml'), users);
+  // Each reads the file by itself. Until `store` has, it would end the sessions of prod-us, with which it shares an API server.
   await eventually({
-    what: 'both clusters know the key',
+    what: 'all clusters know the key',
     deadlineMs: 45_000,
     read: async () => shell(SIGN_IN, { HOME: await mkdtemp(path('other-')) }),
-    until: ({ code, stdout }) => code === 0 && stdout.includes('prod-eu'),
+    until: ({ code, stdout }) => code === 0 && Object.values(ROUTES).every((id) => stdout.includes(`\n${id} `)),
   });
   await leave(0);
   await shell(PODS);
