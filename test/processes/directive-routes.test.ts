@@ -127,11 +127,15 @@ describe('the routes for directives', () => {
     for (const portion of portionsOf(all)) await send(auth, ...portion);
     expect(await send(auth, sign('one more'))).toEqual(['full']);
     const { checksum } = new DirectiveSet(all);
-    await soon(() => agent.node.observations.policy).toMatchObject({ held: checksum, enforced: checksum });
+    // Each receiver verifies all signatures, and each read lists all directives.
+    const patiently = { timeout: 4 * HANG_MS, interval: 1_000 };
+    await expect
+      .poll(() => agent.node.observations.policy, patiently)
+      .toMatchObject({ held: checksum, enforced: checksum });
     expect((await heldAt(auth)).directives).toHaveLength(MAX_DIRECTIVES);
     const replica = await startAuthServer(KEYS, new FakeCluster(), agent.url);
-    await soon(async () => (await heldAt(replica)).checksum).toBe(checksum);
-  });
+    await expect.poll(async () => (await heldAt(replica)).checksum, patiently).toBe(checksum);
+  }, 300_000);
 });
 
 describe('an auth server and its agent', () => {
