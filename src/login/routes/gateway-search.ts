@@ -21,7 +21,7 @@ const GATEWAY_MS = 5_000;
 const TUNNEL_MS = 7_000;
 /** The time for all other gateways together. */
 const SEARCH_MS = 15_000;
-/** The tunnels of the search count towards the 100 that a cluster grants a user. */
+/** The tunnels of the search count towards the 100 of which a gateway assures a user. */
 const AT_ONCE = 16;
 const MAX_NAMED = 8;
 
