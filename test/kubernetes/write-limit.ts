@@ -56,7 +56,9 @@ export class WriteLimit {
         this.#end();
         return;
       }
-      pipeline(upstream, response.writeHead(upstream.statusCode ?? 502, upstream.headers), () => undefined);
+      // The client may have been ended meanwhile, and Node.js 24 throws for a pipeline to a closed stream.
+      if (response.destroyed) upstream.destroy();
+      else pipeline(upstream, response.writeHead(upstream.statusCode ?? 502, upstream.headers), () => undefined);
     });
     forwarded.on('error', () => response.destroy());
     pipeline(request, forwarded, () => undefined);
