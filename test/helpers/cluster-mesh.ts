@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type RequestListener } from 'node:http';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -18,6 +17,7 @@ import { startAuthApp, usersOf } from './auth-app.ts';
 import { issueAuthCertificates, listen } from './auth-servers.ts';
 import { POLICY_TRUST } from './blocks.ts';
 import { FakeCluster } from './fake-cluster.ts';
+import { responseOf } from './http-messages.ts';
 import { reservePorts } from './ports.ts';
 import { Replica } from './session-cases.ts';
 
@@ -142,7 +142,7 @@ export async function begin(
   const place = { host: '127.0.0.1', port, ca: ca.cert, agent: false };
   const asked = request({ ...place, path, method, headers: { ...length, ...headers } }).end(body);
   onTestFinished(() => void asked.destroy());
-  const [answer] = (await once(asked, 'response')) as [IncomingMessage];
+  const answer = await responseOf(asked);
   return answer.on('error', () => undefined);
 }
 

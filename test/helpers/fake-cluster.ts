@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 import { type UnixMillis, unixMillis } from '../../src/base/brands.ts';
 import { err, ok } from '../../src/base/result.ts';
 import type { KubernetesApi, KubernetesProblem } from '../../src/kubernetes/client.ts';
+import { receivedBody } from './http-messages.ts';
 
 interface Body {
   readonly metadata: Readonly<Record<string, unknown>>;
@@ -60,7 +60,7 @@ export class FakeCluster implements KubernetesApi {
   }
 
   async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const sent = await text(request);
+    const sent = await receivedBody(request);
     const method = request.method as Request['method'];
     const body = sent === '' ? {} : { body: JSON.parse(sent) as object };
     const answer = await this.send({ method, path: request.url ?? '', ...body });

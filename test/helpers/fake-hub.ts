@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 import { selfSigned } from './certificates.ts';
+import { receivedBody } from './http-messages.ts';
 
 export const HUB_TOKEN = 'hub-token';
 const PATH = /^\/apis\/multicluster\.x-k8s\.io\/(\w+)\/namespaces\/fleet\/clusterprofiles(?:\/([^/]+)(\/status)?)?$/;
@@ -83,7 +83,7 @@ export class FakeHub {
       response.writeHead(200, { 'content-length': 100 }).write('{', () => request.destroy());
       return;
     }
-    const body = request.method === 'GET' ? {} : ((await json(request)) as object);
+    const body = request.method === 'GET' ? {} : (JSON.parse(await receivedBody(request)) as object);
     const isAllowed = request.headers.authorization === `Bearer ${HUB_TOKEN}`;
     const code = trouble ?? (isAllowed ? this.#change(what, name, body, searchParams.get('force') === 'true') : 401);
     const found = name === undefined ? { items: [...this.profiles.values()] } : this.profiles.get(name);

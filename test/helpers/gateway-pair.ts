@@ -179,6 +179,7 @@ export function openTunnel(
   const ticket = issued ?? signTicket({ person: nameFor('alice'), username: 'alice', until }, cluster.tls);
   const authorization = Buffer.from(`${cluster.id}:${ticket}`).toString('base64');
   const socket = connect({ host: '127.0.0.1', port: gateway.port, rejectUnauthorized: false });
+  socket.on('error', () => undefined);
   defer(() => void socket.destroy());
   socket.write(`CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\nProxy-Authorization: Basic ${authorization}\r\n\r\n`);
   return socket;

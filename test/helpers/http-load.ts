@@ -39,7 +39,7 @@ export class HttpLoad {
         response.once('end', () => resolve(String(response.statusCode)));
         response.resume();
       });
-      sent.once('error', ({ code, message }: NodeJS.ErrnoException) =>
+      sent.on('error', ({ code, message }: NodeJS.ErrnoException) =>
         resolve(code === 'ECONNRESET' && !sent.reusedSocket ? 'ECONNREFUSED' : (code ?? message)),
       );
       sent.end();

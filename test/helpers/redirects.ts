@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { get as getPlain, type IncomingMessage } from 'node:http';
+import { get as getPlain } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
+import { responseOf } from './http-messages.ts';
 
 /** Follows redirects with cookies, as a browser that trusts `ca`. It stops before an address that begins with `until`. */
 export async function followRedirects(start: string, ca: string, until?: string) {
@@ -13,7 +14,7 @@ export async function followRedirects(start: string, ca: string, until?: string)
     if (until !== undefined && url.startsWith(until)) return { url, status: 0, page: '' };
     const headers = { accept: 'text/html', cookie: [...cookies].map((pair) => pair.join('=')).join('; ') };
     const asked = (url.startsWith('https:') ? getSecure : getPlain)(url, { headers, ca, agent: false });
-    const [response] = (await once(asked, 'response')) as [IncomingMessage];
+    const response = await responseOf(asked);
     for (const line of response.headers['set-cookie'] ?? []) {
       const [, name = '', value = ''] = /^([^=]+)=([^;]*)/.exec(line) ?? [];
       cookies.set(name, value);

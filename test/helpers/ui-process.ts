@@ -1,9 +1,9 @@
-import { once } from 'node:events';
-import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
+import { type OutgoingHttpHeaders, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 import { AuthProcess } from './auth-process.ts';
 import { eventually } from './eventually.ts';
+import { responseOf } from './http-messages.ts';
 import type { ProgramOptions } from './program.ts';
 
 const ADDRESS = /http:\/\/127\.0\.0\.1:\d+\/[0-9a-f]{32}\//;
@@ -25,7 +25,7 @@ export async function startUi(flags: readonly string[], options: ProgramOptions)
   async function send(path: string, headers: OutgoingHttpHeaders = {}, body?: object) {
     const fields = body === undefined ? headers : { ...headers, 'content-type': 'application/json' };
     const sent = request(new URL(path, address), { method: body ? 'POST' : 'GET', headers: fields, agent: false });
-    const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage];
+    const response = await responseOf(sent.end(JSON.stringify(body)));
     return { status: response.statusCode, headers: response.headers, body: await text(response) };
   }
   return { process: ui, address, prints, send };

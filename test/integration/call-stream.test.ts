@@ -624,7 +624,7 @@ test('a call to a name that is invalid in a URL times out without an exception',
   let chunks = 0;
   const proxy = createServer((socket) => {
     socket.once('data', () => socket.write('HTTP/1.1 200 OK\r\n\r\n'));
-    socket.on('data', () => (chunks += 1));
+    socket.on('data', () => (chunks += 1)).on('error', () => undefined);
   });
   proxy.listen(0, '127.0.0.1');
   onTestFinished(() => void proxy.close());

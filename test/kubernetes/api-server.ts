@@ -1,13 +1,13 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
-import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { eventually } from '../helpers/eventually.ts';
+import { responseOf } from '../helpers/http-messages.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 import { reservePorts } from '../helpers/ports.ts';
 
@@ -122,7 +122,7 @@ export class ApiServer {
     const headers = { authorization: `Bearer ${TOKEN}` };
     const signal = AbortSignal.timeout(HANG_MS);
     const request = get(this.url + path, { headers, rejectUnauthorized: false, agent: false, signal });
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    const response = await responseOf(request);
     return text(response);
   }
 

@@ -1,13 +1,13 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { responseOf } from '../helpers/http-messages.ts';
 import { reservePorts } from '../helpers/ports.ts';
 
 const READY_MS = 240_000;
@@ -92,7 +92,7 @@ export class Keycloak {
 
   async #send(method: string, path: string, headers: Record<string, string>, body?: string): Promise<unknown> {
     const sent = request(this.url + path, { method, headers, ca: this.#ca, agent: false }).end(body);
-    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    const response = await responseOf(sent);
     const { statusCode = 0 } = response;
     const content = await text(response);
     if (statusCode >= 300) throw new Error(`Keycloak responds to ${path} with ${statusCode}: ${content}`);

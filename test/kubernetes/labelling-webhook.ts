@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 import { makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { receivedBody } from '../helpers/http-messages.ts';
 import type { ApiServer } from './api-server.ts';
 
 interface Review {
@@ -17,12 +17,13 @@ export async function startLabellingWebhook(api: ApiServer): Promise<{ labels: R
   const ca = await makeCa();
   const { cert, key } = await makeCertificate({ issuer: ca, names: [{ type: 7, ip: '127.0.0.1' }] });
   const server = createServer({ cert, key }, (request, response) => {
-    void json(request).then((review) => {
-      const { uid, object } = (review as Review).request;
+    void receivedBody(request).then((body) => {
+      const review = JSON.parse(body) as Review;
+      const { uid, object } = review.request;
       const patch = [{ op: 'add', path: '/metadata/labels', value: { ...object.metadata.labels, ...webhook.labels } }];
       const verdict = { uid, allowed: true, patchType: 'JSONPatch', patch: btoa(JSON.stringify(patch)) };
       response.setHeader('content-type', 'application/json');
-      return response.end(JSON.stringify({ ...(review as Review), request: undefined, response: verdict }));
+      return response.end(JSON.stringify({ ...review, request: undefined, response: verdict }));
     });
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');

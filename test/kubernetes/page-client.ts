@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
 import { jsonIn } from '../../src/net/json-client.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { responseOf } from '../helpers/http-messages.ts';
 
 interface Sent {
   readonly method?: string;
@@ -65,7 +66,7 @@ export class PageClient {
     const all = { ...headers, ...type, cookie: this.cookiesFor(url.pathname) };
     const options = { method, headers: all, rejectUnauthorized: false, agent: false };
     const asked = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options);
-    const [response] = (await once(asked.end(body && JSON.stringify(body)), 'response')) as [IncomingMessage];
+    const response = await responseOf(asked.end(body && JSON.stringify(body)));
     for (const line of response.headers['set-cookie'] ?? []) {
       const [pair = ''] = line.split(';');
       const path = /; path=([^;]+)/i.exec(line)?.[1] ?? '/';

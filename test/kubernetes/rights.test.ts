@@ -1,6 +1,4 @@
-import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +11,7 @@ import { SessionStore } from '../../src/auth/sessions/store.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { findAccess } from '../../src/kubernetes/find-access.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { responseOf } from '../helpers/http-messages.ts';
 import { ApiServer } from './api-server.ts';
 import { startLabellingWebhook } from './labelling-webhook.ts';
 import { applyManifest } from './manifest.ts';
@@ -93,7 +92,7 @@ async function send(
     headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json', ...headers },
   });
   sent.end(JSON.stringify(body));
-  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  const response = await responseOf(sent);
   const content = await text(response);
   return (response.statusCode ?? 500) < 300 ? ALLOWED : (JSON.parse(content) as { readonly message: string }).message;
 }

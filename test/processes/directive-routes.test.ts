@@ -1,5 +1,4 @@
 import { createPrivateKey } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -14,6 +13,7 @@ import { newUserKey } from '../../src/security/user-key.ts';
 import { type Directive, MAX_DIRECTIVES } from '../../src/store/directive.ts';
 import { DirectiveSet } from '../../src/store/directive-set.ts';
 import { FakeCluster } from '../helpers/fake-cluster.ts';
+import { responseOf } from '../helpers/http-messages.ts';
 import { withServer } from '../helpers/http-server.ts';
 import { runInProcess } from '../helpers/in-process.ts';
 import { HANG_MS } from '../helpers/patience.ts';
@@ -102,9 +102,9 @@ describe('the routes for directives', () => {
     const agent = await startAgent(KEYS);
     const headers = { ...JSON_TYPE, 'content-length': 1 << 20 };
     const uploads = Array.from({ length: 5 }, () => request(agent.url + DIRECTIVES_PATH, { method: 'POST', headers }));
-    const responses = uploads.map(async (upload) => once(upload, 'response'));
+    const responses = uploads.map(async (upload) => responseOf(upload));
     for (const upload of uploads) upload.write('{');
-    expect(await Promise.any(responses)).toMatchObject([{ statusCode: 503 }]);
+    expect(await Promise.any(responses)).toMatchObject({ statusCode: 503 });
     expect(await send(agent, sign('a'))).toEqual(['added']);
     for (const upload of uploads) upload.destroy();
   });

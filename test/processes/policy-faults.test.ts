@@ -6,7 +6,6 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { shortKey } from '../../src/base/metadata.ts';
 import { SENT_DIRECTIVES } from '../../src/policy/api.ts';
@@ -18,6 +17,7 @@ import { newUserKey } from '../../src/security/user-key.ts';
 import { type Directive, supersedes } from '../../src/store/directive.ts';
 import { DirectiveSet } from '../../src/store/directive-set.ts';
 import { freeze } from '../helpers/fake-time.ts';
+import { receivedBody } from '../helpers/http-messages.ts';
 import { runInProcess } from '../helpers/in-process.ts';
 import { PolicyAuthor } from '../helpers/policy-author.ts';
 import { onTerminal } from '../helpers/terminal.ts';
@@ -71,7 +71,7 @@ async function startAgent(invited: readonly string[] = []) {
       const { checksum } = held;
       if (name === 'GET directives')
         return { mesh: 'acme', cluster: 'eu', keys, checksum, directives: [...held.values()].map(directiveJson) };
-      const { directives } = SENT_DIRECTIVES.parse(await json(request));
+      const { directives } = SENT_DIRECTIVES.parse(JSON.parse(await receivedBody(request)));
       sent.push(...directives);
       return { checksum, results: directives.map((directive) => ({ outcome: held.add(directive) })) };
     };

@@ -41,7 +41,7 @@ async function start(listOf: (earlier: number, own: Listed) => List) {
       const forwarded = request(agent.url + url, { method, headers }, (answer) => {
         answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
       });
-      incoming.pipe(forwarded);
+      incoming.pipe(forwarded.on('error', () => response.destroy()));
       return;
     }
     const [own] = (await (await fetch(agent.url + url)).json()) as [Listed];

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
-import { createServer as createHttpServer, get, type IncomingMessage } from 'node:http';
+import { createServer as createHttpServer, get } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
@@ -15,6 +15,7 @@ import type { AgentProcess } from '../helpers/agent-process.ts';
 import { Agents } from '../helpers/agents.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { type Example, Examples, type Services } from '../helpers/examples.ts';
+import { responseOf } from '../helpers/http-messages.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { procedure } from '../helpers/procedure.ts';
@@ -44,9 +45,13 @@ async function makeCluster(id: string, env: string, delayMs: number) {
   const gossip = await listen(
     createServer({ noDelay: true }, (socket) => {
       socket.on('error', () => undefined);
-      void Promise.all([gate, delay(delayMs)]).then(() =>
-        pipeline(socket, connect({ host: '127.0.0.1', port, noDelay: true }), socket, () => socket.destroy()),
-      );
+      const forward = async (): Promise<void> => {
+        await Promise.all([gate, delay(delayMs)]);
+        // The caller may have given up, and Node.js 24 throws for a pipeline to a closed stream.
+        if (socket.destroyed) return;
+        pipeline(socket, connect({ host: '127.0.0.1', port, noDelay: true }), socket, () => socket.destroy());
+      };
+      void forward();
     }),
   );
   const own = [
@@ -92,7 +97,7 @@ async function allShow(services: Services, deadlineMs = 3 * HANG_MS): Promise<vo
 async function backends(): Promise<string[]> {
   const seen = new Set<string>();
   for (let count = 0; count < 12; count += 1) {
-    const [response] = (await once(get(`http://${balancer}`, { agent: false }), 'response')) as [IncomingMessage];
+    const response = await responseOf(get(`http://${balancer}`, { agent: false }));
     seen.add(await text(response));
   }
   return [...seen].toSorted();

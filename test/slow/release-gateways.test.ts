@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,6 +7,7 @@ import { cookiesOf, PASSWORD, type Sent } from '../helpers/cluster-mesh.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { FakeCluster } from '../helpers/fake-cluster.ts';
 import { addOutbound, addSuccessor, type Cluster, openTunnel, startPair } from '../helpers/gateway-pair.ts';
+import { responseOf } from '../helpers/http-messages.ts';
 import { mixedBuilds, programOf, upgradedReleases } from '../helpers/release.ts';
 
 const users = [{ name: 'alice', token: PASSWORD, grants: [{ role: 'view', period: '1h' }] }];
@@ -20,7 +20,7 @@ function accessThrough(gateway: string, target: string): object {
 
 async function ask({ port }: Cluster, path: string, { method = 'POST', headers = {}, body = '' }: Sent = {}) {
   const asked = request({ host: '127.0.0.1', port, path, method, headers, rejectUnauthorized: false, agent: false });
-  const [response] = (await once(asked.end(body), 'response')) as [IncomingMessage];
+  const response = await responseOf(asked.end(body));
   return { status: response.statusCode, headers: response.headers, text: await text(response) };
 }
 

@@ -1,11 +1,12 @@
 import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:http';
+import { request } from 'node:http';
 import type { Socket } from 'node:net';
 import { duplexPair } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import { AUTH_SERVER } from '../../../src/auth/paths.ts';
 import { connectHandshake } from '../../../src/net/proxy-handshake.ts';
+import { responseOf } from '../../helpers/http-messages.ts';
 import { HANG_MS } from '../../helpers/patience.ts';
 import { ENDLESS_PATH } from './api-server.ts';
 import type { Host } from './network.ts';
@@ -57,7 +58,7 @@ export class TunnelUser {
     socket.pipe(inner).pipe(socket);
     socket.on('error', (error) => stream.destroy(error));
     const sent = request({ method: 'POST', path: `/api/v1alpha1${path}`, headers, createConnection: () => stream });
-    const [response] = (await once(sent.end(), 'response')) as [IncomingMessage];
+    const response = await responseOf(sent.end());
     const body = (await json(response)) as { readonly ticket?: string };
     socket.destroy();
     if (body.ticket === undefined) throw new Error(`POST ${path}: ${JSON.stringify(body)}`);

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer, type IncomingHttpHeaders, type IncomingMessage, type RequestListener, request } from 'node:http';
+import { createServer, type IncomingHttpHeaders, type RequestListener, request } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import { SessionStore } from '../../../../src/auth/sessions/store.ts';
 import { FairPlaces } from '../../../../src/http/middleware/fair-places.ts';
 import { startAuthApp, usersOf } from '../../../helpers/auth-app.ts';
 import { FakeCluster } from '../../../helpers/fake-cluster.ts';
+import { responseOf } from '../../../helpers/http-messages.ts';
 import { startIdentityProvider } from '../../../helpers/identity-provider.ts';
 import { HANG_MS } from '../../../helpers/patience.ts';
 import { closedAddress } from '../../../helpers/ports.ts';
@@ -109,7 +110,7 @@ class Visitor {
     const cookie = [...this.cookies].map(([name, value]) => `${name}=${value}`).join('; ');
     const fields = { accept: 'text/html', cookie, 'content-length': Buffer.byteLength(body), ...headers };
     const asked = request(url, { method, headers: fields, agent: false }).end(body);
-    const [answer] = (await once(asked, 'response')) as [IncomingMessage];
+    const answer = await responseOf(asked);
     for (const line of answer.headers['set-cookie'] ?? []) {
       const [, name = '', value = ''] = /^([^=]+)=([^;]*)/.exec(line) ?? [];
       if (value === '') {
@@ -163,7 +164,7 @@ describe('the page of the auth server', () => {
     const cookie = [...alice.cookies].map((pair) => pair.join('=')).join('; ');
     const credentials = what === 'a logout' ? { cookie } : { authorization: `Bearer ${TOKEN}` };
     const asked = request(url + MEMBERLIST, { headers: { accept: 'text/event-stream', ...credentials } }).end();
-    const [watch] = (await once(asked, 'response')) as [IncomingMessage];
+    const watch = await responseOf(asked);
     const ended = once(watch.resume(), 'error');
     vi.advanceTimersByTime(15_000);
     if (what === 'a logout') await alice.post(`${url}/logout`);
@@ -182,8 +183,7 @@ describe('the page of the auth server', () => {
     const left = vi.spyOn(FairPlaces.prototype, 'leave');
     onTestFinished(() => void vi.restoreAllMocks());
     const headers = { accept: 'text/event-stream', authorization: `Bearer ${TOKEN}` };
-    const watch = async () =>
-      ((await once(request(url + MEMBERLIST, { headers }).end(), 'response')) as [IncomingMessage])[0];
+    const watch = async () => responseOf(request(url + MEMBERLIST, { headers }).end());
     const first = await watch();
     hasPlace.mockReturnValueOnce(false);
     const refused = await watch();
@@ -395,7 +395,7 @@ describe('requests that the auth server forwards', () => {
         'x-muster-visitor': 'session',
       },
     }).end();
-    const [answer] = await once(asked, 'response');
+    const answer = await responseOf(asked);
     expect(answer).toMatchObject({
       statusCode: 404,
       headers: { etag: 'W/"1"', 'content-security-policy': "default-src 'none'" },

@@ -6,6 +6,7 @@ import { json } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { selfSigned } from '../../../helpers/certificates.ts';
 import { eventually } from '../../../helpers/eventually.ts';
+import { responseOf } from '../../../helpers/http-messages.ts';
 import { served, toldBy } from '../api/watch/served.ts';
 import { MEMBERLIST, member } from '../fixture.ts';
 import { GET, sent } from './raw-requests.ts';
@@ -32,7 +33,7 @@ describe.each(['http:', 'https:'])('an offer of another protocol over %s', (prot
         headers: { 'content-type': 'application/json', ...headers },
       });
       for (const part of parts.slice(0, -1)) asked.write(part);
-      const [response] = (await once(asked.end(parts.at(-1)), 'response')) as [IncomingMessage];
+      const response = await responseOf(asked.end(parts.at(-1)));
       return { status: response.statusCode, body: await json(response) };
     };
     return { ...set, send, accepted };
