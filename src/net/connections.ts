@@ -37,6 +37,7 @@ export interface ConnectionLimits {
 interface Connection {
   readonly socket: Socket;
   readonly remote: string;
+  readonly localAddress: string | undefined;
   readonly subscriber: string;
   readonly openedAt: number;
   readonly heldBytes: () => number;
@@ -80,13 +81,14 @@ export class Connections {
   }
 
   /**
-   * Registers an accepted connection, and turns on TCP keepalive. A TLS socket replaces the socket beneath it. Any other is closed if one is open from the same port of
-   * the peer, which then talks to two addresses of this host: the limits would not hold for the first one.
+   * Registers an accepted connection, and turns on TCP keepalive. A TLS socket replaces the socket beneath it. Any other is closed if one is
+   * open from the same port of the peer to another address of this host: the limits would not hold for the first one.
    *
    * @param heldBytes returns the memory held for the connection; default: the bytes that wait in the socket in both directions
    */
   add(socket: Socket, heldBytes: () => number = () => socket.writableLength + socket.readableLength): void {
     const remote = this.#keyOf(socket);
+    if (!('encrypted' in socket)) this.#closePredecessor(remote, socket);
     const known = this.#open.get(remote);
     const subscriber = subscriberOf(socket.remoteAddress ?? '');
     if ((known !== undefined && !('encrypted' in socket)) || this.#floods.get(subscriber) === MAX_FLOODS) {
@@ -99,9 +101,16 @@ export class Connections {
       const least = leastOf(this.#unproven) ?? leastOf(this.#proven);
       if (least !== undefined) this.#close(least, 'too_many_connections');
     }
-    const openedAt = performance.now();
-    const isUpgraded = known?.isUpgraded ?? false;
-    const connection: Connection = { socket, remote, subscriber, openedAt, heldBytes, isProven: false, isUpgraded };
+    const connection: Connection = {
+      socket,
+      remote,
+      localAddress: known?.localAddress ?? socket.localAddress,
+      subscriber,
+      openedAt: performance.now(),
+      heldBytes,
+      isProven: false,
+      isUpgraded: known?.isUpgraded ?? false,
+    };
     this.#open.set(remote, connection);
     rank(this.#unproven, connection);
     const { unproven = this.#limits.connections } = this.#limits;
@@ -157,6 +166,17 @@ export class Connections {
   /** Closes all connections. */
   destroy(): void {
     for (const { socket } of this.#open.values()) socket.destroy();
+  }
+
+  /**
+   * The system accepts a connection between the same two ports only after the previous one has ended. Its socket has missed that if it is not
+   * read, as a half-closed tunnel, of which Helm leaves hundreds when it exits.
+   */
+  #closePredecessor(remote: string, { localAddress }: Socket): void {
+    const previous = this.#open.get(remote);
+    if (previous === undefined || previous.localAddress !== localAddress) return;
+    this.#remove(previous);
+    previous.socket.destroy();
   }
 
   #check(): void {

@@ -54,13 +54,26 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-describe('a second connection from the same port of a peer', () => {
-  it('is closed, so that the limits hold for the first one', () => {
-    const { held, open } = setUp({});
-    const first = open('192.0.2.1');
-    const second = Object.assign(new FakeSocket('192.0.2.1'), { remotePort: first.remotePort });
-    held.add(second as unknown as Socket);
-    expect([first, second].map(isOpen)).toEqual([true, false]);
+describe.each(['in plaintext', 'with TLS'])('a second connection from the same port of a peer, %s,', (kind) => {
+  function connectTwice(secondAddress: string): boolean[] {
+    const { held } = setUp({});
+    const add = (fields: object): FakeSocket => {
+      const socket = Object.assign(new FakeSocket('192.0.2.1'), { remotePort: 40_000, ...fields });
+      held.add(socket as unknown as Socket);
+      return socket;
+    };
+    const raw = add({ localAddress: '192.0.2.8' });
+    // The TLS sockets of the gossip port have no local address.
+    const first = kind === 'with TLS' ? add({ encrypted: true }) : raw;
+    return [first, add({ localAddress: secondAddress })].map(isOpen);
+  }
+
+  it('to another address of this host is closed, so that the limits hold for the first one', () => {
+    expect(connectTwice('192.0.2.9')).toEqual([true, false]);
+  });
+
+  it('to the same address replaces the first one, which has ended unnoticed', () => {
+    expect(connectTwice('192.0.2.8')).toEqual([false, true]);
   });
 });
 
