@@ -333,12 +333,13 @@ describe('clusters that only dial out, on a laptop that reaches only the gateway
     outbound.push(up);
   }
 
-  /** Signs in to `store` alone, which becomes the current context. */
+  /** Signs in to `store` alone, which becomes the current context, until the test ends. */
   async function signInWithKey(name: (typeof DEPLOYERS)[number]) {
     const env = { ...person(), HOME: join(folder, name), GOGC: process.env['GOGC'] ?? '' };
     await mkdir(env.HOME);
     const args = [...login(eu.url), '--key', join(folder, `${name}.key`), '-l', 'region=store'];
     expect(await runMuster(args, { env, inside: laptop.inside })).toMatchObject({ code: 0 });
+    onTestFinished(async () => void (await runMuster(['logout'], { env, inside: laptop.inside })));
     return { env, run: async (...command: readonly string[]) => run('ip', onLaptop(...command), { env }) };
   }
 
@@ -469,9 +470,6 @@ describe('clusters that only dial out, on a laptop that reaches only the gateway
     await us.api.run('kubectl', 'run', 'last', '--image=last', '--namespace=shop');
     await show('pod/last', 'last');
     expect([eu.up, ...outbound].map(({ output }) => output).join()).not.toMatch(/MaxListeners|displaced/);
-    await Promise.all(
-      [deployer, colleague].map(async ({ env }) => runMuster(['logout'], { env, inside: laptop.inside })),
-    );
   }, 900_000);
 
   test('after the other relay is killed, kubectl still works, and muster logout ends the session there', async () => {
