@@ -120,7 +120,9 @@ export class GossipListener {
   }
 
   #checkPreface(socket: Socket): void {
-    this.connections.add(socket, this.#options.measure(socket));
+    this.connections.add(socket, () => heldBytes());
+    // A refused connection must not replace the meter of the one that is open from the same port.
+    const heldBytes = socket.destroyed ? () => 0 : this.#options.measure(socket);
     judgeFirstBytes(socket, prefaceVerdict, (isAccepted, head) => {
       if (isAccepted) {
         this.#options.accept(socket);
