@@ -10,9 +10,11 @@ export class AuthProcess {
   output = '';
   readonly exited: Promise<Exit>;
   readonly #child: ReturnType<typeof startMuster>;
+  readonly #hasAgent: boolean;
 
   constructor(flags: readonly string[], command: readonly string[] = AUTH_SERVER, options: ProgramOptions = {}) {
     this.#child = startMuster([...command, ...flags], { ...options, bound: true });
+    this.#hasAgent = command[0] === 'up';
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream.on('data', (text: string) => {
         this.output += text;
@@ -30,11 +32,12 @@ export class AuthProcess {
     return /"authAddress":"([^"]+)"/.exec(this.output)?.[1];
   }
 
+  /** `muster up` starts the auth server and the agent side by side, so either may be ready first. */
   async ready(): Promise<this> {
     await eventually({
-      what: 'the auth server is ready',
+      what: this.#hasAgent ? 'the auth server and the agent are ready' : 'the auth server is ready',
       read: () => this.address,
-      until: (address) => address !== undefined,
+      until: (address) => address !== undefined && (!this.#hasAgent || this.output.includes('"gossipAddress"')),
       show: () => this.output,
     });
     return this;
