@@ -42,6 +42,9 @@ export interface HttpResponse {
   readonly body: Buffer | undefined;
 }
 
+/** A connection of a pool has ended before the first byte of the response. A server or load balancer may close an idle one at any time. */
+export class StaleConnection extends Error {}
+
 /**
  * Sends a request and receives its response, whatever the status.
  *
@@ -92,10 +95,14 @@ async function exchange(
     connection instanceof ConnectionPool && !asked.socket
       ? connection.step
       : { kind: 'response', hop: forwarder && 'proxy' };
+  let bytesBefore: number | undefined;
+  asked.on('socket', ({ bytesRead }) => (bytesBefore = bytesRead));
   const receive = async (): Promise<HttpResponse> => {
     // With a text as the body, Node.js would write the headers in UTF-8, and without a body in Latin-1.
     asked.end(body === undefined ? undefined : Buffer.from(body));
     const response = await responseTo(asked, signal).catch((error: unknown) => {
+      if (asked.reusedSocket && asked.socket?.bytesRead === bytesBefore && !signal.aborted)
+        throw new StaleConnection('the connection was closed', { cause: error });
       throw forwarder === undefined ? error : proxyFailure(error, forwarder, addressOf(url), true);
     });
     if (forwarder !== undefined && isFromProxy(response)) throw new ProxyRefusal(forwarder, addressOf(url), response);

@@ -5,7 +5,7 @@ import { err, ok, type Result } from '../base/result.ts';
 import { short, shortMessage } from '../base/text.ts';
 import { dialUrl, proxyOn, type Route, type TlsOptions, withinLimits } from './dial.ts';
 import { type ConnectionFailure, connectionFailure, failureReason } from './failure-reason.ts';
-import { forwarderOf, type HttpRequest, type HttpResponse, sendRequest } from './http-client.ts';
+import { forwarderOf, type HttpRequest, type HttpResponse, StaleConnection, sendRequest } from './http-client.ts';
 import { type HttpProxy, ProxyError, parseProxyUrl, proxyFor } from './proxy.ts';
 import { ProxyRefusal } from './proxy-handshake.ts';
 import { ConnectionPool } from './raw-http.ts';
@@ -159,8 +159,16 @@ export class JsonClient {
     return unixMillis(Math.floor(performance.now() + this.#clockOffset));
   }
 
-  /** Sends a request and parses the JSON response. Never rejects. */
-  async send({ method, path, body, headers }: JsonRequest): Requested<JsonResponse> {
+  /**
+   * Sends a request and parses the JSON response. Never rejects. If an idle connection turns out to be closed, the request is repeated once.
+   * The server may have got the first one, so a second one must do no harm.
+   *
+   * @param renewHeaders makes the headers for the repetition, if they are valid only once
+   */
+  async send(
+    { method, path, body, headers }: JsonRequest,
+    renewHeaders = async (): Promise<JsonRequest['headers']> => headers,
+  ): Requested<JsonResponse> {
     const { server, tls, closesConnections, maxResponseBytes: maxBytes = MAX_RESPONSE_BYTES } = this.#options;
     try {
       const url = new URL(server.pathname.replace(/\/+$/, '') + path, server);
@@ -168,13 +176,23 @@ export class JsonClient {
       const proxy = proxyOn(route, url);
       // A tunnel to a far outbound cluster may take most of the limit to open, so the request gets as much again.
       const limits = { ...this.#limits, timeoutMs: (proxy?.target === undefined ? 1 : 2) * route.timeoutMs };
-      const request = { method, ...asJson(body, headers), maxBytes, ...limits };
       const mayStayOpen = proxy?.target === undefined || this.#options.keepsTunnel === true;
       const isPooled = !closesConnections && mayStayOpen && forwarderOf(url, proxy) === undefined;
+      const attempt = async (fields: JsonRequest['headers'], signal: AbortSignal) =>
+        sendRequest(
+          url,
+          { method, ...asJson(body, fields), maxBytes, ...limits, signal },
+          isPooled ? this.#pool : route,
+        );
+      const exchange = async (signal: AbortSignal) =>
+        attempt(headers, signal).catch(async (error: unknown) => {
+          if (!(error instanceof StaleConnection)) throw error;
+          // The others have been idle for longer.
+          this.#pool.closeIdle();
+          return attempt(await renewHeaders(), signal);
+        });
       // The time in the queue counts. The requests ahead have begun earlier, so they end earlier.
-      const response = await withinLimits({ ...limits, proxy }, async (signal) =>
-        this.#inTurn(async () => sendRequest(url, { ...request, signal }, isPooled ? this.#pool : route)),
-      );
+      const response = await withinLimits({ ...limits, proxy }, async (signal) => this.#inTurn(exchange, signal));
       const date = Date.parse(response.headers.date ?? '');
       if (!Number.isNaN(date)) this.#clockOffset = date - performance.now();
       if (response.body !== undefined) return this.#parse(response, Number.isNaN(date) ? Date.now() : date);

@@ -34,6 +34,10 @@ export class ConnectionPool extends Agent {
   /** Closes the idle connections now, and the others when their requests end. */
   retire(): void {
     this.maxFreeSockets = 0;
+    this.closeIdle();
+  }
+
+  closeIdle(): void {
     for (const socket of Object.values(this.freeSockets).flat()) socket?.destroy();
   }
 

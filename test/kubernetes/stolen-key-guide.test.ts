@@ -39,7 +39,9 @@ async function beginReplacement(): Promise<readonly [string, string]> {
   await mesh.run(page.block(POLICY_KEY, 'init'));
   const [stolen, next] = [await mesh.read('acme/policy.key'), await mesh.read('acme/policy.next.key')];
   await obey(mesh, next, stolen);
-  await mesh.run(page.block(POLICY_KEY, 'status'));
+  const { code, stderr } = await mesh.attempt(page.block(POLICY_KEY, 'status'));
+  const { clusters } = Object(parse(await mesh.read('reviewed.yaml'))) as { clusters?: unknown };
+  expect(code, stderr + JSON.stringify(clusters)).toBe(0);
   return [stolen, next];
 }
 

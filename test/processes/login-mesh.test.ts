@@ -102,7 +102,8 @@ it('muster login: an elevation, its repetition and a dead gateway leave the othe
   await repeatLogin('acme', import.meta.filename, 'dev', invocation).catch((cause: unknown) =>
     Promise.reject(new Error(invocation.shown.join('\n'), { cause })),
   );
-  expect(sessions().map((name, at) => name === elevated[at])).toEqual([true, false, false]);
+  const areKept = sessions().map((name, at) => name === elevated[at]);
+  expect(areKept, invocation.shown.join('\n')).toEqual([true, false, false]);
   expect((await profiles.of('acme')).clusters.filter(({ elevatedUntil }) => elevatedUntil)).toMatchObject([
     { id: 'eu' },
   ]);

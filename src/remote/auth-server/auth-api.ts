@@ -76,11 +76,11 @@ export class AuthApi extends AuthServerClient {
     const [path = ''] = request.path.split('?');
     const sendAt = async (now: number): Requested<JsonResponse> => {
       if (this.#isPaced) await tunnelTurn(this.#ended);
-      const headers = {
+      const prove = async () => ({
         ...(login === undefined ? {} : { [LOGIN_HEADER]: login }),
         ...(await this.#credentials.headers({ method: request.method, path, server: identityOf(mesh, id) }, now)),
-      };
-      return this.client.send({ ...request, headers });
+      });
+      return this.client.send({ ...request, headers: await prove() }, prove);
     };
     const sendOnce = async () => (isDated ? this.sendDated(sendAt) : sendAt(Date.now()));
     let response = await sendOnce();
