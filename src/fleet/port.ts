@@ -28,7 +28,7 @@ export interface MembershipPort {
   members(): readonly ShownMember[];
   /**
    * Calls a listener when anything displayed of a member changes, except `lastSeen` and `lastError`, with the new state, or with undefined when the member
-   * leaves the memberlist. The listener may get the same state more than once.
+   * leaves the memberlist. The listener may get the same state more than once, and on a busy node later than {@link members} has it.
    *
    * @returns a function that ends the subscription
    */

@@ -2,14 +2,19 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, type TestContext, test } from 'vitest';
+import { nodeId, type Version } from '../../src/base/brands.ts';
+import { MemberRecord } from '../../src/store/record.ts';
+import { encodeDiff } from '../../src/wire/encode.ts';
+import { encodeMetadata } from '../../src/wire/metadata.ts';
 import { type AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { EventSourceClient } from '../helpers/event-source.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { FakeAgent } from '../helpers/fake-agent.ts';
 import { HANG_MS, PATIENT } from '../helpers/patience.ts';
-import { reservePorts } from '../helpers/ports.ts';
+import { closedAddress, reservePorts } from '../helpers/ports.ts';
 import { endProcess, exitOf, runMuster, startMuster } from '../helpers/program.ts';
+import { RawGossip } from '../helpers/raw-gossip.ts';
 import { listed } from '../unit/cli/fixture.ts';
 
 /** No verdict and no time limit ends the wait for a stopped process. */
@@ -94,6 +99,29 @@ describe.concurrent('whole list', () => {
     await until('the label', () => [handler, changes].every(({ output }) => output.stdout.includes('after')));
     expect(new Set(handler.ids())).toEqual(new Set(['own,slow']));
     expect(changes.output.stdout).not.toContain('no longer listed');
+  });
+
+  test('a new agent in a mesh of 300: the first whole list of a watch has them all', async (context) => {
+    const agents = agentsOf(context);
+    const [seed, http, address] = await Promise.all([agents.start('seed'), closedAddress(), closedAddress()]);
+    const claim = { version: Date.now() as Version, state: 'DEAD', left: true, address } as const;
+    const metadata = encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {} });
+    const delta = Array.from({ length: 298 }, (_, at) => new MemberRecord(nodeId(`stopped-${at}`), claim, metadata));
+    const peer = new RawGossip(seed.gossip);
+    context.onTestFinished(() => peer.close());
+    const message = { source: nodeId('peer'), mesh: agents.mesh, delta, digest: new Map(), pushOnly: true };
+    expect(await peer.call('SendDiff', encodeDiff(message))).toBe('OK');
+    seed.kill('SIGSTOP');
+
+    agents.launch('own', '--join', seed.gossip, '--http-bind', http, ...UNHURRIED);
+    await until('it listens', async () => (await fetch(`http://${http}/livez`).catch(() => undefined)) !== undefined);
+    const watch = new EventSourceClient(`http://${http}${MEMBERLIST}?watch=true`);
+    context.onTestFinished(() => watch.close());
+    const synced = () => watch.events.filter(({ event }) => event === 'SYNCED').map(({ data }) => data);
+    await until('the first SYNCED', () => synced().length === 1);
+    seed.kill('SIGCONT');
+    await until('the second SYNCED', () => synced().length === 2);
+    expect(synced()[1]).toEqual({ type: 'SYNCED', count: 300 });
   });
 });
 

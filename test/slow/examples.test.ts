@@ -205,7 +205,7 @@ describe('the examples', () => {
       await allShow({ ...urlsOf('dev', 'slow'), local: `${clusters.local.url}/${round}` });
       for (const { name, lists } of programs) {
         const wrong = lists.filter((list) => !isDeepStrictEqual(Object.keys(list).toSorted(), live));
-        expect(wrong, `${name} in round ${round}`).toEqual([]);
+        expect(wrong, `${name} in round ${round}: ${JSON.stringify(wrong)}`).toEqual([]);
       }
       expect(await backends()).toEqual(live);
     }

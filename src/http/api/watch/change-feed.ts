@@ -143,10 +143,18 @@ export class ChangeFeed {
     const state = listState(this.#port);
     if (state.warning === this.#state.warning) return;
     const hasBecomeWhole = this.#state.incomplete === true && state.incomplete !== true;
+    if (hasBecomeWhole || state.warning === undefined) this.#catchUp();
     this.#state = state;
     this.#sequence += 1;
     this.#record({ sequence: this.#sequence, state, hasBecomeWhole });
     this.onChange?.();
+  }
+
+  /** A node reports many changes over several turns of the event loop, while its status already counts them all. */
+  #catchUp(): void {
+    const members = new Map(this.#port.members().map((member) => [member.id, member]));
+    for (const [id, member] of members) this.#take(id, member);
+    for (const { id } of this.#known.values()) if (!members.has(id)) this.#take(id, undefined);
   }
 
   #take(id: NodeId, member: ShownMember | undefined): void {

@@ -101,6 +101,27 @@ describe('a watch cursor', () => {
     );
   });
 
+  it.each([
+    ['a list is whole', { incomplete: true }, ['ADDED b', 'DELETED a', 'ADDED b', 'SYNCED']],
+    ['a warning ends', { isolated: true }, ['ADDED b', 'DELETED a', 'BOOKMARK']],
+  ] as const)(
+    'late reports of a busy node: %s only after their changes, which come once',
+    (_what, status, expected) => {
+      const { port, begin } = watching();
+      port.put(member('a'));
+      port.putStatus(status);
+      const cursor = begin('');
+      cursor.stopWaiting();
+      expect(read(cursor, 10_000).at(-1)).toMatchObject({ type: 'SYNCED', count: 1 });
+      port.list = [member('b')];
+      port.putStatus({});
+      expect(read(cursor, 10_000).map((event) => `${event.type} ${event.member?.id ?? ''}`.trim())).toEqual(expected);
+      port.put(member('b'));
+      port.remove('a');
+      expect(read(cursor, 10_000)).toEqual([]);
+    },
+  );
+
   it('event loop: a query without matches checks at most a few hundred members per call', () => {
     const { port, begin } = watching();
     port.list = Array.from({ length: 10_000 }, (_, index) => member(`m${String(index).padStart(5, '0')}`));
