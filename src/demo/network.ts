@@ -32,7 +32,7 @@ export class DemoNetwork {
   async attach(cluster: string): Promise<string> {
     const proxy = createServer((_request, response) => response.writeHead(405).end());
     proxy.on('connect', ({ url = '' }, socket: Socket, head: Buffer) => {
-      socket.unshift(head);
+      socket.on('error', () => undefined).unshift(head);
       const to = parseHostPort(url);
       if (to === undefined || !isLoopback(to.host)) socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
       else this.#open(cluster, to, socket);

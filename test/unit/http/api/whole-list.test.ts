@@ -51,16 +51,9 @@ describe('an incomplete list with several members', () => {
   });
 });
 
-/** A node reports its own member when it starts. */
-async function started() {
-  const set = await served();
-  set.port.put(member('prod-eu', { isLocal: true }));
-  return set;
-}
-
 describe('a watch of an incomplete list', () => {
   it('waits for the first sync, and then sends one whole list', async () => {
-    const { port, watch } = await started();
+    const { port, watch } = await served();
     port.putStatus({ incomplete: true });
     const client = watch();
     await client.response();
@@ -71,7 +64,7 @@ describe('a watch of an incomplete list', () => {
   });
 
   it('is marked after the wait, and sends the list again when it is whole, also to a client that resumes', async () => {
-    const { port, watch } = await started();
+    const { port, watch } = await served();
     port.putStatus({ incomplete: true });
     const client = watch();
     await toldBy(client, 2);
@@ -87,7 +80,7 @@ describe('a watch of an incomplete list', () => {
   });
 
   it('gets a warning before the changes to which it applies, and its end at once', async () => {
-    const { port, watch } = await started();
+    const { port, watch } = await served();
     const client = watch();
     await toldBy(client, 2);
     port.currentStatus = { ...port.currentStatus, isolated: true };
