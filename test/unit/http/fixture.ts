@@ -89,7 +89,9 @@ export class FakePort implements MembershipPort {
     return this.list;
   }
 
+  /** Reports the members that it has, as a node does at its start. */
   subscribe(listener: (id: NodeId, member: ShownMember | undefined) => void): () => void {
+    for (const present of this.#list) listener(present.id, present);
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
@@ -110,6 +112,13 @@ export class FakePort implements MembershipPort {
     const others = this.list.filter(({ id }) => id !== changed.id);
     this.list = [...others, changed].toSorted((a, b) => (a.id < b.id ? -1 : 1));
     this.#notify(changed.id, changed);
+  }
+
+  /** Replaces all members and notifies the listeners. */
+  putAll(members: readonly ShownMember[]): void {
+    for (const { id } of this.list) this.remove(id);
+    this.list = members;
+    for (const each of members) this.#notify(each.id, each);
   }
 
   /** Removes a member and notifies the listeners. */

@@ -77,8 +77,8 @@ export class ChangeFeed {
     this.#port = port;
     this.#now = now;
     this.#capacity = journalBytes;
-    this.#unsubscribe = port.subscribe((id, member) => this.#take(id, member));
     this.#state = listState(port);
+    this.#unsubscribe = port.subscribe((id, member) => this.#take(id, member));
     this.#unsubscribeFromStatus = port.subscribeToStatus?.(() => this.#takeState());
   }
 
@@ -95,8 +95,7 @@ export class ChangeFeed {
   /** The member with the next higher id, after the latest change. Its `lastSeen` may be up to 1 s old. */
   memberAfter(id: string): JudgedMember | undefined {
     const second = Math.floor(this.#now() / RESOLUTION_MS);
-    if (this.#list.second !== second)
-      this.#list = { members: this.#port.members().map((member) => this.#listed(member)), second };
+    if (this.#list.second !== second) this.#list = { members: this.#seenLately(), second };
     const { members } = this.#list;
     return members[indexAfter(members, id)];
   }
@@ -152,7 +151,7 @@ export class ChangeFeed {
 
   /** A node reports many changes over several turns of the event loop, while its status already counts them all. */
   #catchUp(): void {
-    const members = new Map(this.#port.members().map((member) => [member.id, member]));
+    const members = this.#present();
     for (const [id, member] of members) this.#take(id, member);
     for (const { id } of this.#known.values()) if (!members.has(id)) this.#take(id, undefined);
   }
@@ -170,10 +169,17 @@ export class ChangeFeed {
     }
   }
 
-  /** A newer verdict than that of the journal would add a member to a watch twice. */
-  #listed(member: ShownMember): JudgedMember {
-    const known = this.#known.get(member.id);
-    return known !== undefined && isSame(known, member) ? { ...member, verdict: known.verdict } : this.#judge(member);
+  /** The list with the present `lastSeen`. Anything else that is newer than the journal would add a member to a watch twice. */
+  #seenLately(): JudgedMember[] {
+    const present = this.#present();
+    return this.#list.members.map((listed) => {
+      const member = present.get(listed.id);
+      return member !== undefined && isSame(listed, member) ? { ...member, verdict: listed.verdict } : listed;
+    });
+  }
+
+  #present(): ReadonlyMap<NodeId, ShownMember> {
+    return new Map(this.#port.members().map((member) => [member.id, member]));
   }
 
   #judge(member: ShownMember): JudgedMember {

@@ -70,7 +70,7 @@ async function setUp({ agent, issuer, basePath = '', cluster = new FakeCluster()
 /** A real agent with a fake node. */
 async function startAgent(): Promise<string> {
   const { app, port } = setUpSecured();
-  port.list = [member('prod-eu', { isLocal: true }), member('prod-us')];
+  port.put(member('prod-us'));
   onTestFinished(async () => app.close());
   return app.listen({ host: '127.0.0.1', port: 0 });
 }

@@ -22,8 +22,9 @@ test('watch: a dead member that is no longer an orphan has changed', () => {
   const port = new FakePort();
   const feed = new ChangeFeed({ port, now: () => unixMillis(NOON), epoch: 'e' });
   port.put(member('edge', { state: 'DEAD', outbound: true, orphaned: true }));
+  const before = feed.sequence;
   port.put(member('edge', { state: 'DEAD', outbound: true }));
-  expect(feed.sequence).toBe(2);
+  expect(feed.sequence).toBe(before + 1);
 });
 
 test('local control: the labels of an outbound member must leave room for its relays', async () => {

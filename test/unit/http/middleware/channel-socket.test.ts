@@ -41,7 +41,7 @@ describe.each(['agent', 'auth server'])('channels of /ws at the %s', (server) =>
 
   it('carries several watches, each with its own query', async () => {
     const { port, client } = await connected();
-    port.list = [];
+    port.putAll([]);
     port.put(member('a', prod));
     client.subscribe('watch:prod', { labelSelector: 'env=prod' });
     client.subscribe('watch:dead', { peerState: 'DEAD' });
@@ -87,7 +87,7 @@ describe.each(['agent', 'auth server'])('channels of /ws at the %s', (server) =>
     client.subscribe('watch:1');
     await client.toldBy('watch:1', 2);
     const synced = client.messages.find(({ payload }) => payload.type === 'SYNCED')?.payload.id;
-    expect(synced).toBe('life1-0');
+    expect(synced).toBe('life1-1');
     port.put(member('z'));
     client.subscribe('watch:again', { resumeFrom: synced });
     client.subscribe('watch:never', { resumeFrom: 'life0-0' });

@@ -30,6 +30,8 @@ function read(cursor: WatchCursor, bytes: number): readonly Event[] {
   return cursor.take(bytes).map((frame) => JSON.parse(frame.toString()) as Event);
 }
 
+const told = (event: Event): string => `${event.type} ${event.member?.id ?? ''}`.trim();
+
 const step = fc.oneof(
   fc.record({ id: fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'), env: fc.constantFrom('prod', 'dev', undefined) }),
   fc.record({ take: fc.integer({ min: 1, max: 400 }) }),
@@ -115,16 +117,27 @@ describe('a watch cursor', () => {
       expect(read(cursor, 10_000).at(-1)).toMatchObject({ type: 'SYNCED', count: 1 });
       port.list = [member('b')];
       port.putStatus({});
-      expect(read(cursor, 10_000).map((event) => `${event.type} ${event.member?.id ?? ''}`.trim())).toEqual(expected);
+      expect(read(cursor, 10_000).map(told)).toEqual(expected);
       port.put(member('b'));
       port.remove('a');
       expect(read(cursor, 10_000)).toEqual([]);
     },
   );
 
+  it('late reports of a busy node: a new watch gets each member once, and none whose removal it would miss', () => {
+    const { port, begin } = watching();
+    port.put(member('a'));
+    port.list = ['a', 'b', 'c'].map((id) => member(id));
+    const cursor = begin('');
+    const first = read(cursor, 10_000);
+    port.remove('b');
+    port.put(member('c'));
+    expect([...first, ...read(cursor, 10_000)].map(told)).toEqual(['ADDED a', 'SYNCED', 'ADDED c']);
+  });
+
   it('event loop: a query without matches checks at most a few hundred members per call', () => {
     const { port, begin } = watching();
-    port.list = Array.from({ length: 10_000 }, (_, index) => member(`m${String(index).padStart(5, '0')}`));
+    port.putAll(Array.from({ length: 10_000 }, (_, index) => member(`m${String(index).padStart(5, '0')}`)));
     const cursor = begin('env=none');
     let calls = 0;
     while (!cursor.isAtEnd) {

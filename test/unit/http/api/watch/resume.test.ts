@@ -16,13 +16,13 @@ describe('a watch that resumes', () => {
 
     const second = watch('', { 'last-event-id': first.lastEventId });
     expect(await toldBy(second, 3)).toEqual(['ADDED c', 'DELETED b', 'BOOKMARK']);
-    expect(second.lastEventId).toBe('life1-3');
+    expect(second.lastEventId).toBe('life1-4');
   });
 
   it('has no event id to resume from until the initial list is complete', async () => {
     const { app, port, watch } = await served();
     const decoded = { apiEndpoint: `https://${'a'.repeat(1_900)}.example.com` };
-    port.list = Array.from({ length: 5_000 }, (_, index) => member(`m${index}`, { decoded }));
+    port.putAll(Array.from({ length: 5_000 }, (_, index) => member(`m${index}`, { decoded })));
     const client = watch();
     await client.pause();
     const closed = app.close();

@@ -10,7 +10,7 @@ const dev = { decoded: { labels: { env: 'dev' } } };
 describe('a watch of the memberlist', () => {
   it('sends the full list, SYNCED, and then every change', async () => {
     const { port, watch } = await served();
-    port.list = [];
+    port.putAll([]);
     for (const id of ['a', 'b']) port.put(member(id));
     const client = watch();
     await toldBy(client, 3);
@@ -70,7 +70,7 @@ describe('a watch of the memberlist', () => {
 
   it('sends ADDED when a member starts to match the query, and DELETED when it stops', async () => {
     const { port, watch } = await served();
-    port.list = [];
+    port.putAll([]);
     port.put(member('a', prod));
     port.put(member('b', dev));
     const client = watch('&labelSelector=env%3Dprod&peerState=HEALTHY');
@@ -105,7 +105,7 @@ describe('a watch of the memberlist', () => {
       vi.advanceTimersByTime(20);
       await eventually({
         what: `${count} bookmarks`,
-        read: () => client.events.filter(({ event, id }) => event === 'BOOKMARK' && id === 'life1-1'),
+        read: () => client.events.filter(({ event, id }) => event === 'BOOKMARK' && id === 'life1-2'),
         until: (bookmarks) => bookmarks.length === count,
       });
     }
@@ -117,7 +117,7 @@ describe('a watch of the memberlist', () => {
     await toldBy(client, 2);
     await app.close();
     expect(await toldBy(client, 3)).toContain('ENDED shutdown');
-    expect(client.lastEventId).toBe('life1-0');
+    expect(client.lastEventId).toBe('life1-1');
   });
 
   it.each(['yes', 'TRUE', '', 'true&watch=true'])('refuses watch=%s', async (value) => {

@@ -39,7 +39,7 @@ describe('the WebSocket API', () => {
   it('channels: those of a slow client are served in turn', async () => {
     const { port, client } = await connected();
     const decoded = { apiEndpoint: `https://${'a'.repeat(1_900)}.example.com` };
-    port.list = Array.from({ length: 4_000 }, (_, index) => member(`m${1_000 + index}`, { decoded }));
+    port.putAll(Array.from({ length: 4_000 }, (_, index) => member(`m${1_000 + index}`, { decoded })));
     client.subscribe('watch:1');
     client.subscribe('watch:2');
     await client.toldBy('watch:1', 4_001);
