@@ -46,25 +46,25 @@ test('JsonClient: the timeout holds for requests that wait for a connection or a
   expect(responses).toEqual(Array.from({ length: 9 }, () => ({ ok: false, error })));
 });
 
+/** It echoes the first request of each connection, and ends the connection at the second. */
+async function serveOnce(end: (socket: Socket) => unknown) {
+  const used = new WeakSet<Socket>();
+  const state = { proofs: [] as unknown[], endsAll: false };
+  const server = createServer((request, response) => {
+    const { socket, headers } = request;
+    state.proofs.push(headers['dpop']);
+    const isEnded = state.endsAll || used.has(socket);
+    used.add(socket);
+    void text(request).then((body) => (isEnded ? end(socket) : response.end(body || '{}')));
+  });
+  const ended = new AbortController();
+  onTestFinished(() => ended.abort());
+  const url = `http://${await listen(server)}`;
+  return { state, url, ended: ended.signal, client: new JsonClient({ server: new URL(url) }, ended.signal) };
+}
+
 describe('JsonClient: a server that ends a kept connection', () => {
   const POST = { method: 'POST', path: '/', body: { name: 'a' } } as const;
-
-  /** It echoes the first request of each connection, and ends the connection at the second. */
-  async function serveOnce(end: (socket: Socket) => unknown) {
-    const used = new WeakSet<Socket>();
-    const state = { proofs: [] as unknown[], endsAll: false };
-    const server = createServer((request, response) => {
-      const { socket, headers } = request;
-      state.proofs.push(headers['dpop']);
-      const isEnded = state.endsAll || used.has(socket);
-      used.add(socket);
-      void text(request).then((body) => (isEnded ? end(socket) : response.end(body || '{}')));
-    });
-    const ended = new AbortController();
-    onTestFinished(() => ended.abort());
-    const url = `http://${await listen(server)}`;
-    return { state, url, ended: ended.signal, client: new JsonClient({ server: new URL(url) }, ended.signal) };
-  }
 
   test.each([
     ['closes', (socket: Socket) => socket.end()],
