@@ -1,8 +1,8 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-const realProcesses = { globalSetup: ['test/helpers/build-once.ts'], testTimeout: 60_000, hookTimeout: 60_000 };
 // Timeouts only end tests that hang. They exceed the deadline of a wait, whose error says more.
+const realProcesses = { globalSetup: ['test/helpers/build-once.ts'], testTimeout: 600_000, hookTimeout: 600_000 };
 const quick = {
   isolate: false,
   maxWorkers: 3,
@@ -27,14 +27,12 @@ const pure = [
   'test/unit/{architecture,base,bench,docs,e2e,gossip,sim,store}/**/*.test.ts',
   'test/property/{fingerprint,store,yaml-writer}.test.ts',
 ];
-// Their hooks remove whole installations, which takes minutes on some disks.
-const slow = { ...realProcesses, testTimeout: 600_000, hookTimeout: 600_000 };
 /** Load tests: they take the whole machine, or judge how a process copes with load. */
 const slowAlone = [
   'test/attacks/floods.test.ts',
   'test/slow/{bench,fifty,guard,links,release-files,signed-floods,starved,watchers}.test.ts',
 ];
-const endToEnd = { globalSetup: ['test/e2e/lab/global-setup.ts'], testTimeout: 900_000, hookTimeout: 60_000 };
+const endToEnd = { globalSetup: ['test/e2e/lab/global-setup.ts'], testTimeout: 900_000, hookTimeout: 600_000 };
 
 /** The longest files of each suite, as `.ci/run` lists them. If one starts late, a core idles until it ends. */
 const longest = [
@@ -86,8 +84,8 @@ export default defineConfig({
           name: 'integration',
           include: ['test/integration/**/*.test.ts'],
           exclude: thorough,
-          ...realProcesses,
           ...quick,
+          ...realProcesses,
           sequence: { groupOrder: 0 },
         },
       },
@@ -98,9 +96,11 @@ export default defineConfig({
         test: {
           name: 'processes',
           include: ['test/processes/**/*.test.ts'],
-          ...realProcesses,
           ...quick,
+          ...realProcesses,
           maxWorkers: 4,
+          // Of the tests in a file. With more, dozens of agents start at once, and miss their own deadlines.
+          maxConcurrency: 3,
           sequence: { groupOrder: 1 },
         },
       },
@@ -130,8 +130,6 @@ export default defineConfig({
           name: 'browser',
           include: ['test/browser/**/*.test.ts'],
           ...realProcesses,
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
           sequence: { groupOrder: 6 },
         },
       },
@@ -141,8 +139,6 @@ export default defineConfig({
           include: ['test/kubernetes/**/*.test.ts'],
           ...realProcesses,
           globalSetup: [...realProcesses.globalSetup, 'test/kubernetes/tools.ts'],
-          testTimeout: 120_000,
-          hookTimeout: 600_000,
           // They often wait for a token to expire or a timeout.
           maxWorkers: 3,
           sequence: { groupOrder: 7 },
@@ -166,7 +162,7 @@ export default defineConfig({
           name: 'slow',
           include: ['test/{slow,attacks}/**/*.test.ts'],
           exclude: slowAlone,
-          ...slow,
+          ...realProcesses,
           sequence: { groupOrder: 2 },
         },
       },
@@ -175,7 +171,7 @@ export default defineConfig({
           name: 'thorough',
           include: thorough,
           ...quick,
-          ...slow,
+          ...realProcesses,
           maxWorkers: 2,
           sequence: { groupOrder: 2 },
         },
@@ -184,7 +180,7 @@ export default defineConfig({
         test: {
           name: 'slow-alone',
           include: slowAlone,
-          ...slow,
+          ...realProcesses,
           fileParallelism: false,
           sequence: { groupOrder: 3 },
         },

@@ -29,7 +29,7 @@ const PAGE = 'guides/operate-a-fleet.md';
 const PREPARE = 'Prepare for upgrades through Muster';
 const UPGRADE = 'Upgrade a cluster';
 /** Of the first certificates. The fleet must be installed, renewed and upgraded in this time; a slow machine begins again with the next. */
-const LIFETIMES_MS = [150_000, 400_000];
+const LIFETIMES_MS = [200_000, 400_000];
 const CHART = 'deploy/helm/muster';
 const AUTH_SERVER = '--set kubernetes.authServer.enabled=true';
 const ROLLING = '--set kubernetes.rollingUpdate=true';

@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { createInterface, type Interface } from 'node:readline';
 import { eventually } from './eventually.ts';
 import { MetricsText } from './metrics-text.ts';
-import { HANG_MS } from './patience.ts';
+import { HANG_MS, START_MS } from './patience.ts';
 import { type Exit, exitOf, type ProgramOptions, startMuster } from './program.ts';
 
 const LOG_LINES_SHOWN = 30;
@@ -128,7 +128,7 @@ export class AgentProcess {
   }
 
   /** Waits for the `ready` line. */
-  async ready(deadlineMs = HANG_MS): Promise<this> {
+  async ready(deadlineMs = START_MS): Promise<this> {
     await eventually({
       what: `${this.id} is ready`,
       deadlineMs,

@@ -1,5 +1,5 @@
 import { eventually } from './eventually.ts';
-import { HANG_MS } from './patience.ts';
+import { HANG_MS, START_MS } from './patience.ts';
 import { type Exit, exitOf, type ProgramOptions, startMuster } from './program.ts';
 
 const AUTH_SERVER = ['auth-server', '--auth-bind', '127.0.0.1:0', '--log-format', 'json'];
@@ -36,6 +36,7 @@ export class AuthProcess {
   async ready(): Promise<this> {
     await eventually({
       what: this.#hasAgent ? 'the auth server and the agent are ready' : 'the auth server is ready',
+      deadlineMs: START_MS,
       read: () => this.address,
       until: (address) => address !== undefined && (!this.#hasAgent || this.output.includes('"gossipAddress"')),
       show: () => this.output,

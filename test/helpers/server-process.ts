@@ -1,5 +1,6 @@
 import { onTestFinished } from 'vitest';
 import { eventually } from './eventually.ts';
+import { START_MS } from './patience.ts';
 import { endProcess, type ProgramOptions, startMuster } from './program.ts';
 
 export interface StartedServer {
@@ -22,7 +23,7 @@ export async function startServer(
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: string) => (output += text));
   const addressIn = (): string | undefined => /"(?:http|auth)Address":"([^"]+)".*"msg":"ready"/.exec(output)?.[1];
   const until = (): boolean => addressIn() !== undefined || child.exitCode !== null;
-  await eventually({ what: `${command} is ready`, read: () => output, until });
+  await eventually({ what: `${command} is ready`, deadlineMs: START_MS, read: () => output, until });
   const address = addressIn();
   if (address === undefined) throw new Error(`${command} has ended: ${output}`);
   return { address, output };

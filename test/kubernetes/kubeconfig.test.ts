@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { allHealthy } from '../helpers/agent-process.ts';
 import { type Agents, agentsOf } from '../helpers/agents.ts';
 import { FakeHub, HUB_TOKEN } from '../helpers/fake-hub.ts';
+import { HANG_MS } from '../helpers/patience.ts';
 import { runMuster } from '../helpers/program.ts';
 
 const run = promisify(execFile);
@@ -42,7 +43,7 @@ async function meshOf(agents: Agents): Promise<Readonly<Record<string, string>>>
     ...others.map(async (name) => agents.start(name, ...join, ...endpoint(name))),
     agents.start('silent', ...join),
   ]);
-  await seed.waitFor(allHealthy(...NAMES, 'silent'), 10_000, 'all');
+  await seed.waitFor(allHealthy(...NAMES, 'silent'), HANG_MS, 'all');
   return { MUSTER_HTTP: `http://${seed.http}` };
 }
 
@@ -100,7 +101,7 @@ test('kubectl reaches a cluster with its published certificate authority, until 
   const other = await agents.start('other', ...fast, '--join', first.gossip, ...flags);
   await first.waitFor(
     (members) => members.some(({ state }) => 'certificateAuthority' in state),
-    10_000,
+    HANG_MS,
     'the certificate authority',
   );
 

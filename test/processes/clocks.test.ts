@@ -24,9 +24,7 @@ const succeeds = (stderr: string) => ({ code: 0, stderr: expect.stringContaining
 /** Rounded to ten minutes. */
 const minutesAgo = (time = 0): number => Math.abs(Math.round((Date.now() - time) / MINUTE_MS / 10) * 10);
 
-it('clocks: commands name a wrong clock, work in spite of it, and date nothing by it', {
-  timeout: 6 * HANG_MS,
-}, async () => {
+it('clocks: commands name a wrong clock, work in spite of it, and date nothing by it', async () => {
   const { mesh, profiles, muster, login, eu, kiosk } = await startTunnelMesh((machine, started) => ({
     NODE_OPTIONS,
     CLOCK_FILE: started.path(`${machine}.clock`),
@@ -92,9 +90,7 @@ it('clocks: commands name a wrong clock, work in spite of it, and date nothing b
   expect(sessions()).toEqual([0, 0]);
 });
 
-it('clocks: a login at a provider that sets nbf, and what follows it', {
-  timeout: 3 * HANG_MS,
-}, async () => {
+it('clocks: a login at a provider that sets nbf, and what follows it', async () => {
   const home = await mkdtemp(join(tmpdir(), 'muster-clocks-'));
   onTestFinished(async () => rm(home, { recursive: true }));
   const saved = async (name: string, content: unknown): Promise<string> => {

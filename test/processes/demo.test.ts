@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, type TestContext, test } from 'vitest';
 import { eventually } from '../helpers/eventually.ts';
+import { START_MS } from '../helpers/patience.ts';
 import { isRunning } from '../helpers/processes.ts';
 import { exitOf, runMuster, startMuster } from '../helpers/program.ts';
 
@@ -42,6 +43,7 @@ class Demo {
   async waitForOutput(what: RegExp): Promise<number> {
     return eventually({
       what: `the demo prints ${what}`,
+      deadlineMs: START_MS,
       read: () => this.stdout,
       until: (text) => what.test(text),
       show: (text) => text + this.stderr,

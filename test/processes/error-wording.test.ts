@@ -8,7 +8,6 @@ import { fetchInfo } from '../../src/remote/agent/agent-api.ts';
 import { AuthApi } from '../../src/remote/auth-server/auth-api.ts';
 import { PolicyServer } from '../../src/remote/auth-server/policy-server.ts';
 import { eventually } from '../helpers/eventually.ts';
-import { HANG_MS } from '../helpers/patience.ts';
 import { startTunnelMesh } from '../helpers/tunnel-mesh.ts';
 
 const REWORDED = { NODE_OPTIONS: `--import=${new URL('../helpers/reword-errors.mjs', import.meta.url).href}` };
@@ -17,9 +16,7 @@ const NEVER = new AbortController().signal;
 
 const failure = (stderr: RegExp | string) => ({ code: 1, stdout: '', stderr: expect.stringMatching(stderr) });
 
-it('error wording: the commands behave the same with another wording of all errors and warnings', {
-  timeout: 6 * HANG_MS,
-}, async () => {
+it('error wording: the commands behave the same with another wording of all errors and warnings', async () => {
   const { profiles, muster, login, eu, kiosk, readiness, revokeKiosk } = await startTunnelMesh((machine) =>
     machine === 'laptop' ? {} : REWORDED,
   );
@@ -73,9 +70,7 @@ it('error wording: the commands behave the same with another wording of all erro
 });
 
 // The patterns are those in the source of ae4f214. The commands of eb0c813 and deddb0c match no sentence of a server.
-it('error wording: the servers keep the sentences that the commands and agents of ae4f214 match', {
-  timeout: 4 * HANG_MS,
-}, async () => {
+it('error wording: the servers keep the sentences that the commands and agents of ae4f214 match', async () => {
   const { mesh, profiles, muster, eu, kiosk, readiness, revokeKiosk } = await startTunnelMesh(() => ({}));
   const { ca = '', user, clusters } = await profiles.of('acme');
   const address = { url: eu.url, mesh: 'acme', id: 'eu', ca };

@@ -109,4 +109,4 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
   expect(await inClone('old', 'invite', 'kiosk', '--outbound')).toMatchObject(warning('kiosk was revoked'));
   await mesh.write('old/policy.key', newUserKey().pem);
   expect(await inClone('old', 'invite', 'lab', '--outbound')).toMatchObject(warning('does not obey policy.key'));
-}, 120_000);
+});

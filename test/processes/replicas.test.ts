@@ -32,7 +32,7 @@ async function post({ http }: AgentProcess, path: string, headers = {}): Promise
   return [response.status, await response.text()];
 }
 
-describe('replicas behind one address', { timeout: 180_000 }, () => {
+describe('replicas behind one address', () => {
   test('are one member through a rollout, a scale-down and a kill, with certificates', async (context) => {
     const agents = agentsOf(context);
     await Promise.all(['peer', 'app'].map(async (id) => agents.certify(id)));

@@ -1,16 +1,29 @@
+import pLimit from 'p-limit';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { eventually } from '../helpers/eventually.ts';
-import { HANG_MS } from '../helpers/patience.ts';
+import { HANG_MS, START_MS } from '../helpers/patience.ts';
 import { isRunning } from '../helpers/processes.ts';
 import { musterThere, Terminal } from '../helpers/terminal.ts';
 
 const UP = '\u001B[A';
 const DOWN = '\u001B[B';
 
-/** Starts a demo with three agents on a terminal, waits until the mesh has formed, and returns the pids of the agents. */
+/** The tests mostly wait, so they run side by side. A start takes all the CPU, so they start one after the other. */
+const inTurn = pLimit(1);
+
+/** Starts a demo on a terminal, and waits until its mesh has formed. */
+async function formedDemo(context: TestContext, nodes: number): Promise<Terminal> {
+  return inTurn(async () => {
+    const terminal = new Terminal(context, musterThere(['demo', '--nodes', String(nodes)]));
+    context.onTestFinished(() => void (isRunning(terminal.pid) && process.kill(terminal.pid, 'SIGKILL')));
+    await terminal.shows(new RegExp(`all ${nodes} clusters see ${nodes} HEALTHY`), START_MS);
+    return terminal;
+  });
+}
+
+/** Starts a demo with three agents, and returns their pids. */
 async function startDemo(context: TestContext): Promise<{ terminal: Terminal; pids: readonly number[] }> {
-  const terminal = new Terminal(context, musterThere(['demo', '--nodes', '3']));
-  await terminal.shows(/all 3 clusters see 3 HEALTHY/, HANG_MS);
+  const terminal = await formedDemo(context, 3);
   const pids: number[] = [];
   for (const [at, name] of ['prod-eu-west', 'prod-us-east', 'prod-ap-tokyo'].entries()) {
     terminal.press(at === 0 ? UP : DOWN);
@@ -18,7 +31,7 @@ async function startDemo(context: TestContext): Promise<{ terminal: Terminal; pi
     pids.push(Number(pid));
   }
   context.onTestFinished(() => {
-    for (const pid of [terminal.pid, ...pids]) if (isRunning(pid)) process.kill(pid, 'SIGKILL');
+    for (const pid of pids) if (isRunning(pid)) process.kill(pid, 'SIGKILL');
   });
   return { terminal, pids };
 }
@@ -76,9 +89,7 @@ describe.concurrent('muster demo on a terminal', () => {
   });
 
   test('cuts the links of the outbound cluster, and restores them', async (context) => {
-    const terminal = new Terminal(context, musterThere(['demo', '--nodes', '4']));
-    context.onTestFinished(() => void (isRunning(terminal.pid) && process.kill(terminal.pid, 'SIGKILL')));
-    await terminal.shows(/all 4 clusters see 4 HEALTHY/, HANG_MS);
+    const terminal = await formedDemo(context, 4);
     await terminal.shows(/prod-sa-paulo only dials out, reached via \S+ and /, HANG_MS);
     await press(terminal, '4', /prod-sa-paulo: its page is/);
     await press(terminal, 'c', /s after the cut: prod-sa-paulo is SUSPECTED_DEAD everywhere/);

@@ -76,7 +76,6 @@ describe('the npm package', () => {
     expect((await agent.get(MEMBERLIST)).status).toBe(200);
     await eventually({
       what: 'a span of the request arrives',
-      deadlineMs: 10_000,
       read: () => collector.spans.map(({ attributes }) => attributes['http.route']),
       until: (routes) => routes.includes(MEMBERLIST),
     });

@@ -2,10 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { type AgentProcess, allHealthy, type LogLine } from '../helpers/agent-process.ts';
 import { InvitedMesh } from '../helpers/invited-mesh.ts';
+import { HANG_MS } from '../helpers/patience.ts';
 import type { ProgramOptions } from '../helpers/program.ts';
 import { programOf, upgradedReleases } from '../helpers/release.ts';
 
-const SEEN_MS = 10_000;
 /** Longer than it takes to suspect a member. */
 const SUSPICION_MS = 7_000;
 const METADATA = '/api/v1alpha1/local/metadata';
@@ -34,7 +34,7 @@ test.for(upgradedReleases())(
           (members) =>
             allHealthy(...IDS)(members) &&
             members.every(({ id, state: { labels } }) => labels['home'] === id && labels['step'] === step),
-          SEEN_MS,
+          HANG_MS,
           `all labels of the step "${step}"`,
         );
       }

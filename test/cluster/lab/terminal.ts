@@ -37,7 +37,8 @@ export class Terminal {
     symlinkSync(resolve('dist/src/cli/main.js'), join(bin, 'muster'));
     symlinkSync(resolve('deploy'), join(folder, 'deploy'));
     writeFileSync(join(folder, '.npmrc'), 'update-notifier=false\n');
-    return new Terminal(folder, { HOME: folder, PATH: `${bin}:${process.env['PATH']}` });
+    // Helm and kubectl live briefly, so collecting garbage at Go's default rate only costs time.
+    return new Terminal(folder, { HOME: folder, PATH: `${bin}:${process.env['PATH']}`, GOGC: '400' });
   }
 
   /** The same folder with more variables. */
