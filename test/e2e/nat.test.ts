@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { eventually } from '../helpers/eventually.ts';
 import { labOf } from './lab/lab.ts';
 import { keepUp, lasting } from './lab/lengths.ts';
 import { isOverdue, socketsOf } from './lab/sockets.ts';
@@ -22,5 +23,11 @@ test('NAT drops or resets idle flows: the log stays quiet, no handshake fails, a
   expect(await failures()).toStrictEqual(failuresBefore);
   const sockets = lab.hosts.flatMap(socketsOf);
   expect(socketsBefore.filter((ends) => !sockets.some((socket) => socket.ends === ends))).not.toStrictEqual([]);
-  expect(sockets.filter((socket) => !socket.hasTimer || isOverdue(socket))).toStrictEqual([]);
+  expect(sockets.filter(isOverdue)).toStrictEqual([]);
+  // The kernel lists a connection before the agent has accepted it.
+  await eventually({
+    what: 'all connections have keepalive',
+    read: () => lab.hosts.flatMap(socketsOf).filter(({ hasTimer }) => !hasTimer),
+    until: (without) => without.length === 0,
+  });
 });

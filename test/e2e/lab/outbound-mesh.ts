@@ -18,6 +18,10 @@ const ON_443 = ['--gossip-port=443', '--gossip-bind-port=7946', '--auth-port=443
 /** So long before and after a late cycle, a call may miss its deadline for lack of CPU. */
 const BUSY_MS = 10_000;
 
+const isMissedDeadline = ({ code = '', cause, reason = cause }: LogLine): boolean =>
+  code === 'REACHABILITY_CHANGED' ||
+  (code.endsWith('LINK_FAILED') && /^no answer (?:within|in time)/.test(String(reason)));
+
 export interface Layout {
   readonly relays: number;
   /** Reachable members that do not relay. Default: none. */
@@ -179,7 +183,7 @@ export class OutboundMesh {
   logSince(moment: number, hosts = this.members): readonly string[] {
     const lateAt = this.lab.record.lines('LATE_CYCLE', 0).map(writtenAt);
     const isLateCall = (line: LogLine): boolean =>
-      line.code === 'REACHABILITY_CHANGED' && lateAt.some((at) => Math.abs(at - writtenAt(line)) < BUSY_MS);
+      isMissedDeadline(line) && lateAt.some((at) => Math.abs(at - writtenAt(line)) < BUSY_MS);
     return hosts.flatMap((host) => {
       const lines = this.agent(host).steadyLog.filter((line) => writtenAt(line) >= moment && !isLateCall(line));
       return lines.map((line) => `${host.name}: ${JSON.stringify(line)}`);
