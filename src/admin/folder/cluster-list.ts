@@ -1,31 +1,19 @@
-import { isDeepStrictEqual } from 'node:util';
-import { type Document, isCollection, isMap, isNode, isScalar, isSeq, type Node, visit, type YAMLMap } from 'yaml';
 import * as z from 'zod';
 import { type NodeId, nodeId } from '../../base/brands.ts';
 import { MAX_LABELS } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { ExplainedError, nearest, quote, short } from '../../base/text.ts';
+import { nearest, quote, short } from '../../base/text.ts';
 import { isPlaceholder, LABELS } from '../../config/kinds.ts';
 import { splitAtCommas } from '../../config/layer.ts';
 import { listUntilProblem } from '../../config/list-shape.ts';
 import { given } from '../../config/read.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { withPlainSpaces } from '../../config/typography.ts';
-import { contentOf, lineOf, parseYaml, parseYamlWithProblems } from '../../config/yaml.ts';
+import { contentOf, lineOf, parseYamlWithProblems } from '../../config/yaml.ts';
 import { upToMistake } from '../../config/yaml-head.ts';
-import { quoteAmbiguousTexts, stringifyYaml } from '../../config/yaml-writer.ts';
 import { formatHostPort, parseHostPort, parseTarget } from '../../net/address.ts';
 import { parsePublicKey } from '../../security/user-key.ts';
-import { CLUSTER_LIST } from './files.ts';
 import { parseMeshName } from './mesh-name.ts';
-import { keepAsComment } from './unread.ts';
-
-/** Scripts read the times of this file with line tools, and all releases write them without quotes. */
-const QUOTING = { hasPlainTimes: true };
-
-const HEADER = `# The clusters that were invited to this mesh. "muster invite" gives their addresses to each further cluster.
-# "muster remove ID" deletes a cluster here.
-`;
 
 const TIME_RULE = 'must be a time with its zone, such as 2030-01-31T12:00:00Z';
 const PORT_RULE = 'must be a number from 1 to 65535';
@@ -33,9 +21,7 @@ const PORT_RULE = 'must be a number from 1 to 65535';
 /** The keys that only a reachable cluster has, beside `address`. */
 const REACHABLE_KEYS = ['authPort', 'authHost', 'gossipBindPort', 'authBindPort', 'noRelay'] as const;
 /** The keys that have a default, or that an invitation may take away. */
-const OPTIONAL_KEYS = [...REACHABLE_KEYS, 'outbound', 'relays'] as const;
-/** The keys whose lines have no comment, because scripts read them with line tools. No more than three in a row can equal those of another entry. */
-const PLAIN_KEYS = new Set(['id', 'address', 'authPort', 'outbound', 'notBefore', 'notAfter', 'renewedAt', 'revoked']);
+export const OPTIONAL_KEYS = [...REACHABLE_KEYS, 'outbound', 'relays'] as const;
 
 /** A cluster in the list. It has either `address` and `authPort`, or `outbound`. */
 export interface InvitedCluster {
@@ -126,13 +112,12 @@ export const labelsShape = z
   .transform((labels) => (labels.length > 0 ? Object.fromEntries(labels) : undefined));
 
 /** The keys whose invalid values leave the list valid. */
-const LENIENT_KEYS: Readonly<Record<string, z.ZodType>> = {
+export const LENIENT_KEYS: Readonly<Record<string, z.ZodType>> = {
   revoked: switchShape,
   policyKeys: policyKeysShape,
   labels: labelsShape,
   renewedAt: timeShape,
 };
-const WRITTEN = z.object({ clusters: z.array(z.record(z.string(), z.unknown())) });
 
 const clusterKeys = {
   id: idShape,
@@ -231,147 +216,6 @@ export function parseClusterList(whole: string): Result<ClusterList, string> {
   return err(
     `is damaged: line ${line}: ${subject} ${document.hasIn(path) || path.length === 0 ? message : 'is missing'}${got}`,
   );
-}
-
-export function formatClusterList(list: ClusterList): string {
-  return HEADER + stringifyYaml(list, QUOTING);
-}
-
-/**
- * Writes changed, new or deleted clusters into the text of a list. The comments and keys that the user has added stay.
- *
- * @param wanted the list with these changes
- * @param changed the id of the cluster; default: all
- * @throws {ExplainedError} if they cannot stay
- */
-export function editClusterList(text: string, wanted: ClusterList, changed?: string): string {
-  // Through a YAML anchor, the edit could change other clusters too.
-  for (const keepsAliases of [true, false]) {
-    const edited = editedText(text, wanted, changed, keepsAliases);
-    if (isDeepStrictEqual(parseClusterList(edited), ok(wanted))) return edited;
-  }
-  throw new ExplainedError(
-    `${CLUSTER_LIST} can not be changed without losing a part of it: write each cluster as a plain map`,
-  );
-}
-
-/** Its syntax tree is garbage before the result is parsed. */
-function editedText(text: string, wanted: ClusterList, changed: string | undefined, keepsAliases: boolean): string {
-  const parsed = parseYaml(withPlainSpaces(text));
-  if (!parsed.ok) return text;
-  const content = contentOf(parsed.value, { asText: true });
-  const written = WRITTEN.safeParse(content.ok && content.value).data?.clusters ?? [];
-  const writtenById = new Map(written.map((entry) => [entry['id'], entry]));
-  const document: Document = parsed.value;
-  // Written as a number, `0123` would become `123`.
-  visit(document, {
-    Scalar(_, scalar) {
-      if (typeof scalar.value === 'number' && String(scalar.value) !== scalar.source) scalar.value = scalar.source;
-    },
-  });
-  if (!keepsAliases) expandAliases(document);
-  const clusters = document.get('clusters', true);
-  if (isSeq(clusters)) {
-    if (changed !== undefined && !wanted.clusters.some(({ id }) => id === changed)) {
-      clusters.items = clusters.items.filter((item) => !isMap(item) || String(item.get('id')) !== changed);
-    }
-    for (const [at, cluster] of wanted.clusters.entries()) {
-      if (changed !== undefined && cluster.id !== changed) continue;
-      const former = clusters.items[at];
-      if (isMap(former)) editCluster(document, former, cluster, writtenById.get(cluster.id) ?? {});
-      else clusters.set(at, entryNode(document, cluster));
-    }
-    clusters.flow = false;
-  } else {
-    const { comment = null, commentBefore = null } = isNode(clusters) ? clusters : {};
-    const entries = wanted.clusters.map((cluster) => entryNode(document, cluster));
-    document.set('clusters', Object.assign(document.createNode(entries), { comment, commentBefore }));
-  }
-  quoteAmbiguousTexts(document, QUOTING);
-  return document.toString({ lineWidth: 0, verifyAliasOrder: false });
-}
-
-/** Replaces each alias and merge key by a copy of what it stands for. */
-function expandAliases(document: Document): void {
-  visit(document, {
-    Alias(_, alias) {
-      const { comment = null, commentBefore = null } = alias;
-      const copy = alias.resolve(document)?.clone();
-      return isNode(copy) ? Object.assign(copy, { comment, commentBefore, anchor: undefined }) : undefined;
-    },
-  });
-  visit(document, {
-    Map(_, map) {
-      for (let merged = map.get('<<'); isCollection(merged); merged = map.get('<<')) {
-        map.delete('<<');
-        const pairs = (isSeq(merged) ? merged.items : [merged]).flatMap((each) => (isMap(each) ? each.items : []));
-        for (const pair of pairs) if (!map.has(pair.key)) map.items.push(pair);
-      }
-    },
-  });
-}
-
-/** @param written the values of the entry as texts, also those that are invalid */
-function editCluster(
-  document: Document,
-  former: YAMLMap,
-  cluster: InvitedCluster,
-  written: Readonly<Record<string, unknown>>,
-): void {
-  const isUnread = (key: string): boolean => LENIENT_KEYS[key]?.nullish().safeParse(written[key]).success === false;
-  for (const key of ['address', 'secretName', 'renewedAt', ...OPTIONAL_KEYS] as const)
-    if (cluster[key] === undefined && !isUnread(key)) former.delete(key);
-  if (cluster.revoked === undefined && /^true$/i.test(String(former.get('revoked')))) former.delete('revoked');
-  const hasLabels = Boolean(written['labels']) && !isUnread('labels');
-  if (hasLabels) editLabels(document, former, labelsShape.parse(written['labels']), cluster.labels);
-  for (const [key, value] of Object.entries(cluster)) {
-    if (key === 'labels' && hasLabels) continue;
-    if (isUnread(key)) keepAsComment(former, key, former.get(key, true));
-    // A new list would lose the comments of the old one.
-    const old = former.get(key);
-    if (isCollection(old) && isDeepStrictEqual(old.toJSON(), value)) continue;
-    const node = valueNode(document, cluster.id, key, value, former.flow);
-    // After a merge, a new last line could belong to the entry that another branch has appended.
-    if (!former.has(key)) former.items.splice(Math.max(1, former.items.length - 1), 0, document.createPair(key, node));
-    // A scalar keeps its node, and with it its comment.
-    else former.set(key, typeof value !== 'object' && isScalar(former.get(key, true)) ? value : node);
-  }
-}
-
-/** Changes single labels, so that comments and invalid entries stay. */
-function editLabels(
-  document: Document,
-  entry: YAMLMap,
-  read: InvitedCluster['labels'] = {},
-  wanted: InvitedCluster['labels'] = {},
-): void {
-  const labels = entry.get('labels');
-  if (!isMap(labels)) return;
-  // YAML reads a key such as `True` as no text.
-  const pairs = new Map(labels.items.map((pair) => [isScalar(pair.key) ? pair.key.source : undefined, pair]));
-  for (const name of Object.keys(read)) if (!Object.hasOwn(wanted, name)) labels.delete(pairs.get(name)?.key);
-  for (const [name, value] of Object.entries(wanted)) {
-    if (read[name] === value) continue;
-    const pair = pairs.get(name);
-    if (pair === undefined) labels.items.push(document.createPair(name, value));
-    else pair.value = Object.assign(document.createNode(value), isNode(pair.value) && { comment: pair.value.comment });
-  }
-  if (labels.items.length === 0) entry.delete('labels');
-}
-
-function entryNode(document: Document, cluster: InvitedCluster): Node {
-  const pairs = Object.entries(cluster).filter(([, value]) => value !== undefined);
-  return document.createNode(new Map(pairs.map(([key, value]) => [key, valueNode(document, cluster.id, key, value)])));
-}
-
-/**
- * If two branches each append an entry, Git keeps only one copy of their common last lines, and of four common lines in a row. So a
- * value takes one line, which ends with the id.
- */
-function valueNode(document: Document, id: string, key: string, value: unknown, isInBraces = false): Node {
-  const node = document.createNode(value, { flow: true });
-  if (!(isInBraces || PLAIN_KEYS.has(key))) node.comment = ` ${id}`;
-  return node;
 }
 
 /** The list as one cluster may see it: without the others that are revoked. */

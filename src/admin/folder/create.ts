@@ -5,7 +5,6 @@ import { printable, rawMessageOf, short } from '../../base/text.ts';
 import { MAX_BYTES } from '../../files/limits.ts';
 import { readIfExists } from '../../files/read.ts';
 import type { KeyedCertificate } from '../../security/authority.ts';
-import { formatClusterList } from './cluster-list.ts';
 import {
   ADMINS,
   CA_CERTIFICATE,
@@ -16,6 +15,7 @@ import {
   PUBLIC_VALUES,
   REMOVALS,
 } from './files.ts';
+import { formatClusterList } from './list-text.ts';
 
 /** It lists what may be committed, because the file of an invitation has private keys and can have any name. */
 const IGNORED = `# Keys and the files of "muster invite" are secret, so Git ignores all but these files. Add a line for each file of your own.

@@ -10,8 +10,9 @@ import { conflictProblem, sidesOf } from '../../files/merge-conflict.ts';
 import { readIfExists, readSmallFile } from '../../files/read.ts';
 import { replaceLocked } from '../../files/write.ts';
 import { type AdminInvocation, resultOf } from '../invocation.ts';
-import { type ClusterList, editClusterList, type InvitedCluster, parseClusterList } from './cluster-list.ts';
+import { type ClusterList, type InvitedCluster, parseClusterList } from './cluster-list.ts';
 import { CLUSTER_LIST, readRequired } from './files.ts';
+import { editClusterList } from './list-text.ts';
 import { warnOfSlips } from './list-warnings.ts';
 
 /**

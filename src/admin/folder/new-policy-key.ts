@@ -9,9 +9,10 @@ import { replaceLocked } from '../../files/write.ts';
 import { createKeyFile } from '../../login/credentials/key-file.ts';
 import { newUserKey } from '../../security/user-key.ts';
 import { type AdminInvocation, resultOf } from '../invocation.ts';
-import { editClusterList, type InvitedCluster, parseClusterList } from './cluster-list.ts';
+import { type InvitedCluster, parseClusterList } from './cluster-list.ts';
 import { CLUSTER_LIST, folderHas, isTeamFolder, NEXT_POLICY_KEY, POLICY_KEY } from './files.ts';
 import { keysInFolder } from './keys.ts';
+import { editClusterList } from './list-text.ts';
 import { warnOfSlips } from './list-warnings.ts';
 
 /** The folder of a mesh, or a file for a mesh without one. */

@@ -12,9 +12,10 @@ import { whileLocked } from '../../files/lock.ts';
 import { readIfExists } from '../../files/read.ts';
 import { replaceLocked } from '../../files/write.ts';
 import type { Revocation } from '../../policy/revocation.ts';
-import { editClusterList, parseClusterList } from './cluster-list.ts';
+import { parseClusterList } from './cluster-list.ts';
 import { CLUSTER_LIST, REMOVALS } from './files.ts';
 import { formatJsonList, parseJsonList } from './json-list.ts';
+import { editClusterList } from './list-text.ts';
 import { deleteRecorded } from './recorded-certificates.ts';
 
 const SECOND_MS = 1_000;

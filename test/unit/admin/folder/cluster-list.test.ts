@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type ClusterList, editClusterList, parseClusterList } from '../../../../src/admin/folder/cluster-list.ts';
+import { type ClusterList, parseClusterList } from '../../../../src/admin/folder/cluster-list.ts';
+import { editClusterList } from '../../../../src/admin/folder/list-text.ts';
 
 const TIMES = 'notBefore: 2030-01-01T00:00:00Z, notAfter: 2031-01-01T00:00:00Z';
 const textWith = (keys: string): string => `mesh: 1001
