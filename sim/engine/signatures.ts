@@ -1,6 +1,6 @@
-import { unixMillis } from '../../src/base/brands.ts';
+import { type NodeId, type UnixMillis, unixMillis } from '../../src/base/brands.ts';
 import type { Effect } from '../../src/gossip/contract/effect.ts';
-import type { ExchangeId, Input } from '../../src/gossip/contract/input.ts';
+import type { ExchangeId, Input, SignablePeriod } from '../../src/gossip/contract/input.ts';
 import type { Delta } from '../../src/store/delta.ts';
 import type { MemberRecord } from '../../src/store/record.ts';
 import { NONCE_BYTES } from '../../src/wire/limits.ts';
@@ -10,13 +10,18 @@ import { EPOCH } from './node-clock.ts';
 const DAY_MS = 86_400_000;
 /** When the certificates of all members are valid. */
 export const VALIDITY = { from: unixMillis(EPOCH - DAY_MS), to: unixMillis(EPOCH + 90 * DAY_MS) };
+const NO_BYTES = { certificate: new Uint8Array(), signature: new Uint8Array() };
 
 /**
  * Stands for the certificates of a mesh: what a member has not signed is dropped, as by the runtime (docs/protocol/signatures.md). A set of all
  * signed contents replaces the cryptography.
  */
 export class Signatures {
-  readonly #signed = new Set<string>();
+  /** Each signed content, with the start of the certificate that has signed it first. */
+  readonly #signed = new Map<string, UnixMillis>();
+  /** For each node, the starts of the newer certificates that it knows, its own among them. */
+  readonly #newest = new WeakMap<NodeProcess, Map<NodeId, UnixMillis>>();
+  readonly #ids = new WeakMap<NodeProcess, NodeId>();
   /** A node offers its record after every step, mostly the same one. */
   readonly #offered = new WeakSet<MemberRecord>();
   /** The signatures that prove the pending probes of each node. */
@@ -24,10 +29,20 @@ export class Signatures {
   #probes = 0;
 
   /** A node signs its own record. The signature counts only if the certificate is valid at the time that the version names. */
-  sign(own: MemberRecord | undefined): void {
-    if (own === undefined || this.#offered.has(own)) return;
+  sign(life: NodeProcess, own: MemberRecord | undefined): void {
+    if (own === undefined) return;
+    this.#ids.set(life, own.id);
+    if (this.#offered.has(own)) return;
     this.#offered.add(own);
-    if (own.version >= VALIDITY.from && own.version <= VALIDITY.to) this.#signed.add(contentOf(own));
+    const [content, isValid] = [contentOf(own), own.version >= VALIDITY.from && own.version <= VALIDITY.to];
+    if (isValid && !this.#signed.has(content)) this.#signed.set(content, this.#newestAt(life, own.id));
+  }
+
+  /** Gives a node its member's next key. Records with the previous one are refused where it is known, but connections stay open. */
+  replaceKey(life: NodeProcess, id: NodeId): SignablePeriod {
+    const from = unixMillis(this.#newestAt(life, id) + 1);
+    this.#learn(life, id, from);
+    return { ...VALIDITY, from };
   }
 
   /** Adds a number to each probe, and the signature of the member that was reached to the answer. */
@@ -49,9 +64,9 @@ export class Signatures {
     switch (input.kind) {
       case 'diffReceived':
       case 'heartbeatAnswered':
-        return { ...input, message: { ...input.message, delta: this.#provenOf(input.message.delta) } };
+        return { ...input, message: { ...input.message, delta: this.#provenOf(life, input.message.delta) } };
       case 'diffAnswered':
-        return { ...input, message: { ...input.message, delta: this.#provenOf(input.message.delta) } };
+        return { ...input, message: { ...input.message, delta: this.#provenOf(life, input.message.delta) } };
       case 'probeAnswered': {
         const { exchange, message } = input;
         const expected = this.#expected.get(life)?.get(exchange);
@@ -63,8 +78,26 @@ export class Signatures {
     }
   }
 
-  #provenOf(delta: Delta): Delta {
-    return delta.filter((record) => this.#signed.has(contentOf(record)));
+  #provenOf(life: NodeProcess, delta: Delta): Delta {
+    return delta.flatMap((record) => {
+      const [issuedAt, newest] = [this.#signed.get(contentOf(record)), this.#newestAt(life, record.id)];
+      if (issuedAt === undefined) return [];
+      if (issuedAt === newest) return record;
+      if (record.id === this.#ids.get(life)) {
+        return record.provenBy({ ...NO_BYTES, ...(issuedAt < newest ? { isReplaced: true } : { issuedAt }) });
+      }
+      if (issuedAt < newest) return [];
+      this.#learn(life, record.id, issuedAt);
+      return record;
+    });
+  }
+
+  #newestAt(life: NodeProcess, id: NodeId): UnixMillis {
+    return this.#newest.get(life)?.get(id) ?? VALIDITY.from;
+  }
+
+  #learn(life: NodeProcess, id: NodeId, issuedAt: UnixMillis): void {
+    this.#newest.set(life, (this.#newest.get(life) ?? new Map<NodeId, UnixMillis>()).set(id, issuedAt));
   }
 }
 

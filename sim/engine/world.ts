@@ -87,7 +87,7 @@ export class World {
   readonly #calls: Calls;
   readonly #links: RelayLinks;
   /** Only in a mesh with certificates. */
-  readonly #signatures: Signatures | undefined;
+  readonly signatures: Signatures | undefined;
   #now = 0;
   #networkChangedAt = 0;
   #lives = 0;
@@ -97,7 +97,7 @@ export class World {
     this.config = options.config;
     this.authors = new Authors(options.config.mesh);
     this.network = new Network(options.latency, seededRandom(options.seed ^ 0x5eed));
-    this.#signatures = options.config.signed === true ? new Signatures() : undefined;
+    this.signatures = options.config.signed === true ? new Signatures() : undefined;
     const shared = {
       network: this.network,
       now: () => this.#now,
@@ -240,7 +240,7 @@ export class World {
         : this.config,
       metadataRules: METADATA_RULES,
       policyKeys: host.policyKeys,
-      identity: { ...identityOf(host), signable: this.#signatures && VALIDITY },
+      identity: { ...identityOf(host), signable: this.signatures && VALIDITY },
       random: seededRandom(this.#options.seed * 7_919 + this.#lives),
       now: host.clock.read(this.#now),
     });
@@ -376,15 +376,15 @@ export class World {
       life.held.push(() => this.#input(host, life, received));
       return;
     }
-    const input = this.authors.received(this.#signatures?.received(life, received) ?? received);
+    const input = this.authors.received(this.signatures?.received(life, received) ?? received);
     const now = host.clock.read(this.#now);
     life.note(input, now.wall, this.config);
     const effects = life.core.handle(input, now);
     if (host.readsStateAfter !== undefined) this.#secretOf(host).writeIfDue(life, this.#now);
     this.trace.add(`${this.#now} ${host.name} ${stepText(input, effects)}`);
-    this.#signatures?.sign(life.core.record(host.id));
+    this.signatures?.sign(life, life.core.record(host.id));
     for (const effect of effects) {
-      const signed = this.#signatures?.sent(host, life, effect) ?? effect;
+      const signed = this.signatures?.sent(host, life, effect) ?? effect;
       for (const forged of host.forger?.twist(life.core, signed) ?? [signed]) {
         for (const twisted of host.liar?.twist(life.core, forged) ?? [forged]) this.#apply(host, life, twisted);
       }

@@ -92,6 +92,11 @@ export class Reloaded<Value> {
     await this.#enqueue();
   }
 
+  /** Loads the value again, without reporting a known problem. */
+  retry(): void {
+    if (!this.#isClosed) void this.#enqueue(this.#problem);
+  }
+
   /** Uses a value that does not come from the files. The source decides whether it outlasts their next change. */
   replace(value: Value): void {
     this.#current = value;
@@ -136,7 +141,7 @@ export class Reloaded<Value> {
       this.#problem = problem;
       this.#stopRetries();
       // The file can become usable without a change: its permissions are corrected, or its certificate becomes valid.
-      if (!this.#isClosed) this.#stopRetries = everySecond(() => void this.#enqueue(problem));
+      if (!this.#isClosed) this.#stopRetries = everySecond(() => this.retry());
       if (problem === reported) return;
       this.#metrics.httpReloads.inc({ what, result: 'failed' });
       this.#logger.error({ ...unusable, problem }, `the ${name} can not be used; its former content stays in use`);

@@ -6,6 +6,7 @@ import { Turns } from '../net/turns.ts';
 import type { Validity } from '../security/certificate.ts';
 import type { Directives } from '../store/directive-set.ts';
 import type { MemberRecord } from '../store/record.ts';
+import { validMetadataOf } from '../wire/metadata.ts';
 import { BootstrapAddresses } from './bootstrap-addresses.ts';
 import { type Clock, systemClock } from './clock.ts';
 import { CoreDriver } from './core-driver.ts';
@@ -65,10 +66,11 @@ export class NodeParts {
     bootstrap.configure(config.gossip.bootstrapPeers);
     const now = (): UnixMillis => this.clock().wall;
     const directives = (): Directives => this.directives.current;
+    const reliesOnSibling = (): boolean => this.#reliesOnSibling;
     const tls =
       sources.cert === undefined
         ? undefined
-        : new MeshTls({ mesh: config.mesh, id: config.nodeId, sources, logger, metrics, now, directives });
+        : new MeshTls({ mesh: config.mesh, id: this.#id, sources, logger, metrics, now, directives, reliesOnSibling });
     this.tls = tls;
     this.driver = new CoreDriver({
       clock: this.clock,
@@ -154,7 +156,17 @@ export class NodeParts {
 
   /** The key of a replaced certificate may be stolen. */
   #noticeOwn(record: MemberRecord): void {
-    if (record.id === this.#id && record.proof?.isReplaced !== true) this.ownRecords.notify(record);
+    if (record.id !== this.#id || record.proof?.isReplaced === true) return;
+    if (record.proof?.issuedAt !== undefined) this.tls?.postponement.noteInUse(record.proof.issuedAt);
+    this.ownRecords.notify(record);
+  }
+
+  /** Only the record of a replica can differ from what the node has observed. */
+  get #reliesOnSibling(): boolean {
+    const { serviceUrl, service } = this.metadata.observations;
+    const record = this.driver.core?.record(this.#id);
+    const published = record && validMetadataOf(record.metadata)?.service;
+    return serviceUrl !== undefined && service?.status !== 'READY' && published?.status === 'READY';
   }
 
   #observeFlag(name: 'hasDuplicate' | 'keepsState', isSet: boolean): void {

@@ -76,6 +76,8 @@ export interface Proof {
   readonly signature: Uint8Array;
   /** The record is this node's own, but its certificate is older than the present one, so the key may be stolen. Never sent. */
   readonly isReplaced?: true;
+  /** The start of the certificate, if the record is this node's own and a sibling has signed it with a newer one. Never sent. */
+  readonly issuedAt?: UnixMillis;
 }
 
 /**

@@ -275,10 +275,10 @@ step('replicas: the changed label has changed once', async () => {
 
 step('replicas: all reload a renewed certificate without a restart', async () => {
   const before = { pods: await web.pods(), gone: shownAsGone().length };
+  // For the next step, which would otherwise wait as long again.
+  await breakServer(before.pods[0]);
   await admin.run(codeBlock(PAGE, 'Change labels and other settings', 'sh', 'invite').replace(' --keep-keys', ''));
   for (const pod of before.pods) await admin.until(`kubectl logs ${pod} --namespace shop -c muster`, /"RELOADED"/);
-  // For the next step. Only now can the other pod vouch for the service, since nobody believes a replaced key.
-  await breakServer(before.pods[0]);
   await delay(DETECTION_MS);
   expect({ pods: await web.pods(), gone: shownAsGone().length }).toEqual(before);
   expect(await member()).toMatchObject({ peerState: 'HEALTHY' });

@@ -12,6 +12,7 @@ interface MeshTlsOptions {
   /** Default: `acme`. */
   readonly mesh?: string;
   readonly now?: () => UnixMillis;
+  readonly reliesOnSibling?: () => boolean;
 }
 
 /** The certificates of a node, without the node. */
@@ -21,6 +22,7 @@ export async function openMeshTls({
   ca,
   mesh = 'acme',
   now = currentTime,
+  reliesOnSibling = () => false,
 }: MeshTlsOptions): Promise<MeshTls> {
   const tls = new MeshTls({
     mesh,
@@ -29,6 +31,7 @@ export async function openMeshTls({
     logger: createLogger({ level: 'silent', format: 'json' }, { write: () => undefined }),
     metrics: createMetrics({ version: 'test', process: false }),
     now,
+    reliesOnSibling,
   });
   await tls.open();
   return tls;

@@ -48,6 +48,20 @@ export class Pods {
     return this;
   }
 
+  replaceKey(pod: string): this {
+    const [{ life }, own] = [this.world.host(pod), this.#own.get(pod)];
+    if (life === undefined || own === undefined) throw new Error(`${pod} does not run with a service`);
+    const signable = this.world.signatures?.replaceKey(life, APP);
+    this.world.send(pod, { kind: 'metadataChanged', metadata: encodeMetadata(own), signable });
+    return this;
+  }
+
+  /** The status of the service in a pod's own list. */
+  statusAt(pod: string): string | undefined {
+    const record = this.world.host(pod).life?.core.record(APP);
+    return record && validMetadataOf(record.metadata)?.service?.status;
+  }
+
   stop(pod: string): this {
     this.world.leave(pod);
     return this;

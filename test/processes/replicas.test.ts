@@ -1,9 +1,13 @@
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { setTimeout as delay } from 'node:timers/promises';
+import { describe, expect, type TestContext, test } from 'vitest';
 import { linesOf } from '../../sim/replay/cli.ts';
 import { replay } from '../../sim/replay/replay.ts';
-import { AgentProcess, allHealthy } from '../helpers/agent-process.ts';
+import { AgentProcess, allHealthy, type MemberJson } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
@@ -11,6 +15,7 @@ import { runMuster } from '../helpers/program.ts';
 import { appIn, deathsSeenBy, expectOneMember, Replicas, SETTLED_MS } from '../helpers/replicas.ts';
 
 const METADATA = '/api/v1alpha1/local/metadata';
+const RELOADED = 'GOSSIP_CERTIFICATE_RELOADED';
 
 /** Waits until all agents show the same version of `app`, and a higher one than `above`. */
 async function commonVersion(all: readonly AgentProcess[], above = 0): Promise<number> {
@@ -32,6 +37,52 @@ async function post({ http }: AgentProcess, path: string, headers = {}): Promise
   return [response.status, await response.text()];
 }
 
+const serviceIn = (members: readonly MemberJson[]) => appIn(members)?.service?.status;
+
+async function untilLogged(agent: AgentProcess, code: string): Promise<void> {
+  await eventually({
+    what: code,
+    deadlineMs: SETTLED_MS,
+    read: () => agent.logged(code),
+    until: ({ length }) => length > 0,
+  });
+}
+
+/** A peer, and a way to start replicas that can each get the member's next key. */
+async function beforeNewKey(context: TestContext) {
+  const agents = agentsOf(context);
+  const [issuer] = await Promise.all([agents.ca, agents.certify('peer')]);
+  const names = [{ type: 6 as const, value: `spiffe://${agents.mesh}/node/app` }];
+  const old = await makeCertificate({ issuer, names });
+  const renewed = await makeCertificate({ issuer, names, from: new Date(Date.now() - 60_000) });
+  const peer = await agents.start('peer');
+  const replicas = await Replicas.open(context, agents);
+  const start = async (...flags: readonly string[]) => {
+    const directory = await agents.directory();
+    // One file with certificate and key, so that both change together.
+    const [file, ca] = [join(directory, 'own'), join(directory, 'ca')];
+    await Promise.all([writeFile(file, `${old.cert}\n${old.key}`), writeFile(ca, issuer.cert)]);
+    const tls = ['--gossip-tls-cert', file, '--gossip-tls-key', file, '--gossip-tls-ca', ca];
+    const agent = await replicas.start('--join', peer.gossip, ...tls, ...flags);
+    return { agent, replaceKey: async () => writeFile(file, `${renewed.cert}\n${renewed.key}`) };
+  };
+  return { peer, replicas, start };
+}
+
+async function withFailingPod(context: TestContext) {
+  const { peer, replicas, start } = await beforeNewKey(context);
+  const server = createServer(({ url = '' }, response) => response.writeHead(Number(url.slice(1))).end());
+  context.onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const pod = async (status: number) => start('--service-url', url, '--service-check-url', `${url}/${status}`);
+  const [working, failing] = [await pod(200), await pod(503)];
+  for (const agent of [peer, working.agent, failing.agent]) {
+    await agent.waitFor((members) => serviceIn(members) === 'READY', SETTLED_MS, 'READY');
+  }
+  return { peer, replicas, working, failing };
+}
+
 describe('replicas behind one address', () => {
   test('are one member through a rollout, a scale-down and a kill, with certificates', async (context) => {
     const agents = agentsOf(context);
@@ -50,40 +101,44 @@ describe('replicas behind one address', () => {
   });
 
   test('share the record while one has a renewed certificate and the other does not yet', async (context) => {
-    const agents = agentsOf(context);
-    const [issuer, directory] = await Promise.all([agents.ca, agents.directory(), agents.certify('peer')]);
-    const names = [{ type: 6 as const, value: `spiffe://${agents.mesh}/node/app` }];
-    const old = await makeCertificate({ issuer, names });
-    const renewed = await makeCertificate({ issuer, names, from: new Date(Date.now() - 60_000) });
-    const peer = await agents.start('peer');
-    const replicas = await Replicas.open(context, agents);
-    // One file with certificate and key, so that both change together.
-    const install = async (name: string, { cert, key }: typeof old): Promise<string> => {
-      await writeFile(join(directory, name), `${cert}\n${key}`);
-      return join(directory, name);
-    };
-    const ca = await install('ca', { cert: issuer.cert, key: '' });
-    const start = async (name: string): Promise<AgentProcess> => {
-      const file = await install(name, old);
-      return replicas.start(
-        '--join',
-        peer.gossip,
-        '--gossip-tls-cert',
-        file,
-        '--gossip-tls-key',
-        file,
-        '--gossip-tls-ca',
-        ca,
-      );
-    };
-    const [early, late] = [await start('early'), await start('late')];
-    const before = await commonVersion([peer, early, late]);
+    const { peer, start } = await beforeNewKey(context);
+    const [early, late] = [await start(), await start()];
+    const all = [peer, early.agent, late.agent];
+    const before = await commonVersion(all);
 
-    await install('early', renewed);
-    const between = await commonVersion([peer, early, late], before);
-    await install('late', renewed);
-    await commonVersion([peer, early, late], between);
-    expect([late.logged('GOSSIP_CERTIFICATE_RELOADED').length, deathsSeenBy(peer)]).toEqual([1, []]);
+    await early.replaceKey();
+    const between = await commonVersion(all, before);
+    await late.replaceKey();
+    await commonVersion(all, between);
+    expect([late.agent.logged(RELOADED).length, deathsSeenBy(peer)]).toEqual([1, []]);
+  });
+
+  test.concurrent.for(['failing', 'working'])(
+    'keep their service READY if the %s pod gets a new key first',
+    { tags: 'full' },
+    async (first, context) => {
+      const { peer, working, failing } = await withFailingPod(context);
+      const statuses = new Set<string | undefined>();
+      for (const pod of first === 'failing' ? [failing, working] : [working, failing]) {
+        await pod.replaceKey();
+        // Longer than the pause before a question and the time for its answer.
+        for (const end = Date.now() + 22_000; Date.now() < end; await delay(100)) {
+          for (const agent of [peer, working.agent, failing.agent]) statuses.add(serviceIn(await agent.memberlist()));
+        }
+      }
+      expect([...statuses]).toEqual(['READY']);
+      expect([working, failing].map(({ agent }) => agent.logged(RELOADED).length)).toEqual([1, 1]);
+    },
+  );
+
+  test.concurrent('end READY and use a postponed key when the working pod dies', { tags: 'full' }, async (context) => {
+    const { peer, replicas, working, failing } = await withFailingPod(context);
+    await failing.replaceKey();
+    await untilLogged(failing.agent, 'GOSSIP_CERTIFICATE_POSTPONED');
+    await replicas.stop(working.agent, 'SIGKILL');
+    await untilLogged(failing.agent, RELOADED);
+    await peer.waitFor((members) => serviceIn(members) !== 'READY', SETTLED_MS, 'the end of READY');
+    expect(deathsSeenBy(peer)).toEqual([]);
   });
 });
 

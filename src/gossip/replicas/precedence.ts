@@ -113,6 +113,11 @@ export class Precedence {
     return isReload ? { claims: ['settings'], asks: [] } : NO_MOVE;
   }
 
+  /** Runs in place of {@link review} while no question would reach a sibling. The replica asks anew afterwards. */
+  pause(): void {
+    for (const topic of this.#waits.keys()) this.#waits.set(topic, { askAt: this.#context.now.monotonic });
+  }
+
   /** Runs once per cycle. Returns undefined if no version is due. */
   review(own: Uint8Array, held: Uint8Array): Move | undefined {
     const steps = TOPICS.map((topic) => ({ topic, step: this.#step(topic, own, held) }));

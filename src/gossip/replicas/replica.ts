@@ -1,4 +1,4 @@
-import { type Millis, millis, type NodeId } from '../../base/brands.ts';
+import { type Millis, millis, type NodeId, type UnixMillis } from '../../base/brands.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import { compareClaims, type HashedClaim, hasOtherMetadata, MemberRecord, sameBytes } from '../../store/record.ts';
 import type { Context } from '../contract/context.ts';
@@ -68,6 +68,8 @@ export class Replica {
   readonly #precedence: Precedence | undefined;
   /** The latest metadata of a sibling, whose paths an outbound replica keeps in the record for some time. */
   #sibling: { readonly metadata: Uint8Array; readonly until: number } | undefined;
+  /** The newest certificate with which a sibling has signed, and since when this replica knows of it. */
+  #siblingKey: { readonly issuedAt: UnixMillis; readonly since: Millis } | undefined;
   #isStopped = false;
   /** What this replica would publish if it had no siblings. */
   #metadata: Uint8Array;
@@ -168,6 +170,10 @@ export class Replica {
    */
   receive(record: MemberRecord, source: NodeId): boolean {
     if (!this.#mayBeOfSibling(record) || record.proof?.isReplaced === true) return false;
+    const issuedAt = record.proof?.issuedAt;
+    if (issuedAt !== undefined && issuedAt > (this.#siblingKey?.issuedAt ?? 0)) {
+      this.#siblingKey = { issuedAt, since: this.#context.now.monotonic };
+    }
     const published = record.with({ state: 'HEALTHY', diedAfter: 0 });
     const order = compareClaims(published, this.#own.record);
     if (order > 0) {
@@ -203,6 +209,10 @@ export class Replica {
 
   /** Runs once per cycle: asks and answers, and publishes this replica's metadata again if the record has differed from them for too long. */
   review(): void {
+    if (this.#awaitsKey) {
+      this.#precedence?.pause();
+      return;
+    }
     const now = this.#context.now.monotonic;
     const { record } = this.#own;
     const disputed = this.#precedence?.disputed(this.#metadata, record.metadata) ?? [];
@@ -219,6 +229,13 @@ export class Replica {
     }
     if (this.#difference?.patience !== patience) this.#difference = { since: now, patience };
     if (now - this.#difference.since >= patience) this.#publishUnlessHeld(this.#merged());
+  }
+
+  /** True while a sibling has a new key that this replica will soon get. Peers refuse its versions, so a missing answer would prove nothing. */
+  get #awaitsKey(): boolean {
+    const [key, own] = [this.#siblingKey, this.#own.signable];
+    if (key === undefined || own === undefined) return false;
+    return key.issuedAt > own.from && this.#context.now.monotonic - key.since < TOLERATED;
   }
 
   /** How long the record may stay as it is; undefined if it agrees with this replica. Notes a disagreement. */

@@ -113,7 +113,7 @@ export class RecordVerifier {
   /** Returns those of the records that are proven, without a limit. */
   async proven(records: readonly MemberRecord[]): Promise<readonly MemberRecord[]> {
     const problems = await this.#problemsOf(records);
-    return records.filter((_, index) => problems[index] === undefined).map((record) => this.#markedIfReplaced(record));
+    return records.filter((_, index) => problems[index] === undefined).map((record) => this.#marked(record));
   }
 
   async #problemsOf(records: readonly MemberRecord[]): Promise<readonly (SignatureRefusal | undefined)[]> {
@@ -183,7 +183,7 @@ export class RecordVerifier {
       } else if (peer.checks < MAX_CHECKS) {
         peer.checks += 1;
         const settle = (reason: SignatureRefusal | undefined): void => {
-          if (reason === undefined) delta.push(this.#markedIfReplaced(record));
+          if (reason === undefined) delta.push(this.#marked(record));
           else refused.push({ reason, id: forLog(record.id) });
         };
         checks.push(this.#problemOf(record, peer, message.delta.length === 1).then(settle));
@@ -198,14 +198,16 @@ export class RecordVerifier {
     return undefined;
   }
 
-  /** A replica must not adopt such a record: it would later sign the content with its own key. */
-  #markedIfReplaced(record: MemberRecord): MemberRecord {
+  /** Marks an own record with an older or newer certificate. A replica must not adopt the former: it would later sign the content with its own key. */
+  #marked(record: MemberRecord): MemberRecord {
     const { self, tls } = this.#options;
     const { id, proof } = record;
     if (id !== self || proof === undefined) return record;
     const known = this.#check(record, proof.certificate);
-    const isCurrent = known.ok && known.value.validity.from >= validityOf(tls.current.credentials.certificate).from;
-    return isCurrent ? record : record.provenBy({ ...proof, isReplaced: true });
+    const present = validityOf(tls.current.credentials.certificate).from;
+    if (!known.ok || known.value.validity.from < present) return record.provenBy({ ...proof, isReplaced: true });
+    const issuedAt = known.value.validity.from;
+    return issuedAt > present ? record.provenBy({ ...proof, issuedAt }) : record;
   }
 
   async #problemOf(record: MemberRecord, sender: Sender, isAlone = false): Promise<SignatureRefusal | undefined> {

@@ -22,6 +22,7 @@ import {
 } from '../../security/credentials.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { CertificateChecks } from './certificate-checks.ts';
+import { KeyPostponement } from './key-postponement.ts';
 import { RevocationNotices } from './refusals.ts';
 import { RefusedCertificates } from './refused-certificates.ts';
 import { RenewalReminder } from './renewal-reminder.ts';
@@ -37,6 +38,8 @@ export interface MeshTlsOptions {
   readonly now: () => UnixMillis;
   /** Those that the node holds, with the revocations. */
   readonly directives?: () => Directives;
+  /** See {@link KeyPostponement}. Default: false. */
+  readonly reliesOnSibling?: () => boolean;
 }
 
 interface OpenOptions {
@@ -75,6 +78,7 @@ export class MeshTls {
   /** Is notified of each peer that this node has dialled, and whose certificate has expired. */
   readonly expiredPeers = new Listeners<{ readonly address: string; readonly certificate: X509Certificate }>();
   readonly checks: CertificateChecks;
+  readonly postponement: KeyPostponement;
   readonly #options: MeshTlsOptions;
   #files: Reloaded<Loaded> | undefined;
   readonly #renewals: RenewalReminder;
@@ -85,6 +89,8 @@ export class MeshTls {
     const credentials = (): Credentials => this.current.credentials;
     this.checks = new CertificateChecks({ ...options, credentials, refused: this.refused });
     this.#renewals = new RenewalReminder({ ...options, credentials });
+    const { logger, reliesOnSibling = () => false } = options;
+    this.postponement = new KeyPostponement({ logger, reliesOnSibling, retry: () => this.#files?.retry() });
   }
 
   /**
@@ -202,6 +208,7 @@ export class MeshTls {
   close(): void {
     this.#files?.close();
     this.#renewals.stop();
+    this.postponement.end();
   }
 
   /** Whether a directive that this node holds revokes its own certificate. */
@@ -240,7 +247,16 @@ export class MeshTls {
     if (!loaded.credentials.certificate.raw.equals(present.certificate.raw)) this.#parse(loaded.pem, []);
     // A rollback can bring an older certificate back.
     if (issuedAt(loaded.credentials) < issuedAt(present)) throw new Error(OLDER);
+    if (this.#mayWait(loaded) && this.postponement.postpones(issuedAt(present))) return this.current;
+    this.postponement.end();
     return loaded;
+  }
+
+  /** Only a routine replacement of the key may wait. */
+  #mayWait(next: Loaded): boolean {
+    const { pem, credentials } = this.current;
+    const isLockedOut = this.hasExpired || this.isOwnCertificateRevoked || this.revocationNotices.isRevoked;
+    return !isLockedOut && next.pem.ca === pem.ca && issuedAt(next.credentials) > issuedAt(credentials);
   }
 
   /** @throws {Error} if the credentials cannot be used */

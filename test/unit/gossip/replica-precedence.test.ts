@@ -116,6 +116,19 @@ describe.each(CASES)('the service of $kind replicas, seed $seed', ({ kind, seed 
     expect(pods.change('a', READY).run(2).statuses).toEqual(['READY UNREACHABLE READY']);
   });
 
+  it.each([30, 55])('stays READY if a failing pod gets a new key %i s late, and still ends in time', (seconds) => {
+    const pods = running(kind, seed, READY).change('a', FAILING).run(seconds).replaceKey('b');
+    const shown = Array.from({ length: seconds }, () => pods.run(1).statusAt('a'));
+    expect(new Set(shown)).toEqual(new Set(['READY']));
+    expect(pods.replaceKey('a').run(15).statuses).toEqual(['READY']);
+    expect(pods.kill('b').run(20).statuses).toEqual(['READY UNREACHABLE']);
+  });
+
+  it('ends in the list of a failing pod that never gets the new key', () => {
+    const pods = running(kind, seed, READY).change('a', FAILING).run(5).replaceKey('b').run(5).kill('b');
+    expect(pods.run(160).statusAt('a')).toBe('UNREACHABLE');
+  });
+
   it('fails within 15 s when all pods fail, and keeps one status if they fail in different ways', () => {
     const pods = running(kind, seed, READY).change('a', FAILING).run(2).change('b', FAILING).run(15);
     expect(pods.statuses).toEqual(['READY UNREACHABLE']);

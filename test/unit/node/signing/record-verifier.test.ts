@@ -84,13 +84,14 @@ describe('records from peers in a mesh with certificates', () => {
     return [...accepted.map(({ id }) => id), ...refused.splice(0).map(({ reason }) => reason)];
   }
 
-  it('are marked if they are of this node and have an older certificate than it', async () => {
+  it('are marked if they are of this node and have an older or newer certificate than it', async () => {
     const [older, newer] = await Promise.all([certificateOf('self', 2), certificateOf('self', 0.5)]);
     for (const certificate of [older, own, newer]) await take([signed({ id: 'self' }, certificate)]);
     const marks = passed.map(
-      (input) => input.kind === 'diffReceived' && input.message.delta.map(({ proof }) => proof?.isReplaced),
+      (input) =>
+        input.kind === 'diffReceived' && input.message.delta.map(({ proof }) => proof?.isReplaced ?? proof?.issuedAt),
     );
-    expect(marks).toEqual([[true], [undefined], [undefined]]);
+    expect(marks).toEqual([[true], [undefined], [Date.parse(parsed(newer).validFrom)]]);
   });
 
   it('are accepted if their members have signed them, whatever peers say of their state', async () => {
