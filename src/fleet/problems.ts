@@ -85,7 +85,7 @@ export function refusalProblem({ refusedCertificate, peerState, isLocal }: Membe
   const what = refusedCertificate === 'certificate_revoked' ? 'was revoked' : 'a later invitation has replaced';
   const message = isGone
     ? `its agent is refused for a certificate that ${what}: install the file of its latest invitation`
-    : `one of its agents is refused for a certificate that ${what}: keep one agent, with the file of the latest invitation`;
+    : `one of its agents is refused for a certificate that ${what}: keep one agent, with the file of the latest invitation, or give that file to all replicas`;
   return { kind: 'certificate', severity: isGone ? 'error' : 'warning', summary: 'certificate refused', message };
 }
 

@@ -244,7 +244,7 @@ export class MusterNode {
 
   /** Whether a directive or a peer says that the certificate of this node is revoked. */
   get isRevoked(): boolean {
-    return this.#parts.tls?.isOwnCertificateRevoked === true || this.isRevokedByPeers;
+    return this.#parts.tls?.isRevoked === true;
   }
 
   /** Whether peers refuse the certificate of this node as revoked. */

@@ -40,6 +40,12 @@ export class Replicas {
     return [await this.start(...flags), await this.start(...flags), await this.start(...flags)];
   }
 
+  /** Leads all new connections to one replica. */
+  routeTo(replica: AgentProcess): void {
+    this.#balancer.backends.clear();
+    this.#balancer.backends.add(this.#ports.get(replica) ?? 0);
+  }
+
   /** The balancer learns of the end only afterwards. */
   async stop(replica: AgentProcess, signal: NodeJS.Signals): Promise<void> {
     replica.kill(signal);

@@ -7,10 +7,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { linesOf } from '../../sim/replay/cli.ts';
 import { replay } from '../../sim/replay/replay.ts';
+import { directiveJson } from '../../src/policy/json.ts';
+import { REVOCATION, revocationContent } from '../../src/policy/revocation.ts';
 import { AgentProcess, allHealthy, type MemberJson } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { PolicyAuthor } from '../helpers/policy-author.ts';
 import { runMuster } from '../helpers/program.ts';
 import { appIn, deathsSeenBy, expectOneMember, Replicas, SETTLED_MS } from '../helpers/replicas.ts';
 
@@ -177,6 +180,37 @@ describe('a replica', () => {
     const label = await runMuster(['label', 'set', 'env=test'], { env: { MUSTER_HTTP: `http://${open.http}` } });
     expect(label.stderr).toContain('Change the configuration of all replicas.');
     expect(label.stderr).not.toMatch(/allow-writes|token/);
+  });
+
+  test('that has missed its revocation logs it once, and keeps refusing to list services', {
+    tags: 'full',
+  }, async (context) => {
+    const agents = agentsOf(context);
+    await Promise.all(['peer', 'app'].map(async (id) => agents.certify(id)));
+    const [author, replicas] = [new PolicyAuthor(), await Replicas.open(context, agents)];
+    const peer = await agents.start('peer', '--policy-key', author.publicKey);
+    const informed = await replicas.start('--join', peer.gossip, '--policy-key', author.publicKey);
+    const unaware = await replicas.start('--join', peer.gossip);
+    await commonVersion([peer, informed, unaware]);
+    const status = async () => (await unaware.get('/api/v1alpha1/services')).status;
+    await eventually({ what: 'it lists services', read: status, until: (seen) => seen === 200 });
+
+    const directive = author.sign(
+      'app',
+      { kind: REVOCATION, content: revocationContent({ revoked: true }) },
+      agents.mesh,
+    );
+    for (const agent of [informed, peer])
+      await agent.send('POST', '/api/v1alpha1/directives', { directives: [directiveJson(directive)] });
+    await untilLogged(unaware, 'CLUSTER_REVOKED');
+    const statuses = new Set<number>();
+    // Further refusals of the peer would hide a lapse.
+    peer.kill('SIGKILL');
+    for (const replica of [informed, unaware]) {
+      replicas.routeTo(replica);
+      for (const end = Date.now() + 12_000; Date.now() < end; await delay(100)) statuses.add(await status());
+    }
+    expect([[...statuses], unaware.logged('CLUSTER_REVOKED').length]).toEqual([[503], 1]);
   });
 
   test('makes a recording that a replay repeats', async (context) => {

@@ -73,7 +73,7 @@ export class MeshTls {
   readonly onChange = this.#listeners.add;
   /** Shared by all work for peers, so that the event loop is free in between. */
   readonly turns = new Turns();
-  readonly revocationNotices = new RevocationNotices();
+  readonly revocationNotices: RevocationNotices;
   readonly refused = new RefusedCertificates();
   /** Is notified of each peer that this node has dialled, and whose certificate has expired. */
   readonly expiredPeers = new Listeners<{ readonly address: string; readonly certificate: X509Certificate }>();
@@ -86,6 +86,7 @@ export class MeshTls {
 
   constructor(options: MeshTlsOptions) {
     this.#options = options;
+    this.revocationNotices = new RevocationNotices(options.id);
     const credentials = (): Credentials => this.current.credentials;
     this.checks = new CertificateChecks({ ...options, credentials, refused: this.refused });
     this.#renewals = new RenewalReminder({ ...options, credentials });
@@ -164,7 +165,8 @@ export class MeshTls {
   get warnings(): readonly string[] {
     const problem = this.#files?.problem;
     const refused = `The new certificate for gossip can not be used, and the former one stays in use: ${problem}.`;
-    return [...(problem === undefined ? [] : [refused]), ...this.#ownRevocation(), ...this.#renewals.warnings()];
+    const revocation = this.isOwnCertificateRevoked ? [this.#revocationWarning] : [];
+    return [...(problem === undefined ? [] : [refused]), ...revocation, ...this.#renewals.warnings()];
   }
 
   /** Why the files are not used as they are now. */
@@ -182,6 +184,7 @@ export class MeshTls {
   noteRefusal(peer: NodeId | undefined, reason: string): void {
     this.revocationNotices.noteRefusal(peer, reason);
     this.refused.note(this.id, reason, this.now());
+    if (this.revocationNotices.isRevoked) this.noticeRevocation();
   }
 
   get isRenewalDue(): boolean {
@@ -190,9 +193,10 @@ export class MeshTls {
 
   /** Logs that the certificate of this node was revoked. Must be called when the directives have changed. */
   noticeRevocation(): void {
-    const [warning] = this.#ownRevocation();
-    if (warning !== undefined && !this.#wasRevoked) this.#options.logger.error({ code: 'CLUSTER_REVOKED' }, warning);
-    this.#wasRevoked = warning !== undefined;
+    const { isRevoked } = this;
+    if (isRevoked && !this.#wasRevoked)
+      this.#options.logger.error({ code: 'CLUSTER_REVOKED' }, this.#revocationWarning);
+    this.#wasRevoked = isRevoked;
   }
 
   /** Applies the settings of a new configuration. To do without certificates, a node needs a restart. */
@@ -211,17 +215,19 @@ export class MeshTls {
     this.postponement.end();
   }
 
+  /** Whether a directive or a peer says that the certificate of this node is revoked. */
+  get isRevoked(): boolean {
+    return this.isOwnCertificateRevoked || this.revocationNotices.isRevoked;
+  }
+
   /** Whether a directive that this node holds revokes its own certificate. */
   get isOwnCertificateRevoked(): boolean {
     const certificate = this.#files?.current.credentials.certificate;
     return certificate !== undefined && this.checks.isRevoked({ id: this.id, validity: validityOf(certificate) });
   }
 
-  #ownRevocation(): readonly string[] {
-    if (!this.isOwnCertificateRevoked) return [];
-    return [
-      `The certificate of this cluster is revoked, or the cluster was removed, so other members refuse it: ${readmission(this.id)}.`,
-    ];
+  get #revocationWarning(): string {
+    return `The certificate of this cluster is revoked, or the cluster was removed, so other members refuse it: ${readmission(this.id)}.`;
   }
 
   #adopt(): void {
@@ -255,7 +261,7 @@ export class MeshTls {
   /** Only a routine replacement of the key may wait. */
   #mayWait(next: Loaded): boolean {
     const { pem, credentials } = this.current;
-    const isLockedOut = this.hasExpired || this.isOwnCertificateRevoked || this.revocationNotices.isRevoked;
+    const isLockedOut = this.hasExpired || this.isRevoked;
     return !isLockedOut && next.pem.ca === pem.ca && issuedAt(next.credentials) > issuedAt(credentials);
   }
 

@@ -55,6 +55,11 @@ export function sentBy<Message extends Envelope>(
  */
 export class RevocationNotices {
   readonly #peers = new Set<NodeId>();
+  readonly #self: NodeId;
+
+  constructor(self: NodeId) {
+    this.#self = self;
+  }
 
   get isRevoked(): boolean {
     return this.#peers.size > 0;
@@ -65,9 +70,14 @@ export class RevocationNotices {
     if (peer !== undefined && reason === 'certificate_revoked') this.#peers.add(peer);
   }
 
-  /** Only a peer that has refused this node proves a readmission. Others may not obey the policy key. */
+  /**
+   * Only a peer that has refused this node proves a readmission. Others may not obey the policy key. A replica that dials its own address may
+   * reach itself, so only another member ends the notice of a sibling.
+   */
   noteAcceptance(peer: NodeId | undefined): void {
-    if (peer !== undefined && this.#peers.has(peer)) this.clear();
+    if (peer === undefined || peer === this.#self) return;
+    if (this.#peers.has(peer)) this.clear();
+    else this.#peers.delete(this.#self);
   }
 
   /** Must be called when this node has another certificate. */

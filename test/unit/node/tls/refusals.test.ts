@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../../src/base/brands.ts';
-import { refusedCertificate } from '../../../../src/node/tls/refusals.ts';
+import { RevocationNotices, refusedCertificate } from '../../../../src/node/tls/refusals.ts';
 
 it.each([
   ['certificate_unknown_issuer', 'compare --gossip-tls-ca of both nodes'],
@@ -16,3 +16,21 @@ it.each([
   const expected = `the peer refuses the certificate of this node (${reason}): ${remedy}`;
   expect(refusedCertificate(reason, nodeId('prod-eu'))).toBe(expected);
 });
+
+it.each([
+  { refusing: ['peer'], accepting: 'peer', isRevoked: false },
+  { refusing: ['peer'], accepting: 'other', isRevoked: true },
+  { refusing: ['self'], accepting: 'self', isRevoked: true },
+  { refusing: ['self'], accepting: 'peer', isRevoked: false },
+  { refusing: ['self', 'peer'], accepting: 'self', isRevoked: true },
+  { refusing: ['self', 'peer'], accepting: 'other', isRevoked: true },
+  { refusing: ['self', 'peer'], accepting: 'peer', isRevoked: false },
+])(
+  'a node that $refusing refuse and $accepting accepts is revoked: $isRevoked',
+  ({ refusing, accepting, isRevoked }) => {
+    const notices = new RevocationNotices(nodeId('self'));
+    for (const id of refusing) notices.noteRefusal(nodeId(id), 'certificate_revoked');
+    notices.noteAcceptance(nodeId(accepting));
+    expect(notices.isRevoked).toBe(isRevoked);
+  },
+);
