@@ -15,6 +15,9 @@ mesh: default
 # Whether several agents with this id and advertised address run at once, as one member. Default: false.
 replicated: false
 
+# DNS name with the addresses of all replicas, by which they call each other. Needs replicated. Default: none.
+siblings: ""
+
 # Whether the agent of an outbound cluster may overlap with its successor, as in a rolling update. Needs outbound. Default: false.
 rollingUpdate: false
 
@@ -187,6 +190,12 @@ cluster:
 
   # Host header of that check. Default: the host of its URL.
   serviceCheckHost: shop.prod-eu.example.com
+
+  # Whether that check verifies the server's certificate. Default: false.
+  serviceCheckVerify: false
+
+  # How long the checks may fail before the server is no longer READY, from 0s to 2m. Default: 10s.
+  serviceTolerance: 10s
 
   # A reason, such as "database upgrade", takes that server out of use without an alert. Default: none.
   serviceMaintenance: ""

@@ -117,3 +117,13 @@ export function metadataSizeProblem(
   if (size <= most) return undefined;
   return `must be shorter: the labels and the API endpoint${outbound ? ' of an outbound member' : ''} may have ${most} characters together, got ${size}`;
 }
+
+/** These are no errors, because the sidecar sets the name also for users who have patched the other settings. */
+export function siblingsWarnings(draft: Draft): readonly ConfigProblem[] {
+  const lacking = [
+    ...(draft.get('replicated') ? [] : ['--replicated']),
+    ...(draft.find('gossip.tls.cert') === undefined ? ['certificates'] : []),
+  ];
+  if (draft.find('siblings') === undefined || lacking.length === 0) return [];
+  return draft.problem('MUSTER_CONFIG_INCOMPLETE', 'siblings', `has no effect without ${lacking.join(' and ')}`);
+}

@@ -31,7 +31,7 @@ export interface EffectiveConfig extends Group<''> {
   readonly policy: Group<'policy.'>;
   readonly log: Group<'log.'>;
   readonly sources: Readonly<Record<SettingKey, Source>>;
-  /** Present if the file has a slip with which the agent still starts. */
+  /** Present if the settings have a slip with which the agent still starts. */
   readonly warnings?: readonly ConfigProblem[];
 }
 
@@ -53,6 +53,11 @@ const DAY = 24 * HOUR;
 /** Whether other agents with the same id may run beside this one, for good or during a rolling update. */
 export function isReplica(config: Pick<EffectiveConfig, 'replicated' | 'rollingUpdate'>): boolean {
   return config.replicated || config.rollingUpdate;
+}
+
+/** The name by which this agent finds its siblings. Undefined if it neither calls them nor accepts their calls. */
+export function siblingsNameOf({ siblings, replicated, gossip }: EffectiveConfig): string | undefined {
+  return replicated && gossip.tls.cert !== undefined ? siblings : undefined;
 }
 
 /** The settings of the gossip core. Those that are not configurable have their defaults. */

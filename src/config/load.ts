@@ -6,7 +6,7 @@ import { callTimeout } from '../gossip/contract/config.ts';
 import { formatHostPort, type HostPort } from '../net/address.ts';
 import { type Advertised, defaultAdvertised } from './advertise.ts';
 import { defaultAuthUrl, hasIdentitySource, localAuthUrl } from './auth.ts';
-import { agentProblems, allowsRemoteClients } from './conflicts.ts';
+import { agentProblems, allowsRemoteClients, siblingsWarnings } from './conflicts.ts';
 import type { Draft } from './draft.ts';
 import { deepFreeze, type EffectiveConfig } from './effective.ts';
 import { CONTAINER_VARIABLE, type Environment } from './layer.ts';
@@ -61,6 +61,7 @@ function assemble(draft: Draft, input: ConfigInput): EffectiveConfig {
   const authUrl = defaultAuthUrl(draft, advertise.host);
   const isOpen = cluster.hasAuthServer === undefined && !hasAuthServer && cluster.authUrl === undefined;
   const isUndecided = isOpen && (isOutbound || authUrl !== undefined);
+  const warnings = [...draft.slips.negations, ...siblingsWarnings(draft)];
   return deepFreeze({
     ...draft.group(''),
     isRelay: gossipTls.cert !== undefined && mayRelay(draft),
@@ -85,7 +86,7 @@ function assemble(draft: Draft, input: ConfigInput): EffectiveConfig {
     policy: draft.group('policy.'),
     log: draft.group('log.'),
     sources: Object.fromEntries(sources) as Record<SettingKey, Source>,
-    ...(draft.slips.negations.length > 0 ? { warnings: draft.slips.negations } : {}),
+    ...(warnings.length > 0 ? { warnings } : {}),
   });
 }
 

@@ -119,3 +119,15 @@ test.each([
   await probeService((await listen(server, scheme)).url, HANG_MS, host);
   expect(seen).toEqual([host, name]);
 });
+
+test.each(['https', 'grpcs'])('a %s:// check that verifies refuses an unknown authority', async (scheme) => {
+  const { url } = await listen(createSecureServer({ ...(await certificate()), allowHTTP1: true }), scheme);
+  expect(await probeService(url, HANG_MS, undefined, true)).toEqual({
+    status: 'UNREACHABLE',
+    message: expect.stringMatching(/unknown authority: see NODE_EXTRA_CA_CERTS$/),
+  });
+});
+
+test.each(['http', 'https', 'grpc'])('a %s:// check says that it has timed out', async (scheme) => {
+  expect(await probeService((await silentServer(scheme)).url, 50)).toMatchObject({ isTimeout: true });
+});

@@ -21,6 +21,8 @@ export interface Finding {
   readonly status: ApiServerStatus | 'UNKNOWN';
   /** Why it is not `READY`, as a part of a sentence; otherwise empty. */
   readonly message: string;
+  /** Set by the check of a service that ran out of time. */
+  readonly isTimeout?: true;
   /** If the given certificate authority was needed to verify the server: its certificate and the issuers, in DER. */
   readonly chain?: readonly Buffer[] | undefined;
 }

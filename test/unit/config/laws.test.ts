@@ -73,6 +73,7 @@ const TEXTS: Readonly<Record<Exclude<SettingKey, 'relays'>, fc.Arbitrary<string>
   'cluster.apiCaFile': name,
   'cluster.apiTokenFile': name,
   replicated: fc.constantFrom('true', 'false'),
+  siblings: fc.constant(''),
   rollingUpdate: fc.constant('false'),
   outbound: fc.constant('false'),
   noRelay: fc.constantFrom('true', 'false'),
@@ -85,6 +86,8 @@ const TEXTS: Readonly<Record<Exclude<SettingKey, 'relays'>, fc.Arbitrary<string>
   'cluster.authUrl': webHost.map((text) => `https://${text}/login`),
   'cluster.serviceUrl': webHost.map((text) => `https://${text}/shop`),
   'cluster.serviceCheckUrl': webHost.map((text) => `http://${text}/healthz`),
+  'cluster.serviceCheckVerify': fc.constantFrom('true', 'false'),
+  'cluster.serviceTolerance': fc.constantFrom('0s', '2s', '2m'),
   'cluster.serviceCheckHost': fc.constantFrom('login.example.com', '[::1]:8443'),
   'cluster.serviceMaintenance': fc.constantFrom('upgrade', 'Umzug nach Zürich: #12'),
   'cluster.labels': fc

@@ -50,7 +50,7 @@ describe('defaults', () => {
         burst: 200,
       },
       metrics: { members: 1_000 },
-      cluster: { apiEndpoint: '', apiPort: 8443, labels: {} },
+      cluster: { apiEndpoint: '', apiPort: 8443, labels: {}, serviceCheckVerify: false, serviceTolerance: 10_000 },
       drainTimeout: 25_000,
       log: { level: 'info', format: 'json' },
     });

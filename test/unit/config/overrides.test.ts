@@ -3,11 +3,12 @@ import { readOverrides, serviceUrlWarnings, withOverrides } from '../../../src/c
 import { formatProblem } from '../../../src/config/problem.ts';
 import { configOf, inputOf } from './inputs.ts';
 
-const INVITED = { labels: { env: 'dev', team: 'a' }, serviceUrl: 'https://invited.example.com' };
+const MAIN = { labels: { env: 'dev', team: 'a' }, serviceUrl: 'https://invited.example.com' };
+const INVITED = { ...MAIN, serviceCheckVerify: false, serviceTolerance: 10_000 };
 
 function read(text: string, env = {}) {
   const flags = { config: 'muster.yaml', overridesFile: 'o.yaml' };
-  const config = configOf({ flags, env, readFile: () => JSON.stringify({ cluster: INVITED }) });
+  const config = configOf({ flags, env, readFile: () => JSON.stringify({ cluster: MAIN }) });
   const { overrides, problems } = readOverrides(config, inputOf({ readFile: () => text }));
   const { apiEndpoint: _, apiPort: __, ...values } = withOverrides(config, overrides).cluster;
   return { values, problems: [...problems, ...serviceUrlWarnings(config, overrides)].map(formatProblem).join('\n') };
@@ -39,6 +40,11 @@ describe('overrides', () => {
     const kept = { serviceCheckUrl: 'grpc://127.0.0.1:1', serviceCheckHost: 'dex', serviceMaintenance: 'new disks' };
     const lines = Object.entries(kept).map(([key, value]) => `\t${key}: ${value}\r\n`);
     expect(read(`cluster:\n  # serviceMaintenance: old\n${lines.join('')}`).values).toEqual({ ...INVITED, ...kept });
+  });
+
+  it.each(['  ', '\t'])('give the tolerance and the verification with the indentation %j', (indent) => {
+    const { values } = read(`cluster:\n${indent}serviceTolerance: 0s\n${indent}serviceCheckVerify: true`);
+    expect(values).toEqual({ ...INVITED, serviceTolerance: 0, serviceCheckVerify: true });
   });
 
   it('yield to a variable', () => {

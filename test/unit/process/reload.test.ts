@@ -89,6 +89,8 @@ describe.each<[string, ConfigReader<object>, readonly string[]]>([
       'cluster.serviceUrl',
       'cluster.serviceCheckUrl',
       'cluster.serviceCheckHost',
+      'cluster.serviceCheckVerify',
+      'cluster.serviceTolerance',
       'cluster.serviceMaintenance',
     ],
   ],
