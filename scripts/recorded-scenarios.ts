@@ -1,0 +1,97 @@
+// The runs that write-fault-recordings.ts records. They need the simulator of 0.4.0 or later.
+
+export interface RecordedScenario {
+  /** The name of the recording for each host. A recorded host must not restart. */
+  readonly recorded: Readonly<Record<string, string>>;
+  readonly text: string;
+}
+
+const FAULTS = `
+nodes 6
+outbound n4 n5
+network wan
+run 200s
+at 2s replica app1 app2 web1 web2
+at 3s replica shop1 shop2 as outbound
+at 5s service app1 app2 ready
+at 8s publish n1 policy
+at 12s crash n2
+at 15s service app1 failing
+at 20s crash web1 with machine
+at 25s relabel app2
+at 30s restart n2
+at 35s pause n3
+at 48s resume n3
+at 55s partition n0 n4 app1 | rest
+at 63s heal
+at 70s crash n5 app2
+at 85s isolate n0 app1 n4 both
+at 90s crash n1 with machine
+at 115s heal
+at 125s loss 20%
+at 135s crash web2
+at 150s heal
+at 155s replica app3
+at 165s leave n3
+at 170s refuse n2
+at 185s heal
+`;
+
+const REPLICAS = `
+nodes 3
+network wan
+run 330s
+at 2s replica app1 app2
+at 3s replica shop1 shop2 as outbound
+at 5s service app1 app2 shop1 shop2 ready
+# One server fails, then all do, and one recovers.
+at 20s service app2 shop2 failing
+at 60s service app1 shop1 failing
+at 90s service app1 shop1 ready
+# A new pod has no network at first.
+at 110s replica app3
+at 110s isolate app3 both
+at 125s heal
+at 145s service app3 ready
+# A rollout brings new labels.
+at 160s replica app4
+at 160s replica shop3 as outbound
+at 160s relabel app4 shop3
+at 170s service app4 shop3 ready
+at 175s crash n2
+at 205s service app1 shop1 unknown
+at 207s leave app1 shop1
+at 215s leave app3
+# The last working pods are lost, and the old labels return.
+at 240s crash app4 shop3 with machine
+at 300s service app2 shop2 ready
+`;
+
+/** The only pod stops, and later one starts whose server fails. The same happens again after a crash. */
+const MESH_OF_TWO = `
+nodes 1
+network wan
+run 330s
+at 2s replica app1
+at 5s service app1 ready
+at 20s leave app1
+at 60s replica app2
+at 61s service app2 failing
+at 100s service app2 ready
+at 140s isolate n0 both
+at 170s heal
+at 240s crash app2
+at 280s replica app3
+at 281s service app3 failing
+# The simulator signs records only if a step has a role.
+at 330s join new1 as relay
+`;
+
+export const RECORDED_SCENARIOS: readonly RecordedScenario[] = [
+  { text: FAULTS, recorded: { n0: 'relay', n4: 'outbound', app1: 'replica' } },
+  {
+    text: REPLICAS,
+    recorded: { app1: 'working-pod', app2: 'failing-pod', app3: 'late-pod', app4: 'new-pod', shop2: 'outbound-pod' },
+  },
+  { text: MESH_OF_TWO, recorded: { n0: 'only-peer', app2: 'only-pod' } },
+];
