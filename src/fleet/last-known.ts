@@ -1,11 +1,10 @@
 import type { NodeId, Now } from '../base/brands.ts';
-import type { MembershipPort, ShownMember } from './port.ts';
+import { cycleOf, type MembershipPort, type ShownMember } from './port.ts';
 
 /** Cycles without a sign of life after which an agent may be cut off. Refused connections make members dead before it calls itself isolated. */
 const SILENT_CYCLES = 2.5;
 /** Cycles that members have to return once the agent reaches a peer again. */
 const RECOVERY_CYCLES = 30;
-const DEFAULT_CYCLE_MS = 1_000;
 
 /** Finds the members that seem to be down only because this agent is or was cut off (docs/reference/http.md, "An agent that reaches nobody"). */
 export class LastKnown {
@@ -22,7 +21,7 @@ export class LastKnown {
   constructor(port: MembershipPort, clock: () => Now) {
     this.#port = port;
     this.#clock = clock;
-    this.#cycleMs = port.gossipInterval ?? DEFAULT_CYCLE_MS;
+    this.#cycleMs = cycleOf(port);
     port.subscribe((id, member) => {
       if (member === undefined || !isDoubted(member)) this.#forget(id);
       else if (!this.#kept.has(id) && !this.#dropped.has(id)) this.#reviewAt = Number.NEGATIVE_INFINITY;

@@ -38,6 +38,14 @@ export function notesOf(bytes: Uint8Array): ReplicaNotes {
   return notes;
 }
 
+/** Whether the metadata have a ready service, and a replica asks whether that is still true. */
+export function isReadyQuestioned(bytes: Uint8Array): boolean {
+  return (
+    validMetadataOf(bytes)?.service?.status === 'READY' &&
+    notesOf(bytes).questions.some(({ topic }) => topic === 'service')
+  );
+}
+
 /** Replaces the notes of metadata. Returns the metadata as they are if the notes do not fit. */
 export function withReplicaNotes(bytes: Uint8Array, { replaced, questions, balanced }: ReplicaNotes): Uint8Array {
   const content = contentOf(bytes);
