@@ -4,7 +4,11 @@ import { parse, stringify } from 'yaml';
 
 const FOLDER = 'deploy/sidecar';
 const LABEL = 'muster.internal/sidecar';
-const STATE_ANNOTATION = 'muster.internal/state-secret';
+/** The variables that name an object. name-references.yaml lists the same annotations. */
+const REFERENCES = [
+  { name: 'MUSTER_STATE_SECRET', source: 'STATE_SECRET', annotation: 'muster.internal/state-secret' },
+  { name: 'MUSTER_SIBLINGS', source: 'SIBLINGS_SERVICE', annotation: 'muster.internal/siblings-service' },
+];
 /** The user of the image. */
 const USER = 65_532;
 
@@ -18,21 +22,23 @@ interface PodTemplate {
 /** Kubernetes reads YAML 1.1, and a folded line would make a nested patch hard to read. */
 const toYaml = (value: object): string => stringify(value, { version: '1.1', lineWidth: 0 });
 
-/** Moves the name of the state's Secret into an annotation, because Kustomize cannot be told to rename the value of just one variable. */
-function withRenamableState({ metadata, spec }: PodTemplate): object {
+/** Moves the names of objects into annotations, because Kustomize cannot be told to rename just one variable's value. */
+function withRenamableObjects({ metadata, spec }: PodTemplate): object {
   const [agent] = spec.initContainers;
-  const state = agent.env.find(({ name }) => name === 'MUSTER_STATE_SECRET');
-  if (state === undefined) throw new Error('patch.yaml does not set MUSTER_STATE_SECRET');
-  // A second variable, because a workload that has had patch.yaml would get both `value` and `valueFrom`.
-  const variables = [
-    { name: 'STATE_SECRET', valueFrom: { fieldRef: { fieldPath: `metadata.annotations['${STATE_ANNOTATION}']` } } },
-    { ...state, value: '$(STATE_SECRET)' },
-  ];
-  const env = agent.env.flatMap((variable) => (variable === state ? variables : [variable]));
-  return {
-    metadata: { ...metadata, annotations: { [STATE_ANNOTATION]: state.value } },
-    spec: { ...spec, initContainers: [{ ...agent, env }] },
-  };
+  const annotations: Record<string, string> = {};
+  const env = agent.env.flatMap((variable) => {
+    const { name, value } = variable;
+    const reference = REFERENCES.find((each) => each.name === name);
+    if (reference === undefined) return [variable];
+    const { source, annotation } = reference;
+    annotations[annotation] = value;
+    // A second variable, because a workload that has had patch.yaml would get both `value` and `valueFrom`.
+    return [
+      { name: source, valueFrom: { fieldRef: { fieldPath: `metadata.annotations['${annotation}']` } } },
+      { name, value: `$(${source})` },
+    ];
+  });
+  return { metadata: { ...metadata, annotations }, spec: { ...spec, initContainers: [{ ...agent, env }] } };
 }
 
 /** With a target, Kustomize ignores the kind and the name in the patch. */
@@ -70,7 +76,7 @@ export function sidecarComponents(): Readonly<Record<string, string>> {
     [`${FOLDER}/kustomization.yaml`]: component(`Adds the agent to the workload with the label ${LABEL}`, {
       resources: ['objects.yaml', 'state.yaml'],
       configurations: ['name-references.yaml'],
-      patches: workloadPatches(withRenamableState(template)),
+      patches: workloadPatches(withRenamableObjects(template)),
     }),
     [`${FOLDER}/flux/kustomization.yaml`]: component(
       `Adds the agent's patch to the HelmRelease with the label ${LABEL}`,

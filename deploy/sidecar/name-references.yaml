@@ -10,3 +10,8 @@ nameReference:
     fieldSpecs:
       - group: apps
         path: spec/template/metadata/annotations/muster.internal\/state-secret
+  - kind: Service
+    version: v1
+    fieldSpecs:
+      - group: apps
+        path: spec/template/metadata/annotations/muster.internal\/siblings-service

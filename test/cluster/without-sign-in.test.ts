@@ -97,7 +97,7 @@ step('supervision: no request fails when the certificate expires, nor when pods 
 step('root: the server runs as root and the agent does not, and an outbound cluster has no load balancer', async () => {
   expect(await store.kubectl('exec web-0 --container web -- id -u')).toBe('0\n');
   expect(await store.kubectl('exec web-0 --container muster -- id -u')).toBe('65532\n');
-  expect(await store.kubectl('get services --output name')).toBe('service/web\n');
+  expect(await store.kubectl('get services --output name')).toBe('service/muster-agent-pods\nservice/web\n');
 });
 
 step('renew: it works through the expired agent, and all its replicas return without a restart', async () => {

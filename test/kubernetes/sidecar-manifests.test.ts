@@ -49,7 +49,7 @@ function web(agent: object = {}): object {
 
 beforeAll(async () => {
   server = await ApiServer.start();
-  for (const name of ['shop', 'renamed', 'patched']) await server.run('kubectl', 'create', 'namespace', name);
+  for (const name of ['shop', 'renamed', 'patched', 'broad']) await server.run('kubectl', 'create', 'namespace', name);
 });
 afterAll(async () => server.stop());
 beforeEach(async () => {
@@ -104,7 +104,7 @@ test('component: all references follow a prefix, the account has only its Secret
   expect(stored).toBe('a2VwdA==');
 });
 
-test('component: it takes over from kubectl patch, with the name of the state defined before its use', async () => {
+test('component: it takes over from kubectl patch, with the names of objects defined before their use', async () => {
   const variables = await run(`
     kubectl apply --namespace patched --filename deploy/sidecar/sample-server.yaml >&2
     { ${codeBlock(REFERENCE, 'Use kubectl patch', 'sh').replaceAll('shop', 'patched')} } >&2
@@ -112,6 +112,37 @@ test('component: it takes over from kubectl patch, with the name of the state de
     kubectl apply --kustomize ${CLUSTER} >&2
     kubectl get deployment web --namespace patched --output 'jsonpath={..env[*].name}'`);
   expect(variables).toContain(' STATE_SECRET MUSTER_STATE_SECRET ');
+  expect(variables).toContain(' SIBLINGS_SERVICE MUSTER_SIBLINGS');
+});
+
+test('outbound: the load balancer goes, and the headless Service stays', async () => {
+  await run(`sed -i 's|- ../muster|&\\n  &/outbound|' ${CLUSTER}/kustomization.yaml`);
+  expect((await objectsOf(BUILD)).filter(({ kind }) => kind === 'Service')).toMatchObject([
+    { metadata: { name: 'muster-agent-pods' }, spec: { clusterIP: 'None', publishNotReadyAddresses: true } },
+  ]);
+});
+
+test('component: the documented patch empties MUSTER_SIBLINGS', async () => {
+  editSettings({ folder, write }, PAGE, 'Change labels and other settings', (text) =>
+    text.replace(/MUSTER_API_ENDPOINT.*"/, 'MUSTER_SIBLINGS, value: ""'),
+  );
+  expect(await withAgent(BUILD)).toMatchObject([web({ env: expect.arrayContaining([{ name: 'MUSTER_SIBLINGS' }]) })]);
+});
+
+test('component: a patch of all Services cannot expose the headless one, and a name in its target mends it', async () => {
+  const patch = stringify([
+    { op: 'add', path: '/spec/type', value: 'NodePort' },
+    { op: 'replace', path: '/spec/ports/0/port', value: 443 },
+  ]);
+  const apply = async (target: object) => {
+    write('kustomization.yaml', stringify({ namespace: 'broad', resources: [CLUSTER], patches: [{ target, patch }] }));
+    await run('kubectl apply --kustomize .');
+  };
+  const types = async () => run('kubectl get services --namespace broad --output jsonpath={..spec.type}');
+  await expect(apply({ kind: 'Service' })).rejects.toThrow('"muster-agent-pods" is invalid');
+  expect(await types()).toBe('NodePort');
+  await apply({ kind: 'Service', name: 'muster-agent' });
+  expect(await types()).toBe('NodePort ClusterIP');
 });
 
 test.each([
@@ -124,11 +155,16 @@ test.each([
   );
   editSettings({ folder, write }, PAGE, 'Flux', (text) => withOwnImage(text).replace('"true" } }', `${label} } }`));
   const objects = await objectsOf(BUILD);
-  expect(objects.map(({ metadata }) => metadata.name)).toContain('muster-agent-state');
+  expect(objects.map(({ metadata }) => metadata.name)).toEqual(
+    expect.arrayContaining(['muster-agent-state', 'muster-agent-pods']),
+  );
+  const env = expect.arrayContaining([{ name: 'MUSTER_SIBLINGS', value: 'muster-agent-pods' }]);
   // Flux's helm-controller makes this kustomization of a post-renderer.
   const [renderer] = objects.flatMap(({ spec }) => spec?.postRenderers ?? []);
   write('kustomization.yaml', stringify({ resources: ['chart.yaml'], ...renderer?.kustomize }));
-  expect(await withAgent(`${UNLABELLED} > chart.yaml && kubectl kustomize`)).toMatchObject([web({ securityContext })]);
+  expect(await withAgent(`${UNLABELLED} > chart.yaml && kubectl kustomize`)).toMatchObject([
+    web({ securityContext, env }),
+  ]);
 });
 
 test('Argo CD: Kustomize renders the chart, and adds the agent', async () => {

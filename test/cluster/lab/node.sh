@@ -108,12 +108,14 @@ volumePluginDir: /var/lib/volume-plugins
 # Changed Secrets reach pods after this time instead of a minute.
 syncFrequency: 10s
 END
+  # Many clusters cache for 30 s, so that the name of a headless Service lags behind its pods.
   cat >Corefile <<END
 cluster.local {
   kubernetes {
     kubeconfig $KUBECONFIG $name
-    noendpoints
+    ttl 30
   }
+  cache 30
 }
 . {
   hosts $LAB/hosts {
