@@ -13,6 +13,7 @@ const TABLE = {
   base: { values: [], packages: ['pure-rand'] },
   store: { values: ['base'], packages: ['@noble/hashes'] },
   gossip: { values: ['base', 'store'], packages: [] },
+  pod: { values: ['base'], types: ['gossip'], packages: [] },
   wire: { values: ['base', 'store'], types: ['gossip'] },
   // The defaults of the protocol's numbers stand where the protocol is; this one file of them is read as values.
   config: {
@@ -29,6 +30,7 @@ const TABLE = {
   policy: { values: ['base', 'store', 'security'] },
   node: {
     values: [...EDGE, 'store', 'gossip', 'wire', 'policy'],
+    types: ['pod'],
     files: ['kubernetes/client.ts', 'kubernetes/secret-entry.ts'],
   },
   fleet: { values: ['base', 'net'], types: ['gossip', 'observability'], files: ['store/outbound-address.ts'] },
@@ -42,7 +44,7 @@ const TABLE = {
   auth: { values: [...EDGE, 'kubernetes', 'http', 'policy'], files: DIRECTIVES },
   gateway: { values: [...EDGE, 'kubernetes', 'http', 'auth', 'policy'], files: DIRECTIVES },
   agent: {
-    values: [...EDGE, 'store', 'gossip', 'wire', 'node', 'http', 'policy', 'fleet', 'process'],
+    values: [...EDGE, 'store', 'gossip', 'pod', 'wire', 'node', 'http', 'policy', 'fleet', 'process'],
     types: ['supervisor'],
   },
   'auth-server': { values: [...EDGE, 'kubernetes', 'http', 'auth', 'gateway', 'policy', 'process'], files: DIRECTIVES },
@@ -76,6 +78,7 @@ const TABLE = {
       ...EDGE,
       'store',
       'gossip',
+      'pod',
       'wire',
       'kubernetes',
       'node',
@@ -207,12 +210,15 @@ export default {
     {
       name: 'sim-drives-the-core-only',
       comment:
-        'The simulator imports base, store, gossip, wire, config and the text reader: the shell would bring real time and real sockets.',
+        'The simulator imports base, store, gossip, pod, wire, fleet, config and the text reader: the shell would bring real time and real sockets.',
       severity: 'error',
       from: { path: '^sim/' },
       to: {
         path: '^(?:src|test)/',
-        pathNot: [...folders(['base', 'store', 'gossip', 'wire', 'config']), '^src/files/(?:read|limits)\\.ts$'],
+        pathNot: [
+          ...folders(['base', 'store', 'gossip', 'pod', 'wire', 'fleet', 'config']),
+          '^src/files/(?:read|limits)\\.ts$',
+        ],
       },
     },
     {

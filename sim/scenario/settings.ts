@@ -11,6 +11,7 @@ export type Settings = Partial<
     | 'mesh'
     | 'signed'
     | 'replicated'
+    | 'startsFollowing'
     | 'rollingUpdate'
     | 'allowedRelays'
     | 'earlyVerdicts'

@@ -3,6 +3,7 @@ import type { Logger } from 'pino';
 import { type EffectiveConfig, isReplica } from '../config/effective.ts';
 import type { HttpServer } from '../http/server.ts';
 import type { MusterNode } from '../node/muster-node.ts';
+import type { ServiceMonitor } from './service/monitor.ts';
 
 /**
  * The part of `drainTimeout` that is reserved for the last steps: running gRPC calls take half a second at most, and the snapshot one
@@ -13,16 +14,20 @@ const RESERVE_MS = 900;
 /**
  * Stops an agent without interrupting its clients. The agent reports that it is not ready, leaves the mesh, ends the watches, accepts no
  * more connections, finishes the requests, closes gRPC and writes the last snapshot. Steps that exceed `drainTimeout` are aborted.
- * A replica does not leave the mesh.
+ * A replica does not leave the mesh, but first stops vouching for the service.
  */
 export async function shutDown(
   node: MusterNode,
+  service: ServiceMonitor,
   http: HttpServer,
   config: EffectiveConfig,
   logger: Logger,
 ): Promise<void> {
   const deadline = performance.now() + config.drainTimeout - RESERVE_MS;
   const expiry = delay(config.drainTimeout - RESERVE_MS, 'late' as const, { ref: false });
+
+  if (isReplica(config)) await Promise.race([service.part(), expiry]);
+  service.stop();
 
   const acknowledged = await Promise.race([node.leave(), expiry]);
   if (acknowledged === 'late')

@@ -18,6 +18,7 @@ import type { NodeOptions } from './options.ts';
 import { OwnMetadata, roleOf } from './own-metadata.ts';
 import { Peers } from './peers.ts';
 import { createRefusalReport } from './refusal-report.ts';
+import { SiblingCalls } from './siblings/sibling-calls.ts';
 import { createSigning, type Signing } from './signing/signing.ts';
 import { NodeStorage } from './snapshot/node-storage.ts';
 import { MeshTls } from './tls/mesh-tls.ts';
@@ -35,6 +36,8 @@ export class NodeParts {
   /** The certificates of the mesh; undefined in plaintext. */
   readonly tls: MeshTls | undefined;
   readonly signing: Signing | undefined;
+  /** Undefined unless this node is a replica with certificates and the setting `siblings`. */
+  readonly siblings: SiblingCalls | undefined;
   readonly bootstrap: BootstrapAddresses;
   readonly peers: Peers;
   readonly driver: CoreDriver;
@@ -72,6 +75,8 @@ export class NodeParts {
         ? undefined
         : new MeshTls({ mesh: config.mesh, id: this.#id, sources, logger, metrics, now, directives, reliesOnSibling });
     this.tls = tls;
+    if (tls !== undefined && config.replicated && config.siblings !== undefined)
+      this.siblings = new SiblingCalls(config.siblings, config, tls, options.dns);
     this.driver = new CoreDriver({
       clock: this.clock,
       metrics,
@@ -115,6 +120,7 @@ export class NodeParts {
       metrics,
       monotonic,
       tls,
+      siblings: this.siblings,
       signing: this.signing,
       directives: this.directives.verifier,
       bootstrap,

@@ -1,6 +1,6 @@
 import type { ClusterObservations, NodeMetadata } from '../base/metadata.ts';
+import type { MetadataRules } from '../gossip/contract/metadata-rules.ts';
 import type { RelayRules } from '../gossip/members/routes.ts';
-import type { MetadataRules } from '../gossip/replicas/replica.ts';
 import { DEFAULT_WIRE_LIMITS } from './limits.ts';
 import { encodeMetadata, keysFrom, validMetadataOf } from './metadata.ts';
 import { RELAY_RULES } from './relay-metadata.ts';

@@ -251,6 +251,11 @@ const inputsByKind: { readonly [Kind in Input['kind']]: fc.Arbitrary<Extract<Inp
   linkOpened: fc.record({ kind: fc.constant('linkOpened'), peer: nodeIds }),
   linkClosed: fc.record({ kind: fc.constant('linkClosed'), peer: nodeIds }),
   authoritiesChanged: fc.record({ kind: fc.constant('authoritiesChanged'), unproven: fc.array(nodeIds) }),
+  siblingsCalled: fc.record({
+    kind: fc.constant('siblingsCalled'),
+    verdict: fc.constantFrom('wait', 'ask', 'withdraw'),
+  }),
+  followingChanged: fc.record({ kind: fc.constant('followingChanged'), isFollowing: fc.boolean() }),
   snapshotRead: fc.record({
     kind: fc.constant('snapshotRead'),
     remembered: diffs.map(({ delta }) => delta),

@@ -1,9 +1,10 @@
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../base/brands.ts';
 import { type ClusterObservations, isCertificates } from '../../base/metadata.ts';
+import { type Health, isFailing, SteadyHealth } from '../../base/steady-health.ts';
 import { given } from '../../config/read.ts';
 import { AUTHORITY_TOO_LARGE, authorityToPublish } from './authority.ts';
-import { combined, type Health, isFailing, SteadyHealth } from './health.ts';
+import { combined } from './health.ts';
 import { type Finding, NOT_CONFIGURED, type ProbeOptions, probe, probeVersion, readToken } from './probe.ts';
 import { SteadyVersion } from './version.ts';
 

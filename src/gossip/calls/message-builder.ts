@@ -131,7 +131,7 @@ export class MessageBuilder {
     // Version 0 is that of a sibling that starts too.
     const withholdsOwn =
       this.#replica?.withholdsRecord === true &&
-      (this.#replica.awaitsWholeList || (theirs.get(self)?.version ?? 0) > 0);
+      (this.#replica.isFollowing || this.#replica.awaitsWholeList || (theirs.get(self)?.version ?? 0) > 0);
     // A new sibling would count the failures from zero, so a lost member could stay HEALTHY through a whole rollout.
     const isFailing = (id: NodeId): boolean => this.#table.shown(id) === 'HEALTHY' && !this.#table.isResponding(id);
     const isForSibling = rules.doubtsSiblings && this.#replica !== undefined && peer === self;
@@ -239,6 +239,8 @@ export class MessageBuilder {
   #digest(peer: NodeId | undefined, scope: Scope = WHOLE): Digest {
     // A sibling that starts must see which members it lacks. It takes no digest of a sibling as a sign of their life.
     const listsAll = this.#context.rules.admitsWithheld && this.#replica !== undefined && peer === this.#context.self;
-    return digestFor(this.#table.store, peer, listsAll ? () => false : this.#table.isWithheld, scope);
+    const digest = digestFor(this.#table.store, peer, listsAll ? () => false : this.#table.isWithheld, scope);
+    // A replica whose own calls fail must get the member's record from a peer that calls it.
+    return this.#replica?.isStartLate === true ? this.#askingForOwn(digest) : digest;
   }
 }

@@ -80,3 +80,11 @@ export interface NodeStatus {
   /** Number of outbound members with an open link. Only for a relay. */
   readonly linkedMembers?: number;
 }
+
+/** The record that a replica shares with its siblings. */
+export interface SharedRecord {
+  readonly version: Version;
+  /** Whether another process has published this version. */
+  readonly isAdopted: boolean;
+  readonly hasReadyService: boolean;
+}

@@ -37,6 +37,8 @@ export class OwnRecord {
   #record: MemberRecord;
   /** Of the present certificate. */
   signable: SignablePeriod | undefined;
+  /** A replica that only follows its member's record neither refutes nor renews it. */
+  isFollowing: boolean;
   /** The last own version that a peer refused as too far ahead. */
   #refused: Version | undefined;
   /** The last sign that the clock of a peer differs, and when it came. */
@@ -50,6 +52,7 @@ export class OwnRecord {
   constructor(context: Context, identity: Identity, former: Version | undefined) {
     this.#context = context;
     this.signable = identity.signable;
+    this.isFollowing = context.config.startsFollowing === true;
     // A version from a process whose clock was wrong is ignored.
     const isAhead = former !== undefined && (this.#isAhead(former) || former >= (this.signable?.to ?? Infinity));
     this.#record = firstRecord(identity, this.#time, isAhead ? undefined : former);
@@ -65,6 +68,7 @@ export class OwnRecord {
    * "Dead members and tombstones").
    */
   renew(): MemberRecord | undefined {
+    if (this.isFollowing) return undefined;
     const isOutdated = this.#time - this.#record.version >= RENEW_AFTER;
     if (this.#record.left || (!isOutdated && this.#unrefuted !== this.#record.version)) return undefined;
     this.#refutedIn = this.#context.cycle;
@@ -139,6 +143,7 @@ export class OwnRecord {
    * @returns the new own record; undefined if nothing was refuted
    */
   answerClaim(claim: HashedClaim, source: NodeId): MemberRecord | undefined {
+    if (this.isFollowing) return undefined;
     const own = this.#record;
     const above = claim.version > own.version;
     if (!above && !(claim.version === own.version && this.#differs(claim))) return undefined;
@@ -167,6 +172,7 @@ export class OwnRecord {
    * @returns the new own record; undefined if the version is not too far ahead
    */
   returnToPresent(source: NodeId): MemberRecord | undefined {
+    if (this.isFollowing) return undefined;
     const { version } = this.#record;
     const { wall, monotonic } = this.#context.now;
     if (!this.#isAhead(version)) {

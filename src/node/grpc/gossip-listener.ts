@@ -6,6 +6,7 @@ import { type ConnectionEnd, Connections, remoteOf } from '../../net/connections
 import { isProxyHeader, judgeFirstBytes, PROXY_HEADER_SENT, type Verdict } from '../../net/first-bytes.ts';
 import { bindServer, unmapClient } from '../../net/listen.ts';
 import type { LinkRefusal } from '../links/protocol.ts';
+import type { SiblingAcceptor } from '../siblings/protocol.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import { isHandshake, NOBODY, NOT_GOSSIP, TlsGate, type TlsRefusal } from '../tls/tls-gate.ts';
 import type { AcceptedSocket } from './peer-socket.ts';
@@ -27,6 +28,7 @@ export interface LinkAcceptor extends RelayLoad {
 export interface GossipListenerOptions {
   /** Absent: links are not offered. */
   readonly relay?: LinkAcceptor | undefined;
+  readonly siblings?: SiblingAcceptor | undefined;
   /** Absent: connections in plaintext. */
   readonly tls?: MeshTls | undefined;
   /** Called with a connection that has sent the HTTP/2 preface, which can still be read from the socket. */
@@ -65,9 +67,10 @@ export class GossipListener {
    * @throws {Error} from `node:net` when the address is in use or does not belong to this host
    */
   async listen(bind: HostPort): Promise<number> {
-    const { tls, refused, relay } = this.#options;
+    const { tls, refused, relay, siblings } = this.#options;
     const acceptLink = relay && ((link: AcceptedSocket) => this.#acceptLink(relay, link));
-    this.#gate = tls && new TlsGate({ tls, accept: (socket) => this.#checkPreface(socket), acceptLink, refused });
+    this.#gate =
+      tls && new TlsGate({ tls, accept: (socket) => this.#checkPreface(socket), acceptLink, siblings, refused });
     // With a shorter backlog, the system drops connections of members during a flood.
     const { port } = await bindServer(this.#server, bind, async (address) =>
       once(this.#server.listen({ ...address, backlog: MAX_CONNECTIONS }), 'listening'),

@@ -24,6 +24,7 @@ import { encodeStep, encodeStepRefusal } from '../../wire/encode.ts';
 import { type DroppedRecord, WIRE_STATUS, type WireError } from '../../wire/refusal.ts';
 import type { StepMessage } from '../../wire/step.ts';
 import type { RuntimeRefusal } from '../refusal-report.ts';
+import type { SiblingAcceptor } from '../siblings/protocol.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import { sentBy } from '../tls/refusals.ts';
 import { NOBODY } from '../tls/tls-gate.ts';
@@ -75,6 +76,7 @@ export interface GossipServerOptions {
   readonly isOutbound?: boolean;
   /** Absent: the node accepts no links. */
   readonly relay?: LinkAcceptor | undefined;
+  readonly siblings?: SiblingAcceptor | undefined;
 }
 
 export type StepStream = ServerDuplexStream<Buffer, Buffer>;
@@ -151,6 +153,7 @@ export class GossipServer {
     this.#listener = new GossipListener({
       tls: options.tls,
       relay: options.relay,
+      siblings: options.siblings,
       accept: (socket) => injector.injectConnection(socket),
       measure: (socket) => calls.add(socket, this.#listener.ownerOf(remoteOf(socket))),
       refused: options.refusedMessage,

@@ -1,0 +1,48 @@
+import { type Millis, millis } from '../../base/brands.ts';
+import type { Context } from '../contract/context.ts';
+
+/** How long replicas may disagree without a warning: a rollout, or the update of a ConfigMap in all pods. */
+export const TOLERATED = millis(120_000);
+/** A sibling with other settings publishes them again, or asks, within this time. */
+const MEMORY = millis(60_000);
+const REPORT_EVERY = millis(60_000);
+
+interface Period {
+  readonly since: Millis;
+  readonly lastAt: Millis;
+  readonly settings: readonly string[];
+}
+
+/** Reports a period in which the member's record had other settings than this replica again and again. */
+export class Disagreement {
+  readonly #context: Context;
+  #period: Period | undefined;
+  #reportedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** The settings about which the replicas have disagreed for too long. */
+  get lasting(): readonly string[] {
+    const period = this.#current;
+    return period !== undefined && period.lastAt - period.since >= TOLERATED ? period.settings : [];
+  }
+
+  note(settings: readonly string[]): void {
+    const now = this.#context.now.monotonic;
+    this.#period = { since: this.#current?.since ?? now, lastAt: now, settings };
+    if (this.lasting.length === 0 || now - this.#reportedAt < REPORT_EVERY) return;
+    this.#reportedAt = now;
+    this.#context.report({ kind: 'replicasDisagree', settings });
+  }
+
+  end(): void {
+    this.#period = undefined;
+  }
+
+  get #current(): Period | undefined {
+    const last = this.#period;
+    return last !== undefined && this.#context.now.monotonic - last.lastAt <= MEMORY ? last : undefined;
+  }
+}

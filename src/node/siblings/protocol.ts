@@ -1,0 +1,123 @@
+/** A call between replicas (docs/protocol/siblings.md): a TLS connection on which each side sends one line of JSON. */
+import { isIP, type Socket } from 'node:net';
+import * as z from 'zod';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { HostPort } from '../../net/address.ts';
+import type { HttpProxy } from '../../net/dial.ts';
+import { judgeFirstBytes, type Verdict } from '../../net/first-bytes.ts';
+import type { SiblingRequest, SiblingResponse } from '../../pod/contract.ts';
+import { PeerSocket } from '../grpc/peer-socket.ts';
+import { refusalIn } from '../grpc/turn-away.ts';
+import type { MeshTls } from '../tls/mesh-tls.ts';
+import { refusedCertificate } from '../tls/refusals.ts';
+
+/** Its name in ALPN. */
+export const SIBLING_PROTOCOL = 'muster-sibling/1';
+/** Both sides close the connection after this time. */
+export const SIBLING_TIMEOUT_MS = 2_000;
+const MAX_LINE_BYTES = 2_048;
+
+/** The part of a replica that takes calls from the gossip port. */
+export interface SiblingAcceptor {
+  /** Whether the port serves nothing else, as at an outbound member. */
+  readonly isOnlyUse: boolean;
+  accept(socket: Socket): void;
+}
+
+const instance = z.string().max(64);
+const address = z
+  .string()
+  .refine((text) => isIP(text) !== 0)
+  .optional();
+const REQUEST = z.object({ ask: z.enum(['service', 'identity']), instance: instance.optional(), address });
+const RESPONSE = z.object({
+  instance,
+  name: z.string(),
+  address,
+  isSettled: z.boolean(),
+  service: z.enum(['ready', 'unsure', 'failed']).optional(),
+  versions: z.array(z.number()).optional(),
+  relation: z.enum(['sibling', 'foreign', 'unknown']).optional(),
+});
+
+export interface SiblingFailure {
+  /** `unsupported`: the agent is of 0.4.0 or earlier, or lacks the setting `siblings`. */
+  readonly kind: 'timeout' | 'refused' | 'unsupported' | 'other_member' | 'failed';
+  /** A part of a sentence, safe to print. */
+  readonly cause: string;
+}
+
+interface CallOptions {
+  readonly tls: MeshTls;
+  readonly proxy?: HttpProxy | undefined;
+  readonly signal?: AbortSignal;
+}
+
+/** The caller's side. Never rejects. */
+export async function callSibling(
+  place: HostPort,
+  request: SiblingRequest,
+  { tls, proxy, signal }: CallOptions,
+): Promise<Result<SiblingResponse, SiblingFailure>> {
+  return new Promise((resolve) => {
+    const end = (result: Result<SiblingResponse, SiblingFailure>): void => {
+      signal?.removeEventListener('abort', abort);
+      clearTimeout(timer);
+      connection.destroy();
+      resolve(result);
+    };
+    const fail = (kind: SiblingFailure['kind'], cause: string): void => end(err({ kind, cause }));
+    const abort = (): void => fail('failed', 'this node has stopped');
+    const responded = (bytes: Buffer): void => {
+      const [response, refusal] = [parse(RESPONSE, bytes), refusalIn(bytes)];
+      if (response !== undefined) end(ok(response));
+      else fail('failed', refusal === undefined ? 'the response is not valid' : refusedCertificate(refusal, tls.id));
+    };
+    const ready = (socket: Socket): void => {
+      const id = connection.peer?.id;
+      if (id !== tls.id) fail('other_member', `it is an agent of "${id}"`);
+      else if ('alpnProtocol' in socket && socket.alpnProtocol === SIBLING_PROTOCOL) {
+        socket.write(lineOf(request));
+        judgeFirstBytes(socket, lineVerdict, (_, bytes) => responded(bytes));
+      } else fail('unsupported', 'the agent takes no calls of siblings');
+    };
+    const failed = (cause: string): void => fail(connection.rejection === undefined ? 'failed' : 'refused', cause);
+    // With `h2`, an agent of 0.4.0 finishes the TLS handshake too, and logs no failure.
+    const connection = new PeerSocket(place, { tls, proxy, protocols: [SIBLING_PROTOCOL, 'h2'] }, { ready, failed });
+    const timer = setTimeout(() => fail('timeout', connection.timeoutCause), SIBLING_TIMEOUT_MS);
+    signal?.addEventListener('abort', abort);
+  });
+}
+
+/** The responder's side, after the TLS handshake. */
+export function serveSibling(
+  socket: Socket,
+  serve: (request: SiblingRequest, respond: (response: SiblingResponse) => void) => void,
+): void {
+  const timer = setTimeout(() => socket.destroy(), SIBLING_TIMEOUT_MS).unref();
+  socket.once('close', () => clearTimeout(timer));
+  judgeFirstBytes(socket, lineVerdict, (_, bytes) => {
+    const request = parse(REQUEST, bytes);
+    if (request === undefined) socket.destroy();
+    else serve(request, (response) => socket.end(lineOf(response), () => socket.destroy()));
+  });
+}
+
+function lineOf(message: SiblingRequest | SiblingResponse): string {
+  return `${JSON.stringify(message)}\n`;
+}
+
+/** Every verdict is `refused`, so that the socket does not get the bytes back. */
+function lineVerdict(bytes: Buffer): Verdict {
+  return bytes.includes('\n') || bytes.length > MAX_LINE_BYTES || refusalIn(bytes) !== undefined
+    ? 'refused'
+    : 'unknown';
+}
+
+function parse<Message>(schema: z.ZodType<Message>, bytes: Buffer): Message | undefined {
+  try {
+    return bytes.length > MAX_LINE_BYTES ? undefined : schema.safeParse(JSON.parse(bytes.toString())).data;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,96 @@
+import type { SiblingResponse } from './contract.ts';
+import { SETTLE_MS, type Siblings } from './siblings.ts';
+import type { Timers } from './timers.ts';
+
+/** The call may leave the cluster, and the responder resolves its name. */
+const CALL_MS = 2_000;
+const INTERVAL_MS = 5_000;
+/** The interval while the pod waits for DNS, or a copy misses its original. */
+const URGENT_INTERVAL_MS = 1_000;
+/** A copy takes over when its original has been silent for this long. One lost call must not be enough. */
+const TAKEOVER_MS = 10_000;
+
+/**
+ * Whether a pod may speak for its member.
+ *
+ * - `starting`: its first call is open.
+ * - `undecided`: an agent that it does not know has responded, and DNS does not list this pod yet.
+ */
+export type PodRole = 'starting' | 'undecided' | 'copy' | 'member';
+
+/** Finds out whether this pod runs in a copy of its cluster (docs/protocol/siblings.md, "Copies"). */
+export class CopyCheck {
+  readonly #siblings: Siblings;
+  readonly #timers: Timers;
+  readonly #changed: () => void;
+  #role: PodRole = 'starting';
+  #ownsAddress = false;
+  #startedAt = 0;
+  #respondedAt = 0;
+
+  constructor(siblings: Siblings, timers: Timers, changed: () => void) {
+    this.#siblings = siblings;
+    this.#timers = timers;
+    this.#changed = changed;
+  }
+
+  get role(): PodRole {
+    return this.#role;
+  }
+
+  start(): void {
+    this.#startedAt = this.#timers.now;
+    this.#call();
+  }
+
+  /** The advertised address has led to this pod or to a sibling, which ends the check for good. */
+  noteOwnAddress(): void {
+    this.#ownsAddress = true;
+    this.#become('member');
+  }
+
+  #call(): void {
+    if (this.#ownsAddress) return;
+    const wasListed = this.#siblings.identity.address !== undefined;
+    this.#siblings.callAdvertised(CALL_MS, (there) => {
+      if (there === undefined) {
+        const waits =
+          this.#role !== 'starting' && this.#role !== 'member' && this.#timers.now - this.#respondedAt < TAKEOVER_MS;
+        this.#next(waits ? this.#role : 'member', waits);
+        return;
+      }
+      this.#respondedAt = this.#timers.now;
+      if (there.relation === 'sibling') this.noteOwnAddress();
+      else this.#judge(there, wasListed);
+    });
+  }
+
+  /** @param wasListed whether the call had the address of this pod, without which the responder cannot judge it */
+  #judge(there: SiblingResponse, wasListed: boolean): void {
+    this.#siblings.relationOf(there, (relation) => {
+      const { identity, addresses } = this.#siblings;
+      const mayHold = this.#role !== 'member' && this.#timers.now - this.#startedAt < SETTLE_MS + INTERVAL_MS;
+      const isBlockedSibling = relation === 'unknown' && addresses.some((address) => address === there.address);
+      if (relation === 'sibling') this.noteOwnAddress();
+      // A known copy also waits through a rollout of the original, whose new pods are not settled.
+      else if (this.#role === 'copy') this.#next('copy');
+      // A rollout may change the name, or mistype it.
+      else if (there.name !== identity.name || !there.isSettled || isBlockedSibling) this.#next('member');
+      else if (relation === 'foreign' && there.relation === 'foreign') this.#next('copy');
+      else if (mayHold && (!wasListed || relation === 'unknown')) this.#next('undecided', true);
+      else this.#next('member');
+    });
+  }
+
+  #next(role: PodRole, isUrgent = false): void {
+    if (this.#ownsAddress) return;
+    this.#timers.after(isUrgent ? URGENT_INTERVAL_MS : INTERVAL_MS, () => this.#call());
+    this.#become(role);
+  }
+
+  #become(role: PodRole): void {
+    if (role === this.#role) return;
+    this.#role = role;
+    this.#changed();
+  }
+}

@@ -1,0 +1,153 @@
+import type { SiblingVerdict } from '../gossip/contract/input.ts';
+import type { Check, PodRuntime, SiblingRequest, SiblingResponse } from './contract.ts';
+import { CopyCheck, type PodRole } from './copy-check.ts';
+import { type PodSettings, ServerChecks } from './server-checks.ts';
+import { DEFAULT_TOLERANCE_MS } from './service-health.ts';
+import { ServicePoll } from './service-poll.ts';
+import { Siblings } from './siblings.ts';
+import { Timers } from './timers.ts';
+
+const POLL_INTERVAL_MS = 1_000;
+/** How long the first calls may delay a question. */
+const HEAD_START_MS = 500;
+/** How long a stopping pod waits for its calls, and then for the broadcast of its last version. */
+const PARTING_MS = 1_000;
+const BROADCAST_MS = 300;
+
+/** A period in which the record is `READY` and the own server is not. */
+interface Reliance {
+  /** Runs after the first verdict. */
+  decided?: (() => void) | undefined;
+}
+
+/**
+ * What an agent decides from the checks of its server and the calls to its siblings (docs/protocol/siblings.md). Like
+ * the core it has no clock or I/O of its own, so the simulator runs it too.
+ */
+export class Pod {
+  readonly #runtime: PodRuntime;
+  readonly #timers: Timers;
+  readonly #checks: ServerChecks;
+  readonly #siblings: Siblings | undefined;
+  readonly #poll: ServicePoll | undefined;
+  readonly #copy: CopyCheck | undefined;
+  #isRunning = false;
+  #reliance: Reliance | undefined;
+
+  constructor(runtime: PodRuntime, settings: PodSettings) {
+    this.#runtime = runtime;
+    this.#timers = new Timers(runtime);
+    this.#checks = new ServerChecks(runtime, this.#timers, settings, (health) => {
+      runtime.publish(health);
+      this.review();
+    });
+    if (runtime.siblings === undefined) return;
+    this.#siblings = new Siblings(runtime.siblings, this.#timers);
+    this.#poll = new ServicePoll(this.#siblings, this.#checks, this.#timers);
+    if (!runtime.siblings.isReachable) return;
+    this.#copy = new CopyCheck(this.#siblings, this.#timers, () => {
+      runtime.input({ kind: 'followingChanged', isFollowing: this.#role !== 'member' });
+    });
+  }
+
+  get isCopy(): boolean {
+    return this.#role === 'copy';
+  }
+
+  /** Another function than before starts the checks anew. */
+  configure(check: Check | undefined, toleranceMs = DEFAULT_TOLERANCE_MS): void {
+    this.#checks.configure(check, toleranceMs);
+  }
+
+  /** Must be called when the core has started. */
+  start(): void {
+    this.#isRunning = true;
+    this.#siblings?.keepGreeting();
+    this.#copy?.start();
+    this.review();
+  }
+
+  /** Must be called after each step of the core. */
+  review(): void {
+    const record = this.#isRunning ? this.#runtime.record() : undefined;
+    if (record === undefined) return;
+    this.#poll?.noteRecord(record);
+    const mayAsk = this.#role === 'member' || this.#role === 'starting';
+    if (!mayAsk || !record.hasReadyService || this.#checks.service === 'ready') this.#reliance = undefined;
+    else if (this.#reliance === undefined) this.#rely({});
+  }
+
+  /** Responds to a call of an agent of this member. */
+  serve(request: SiblingRequest, respond: (response: SiblingResponse) => void): void {
+    const siblings = this.#siblings;
+    if (siblings === undefined || !this.#isRunning) return;
+    if (request.ask === 'identity') {
+      // So whoever responds there speaks for the member, and its pods can never all take themselves for copies.
+      this.#copy?.noteOwnAddress();
+      siblings.relationOf(request, (relation) => respond({ ...siblings.identity, relation }));
+      return;
+    }
+    siblings.noteCaller(request);
+    if (this.isCopy) respond({ ...siblings.identity, service: 'unsure' });
+    else this.#checks.confirm((service) => respond({ ...siblings.identity, service, versions: this.#poll?.published }));
+  }
+
+  /**
+   * A replica that stops can no longer vouch for its server. Unless a sibling does, it withdraws `READY` or leaves
+   * a question in the record.
+   */
+  part(done: () => void): void {
+    this.#checks.stop();
+    const record = this.#runtime.record();
+    if (record?.hasReadyService !== true || this.#role !== 'member' || !this.#isRunning) {
+      done();
+      return;
+    }
+    const decided = this.#timers.within(PARTING_MS, () => {
+      if (this.#runtime.record()?.version === record.version) done();
+      else this.#timers.after(BROADCAST_MS, done);
+    });
+    const reliance = { decided };
+    this.#reliance = reliance;
+    this.#runtime.publish(undefined);
+    this.#rely(reliance);
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+    this.#reliance = undefined;
+    this.#checks.stop();
+    this.#timers.stop();
+  }
+
+  get #role(): PodRole {
+    return this.#copy?.role ?? 'member';
+  }
+
+  #rely(reliance: Reliance): void {
+    this.#reliance = reliance;
+    const tell = (verdict: SiblingVerdict): void => {
+      if (reliance === this.#reliance) this.#runtime.input({ kind: 'siblingsCalled', verdict });
+    };
+    const poll = this.#poll;
+    if (poll === undefined) {
+      tell('ask');
+      reliance.decided?.();
+      return;
+    }
+    tell('wait');
+    const cancelQuestion = this.#timers.after(HEAD_START_MS, () => tell('ask'));
+    const round = (): void => {
+      if (reliance !== this.#reliance) return;
+      poll.run((verdict) => {
+        this.#timers.after(POLL_INTERVAL_MS, round);
+        // A pod that may yet turn out to be a copy takes the whole head start.
+        if (this.#role === 'starting' && verdict !== 'wait') return;
+        cancelQuestion();
+        tell(verdict);
+        reliance.decided?.();
+      });
+    };
+    round();
+  }
+}

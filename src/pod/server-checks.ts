@@ -1,0 +1,109 @@
+import type { ApiServerHealth } from '../base/metadata.ts';
+import type { Check, PodService, PodTime } from './contract.ts';
+import { SteadyServiceHealth } from './service-health.ts';
+import type { Timers } from './timers.ts';
+
+const INTERVAL_MS = 2_000;
+/** The interval while the server is starting, or its last result differs from the published health. */
+const UNSETTLED_INTERVAL_MS = 1_000;
+const TIMEOUT_MS = 5_000;
+/** The timeout of a repeated check, for which a sibling or the shutdown waits. */
+const REPEAT_TIMEOUT_MS = 300;
+/** The pause between two repeated checks, so that no number of calls can flood the server. */
+const REPEAT_PAUSE_MS = 100;
+
+export interface PodSettings {
+  readonly isReplica: boolean;
+  readonly drainTimeoutMs: number;
+}
+
+/** Checks the server of this pod at regular intervals, and once more before anybody acts on its failure. */
+export class ServerChecks {
+  readonly #time: PodTime;
+  readonly #timers: Timers;
+  readonly #settings: PodSettings;
+  readonly #publish: (health: ApiServerHealth | undefined) => void;
+  #health: SteadyServiceHealth;
+  /** A new object for each change, by which a check in progress sees that it is outdated. */
+  #target: { readonly check: Check } | undefined;
+  #cancelNext: (() => void) | undefined;
+  #hasTimedOut = false;
+  #isStopping = false;
+  /** Those who wait for the next repeated check. */
+  #waiting: ((service: PodService) => void)[] = [];
+  #isRepeating = false;
+
+  constructor(time: PodTime, timers: Timers, settings: PodSettings, publish: (health?: ApiServerHealth) => void) {
+    this.#time = time;
+    this.#timers = timers;
+    this.#settings = settings;
+    this.#publish = publish;
+    this.#health = new SteadyServiceHealth(settings.drainTimeoutMs, settings.isReplica);
+  }
+
+  /** By the regular checks. A pod that stops needs no tolerance, so for it {@link confirm} alone decides. */
+  get service(): PodService {
+    return this.#isStopping ? 'failed' : this.#health.forSiblings;
+  }
+
+  /** The status outlasts a change of the check, as it does a few failed checks, so that a new path causes no gap. */
+  configure(check: Check | undefined, toleranceMs: number): void {
+    if (this.#isStopping) return;
+    const { drainTimeoutMs, isReplica } = this.#settings;
+    if (check === undefined) this.#health = new SteadyServiceHealth(drainTimeoutMs, isReplica);
+    this.#health.toleranceMs = toleranceMs;
+    if (check === this.#target?.check) return;
+    this.#cancelNext?.();
+    this.#target = check && { check };
+    this.#check();
+  }
+
+  /** Ends the regular checks. */
+  stop(): void {
+    this.#isStopping = true;
+    this.#cancelNext?.();
+  }
+
+  /**
+   * Gives {@link service}, but checks again before it gives `failed`. Since the last check, the kubelet may have found
+   * this server ready and stopped the previous one.
+   */
+  confirm(done: (service: PodService) => void): void {
+    if (this.service === 'failed') {
+      this.#waiting.push(done);
+      this.#repeat();
+    } else done(this.service);
+  }
+
+  #repeat(): void {
+    if (this.#isRepeating || this.#waiting.length === 0) return;
+    this.#isRepeating = true;
+    const waiting = this.#waiting.splice(0);
+    const end = (hasFailed: boolean): void => {
+      this.#timers.after(REPEAT_PAUSE_MS, () => {
+        this.#isRepeating = false;
+        this.#repeat();
+      });
+      for (const done of waiting) done(hasFailed || this.service !== 'failed' ? this.service : 'unsure');
+    };
+    if (this.#target === undefined) end(false);
+    // A server that is merely slow misses the short timeout too.
+    else
+      this.#target.check(REPEAT_TIMEOUT_MS, ({ status, isTimeout }) =>
+        end(isTimeout === true ? this.#hasTimedOut : status !== 'READY'),
+      );
+  }
+
+  #check(): void {
+    const target = this.#target;
+    target?.check(TIMEOUT_MS, (found) => {
+      if (this.#isStopping || target !== this.#target) return;
+      const { monotonic, wall } = this.#time.now();
+      this.#hasTimedOut = found.isTimeout === true;
+      const health = this.#health.take(found, monotonic, wall);
+      const pause = this.#health.isSettled ? INTERVAL_MS : UNSETTLED_INTERVAL_MS;
+      this.#cancelNext = this.#timers.after(this.#hasTimedOut ? 0 : pause, () => this.#check());
+      this.#publish(health);
+    });
+  }
+}

@@ -1,0 +1,109 @@
+import type { SiblingVerdict } from '../gossip/contract/input.ts';
+import type { SharedRecord } from '../gossip/contract/view.ts';
+import type { SiblingResponse } from './contract.ts';
+import type { ServerChecks } from './server-checks.ts';
+import { MAX_SIBLINGS, SETTLE_MS, type Siblings } from './siblings.ts';
+import type { Timers } from './timers.ts';
+
+/** How many of its own versions a pod names, and how many of others it keeps. */
+const MAX_VERSIONS = 32;
+/** The time for the last call before a withdrawal. It is short, since some networks drop calls to the own address. */
+const ADVERTISED_MS = 400;
+
+type Decided = (verdict: SiblingVerdict) => void;
+
+/** Asks the siblings whether any server still works (docs/protocol/siblings.md, "A failing server"). */
+export class ServicePoll {
+  readonly #siblings: Siblings;
+  readonly #checks: ServerChecks;
+  readonly #timers: Timers;
+  #working: string | undefined;
+  #version: number | undefined;
+  #published: readonly number[] = [];
+  #adopted: readonly { readonly version: number; readonly at: number }[] = [];
+  /** When the advertised address has last led to a pod that the name does not stand for. */
+  #otherSiteAt = Number.NEGATIVE_INFINITY;
+
+  constructor(siblings: Siblings, checks: ServerChecks, timers: Timers) {
+    this.#siblings = siblings;
+    this.#checks = checks;
+    this.#timers = timers;
+  }
+
+  /** The latest versions that this pod has published itself. */
+  get published(): readonly number[] {
+    return this.#published;
+  }
+
+  /** Must see each version of the member's record. */
+  noteRecord({ version, isAdopted }: SharedRecord): void {
+    if (version === this.#version) return;
+    this.#version = version;
+    if (isAdopted) this.#adopted = [...this.#adopted, { version, at: this.#timers.now }].slice(-MAX_VERSIONS);
+    else this.#published = [...this.#published, version].slice(-MAX_VERSIONS);
+  }
+
+  /** While the server that worked last still does, a poll is one call and needs no DNS. */
+  run(done: Decided): void {
+    if (this.#working === undefined) {
+      this.#siblings.resolve((isCurrent) => this.#callAll(isCurrent, done));
+      return;
+    }
+    this.#siblings.call(this.#working, (response) => {
+      if (response?.service === 'ready') done('wait');
+      else {
+        this.#working = undefined;
+        this.run(done);
+      }
+    });
+  }
+
+  #callAll(isCurrent: boolean, done: Decided): void {
+    const called = this.#siblings.addresses.slice(0, MAX_SIBLINGS);
+    const failed = new Map<string, SiblingResponse>();
+    let [open, isDecided] = [called.length, false];
+    const conclude = (): void => (isCurrent && this.#areAll(failed) ? this.#confirm(failed, done) : done('ask'));
+    if (open === 0) conclude();
+    for (const address of called) {
+      this.#siblings.call(address, (response) => {
+        if (isDecided) return;
+        open -= 1;
+        if (response?.service === 'failed') failed.set(address, response);
+        if (response?.service === 'ready') {
+          isDecided = true;
+          this.#working = address;
+          done('wait');
+        } else if (open === 0) conclude();
+      });
+    }
+  }
+
+  /**
+   * Whether this pod has failed, and nothing suggests that the member has a pod besides these. A recent version that
+   * none of them has published comes from a pod that DNS lacks and whose calls are blocked, or from another site.
+   */
+  #areAll(failed: ReadonlyMap<string, SiblingResponse>): boolean {
+    const { identity, addresses } = this.#siblings;
+    const since = this.#timers.now - SETTLE_MS;
+    const theirs = new Set([...failed.values()].flatMap(({ versions = [] }) => versions));
+    return (
+      this.#checks.service === 'failed' &&
+      identity.isSettled &&
+      this.#otherSiteAt < since &&
+      addresses.every((address) => failed.has(address)) &&
+      this.#adopted.every(({ version, at }) => at < since || theirs.has(version))
+    );
+  }
+
+  /** An idle site publishes nothing, so after a migration only the advertised address shows that there is another. */
+  #confirm(failed: ReadonlyMap<string, SiblingResponse>, done: Decided): void {
+    const decide = (there?: SiblingResponse): void => {
+      const pods = [this.#siblings.identity, ...failed.values()];
+      if (there !== undefined && pods.every(({ instance }) => instance !== there.instance))
+        this.#otherSiteAt = this.#timers.now;
+      this.#checks.confirm((own) => done(own === 'failed' && this.#areAll(failed) ? 'withdraw' : 'ask'));
+    };
+    if (this.#siblings.network.isReachable) this.#siblings.callAdvertised(ADVERTISED_MS, decide);
+    else decide();
+  }
+}

@@ -1,0 +1,108 @@
+import type { Relation, SiblingNetwork, SiblingRequest, SiblingResponse } from './contract.ts';
+import type { Timers } from './timers.ts';
+
+/** Longer than CoreDNS caches a response. After this time, all siblings find a pod that has found itself. */
+export const SETTLE_MS = 35_000;
+/** The most siblings that a pod calls at once. */
+export const MAX_SIBLINGS = 16;
+/** The time limit of a DNS query, and of a call to a pod. */
+const CALL_MS = 1_000;
+const GREETING_INTERVAL_MS = 5_000;
+
+type Responded = (response?: SiblingResponse) => void;
+
+/** The other pods of this member: those that the name lists, and those that have called, since DNS may be outdated. */
+export class Siblings {
+  readonly network: SiblingNetwork;
+  readonly #timers: Timers;
+  /** By address, the latest last. */
+  readonly #callers = new Map<string, { readonly instance: string; readonly at: number }>();
+  /** The other addresses in the latest response of DNS. */
+  #listed: readonly string[] = [];
+  /** Undefined unless that response has listed this pod. */
+  #own: { readonly address: string; readonly since: number } | undefined;
+
+  constructor(network: SiblingNetwork, timers: Timers) {
+    this.network = network;
+    this.#timers = timers;
+  }
+
+  /** What this pod says of itself in each response. */
+  get identity(): SiblingResponse {
+    const [{ instance, name }, own] = [this.network, this.#own];
+    const isSettled = own !== undefined && this.#timers.now - own.since >= SETTLE_MS;
+    return { instance, name, address: own?.address, isSettled };
+  }
+
+  get addresses(): readonly string[] {
+    for (const [address, { at }] of this.#callers) if (this.#timers.now - at > SETTLE_MS) this.#callers.delete(address);
+    return [...new Set([...this.#listed, ...this.#callers.keys()])];
+  }
+
+  /** Makes this pod known to its siblings whenever it is not settled. */
+  keepGreeting(): void {
+    this.#timers.after(GREETING_INTERVAL_MS, () => this.keepGreeting());
+    if (this.identity.isSettled) return;
+    this.resolve(() => {
+      for (const address of this.addresses.slice(0, MAX_SIBLINGS)) this.call(address, () => undefined);
+    });
+  }
+
+  /** One caller more than a pod would call is enough to show that there are too many. */
+  noteCaller({ address, instance }: SiblingRequest): void {
+    if (address === undefined || instance === undefined || instance === this.network.instance) return;
+    this.#callers.delete(address);
+    this.#callers.set(address, { instance, at: this.#timers.now });
+    for (const oldest of [...this.#callers.keys()].slice(0, -(MAX_SIBLINGS + 1))) this.#callers.delete(oldest);
+  }
+
+  /** Updates the addresses, and says whether DNS has responded with any. If not, the previous ones stay. */
+  resolve(done: (isCurrent: boolean) => void): void {
+    const resolved = (listed: readonly string[] = []): void => {
+      if (listed.length > 0) {
+        const own = this.network.ownAddresses();
+        const address = own.find((each) => listed.includes(each));
+        this.#own = address === undefined ? undefined : { address, since: this.#own?.since ?? this.#timers.now };
+        this.#listed = listed.filter((each) => !own.includes(each));
+      }
+      done(listed.length > 0);
+    };
+    this.network.resolve(this.#timers.within(CALL_MS, resolved));
+  }
+
+  /** Asks a pod about its server. */
+  call(address: string, done: Responded): void {
+    this.network.call(address, { ask: 'service', instance: this.network.instance }, this.#timers.within(CALL_MS, done));
+  }
+
+  /** Asks who responds at the advertised address of the member. */
+  callAdvertised(timeoutMs: number, done: Responded): void {
+    const { instance, address } = this.identity;
+    this.network.call(undefined, { ask: 'identity', instance, address }, this.#timers.within(timeoutMs, done));
+  }
+
+  /** Whether a process is this one, or has called it directly. */
+  knows(instance: string | undefined): boolean {
+    return instance === this.network.instance || [...this.#callers.values()].some((each) => each.instance === instance);
+  }
+
+  /**
+   * Finds out whether an agent that has come through the advertised address is one of these pods. Its address alone
+   * does not show that, because two clusters may give their pods the same addresses.
+   */
+  relationOf({ instance, address }: Omit<SiblingRequest, 'ask'>, done: (relation: Relation) => void): void {
+    if (this.knows(instance)) {
+      done('sibling');
+      return;
+    }
+    this.resolve((isCurrent) => {
+      if (address === undefined) done('unknown');
+      else if (this.addresses.includes(address)) {
+        this.call(address, (there) => {
+          if (there === undefined) done('unknown');
+          else done(there.instance === instance ? 'sibling' : 'foreign');
+        });
+      } else done(isCurrent && this.#own !== undefined ? 'foreign' : 'unknown');
+    });
+  }
+}
