@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
+import { callbackify } from 'node:util';
 import { err, ok } from '../base/result.ts';
 import { addressOf, type HostPort } from './address.ts';
 import type { DialStep } from './dial-step.ts';
@@ -15,6 +16,7 @@ import { usableProxyFor, withDirectFallback } from './direct-fallback.ts';
 import { inTlsHandshake } from './failure-reason.ts';
 import { KEEP_ALIVE_MS } from './keep-alive.ts';
 import { namingStalls, Overdue, withinLimits } from './limits.ts';
+import { sharedLookups } from './lookups.ts';
 import { forwardProxyOf, type HttpProxy } from './proxy.ts';
 import { connectHandshake, proxyFailure, socksHandshake } from './proxy-handshake.ts';
 import { staggered } from './staggered.ts';
@@ -31,6 +33,11 @@ const MAX_ADDRESSES = 32;
 const LOOKUP = { all: true, hints: process.platform === 'win32' ? 0 : dns.ADDRCONFIG } as const;
 /** With these errors this host cannot use an address at all, as one without IPv6. They say nothing about the server. */
 const UNUSABLE: ReadonlySet<unknown> = new Set(['ENETUNREACH', 'EADDRNOTAVAIL', 'EAFNOSUPPORT']);
+
+const lookUpUsable = sharedLookups(async (name) => resolveName(name, dns.lookup));
+const systemLookup: LookupFunction = callbackify(async (name: string, _options: object) => [
+  ...(await lookUpUsable(name)),
+]);
 
 /**
  * An absent option has the default of Node.js, with two exceptions: `servername` is the host, unless that is an IP address, and without `ca`
@@ -187,7 +194,7 @@ async function secured(connection: Socket, host: string, tls: TlsOptions, signal
 /** Races the addresses of a name. `autoSelectFamily` of Node.js ends each attempt when the next one begins, so it never reaches a far server. */
 async function connectDirectly(
   { host, port }: HostPort,
-  { socketPath, lookup = dns.lookup, keepAliveMs = KEEP_ALIVE_MS, onStep }: Route,
+  { socketPath, lookup = systemLookup, keepAliveMs = KEEP_ALIVE_MS, onStep }: Route,
   signal: AbortSignal,
   hop: DialStep['hop'],
 ): Promise<Socket> {
@@ -215,14 +222,14 @@ async function connectDirectly(
 async function resolveName(
   name: string,
   lookup: LookupFunction,
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<readonly LookupAddress[]> {
-  signal.throwIfAborted();
+  signal?.throwIfAborted();
   return new Promise((resolve, reject) => {
-    const cancel = (): void => reject(signal.reason);
-    signal.addEventListener('abort', cancel);
+    const cancel = (): void => reject(signal?.reason);
+    signal?.addEventListener('abort', cancel);
     lookup(name, LOOKUP, (error, found) => {
-      signal.removeEventListener('abort', cancel);
+      signal?.removeEventListener('abort', cancel);
       if (error) reject(error);
       else resolve(typeof found === 'string' ? [{ address: found, family: isIP(found) }] : found);
     });
