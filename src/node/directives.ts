@@ -9,6 +9,7 @@ import type { CoreSetup } from '../gossip/parts.ts';
 import { revocationsOf } from '../policy/revocation.ts';
 import type { Directive } from '../store/directive.ts';
 import { DirectiveSet, type Directives } from '../store/directive-set.ts';
+import type { MemberRecord } from '../store/record.ts';
 import type { Clock } from './clock.ts';
 import type { CoreDriver } from './core-driver.ts';
 import type { RefusalReport } from './refusal-report.ts';
@@ -20,8 +21,8 @@ export interface NodeDirectivesOptions {
   readonly clock: Clock;
   readonly driver: CoreDriver;
   readonly report: RefusalReport;
-  /** Whether the record that the node holds of a member has a revoked certificate. */
-  readonly holdsRevoked: (id: NodeId) => boolean;
+  /** Whether a record has a revoked certificate. */
+  readonly isRevoked: (record: MemberRecord) => boolean;
 }
 
 /** The directives of a node: passes verified ones and the policy keys to the core, and reports changes. */
@@ -124,10 +125,14 @@ export class NodeDirectives {
   }
 
   #passRevocations(): void {
-    const { driver, holdsRevoked } = this.#options;
+    const { driver, isRevoked } = this.#options;
     const revocations = revocationsOf(this.#last);
+    const pending = new Map(driver.core?.pendingMembers().remembered.map((record) => [record.id, record]));
     // A node that was away may get a readmission without the revocation.
-    const stale = revocations.readmitted.filter(holdsRevoked);
+    const stale = revocations.readmitted.filter((id) => {
+      const record = driver.core?.record(id) ?? pending.get(id);
+      return record !== undefined && isRevoked(record);
+    });
     if (stale.length > 0)
       driver.take({ kind: 'revocationsChanged', revoked: [...revocations.revoked, ...stale], readmitted: [] });
     else if (isDeepStrictEqual(revocations, this.#revocations)) return;

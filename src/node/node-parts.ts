@@ -96,8 +96,8 @@ export class NodeParts {
       },
     });
     const shared = { logger, clock: this.clock, driver: this.driver };
-    const holdsRevoked = (id: NodeId): boolean => this.signing?.verifier.holdsRevoked(id) === true;
-    this.directives = new NodeDirectives({ ...shared, config, report, holdsRevoked });
+    const isRevoked = (record: MemberRecord): boolean => this.signing?.verifier.isRevoked(record) === true;
+    this.directives = new NodeDirectives({ ...shared, config, report, isRevoked });
     this.signing = tls && createSigning(tls, config.mesh, this.driver, report);
     this.storage = new NodeStorage({
       ...options,

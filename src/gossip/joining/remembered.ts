@@ -71,6 +71,12 @@ export class Remembered {
     this.restore(unknown);
   }
 
+  /** A removal revokes an id only for a moment, since a new cluster may take it. The old record must not return then. */
+  dropRevoked(): void {
+    const { revoked } = this.#membership.table;
+    if (this.#context.rules.revokesRemembered) this.#records = this.#records.filter(({ id }) => !revoked.has(id));
+  }
+
   /** The records for the next snapshot. */
   toKeep(): readonly MemberRecord[] {
     const { live, tombstones } = this.#membership.table.store;

@@ -113,7 +113,9 @@ export class RecordVerifier {
   /** Returns those of the records that are proven, without a limit. */
   async proven(records: readonly MemberRecord[]): Promise<readonly MemberRecord[]> {
     const problems = await this.#problemsOf(records);
-    return records.filter((_, index) => problems[index] === undefined).map((record) => this.#marked(record));
+    return records
+      .filter((record, index) => problems[index] === undefined && !this.isRevoked(record))
+      .map((record) => this.#marked(record));
   }
 
   async #problemsOf(records: readonly MemberRecord[]): Promise<readonly (SignatureRefusal | undefined)[]> {
@@ -132,11 +134,14 @@ export class RecordVerifier {
     pass({ kind: 'authoritiesChanged', unproven: unproven.map(({ id }) => id) });
   }
 
-  /** Whether this node holds a record of a member with a certificate that is revoked. */
-  holdsRevoked(id: NodeId): boolean {
-    const record = this.#options.held(id);
-    const known = record?.proof && this.#check(record, record.proof.certificate);
-    return known?.ok === true && this.#options.tls.checks.isRevoked({ id, validity: known.value.validity });
+  /** Whether the record of another member has a revoked certificate. Its CA may have been removed since. */
+  isRevoked({ id, proof }: MemberRecord): boolean {
+    const { self, tls } = this.#options;
+    if (proof === undefined || id === self) return false;
+    const known = this.#certificates.get(id);
+    if (known?.der.equals(proof.certificate) === true) return tls.checks.isRevoked({ id, validity: known.validity });
+    const certificate = parse(proof.certificate);
+    return certificate !== undefined && tls.checks.isRevoked({ id, validity: validityOf(certificate) });
   }
 
   /** The public key of a member, from the certificate of its record. */
@@ -191,7 +196,8 @@ export class RecordVerifier {
     }
     const finish = (): void => {
       if (refused.length > 0) this.#options.refused(refused, message.source);
-      pass({ ...message, delta });
+      // A removal may have arrived while the other records were verified.
+      pass({ ...message, delta: checks.length > 0 ? delta.filter((record) => !this.isRevoked(record)) : delta });
     };
     if (checks.length > 0) return Promise.all(checks).then(finish);
     finish();

@@ -73,7 +73,7 @@ const TEXTS: Readonly<Record<Exclude<SettingKey, 'relays'>, fc.Arbitrary<string>
   'cluster.apiCaFile': name,
   'cluster.apiTokenFile': name,
   replicated: fc.constantFrom('true', 'false'),
-  siblings: fc.constant(''),
+  siblings: fc.constantFrom('pods', 'pods.shop.svc.'),
   rollingUpdate: fc.constant('false'),
   outbound: fc.constant('false'),
   noRelay: fc.constantFrom('true', 'false'),

@@ -52,7 +52,8 @@ describe('a revoked member', () => {
     expect(relays()).toEqual(['n0', 'n1', 'n2'].filter((name) => name !== revoked));
   });
 
-  it('is not restored from the snapshot', () => {
+  it.each(['before', 'after'])('is not restored from the snapshot if it was removed %s the start', (when) => {
+    const revocations = { revoked: [nodeId('n1'), nodeId('n2')], readmitted: [] };
     const world = meshWithKeys(['', '', '', '']);
     world.leave('n1');
     trafficOf(world, 1);
@@ -63,10 +64,12 @@ describe('a revoked member', () => {
       random: seededRandom(1),
       bootstrap: [],
       remembered: host.life?.core.otherRecords() ?? [],
-      revocations: { revoked: [nodeId('n1'), nodeId('n2')], readmitted: [] },
+      ...(when === 'before' && { revocations }),
       now: host.clock.read(world.now),
     });
     core.handle({ kind: 'start' }, host.clock.read(world.now));
+    for (const change of when === 'after' ? [revocations, { revoked: [], readmitted: revocations.revoked }] : [])
+      core.handle({ kind: 'revocationsChanged', ...change }, host.clock.read(world.now));
     core.handle({ kind: 'wake' }, host.clock.read(world.now + 6_000));
     expect(core.otherRecords().map(({ id }) => id)).toEqual(['n3']);
   });

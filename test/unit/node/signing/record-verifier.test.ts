@@ -1,5 +1,5 @@
 import { createPrivateKey } from 'node:crypto';
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type NodeId, nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { Input } from '../../../../src/gossip/contract/input.ts';
 import { RecordVerifier, type UnprovenRecord } from '../../../../src/node/signing/record-verifier.ts';
@@ -92,6 +92,21 @@ describe('records from peers in a mesh with certificates', () => {
         input.kind === 'diffReceived' && input.message.delta.map(({ proof }) => proof?.isReplaced ?? proof?.issuedAt),
     );
     expect(marks).toEqual([[true], [undefined], [Date.parse(parsed(newer).validFrom)]]);
+  });
+
+  it('are dropped if their member is removed while others of the message are verified', async () => {
+    const record = signed({ id: 'a' }, certificates.a);
+    held.set(record.id, record);
+    const outcome = outcomeOf(record, signed({ id: 'b' }, certificates.b));
+    vi.spyOn(tls.checks, 'isRevoked').mockImplementation(({ id }) => id === 'a');
+    expect(await outcome).toEqual(['b']);
+  });
+
+  it('count as revoked also if their CA is no longer trusted', async () => {
+    const record = signed({ id: 'a' }, await makeCertificate({ issuer: await makeCa(), names: [] }));
+    expect(verifier.isRevoked(record)).toBe(false);
+    vi.spyOn(tls.checks, 'isRevoked').mockReturnValue(true);
+    expect(verifier.isRevoked(record)).toBe(true);
   });
 
   it('are accepted if their members have signed them, whatever peers say of their state', async () => {
