@@ -1,6 +1,7 @@
 import type { Millis, NodeId, UnixMillis } from '../base/brands.ts';
 import { Listeners } from '../base/listeners.ts';
 import type { ClusterObservations } from '../base/metadata.ts';
+import { siblingsNameOf } from '../config/effective.ts';
 import type { MemberView } from '../gossip/contract/view.ts';
 import { Turns } from '../net/turns.ts';
 import type { Validity } from '../security/certificate.ts';
@@ -75,8 +76,8 @@ export class NodeParts {
         ? undefined
         : new MeshTls({ mesh: config.mesh, id: this.#id, sources, logger, metrics, now, directives, reliesOnSibling });
     this.tls = tls;
-    if (tls !== undefined && config.replicated && config.siblings !== undefined)
-      this.siblings = new SiblingCalls(config.siblings, config, tls, options.dns);
+    const name = siblingsNameOf(config);
+    if (tls !== undefined && name !== undefined) this.siblings = new SiblingCalls(name, config, tls, options.dns);
     this.driver = new CoreDriver({
       clock: this.clock,
       metrics,

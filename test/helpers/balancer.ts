@@ -1,18 +1,18 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-/** A TCP load balancer on loopback, like a Kubernetes Service: each new connection goes to the next backend, and open ones stay. */
+/** A TCP load balancer, like a Kubernetes Service: each new connection goes to the next backend, and open ones stay. */
 export class Balancer {
-  /** Ports on loopback. */
-  readonly backends = new Set<number>();
+  /** A number is a port on loopback. */
+  readonly backends = new Set<number | { readonly host: string; readonly port: number }>();
   readonly #server = createServer((socket) => this.#forward(socket));
   readonly #sockets = new Set<Socket>();
   #connections = 0;
 
   /** @returns its address */
-  async listen(): Promise<string> {
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  async listen(host = '127.0.0.1'): Promise<string> {
+    await once(this.#server.listen(0, host), 'listening');
+    return `${host}:${(this.#server.address() as AddressInfo).port}`;
   }
 
   close(): void {
@@ -22,12 +22,12 @@ export class Balancer {
 
   #forward(client: Socket): void {
     this.#connections += 1;
-    const port = [...this.backends][this.#connections % this.backends.size];
-    if (port === undefined) {
+    const next = [...this.backends][this.#connections % this.backends.size];
+    if (next === undefined) {
       client.resetAndDestroy();
       return;
     }
-    const backend = connect(port, '127.0.0.1');
+    const backend = connect(typeof next === 'number' ? { host: '127.0.0.1', port: next } : next);
     this.#pipe(client, backend);
     this.#pipe(backend, client);
   }

@@ -1,0 +1,192 @@
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { millis, unixMillis, type Version } from '../../../src/base/brands.ts';
+import type { PodRuntime, ServerFinding, SiblingResponse } from '../../../src/pod/contract.ts';
+import { Pod } from '../../../src/pod/pod.ts';
+import { freeze } from '../../helpers/fake-time.ts';
+
+const READY: ServerFinding = { status: 'READY', message: '' };
+const BUSY: ServerFinding = { status: 'NOT_READY', message: 'it answers 503' };
+const TIMEOUT: ServerFinding = { status: 'UNREACHABLE', message: 'no response', isTimeout: true };
+const SIBLING: SiblingResponse = { instance: 'b', name: 'pods', address: 'B', isSettled: true, service: 'failed' };
+const ORIGINAL: SiblingResponse = { instance: 'x', name: 'pods', address: 'X', isSettled: true, relation: 'foreign' };
+
+/** What the pod at the address `A` finds. Undefined is silence. */
+interface Around {
+  listed: readonly string[] | undefined;
+  sibling: SiblingResponse | undefined;
+  advertised: SiblingResponse | undefined;
+  server: (timeoutMs: number) => ServerFinding;
+  version: number;
+}
+
+function podWith(first: Partial<Around> = {}, toleranceMs = 0) {
+  freeze('setTimeout', 'clearTimeout', 'Date');
+  const around: Around = {
+    listed: ['A', 'B'],
+    sibling: SIBLING,
+    advertised: SIBLING,
+    server: () => READY,
+    version: 1,
+    ...first,
+  };
+  const inputs: string[] = [];
+  const counts = { calls: 0, checks: 0 };
+  const runtime: PodRuntime = {
+    now: () => ({ monotonic: millis(Date.now()), wall: unixMillis(Date.now()) }),
+    after: (ms, run) => {
+      const timer = setTimeout(run, ms);
+      return () => clearTimeout(timer);
+    },
+    publish: () => undefined,
+    record: () => ({ version: around.version as Version, isAdopted: around.version > 1, hasReadyService: true }),
+    input: (input) => {
+      if (input.kind === 'siblingsCalled') inputs.push(input.verdict);
+      else if (!input.isFollowing) inputs.push('publish');
+    },
+    siblings: {
+      name: 'pods',
+      instance: 'a',
+      isReachable: true,
+      ownAddresses: () => ['A'],
+      resolve: (done) => void setTimeout(() => around.listed && done(around.listed), 1),
+      call: (address, _, done) => {
+        counts.calls += 1;
+        const response = address === undefined ? around.advertised : around.sibling;
+        if (response !== undefined) setTimeout(done, 5, response);
+      },
+    },
+  };
+  const pod = new Pod(runtime, { isReplica: true, drainTimeoutMs: 25_000 });
+  onTestFinished(() => pod.stop());
+  pod.configure((timeoutMs, done) => {
+    counts.checks += 1;
+    const found = around.server(timeoutMs);
+    setTimeout(done, found.isTimeout === true ? timeoutMs : 1, found);
+  }, toleranceMs);
+  pod.start();
+  /** Returns what the pod tells the core in this time, apart from `wait`. */
+  const pass = (seconds: number, change: Partial<Around> = {}): string => {
+    Object.assign(around, change);
+    pod.review();
+    vi.advanceTimersByTime(seconds * 1_000);
+    return [...new Set(inputs.splice(0))].filter((input) => input !== 'wait').join();
+  };
+  return { pod, pass, counts };
+}
+
+const failing = { server: () => BUSY };
+
+describe('a settled pod whose server fails', () => {
+  test.each<[string, string, Partial<Around>]>([
+    ['a sibling works', '', { sibling: { ...SIBLING, service: 'ready' } }],
+    ['all siblings have failed', 'withdraw', {}],
+    ['it has no sibling', 'withdraw', { listed: ['A'], advertised: undefined }],
+    ['a failed sibling has published', 'withdraw', { version: 7, sibling: { ...SIBLING, versions: [7] } }],
+    ['its server hangs', 'withdraw', { server: () => TIMEOUT }],
+    ['an unknown pod has published', 'ask', { version: 7 }],
+    ['a sibling is unsure', 'ask', { sibling: { ...SIBLING, service: 'unsure' } }],
+    ['a sibling is silent', 'ask', { sibling: undefined }],
+    ['DNS is silent', 'ask', { listed: undefined }],
+    ['the name is missing', 'ask', { listed: [] }],
+    ['the name lacks it', 'ask', { listed: ['B'] }],
+    ['it has 17 siblings', 'ask', { listed: 'ABCDEFGHIJKLMNOPQR'.split('') }],
+    ['its address leads to another site', 'ask', { advertised: ORIGINAL }],
+    ['the second check passes', 'ask', { server: (ms) => (ms < 1_000 ? READY : BUSY) }],
+    ['only the second check times out', 'ask', { server: (ms) => (ms < 1_000 ? TIMEOUT : BUSY) }],
+  ])('if %s, the verdict is "%s"', (_, verdict, change) => {
+    const { pass } = podWith();
+    pass(40);
+    expect(pass(10, { ...failing, ...change })).toBe(verdict);
+  });
+
+  test('waits 35 s for a caller that DNS lacks', () => {
+    const { pod, pass } = podWith({ listed: ['A'], sibling: undefined, advertised: undefined });
+    pass(40);
+    pod.serve({ ask: 'service', instance: 'b', address: 'B' }, () => undefined);
+    expect(pass(34, failing)).toBe('ask');
+    expect(pass(5)).toContain('withdraw');
+  });
+
+  test('asks 10 s before a long tolerance ends, and withdraws at its end', () => {
+    const { pass } = podWith({}, 60_000);
+    pass(40);
+    expect([pass(49, failing), pass(10)]).toEqual(['', 'ask']);
+    expect(pass(5)).toContain('withdraw');
+  });
+
+  test('checks it at most ten times a second for a flood of calls', () => {
+    const { pod, pass, counts } = podWith(failing);
+    pass(40);
+    counts.checks = 0;
+    const respond = vi.fn<(response: SiblingResponse) => void>();
+    for (let call = 0; call < 1_000; call += 1) {
+      pod.serve({ ask: 'service' }, respond);
+      pass(0.001);
+    }
+    pass(0.2);
+    expect(respond).toHaveBeenCalledTimes(1_000);
+    expect(counts.checks).toBeLessThan(15);
+  });
+});
+
+test('a pod that is not settled only asks', () => {
+  expect(podWith(failing).pass(34)).not.toContain('withdraw');
+});
+
+test('a settled pod whose server works makes no calls', () => {
+  const { pass, counts } = podWith();
+  pass(40);
+  counts.calls = 0;
+  pass(600);
+  expect(counts.calls).toBe(0);
+});
+
+test.each<[string, string, Partial<Around>]>([
+  ['a sibling works', '', { ...failing, sibling: { ...SIBLING, service: 'ready' } }],
+  ['its server has ended', 'withdraw', failing],
+  ['its server still runs', 'ask', {}],
+  ['nothing responds', 'ask', { listed: undefined, sibling: undefined }],
+])('a pod that stops needs no tolerance: if %s, the verdict is "%s"', (_, verdict, change) => {
+  const { pod, pass } = podWith({}, 60_000);
+  pass(40);
+  const done = vi.fn<() => void>();
+  pod.part(done);
+  expect([pass(1.3, change), done.mock.calls.length]).toEqual([verdict, 1]);
+});
+
+describe('a copy', () => {
+  test.each(['X', 'A', 'B'])('publishes nothing if the original has the address %s', (address) => {
+    const { pod, pass } = podWith({ ...failing, advertised: { ...ORIGINAL, address } });
+    expect([pass(120), pod.isCopy]).toEqual(['', true]);
+  });
+
+  test.each<[string, number, Partial<Around>]>([
+    ['the address is silent', 2, { advertised: undefined }],
+    ['the responder is not settled', 1, { advertised: { ...ORIGINAL, isSettled: false } }],
+    ['the responder has another name', 1, { advertised: { ...ORIGINAL, name: 'other' } }],
+    ['the responder knows it', 1, { advertised: { ...ORIGINAL, relation: 'sibling' } }],
+    ['the responder is in doubt', 2, { advertised: { ...ORIGINAL, relation: 'unknown' } }],
+    ['calls to the listed responder are blocked', 2, { advertised: { ...ORIGINAL, address: 'B' }, sibling: undefined }],
+    ['the name lacks it', 43, { listed: ['B'] }],
+    ['the name is missing', 43, { listed: [] }],
+    ['DNS is silent', 43, { listed: undefined }],
+  ])('a pod is none if %s, and publishes within %i s', (_, seconds, around) => {
+    const { pod, pass } = podWith({ advertised: ORIGINAL, ...around });
+    expect([pass(seconds), pass(120), pod.isCopy]).toEqual(['publish', '', false]);
+  });
+
+  test('waits for DNS, and through a rollout and a lost call, but takes over from a lost original', () => {
+    const { pass } = podWith({ advertised: ORIGINAL, listed: [] });
+    const young = { advertised: { ...ORIGINAL, isSettled: false, address: undefined } };
+    const gone = { advertised: undefined };
+    expect(pass(30) + pass(20, { listed: ['A'] }) + pass(30, young) + pass(5, gone) + pass(20, young)).toBe('');
+    expect(pass(14, gone)).toBe('publish');
+  });
+
+  test('publishes as soon as the advertised address leads to it', () => {
+    const { pod, pass } = podWith({ advertised: ORIGINAL });
+    pass(10);
+    pod.serve({ ask: 'identity', instance: 'x' }, () => undefined);
+    expect([pass(0), pass(60), pod.isCopy]).toEqual(['publish', '', false]);
+  });
+});
