@@ -9,12 +9,17 @@ const INTERVAL_MS = 5_000;
 const URGENT_INTERVAL_MS = 1_000;
 /** A copy takes over when its original has been silent for this long. One lost call must not be enough. */
 const TAKEOVER_MS = 10_000;
+/**
+ * How long a pod waits if the name lists the responder's address, but nobody responds there. That is a sibling whose
+ * calls are blocked, or a pod of the copy that has the same address and is still starting.
+ */
+const SILENT_POD_MS = 5_000;
 
 /**
  * Whether a pod may speak for its member.
  *
  * - `starting`: its first call is open.
- * - `undecided`: an agent that it does not know has responded, and DNS does not list this pod yet.
+ * - `undecided`: an agent that it does not know has responded, but DNS or another pod is not ready to judge that.
  */
 export type PodRole = 'starting' | 'undecided' | 'copy' | 'member';
 
@@ -26,7 +31,7 @@ export class CopyCheck {
   #role: PodRole = 'starting';
   #ownsAddress = false;
   #startedAt = 0;
-  #respondedAt = 0;
+  #silentSince: number | undefined;
 
   constructor(siblings: Siblings, timers: Timers, changed: () => void) {
     this.#siblings = siblings;
@@ -54,12 +59,13 @@ export class CopyCheck {
     const wasListed = this.#siblings.identity.address !== undefined;
     this.#siblings.callAdvertised(CALL_MS, (there) => {
       if (there === undefined) {
-        const waits =
-          this.#role !== 'starting' && this.#role !== 'member' && this.#timers.now - this.#respondedAt < TAKEOVER_MS;
+        this.#silentSince ??= this.#timers.now;
+        const knowsOriginal = this.#role === 'copy' || this.#role === 'undecided';
+        const waits = knowsOriginal && this.#timers.now - this.#silentSince < TAKEOVER_MS;
         this.#next(waits ? this.#role : 'member', waits);
         return;
       }
-      this.#respondedAt = this.#timers.now;
+      this.#silentSince = undefined;
       if (there.relation === 'sibling') this.noteOwnAddress();
       else this.#judge(there, wasListed);
     });
@@ -69,15 +75,17 @@ export class CopyCheck {
   #judge(there: SiblingResponse, wasListed: boolean): void {
     this.#siblings.relationOf(there, (relation) => {
       const { identity, addresses } = this.#siblings;
-      const mayHold = this.#role !== 'member' && this.#timers.now - this.#startedAt < SETTLE_MS + INTERVAL_MS;
-      const isBlockedSibling = relation === 'unknown' && addresses.some((address) => address === there.address);
+      const isListed = addresses.some((address) => address === there.address);
+      const holdMs = isListed ? SILENT_POD_MS : SETTLE_MS + INTERVAL_MS;
+      const mayHold = this.#role !== 'member' && this.#timers.now - this.#startedAt < holdMs;
+      const needsTime = !wasListed || (relation === 'unknown' && (!isListed || there.relation === 'foreign'));
       if (relation === 'sibling') this.noteOwnAddress();
       // A known copy also waits through a rollout of the original, whose new pods are not settled.
       else if (this.#role === 'copy') this.#next('copy');
       // A rollout may change the name, or mistype it.
-      else if (there.name !== identity.name || !there.isSettled || isBlockedSibling) this.#next('member');
+      else if (there.name !== identity.name || !there.isSettled) this.#next('member');
       else if (relation === 'foreign' && there.relation === 'foreign') this.#next('copy');
-      else if (mayHold && (!wasListed || relation === 'unknown')) this.#next('undecided', true);
+      else if (mayHold && needsTime) this.#next('undecided', true);
       else this.#next('member');
     });
   }

@@ -47,6 +47,7 @@ export class Pod {
     if (!runtime.siblings.isReachable) return;
     this.#copy = new CopyCheck(this.#siblings, this.#timers, () => {
       runtime.input({ kind: 'followingChanged', isFollowing: this.#role !== 'member' });
+      this.review();
     });
   }
 

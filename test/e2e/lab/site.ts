@@ -31,7 +31,7 @@ export class Site {
   }
 
   async startBoth(key: Issued, flags: readonly string[]): Promise<readonly [SitePod, SitePod]> {
-    return [await this.#start(this.hosts[0], key, flags), await this.#start(this.hosts[1], key, flags)];
+    return Promise.all([this.#start(this.hosts[0], key, flags), this.#start(this.hosts[1], key, flags)]);
   }
 
   async #start(host: Host, key: Issued, flags: readonly string[]): Promise<SitePod> {

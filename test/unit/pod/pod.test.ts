@@ -166,7 +166,7 @@ describe('a copy', () => {
     ['the responder has another name', 1, { advertised: { ...ORIGINAL, name: 'other' } }],
     ['the responder knows it', 1, { advertised: { ...ORIGINAL, relation: 'sibling' } }],
     ['the responder is in doubt', 2, { advertised: { ...ORIGINAL, relation: 'unknown' } }],
-    ['calls to the listed responder are blocked', 2, { advertised: { ...ORIGINAL, address: 'B' }, sibling: undefined }],
+    ['calls to the listed responder are blocked', 7, { advertised: { ...ORIGINAL, address: 'B' }, sibling: undefined }],
     ['the name lacks it', 43, { listed: ['B'] }],
     ['the name is missing', 43, { listed: [] }],
     ['DNS is silent', 43, { listed: undefined }],
@@ -175,12 +175,17 @@ describe('a copy', () => {
     expect([pass(seconds), pass(120), pod.isCopy]).toEqual(['publish', '', false]);
   });
 
+  test('waits for a starting pod of its own that has the address of the original', () => {
+    const { pod, pass } = podWith({ advertised: { ...ORIGINAL, address: 'B' }, sibling: undefined });
+    expect([pass(3) + pass(10, { sibling: SIBLING }), pod.isCopy]).toEqual(['', true]);
+  });
+
   test('waits for DNS, and through a rollout and a lost call, but takes over from a lost original', () => {
     const { pass } = podWith({ advertised: ORIGINAL, listed: [] });
     const young = { advertised: { ...ORIGINAL, isSettled: false, address: undefined } };
     const gone = { advertised: undefined };
     expect(pass(30) + pass(20, { listed: ['A'] }) + pass(30, young) + pass(5, gone) + pass(20, young)).toBe('');
-    expect(pass(14, gone)).toBe('publish');
+    expect(pass(20, gone)).toBe('publish');
   });
 
   test('publishes as soon as the advertised address leads to it', () => {
