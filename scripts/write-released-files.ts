@@ -8,6 +8,7 @@ import { runMuster } from '../test/helpers/program.ts';
 import { buildRelease, programIn } from '../test/helpers/release.ts';
 import { writeReleasedMesh } from './released-mesh.ts';
 import { writeReleasedReplica } from './released-replica.ts';
+import { writeReleasedSidecar } from './released-sidecar.ts';
 
 const [, , commit = ''] = process.argv;
 const release = await buildRelease(commit);
@@ -48,3 +49,4 @@ try {
 }
 await writeReleasedReplica(program, folder);
 await writeReleasedMesh(release, join(folder, 'throwaway-mesh'));
+await writeReleasedSidecar(release, join(folder, 'throwaway-sidecar'));

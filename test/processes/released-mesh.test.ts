@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { cp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { describe, expect, onTestFinished, type TestContext, test } from 'vitest';
@@ -8,6 +9,7 @@ import { parse, stringify } from 'yaml';
 import { Profiles } from '../../src/login/profile/profile.ts';
 import { AgentProcess, allHealthy } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
+import { listen } from '../helpers/auth-servers.ts';
 import { makeCertificate, tlsSettings } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { outputOf } from '../helpers/invited-mesh.ts';
@@ -15,6 +17,7 @@ import { HANG_MS } from '../helpers/patience.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { type ProgramOptions, runMuster } from '../helpers/program.ts';
 import { ReleasedMesh } from '../helpers/released-mesh.ts';
+import { ReleasedSidecar } from '../helpers/released-sidecar.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -284,4 +287,53 @@ describe.for(ReleasedMesh.since030)('values-without-keys/ of release $release', 
       false,
     ]);
   });
+});
+
+describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) => {
+  const { writtenAt, records, directives, extension } = sidecar.state;
+  const nextDay = at(writtenAt + DAY_MS);
+
+  test('its overrides.yaml keeps every value', async () => {
+    const files = ['--config', sidecar.path('eu.yaml'), '--overrides-file', sidecar.path('overrides.yaml')];
+    const printed = await outputOf(['agent', ...files, '--print-config'], nextDay);
+    expect(parse(printed)).toMatchObject(parse(sidecar.text('overrides.yaml')) as object);
+  });
+
+  test.for(['state Secret', 'snapshot'])(
+    'a pod with only its %s has the members, a maintenance, the directives and the extension',
+    async (source, context) => {
+      const agents = agentsOf(context);
+      const data = await agents.directory();
+      if (source === 'snapshot') await cp(sidecar.path('snapshot.txt'), join(data, 'snapshot.json'));
+      const env = { ...nextDay.env, ...(source === 'state Secret' && (await sidecar.serveSecret(data))) };
+      // The stored ports may belong to another program by now, so all gossip ends at this proxy.
+      const dialled: unknown[] = [];
+      const proxy = createServer().on('connect', ({ url }, socket) => {
+        dialled.push(url);
+        socket.destroy();
+      });
+      const flags = ['--config', sidecar.path('eu.yaml'), '--replicated', '--data-dir', data];
+      flags.push(`--gossip-proxy=http://${await listen(proxy)}`);
+      const eu = await agents.add(new AgentProcess('eu', flags, { env })).ready();
+
+      const patiently = { timeout: HANG_MS, interval: 200 };
+      await expect
+        .poll(async () => eu.memberlist(), patiently)
+        .toMatchObject([
+          { id: 'ap', verified: true, service: { url: 'https://shop.ap.example.com', status: 'UNKNOWN' } },
+          { id: 'eu' },
+          { id: 'sa', peerState: 'DEAD' },
+          { id: 'us', state: { labels: { env: 'prod' } }, serviceMaintenance: 'Umzug nach Zürich: #7' },
+        ]);
+      await expect.poll(() => dialled, patiently).toContain(records.find(({ id }) => id === 'ap')?.address);
+      await expect
+        .poll(async () => (await eu.get('/api/v1alpha1/local/extension')).text(), patiently)
+        .toContain(new X509Certificate(extension).raw.toString('base64'));
+      eu.kill('SIGTERM');
+      await eu.exited;
+      const written = JSON.parse(await readFile(join(data, 'snapshot.json'), 'utf8')) as object;
+      expect(directives).toHaveLength(3);
+      expect(written).toMatchObject({ directives: expect.arrayContaining([...directives]) });
+    },
+  );
 });

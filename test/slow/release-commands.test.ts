@@ -12,8 +12,8 @@ import { releasedSurface } from '../surface/surface.ts';
 
 /** deddb0c has none of these. */
 const POLICY_COMMAND = /^muster (?:policy|block|unblock|revoke|renew|remove)\b/;
-/** ee5a96e is the oldest release with all of them. */
-const BUILDS = mixedBuilds([...mixedReleases(), 'ee5a96e']);
+/** ee5a96e is the oldest release with all of them, and 9c8081c the last without `/services`. */
+const BUILDS = mixedBuilds([...mixedReleases(), 'ee5a96e', '9c8081c']);
 const POLICY = 'rules: [{ when: { groups: ci }, grants: [{ role: view, period: 1h }] }]';
 
 /** Each command exits with 0 only if both agents have confirmed. */

@@ -17,7 +17,8 @@ function isWrong({ code, to, left }: LogLine): boolean {
   return ['ACCUSED', 'MESSAGE_REFUSED', 'PROOF_CHANGED', 'RECORD_REFUSED'].includes(code ?? '');
 }
 
-for (const release of mixedReleases()) {
+// 0.3.0 is the last release without `rulesVersion`.
+for (const release of [...mixedReleases(), '9c8081c']) {
   const options = { tags: release === lastRelease() ? [] : ['full'] };
   test(
     `upgrade: agents of ${release} are replaced one by one, one is rolled back, and none is suspected or loses its labels`,

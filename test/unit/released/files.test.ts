@@ -64,7 +64,7 @@ describe.each(RELEASES)('files of release %s', (release) => {
       ...(['eb0c813', 'deddb0c'].includes(release) ? ['earlyVerdicts'] : []),
       ...(['eb0c813', 'deddb0c', 'ae4f214'].includes(release) ? ['tunedLinks'] : []),
       ...(BEFORE_030.has(release) ? ['revisedRules'] : []),
-      'rulesVersion',
+      ...(BEFORE_030.has(release) || release === '9c8081c' ? ['rulesVersion'] : []),
     ]);
     const core = new GossipCore({ ...header, random: seededRandom(header.seed) });
     for (const { input, now } of lines.map(readInput)) core.handle(input, now);
@@ -81,7 +81,8 @@ describe.each(RELEASES)('files of release %s', (release) => {
 
   it('the example configuration is valid, if plaintext gossip on a public address is allowed', () => {
     const file = textOf(release, 'example.yaml');
-    const { nodeId: id, cluster, http } = parse(file) as EffectiveConfig;
+    // An empty reason means that there is no maintenance.
+    const { nodeId: id, cluster, http } = parse(file.replace('serviceMaintenance: ""', '')) as EffectiveConfig;
     const expected = { nodeId: id, cluster, http: { tokenFile: http.tokenFile, rate: http.rate } };
     expect(configOf({ file, flags: { gossipInsecure: release === 'eb0c813' } })).toMatchObject(expected);
   });

@@ -1,0 +1,67 @@
+import { execFileSync } from 'node:child_process';
+import { cp, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, type TestContext, test } from 'vitest';
+import { parseAllDocuments, stringify } from 'yaml';
+import { agentsOf } from '../helpers/agents.ts';
+import { ReleasedSidecar } from '../helpers/released-sidecar.ts';
+
+// Users' patches select objects by name, and JSON patches count the positions in lists. So the components may only append.
+
+interface Manifest {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly spec?: { readonly postRenderers?: readonly { readonly kustomize: object }[] };
+}
+
+const IMAGES = [{ name: 'registry.example.com/muster', newTag: 'own' }];
+const HELM_RELEASE = {
+  apiVersion: 'helm.toolkit.fluxcd.io/v2',
+  kind: 'HelmRelease',
+  metadata: { name: 'web', labels: { 'muster.internal/sidecar': 'true' } },
+  spec: { postRenderers: [{ kustomize: { patches: [] } }] },
+};
+const KUSTOMIZATIONS = {
+  plain: { components: ['muster'] },
+  prefixed: { components: ['muster'], namePrefix: 'eu-' },
+  outbound: { components: ['muster', 'muster/outbound'] },
+  Flux: { components: ['muster', 'muster/flux'], resources: ['release.yaml'] },
+};
+
+/** Each value with its path, as in `Service/muster-agent/spec/ports/0/port=7946`. */
+function valuesIn(value: unknown, path: string): readonly string[] {
+  if (typeof value !== 'object' || value === null) return [`${path}=${JSON.stringify(value)}`];
+  return Object.entries(value).flatMap(([key, inner]) => valuesIn(inner, `${path}/${key}`));
+}
+
+describe.for(ReleasedSidecar.all)('the Kustomize components of release $release', (sidecar) => {
+  async function render(context: TestContext, component: string, kustomization: object): Promise<readonly string[]> {
+    const folder = await agentsOf(context).directory();
+    await cp(component, join(folder, 'muster'), { recursive: true });
+    const server = sidecar.text('component/sample-server.yaml');
+    await writeFile(join(folder, 'server.yaml'), server);
+    await writeFile(join(folder, 'release.yaml'), stringify(HELM_RELEASE));
+    const build = async (fields: object): Promise<readonly Manifest[]> => {
+      const all = { namespace: 'shop', resources: ['server.yaml'], images: IMAGES, ...fields };
+      await writeFile(join(folder, 'kustomization.yaml'), stringify(all));
+      const printed = execFileSync('kubectl', ['kustomize', folder], { encoding: 'utf8' });
+      return parseAllDocuments(printed).map((each) => each.toJS() as Manifest);
+    };
+    const objects = await build(kustomization);
+    // Flux's helm-controller makes a kustomization of a post-renderer.
+    const [renderer] = objects.flatMap(({ spec }) => spec?.postRenderers ?? []);
+    return [...objects, ...(renderer === undefined ? [] : await build(renderer.kustomize))]
+      .filter(({ kind }) => kind !== 'HelmRelease')
+      .flatMap((object) => valuesIn(object, `${object.kind}/${object.metadata.name}`));
+  }
+
+  test.for(Object.entries(KUSTOMIZATIONS))(
+    "%s: a kustomization keeps every value in its place with today's components",
+    async ([, kustomization], context) => {
+      const before = await render(context, sidecar.path('component'), kustomization);
+      const after = new Set(await render(context, 'deploy/sidecar', kustomization));
+      expect(before).toContainEqual(expect.stringContaining('/initContainers/0/env/0/name="MUSTER_SUPERVISE"'));
+      expect(before.filter((value) => !after.has(value))).toEqual([]);
+    },
+  );
+});

@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { brotliDecompressSync, gunzipSync } from 'node:zlib';
+import { assert, describe, expect, it } from 'vitest';
+import { replay } from '../../../sim/replay/replay.ts';
+import { decodeState, encodeState } from '../../../src/node/snapshot/stored-state.ts';
+import { validMetadataOf } from '../../../src/wire/metadata.ts';
+import { ReleasedSidecar } from '../../helpers/released-sidecar.ts';
+
+describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) => {
+  it('its state Secret has the services and a maintenance, and loses nothing when it is written again', async () => {
+    const reading = await decodeState(sidecar.packedState, 'acme');
+    assert(reading.kind === 'found');
+    const { state, writtenAt } = reading;
+    expect(Object.fromEntries(state.records.map(({ id, metadata }) => [id, validMetadataOf(metadata)]))).toMatchObject({
+      ap: { serviceUrl: 'https://shop.ap.example.com', service: { status: 'READY' } },
+      eu: { labels: { env: 'prod', revision: '2' }, keepsState: true },
+      us: { serviceMaintenance: 'Umzug nach Zürich: #7' },
+    });
+    const written = await encodeState(state, 'acme', writtenAt);
+    expect(JSON.parse(gunzipSync(written ?? '').toString())).toMatchObject(sidecar.state);
+  });
+
+  it('the recording of a real replica whose server fails replays with the same effects', () => {
+    const text = brotliDecompressSync(readFileSync(sidecar.path('recording.br'))).toString();
+    const outcome = replay(text.trimEnd().split('\n'));
+    expect(outcome.text).toContain('all effects the same');
+    expect(outcome.inputs).toBeGreaterThan(200);
+  });
+});
