@@ -29,6 +29,7 @@ export interface MemberFacts extends RelayFacts {
   readonly via?: string | undefined;
   readonly lastError?: string | undefined;
   readonly refusedCertificate?: string | undefined;
+  readonly isCopy?: boolean | undefined;
   readonly apiServer: ServerFacts;
   /** Absent if the member publishes nothing about it. */
   readonly authServer?: ServerFacts | undefined;
@@ -51,6 +52,7 @@ export function factsOf(member: ShownMember): MemberFacts {
     via: member.via,
     lastError: member.lastError,
     refusedCertificate: member.refusedCertificate,
+    isCopy: member.isCopy,
     apiServer: apiServerOf(member),
     authServer: member.decoded.authServer,
     service: serviceOf(member),

@@ -28,7 +28,21 @@ export const DUPLICATE_PROBLEM: Problem = Object.freeze({
     'two live agents use its id, as after a VM was cloned, and the list shows them in turn: give one of them its own file of "muster invite"',
 });
 
-export function duplicateProblem({ peerState, state }: MemberFacts): Problem | undefined {
+export const COPY_PROBLEM: Problem = Object.freeze({
+  kind: 'link',
+  severity: 'error',
+  summary: 'agent is a copy',
+  message:
+    'this agent is a copy and publishes nothing, because its advertised address leads to another cluster or namespace: invite the copy under another name, or set MUSTER_SIBLINGS to an empty value if both are meant to be one member',
+});
+
+/** Only the problems in the JSON of a member show that its agent is a copy. */
+export function saysCopy(problems: readonly { readonly summary?: string | undefined }[] = []): boolean {
+  return problems.some(({ summary }) => summary === COPY_PROBLEM.summary);
+}
+
+export function duplicateProblem({ peerState, state, isCopy }: MemberFacts): Problem | undefined {
+  if (isCopy === true) return COPY_PROBLEM;
   return peerState !== 'DEAD' && state.hasDuplicate === true ? DUPLICATE_PROBLEM : undefined;
 }
 

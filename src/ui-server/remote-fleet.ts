@@ -2,6 +2,7 @@ import { nodeId, type UnixMillis, unixMillis, type Version } from '../base/brand
 import { API_SERVER_STATUSES, type ApiServerHealth, type NodeMetadata } from '../base/metadata.ts';
 import { ok } from '../base/result.ts';
 import type { MembershipPort, ShownMember } from '../fleet/port.ts';
+import { saysCopy } from '../fleet/problems.ts';
 import { saysIncomplete } from '../fleet/readiness.ts';
 import type { NodeStatus } from '../gossip/contract/view.ts';
 import { HttpError } from '../http/middleware/errors.ts';
@@ -191,6 +192,7 @@ export function shownMember(member: ListedMember): ShownMember {
     verified: member.verified === true,
     metadata: Uint8Array.of(),
     decoded: decoded as NodeMetadata,
+    ...(saysCopy(member.problems) && { isCopy: true }),
     lastError: member.lastError,
     refusedCertificate: member.refusedCertificate,
     certificateIssuedAt: certificateIssuedAt === undefined ? undefined : timeOf(certificateIssuedAt),

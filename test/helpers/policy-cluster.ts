@@ -33,7 +33,7 @@ function untilTestEnds(stop: () => Promise<unknown>): () => Promise<unknown> {
 }
 
 /** An agent in this process, without certificates and without a disk. */
-export async function startAgent(keys: readonly string[], flags: FlagValues = {}) {
+export async function startAgent(keys: readonly string[], flags: FlagValues = {}, isCopy?: () => boolean) {
   const places = { gossipBind: '127.0.0.1:0', httpBind: '127.0.0.1:0' };
   const config = configOf({ flags: { nodeId: CLUSTER, mesh: MESH, policyKey: keys, ...places, ...flags } });
   const { codes, logger } = logging();
@@ -43,7 +43,7 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
   const policy = new AgentPolicy({ ...shared, node, config, current: () => config, meshCa: () => undefined });
   const http = await HttpServer.open(config, {
     ...shared,
-    port: membershipPort(node, config, () => []),
+    port: membershipPort(node, config, () => [], isCopy),
     control: controlPort(node, config),
     directives: policy.port,
     reports: [policy.reports],

@@ -1,6 +1,6 @@
 import { countText } from '../../fleet/fleet.ts';
 import { causeText, linkSentences } from '../../fleet/links.ts';
-import { DUPLICATE_PROBLEM } from '../../fleet/problems.ts';
+import { COPY_PROBLEM, DUPLICATE_PROBLEM } from '../../fleet/problems.ts';
 import { firstOf } from '../../fleet/relays.ts';
 import type { BrokenLink } from '../../fleet/verdict.ts';
 import type { JudgedList, JudgedListedMember } from '../../remote/agent/judged-list.ts';
@@ -39,7 +39,7 @@ export function detailLines(members: readonly JudgedListedMember[]): readonly Li
     for (const problem of verdict.problems) {
       const { kind, severity, message } = problem;
       // The sentences of the broken links follow.
-      if (kind === 'link' && problem !== DUPLICATE_PROBLEM) continue;
+      if (kind === 'link' && problem !== DUPLICATE_PROBLEM && problem !== COPY_PROBLEM) continue;
       const group = groups.get(`${severity} ${message}`) ?? { severity, message, ids: [], causes: new Set() };
       group.ids.push(id);
       if (lastError !== undefined && (kind === 'failed' || kind === 'suspected')) group.causes.add(lastError);

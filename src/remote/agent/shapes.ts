@@ -11,10 +11,12 @@ const apiServer = MEMBER.shape.apiServer.default({ status: 'UNKNOWN' });
 const authServer = MEMBER.shape.authServer.optional().catch(undefined);
 
 /** The commands judge members themselves, so that they show the same for agents of all releases. */
-export const RECEIVED_MEMBER = MEMBER.omit({ policy: true, health: true, problems: true, brokenLinks: true }).extend({
+export const RECEIVED_MEMBER = MEMBER.omit({ policy: true, health: true, brokenLinks: true }).extend({
   since: MEMBER.shape.since.optional(),
   apiServer,
   authServer,
+  // Only for `saysCopy`.
+  problems: MEMBER.shape.problems.element.pick({ summary: true }).array().optional().catch(undefined),
   path: MEMBER.shape.path.optional().catch(undefined),
 });
 

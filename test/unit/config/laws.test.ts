@@ -156,7 +156,7 @@ function given(texts: Texts) {
 }
 
 function valuesOf(config: EffectiveConfig) {
-  return { ...config, sources: undefined };
+  return { ...config, sources: undefined, warnings: config.warnings?.map(({ message }) => message) };
 }
 
 describe('precedence', () => {
