@@ -4,14 +4,14 @@ import { pino } from 'pino';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { AuthServerMonitor } from '../../../src/agent/auth-server/monitor.ts';
 import { type AuthFinding, probeAuthServer } from '../../../src/agent/auth-server/probe.ts';
-import { nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
 import type { ClusterObservations } from '../../../src/base/metadata.ts';
 import { OwnMetadata } from '../../../src/node/own-metadata.ts';
 import { listen } from '../../helpers/api-monitor.ts';
 import { makeCa, makeCertificate } from '../../helpers/certificates.ts';
 import { freeze } from '../../helpers/fake-time.ts';
 
-const CLUSTER = { apiEndpoint: '', apiPort: 8443, labels: {} };
+const CLUSTER = { apiEndpoint: '', apiPort: 8443, labels: {}, serviceCheckVerify: false, serviceTolerance: millis(0) };
 const [LOCAL, SHARED] = ['https://127.0.0.1:8443', 'https://auth.example.com'];
 const READY = { status: 'READY', message: '' } as const;
 const NOT_READY = { status: 'NOT_READY', message: 'no rights' } as const;

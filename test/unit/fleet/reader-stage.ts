@@ -1,4 +1,4 @@
-import { millis, type NodeId, nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { millis, type NodeId, unixMillis } from '../../../src/base/brands.ts';
 import { invariant } from '../../../src/base/invariant.ts';
 import type { NodeMetadata } from '../../../src/base/metadata.ts';
 import type { MembershipPort, ShownMember } from '../../../src/fleet/port.ts';
