@@ -26,7 +26,7 @@ const toYaml = (value: object): string => stringify(value, { version: '1.1', lin
 function withRenamableObjects({ metadata, spec }: PodTemplate): object {
   const [agent] = spec.initContainers;
   const annotations: Record<string, string> = {};
-  const env = agent.env.flatMap((variable) => {
+  const env = agent.env.flatMap((variable): readonly object[] => {
     const { name, value } = variable;
     const reference = REFERENCES.find((each) => each.name === name);
     if (reference === undefined) return [variable];
