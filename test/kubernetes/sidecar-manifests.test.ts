@@ -32,6 +32,10 @@ const withOwnImage = (text: string) => text.replace(/\S+ # your image/, 'own.exa
 const edit = (heading: string, page = PAGE) => editSettings({ folder, write }, page, heading, withOwnImage);
 const objectsOf = async (script: string) => parseAllDocuments(await run(script)).map((each) => each.toJS() as Manifest);
 
+/** The values at a JSONPath in objects that the API server has accepted. */
+const valuesIn = async (flags: string, path: string) =>
+  new Set((await run(`kubectl create -n shop --dry-run=server ${flags} -o 'jsonpath=${path}'`)).split(' '));
+
 /** The workloads that have the agent, as the API server would store them. */
 async function withAgent(build: string): Promise<readonly Manifest[]> {
   const printed = await run(
@@ -122,6 +126,13 @@ test('outbound: the load balancer goes, and the headless Service stays', async (
   ]);
 });
 
+test('the NetworkPolicy of the reference is valid, and selects the pods and the port of the headless Service', async () => {
+  write('policy.yaml', codeBlock(REFERENCE, 'Calls between pods', 'yaml'));
+  expect(await valuesIn('-f policy.yaml', '{..matchLabels} {..port}')).toEqual(
+    await valuesIn('-f deploy/sidecar/objects.yaml -l muster.internal/siblings', '{..selector} {..targetPort}'),
+  );
+});
+
 test('component: the documented patch empties MUSTER_SIBLINGS', async () => {
   editSettings({ folder, write }, PAGE, 'Change labels and other settings', (text) =>
     text.replace(/MUSTER_API_ENDPOINT.*"/, 'MUSTER_SIBLINGS, value: ""'),
@@ -138,11 +149,11 @@ test('component: a patch of all Services cannot expose the headless one, and a n
     write('kustomization.yaml', stringify({ namespace: 'broad', resources: [CLUSTER], patches: [{ target, patch }] }));
     await run('kubectl apply --kustomize .');
   };
-  const types = async () => run('kubectl get services --namespace broad --output jsonpath={..spec.type}');
+  const types = 'kubectl get services --namespace broad --output jsonpath={..spec.type}';
   await expect(apply({ kind: 'Service' })).rejects.toThrow('"muster-agent-pods" is invalid');
-  expect(await types()).toBe('NodePort');
+  expect(await run(types)).toBe('NodePort');
   await apply({ kind: 'Service', name: 'muster-agent' });
-  expect(await types()).toBe('NodePort ClusterIP');
+  expect(await run(types)).toBe('NodePort ClusterIP');
 });
 
 test.each([
