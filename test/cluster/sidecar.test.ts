@@ -7,7 +7,6 @@ import { EVENT } from '../../src/fleet/response-shapes.ts';
 import { AgentProcess, type MemberJson } from '../helpers/agent-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { procedure } from '../helpers/procedure.ts';
-import { lastRelease } from '../helpers/release.ts';
 import { codeBlock, commandsOf } from './lab/manual.ts';
 import { LAPTOP_ADDRESS, Node } from './lab/node.ts';
 import { scrapeSidecars } from './lab/prometheus.ts';
@@ -321,8 +320,8 @@ step('sidecar: its removal restores the Deployment', async () => {
   await expectRemoved();
 });
 
-step('kubectl patch: it goes over the patch of the last release, and runs its image and the new one', async () => {
-  const release = lastRelease();
+step('kubectl patch: it goes over the patch of 0.3.0, and runs its image and the new one', async () => {
+  const release = '9c8081c';
   await node.importRelease(release);
   const withImage = `sed 's|/muster:.*|/muster:${release}|'`;
   await web.follow('Add the agent', 'create secret');

@@ -109,6 +109,10 @@ step('renew: it works through the expired agent, and all its replicas return wit
   await store.kubectl('delete pod client --now');
 });
 
+step('siblings: the pods of an outbound StatefulSet find and call each other', async () => {
+  await store.siblingsSettledAt(2);
+});
+
 step('revoke and remove: the clusters leave all lists, without a warning about the state', async () => {
   for (const id of ['prod-eu', 'staging', 'lost']) {
     await admin.run(`muster invite ${id} --outbound --output ${id}.yaml`);

@@ -20,9 +20,9 @@ chmod -R go= "$work/checkout"
 git rev-parse --absolute-git-dir | sed 's/^/gitdir: /' >"$work/checkout/.git"
 "$work/checkout/scripts/prove-image.sh" "$images/muster.tar" "registry.example.com/muster:$(node -p 'require("./package.json").version')" >&2
 
-# The oldest release that can join, the oldest that can join as an outbound cluster, the last without a state Secret,
-# and the last of all.
-releases=${LAB_RELEASES-deddb0c ae4f214 9c8081c $(cut -c -7 .ci/last-release)}
+# The oldest release that can join, the oldest that can join as an outbound cluster, 0.3.0 and 0.4.0 for the
+# sidecar, and the last.
+releases=${LAB_RELEASES-deddb0c ae4f214 9c8081c 1905b57 $(cut -c -7 .ci/last-release)}
 for release in $releases; do
   git archive --prefix "$release/" "$release" deploy/helm | tar -x -C "$images/releases"
   released=${XDG_CACHE_HOME:-$HOME/.cache}/muster/image-$release.tar
@@ -33,7 +33,7 @@ for release in $releases; do
     "$work/$release/scripts/prove-image.sh" "$work/$release.tar" "registry.example.com/muster:$release" >&2
     mv "$work/$release.tar" "$released.$$" && mv "$released.$$" "$released"
   fi
-  ln -s "$released" "$images/releases/$release.tar"
+  ln -sf "$released" "$images/releases/$release.tar"
 done
 
 storage() { buildah --root "$work/storage" --runroot "$work/runroot" --storage-driver vfs "$@"; }

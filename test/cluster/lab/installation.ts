@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { MemberJson } from '../../helpers/agent-process.ts';
 import { eventually } from '../../helpers/eventually.ts';
 import { codeBlock } from './manual.ts';
@@ -44,7 +46,8 @@ export class Installation {
   async install(values: readonly string[], chart = CHART): Promise<void> {
     const settings = this.documented('Install the chart', 'yaml', 'repository');
     // The charts up to 9c8081c refuse that value.
-    const known = chart === CHART ? settings : settings.replace(/^ +state: .*\n/m, '');
+    const hasState = /^ +state:/m.test(readFileSync(join(chart, 'values.yaml'), 'utf8'));
+    const known = hasState ? settings : settings.replace(/^ +state: .*\n/m, '');
     await this.admin.run(this.#command([known, ...values]).replace(CHART, chart));
     this.node.assignLoadBalancer(this.namespace, 'muster-gossip', this.loadBalancer);
   }

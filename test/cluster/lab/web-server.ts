@@ -91,6 +91,15 @@ export class WebServer {
     await this.#admin.until(table, new RegExp(`^(?:\\S+ +2/2 +Running .*\\n){${count}}$`));
   }
 
+  /** Waits until doctor finds that DNS lists exactly so many pods, and that all respond to calls and are settled. */
+  async siblingsSettledAt(count: number): Promise<void> {
+    const { namespace, workload } = this.#names;
+    const doctor = `kubectl exec ${workload} --namespace ${namespace} --container muster -- muster doctor`;
+    const lines = new RegExp(`^(?:ok .* responds\\n){${count}}$`);
+    // Each run is costly, and pods settle only after 35 s.
+    await this.#admin.until(`sleep 10; (${doctor} || true) | grep ' siblings '`, lines);
+  }
+
   async pods(): Promise<readonly string[]> {
     return (await this.kubectl('get pods --selector app=web --output name')).split('\n').filter(Boolean);
   }
