@@ -4,6 +4,9 @@ import { parse, stringify } from 'yaml';
 
 const FOLDER = 'deploy/sidecar';
 const LABEL = 'muster.internal/sidecar';
+const WITH_AGENT = `${LABEL} in (true,root-pod)`;
+/** How many volumes the patch of 0.4.0 has. */
+const MERGED_VOLUMES = 2;
 /** The variables that name an object. name-references.yaml lists the same annotations. */
 const REFERENCES = [
   { name: 'MUSTER_STATE_SECRET', source: 'STATE_SECRET', annotation: 'muster.internal/state-secret' },
@@ -16,6 +19,7 @@ interface PodTemplate {
   readonly metadata: object;
   readonly spec: {
     readonly initContainers: readonly [{ readonly env: readonly { readonly name: string; readonly value: string }[] }];
+    readonly volumes: readonly { readonly name: string }[];
   };
 }
 
@@ -41,48 +45,73 @@ function withRenamableObjects({ metadata, spec }: PodTemplate): object {
   return { metadata: { ...metadata, annotations }, spec: { ...spec, initContainers: [{ ...agent, env }] } };
 }
 
+function workloads(labelSelector: string): object {
+  return { group: 'apps', kind: 'Deployment|StatefulSet|DaemonSet', labelSelector };
+}
+
 /** With a target, Kustomize ignores the kind and the name in the patch. */
 function workloadPatch(labelSelector: string, template: object): object {
   return {
-    target: { group: 'apps', kind: 'Deployment|StatefulSet|DaemonSet', labelSelector },
+    target: workloads(labelSelector),
     patch: toYaml({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'any' }, spec: { template } }),
   };
 }
 
-function workloadPatches(template: object): readonly object[] {
+/**
+ * A merge puts its volumes before the server's, whose positions users' JSON patches count. So volumes that 0.4.0 lacks
+ * are appended. The merge deletes them first, in case the workload has had the patch before.
+ */
+function agentPatches(template: PodTemplate, adapt = (merged: PodTemplate): object => merged): readonly object[] {
+  const { metadata, spec } = template;
+  const appended = spec.volumes.slice(MERGED_VOLUMES);
+  const deleted = appended.map(({ name }) => ({ name, $patch: 'delete' }));
+  const volumes = [...spec.volumes.slice(0, MERGED_VOLUMES), ...deleted];
   const asUser = { name: 'muster', securityContext: { runAsUser: USER, runAsGroup: USER } };
   return [
-    workloadPatch(`${LABEL} in (true,root-pod)`, template),
+    workloadPatch(WITH_AGENT, adapt({ metadata, spec: { ...spec, volumes } })),
     workloadPatch(`${LABEL}=root-pod`, { spec: { initContainers: [asUser] } }),
+    { target: workloads(WITH_AGENT), patch: appending('/spec/template/spec/volumes', appended) },
   ];
+}
+
+function appending(list: string, values: readonly object[]): string {
+  return toYaml(values.map((value) => ({ op: 'add', path: `${list}/-`, value })));
+}
+
+/** A merge would replace the lists of a custom resource, and so drop the release's own patches. */
+function helmReleasePatch(patches: readonly object[]): object {
+  return {
+    target: { kind: 'HelmRelease', labelSelector: `${LABEL}=true` },
+    patch: appending('/spec/postRenderers/0/kustomize/patches', patches),
+  };
 }
 
 function component(purpose: string, fields: object): string {
   const body = toYaml({ apiVersion: 'kustomize.config.k8s.io/v1alpha1', kind: 'Component', ...fields });
-  return `# ${purpose} (docs/guides/sidecar.md).\n# \`npm run docs\` writes this file from patch.yaml, which has the comments.\n${body}`;
+  return `# ${purpose} (docs/reference/sidecar.md).\n# \`npm run docs\` writes this file from patch.yaml, which has the comments.\n${body}`;
+}
+
+function readTemplate(folder: string): object {
+  return (parse(readFileSync(`${folder}/patch.yaml`, 'utf8')) as { spec: { template: object } }).spec.template;
 }
 
 /** @returns the text of each file, by its path */
 export function sidecarComponents(): Readonly<Record<string, string>> {
-  const { template } = (parse(readFileSync(`${FOLDER}/patch.yaml`, 'utf8')) as { spec: { template: PodTemplate } })
-    .spec;
-  // A merge would replace the lists of a custom resource, and so drop the release's own patches.
-  const additions = workloadPatches(template).map((value) => ({
-    op: 'add',
-    path: '/spec/postRenderers/0/kustomize/patches/-',
-    value,
-  }));
+  const template = readTemplate(FOLDER) as PodTemplate;
+  const withoutProbes = workloadPatch(WITH_AGENT, readTemplate(`${FOLDER}/service-mesh`));
   return {
     [`${FOLDER}/kustomization.yaml`]: component(`Adds the agent to the workload with the label ${LABEL}`, {
       resources: ['objects.yaml', 'state.yaml'],
       configurations: ['name-references.yaml'],
-      patches: workloadPatches(withRenamableObjects(template)),
+      patches: agentPatches(template, withRenamableObjects),
     }),
     [`${FOLDER}/flux/kustomization.yaml`]: component(
       `Adds the agent's patch to the HelmRelease with the label ${LABEL}`,
-      {
-        patches: [{ target: { kind: 'HelmRelease', labelSelector: `${LABEL}=true` }, patch: toYaml(additions) }],
-      },
+      { patches: [helmReleasePatch(agentPatches(template))] },
+    ),
+    [`${FOLDER}/service-mesh/kustomization.yaml`]: component(
+      "Replaces the agent's probes by a hook. List it after Muster's other components",
+      { patches: [withoutProbes, helmReleasePatch([withoutProbes])] },
     ),
   };
 }

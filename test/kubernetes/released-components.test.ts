@@ -21,7 +21,25 @@ const HELM_RELEASE = {
   metadata: { name: 'web', labels: { 'muster.internal/sidecar': 'true' } },
   spec: { postRenderers: [{ kustomize: { patches: [] } }] },
 };
+const POD = '/spec/template/spec';
+const TUNED_AGENT = { name: 'muster', startupProbe: { failureThreshold: 300 }, livenessProbe: { periodSeconds: 30 } };
+const ON_CLAIM = { name: 'muster-data', emptyDir: null, persistentVolumeClaim: { claimName: 'data' } };
+
+function patched(patch: object): object {
+  return { components: ['muster'], patches: [{ target: { kind: 'Deployment' }, patch: stringify(patch) }] };
+}
+
+function merged(spec: object): object {
+  return patched({ kind: 'Deployment', metadata: { name: 'web' }, spec: { template: { spec } } });
+}
+
 const KUSTOMIZATIONS = {
+  'tuned probes': merged({ initContainers: [TUNED_AGENT] }),
+  'data on a claim': merged({ volumes: [ON_CLAIM] }),
+  'JSON patch': patched([
+    { op: 'replace', path: `${POD}/initContainers/0/startupProbe/periodSeconds`, value: 2 },
+    { op: 'replace', path: `${POD}/volumes/2/secret/secretName`, value: 'other' },
+  ]),
   plain: { components: ['muster'] },
   prefixed: { components: ['muster'], namePrefix: 'eu-' },
   outbound: { components: ['muster', 'muster/outbound'] },
@@ -39,7 +57,10 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
     const folder = await agentsOf(context).directory();
     await cp(component, join(folder, 'muster'), { recursive: true });
     const server = sidecar.text('component/sample-server.yaml');
-    await writeFile(join(folder, 'server.yaml'), server);
+    await writeFile(
+      join(folder, 'server.yaml'),
+      `${server}      volumes: [{ name: tls, secret: { secretName: tls } }]`,
+    );
     await writeFile(join(folder, 'release.yaml'), stringify(HELM_RELEASE));
     const build = async (fields: object): Promise<readonly Manifest[]> => {
       const all = { namespace: 'shop', resources: ['server.yaml'], images: IMAGES, ...fields };

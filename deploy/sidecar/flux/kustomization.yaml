@@ -1,4 +1,4 @@
-# Adds the agent's patch to the HelmRelease with the label muster.internal/sidecar (docs/guides/sidecar.md).
+# Adds the agent's patch to the HelmRelease with the label muster.internal/sidecar (docs/reference/sidecar.md).
 # `npm run docs` writes this file from patch.yaml, which has the comments.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
@@ -100,6 +100,9 @@ patches:
                           readOnly: true
                         - name: muster-data
                           mountPath: /var/lib/muster
+                        - name: muster-account
+                          mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+                          readOnly: true
                   volumes:
                     - name: muster-settings
                       projected:
@@ -136,7 +139,11 @@ patches:
                                 - key: namespace
                                   path: state/namespace
                     - name: muster-data
-                      emptyDir: {}
+                      emptyDir:
+                        medium: Memory
+                        sizeLimit: 32Mi
+                    - name: muster-account
+                      $patch: delete
       - op: add
         path: /spec/postRenderers/0/kustomize/patches/-
         value:
@@ -157,3 +164,31 @@ patches:
                       securityContext:
                         runAsUser: 65532
                         runAsGroup: 65532
+      - op: add
+        path: /spec/postRenderers/0/kustomize/patches/-
+        value:
+          target:
+            group: apps
+            kind: Deployment|StatefulSet|DaemonSet
+            labelSelector: muster.internal/sidecar in (true,root-pod)
+          patch: |
+            - op: add
+              path: /spec/template/spec/volumes/-
+              value:
+                name: muster-account
+                projected:
+                  sources:
+                    - configMap:
+                        name: kube-root-ca.crt
+                        optional: true
+                        items:
+                          - key: ca.crt
+                            path: ca.crt
+                    - secret:
+                        name: muster-agent-health
+                        optional: true
+                        items:
+                          - key: token
+                            path: token
+                          - key: namespace
+                            path: namespace
