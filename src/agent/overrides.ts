@@ -5,8 +5,8 @@ import type { EffectiveConfig } from '../config/effective.ts';
 import {
   hiddenOverrides,
   type Overrides,
+  overridesWarnings,
   readOverrides,
-  serviceUrlWarnings,
   withOverrides,
 } from '../config/overrides.ts';
 import { formatProblem } from '../config/problem.ts';
@@ -65,7 +65,7 @@ export class AgentOverrides {
       this.#overrides = overrides;
       for (const sentence of hiddenOverrides(current, overrides))
         this.#logger.warn({ code: 'OVERRIDE_HIDDEN' }, sentence);
-      for (const warning of serviceUrlWarnings(current, overrides))
+      for (const warning of overridesWarnings(current, overrides))
         this.#logger.warn({ code: warning.code }, formatProblem(warning));
       return;
     }

@@ -6,7 +6,7 @@ import { registerCert, registerInvite, registerRenew } from './commands/certific
 import { registerControl, registerLabel } from './commands/control.ts';
 import { registerDescribe, registerEvents, registerInfo, registerMembers, registerWait } from './commands/inspect.ts';
 import { registerKeys } from './commands/keys.ts';
-import { registerKubeconfig, registerSync } from './commands/kubernetes.ts';
+import { registerKubeconfig, registerPreflight, registerSync } from './commands/kubernetes.ts';
 import { registerLogin, registerProxy, registerUi } from './commands/login.ts';
 import { registerPolicy } from './commands/policy.ts';
 import { registerRevoke } from './commands/revoke.ts';
@@ -22,6 +22,7 @@ export function buildProgram(): Command {
   registerAgent(program);
   registerUp(program);
   registerDoctor(program);
+  registerPreflight(program);
   registerMembers(program);
   registerDescribe(program);
   registerInfo(program);

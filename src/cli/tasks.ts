@@ -6,7 +6,7 @@ const OTHER = 'Other commands:';
 const TASKS: Readonly<Record<string, readonly string[]>> = {
   'First steps:': ['demo', 'init', 'invite', 'up', 'members', 'doctor'],
   'Read the memberlist:': ['describe', 'events', 'wait', 'kubeconfig', 'sync'],
-  'Run a mesh:': ['agent', 'info', 'label', 'join', 'renew', 'cert'],
+  'Run a mesh:': ['agent', 'preflight', 'info', 'label', 'join', 'renew', 'cert'],
   'Take a cluster out of the mesh:': ['remove', 'revoke', 'forget', 'leave'],
   'Sign in and use the clusters:': ['login', 'whoami', 'kubectl', 'ui', 'proxy', 'logout'],
   'Control who can sign in:': ['key', 'policy', 'sessions', 'block', 'unblock', 'auth-server'],

@@ -18,6 +18,8 @@ export const MAX_BYTES = {
   recordingLine: 128 * MIB,
   /** By `muster cert inspect`. */
   inspected: 4 * MIB,
+  /** For `muster preflight`. The CRDs of a chart can take tens of megabytes. */
+  manifests: 64 * MIB,
 } as const;
 
 /** A limit for a message: "16 MiB". */

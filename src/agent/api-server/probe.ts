@@ -92,6 +92,14 @@ export async function probeVersion(text: string, options: ProbeOptions): Promise
   return outcome.result === 200 ? versionIn(outcome.body) : undefined;
 }
 
+/** Whether the server responds to the token with 401. {@link probe} hides that if the URL needs no token. */
+export async function isTokenInvalid(text: string, options: ProbeOptions): Promise<boolean> {
+  const { token } = options;
+  if (!token.ok || !URL.canParse(text) || new URL(text).protocol !== 'https:') return false;
+  const outcome = await askWithEitherTrust({ ...attemptAt(new URL(text), options), token: token.value });
+  return outcome.result === 401;
+}
+
 function attemptAt(url: URL, { authority, tlsServerName, timeoutMs }: ProbeOptions): Attempt {
   const ca = url.protocol === 'https:' ? authority : undefined;
   return { url, deadline: performance.now() + timeoutMs, ca, tlsServerName };

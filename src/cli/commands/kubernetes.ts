@@ -41,6 +41,29 @@ Examples:
     .action(lazily(async () => (await import('../kubeconfig/run.ts')).runKubeconfig));
 }
 
+export function registerPreflight(program: Command): void {
+  program
+    .command('preflight')
+    .description('check what the sidecar would do to your workload, before you apply it')
+    .argument('<file>', 'rendered manifests, or - for standard input')
+    .option('--cluster', "also check the agent's Secret, the quotas, and a dry run of the pod")
+    .option('-n, --namespace <name>', 'namespace of objects that name none; default that of the context')
+    .option('--kubeconfig <file>', 'kubeconfig for --cluster; default that of kubectl [KUBECONFIG]')
+    .option('--context <name>', 'context of the kubeconfig; default the current one')
+    .addHelpText(
+      'after',
+      `
+Changes nothing. Names the remedy for each finding, and says what it could not
+check. Exits with 3 if it finds a problem, with 2 if the input is empty, invalid
+or larger than 64 MiB, and with 1 if it cannot use the API server.
+
+Examples:
+  muster preflight rendered.yaml
+  kubectl kustomize apps/web/prod-ap | muster preflight - --cluster`,
+    )
+    .action(lazily(async () => (await import('../preflight/preflight.ts')).runPreflight));
+}
+
 /** Registers `muster sync` with its subcommands. */
 export function registerSync(program: Command): void {
   const sync = program

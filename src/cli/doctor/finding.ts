@@ -1,5 +1,7 @@
+import { asLines, visible } from '../../base/text.ts';
 import { replacement } from '../../node/tls/refusals.ts';
 import { readmission } from '../../policy/revocation.ts';
+import { styled } from '../../terminal/table.ts';
 
 /** The result of one check. */
 export interface Finding {
@@ -7,6 +9,10 @@ export interface Finding {
   readonly what: string;
   /** What was found and, if that is a problem, what to do. It may contain text from peers. */
   readonly text: string;
+  /** Lines to copy, such as a command or a patch. */
+  readonly snippet?: readonly string[];
+  /** The check could not be made. That does not change the exit code. */
+  readonly isSkipped?: true;
   readonly isProblem?: true;
   /** It needs attention, but does not change the exit code. */
   readonly isWarning?: true;
@@ -20,6 +26,22 @@ export function problem(what: string, text: string): Finding {
 
 export function warning(what: string, text: string): Finding {
   return { what, text, isWarning: true };
+}
+
+export function notChecked(what: string, reason: string): Finding {
+  return { what, text: `not checked: ${reason}`, isSkipped: true };
+}
+
+export function formatFinding(finding: Finding, color: boolean): string {
+  const { what, text, snippet = [] } = finding;
+  const head = `${markOf(finding, color)}  ${what.padEnd(12)}  ${visible(text)}`;
+  return asLines([head, ...snippet.map((line) => `  ${visible(line)}`)]);
+}
+
+function markOf({ isProblem, isWarning, isSkipped }: Finding, color: boolean): string {
+  if (isProblem === true) return styled('problem', 'bad', color);
+  if (isSkipped === true) return 'skipped';
+  return isWarning === true ? styled('warning', 'warning', color) : styled('ok     ', 'good', color);
 }
 
 export function replacedCertificate(id: string): Finding {

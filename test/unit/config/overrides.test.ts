@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readOverrides, serviceUrlWarnings, withOverrides } from '../../../src/config/overrides.ts';
+import { overridesWarnings, readOverrides, withOverrides } from '../../../src/config/overrides.ts';
 import { formatProblem } from '../../../src/config/problem.ts';
 import { configOf, inputOf } from './inputs.ts';
 
@@ -11,7 +11,7 @@ function read(text: string, env = {}) {
   const config = configOf({ flags, env, readFile: () => JSON.stringify({ cluster: MAIN }) });
   const { overrides, problems } = readOverrides(config, inputOf({ readFile: () => text }));
   const { apiEndpoint: _, apiPort: __, ...values } = withOverrides(config, overrides).cluster;
-  return { values, problems: [...problems, ...serviceUrlWarnings(config, overrides)].map(formatProblem).join('\n') };
+  return { values, problems: [...problems, ...overridesWarnings(config, overrides)].map(formatProblem).join('\n') };
 }
 
 describe('overrides', () => {

@@ -133,6 +133,7 @@ describe('size limits', () => {
       snapshot: 'snapshot',
       scenario: 'scenario',
       recordingLine: 'line of a recording',
+      manifests: 'manifests for `muster preflight`',
       inspected: 'file for `muster cert inspect`',
     };
     const table = readFileSync('docs/reference/files.md', 'utf8').matchAll(/^\| ([^|]+) \| (\d+ MiB) \|/gm);

@@ -1,0 +1,60 @@
+/** Kubernetes signs the token in a Secret only once, so it becomes invalid when the cluster's signing key is rotated. */
+import { dirname } from 'node:path';
+import { isTokenInvalid, readToken, type Token } from '../../agent/api-server/probe.ts';
+import { isRecord, parseJson } from '../../base/json.ts';
+import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
+import type { EffectiveConfig } from '../../config/effective.ts';
+import { readSmallFile } from '../../files/read.ts';
+import { SERVICE_ACCOUNT } from '../../kubernetes/access.ts';
+import { readSecretEntry } from '../../kubernetes/secret-entry.ts';
+import { type Finding, problem, warning } from './finding.ts';
+
+const TIMEOUT_MS = 5_000;
+const REFUSED =
+  "is refused, as after a rotation of the cluster's signing key. Empty it, and Kubernetes issues a new one, which the agent uses without a restart:";
+
+/** Tries the tokens that come from Secrets, at the addresses to which the agent sends them. */
+export async function checkSecretTokens(config: EffectiveConfig): Promise<readonly Finding[]> {
+  return (await Promise.all([checkStateToken(config), checkHealthToken(config)])).flat();
+}
+
+async function checkStateToken({ stateSecret: name, stateTokenFile: tokenFile }: EffectiveConfig): Promise<Finding[]> {
+  const what = 'state token';
+  const command = emptyingCommand(await readToken(tokenFile));
+  if (name === undefined || tokenFile === undefined || command === undefined) return [];
+  const ended = new AbortController();
+  const entry = await readSecretEntry({ name, key: 'state', tokenFile, env: process.env }, ended.signal);
+  ended.abort();
+  if (entry.ok) return [];
+  if (entry.error.status === 401) return [{ ...problem(what, REFUSED), snippet: [command] }];
+  if (entry.error.status !== 403 || !dirname(tokenFile).endsWith(SERVICE_ACCOUNT.replace('/var', ''))) return [];
+  const page = 'docs/reference/preflight.md#use-the-pods-token-for-the-state';
+  return [problem(what, `is not that of the pod, which the sidecar's manifest hides from the agent. See ${page}`)];
+}
+
+/** It is only a warning, because most API servers also tell their health without a token. */
+async function checkHealthToken({ cluster }: EffectiveConfig): Promise<Finding[]> {
+  const { apiCheckUrl, apiEndpoint, apiTokenFile, apiCaFile = `${SERVICE_ACCOUNT}/ca.crt` } = cluster;
+  const token = await readToken(apiTokenFile);
+  const command = emptyingCommand(token);
+  if (command === undefined) return [];
+  const isInvalid = await isTokenInvalid(apiCheckUrl ?? `${apiEndpoint.replace(/\/$/, '')}/readyz`, {
+    token,
+    authority: await readSmallFile(apiCaFile, 'certificate authority').catch(() => undefined),
+    tlsServerName: apiCheckUrl === undefined ? cluster.apiTlsServerName : undefined,
+    timeoutMs: TIMEOUT_MS,
+  });
+  return isInvalid ? [{ ...warning('health token', REFUSED), snippet: [command] }] : [];
+}
+
+/** The token of a Secret names it in its claims, whatever prefix Helm or Kustomize has added. Undefined for other tokens. */
+function emptyingCommand(token: Token): string | undefined {
+  const claims = token.ok ? parseJson(Buffer.from(token.value.split('.')[1] ?? '', 'base64url').toString()) : undefined;
+  const [name, namespace] = ['secret.name', 'namespace'].map((key) => {
+    const value = isRecord(claims) ? claims[`kubernetes.io/serviceaccount/${key}`] : undefined;
+    // The user pastes it into a shell.
+    return typeof value === 'string' && DNS_SUBDOMAIN.test(value) ? value : undefined;
+  });
+  if (name === undefined || namespace === undefined) return undefined;
+  return `kubectl patch secret ${name} --namespace ${namespace} --patch '{"data":{"token":null}}'`;
+}

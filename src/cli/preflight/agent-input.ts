@@ -1,0 +1,98 @@
+/** Works out the variables and the files that the kubelet would give the agent. */
+import { posix } from 'node:path';
+import { ok } from '../../base/result.ts';
+import { short } from '../../base/text.ts';
+import type { Environment } from '../../config/layer.ts';
+import { MAX_BYTES } from '../../files/limits.ts';
+import { decodeText } from '../../net/decode-text.ts';
+import { fieldsOf, type Manifest } from './manifests.ts';
+import { type LiveNamespace, refusalText } from './namespace.ts';
+import { FILE_HOLDER, type Sidecar } from './objects.ts';
+
+/** Where the pod's other objects may be. Those of the input replace those of the cluster. */
+export interface Surroundings {
+  /** Those for the workload's namespace. */
+  readonly manifests: readonly Manifest[];
+  readonly live: LiveNamespace | undefined;
+}
+
+/** `unknown` names the sources of settings that cannot be read here. */
+export function agentEnvironment({ workload, agent }: Sidecar): {
+  readonly env: Environment;
+  readonly unknown: readonly string[];
+} {
+  const { labels, annotations } = workload.spec.template.metadata;
+  // A value that only the running pod has is undefined.
+  const values = new Map<string, string | undefined>([['MUSTER_CONTAINER', 'true']]);
+  for (const { name, value = '', valueFrom } of agent.env) {
+    const [, map, key = ''] = /^metadata\.(\w+)\['(.+)'\]$/.exec(valueFrom?.fieldRef?.fieldPath ?? '') ?? [];
+    const field = map === undefined ? undefined : ((map === 'labels' ? labels : annotations)?.[key] ?? '');
+    values.set(name, valueFrom === undefined ? expanded(value, values) : field);
+  }
+  const unknown = [...values.keys()].filter((name) => name.startsWith('MUSTER_') && values.get(name) === undefined);
+  if (agent.envFrom.length > 0) unknown.push('envFrom');
+  if (agent.args.length > 1) unknown.push('args');
+  return { env: Object.fromEntries(values), unknown };
+}
+
+/** Replaces each `$(NAME)`. Undefined if one is unknown, or if references to references make it too long. */
+function expanded(value: string, values: ReadonlyMap<string, string | undefined>): string | undefined {
+  let text = '';
+  for (const [index, part] of value.split(/(\$\$|\$\([\w.-]+\))/).entries()) {
+    const reference = part === '$$' ? '$' : values.get(part.slice(2, -1));
+    const piece = index % 2 === 0 ? part : reference;
+    if (piece === undefined || text.length + piece.length > MAX_BYTES.configuration) return undefined;
+    text += piece;
+  }
+  return text;
+}
+
+export type MountedFile =
+  | { readonly status: 'found'; readonly holder: string; readonly text: string }
+  | { readonly status: 'missing' | 'unusable' | 'unknown'; readonly reason: string };
+
+/** Reads a file of the agent's container from its Secret or ConfigMap. */
+export async function mountedFile(
+  sidecar: Sidecar,
+  path: string | undefined,
+  { manifests, live }: Surroundings,
+): Promise<MountedFile> {
+  const source = path === undefined ? undefined : sourceOf(sidecar, path);
+  if (source === undefined) return { status: 'unknown', reason: 'no Secret or ConfigMap gives the agent such a file' };
+  const { kind, name, key } = source;
+  const holder = `the ${kind} ${short(name)}`;
+  const own = manifests.findLast((each) => each.kind === kind && each.name === name);
+  if (own?.content['sops'] !== undefined) return { status: 'unknown', reason: `${holder} is encrypted with SOPS` };
+  const found = own === undefined ? await live?.get(FILE_HOLDER, kind, name) : ok(fieldsOf(FILE_HOLDER, own));
+  if (found === undefined) return { status: 'unknown', reason: `${holder} is not in the input; --cluster reads it` };
+  if (!found.ok) return { status: 'unknown', reason: refusalText(found.error) };
+  if (found.value === undefined) return { status: 'missing', reason: `${holder} does not exist` };
+  const { data, stringData, binaryData } = found.value;
+  const [plain, encoded] = kind === 'Secret' ? [stringData?.[key], data?.[key]] : [data?.[key], binaryData?.[key]];
+  const value = plain ?? encoded;
+  if (typeof value !== 'string') {
+    return { status: 'unusable', reason: `${holder} has no key ${short(key)}: store the file under that name` };
+  }
+  const text = decodeText(Buffer.from(value, plain === undefined ? 'base64' : 'utf8'));
+  if (!text.ok) return { status: 'unusable', reason: `${short(key)} in ${holder} can not be read: ${text.error}` };
+  return { status: 'found', holder, text: text.value };
+}
+
+function sourceOf(
+  { workload, agent }: Sidecar,
+  path: string,
+): { readonly kind: string; readonly name: string; readonly key: string } | undefined {
+  const [mount] = agent.volumeMounts
+    .filter(({ mountPath }) => !posix.relative(mountPath, path).startsWith('..'))
+    .toSorted((one, other) => other.mountPath.length - one.mountPath.length);
+  const volume = workload.spec.template.spec.volumes.find(({ name }) => name === mount?.name);
+  if (mount === undefined || volume === undefined) return undefined;
+  const file = posix.join(mount.subPath ?? '', posix.relative(mount.mountPath, path));
+  const sources = (volume.projected?.sources ?? [volume]).flatMap(({ secret, configMap }) => {
+    const { secretName, name = secretName, items } = secret ?? configMap ?? {};
+    const key = items === undefined ? file : items.find((item) => item.path === file)?.key;
+    const kind = secret === undefined ? 'ConfigMap' : 'Secret';
+    return name === undefined || key === undefined ? [] : [{ kind, name, key, isListed: items !== undefined }];
+  });
+  return sources.find(({ isListed }) => isListed) ?? sources[0];
+}

@@ -1,0 +1,134 @@
+/** Reads what Helm, Kustomize and kubectl print. */
+import { type Document, isScalar, visit } from 'yaml';
+import * as z from 'zod';
+import { isRecord } from '../../base/json.ts';
+import { ExplainedError, short } from '../../base/text.ts';
+import { contentWithProblem, parseYamlWithProblems } from '../../config/yaml.ts';
+import { AGENT_CONTAINER, agentIn, HELM_RELEASE, type Sidecar, WORKLOAD } from './objects.ts';
+
+const MAX_DOCUMENTS = 20_000;
+const WORKLOAD_KINDS: readonly string[] = WORKLOAD.shape.kind.options;
+/** Documents of other kinds are not parsed, so CRDs cost little time and memory. */
+const PARSED_KINDS = new Set([
+  ...WORKLOAD_KINDS,
+  'ConfigMap',
+  'HelmRelease',
+  'HorizontalPodAutoscaler',
+  'List',
+  'Secret',
+  'ServiceAccount',
+]);
+/** Helm prints these lines before a chart from a registry. */
+const HELM_PREAMBLE = new Set(['Pulled', 'Digest']);
+
+/** The input cannot be used. The message quotes none of its values. */
+export class InvalidManifests extends ExplainedError {}
+
+export interface Manifest {
+  readonly kind: string;
+  /** Where its document begins, from 1. */
+  readonly line: number;
+  /** Empty if its kind is not parsed. */
+  readonly content: Readonly<Record<string, unknown>>;
+  readonly name?: string | undefined;
+  readonly namespace?: string | undefined;
+}
+
+/** @throws {InvalidManifests} */
+export function parseManifests(text: string): readonly Manifest[] {
+  // YAML allows this marker in no value.
+  const documents = text.split(/(?<=\n)(?=---(?:\s|$))/, MAX_DOCUMENTS + 1);
+  if (documents.length > MAX_DOCUMENTS) throw new InvalidManifests(`it has more than ${MAX_DOCUMENTS} documents`);
+  let line = 1;
+  const manifests = documents.flatMap((document) => {
+    const found = manifestsIn(document, line);
+    for (let at = document.indexOf('\n'); at >= 0; at = document.indexOf('\n', at + 1)) line += 1;
+    return found;
+  });
+  if (manifests.length === 0) throw new InvalidManifests('it is empty; has the command that renders it failed?');
+  return manifests;
+}
+
+function manifestsIn(document: string, line: number): readonly Manifest[] {
+  const [first, second] = document.matchAll(/^kind: +["']?(\w+)/gm);
+  if (second !== undefined) {
+    throw new InvalidManifests(`the document at line ${line} has two objects: put a line with --- between them`);
+  }
+  const kind = first?.[1];
+  if (kind !== undefined && !PARSED_KINDS.has(kind)) return [{ kind, line, content: {} }];
+  if (document.startsWith('%YAML') && kind === undefined) return [];
+  // Charts often repeat a label, and Helm lets the last one count.
+  const parsed = parseYamlWithProblems(document, { mayRepeatKeys: true });
+  const invalid = (problem: { readonly reason: string; readonly line: number }): Error =>
+    new InvalidManifests(`${problem.reason} at line ${line + problem.line - 1}`);
+  if (!parsed.ok) throw invalid(parsed.error[0]);
+  readAsKubernetes(parsed.value);
+  const content = contentWithProblem(parsed.value);
+  if (!content.ok) throw invalid(content.error);
+  return objectsIn(content.value, line);
+}
+
+/** Kubernetes reads YAML 1.1, which has `0644` and `yes`, and takes a key without a value for an absent one. */
+function readAsKubernetes(document: Document): void {
+  visit(document, {
+    Map(_key, map) {
+      map.items = map.items.filter(({ value }) => !isScalar(value) || value.value !== null || value.anchor);
+    },
+    Scalar(_key, scalar) {
+      const { type, tag, source = '' } = scalar;
+      if (type !== 'PLAIN' || tag !== undefined) return;
+      if (/^0[0-7]+$/.test(source)) scalar.value = Number.parseInt(source, 8);
+      else if (/^(?:yes|on|no|off)$/i.test(source)) scalar.value = /^(?:yes|on)$/i.test(source);
+    },
+  });
+}
+
+function objectsIn(content: unknown, line: number): readonly Manifest[] {
+  if (content === null || (isRecord(content) && Object.keys(content).every((key) => HELM_PREAMBLE.has(key)))) return [];
+  if (!isRecord(content) || typeof content['kind'] !== 'string') {
+    const remedy = 'give the output of "kubectl kustomize" or "helm template"';
+    throw new InvalidManifests(`the document at line ${line} is no Kubernetes object, as it has no kind: ${remedy}`);
+  }
+  const { kind, items, metadata } = content;
+  if (kind === 'List' && Array.isArray(items)) return items.flatMap((item) => objectsIn(item, line));
+  const [name, namespace] = ['name', 'namespace'].map((key) => {
+    const value = isRecord(metadata) ? metadata[key] : undefined;
+    return typeof value === 'string' && value !== '' ? value : undefined;
+  });
+  return [{ kind, line, content, name, namespace }];
+}
+
+/** @throws {InvalidManifests} if the object has another shape */
+export function fieldsOf<Value>(shape: z.ZodType<Value>, { kind, line, content }: Manifest): Value {
+  const parsed = shape.safeParse(content);
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  const cause = issue?.code === 'invalid_type' ? `must be of the type ${issue.expected}` : 'is invalid';
+  throw new InvalidManifests(`in the ${kind} at line ${line}, ${short(issue?.path.join('.') ?? '')} ${cause}`);
+}
+
+const INIT_CONTAINERS = z.object({ initContainers: z.array(z.object({ name: z.unknown().optional() })) });
+const WITH_INIT_CONTAINERS = z.object({ spec: z.object({ template: z.object({ spec: INIT_CONTAINERS }) }) });
+
+/** The workloads and HelmReleases that have the agent. */
+export function findSidecars(manifests: readonly Manifest[]): readonly Sidecar[] {
+  return manifests.flatMap((each) => (each.kind === 'HelmRelease' ? sidecarOfRelease(each) : sidecarOf(each)));
+}
+
+function sidecarOf(manifest: Manifest): readonly Sidecar[] {
+  const containers = WITH_INIT_CONTAINERS.safeParse(manifest.content).data?.spec.template.spec.initContainers ?? [];
+  if (!WORKLOAD_KINDS.includes(manifest.kind) || !containers.some(({ name }) => name === AGENT_CONTAINER)) return [];
+  const workload = fieldsOf(WORKLOAD, manifest);
+  const agent = agentIn(workload.spec.template);
+  return agent === undefined ? [] : [{ workload, agent }];
+}
+
+function sidecarOfRelease(release: Manifest): readonly Sidecar[] {
+  const { name = '', namespace, line } = release;
+  const patch = fieldsOf(HELM_RELEASE, release)
+    .spec.postRenderers.flatMap(({ kustomize }) => kustomize?.patches ?? [])
+    .find((each) => each.patch.includes('muster.internal/agent') && each.patch.includes('MUSTER_CONFIG'));
+  const [found] = manifestsIn(patch?.patch ?? '', line).flatMap(sidecarOf);
+  if (found === undefined) return [];
+  return [{ agent: found.agent, workload: { ...found.workload, metadata: { name, namespace } }, isPatch: true }];
+}

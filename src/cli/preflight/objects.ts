@@ -1,0 +1,145 @@
+/** The fields of Kubernetes objects that the preflight reads. The parts of a pod keep all others, for the dry run. */
+import * as z from 'zod';
+import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
+
+export const AGENT_CONTAINER = 'muster';
+export const SIDECAR_LABEL = 'muster.internal/sidecar';
+
+const listOf = <Item extends z.ZodType>(item: Item): z.ZodDefault<z.ZodArray<Item>> => z.array(item).default([]);
+/** Such names become parts of a request's path. */
+const NAME = z.string().max(253).regex(DNS_SUBDOMAIN);
+const TEXTS = z.record(z.string(), z.string());
+const NUMBER_OR_TEXT = z.union([z.number(), z.string()]);
+const QUANTITIES = z.record(z.string(), NUMBER_OR_TEXT);
+const RESOURCES = z.looseObject({ requests: QUANTITIES.optional(), limits: QUANTITIES.optional() });
+const SECURITY = z.looseObject({ runAsUser: z.number().optional(), runAsNonRoot: z.boolean().optional() });
+const LABELLED = z.looseObject({ labels: TEXTS.optional(), annotations: TEXTS.optional() });
+const METADATA = LABELLED.extend({ name: NAME, namespace: NAME.or(z.literal('')).optional() });
+
+const CONTAINER = z.looseObject({
+  name: z.string(),
+  image: z.string().optional(),
+  restartPolicy: z.string().optional(),
+  args: listOf(z.unknown()),
+  envFrom: listOf(z.unknown()),
+  env: listOf(
+    z.looseObject({
+      name: z.string(),
+      value: z.string().optional(),
+      valueFrom: z.looseObject({ fieldRef: z.looseObject({ fieldPath: z.string() }).optional() }).optional(),
+    }),
+  ),
+  ports: listOf(z.looseObject({ containerPort: z.number(), protocol: z.string().optional() })),
+  volumeMounts: listOf(z.looseObject({ name: z.string(), mountPath: z.string(), subPath: z.string().optional() })),
+  startupProbe: z.looseObject({ httpGet: z.looseObject({ port: NUMBER_OR_TEXT }).optional() }).optional(),
+  resources: RESOURCES.optional(),
+  securityContext: SECURITY.optional(),
+});
+
+const FILES = z.looseObject({
+  name: z.string().optional(),
+  secretName: z.string().optional(),
+  items: z.array(z.looseObject({ key: z.string(), path: z.string() })).optional(),
+});
+const SOURCE = z.looseObject({ secret: FILES.optional(), configMap: FILES.optional() });
+
+export const POD = z.object({
+  metadata: LABELLED.default({}),
+  spec: z.looseObject({
+    containers: listOf(CONTAINER),
+    initContainers: listOf(CONTAINER),
+    volumes: listOf(
+      SOURCE.extend({ name: z.string(), projected: z.looseObject({ sources: listOf(SOURCE) }).optional() }),
+    ),
+    serviceAccountName: z.string().optional(),
+    serviceAccount: z.string().optional(),
+    priorityClassName: z.string().optional(),
+    hostNetwork: z.boolean().optional(),
+    terminationGracePeriodSeconds: z.number().optional(),
+    securityContext: SECURITY.optional(),
+    resources: RESOURCES.optional(),
+    overhead: QUANTITIES.optional(),
+  }),
+  status: z.object({ phase: z.string().optional() }).optional(),
+});
+
+const STRATEGY = z.looseObject({
+  type: z.string().optional(),
+  rollingUpdate: z.looseObject({ maxSurge: NUMBER_OR_TEXT.optional() }).optional(),
+});
+
+export const WORKLOAD = z.object({
+  kind: z.enum(['Deployment', 'StatefulSet', 'DaemonSet']),
+  metadata: METADATA,
+  spec: z.looseObject({
+    template: POD,
+    replicas: z.number().optional(),
+    selector: z.object({ matchLabels: TEXTS.optional() }).optional(),
+    strategy: STRATEGY.optional(),
+    updateStrategy: STRATEGY.optional(),
+    volumeClaimTemplates: z.array(z.looseObject({ metadata: z.looseObject({ name: z.string() }) })).optional(),
+  }),
+});
+
+/** A Secret or a ConfigMap. */
+export const FILE_HOLDER = z.object({
+  data: TEXTS.optional(),
+  stringData: TEXTS.optional(),
+  binaryData: TEXTS.optional(),
+});
+
+export const AUTOSCALER = z.object({
+  spec: z.object({
+    scaleTargetRef: z.object({ kind: z.string(), name: z.string() }),
+    metrics: listOf(z.object({ type: z.string() })),
+  }),
+});
+
+const PATCHES = z.object({ patches: listOf(z.object({ patch: z.string() })) });
+export const HELM_RELEASE = z.object({
+  spec: z.object({ postRenderers: listOf(z.object({ kustomize: PATCHES.optional() })) }),
+});
+
+const LIMIT = z.object({
+  type: z.string(),
+  min: QUANTITIES.optional(),
+  max: QUANTITIES.optional(),
+  default: QUANTITIES.optional(),
+  defaultRequest: QUANTITIES.optional(),
+  maxLimitRequestRatio: QUANTITIES.optional(),
+});
+export const LIMIT_RANGE = z.object({ spec: z.object({ limits: z.array(LIMIT).nullish() }) });
+
+const SCOPE = z.object({ scopeName: z.string(), operator: z.string(), values: listOf(z.string()) });
+export const QUOTA = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({
+    hard: QUANTITIES.default({}),
+    scopes: listOf(z.string()),
+    scopeSelector: z.object({ matchExpressions: listOf(SCOPE) }).optional(),
+  }),
+  status: z.object({ used: QUANTITIES.optional() }).optional(),
+});
+
+export type Container = z.infer<typeof CONTAINER>;
+export type Resources = z.infer<typeof RESOURCES>;
+export type PodManifest = z.infer<typeof POD>;
+export type Workload = z.infer<typeof WORKLOAD>;
+export type ContainerLimit = z.infer<typeof LIMIT>;
+export type Quota = z.infer<typeof QUOTA>;
+
+/** A workload with the agent's container in it. */
+export interface Sidecar {
+  readonly workload: Workload;
+  readonly agent: Container;
+  /** The workload is only the agent's patch, from the post-renderer of a HelmRelease. */
+  readonly isPatch?: true;
+}
+
+export function agentIn({ spec }: PodManifest): Container | undefined {
+  return spec.initContainers.find(({ name }) => name === AGENT_CONTAINER);
+}
+
+export function containersOf({ spec }: PodManifest): readonly Container[] {
+  return [...spec.initContainers, ...spec.containers];
+}

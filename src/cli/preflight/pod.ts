@@ -1,0 +1,90 @@
+/** The checks that need only the pod template and the agent's settings. */
+import { posix } from 'node:path';
+import { short } from '../../base/text.ts';
+import type { Draft } from '../../config/draft.ts';
+import { SERVICE_ACCOUNT } from '../../kubernetes/access.ts';
+import { type Finding, problem, warning } from '../doctor/finding.ts';
+import { AUTOSCALER, type Container, containersOf, SIDECAR_LABEL, type Sidecar, type Workload } from './objects.ts';
+import { withAgentPatch } from './patch.ts';
+import { isGuaranteed, SUGGESTED_CPU_LIMIT } from './resources.ts';
+
+const DEFAULT_GRACE_SECONDS = 30;
+/** The drain timeout should end so long before the grace period does. */
+const DRAIN_MARGIN_SECONDS = 5;
+const MAX_DRAIN_SECONDS = 600;
+
+export function checkPod(sidecar: Sidecar, settings: Draft): readonly Finding[] {
+  const { workload, agent } = sidecar;
+  const { spec } = workload.spec.template;
+  const others = containersOf(workload.spec.template).filter((container) => container !== agent);
+  const findings = [...checkPorts(others, settings), ...checkStateToken(sidecar, settings)];
+  const { runAsUser, runAsNonRoot } = { ...spec.securityContext, ...agent.securityContext };
+  if (runAsUser === 0 && runAsNonRoot === true) {
+    const remedy = `set the label ${SIDECAR_LABEL} to root-pod, or give the agent runAsUser: 65532`;
+    findings.push(problem('user', `the agent may not run as root, so your server would never start: ${remedy}`));
+  }
+  if (agent.image?.startsWith('registry.example.com/') === true) {
+    const remedy = 'name yours under "images" in kustomization.yaml';
+    findings.push(warning('image', `is the placeholder, and no pod starts if it cannot be pulled: ${remedy}`));
+  }
+  if (spec.hostNetwork === true) {
+    const effect = "the agent takes the node's ports, and every process of the node can read the memberlist";
+    const remedy = "turn it off, or use Muster's chart in place of the sidecar";
+    findings.push(warning('network', `with hostNetwork, ${effect}: ${remedy}`));
+  }
+  if (spec.resources?.limits === undefined && others.every(isGuaranteed) && !isGuaranteed(agent)) {
+    const limits = { cpu: SUGGESTED_CPU_LIMIT, memory: '512Mi', ...agent.resources?.limits };
+    const text = 'falls from Guaranteed to Burstable, so a full node may evict the pod earlier. To keep it';
+    findings.push(withAgentPatch(warning('QoS class', text), workload, { resources: { requests: limits, limits } }));
+  }
+  return [...findings, ...checkGracePeriod(workload, settings)];
+}
+
+function checkPorts(others: readonly Container[], settings: Draft): readonly Finding[] {
+  const binds = [
+    [settings.find('gossip.bind'), "MUSTER_GOSSIP_BIND, the agent's port and its Services"],
+    [settings.find('http.bind'), 'MUSTER_HTTP_BIND and MUSTER_HTTP'],
+    [settings.find('metrics.bind'), "MUSTER_METRICS_BIND, the agent's port and its probes"],
+  ] as const;
+  return binds.flatMap(([bind, places]) => {
+    const other = others.find(({ ports }) =>
+      ports.some(({ containerPort, protocol = 'TCP' }) => containerPort === bind?.port && protocol === 'TCP'),
+    );
+    if (other === undefined) return [];
+    const text = `the container ${short(other.name)} declares ${bind?.port}, which the agent takes first`;
+    return [problem('port', `${text}: give it another port, or change ${places}`)];
+  });
+}
+
+function checkStateToken({ workload, agent }: Sidecar, settings: Draft): readonly Finding[] {
+  // In the image, /var/run is a link to /run.
+  const folder = posix.dirname(posix.normalize(settings.find('stateTokenFile') ?? '')).replace(/^\/run\//, '/var/run/');
+  const isHidden = agent.volumeMounts.some(({ name, mountPath }) => name === 'muster-account' && mountPath === folder);
+  if (!isHidden || settings.find('stateSecret') === undefined) return [];
+  const cause =
+    "would not be stored, because MUSTER_STATE_TOKEN_FILE names the pod's token, which is hidden from the agent";
+  const remedy = "Remove your value to use the account of state.yaml. Or, to give the agent the pod's token";
+  const volumeMounts = [{ mountPath: SERVICE_ACCOUNT, $patch: 'delete' }];
+  return [withAgentPatch(problem('state', `${cause}. ${remedy}`), workload, { volumeMounts })];
+}
+
+function checkGracePeriod(workload: Workload, settings: Draft): readonly Finding[] {
+  const { terminationGracePeriodSeconds: grace = DEFAULT_GRACE_SECONDS } = workload.spec.template.spec;
+  if (grace <= DEFAULT_GRACE_SECONDS || settings.source('drainTimeout')?.kind !== 'default') return [];
+  const env = [
+    { name: 'MUSTER_DRAIN_TIMEOUT', value: `${Math.min(grace - DRAIN_MARGIN_SECONDS, MAX_DRAIN_SECONDS)}s` },
+  ];
+  const text = `is ${grace} s, and a server that drains for so long would count as failed. To allow for it`;
+  return [withAgentPatch(warning('grace period', text), workload, { env })];
+}
+
+/** @param autoscalers HorizontalPodAutoscalers. Of those for this workload, the first counts */
+export function checkAutoscaler({ kind, metadata }: Workload, autoscalers: readonly unknown[]): readonly Finding[] {
+  const metrics = autoscalers
+    .map((each) => AUTOSCALER.safeParse(each).data?.spec)
+    .find((spec) => spec?.scaleTargetRef.kind === kind && spec.scaleTargetRef.name === metadata.name)?.metrics;
+  // Without metrics, it scales by the CPU of whole pods.
+  if (metrics === undefined || (metrics.length > 0 && metrics.every(({ type }) => type !== 'Resource'))) return [];
+  const remedy = "use metrics of the type ContainerResource, with your server's container";
+  return [warning('autoscaler', `the HPA measures whole pods, so it would count the agent too: ${remedy}`)];
+}

@@ -1,0 +1,116 @@
+import { LABEL_NAME } from '../../base/metadata.ts';
+import { err, ok } from '../../base/result.ts';
+import { shownPath } from '../../base/secrets.ts';
+import { errorMessage, printable, quote, short } from '../../base/text.ts';
+import { MAX_BYTES } from '../../files/limits.ts';
+import { readInput } from '../../files/read.ts';
+import { KubernetesClient } from '../../kubernetes/client.ts';
+import { findAccess, type KubernetesFlags } from '../../kubernetes/find-access.ts';
+import { ExitCode } from '../../process/exit-code.ts';
+import { attempt, misused, warn } from '../../terminal/complain.ts';
+import { standardOutput } from '../../terminal/standard-output.ts';
+import { type Finding, formatFinding, notChecked, problem } from '../doctor/finding.ts';
+import { checkAdmission } from './admission.ts';
+import { findSidecars, InvalidManifests, parseManifests } from './manifests.ts';
+import { LiveNamespace, refusalText } from './namespace.ts';
+import { AUTOSCALER, SIDECAR_LABEL, type Sidecar } from './objects.ts';
+import { checkAutoscaler, checkPod } from './pod.ts';
+import { checkSettings } from './settings.ts';
+
+const COMMAND = 'muster preflight';
+/** A dry run waits for webhooks, which may take 30 s. */
+const TIMEOUT_MS = 35_000;
+
+interface PreflightFlags extends KubernetesFlags {
+  readonly cluster?: boolean;
+  readonly namespace?: string;
+}
+
+interface Target {
+  /** That of the flag. */
+  readonly namespace?: string | undefined;
+  /** With the namespace of its context. */
+  readonly cluster?: { readonly api: KubernetesClient; readonly name: string; readonly namespace: string } | undefined;
+}
+
+/**
+ * `muster preflight`: says what the sidecar would do to the workload in rendered manifests.
+ *
+ * @returns the exit code; `unmet` if there is a problem
+ */
+export async function runPreflight(file: string, flags: PreflightFlags): Promise<ExitCode> {
+  const { namespace } = flags;
+  if (namespace !== undefined && (!LABEL_NAME.test(namespace) || /[A-Z_.]/.test(namespace))) {
+    return misused([`--namespace: must be the name of a namespace, got ${quote(namespace)}`]);
+  }
+  if (flags.cluster !== true && (flags.kubeconfig ?? flags.context) !== undefined) {
+    return misused(['--kubeconfig and --context need --cluster']);
+  }
+  const unusable = (reason: string): ExitCode =>
+    misused([`${file === '-' ? 'standard input' : printable(shownPath(file))} can not be used: ${reason}`]);
+  const text = await readInput(file, MAX_BYTES.manifests);
+  if (!text.ok) return unusable(text.error);
+  const found = flags.cluster === true ? await findAccess(flags, process.env).then(ok, err) : ok(undefined);
+  if (!found.ok) return misused([`--cluster: ${errorMessage(found.error)}`]);
+  const access = found.value;
+  for (const each of access?.warnings ?? []) warn(COMMAND, each);
+  return attempt(COMMAND, async (ended) => {
+    const cluster = access && {
+      api: new KubernetesClient(access, ended, TIMEOUT_MS),
+      name: access.context ?? access.server.origin,
+      namespace: access.namespace,
+    };
+    try {
+      const findings = await checkManifests(text.value, { namespace, cluster });
+      const output = standardOutput();
+      for (const finding of findings) output.write(formatFinding(finding, output.color));
+      return findings.some(({ isProblem }) => isProblem) ? ExitCode.unmet : ExitCode.ok;
+    } catch (error) {
+      if (error instanceof InvalidManifests) return unusable(error.message);
+      throw error;
+    }
+  });
+}
+
+/** @throws {InvalidManifests} if the text cannot be used, and another error if the API server cannot */
+export async function checkManifests(text: string, { namespace: flag, cluster }: Target): Promise<readonly Finding[]> {
+  const all = parseManifests(text);
+  const sidecars = findSidecars(all);
+  const [sidecar] = sidecars;
+  if (sidecar === undefined || sidecars.length > 1) return [aboutCount(sidecars)];
+  const { workload } = sidecar;
+  const namespace = workload.metadata.namespace || (flag ?? cluster?.namespace);
+  if (flag !== undefined && flag !== namespace) {
+    throw new InvalidManifests(`${titleOf(sidecar)} is in the namespace ${namespace}, but --namespace is ${flag}`);
+  }
+  const manifests = all.filter((each) => namespace === undefined || (each.namespace ?? namespace) === namespace);
+  const live = cluster && new LiveNamespace(cluster.api, namespace ?? cluster.namespace);
+  const { settings, findings: ofSettings } = await checkSettings(sidecar, { manifests, live });
+  const place = cluster === undefined ? '' : `, in the namespace ${namespace} of ${cluster.name}`;
+  const findings: Finding[] = [{ what: 'workload', text: `${titleOf(sidecar)} has the agent${place}` }, ...ofSettings];
+  if (sidecar.isPatch === true) {
+    const remedy = 'check the output of "helm template" with the post-renderer in deploy/sidecar/helm';
+    return [...findings, notChecked('pod', `only Flux renders the pod of a HelmRelease: ${remedy}`)];
+  }
+  findings.push(...checkPod(sidecar, settings));
+  const own = manifests.filter(({ kind }) => kind === 'HorizontalPodAutoscaler').map(({ content }) => content);
+  const stored = (await live?.list(AUTOSCALER, 'HorizontalPodAutoscaler')) ?? ok([]);
+  findings.push(...checkAutoscaler(workload, [...own, ...(stored.ok ? stored.value : [])]));
+  if (!stored.ok) findings.push(notChecked('autoscaler', refusalText(stored.error)));
+  if (live !== undefined) return [...findings, ...(await checkAdmission(sidecar, manifests, live))];
+  return [...findings, notChecked('admission', 'quotas, LimitRanges, policies and service meshes need --cluster')];
+}
+
+function titleOf({ workload, isPatch }: Sidecar): string {
+  return `the ${isPatch === true ? 'HelmRelease' : workload.kind} ${short(workload.metadata.name)}`;
+}
+
+function aboutCount(sidecars: readonly Sidecar[]): Finding {
+  if (sidecars.length === 0) {
+    const remedy = `give your workload itself the label ${SIDECAR_LABEL}: "true", and render it with the component`;
+    return problem('workload', `none has the agent: ${remedy}`);
+  }
+  const names = sidecars.slice(0, 5).map(titleOf).join(', ');
+  const remedy = `keep the label ${SIDECAR_LABEL} on only one`;
+  return problem('workload', `${sidecars.length} have the agent (${names}), and would count as one server: ${remedy}`);
+}

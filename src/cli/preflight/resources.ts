@@ -1,0 +1,84 @@
+/** Kubernetes' arithmetic of requests and limits. An amount is a whole number: millicores for CPU, otherwise bytes or pieces. */
+import type { Container, ContainerLimit, PodManifest, Resources } from './objects.ts';
+
+/** For the agent, where something demands a limit. */
+export const SUGGESTED_CPU_LIMIT = '500m';
+export const COMPUTE = ['cpu', 'memory'] as const;
+
+const MIB = 2 ** 20;
+/** Each is 1,000 times the one before. */
+const PREFIXES = ['n', 'u', 'm', '', 'k', 'M', 'G', 'T', 'P', 'E'];
+
+type Quantity = string | number | undefined;
+
+function numberOf(quantity: Quantity): number | undefined {
+  const match = /^(\+?[\d.]+(?:[eE][-+]?\d+)?)(?:([KMGTPE])i|([numkMGTPE]?))$/.exec(String(quantity));
+  if (match === null) return undefined;
+  const [, digits, binary, decimal = ''] = match;
+  const unit = binary === undefined ? 1000 ** (PREFIXES.indexOf(decimal) - 3) : 1024 ** ('KMGTPE'.indexOf(binary) + 1);
+  return Number(digits) * unit;
+}
+
+export function amountOf(resource: string, quantity: Quantity): number | undefined {
+  const number = numberOf(quantity);
+  return number === undefined ? undefined : Math.round(number * (resource === 'cpu' ? 1000 : 1));
+}
+
+export function quantityOf(resource: string, amount: number): string {
+  if (resource === 'cpu') return `${amount}m`;
+  return amount > 0 && amount % MIB === 0 ? `${amount / MIB}Mi` : String(amount);
+}
+
+/** Whether a container allows its pod the QoS class Guaranteed. */
+export function isGuaranteed({ resources }: Container): boolean {
+  return COMPUTE.every((resource) => {
+    const limit = amountOf(resource, resources?.limits?.[resource]) ?? 0;
+    return limit > 0 && (amountOf(resource, resources?.requests?.[resource]) ?? limit) === limit;
+  });
+}
+
+/** What a quota counts for a pod. An ordinary init container runs only beside the sidecars that precede it. */
+export function podAmount({ spec }: PodManifest, side: 'requests' | 'limits', resource: string): number {
+  const of = ({ resources }: Container): number => amountOf(resource, resources?.[side]?.[resource]) ?? 0;
+  let [sidecars, peak] = [0, 0];
+  for (const container of spec.initContainers) {
+    peak = Math.max(peak, sidecars + of(container));
+    if (container.restartPolicy === 'Always') sidecars += of(container);
+  }
+  const running = spec.containers.reduce((sum, container) => sum + of(container), sidecars);
+  const total = amountOf(resource, spec.resources?.[side]?.[resource]) ?? Math.max(peak, running);
+  return side === 'limits' && total === 0 ? 0 : total + (amountOf(resource, spec.overhead?.[resource]) ?? 0);
+}
+
+/** A container with the requests and limits that the API server and the LimitRanges fill in. */
+export function withDefaultResources(container: Container, ranges: readonly ContainerLimit[]): Container {
+  const limits = { ...container.resources?.limits };
+  const requests = { ...limits, ...container.resources?.requests };
+  for (const range of ranges) {
+    for (const [name, value] of Object.entries(range.default ?? {})) limits[name] ??= value;
+    for (const [name, value] of Object.entries(range.defaultRequest ?? {})) requests[name] ??= value;
+  }
+  return { ...container, resources: { requests, limits } };
+}
+
+/** The requests and limits nearest to the agent's that the LimitRanges allow. */
+export function fittedResources(agent: Container, ranges: readonly ContainerLimit[], cpuLimit?: string): Resources {
+  const own = withDefaultResources(agent, ranges).resources;
+  const requests: Record<string, string> = {};
+  const limits: Record<string, string> = {};
+  for (const resource of COMPUTE) {
+    const min = Math.max(0, ...ranges.map((range) => amountOf(resource, range.min?.[resource]) ?? 0));
+    const max = Math.min(...ranges.flatMap((range) => amountOf(resource, range.max?.[resource]) ?? []));
+    const ratio = Math.min(...ranges.flatMap((range) => numberOf(range.maxLimitRequestRatio?.[resource]) ?? []));
+    let request = Math.min(max, Math.max(min, amountOf(resource, own?.requests?.[resource]) ?? 0));
+    const wanted = amountOf(resource, own?.limits?.[resource] ?? (resource === 'cpu' ? cpuLimit : undefined));
+    if (wanted !== undefined) {
+      const limit = Math.min(max, Math.max(request, wanted));
+      const step = resource === 'cpu' ? 1 : MIB;
+      request = Math.min(limit, Math.max(request, Math.ceil(limit / ratio / step) * step));
+      limits[resource] = quantityOf(resource, limit);
+    }
+    requests[resource] = quantityOf(resource, request);
+  }
+  return { requests, limits };
+}

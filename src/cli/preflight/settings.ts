@@ -1,0 +1,98 @@
+/** Validates the agent's variables, Secret and overrides with the agent's own readers. */
+import { unixMillis } from '../../base/brands.ts';
+import { invariant } from '../../base/invariant.ts';
+import { isPem } from '../../base/secrets.ts';
+import { short } from '../../base/text.ts';
+import type { Draft } from '../../config/draft.ts';
+import type { EffectiveConfig } from '../../config/effective.ts';
+import { type Environment, unknownVariables } from '../../config/layer.ts';
+import { loadConfig } from '../../config/load.ts';
+import { hiddenOverrides, OVERRIDABLE, overridesWarnings, readOverrides } from '../../config/overrides.ts';
+import { formatProblem } from '../../config/problem.ts';
+import { type ConfigInput, readSettings } from '../../config/read.ts';
+import { SETTING_LIST } from '../../config/settings.ts';
+import { lastValidTime } from '../../policy/extension.ts';
+import { validityOf } from '../../security/certificate.ts';
+import { parseCertificates, parseCredentials } from '../../security/credentials.ts';
+import { type Finding, notChecked, problem, warning } from '../doctor/finding.ts';
+import { agentEnvironment, type MountedFile, mountedFile, type Surroundings } from './agent-input.ts';
+import type { Sidecar } from './objects.ts';
+
+/** `settings` has those that are known and valid. */
+export async function checkSettings(
+  sidecar: Sidecar,
+  surroundings: Surroundings,
+): Promise<{ readonly settings: Draft; readonly findings: readonly Finding[] }> {
+  const what = 'settings';
+  const { env, unknown } = agentEnvironment(sidecar);
+  const file = await mountedFile(sidecar, env['MUSTER_CONFIG'], surroundings);
+  const input = file.status === 'found' ? podInput(env, file.text) : podInput({ ...env, MUSTER_CONFIG: undefined });
+  const { draft: settings, problems: ofValues } = readSettings(input, SETTING_LIST);
+  const loaded = loadConfig(input);
+  const config = loaded.ok ? loaded.value : undefined;
+  // While some settings are unknown, the others may only seem to contradict each other.
+  const isWhole = file.status === 'found' && unknown.length === 0 && sidecar.isPatch !== true;
+  const findings = [
+    ...(isWhole && !loaded.ok ? loaded.error : ofValues).map((each) => problem(what, formatProblem(each))),
+    ...[...unknownVariables(env), ...(config?.warnings ?? [])].map((each) => warning(what, formatProblem(each))),
+  ];
+  if (unknown.length > 0) findings.push(notChecked(what, `the values of ${unknown.map(short).join(', ')}`));
+  if (file.status !== 'found') {
+    findings.push(aboutAbsence(what, file, 'the agent waits for it: create it from the file of "muster invite"'));
+  } else if (config !== undefined) {
+    findings.push({ what, text: `${file.holder} is for ${config.nodeId} in the mesh ${config.mesh}` });
+    findings.push(...checkCertificate(config));
+  } else findings.push(notChecked('certificate', 'it needs complete and valid settings'));
+  const overrides = await mountedFile(sidecar, settings.find('overridesFile'), surroundings);
+  return { settings, findings: [...findings, ...checkOverrides(config ?? partialConfig(env), overrides)] };
+}
+
+/** Nothing of this machine counts, and each file has this text. */
+function podInput(env: Environment, text = ''): ConfigInput {
+  const interfaces = { eth0: [{ address: '10.0.0.1', family: 'IPv4', internal: false }] } as const;
+  return { flags: {}, env, hostname: 'pod', interfaces, terminal: false, readFile: () => text };
+}
+
+/** The defaults, with the variables that take precedence over the overrides. */
+function partialConfig(env: Environment): EffectiveConfig {
+  const fixed = loadConfig(podInput(Object.fromEntries(OVERRIDABLE.map(({ variable }) => [variable, env[variable]]))));
+  const loaded = fixed.ok ? fixed : loadConfig(podInput({}));
+  invariant(loaded.ok, 'the defaults are valid');
+  return loaded.value;
+}
+
+function aboutAbsence(what: string, file: Exclude<MountedFile, { status: 'found' }>, effect: string): Finding {
+  if (file.status === 'missing') return warning(what, `${file.reason}, so ${effect}`);
+  return file.status === 'unusable' ? problem(what, file.reason) : notChecked(what, file.reason);
+}
+
+function checkOverrides(config: EffectiveConfig, file: MountedFile): readonly Finding[] {
+  const what = 'overrides';
+  if (file.status === 'missing' && config.cluster.serviceUrl !== undefined) return [];
+  if (file.status !== 'found') {
+    return [aboutAbsence(what, file, 'your server is not published: create it with cluster.serviceUrl in it')];
+  }
+  const { overrides, problems } = readOverrides(
+    { ...config, overridesFile: 'overrides.yaml' },
+    podInput({}, file.text),
+  );
+  if (problems.length > 0) return problems.map((each) => problem(what, formatProblem(each)));
+  const slips = [...hiddenOverrides(config, overrides), ...overridesWarnings(config, overrides).map(formatProblem)];
+  return slips.length > 0 ? slips.map((text) => warning(what, text)) : [{ what, text: `${file.holder} is valid` }];
+}
+
+function checkCertificate({ mesh, nodeId: id, gossip }: EffectiveConfig): readonly Finding[] {
+  const what = 'certificate';
+  const { cert, key = '', ca = '', identity } = gossip.tls;
+  if (cert === undefined) return [];
+  if (![cert, key, ca].every(isPem)) return [notChecked(what, 'it is in files of its own')];
+  const now = unixMillis(Date.now());
+  const [first] = parseCertificates(cert) ?? [];
+  const at = first === undefined ? now : lastValidTime(first, now);
+  const parsed = parseCredentials({ cert, key, ca }, { mesh, identity, id, at });
+  if (!parsed.ok) return [problem(what, `${parsed.error}. "muster invite" writes a new file`)];
+  const { to } = validityOf(parsed.value.certificate);
+  const day = new Date(to).toISOString().slice(0, 10);
+  if (now <= to) return [{ what, text: `valid until ${day}` }];
+  return [warning(what, `expired on ${day}: unless "muster renew" has extended it, invite the cluster again`)];
+}
