@@ -117,6 +117,7 @@ test.concurrent('siblings: a copy with equal pod addresses hides no failure, and
   expect(await lists).toEqual([ORIGINAL]);
   for (const { agent } of copies) {
     await until(agent, ORIGINAL);
+    expect(JSON.stringify(appIn(await agent.memberlist()))).toContain('agent is a copy');
     expect(await (await agent.get('/readyz')).json()).toMatchObject({
       status: 'ready',
       warnings: expect.arrayContaining([expect.stringContaining('MUSTER_SIBLINGS')]),
