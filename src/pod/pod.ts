@@ -89,6 +89,7 @@ export class Pod {
       return;
     }
     siblings.noteCaller(request);
+    this.#checks.noteCall();
     if (this.isCopy) respond({ ...siblings.identity, service: 'unsure' });
     else this.#checks.confirm((service) => respond({ ...siblings.identity, service, versions: this.#poll?.published }));
   }

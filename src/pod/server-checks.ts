@@ -26,7 +26,9 @@ export class ServerChecks {
   #health: SteadyServiceHealth;
   /** A new object for each change, by which a check in progress sees that it is outdated. */
   #target: { readonly check: Check } | undefined;
+  /** Undefined while a regular check runs. */
   #cancelNext: (() => void) | undefined;
+  #calledAt = Number.NEGATIVE_INFINITY;
   #hasTimedOut = false;
   #isStopping = false;
   /** Those who wait for the next repeated check. */
@@ -55,6 +57,15 @@ export class ServerChecks {
     if (check === this.#target?.check) return;
     this.#cancelNext?.();
     this.#target = check && { check };
+    this.#check();
+  }
+
+  /** Servers often fail together, so the first call of a sibling after a pause brings the next check forward. */
+  noteCall(): void {
+    const isFirst = this.#timers.now - this.#calledAt > INTERVAL_MS;
+    this.#calledAt = this.#timers.now;
+    if (!isFirst || this.service !== 'ready' || this.#cancelNext === undefined) return;
+    this.#cancelNext();
     this.#check();
   }
 
@@ -96,6 +107,7 @@ export class ServerChecks {
 
   #check(): void {
     const target = this.#target;
+    this.#cancelNext = undefined;
     target?.check(TIMEOUT_MS, (found) => {
       if (this.#isStopping || target !== this.#target) return;
       const { monotonic, wall } = this.#time.now();

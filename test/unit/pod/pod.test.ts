@@ -129,6 +129,18 @@ describe('a settled pod whose server fails', () => {
   });
 });
 
+test('only the first call of a sibling brings the next check forward', () => {
+  const { pod, pass, counts } = podWith();
+  pass(40.5);
+  const added = [1, 2, 3].map(() => {
+    const before = counts.checks;
+    pod.serve({ ask: 'service', instance: 'b', address: 'B' }, () => undefined);
+    pass(0.1);
+    return counts.checks - before;
+  });
+  expect(added).toEqual([1, 0, 0]);
+});
+
 test('a pod that is not settled only asks', () => {
   expect(podWith(failing).pass(34)).not.toContain('withdraw');
 });
