@@ -151,6 +151,19 @@ export class ApiServer {
     this.#processes.push(await start(this.#folder, 'kube-controller-manager', flags));
   }
 
+  /** Restarts the API server and the controllers with a new key for the tokens of service accounts. */
+  async rotateSigningKey(): Promise<void> {
+    const previous = this.#processes.splice(1);
+    for (const child of previous.toReversed()) await end(child);
+    await run('openssl', ['genrsa', '-out', join(this.#folder, 'service-accounts.key'), '2048']);
+    for (const { spawnargs } of previous) {
+      const [program = '', ...args] = spawnargs.slice(2);
+      const flags = args.map((arg) => arg.slice(2).split(/=(.*)/, 2) as [string, string]);
+      this.#processes.push(await start(this.#folder, program, Object.fromEntries(flags)));
+      await this.#ready();
+    }
+  }
+
   /** Ends etcd as a crash does. The API server goes on. */
   async killEtcd(): Promise<void> {
     const [etcd] = this.#processes;

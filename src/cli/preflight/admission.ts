@@ -18,7 +18,13 @@ import {
 } from './objects.ts';
 import { withAgentPatch } from './patch.ts';
 import { checkQuotas } from './quota.ts';
-import { fittedResources, SUGGESTED_CPU_LIMIT, withDefaultResources } from './resources.ts';
+import {
+  fittedResources,
+  hasTooLittleMemory,
+  LEAST_MEMORY,
+  SUGGESTED_CPU_LIMIT,
+  withDefaultResources,
+} from './resources.ts';
 
 const WHAT = 'admission';
 
@@ -42,7 +48,7 @@ export async function checkAdmission(
   const account = manifests.find(({ kind, name }) => kind === 'ServiceAccount' && name === serviceAccountName);
   if (account !== undefined && !first.response.ok && /looking up service account/.test(first.response.error.message)) {
     first = await attempt({ ...first.pod, spec: withoutAccount }, live);
-    findings.push(notChecked('account', "the pod's does not exist yet, so the dry run has used the default account"));
+    findings.push(notChecked('account', 'it does not exist yet, so the dry run has used the default service account'));
   }
   const { finding, trial } = await judge(first, sidecar, ranges, live);
   findings.push(finding);
@@ -98,6 +104,10 @@ async function judge(
   const refused = `refuses the pod because of the agent, so the ${workload.kind} would get no new pods: ${reason}`;
   for (const cpuLimit of [undefined, SUGGESTED_CPU_LIMIT]) {
     const resources = fittedResources(agent, ranges, cpuLimit);
+    if (hasTooLittleMemory(resources)) {
+      const need = `The agent needs a memory limit of at least ${LEAST_MEMORY}, which the LimitRange must allow`;
+      return { finding: problem(WHAT, `${refused}. ${need}`), trial: first };
+    }
     const mended = mapContainers(pod, (each) => [each === agent ? { ...agent, resources } : each]);
     const trial = await attempt(mended, live);
     if (passes(trial)) {

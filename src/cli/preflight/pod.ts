@@ -6,7 +6,7 @@ import { SERVICE_ACCOUNT } from '../../kubernetes/access.ts';
 import { type Finding, problem, warning } from '../doctor/finding.ts';
 import { AUTOSCALER, type Container, containersOf, SIDECAR_LABEL, type Sidecar, type Workload } from './objects.ts';
 import { withAgentPatch } from './patch.ts';
-import { isGuaranteed, SUGGESTED_CPU_LIMIT } from './resources.ts';
+import { hasTooLittleMemory, isGuaranteed, LEAST_MEMORY, SUGGESTED_CPU_LIMIT } from './resources.ts';
 
 const DEFAULT_GRACE_SECONDS = 30;
 /** The drain timeout should end so long before the grace period does. */
@@ -31,6 +31,10 @@ export function checkPod(sidecar: Sidecar, settings: Draft): readonly Finding[] 
     const effect = "the agent takes the node's ports, and every process of the node can read the memberlist";
     const remedy = "turn it off, or use Muster's chart in place of the sidecar";
     findings.push(warning('network', `with hostNetwork, ${effect}: ${remedy}`));
+  }
+  if (hasTooLittleMemory(agent.resources)) {
+    const effect = 'the agent may be killed at its limit, which takes the pod out of its Services';
+    findings.push(warning('memory', `${effect}: give it at least ${LEAST_MEMORY}`));
   }
   if (spec.resources?.limits === undefined && others.every(isGuaranteed) && !isGuaranteed(agent)) {
     const limits = { cpu: SUGGESTED_CPU_LIMIT, memory: '512Mi', ...agent.resources?.limits };

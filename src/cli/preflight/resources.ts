@@ -3,6 +3,8 @@ import type { Container, ContainerLimit, PodManifest, Resources } from './object
 
 /** For the agent, where something demands a limit. */
 export const SUGGESTED_CPU_LIMIT = '500m';
+/** The least limit that is tested. At its limit the container is killed, which takes the pod out of its Services. */
+export const LEAST_MEMORY = '128Mi';
 export const COMPUTE = ['cpu', 'memory'] as const;
 
 const MIB = 2 ** 20;
@@ -27,6 +29,11 @@ export function amountOf(resource: string, quantity: Quantity): number | undefin
 export function quantityOf(resource: string, amount: number): string {
   if (resource === 'cpu') return `${amount}m`;
   return amount > 0 && amount % MIB === 0 ? `${amount / MIB}Mi` : String(amount);
+}
+
+export function hasTooLittleMemory(resources: Resources | undefined): boolean {
+  const limit = numberOf(resources?.limits?.['memory']) ?? 0;
+  return limit > 0 && limit < Number(numberOf(LEAST_MEMORY));
 }
 
 /** Whether a container allows its pod the QoS class Guaranteed. */
@@ -73,7 +80,9 @@ export function fittedResources(agent: Container, ranges: readonly ContainerLimi
     let request = Math.min(max, Math.max(min, amountOf(resource, own?.requests?.[resource]) ?? 0));
     const wanted = amountOf(resource, own?.limits?.[resource] ?? (resource === 'cpu' ? cpuLimit : undefined));
     if (wanted !== undefined) {
-      const limit = Math.min(max, Math.max(request, wanted));
+      // A default below the request must be replaced, and a limit as low as the request would starve the agent's start.
+      const least = resource === 'cpu' && wanted < request ? Number(amountOf(resource, SUGGESTED_CPU_LIMIT)) : wanted;
+      const limit = Math.min(max, Math.max(request, least));
       const step = resource === 'cpu' ? 1 : MIB;
       request = Math.min(limit, Math.max(request, Math.ceil(limit / ratio / step) * step));
       limits[resource] = quantityOf(resource, limit);

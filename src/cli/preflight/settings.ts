@@ -32,13 +32,14 @@ export async function checkSettings(
   const config = loaded.ok ? loaded.value : undefined;
   // While some settings are unknown, the others may only seem to contradict each other.
   const isWhole = file.status === 'found' && unknown.length === 0 && sidecar.isPatch !== true;
+  const slips = [...unknownVariables(env), ...(isWhole ? (config?.warnings ?? []) : [])];
   const findings = [
     ...(isWhole && !loaded.ok ? loaded.error : ofValues).map((each) => problem(what, formatProblem(each))),
-    ...[...unknownVariables(env), ...(config?.warnings ?? [])].map((each) => warning(what, formatProblem(each))),
+    ...slips.map((each) => warning(what, formatProblem(each))),
   ];
   if (unknown.length > 0) findings.push(notChecked(what, `the values of ${unknown.map(short).join(', ')}`));
   if (file.status !== 'found') {
-    findings.push(aboutAbsence(what, file, 'the agent waits for it: create it from the file of "muster invite"'));
+    findings.push(aboutAbsence(what, file, 'the agent cannot run: create it from the file of "muster invite"'));
   } else if (config !== undefined) {
     findings.push({ what, text: `${file.holder} is for ${config.nodeId} in the mesh ${config.mesh}` });
     findings.push(...checkCertificate(config));

@@ -1,0 +1,210 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { DAY_MS } from '../../../src/base/duration.ts';
+import { formatFinding } from '../../../src/cli/doctor/finding.ts';
+import { parseManifests } from '../../../src/cli/preflight/manifests.ts';
+import { POD } from '../../../src/cli/preflight/objects.ts';
+import { checkManifests } from '../../../src/cli/preflight/preflight.ts';
+import { amountOf, fittedResources, podAmount } from '../../../src/cli/preflight/resources.ts';
+import { type MadeCertificate, makeCertificate } from '../../helpers/certificates.ts';
+
+const PATCH = parse(readFileSync('deploy/sidecar/patch.yaml', 'utf8')) as {
+  spec: { template: { metadata: object; spec: { initContainers: [{ env: object[] }] } } };
+};
+
+interface Changes {
+  readonly pod?: object;
+  readonly server?: object;
+  readonly agent?: object;
+  readonly env?: Readonly<Record<string, string | object>>;
+}
+
+function web({ pod, server, agent, env = {} }: Changes = {}): object {
+  const { metadata, spec } = PATCH.spec.template;
+  const [own] = spec.initContainers;
+  const more = Object.entries(env).map(([name, value]) =>
+    typeof value === 'string' ? { name, value } : { name, valueFrom: value },
+  );
+  const initContainers = [{ ...own, image: 'own/muster', env: [...own.env, ...more], ...agent }];
+  const template = { metadata, spec: { ...spec, initContainers, containers: [{ name: 'web', ...server }], ...pod } };
+  return { kind: 'Deployment', metadata: { name: 'web', namespace: 'shop' }, spec: { template } };
+}
+
+const overrides = (text: string, key = 'overrides.yaml', namespace = 'shop') => ({
+  kind: 'ConfigMap',
+  metadata: { name: 'muster-agent-overrides', namespace },
+  data: { [key]: text },
+});
+const secret = (text: string, key = 'muster.yaml') => ({
+  kind: 'Secret',
+  metadata: { name: 'muster-agent' },
+  data: { [key]: btoa(text) },
+});
+const autoscaler = (name: string, type?: string) => ({
+  kind: 'HorizontalPodAutoscaler',
+  spec: { scaleTargetRef: { kind: 'Deployment', name }, metrics: type && [{ type }] },
+});
+const yaml = (...objects: readonly object[]) => objects.map((each) => stringify(each)).join('---\n');
+const report = async (text: string) =>
+  (await checkManifests(text, {})).map((each) => formatFinding(each, false)).join('');
+const alarms = async (...objects: readonly object[]) =>
+  (await report(yaml(...objects))).match(/^(?:problem|warning).*/gm) ?? [];
+
+const ROOT = { securityContext: { runAsUser: 0 } };
+const GUARANTEED = { resources: { requests: { cpu: 0.5, memory: '1Gi' }, limits: { cpu: '500m', memory: '1024Mi' } } };
+const POD_TOKEN = { MUSTER_STATE_TOKEN_FILE: '/var/run/secrets/kubernetes.io/serviceaccount/token' };
+const ON_7980 = { ports: [{ containerPort: 7980 }] };
+const LONG_GRACE = { terminationGracePeriodSeconds: 60 };
+const RELEASE = {
+  kind: 'HelmRelease',
+  metadata: { name: 'web' },
+  spec: { postRenderers: [{ kustomize: { patches: [{ patch: yaml(web()) }] } }] },
+};
+
+test.each<[string, object[], RegExp]>([
+  ['no agent', [web({ agent: { name: 'other' } })], /^problem +workload +none/],
+  ['a HelmRelease without the agent', [{ ...RELEASE, spec: {} }], /^problem +workload +none/],
+  ['two agents', [web(), RELEASE], /^problem +workload +2 .*Deployment web, the HelmRelease web/],
+  ['a taken port', [web({ server: ON_7980 })], /^problem +port .*web declares 7980/],
+  ['a root pod', [web({ pod: ROOT })], /^problem +user .*root-pod/],
+  ['the hidden token', [web({ env: POD_TOKEN })], /^problem +state/],
+  ['an invalid variable', [web({ env: { A: 'x', MUSTER_DRAIN_TIMEOUT: '$(A)' } })], /^problem.*DRAIN_TIMEOUT.*"x"/],
+  ['an unknown variable', [web({ env: { MUSTER_LABLES: 'a=b' } })], /^warning.*did you mean MUSTER_LABELS/],
+  ['invalid overrides', [web(), overrides('cluster:\n  lables: {}')], /^problem +overrides +overrides.yaml:2/],
+  ['empty overrides of a HelmRelease', [RELEASE, overrides('')], /^problem +overrides .*empty/],
+  ['a misnamed file of overrides', [web(), overrides('', 'overrides.yml')], /^problem.*no key overrides.yaml/],
+  ['a warning of --print-config', [web(), overrides('cluster: { serviceUrl: "http://10.0.0.256" }')], /^warning.*host/],
+  [
+    'a hidden override',
+    [web({ env: { MUSTER_LABELS: 'a=b' } }), overrides('cluster: { labels: { c: d } }')],
+    /no effect/,
+  ],
+  ['a misnamed file in the Secret', [web(), secret('', 'prod-ap.yaml')], /^problem.*no key muster.yaml/],
+  ['a Secret without certificates', [web(), secret('nodeId: a\ngossip: { advertise: "a:1" }')], /^problem +settings/],
+  ['the placeholder', [web({ agent: { image: 'registry.example.com/muster:1' } })], /^warning +image/],
+  ['too little memory', [web({ agent: { resources: { limits: { memory: '128M' } } } })], /^warning +memory/],
+  ['hostNetwork', [web({ pod: { hostNetwork: true } })], /^warning +network/],
+  ['a long grace period', [web({ pod: LONG_GRACE })], /^warning +grace period/],
+  ['the loss of Guaranteed', [web({ server: GUARANTEED })], /^warning +QoS/],
+  ['an HPA on whole pods', [web(), autoscaler('web', 'Resource')], /^warning +autoscaler/],
+  ['an HPA without metrics', [web(), autoscaler('web')], /^warning +autoscaler/],
+])('preflight finds %s', async (_name, objects, expected) => {
+  expect(await alarms(...objects)).toEqual([expect.stringMatching(expected)]);
+});
+
+test.each<[string, object[]]>([
+  ['the default', [web(), overrides('cluster: {}')]],
+  ['a UDP port', [web({ server: { ports: [{ containerPort: 7946, protocol: 'UDP' }] } })]],
+  ['a port that the agent has left', [web({ server: ON_7980, env: { MUSTER_HTTP_BIND: '127.0.0.1:7981' } })]],
+  [
+    'a root pod whose agent has a user',
+    [web({ pod: ROOT, agent: { securityContext: { runAsUser: 1, runAsNonRoot: true } } })],
+  ],
+  ['a token that is not hidden', [web({ env: POD_TOKEN, agent: { volumeMounts: [] } })]],
+  ['a drain timeout', [web({ pod: LONG_GRACE, env: { MUSTER_DRAIN_TIMEOUT: '55s' } })]],
+  ['a Guaranteed agent', [web({ server: GUARANTEED, agent: GUARANTEED })]],
+  ['other HPAs', [web(), autoscaler('web', 'ContainerResource'), autoscaler('other')]],
+  ['overrides of another namespace', [web(), overrides('', 'overrides.yaml', 'other')]],
+])('preflight raises no alarm for %s', async (_name, objects) => {
+  expect(await alarms(...objects)).toEqual([]);
+});
+
+test.each<[string, object[], RegExp]>([
+  ['admission without --cluster', [web()], /^skipped +admission .*--cluster/m],
+  ['the pod of a HelmRelease', [RELEASE], /^skipped +pod/m],
+  ['an encrypted Secret', [web(), { ...secret('ENC['), sops: {} }], /^skipped +settings .*SOPS/m],
+  [
+    'a variable that only the pod has',
+    [web({ env: { IP: { fieldRef: { fieldPath: 'status.podIP' } }, MUSTER_GOSSIP_BIND: '$(IP):7946' } })],
+    /^skipped +settings .*MUSTER_GOSSIP_BIND/m,
+  ],
+])('preflight says that it has not checked %s', async (_name, objects, expected) => {
+  expect(await report(yaml(...objects))).toMatch(expected);
+  expect(await alarms(...objects)).toEqual([]);
+});
+
+const daysAgo = (days: number) => new Date(Date.now() - days * DAY_MS);
+
+test.each<[string, MadeCertificate, RegExp]>([
+  ['passes a valid certificate', {}, /^ok +certificate +valid until/m],
+  ['only warns of an expired certificate', { from: daysAgo(3), to: daysAgo(2) }, /^warning +certificate +expired/m],
+  [
+    "refuses another cluster's certificate",
+    { names: [{ type: 6, value: 'spiffe://acme/node/c2' }] },
+    /^problem +certificate/m,
+  ],
+])('preflight %s, and shows no key of a damaged file', async (_name, made, expected) => {
+  const issuer = await makeCertificate({ isCa: true, names: [], from: daysAgo(9), to: daysAgo(-9) });
+  const issued = await makeCertificate({ issuer, ...made });
+  const gossip = { advertise: 'c1.example.com:7946', tls: { ...issued, ca: issuer.cert } };
+  const file = stringify({ mesh: 'acme', nodeId: 'c1', gossip });
+  expect(await report(yaml(web(), secret(file)))).toMatch(expected);
+  const [, line = ''] = issued.key.split('\n');
+  for (const damaged of [file.replace('key:', 'identity:'), file.replace(`      ${line}`, line), btoa(file)]) {
+    const printed = await report(yaml(web(), secret(damaged)));
+    expect(printed).toMatch(/^problem +settings/m);
+    expect(printed).not.toContain(line.slice(0, 20));
+  }
+});
+
+describe('the input of preflight', () => {
+  const objects = [web({ pod: { ...ROOT, hostNetwork: true } }), overrides('---\ncluster: {}\n')];
+  const text = yaml(...objects);
+
+  test.each([
+    ['a List', yaml({ kind: 'List', items: objects })],
+    ['JSON', JSON.stringify({ kind: 'List', items: objects }, undefined, '\t')],
+    ['CRLF', text.replaceAll('\n', '\r\n')],
+    ["Helm's preamble and empty documents", `Pulled: a/b:1\nDigest: sha256:0\n---\n# Source: a\n--- # b\n${text}---`],
+    [
+      'empty and repeated keys, and yes',
+      text.replace(/( +)hostNetwork: true/, '$1hostNetwork: no\n$1hostNetwork: yes\n$1resources:'),
+    ],
+    ['a hook that only Go parses', `${text}---\nkind: Pod\nspec:\n  args: [\n"a"\n]\n`],
+    ['10 MB in one CRD', `kind: CustomResourceDefinition\nspec:\n${'  - a: bc\n'.repeat(1e6)}---\n${text}`],
+  ])('may have %s', async (_name, variant) => {
+    expect(await report(variant)).toBe(await report(text));
+  });
+
+  test('has octal numbers, as in Kubernetes', () => {
+    expect(parseManifests('kind: Secret\na: 0644\nb: "0644"')).toMatchObject([{ content: { a: 420, b: '0644' } }]);
+  });
+
+  test.each([
+    ['nothing', '# Source: a\n---\n', /^it is empty/],
+    ['a kustomization', 'resources: [server.yaml]', /line 1 is no Kubernetes object/],
+    ['a syntax error', 'kind: Service\n---\nkind: Secret\na: hunter2: b\n', /^(?!.*hunter2).* at line 4$/],
+    ['no separator', `kind: Service\n${text}`, /line 1 has two objects/],
+    ['a wrong type', yaml(web({ server: { ports: 'x' } })), /containers.0.ports must be of the type array/],
+    ['too many documents', '---\n'.repeat(20_001), /more than 20000 documents/],
+    ['endless nesting', '['.repeat(100_000), /deeper than 100/],
+  ])('is refused if it has %s', async (_name, input, message) => {
+    await expect(report(input)).rejects.toThrow(message);
+  });
+
+  test('must not contradict --namespace', async () => {
+    await expect(checkManifests(text, { namespace: 'other' })).rejects.toThrow('shop, but --namespace is other');
+  });
+});
+
+test('quantities have the units of Kubernetes', () => {
+  expect([0.1, '100m', '1e-1', '100000u'].map((each) => amountOf('cpu', each))).toEqual([100, 100, 100, 100]);
+  expect(['1.5Ki', '2k', '1E3', '1G'].map((each) => amountOf('memory', each))).toEqual([1536, 2000, 1000, 1e9]);
+});
+
+test('a patch sets a CPU limit only where a LimitRange has one, and replaces a tiny default', () => {
+  const [agent] = POD.parse(PATCH.spec.template).spec.initContainers;
+  const ranges = [{ min: { cpu: '100m' } }, { default: { cpu: '200m' } }, { default: { cpu: '20m' } }];
+  const fitted = ranges.map((range) => agent && fittedResources(agent, [{ type: 'Container', ...range }]));
+  expect(fitted.map((each) => each?.limits?.['cpu'])).toEqual([undefined, '200m', '500m']);
+});
+
+test('a quota counts an init container together with the sidecars before it', () => {
+  const [agent, migration, server] = [1, 8, 2].map((cpu) => ({ name: 'a', resources: { requests: { cpu } } }));
+  const sidecar = { ...agent, restartPolicy: 'Always' };
+  const amounts = [[sidecar], [sidecar, migration], [migration, sidecar]].map((initContainers) =>
+    podAmount(POD.parse({ spec: { initContainers, containers: [server] } }), 'requests', 'cpu'),
+  );
+  expect(amounts).toEqual([3000, 9000, 8000]);
+});
