@@ -76,7 +76,7 @@ export class CopyCheck {
     this.#siblings.relationOf(there, (relation) => {
       const { identity, addresses } = this.#siblings;
       const isListed = addresses.some((address) => address === there.address);
-      const holdMs = isListed ? SILENT_POD_MS : SETTLE_MS + INTERVAL_MS;
+      const holdMs = isListed && relation === 'unknown' ? SILENT_POD_MS : SETTLE_MS + INTERVAL_MS;
       const mayHold = this.#role !== 'member' && this.#timers.now - this.#startedAt < holdMs;
       const needsTime = !wasListed || (relation === 'unknown' && (!isListed || there.relation === 'foreign'));
       if (relation === 'sibling') this.noteOwnAddress();

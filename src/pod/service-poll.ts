@@ -23,6 +23,9 @@ export class ServicePoll {
   #adopted: readonly { readonly version: number; readonly at: number }[] = [];
   /** When the advertised address has last led to a pod that the name does not stand for. */
   #otherSiteAt = Number.NEGATIVE_INFINITY;
+  #wasReady: boolean | undefined;
+  /** When another pod has restored `READY`, unless a server of these pods has worked since. */
+  #restoredAt = Number.NEGATIVE_INFINITY;
 
   constructor(siblings: Siblings, checks: ServerChecks, timers: Timers) {
     this.#siblings = siblings;
@@ -36,7 +39,11 @@ export class ServicePoll {
   }
 
   /** Must see each version of the member's record. */
-  noteRecord({ version, isAdopted }: SharedRecord): void {
+  noteRecord({ version, isAdopted, hasReadyService }: SharedRecord): void {
+    // The version that has restored it may never arrive here, since the question of a sibling replaces it at once.
+    if (hasReadyService && this.#wasReady === false) this.#restoredAt = this.#timers.now;
+    if (this.#checks.service === 'ready') this.#restoredAt = Number.NEGATIVE_INFINITY;
+    this.#wasReady = hasReadyService;
     if (version === this.#version) return;
     this.#version = version;
     if (isAdopted) this.#adopted = [...this.#adopted, { version, at: this.#timers.now }].slice(-MAX_VERSIONS);
@@ -50,12 +57,17 @@ export class ServicePoll {
       return;
     }
     this.#siblings.call(this.#working, (response) => {
-      if (response?.service === 'ready') done('wait');
+      if (response?.service === 'ready') this.#vouched(done);
       else {
         this.#working = undefined;
         this.run(done);
       }
     });
+  }
+
+  #vouched(done: Decided): void {
+    this.#restoredAt = Number.NEGATIVE_INFINITY;
+    done('wait');
   }
 
   #callAll(isCurrent: boolean, done: Decided): void {
@@ -72,7 +84,7 @@ export class ServicePoll {
         if (response?.service === 'ready') {
           isDecided = true;
           this.#working = address;
-          done('wait');
+          this.#vouched(done);
         } else if (open === 0) conclude();
       });
     }
@@ -89,7 +101,7 @@ export class ServicePoll {
     return (
       this.#checks.service === 'failed' &&
       identity.isSettled &&
-      this.#otherSiteAt < since &&
+      Math.max(this.#otherSiteAt, this.#restoredAt) < since &&
       addresses.every((address) => failed.has(address)) &&
       this.#adopted.every(({ version, at }) => at < since || theirs.has(version))
     );
