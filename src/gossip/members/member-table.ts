@@ -170,8 +170,10 @@ export class MemberTable {
   get withholdsSuspect(): boolean {
     const { routes } = this;
     for (const id of this.#withheld) {
-      if (routes.isOutbound ? !routes.outbound.has(id) : routes.isJudged(id) && this.shown(id) === 'SUSPECTED_DEAD')
-        return true;
+      const isSuspect =
+        this.shown(id) === 'SUSPECTED_DEAD' ||
+        (this.#context.rules.admitsSuspected && this.store.get(id)?.state === 'SUSPECTED_DEAD');
+      if (routes.isOutbound ? !routes.outbound.has(id) : routes.isJudged(id) && isSuspect) return true;
     }
     return false;
   }
