@@ -27,7 +27,7 @@ const thorough = [
 /** Tests that only compute or read the repository. The version of Node.js makes no difference to them, so CI runs them on one. */
 const pure = [
   'test/unit/{architecture,base,bench,docs,e2e,gossip,pod,sim,store}/**/*.test.ts',
-  'test/property/{fingerprint,store,yaml-writer}.test.ts',
+  'test/property/{fingerprint,sim-sidecars,store,yaml-writer}.test.ts',
 ];
 /** Load tests: they take the whole machine, or judge how a process copes with load. */
 const slowAlone = [

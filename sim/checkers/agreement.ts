@@ -1,70 +1,133 @@
 import type { NodeId } from '../../src/base/brands.ts';
 import { compareRecords, type MemberRecord, sameBytes, severity } from '../../src/store/record.ts';
+import { validMetadataOf } from '../../src/wire/metadata.ts';
 import { RELAY_RULES } from '../../src/wire/relay-metadata.ts';
+import type { Host, ServiceResult } from '../engine/host.ts';
 import { metadataOf } from '../engine/identity.ts';
-import type { World } from '../engine/world.ts';
+import { EPOCH } from '../engine/node-clock.ts';
+import type { Step, World } from '../engine/world.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
+
+/** Cycles in which a version reaches all pods, even if their connections pair them off. */
+const SPREADS_WITHIN = 20;
 
 /**
  * After all faults have ended, all live nodes show each other as HEALTHY, hold the same records of each other, and show no other member as
  * alive. Their records of a dead member may have different versions, but equal versions must have equal contents. The record of a member with replicas has the
- * metadata of each one that runs, and names a relay of each outbound one. If no relay runs, outbound members count as dead.
+ * settings of each one that runs and the best of their results, and names a relay of each outbound one. If no relay runs, outbound members count as dead.
  */
-export const agreement: CheckerFactory = (world) => ({
-  invariant: 'agreement',
-  demands: 0,
-  onSettled() {
-    const hasRelay = world.live().some(({ role }) => role === 'relay');
-    const live = world.live().filter(({ role }) => hasRelay || role !== 'outbound');
-    const ids = new Set(live.map((host) => host.id));
-    for (const observer of live) {
-      const core = observer.life?.core;
-      if (core === undefined) continue;
-      for (const member of live) {
-        if (member !== observer) this.demands += 1;
-        const shown = core.shown(member.id);
-        if (shown !== 'HEALTHY') {
-          throw new Violation(
-            'agreement',
-            world.now,
-            observer.name,
-            member.id,
-            `it lives and is shown ${shown ?? 'nowhere'}`,
-          );
+export const agreement: CheckerFactory = (world) => {
+  const results = new Results(world);
+  return {
+    invariant: 'agreement',
+    demands: 0,
+    onStep: (step) => results.stepped(step),
+    onSettled() {
+      const hasRelay = world.live().some(({ role }) => role === 'relay');
+      const live = world.live().filter(({ role }) => hasRelay || role !== 'outbound');
+      const ids = new Set(live.map((host) => host.id));
+      for (const observer of live) {
+        const core = observer.life?.core;
+        if (core === undefined) continue;
+        for (const member of live) {
+          if (member !== observer) this.demands += 1;
+          const shown = core.shown(member.id);
+          if (shown !== 'HEALTHY') {
+            throw new Violation(
+              'agreement',
+              world.now,
+              observer.name,
+              member.id,
+              `it lives and is shown ${shown ?? 'nowhere'}`,
+            );
+          }
+          const held = core.record(member.id);
+          const own = member.life?.core.record(member.id);
+          if (
+            held === undefined ||
+            own === undefined ||
+            (compareRecords(held, own) !== 0 && !results.isCurrent(held))
+          ) {
+            const why = `version ${held?.version ?? 'none'} is held, the member is at ${own?.version ?? 'none'}, or their contents differ`;
+            throw new Violation('agreement', world.now, observer.name, member.id, why);
+          }
         }
-        const held = core.record(member.id);
-        const own = member.life?.core.record(member.id);
-        if (held === undefined || own === undefined || compareRecords(held, own) !== 0) {
-          const why = `version ${held?.version ?? 'none'} is held, the member is at ${own?.version ?? 'none'}, or their contents differ`;
-          throw new Violation('agreement', world.now, observer.name, member.id, why);
+        for (const { id, state } of core.members(observer.clock.read(world.now).wall)) {
+          if (state === 'DEAD' || ids.has(id)) continue;
+          throw new Violation('agreement', world.now, observer.name, id, `no such node runs and it is shown ${state}`);
         }
       }
-      for (const { id, state } of core.members(observer.clock.read(world.now).wall)) {
-        if (state === 'DEAD' || ids.has(id)) continue;
-        throw new Violation('agreement', world.now, observer.name, id, `no such node runs and it is shown ${state}`);
+      for (const replica of live.filter(({ isReplica }) => isReplica)) {
+        const held = replica.life?.core.record(replica.id);
+        const relays = held === undefined ? [] : RELAY_RULES.relaysOf(held.metadata);
+        if (replica.role === 'outbound' && replica.life?.core.status().hasSynced !== true) {
+          const why = 'this replica has no link to a relay that the record names';
+          throw new Violation('agreement', world.now, replica.name, replica.id, why);
+        }
+        // Encoding drops what the replicas note for each other.
+        const shown = held && RELAY_RULES.withRelays(held.metadata, relays);
+        const since = held && validMetadataOf(held.metadata)?.service?.since;
+        const allowed = results
+          .allowed(replica)
+          .map((result) => RELAY_RULES.withRelays(metadataOf(replica, result, since), relays));
+        if (shown !== undefined && allowed.some((metadata) => sameBytes(shown, metadata))) continue;
+        throw new Violation(
+          'agreement',
+          world.now,
+          replica.name,
+          replica.id,
+          'the record has the labels or the service of another replica',
+        );
       }
-    }
-    for (const replica of live.filter(({ isReplica }) => isReplica)) {
-      const held = replica.life?.core.record(replica.id);
-      const relays = held === undefined ? [] : RELAY_RULES.relaysOf(held.metadata);
-      if (replica.role === 'outbound' && replica.life?.core.status().hasSynced !== true) {
-        const why = 'this replica has no link to a relay that the record names';
-        throw new Violation('agreement', world.now, replica.name, replica.id, why);
-      }
-      // Encoding drops what the replicas note for each other.
-      const shown = held && RELAY_RULES.withRelays(held.metadata, relays);
-      if (shown !== undefined && sameBytes(shown, RELAY_RULES.withRelays(metadataOf(replica), relays))) continue;
-      throw new Violation(
-        'agreement',
-        world.now,
-        replica.name,
-        replica.id,
-        'the record has the labels or the service of another replica',
-      );
-    }
-    for (const id of new Set([...world.hosts.values()].map((host) => host.id))) oneContent(world, id);
-  },
-});
+      for (const id of new Set([...world.hosts.values()].map((host) => host.id))) oneContent(world, id);
+    },
+  };
+};
+
+/** The servers of a member go on failing after all other faults have ended, so its pods may never stop publishing. */
+class Results {
+  readonly #world: World;
+  readonly #changedAt = new Map<NodeId, number>();
+  readonly #versions = new Map<NodeId, { readonly version: number; readonly at: number }[]>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  stepped({ at, host, life, input }: Step): void {
+    if (life.reader === undefined || life.core.ownVersion > EPOCH + at + this.#world.config.maxVersionLead) return;
+    if (input.kind === 'metadataChanged' && host.sidecar !== undefined) this.#changedAt.set(host.id, at);
+    const [versions, version] = [this.#versions.get(host.id) ?? [], life.core.ownVersion];
+    if (version > (versions.at(-1)?.version ?? 0) && !host.isCopy && !life.lacksRecord)
+      this.#versions.set(host.id, [...versions, { version, at }]);
+  }
+
+  /** Whether a record lacks only recent versions of pods that still ask each other, or have a new result. */
+  isCurrent({ id, version }: MemberRecord): boolean {
+    const since = this.#recently;
+    const isBusy = this.#of(id).size > 1 || this.#hasChanged(id);
+    return isBusy && version >= (this.#versions.get(id)?.findLast(({ at }) => at < since)?.version ?? 0);
+  }
+
+  /** The results that the record may have. A failure that a pod has only just reported may be missing. */
+  allowed({ id }: Host): readonly ServiceResult[] {
+    const results = this.#of(id);
+    if (results.has('ready')) return ['ready'];
+    return this.#hasChanged(id) ? ['failing', 'unknown'] : [...results];
+  }
+
+  #hasChanged(id: NodeId): boolean {
+    return (this.#changedAt.get(id) ?? Number.NEGATIVE_INFINITY) > this.#recently;
+  }
+
+  get #recently(): number {
+    return this.#world.now - SPREADS_WITHIN * this.#world.config.gossipInterval;
+  }
+
+  #of(id: NodeId): ReadonlySet<ServiceResult> {
+    return new Set(this.#world.hostsOf(id).flatMap(({ live, service }) => (live ? [service] : [])));
+  }
+}
 
 /**
  * Records with the same version and state must have the same content on all nodes, including tombstones. Only the time of death may differ

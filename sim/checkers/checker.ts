@@ -14,6 +14,9 @@ export type Invariant =
   | 'whole list'
   | 'service ends'
   | 'service lasts'
+  | 'ready returns'
+  | 'becomes whole'
+  | 'copies'
   | 'labels';
 
 /** A violated invariant. */

@@ -1,28 +1,57 @@
 import type { NodeId } from '../../src/base/brands.ts';
+import { isBackend } from '../engine/balancer.ts';
 import type { Host } from '../engine/host.ts';
 import type { Step, World } from '../engine/world.ts';
 
 /** A clock that is further off than this counts as a fault, ms. */
 const CLOCK_TOLERANCE = 1_000;
 
-/** When a member last had no running pod, no ready one, and a ready one. */
+/** The time in which the agent is sure to have found a server ready, even after a check that hangs, ms. */
+const PASSES_WITHIN = 8_000;
+/** The part of the tolerance that three passes and the answer to a question take, ms. */
+const RECOVERY = 5_000;
+/** The time in which a pod is settled, and what outdated DNS adds, ms. */
+const SETTLES_WITHIN = 42_000;
+const DNS_CACHE = 35_000;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+/** When each was last true of the running pods of a member. Copies do not count. */
 interface Times {
+  /** None has a network. */
   absent: number;
+  /** No such pod has a working server. */
   unready: number;
+  /** Nor has one a server that fails within its tolerance. */
+  intolerable: number;
+  /** Some server works. */
   ready: number;
+  /** Some pod is in maintenance, and some is not. */
+  closed: number;
+  open: number;
+  /** They cannot find or call each other. */
+  estranged: number;
+  /** One of two sites loses its last working server. */
+  halved: number;
 }
 
 /** For how long things have been as they are in the simulated world. It reads no core. All times are ms. */
 export class History {
+  /** The members in which a server has worked. */
+  readonly served = new Set<NodeId>();
+  /** The members with a copy that could not know what it is. Such a copy counts as a fault. */
+  readonly unguarded = new Set<NodeId>();
   readonly #world: World;
   readonly #members = new Map<NodeId, Times>();
+  /** The members with a working server in each of two sites. */
+  readonly #doubled = new Set<NodeId>();
   #disturbedAt = Number.NEGATIVE_INFINITY;
 
   constructor(world: World) {
     this.#world = world;
     world.listenNetwork(() => {
-      if (!world.network.calm) this.#disturbedAt = world.now;
+      if (!world.network.calmOnceOnline) this.#disturbedAt = world.now;
     });
+    world.listenServers(({ id }) => this.#note(id));
   }
 
   /** Since the last fault of the network or a clock, pause or lie. Pods may come and go meanwhile. */
@@ -40,6 +69,26 @@ export class History {
     return this.#world.now - this.#note(id).unready;
   }
 
+  /** The same, but a failure that is well within the tolerance does not count. */
+  toleratedFor(id: NodeId): number {
+    return this.#world.now - this.#note(id).intolerable;
+  }
+
+  /** Since one of two sites behind the member's address has failed. */
+  halvedFor(id: NodeId): number {
+    return this.#world.now - this.#note(id).halved;
+  }
+
+  /** For how long no pod has been in maintenance. */
+  openFor(id: NodeId): number {
+    return this.#world.now - this.#note(id).closed;
+  }
+
+  /** For how long all pods have been in maintenance. */
+  closedFor(id: NodeId): number {
+    return this.#world.now - this.#note(id).open;
+  }
+
   unreadyFor(id: NodeId): number {
     return this.#world.now - this.#note(id).ready;
   }
@@ -47,10 +96,10 @@ export class History {
   /** Must be called in each cycle. */
   look(): void {
     const { hosts, network, now } = this.#world;
-    if (!network.calm) this.#disturbedAt = now;
+    if (!network.calmOnceOnline) this.#disturbedAt = now;
     for (const host of hosts.values()) {
       this.#note(host.id);
-      if (host.life !== undefined && isFaulty(host)) this.#disturbedAt = now;
+      if (host.life !== undefined && this.#isFaulty(host)) this.#disturbedAt = now;
     }
   }
 
@@ -58,27 +107,89 @@ export class History {
   stepped({ at, host, input }: Step): void {
     if (input.kind === 'start') this.#note(host.id, host);
     else if (input.kind === 'metadataChanged') this.#note(host.id);
-    if (isFaulty(host)) this.#disturbedAt = at;
+    if (this.#isFaulty(host)) this.#disturbedAt = at;
   }
 
   #note(id: NodeId, starting?: Host): Times {
-    const { now } = this.#world;
-    const times = this.#members.get(id) ?? { absent: now, unready: now, ready: Number.NEGATIVE_INFINITY };
-    this.#members.set(id, times);
-    const pods = this.#world.hostsOf(id).filter((pod) => pod.live && pod !== starting);
-    if (pods.length === 0) times.absent = now;
-    times[pods.some(({ service }) => service === 'ready') ? 'ready' : 'unready'] = now;
+    const { now, sidecars } = this.#world;
+    let times = this.#members.get(id);
+    if (times === undefined) {
+      times = {
+        absent: now,
+        unready: now,
+        intolerable: now,
+        ready: NEVER,
+        closed: NEVER,
+        open: now,
+        estranged: NEVER,
+        halved: NEVER,
+      };
+      this.#members.set(id, times);
+    }
+    let [isPresent, isReady, isTolerable] = [false, false, false];
+    for (const pod of this.#world.hostsOf(id)) {
+      if (!pod.live || pod === starting || pod.isCopy) continue;
+      if (pod.serves) times.ready = now;
+      times[pod.isInMaintenance ? 'closed' : 'open'] = now;
+      if (pod.onlineAt > now) continue;
+      isPresent = true;
+      isReady ||= pod.serves;
+      isTolerable ||= pod.serves || isTolerated(pod, now);
+    }
+    if (!isPresent) [times.absent, times.open] = [now, now];
+    if (!isTolerable) times.intolerable = now;
+    if (isReady) this.served.add(id);
+    else times.unready = now;
+    if (!isReady || !servesInTwoSites(this.#world.hostsOf(id))) {
+      if (this.#doubled.delete(id)) times.halved = now;
+    } else this.#doubled.add(id);
+    const conditions = sidecars.network.conditions.get(id);
+    if (conditions?.blocked === true || conditions?.dns === 'silent') times.estranged = now;
     return times;
+  }
+
+  #isFaulty(host: Host): boolean {
+    const { id, isCopy, paused, liar, clock } = host;
+    if (isCopy && !this.#reachesOriginal(host)) this.unguarded.add(id);
+    return (
+      paused || liar !== undefined || Math.abs(clock.ahead) > CLOCK_TOLERANCE || (isCopy && this.unguarded.has(id))
+    );
+  }
+
+  /** Whether the member's address leads a copy only to settled pods that take its calls. */
+  #reachesOriginal({ id, callsSiblings }: Host): boolean {
+    const world = this.#world;
+    const time = SETTLES_WITHIN + (world.sidecars.network.conditions.has(id) ? DNS_CACHE : 0);
+    const originals = world.hostsOf(id).filter((pod) => isBackend(pod, world.now));
+    return (
+      callsSiblings &&
+      Math.min(this.undisturbedFor, world.now - this.#note(id).estranged) >= time &&
+      originals.length > 0 &&
+      originals.every((pod) => pod.callsSiblings && isSteady(world, pod, time))
+    );
   }
 }
 
-function isFaulty({ paused, liar, clock }: Host): boolean {
-  return paused || liar !== undefined || Math.abs(clock.ahead) > CLOCK_TOLERANCE;
+function servesInTwoSites(pods: readonly Host[]): boolean {
+  const servesIn = (site?: 'second'): boolean =>
+    pods.some((pod) => pod.sidecar?.site === site && pod.live && pod.serves);
+  return servesIn('second') && servesIn();
+}
+
+/** Whether a server that was ready could still recover, and pass its checks, within its tolerance. */
+function isTolerated({ server, tolerance, life, since }: Host, now: number): boolean {
+  const wasReady = Math.min(server.workedFor, server.since - since) >= PASSES_WITHIN;
+  return wasReady && life?.isLeaving === false && now - server.since < tolerance - RECOVERY;
+}
+
+/** The time of so many cycles, which count as a second at least. */
+export function timeOf({ config }: World, cycles: number): number {
+  return cycles * Math.max(1_000, config.gossipInterval);
 }
 
 /** Whether a node has run for this long. An outbound one must have had a link to a running relay all the time. */
-export function isSteady({ now }: World, { live, since, role, life }: Host, time: number): boolean {
-  if (!live || now - since < time) return false;
+export function isSteady({ now }: World, { live, since, onlineAt, role, life }: Host, time: number): boolean {
+  if (!live || now - Math.max(since, onlineAt) < time) return false;
   if (role !== 'outbound') return true;
   return [...(life?.links.values() ?? [])].some((end) => end.other().host.live && now - end.since >= time);
 }

@@ -5,13 +5,15 @@ import { authorship } from './authorship.ts';
 import { bounds } from './bounds.ts';
 import type { Checker, CheckerFactory, Invariant } from './checker.ts';
 import { completeness } from './completeness.ts';
+import { copies } from './copies.ts';
 import { directives } from './directives.ts';
 import { noGhosts } from './ghosts.ts';
 import { labels } from './labels.ts';
 import { monotony } from './monotony.ts';
 import { relaying } from './relaying.ts';
-import { serviceEnds, serviceLasts } from './service.ts';
-import { wholeList } from './whole-list.ts';
+import { readyReturns, serviceLasts } from './service.ts';
+import { serviceEnds } from './service-ends.ts';
+import { becomesWhole, wholeList } from './whole-list.ts';
 
 /** One checker per invariant (docs/protocol.md, "Invariants"). */
 export const CHECKER_OF: Readonly<Record<Invariant, CheckerFactory>> = {
@@ -25,9 +27,12 @@ export const CHECKER_OF: Readonly<Record<Invariant, CheckerFactory>> = {
   relaying,
   directives,
   'whole list': wholeList,
+  'becomes whole': becomesWhole,
   'service ends': serviceEnds,
   'service lasts': serviceLasts,
+  'ready returns': readyReturns,
   labels,
+  copies,
 };
 
 export const CHECKERS: readonly CheckerFactory[] = Object.values(CHECKER_OF);

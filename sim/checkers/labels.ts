@@ -38,7 +38,14 @@ export const labels: CheckerFactory = (world) => {
         if (revision !== before)
           shown.set(id, { revisions: [...(wasFleeting ? revisions.slice(0, -1) : revisions), revision], since: at });
         const isUpheld = pods.some((pod) => pod.live && pod.since <= since && pod.labelsSet === before);
-        if (revisions.length < 2 || !isUpheld || !hearEachOther(world, history, host, id)) continue;
+        // In a rollback nothing says to which of several earlier revisions it leads.
+        const isRollback = revisions.some((earlier) => earlier > before);
+        // An old pod that reloads before it has heard of the new one has new settings too.
+        const isRace = pods.some(
+          ({ reloadedAt }) => Math.abs(reloadedAt - since) < SPREADS_WITHIN * world.config.gossipInterval,
+        );
+        if (revisions.length < 2 || isRollback || isRace || !isUpheld || !hearEachOther(world, history, host, id))
+          continue;
         this.demands += 1;
         if (revision >= before || !revisions.includes(revision)) continue;
         throw new Violation(

@@ -18,6 +18,8 @@ export const monotony: CheckerFactory = (world) => {
   function look(host: Host, life: NodeProcess, id: NodeId): void {
     const records = held.get(life) ?? new Map<NodeId, { record: MemberRecord; seenAt: number }>();
     held.set(life, records);
+    // The first record of a replica that follows goes to nobody, and gives way to that of its member.
+    if (id === host.id && life.lacksRecord) return;
     const before = records.get(id);
     const after = life.core.record(id);
     if (after === undefined) {

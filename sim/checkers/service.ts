@@ -1,88 +1,29 @@
 import type { NodeId } from '../../src/base/brands.ts';
-import { validMetadataOf } from '../../src/wire/metadata.ts';
 import type { Host, NodeProcess } from '../engine/host.ts';
 import type { World } from '../engine/world.ts';
 import { changesOf } from './changes.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
-import { History, isSteady } from './history.ts';
+import { History, isSteady, timeOf } from './history.ts';
 
-/** Cycles in which `READY` must end. Like the next two, they count as a second at least. */
-const ENDS_WITHIN = 20;
 /** Cycles in which the return of a server or of a member overtakes the reports of its failure. */
 const RETURNS_WITHIN = 14;
 /** Cycles after a fault in which pods that it has parted may still overwrite each other. */
-const RECOVERS_WITHIN = 30;
-/** Cycles in which an outbound member that is cut off begins to doubt its list. */
-const DOUBTS_WITHIN = 23;
+export const RECOVERS_WITHIN = 30;
+/** Cycles in which all readers get a working server: a check that hangs, three passes, and a correction of a sibling. */
+const LISTED_WITHIN = 20;
+/** Cycles in which a pod that yields gets its settings into the record (docs/protocol/replicas.md, "Precedence"). */
+const ROLLS_BACK_WITHIN = 65;
 
-/**
- * No node shows a service as `READY` 20 s after its last working server has gone. The time counts from the start of the member's oldest
- * pod if that is later, and another member must have known it for as long, since pods hear of each other through their peers.
- */
-export const serviceEnds: CheckerFactory = (world) => {
-  const history = new History(world);
-  const limit = timeOf(world, ENDS_WITHIN);
-  /** The members that have had a ready service, and since when each process has known of them. */
-  const checked = new Map<NodeId, WeakMap<NodeProcess, number>>();
-  const hasKnown = ({ life }: Host, id: NodeId): boolean =>
-    world.now - ((life && checked.get(id)?.get(life)) ?? world.now) >= limit;
-
-  function isDue(id: NodeId): boolean {
-    if (history.unreadyFor(id) <= limit) return false;
-    const pods = world.hostsOf(id);
-    const peers = world
-      .live()
-      .filter(
-        (peer) => peer.id !== id && peer.role !== 'outbound' && isSteady(world, peer, limit) && hasKnown(peer, id),
-      );
-    if (pods.some(({ live }) => live))
-      return pods.some((pod) => isSteady(world, pod, limit) && peers.some((peer) => knows(pod, peer.id)));
-    // Without a pod it takes a death, which has its own time limit with other thresholds and for outbound members.
-    const detection = Math.max(limit, timeOf(world, 2 * world.config.deadThreshold));
-    return peers.length > 0 && pods.every(({ since, role }) => role !== 'outbound' && world.now - since > detection);
-  }
-
-  /** Whether a new node may have got a lost member from an outbound one that could not know of the loss (docs/reliability.md, "Limits"). */
-  function wasMisled(observer: Host, id: NodeId): boolean {
-    const pods = world.hostsOf(id);
-    if (hasKnown(observer, id) || pods.some(({ live }) => live)) return false;
-    const lostAt = Math.max(...pods.map(({ since }) => since));
-    const knownAt = (observer.life && checked.get(id)?.get(observer.life)) ?? world.now;
-    const wasCutOff = (host: Host): boolean => host.role === 'outbound' && !isSteady(world, host, world.now - lostAt);
-    return knownAt - lostAt <= timeOf(world, DOUBTS_WITHIN) && world.live().some(wasCutOff);
-  }
-
-  return {
-    invariant: 'service ends',
-    demands: 0,
-    onStep(step) {
-      const { at, host, life } = step;
-      if (host.service === 'ready' && !checked.has(host.id)) checked.set(host.id, new WeakMap());
-      for (const [id, knownAt] of checked) if (!knownAt.has(life) && knows(host, id)) knownAt.set(life, at);
-      history.stepped(step);
-    },
-    onCycle() {
-      history.look();
-      if (history.undisturbedFor < timeOf(world, RECOVERS_WITHIN)) return;
-      for (const id of [...checked.keys()].filter(isDue)) {
-        for (const observer of world.live()) {
-          if (observer.role === 'outbound' && !isSteady(world, observer, limit)) continue;
-          if (wasMisled(observer, id)) continue;
-          this.demands += 1;
-          if (!showsReady(world, observer, id)) continue;
-          const why = `no server has worked for ${(history.unreadyFor(id) / 1_000).toFixed(0)} s, and it is shown READY`;
-          throw new Violation('service ends', world.now, observer.name, id, why);
-        }
-      }
-    },
-  };
-};
-
-/** A node that shows the service of another member as `READY` goes on doing so while the server in some pod works. */
+/** A reader that gets the service of another member goes on doing so while some server works, or fails within its tolerance. */
 export const serviceLasts: CheckerFactory = (world) => {
   const history = new History(world);
   const window = timeOf(world, RETURNS_WITHIN);
-  const shownReady = new WeakMap<NodeProcess, Set<NodeId>>();
+  const listedBy = new WeakMap<NodeProcess, Set<NodeId>>();
+  const gaps = new Map<string, number>();
+  const isOwed = (observer: Host, id: NodeId): boolean =>
+    history.toleratedFor(id) >= window &&
+    history.openFor(id) >= settingsTime(world, id, window) &&
+    hearEachOther(world, history, observer, id);
   return {
     invariant: 'service lasts',
     demands: 0,
@@ -91,24 +32,77 @@ export const serviceLasts: CheckerFactory = (world) => {
       const { at, host, life } = step;
       history.stepped(step);
       for (const { id } of changesOf(step)) {
-        if (id === host.id || history.unreadyFor(id) === Number.POSITIVE_INFINITY) continue;
-        const ready = shownReady.get(life) ?? new Set<NodeId>();
-        shownReady.set(life, ready);
-        const wasReady = ready.delete(id);
-        if (showsReady(world, host, id)) ready.add(id);
-        if (!wasReady || history.readyFor(id) < window || !hearEachOther(world, history, host, id)) continue;
+        if (id === host.id || life.reader === undefined || !history.served.has(id)) continue;
+        const listed = listedBy.get(life) ?? new Set<NodeId>();
+        listedBy.set(life, listed);
+        const wasListed = listed.delete(id);
+        if (lists(host, id)) listed.add(id);
+        if (!wasListed || life.reader.services === undefined || !isOwed(host, id)) continue;
         this.demands += 1;
-        if (!ready.has(id))
-          throw new Violation('service lasts', at, host.name, id, 'a server works, and it is no longer shown READY');
+        if (listed.has(id)) continue;
+        const previous = gaps.get(`${host.name} ${id}`) ?? Number.NEGATIVE_INFINITY;
+        gaps.set(`${host.name} ${id}`, at);
+        if (!mayMissSite(world, history, id) || at - previous < history.halvedFor(id))
+          throw new Violation('service lasts', at, host.name, id, 'a server works, and it is no longer listed');
       }
     },
   };
 };
 
+/** Every reader gets the service of a member in which one server has worked for 20 s, whatever the others do. */
+export const readyReturns: CheckerFactory = (world) => {
+  const history = new History(world);
+  const limit = timeOf(world, LISTED_WITHIN);
+  const isDue = (id: NodeId): boolean =>
+    history.readyFor(id) >= limit &&
+    !mayMissSite(world, history, id) &&
+    history.openFor(id) >= settingsTime(world, id, limit) &&
+    world.hostsOf(id).some((pod) => pod.serves && !pod.isCopy && isSteady(world, pod, limit));
+  return {
+    invariant: 'ready returns',
+    demands: 0,
+    onStep: (step) => history.stepped(step),
+    onCycle() {
+      history.look();
+      for (const id of [...history.served].filter(isDue)) {
+        for (const observer of world.live()) {
+          const isServing = observer.life?.reader?.services !== undefined && isSteady(world, observer, limit);
+          if (!isServing || !hearEachOther(world, history, observer, id)) continue;
+          this.demands += 1;
+          if (lists(observer, id)) continue;
+          const why = `a server has worked for ${(history.readyFor(id) / 1_000).toFixed(0)} s, and it is not listed`;
+          throw new Violation('ready returns', world.now, observer.name, id, why);
+        }
+      }
+    },
+  };
+};
+
+/** A site that fails may know nothing of an idle second one, and withdraw `READY` once (docs/protocol/siblings.md, "Limits"). */
+function mayMissSite(world: World, history: History, id: NodeId): boolean {
+  const time = history.halvedFor(id) - timeOf(world, LISTED_WITHIN);
+  return world.hostsOf(id).some(({ callsSiblings, tolerance }) => callsSiblings && time < tolerance);
+}
+
+/**
+ * How long the beginning or the end of a maintenance may take, ms. A reload takes the `usual` time. A pod that starts
+ * meanwhile, or has other labels, may be taken for an old one, as in a rollback.
+ */
+export function settingsTime(world: World, id: NodeId, usual: number): number {
+  const pods = world.hostsOf(id);
+  const slow = timeOf(world, ROLLS_BACK_WITHIN);
+  const isPlain = ({ labelsSet, since, live }: Host): boolean => live && labelsSet === 0 && since < usual / 2;
+  if (pods.every(isPlain)) return usual;
+  const running = pods.filter(({ live }) => live);
+  const areAlike = running.every(({ labelsSet }) => labelsSet === running[0]?.labelsSet);
+  return areAlike && pods.every(({ since }) => world.now - since >= slow) ? slow : Number.POSITIVE_INFINITY;
+}
+
 /** Whether nothing has lately kept an observer and the pods of a member from hearing of each other. */
 export function hearEachOther(world: World, history: History, observer: Host, id: NodeId): boolean {
   const time = timeOf(world, RECOVERS_WITHIN);
   if (history.undisturbedFor < time || history.presentFor(observer.id) < timeOf(world, RETURNS_WITHIN)) return false;
+  if (observer.onlineAt > Math.max(0, world.now - time)) return false;
   const pods = world.hostsOf(id).filter(({ live }) => live);
   // A new pod knows only the bootstrap addresses.
   const hosts = [...world.hosts.values()];
@@ -121,17 +115,7 @@ export function hearEachOther(world: World, history: History, observer: Host, id
   return hosts.every((host) => host.role !== 'relay' || isAround(host));
 }
 
-/** The rule of `serviceOf` in src/fleet/service.ts. */
-export function showsReady({ now }: Pick<World, 'now'>, { life, clock }: Host, id: NodeId): boolean {
-  const view = life?.core.member(id, clock.read(now).wall);
-  if (view === undefined || view.state === 'DEAD' || view.unconfirmed === true) return false;
-  return validMetadataOf(view.metadata)?.service?.status === 'READY';
-}
-
-function knows({ life }: Host, id: NodeId): boolean {
-  return life?.deliveries.of(id) !== undefined;
-}
-
-function timeOf({ config }: World, cycles: number): number {
-  return cycles * Math.max(1_000, config.gossipInterval);
+/** Whether a reader of `/services` at this host gets the member now. */
+export function lists({ life }: Host, id: NodeId): boolean {
+  return life?.reader?.services?.has(id) === true;
 }

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../src/base/brands.ts';
 import type { Host, NodeProcess } from '../engine/host.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
-import { History } from './history.ts';
+import { History, isSteady } from './history.ts';
 
 /**
  * A node marks its list as incomplete until it has each live member that its stored state or the first process to respond knew. The
@@ -28,7 +28,7 @@ export const wholeList: CheckerFactory = (world) => {
       [...world.hosts.values()].every(
         (other) => other.role !== 'relay' || history.presentFor(other.id) > age + 3 * patience,
       );
-    const isCalm = history.undisturbedFor > age + 3 * patience;
+    const isCalm = history.undisturbedFor > age + 3 * patience && host.onlineAt <= life.startedAt;
     if (owners.some(({ role, isMisplaced }) => isMisplaced || (role === 'outbound' && !(isCalm && isRelayed()))))
       return false;
     // After a fault or an earlier death, a live member may have outlasted its retention.
@@ -65,6 +65,54 @@ export const wholeList: CheckerFactory = (world) => {
             id,
             'it lives, and a list without it is not marked as incomplete',
           );
+      }
+    },
+  };
+};
+
+/**
+ * A node that is in touch with another member ends that mark, even if a bootstrap address or a stored member is gone for
+ * good. It may wait three times the dead threshold for its stored members, and once more after each new member.
+ */
+export const becomesWhole: CheckerFactory = (world) => {
+  const patience = (world.config.deadThreshold + 2) * world.config.gossipInterval;
+  const history = new History(world);
+  /** When each member has first responded to a process, until the list of that one is whole. */
+  const responses = new WeakMap<NodeProcess, Map<NodeId, number>>();
+  const whole = new WeakSet<NodeProcess>();
+  let grownAt = 0;
+
+  function isDue(host: Host, life: NodeProcess): boolean {
+    const time = 3 * patience;
+    if (history.undisturbedFor < time || !isSteady(world, host, time + (host.readsStateAfter ?? 0))) return false;
+    const isInTouch = ([id, at]: readonly [NodeId, number]): boolean =>
+      Math.min(world.now - at, history.presentFor(id)) >= time;
+    return world.now - grownAt >= time && [...(responses.get(life) ?? [])].some(isInTouch);
+  }
+
+  return {
+    invariant: 'becomes whole',
+    demands: 0,
+    onStep(step) {
+      const { at, host, life, input } = step;
+      history.stepped(step);
+      if (input.kind === 'start' && history.presentFor(host.id) === 0) grownAt = at;
+      if (input.kind !== 'heartbeatAnswered' || input.message.source === host.id || whole.has(life)) return;
+      const first = responses.get(life) ?? new Map<NodeId, number>();
+      if (!first.has(input.message.source)) responses.set(life, first.set(input.message.source, at));
+    },
+    onCycle() {
+      history.look();
+      for (const host of world.live()) {
+        const { life } = host;
+        if (life === undefined || whole.has(life) || !isDue(host, life)) continue;
+        this.demands += 1;
+        if (isMarked(life)) {
+          const why = 'it has long been in touch with a peer, and its list is still marked as incomplete';
+          throw new Violation('becomes whole', world.now, host.name, undefined, why);
+        }
+        whole.add(life);
+        responses.delete(life);
       }
     },
   };

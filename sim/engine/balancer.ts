@@ -37,13 +37,19 @@ export class Balancer {
       open.missed = 0;
       return open.host;
     }
-    const listed = this.replicas.filter((replica) => isBackend(replica, now));
-    const host = listed.length === 0 ? this.replicas[0] : listed[this.#random.below(listed.length)];
+    const host = this.pick(now);
     if (host === undefined) return undefined;
     // As in the agent, a fresh connection replaces the pooled one only if it gets a response.
     const isKept = connection === 'pooled' || (this.#accepts(host) && !this.#isSilent(host, caller));
     if (isKept) this.#routes.set(life, { host, life: host.life, missed: 0 });
     return host;
+  }
+
+  /** The host that a new connection reaches. */
+  pick(now: number): Host | undefined {
+    const listed = this.replicas.filter((replica) => isBackend(replica, now));
+    if (listed.length === 0) return this.replicas.find(({ isCopy }) => !isCopy);
+    return listed[this.#random.below(listed.length)];
   }
 
   #accepts({ life, name }: Host): boolean {
@@ -57,7 +63,12 @@ export class Balancer {
 }
 
 /** Whether the balancer of a reachable replica sends new connections to it. */
-export function isBackend({ life, vanished, since }: Host, now: number): boolean {
+export function isBackend(pod: Host, now: number): boolean {
+  return !pod.isCopy && isListed(pod, now);
+}
+
+/** Whether Kubernetes counts a pod among the endpoints of its Services. */
+export function isListed({ life, vanished, since }: Host, now: number): boolean {
   return life !== undefined || (vanished && now - since < VANISHED_FOR_MS);
 }
 

@@ -3,6 +3,7 @@ import type { GossipConfig } from '../../src/gossip/contract/config.ts';
 import type { ExchangeId, Input } from '../../src/gossip/contract/input.ts';
 import type { GossipCore } from '../../src/gossip/core.ts';
 import type { Roster } from '../../src/gossip/members/roster.ts';
+import type { Pod } from '../../src/pod/pod.ts';
 import type { Directive } from '../../src/store/directive.ts';
 import { outboundAddress } from '../../src/store/outbound-address.ts';
 import type { MemberRecord } from '../../src/store/record.ts';
@@ -10,6 +11,7 @@ import { Deliveries } from './deliveries.ts';
 import type { Forger } from './forger.ts';
 import type { Liar } from './liar.ts';
 import type { NodeClock } from './node-clock.ts';
+import type { Reader } from './reader.ts';
 
 /** `relay` and `no-relay` hosts accept connections. An `outbound` host only dials out. */
 export const ROLES = ['relay', 'no-relay', 'outbound'] as const;
@@ -22,6 +24,25 @@ export type ReplicaKind = (typeof REPLICA_KINDS)[number];
 /** What the agent of a pod has found of the server beside it. It has no result while that server may be starting or stopping. */
 export const SERVICE_RESULTS = ['ready', 'failing', 'unknown'] as const;
 export type ServiceResult = (typeof SERVICE_RESULTS)[number];
+
+/** What a simulated server does with a check. A `failing` one refuses it, or responds with 503. */
+export const SERVER_STATES = ['ready', 'failing', 'hanging'] as const;
+export type ServerState = (typeof SERVER_STATES)[number];
+
+/** Further clusters with the identity of a member. Its address leads to a `second` site too, but not to a `copy`. */
+export const SITES = ['second', 'copy'] as const;
+/** Agents that do not call their siblings: those of that release, and those with an empty `siblings`. */
+export const AGENT_KINDS = ['0.4.0', 'no-siblings'] as const;
+
+export const DEFAULT_TOLERANCE = 10_000;
+
+/** An agent that checks a simulated server. */
+export interface SidecarSpec {
+  /** `cluster.serviceTolerance`, ms. */
+  readonly tolerance?: number;
+  readonly agent?: (typeof AGENT_KINDS)[number];
+  readonly site?: (typeof SITES)[number];
+}
 
 /** One end of a link between an outbound member and a relay. */
 export interface LinkEnd {
@@ -75,8 +96,14 @@ export class NodeProcess {
   readonly held: (() => void)[] = [];
   /** What the world has delivered to it about other members. */
   readonly deliveries: Deliveries;
+  /** Only on a host with a simulated server. */
+  pod: Pod | undefined;
+  /** Only in a mesh with services. */
+  reader: Reader | undefined;
   /** Whether it has started without its state Secret, and has not read it since. */
   awaitsState = false;
+  /** Whether it has followed since its start, and has not got its member's record. */
+  lacksRecord = false;
   /** Whether it was asked to leave. */
   isLeaving = false;
   /** Whether the graceful leave is complete. */
@@ -94,6 +121,7 @@ export class NodeProcess {
   /** Notes an input that its core gets now. */
   note(input: Input, wall: UnixMillis, config: GossipConfig): void {
     if (input.kind === 'policyKeysChanged') this.policyKeys = input.keys;
+    else if (input.kind === 'followingChanged') this.lacksRecord &&= input.isFollowing;
     else if (input.kind === 'leave') this.isLeaving = true;
     else if (input.kind === 'snapshotRead') {
       this.awaitsState = false;
@@ -130,6 +158,21 @@ export class Host {
   /** How often its labels were changed. */
   labelsSet = 0;
   service: ServiceResult = 'unknown';
+  serviceSince: UnixMillis | undefined;
+  /** Without it, actions set {@link service} directly. */
+  sidecar: SidecarSpec | undefined;
+  /** The simulated server, since when it is in this state, and for how long it had worked just before, ms. */
+  server: { readonly state: ServerState; readonly since: number; readonly workedFor: number } = {
+    state: 'failing',
+    since: 0,
+    workedFor: 0,
+  };
+  isInMaintenance = false;
+  /** Virtual time at which a reload has last changed that. */
+  reloadedAt = Number.NEGATIVE_INFINITY;
+  /** Virtual times at which the host was added, and from which it has a network. */
+  createdAt = 0;
+  onlineAt = 0;
   /** How long after its start a node reads the state Secret of its member, ms. Undefined if it has none. */
   readsStateAfter: number | undefined;
   disk: Disk | undefined;
@@ -141,6 +184,8 @@ export class Host {
   /** Its node lies about directives. */
   forger: Forger | undefined;
   policyKeys: readonly string[] = [];
+  /** Its last node has stopped in order. */
+  hasLeft = false;
   /** The machine itself is gone: connections time out instead of being refused. */
   vanished = false;
   /** Virtual time since which the node has been running without a pause, or has not been running. */
@@ -173,7 +218,28 @@ export class Host {
 
   /** Whether its node claims to be reachable at an address that is not its own. */
   get isMisplaced(): boolean {
-    return this.role !== 'outbound' && this.reachableAt !== this.dialled;
+    return this.role !== 'outbound' && (this.reachableAt !== this.dialled || this.isCopy);
+  }
+
+  get isCopy(): boolean {
+    return this.sidecar?.site === 'copy';
+  }
+
+  get isOld(): boolean {
+    return this.sidecar?.agent === '0.4.0';
+  }
+
+  get callsSiblings(): boolean {
+    return this.isReplica && this.sidecar !== undefined && this.sidecar.agent === undefined;
+  }
+
+  get tolerance(): number {
+    return (this.isOld ? undefined : this.sidecar?.tolerance) ?? DEFAULT_TOLERANCE;
+  }
+
+  /** Whether the server beside its node works, whatever the node has found. */
+  get serves(): boolean {
+    return (this.sidecar === undefined ? this.service : this.server.state) === 'ready';
   }
 
   /** The address by which connections reach it. */

@@ -7,19 +7,25 @@ import { EPOCH } from './node-clock.ts';
 
 const STATUSES = { ready: 'READY', failing: 'NOT_READY' } as const;
 
+export const COPY_URL = 'https://copy.example.com';
+
 export function identityOf(host: Host): Identity {
   return { id: host.id, address: host.advertised, metadata: metadataOf(host) };
 }
 
-/** The metadata of a host's cluster. It contains the number of label changes. Replicas differ only in that and in their service. */
-export function metadataOf(host: Host): Uint8Array {
-  const { labelsSet, service } = host;
+/** The metadata of a host's cluster. It contains the number of label changes. Replicas have the same name and region. */
+export function metadataOf(host: Host, service = host.service, since = host.serviceSince): Uint8Array {
+  const { labelsSet } = host;
   const { name, region } = host.isReplica ? { name: host.id, region: '' } : host;
   return encodeMetadata({
     apiEndpoint: `https://api.${name}.example.com:6443`,
     apiPort: 6443,
     labels: { region, revision: String(labelsSet) },
-    ...(service === 'unknown' ? {} : { service: { status: STATUSES[service], since: unixMillis(EPOCH), message: '' } }),
+    ...(service === 'unknown'
+      ? {}
+      : { service: { status: STATUSES[service], since: since ?? unixMillis(EPOCH), message: '' } }),
+    ...(host.sidecar && { serviceUrl: host.isCopy ? COPY_URL : `https://${name}.example.com` }),
+    ...(host.isInMaintenance && { serviceMaintenance: 'planned' }),
     ...(host.role === 'relay' ? { relaysGossip: true } : {}),
   });
 }

@@ -46,6 +46,8 @@ export class Network {
   /** Hosts that refuse connections although their nodes run. */
   readonly #refusing = new Set<string>();
   readonly #bytes = new Map<string, number>();
+  /** New pods whose network does not work yet. {@link heal} leaves them so. */
+  readonly offline = new Set<string>();
   conditions: Conditions = CALM;
   /** Size of the largest message so far, in bytes. */
   largest = 0;
@@ -102,12 +104,18 @@ export class Network {
 
   /** Whether the network has no impairment. */
   get calm(): boolean {
+    return this.offline.size === 0 && this.calmOnceOnline;
+  }
+
+  /** The same, apart from new pods that are still offline. */
+  get calmOnceOnline(): boolean {
     const [cuts, groups, slow, refusing] = [this.#cuts, this.#groups, this.#slow, this.#refusing];
     return [cuts, groups, slow, refusing].every(({ size }) => size === 0) && this.conditions === CALM;
   }
 
   /** Whether packets from one host can reach another. */
   reaches(from: string, to: string): boolean {
+    if (this.offline.size > 0 && (this.offline.has(from) || this.offline.has(to))) return false;
     return (
       this.#groups.get(from) === this.#groups.get(to) && (this.#cuts.size === 0 || !this.#cuts.has(`${from}>${to}`))
     );

@@ -14,13 +14,15 @@ import { METADATA_RULES } from '../../src/wire/replica-metadata.ts';
 import { Authors } from './authors.ts';
 import { Balancer, balancerAddress } from './balancer.ts';
 import { Calls } from './calls.ts';
-import { Host, NodeProcess, type ReplicaKind, type Role, type ServiceResult } from './host.ts';
+import { Host, NodeProcess, type ReplicaKind, type Role, type ServerState, type ServiceResult } from './host.ts';
 import { identityOf, metadataOf } from './identity.ts';
 import type { LatencyModel } from './latency.ts';
 import { Liar } from './liar.ts';
 import { Network } from './network.ts';
 import { NodeClock } from './node-clock.ts';
+import { Reader } from './reader.ts';
 import { RelayLinks } from './relay-links.ts';
+import { Sidecars } from './sidecars.ts';
 import { Signatures, VALIDITY } from './signatures.ts';
 import { StateSecret } from './state-secret.ts';
 import { Trace } from './trace.ts';
@@ -84,6 +86,8 @@ export class World {
   readonly #byId = new Map<string, Host[]>();
   readonly #listeners: StepListener[] = [];
   readonly #networkListeners: (() => void)[] = [];
+  readonly #serverListeners: ((host: Host) => void)[] = [];
+  readonly sidecars: Sidecars;
   readonly #calls: Calls;
   readonly #links: RelayLinks;
   /** Only in a mesh with certificates. */
@@ -91,6 +95,7 @@ export class World {
   #now = 0;
   #networkChangedAt = 0;
   #lives = 0;
+  #hasServices = false;
 
   constructor(options: WorldOptions) {
     this.#options = options;
@@ -116,6 +121,18 @@ export class World {
       ...shared,
       hostAt: (address) => this.#listenerAt(address),
       failCalls: (end) => this.#calls.failOver(end),
+    });
+    this.sidecars = new Sidecars({
+      ...shared,
+      random: seededRandom(options.seed ^ 0x51b5),
+      hostsOf: (id) => this.hostsOf(id),
+      behind: (address) => this.#balancers.get(address)?.pick(this.#now),
+      within: (host, life, delay, action) =>
+        this.#later(delay, () => {
+          if (host.life !== life) return;
+          if (host.paused) life.held.push(action);
+          else action();
+        }),
     });
   }
 
@@ -143,6 +160,11 @@ export class World {
   /** Registers a listener that is called after every change of the network. */
   listenNetwork(listener: () => void): void {
     this.#networkListeners.push(listener);
+  }
+
+  /** Registers a listener that is called before and after every change of a simulated server. */
+  listenServers(listener: (host: Host) => void): void {
+    this.#serverListeners.push(listener);
   }
 
   /** The hosts whose nodes run, are not paused and have not left. */
@@ -181,6 +203,7 @@ export class World {
       join: options.join ?? [],
     });
     host.policyKeys = this.#options.policyKeys ?? [];
+    host.createdAt = this.#now;
     this.#hosts.set(name, host);
     this.#byAddress.set(host.address, host);
     this.#byId.set(host.id, [...this.hostsOf(host.id), host]);
@@ -233,11 +256,10 @@ export class World {
     invariant(host.life === undefined, `a node runs on ${host.name} already`);
     this.#lives += 1;
     host.service = 'unknown';
+    const config = host.isReplica ? replicaConfig(host, this.config) : this.config;
     const core = new GossipCore({
       ...setup,
-      config: host.isReplica
-        ? { ...this.config, replicated: true, ...(host.isRolling && { rollingUpdate: true }) }
-        : this.config,
+      config,
       metadataRules: METADATA_RULES,
       policyKeys: host.policyKeys,
       identity: { ...identityOf(host), signable: this.signatures && VALIDITY },
@@ -246,13 +268,17 @@ export class World {
     });
     const life = new NodeProcess(core, this.#now, setup.known);
     life.policyKeys = host.policyKeys;
+    life.lacksRecord = config.startsFollowing === true;
     host.life = life;
     host.paused = false;
     host.vanished = false;
+    host.hasLeft = false;
     host.since = this.#now;
     life.deliveries.addStored(setup.remembered ?? [], host.clock.read(this.#now).wall, this.config);
     this.#planLateRead(host, life);
+    if (host.sidecar !== undefined) this.#hasServices = true;
     this.#input(host, life, { kind: 'start' });
+    this.sidecars.start(host, life);
   }
 
   #planLateRead(host: Host, life: NodeProcess): void {
@@ -313,7 +339,8 @@ export class World {
   }
 
   leave(name: string): void {
-    this.send(name, { kind: 'leave' });
+    const host = this.host(name);
+    if (host.life !== undefined) this.sidecars.stop(host, host.life);
   }
 
   /** Gives a node an input, if it runs. */
@@ -332,8 +359,26 @@ export class World {
   /** The check of the server beside a node has this result from now on. */
   setService(name: string, result: ServiceResult): void {
     const host = this.host(name);
-    if (host.service === result) return;
+    if (host.service === result || host.sidecar !== undefined) return;
+    this.#hasServices = true;
     host.service = result;
+    this.send(name, { kind: 'metadataChanged', metadata: metadataOf(host) });
+  }
+
+  setServer(name: string, state: ServerState): void {
+    const host = this.host(name);
+    if (host.server.state === state) return;
+    for (const listener of this.#serverListeners) listener(host);
+    host.server = { state, since: this.#now, workedFor: host.serves ? this.#now - host.server.since : 0 };
+    for (const listener of this.#serverListeners) listener(host);
+  }
+
+  /** The node reloads its configuration, with or without a maintenance. */
+  setMaintenance(name: string, isOn: boolean): void {
+    const host = this.host(name);
+    if (host.isInMaintenance === isOn) return;
+    host.isInMaintenance = isOn;
+    host.reloadedAt = this.#now;
     this.send(name, { kind: 'metadataChanged', metadata: metadataOf(host) });
   }
 
@@ -380,7 +425,10 @@ export class World {
     const now = host.clock.read(this.#now);
     life.note(input, now.wall, this.config);
     const effects = life.core.handle(input, now);
-    if (host.readsStateAfter !== undefined) this.#secretOf(host).writeIfDue(life, this.#now);
+    if (this.#hasServices) life.reader ??= new Reader(host.id, life, this.config, () => host.clock.read(this.#now));
+    life.reader?.stepped(effects);
+    // A copy has started with a backup of the Secret.
+    if (host.readsStateAfter !== undefined && !host.isCopy) this.#secretOf(host).writeIfDue(life, this.#now);
     this.trace.add(`${this.#now} ${host.name} ${stepText(input, effects)}`);
     this.signatures?.sign(life, life.core.record(host.id));
     for (const effect of effects) {
@@ -391,6 +439,7 @@ export class World {
     }
     for (const listener of this.#listeners) listener({ at: this.#now, host, life, input, effects });
     this.#planWake(host, life);
+    this.sidecars.review(host, life);
   }
 
   #planWake(host: Host, life: NodeProcess): void {
@@ -425,6 +474,7 @@ export class World {
       case 'leaveFinished':
         host.disk = diskOf(life);
         life.left = true;
+        host.hasLeft = true;
         host.since = this.#now;
         this.#later(0, () => {
           if (host.life === life) host.life = undefined;
@@ -449,6 +499,16 @@ export class World {
     const addresses = named ?? (target.includes('://') ? [] : [target]);
     return { kind: 'resolved', target, addresses };
   }
+}
+
+function replicaConfig({ isRolling, isOld, callsSiblings, role }: Host, config: GossipConfig): GossipConfig {
+  return {
+    ...config,
+    replicated: true,
+    ...(isRolling && { rollingUpdate: true }),
+    ...(isOld && { rulesVersion: 1 }),
+    ...(callsSiblings && role !== 'outbound' && { startsFollowing: true }),
+  };
 }
 
 function diskOf({ core }: NodeProcess): Host['disk'] {

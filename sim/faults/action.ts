@@ -1,5 +1,6 @@
 import type { PolicyKey } from '../engine/authors.ts';
-import type { ReplicaKind, Role, ServiceResult } from '../engine/host.ts';
+import type { ReplicaKind, Role, ServerState, ServiceResult, SidecarSpec } from '../engine/host.ts';
+import type { PodConditions } from '../engine/pod-network.ts';
 
 /**
  * An action on a mesh. Hosts have the names of the scenario (`n0`, `n1`, …). Shares are 0 to 1, times ms. `sim/scenario/action.ts` has
@@ -24,12 +25,28 @@ export type Action =
   /** Sets the wall clock of a running node, in ms relative to the true time. */
   | { readonly kind: 'clock'; readonly host: string; readonly ahead: number }
   /** Adds a node on a new host. */
-  | { readonly kind: 'join'; readonly host: string; readonly role?: Role }
+  | { readonly kind: 'join'; readonly host: string; readonly role?: Role; readonly sidecar?: SidecarSpec }
   /** Adds a node on a new host with the id and the role of another live node. */
   | { readonly kind: 'twin'; readonly host: string; readonly of: string }
   /** Adds a replica on a new host. The letters of the host's name are the id of its member. `stateAfter`: when it reads the state Secret. */
-  | { readonly kind: 'replica'; readonly host: string; readonly role?: ReplicaKind; readonly stateAfter?: number }
-  /** The check of the server beside the node has a new result. */
+  | {
+      readonly kind: 'replica';
+      readonly host: string;
+      readonly role?: ReplicaKind;
+      readonly stateAfter?: number;
+      readonly sidecar?: SidecarSpec;
+      /** The revision of its labels. Default: the newest of its member. */
+      readonly revision?: number;
+      readonly maintenance?: boolean;
+      /** It has no network for so long. */
+      readonly offlineFor?: number;
+    }
+  /** Changes the server that a `sidecar` checks. */
+  | { readonly kind: 'server'; readonly host: string; readonly state: ServerState }
+  | { readonly kind: 'maintenance'; readonly host: string; readonly on: boolean }
+  /** Changes how the pods of a member find and reach each other. `heal` does not end it. */
+  | ({ readonly kind: 'siblings'; readonly member: string } & PodConditions)
+  /** Gives a node that is no `sidecar` the result of a check. */
   | { readonly kind: 'service'; readonly host: string; readonly result: ServiceResult }
   /** Adds a node that advertises an unreachable address. */
   | { readonly kind: 'misadvertise'; readonly host: string }

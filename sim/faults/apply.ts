@@ -1,5 +1,6 @@
 import { unreachable } from '../../src/base/invariant.ts';
-import type { World } from '../engine/world.ts';
+import type { SidecarSpec } from '../engine/host.ts';
+import type { HostOptions, World } from '../engine/world.ts';
 import type { Action } from './action.ts';
 import { forge, publish, trust } from './directives.ts';
 
@@ -33,7 +34,7 @@ export function apply(world: World, action: Action, { join }: ApplyOptions): voi
       setClock(world, action);
       break;
     case 'join':
-      addHost(world, action.host, { join, role: action.role });
+      addHost(world, action.host, { join, role: action.role }, action.sidecar);
       break;
     case 'twin':
       addHost(world, action.host, { join, id: action.of, role: world.hosts.get(action.of)?.role });
@@ -43,6 +44,15 @@ export function apply(world: World, action: Action, { join }: ApplyOptions): voi
       break;
     case 'service':
       if (runs(world, action.host)) world.setService(action.host, action.result);
+      break;
+    case 'server':
+      if (world.hosts.has(action.host)) world.setServer(action.host, action.state);
+      break;
+    case 'maintenance':
+      if (world.hosts.has(action.host)) world.setMaintenance(action.host, action.on);
+      break;
+    case 'siblings':
+      world.sidecars.network.conditions.set(action.member, action);
       break;
     case 'misadvertise':
       addHost(world, action.host, { join, advertised: `nowhere-of-${action.host}:7946` });
@@ -131,16 +141,25 @@ function setClock(world: World, { host, ahead }: Extract<Action, { kind: 'clock'
   if (clock !== undefined) clock.ahead = ahead;
 }
 
-function addHost(world: World, name: string, options: Parameters<World['addHost']>[1]): void {
+function addHost(world: World, name: string, options: HostOptions, sidecar?: SidecarSpec): void {
   if (world.hosts.has(name)) return;
-  world.addHost(name, options);
+  world.addHost(name, options).sidecar = sidecar;
   world.start(name);
 }
 
 function addReplica(world: World, action: Extract<Action, { kind: 'replica' }>, join: readonly string[]): void {
-  const { host, role, stateAfter } = action;
+  const { host, role, stateAfter, sidecar, revision, maintenance = false, offlineFor } = action;
   if (world.hosts.has(host)) return;
-  world.addReplica(host, host.replace(/\d+$/, ''), join, role).readsStateAfter = stateAfter;
+  const pod = world.addReplica(host, host.replace(/\d+$/, ''), join, role);
+  pod.readsStateAfter = stateAfter;
+  pod.sidecar = sidecar;
+  pod.labelsSet = revision ?? pod.labelsSet;
+  pod.isInMaintenance = maintenance;
+  if (offlineFor !== undefined) {
+    pod.onlineAt = world.now + offlineFor;
+    world.changeNetwork(({ offline }) => offline.add(host));
+    world.at(pod.onlineAt, () => world.changeNetwork(({ offline }) => offline.delete(host)));
+  }
   world.start(host);
 }
 

@@ -37,5 +37,5 @@ export class Census {
 }
 
 function line(name: string, cells: readonly (string | number)[]): string {
-  return name.padEnd(24) + cells.map((cell) => String(cell).padStart(11)).join('');
+  return name.padEnd(26) + cells.map((cell) => String(cell).padStart(11)).join('');
 }

@@ -1,13 +1,15 @@
-import type { ServiceResult } from '../engine/host.ts';
+import type { ServerState } from '../engine/host.ts';
 import type { Action, Timed } from '../faults/action.ts';
 
 /** How a pod ends. A pod that vanishes with its machine stays in the balancer. */
 export type Ending = 'leave' | 'crash' | 'vanish';
 
-/** The time from the start of an agent to the first result of its check, ms. */
-const FIRST_CHECK = 2_300;
+/** The time from the start of an agent until its server listens, ms. */
+const SERVER_STARTS = 2_300;
 /** The server of a pod stops this long before its agent, ms. */
 const SERVER_STOPS = 50;
+
+type Template = Omit<Extract<Action, { kind: 'replica' }>, 'kind' | 'host'>;
 
 /** The pods of one member in a generated case, and the actions that start and end them. */
 export class Deployment {
@@ -15,12 +17,20 @@ export class Deployment {
   /** All pods, including those that have ended. */
   readonly names: string[] = [];
   running: readonly string[] = [];
-  readonly #id: string;
-  readonly #template: Omit<Extract<Action, { kind: 'replica' }>, 'kind' | 'host'>;
+  readonly id: string;
+  /** What new pods start with. */
+  template: Template;
+  #revisions = 0;
 
-  constructor(id: string, isOutbound: boolean, stateAfter: number | undefined) {
-    this.#id = id;
-    this.#template = { ...(isOutbound && { role: 'outbound' }), ...(stateAfter !== undefined && { stateAfter }) };
+  constructor(id: string, template: Template) {
+    this.id = id;
+    this.template = { ...template, revision: 0 };
+  }
+
+  /** Gives new pods labels that the member has never had. */
+  relabel(): void {
+    this.#revisions += 1;
+    this.template = { ...this.template, revision: this.#revisions };
   }
 
   /** The time of its last action. */
@@ -33,19 +43,28 @@ export class Deployment {
   }
 
   /** @returns the name of the new pod */
-  start(at: number, result: ServiceResult = 'ready'): string {
-    const host = `${this.#id}${this.names.length + 1}`;
+  start(at: number, state: ServerState = 'ready', more: Template = {}): string {
+    const host = `${this.id}${this.names.length + 1}`;
     this.names.push(host);
     this.running = [...this.running, host];
-    this.add(at, { kind: 'replica', host, ...this.#template });
-    if (result !== 'unknown') this.add(at + FIRST_CHECK, { kind: 'service', host, result });
+    const sidecar = { ...this.template.sidecar, ...more.sidecar };
+    this.add(at, { kind: 'replica', host, ...this.template, ...more, sidecar });
+    if (state !== 'failing') this.add(at + SERVER_STARTS, { kind: 'server', host, state });
     return host;
+  }
+
+  setServers(at: number, hosts: readonly string[], state: ServerState): void {
+    for (const host of hosts) this.add(at, { kind: 'server', host, state });
+  }
+
+  failAllBut(at: number, survivor: string): void {
+    for (const host of this.running) this.setServers(at, [host], host === survivor ? 'ready' : 'failing');
   }
 
   end(at: number, host: string, ending: Ending): void {
     this.running = this.running.filter((other) => other !== host);
     if (ending === 'leave') {
-      this.add(at, { kind: 'service', host, result: 'unknown' });
+      this.add(at, { kind: 'server', host, state: 'failing' });
       this.add(at + SERVER_STOPS, { kind: 'leave', host });
     } else this.add(at, { kind: 'crash', host, withMachine: ending === 'vanish' });
   }

@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import { MAX_DIRECTIVES } from '../../src/store/directive.ts';
 import { POLICY_KEYS } from '../engine/authors.ts';
-import { REPLICA_KINDS, ROLES, SERVICE_RESULTS } from '../engine/host.ts';
+import { AGENT_KINDS, REPLICA_KINDS, ROLES, SERVER_STATES, SERVICE_RESULTS, SITES } from '../engine/host.ts';
+import { DNS_STATES } from '../engine/pod-network.ts';
 import type { FuzzCase } from './case.ts';
 
 const host = z.string().min(1);
@@ -9,6 +10,13 @@ const share = z.number().min(0).max(1);
 const role = z.enum(ROLES).exactOptional();
 const key = z.enum(POLICY_KEYS);
 const time = z.number().nonnegative();
+const sidecar = z
+  .strictObject({
+    tolerance: time.exactOptional(),
+    agent: z.enum(AGENT_KINDS).exactOptional(),
+    site: z.enum(SITES).exactOptional(),
+  })
+  .exactOptional();
 
 const actions = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('crash'), host, withMachine: z.boolean() }),
@@ -17,13 +25,20 @@ const actions = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('publish'), host, blocks: z.int().min(0).max(MAX_DIRECTIVES), key }),
   z.strictObject({ kind: z.literal('trust'), host, keys: z.array(key) }),
   z.strictObject({ kind: z.literal('clock'), host, ahead: z.number() }),
-  z.strictObject({ kind: z.literal('join'), host, role }),
+  z.strictObject({ kind: z.literal('join'), host, role, sidecar }),
   z.strictObject({
     kind: z.literal('replica'),
     host,
     role: z.enum(REPLICA_KINDS).exactOptional(),
     stateAfter: time.exactOptional(),
+    sidecar,
+    revision: z.int().min(0).max(1_000).exactOptional(),
+    maintenance: z.boolean().exactOptional(),
+    offlineFor: time.exactOptional(),
   }),
+  z.strictObject({ kind: z.literal('server'), host, state: z.enum(SERVER_STATES) }),
+  z.strictObject({ kind: z.literal('maintenance'), host, on: z.boolean() }),
+  z.strictObject({ kind: z.literal('siblings'), member: host, dns: z.enum(DNS_STATES), blocked: z.boolean() }),
   z.strictObject({ kind: z.literal('service'), host, result: z.enum(SERVICE_RESULTS) }),
   z.strictObject({ kind: z.literal('misadvertise'), host }),
   z.strictObject({ kind: z.literal('twin'), host, of: host }),

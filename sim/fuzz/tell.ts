@@ -28,6 +28,6 @@ function tellAction({ at, action }: Timed): string {
 }
 
 function tellValue(value: unknown, ifEmpty: string): string {
-  if (!Array.isArray(value)) return String(value);
+  if (!Array.isArray(value)) return typeof value === 'string' ? value : JSON.stringify(value);
   return value.map((one: unknown) => (Array.isArray(one) ? `{${one.join(' ')}}` : String(one))).join(',') || ifEmpty;
 }

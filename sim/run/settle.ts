@@ -1,5 +1,4 @@
 import type { Checker } from '../checkers/checker.ts';
-import { SERVICE_RESULTS } from '../engine/host.ts';
 import type { World } from '../engine/world.ts';
 
 /**
@@ -12,8 +11,8 @@ export const SETTLE_CYCLES = 60;
 /**
  * Ends all faults, waits until the mesh has settled, and checks the invariants that must hold then. It repairs the network, ends lies, resumes paused
  * processes, and stops nodes with a duplicate id (all but the first) or an unreachable advertised address. A rolling update that has not
- * ended counts as a duplicate. Replicas all get the newest labels, and the best result that one of them has for the service: they would
- * ask each other for ever.
+ * ended counts as a duplicate. Replicas all get the newest labels that a running one has, and a maintenance that only some have
+ * ends. Their servers stay as they are.
  *
  * @throws {Violation} when an invariant is violated
  */
@@ -26,13 +25,12 @@ export function settle(world: World, checkers: readonly Checker[]): void {
     const isDuplicate = ids.has(host.id) && (!host.isReplica || host.isRolling);
     if (isDuplicate || host.isMisplaced) world.crash(host.name);
     else world.resume(host.name);
-    while (host.isReplica && world.hostsOf(host.id).some(({ labelsSet }) => labelsSet > host.labelsSet))
-      world.relabel(host.name);
     ids.add(host.id);
   }
-  for (const { name, id } of world.live()) {
-    const results = new Set(world.hostsOf(id).flatMap(({ live, service }) => (live ? [service] : [])));
-    world.setService(name, SERVICE_RESULTS.find((result) => results.has(result)) ?? 'unknown');
+  for (const pod of world.live().filter(({ isReplica }) => isReplica)) {
+    const siblings = world.hostsOf(pod.id).filter(({ live }) => live);
+    while (siblings.some(({ labelsSet }) => labelsSet > pod.labelsSet)) world.relabel(pod.name);
+    if (siblings.some(({ isInMaintenance }) => !isInMaintenance)) world.setMaintenance(pod.name, false);
   }
   world.runUntil(world.now + SETTLE_CYCLES * world.config.gossipInterval);
   for (const checker of checkers) checker.onSettled?.();

@@ -34,10 +34,16 @@ const KNOWN_RUN: Readonly<Record<string, number>> = {
   'lying-helpers': 4,
   'orphans-accused': 6,
   'unlinked-unjudged': 68,
-  'always-whole': 3,
-  'nobody-asks': 7,
-  'last-result-wins': 3,
-  'one-pod-is-all': 16,
+  'always-whole': 6,
+  'nobody-asks': 6,
+  'old-pods-insist': 6,
+  'one-pod-is-all': 6,
+  'never-restored': 11,
+  'slow-while-labels-differ': 57,
+  'waits-for-every-address': 4,
+  'silence-is-failure': 42,
+  'no-tolerance': 57,
+  'never-a-copy': 15,
 };
 
 interface Run {

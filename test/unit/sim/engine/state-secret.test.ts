@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { showsReady } from '../../../../sim/checkers/service.ts';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { serviceOf } from '../../../../src/fleet/service.ts';
 import { validMetadataOf } from '../../../../src/wire/metadata.ts';
@@ -17,7 +16,6 @@ function shownBySuccessor(state: string): { readonly shown: readonly string[]; r
       const decoded = view && validMetadataOf(view.metadata);
       if (view === undefined || decoded === undefined) return;
       const status = serviceOf({ ...view, decoded })?.status;
-      expect(showsReady({ now: at }, host, N0)).toBe(status === 'READY');
       const text = `${view.state} ${status}`;
       if (host.name === 'app2' && !shown.has(text)) shown.set(text, Math.round(at / 1_000));
     },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { showsReady } from '../../../../sim/checkers/service.ts';
+import { lists } from '../../../../sim/checkers/service.ts';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { play } from '../../../helpers/sim-scenario.ts';
 
@@ -25,7 +25,7 @@ function timesOf(text: string, isReady: boolean): readonly number[] {
     const { violations } = play(text, {
       seed,
       onStep({ at, host }) {
-        if (at > 10_000 && !host.isReplica && showsReady({ now: at }, host, nodeId('app')) === isReady) times.push(at);
+        if (at > 10_000 && !host.isReplica && lists(host, nodeId('app')) === isReady) times.push(at);
       },
     });
     expect(violations).toEqual([]);

@@ -1,0 +1,191 @@
+import type { NodeId } from '../../src/base/brands.ts';
+import { PRECEDENCE_RULES } from '../../src/wire/replica-precedence.ts';
+import { DEFAULT_TOLERANCE, type Host, type NodeProcess } from '../engine/host.ts';
+import type { Step, World } from '../engine/world.ts';
+import { changesOf } from './changes.ts';
+import { type Checker, type CheckerFactory, Violation } from './checker.ts';
+import { History, isSteady, timeOf } from './history.ts';
+import { hearEachOther, lists, RECOVERS_WITHIN, settingsTime } from './service.ts';
+
+/** Cycles in which `READY` must end. */
+const ENDS_WITHIN = 20;
+/** Cycles in which an outbound member that is cut off begins to doubt its list. */
+const DOUBTS_WITHIN = 23;
+/** Cycles for which an agent that was cut off keeps the services that it last knew, and some to meet a peer. */
+const KEPT_FOR = 35;
+/** Cycles in which the first question of a member that returns reaches a reader. */
+const ASKS_WITHIN = 2;
+/** The time in which all pods have noticed a failure, and their earlier versions have spread, ms. */
+const NOTICED_WITHIN = 5_000;
+/** The timeout of a check, ms. */
+const HANGS_FOR = 5_000;
+
+/** What a process has seen of a member. */
+interface Seen {
+  readonly knownAt: number;
+  /** When it has last shown the member as DEAD. */
+  downAt: number;
+  withdrawnAt: number;
+}
+
+/**
+ * No reader gets a service 20 s after its last working server has gone, or after all its pods have begun a maintenance.
+ * A new pod does not bring back a service that has ended.
+ */
+export const serviceEnds: CheckerFactory = (world) => new ServiceEnds(world);
+
+class ServiceEnds implements Checker {
+  readonly invariant = 'service ends';
+  demands = 0;
+  readonly #world: World;
+  readonly #history: History;
+  readonly #limit: number;
+  readonly #seen = new WeakMap<NodeProcess, Map<NodeId, Seen>>();
+
+  constructor(world: World) {
+    this.#world = world;
+    this.#history = new History(world);
+    this.#limit = timeOf(world, ENDS_WITHIN);
+  }
+
+  onStep(step: Step): void {
+    const { at, life } = step;
+    this.#history.stepped(step);
+    if (life.reader === undefined) return;
+    const seen = this.#seen.get(life) ?? new Map<NodeId, Seen>();
+    this.#seen.set(life, seen);
+    for (const id of this.#history.served) {
+      if (!seen.has(id) && life.deliveries.of(id) !== undefined)
+        seen.set(id, { knownAt: at, downAt: Number.NEGATIVE_INFINITY, withdrawnAt: Number.NEGATIVE_INFINITY });
+    }
+    for (const { id, from } of changesOf(step)) {
+      const member = seen.get(id);
+      if (from === 'DEAD' && member !== undefined) member.downAt = at;
+    }
+  }
+
+  onCycle(): void {
+    const [world, history] = [this.#world, this.#history];
+    history.look();
+    if (history.undisturbedFor < timeOf(world, RECOVERS_WITHIN)) return;
+    for (const id of history.served) {
+      if (history.unreadyFor(id) === 0 && history.closedFor(id) === 0) continue;
+      for (const observer of world.live()) {
+        const why = this.#whyEnded(observer, id);
+        if (why === undefined) continue;
+        this.demands += 1;
+        if (lists(observer, id))
+          throw new Violation(this.invariant, world.now, observer.name, id, `${why}, and it is listed`);
+      }
+    }
+  }
+
+  #whyEnded(observer: Host, id: NodeId): string | undefined {
+    const [world, history] = [this.#world, this.#history];
+    if (!isSteady(world, observer, observer.role === 'outbound' ? this.#limit : 0)) return undefined;
+    const view = observer.life?.core.member(id, observer.clock.read(world.now).wall);
+    const unready = history.unreadyFor(id) - Math.max(...world.hostsOf(id).map(graceOf));
+    if (this.#wasWithdrawn(observer, id, unready)) return 'no server has worked since its withdrawal';
+    if (view?.state === 'DEAD' || view?.unconfirmed === true) {
+      if (view.state === 'DEAD' && this.#hasParted(observer, id)) return 'its last pod has stopped in order';
+      if (!this.#hasWitness(observer, id)) return undefined;
+    } else if (this.#hasReturned(observer, id, unready)) return 'it has returned without a working server';
+    if (!this.#isHeard(id) || this.#wasMisled(observer, id)) return undefined;
+    if (unready > this.#limit) return `no server has worked for ${(history.unreadyFor(id) / 1_000).toFixed(0)} s`;
+    const isClosed = history.closedFor(id) > settingsTime(world, id, this.#limit);
+    return isClosed && hearEachOther(world, history, observer, id) ? 'all its pods are in maintenance' : undefined;
+  }
+
+  /** Whether the observer has held a record without `READY` since the last server has gone. */
+  #wasWithdrawn(observer: Host, id: NodeId, unready: number): boolean {
+    const [{ now }, seen, record] = [this.#world, this.#seenBy(observer, id), observer.life?.core.record(id)];
+    if (seen === undefined || record === undefined || observer.id === id) return false;
+    if (!PRECEDENCE_RULES.hasReadyService(record.metadata)) seen.withdrawnAt = now;
+    return now - seen.withdrawnAt < unready - NOTICED_WITHIN;
+  }
+
+  /** Whether the observer has found the member dead after its last server had gone. The age of its new pods is then no excuse. */
+  #hasReturned(observer: Host, id: NodeId, unready: number): boolean {
+    const world = this.#world;
+    const back = world.now - (this.#seenBy(observer, id)?.downAt ?? Number.NEGATIVE_INFINITY);
+    const asks = (pod: Host): boolean => !pod.isOld && isSteady(world, pod, back);
+    if (back <= timeOf(world, ASKS_WITHIN) || back >= unready || !world.hostsOf(id).some(asks)) return false;
+    // An observer that has lost several members together may have been cut off itself.
+    const time = this.#history.unreadyFor(id) + this.#limit;
+    const wasLost = (other: Host): boolean =>
+      other.id !== id && other.since > other.createdAt && this.#history.presentFor(other.id) < time;
+    return observer.onlineAt <= Math.max(0, world.now - time) && ![...world.hosts.values()].some(wasLost);
+  }
+
+  /** Whether the pods of a member have all stopped in order, while the observer was there to hear their last version. */
+  #hasParted(observer: Host, id: NodeId): boolean {
+    const { now } = this.#world;
+    const pods = this.#world.hostsOf(id);
+    const endedAt = Math.max(...pods.map(({ since }) => since));
+    const time = now - endedAt + this.#limit;
+    const hasParted = (pod: Host): boolean =>
+      pod.hasLeft && pod.sidecar !== undefined && !pod.isOld && pod.since > pod.onlineAt;
+    // That version reaches one pod of the observer's member, from which the others must get it.
+    if (this.#world.hostsOf(observer.id).length > 1 && now - endedAt < this.#limit) return false;
+    return (
+      pods.every((pod) => pod.life === undefined && (now - pod.since > time || hasParted(pod))) &&
+      this.#history.undisturbedFor > time &&
+      isSteady(this.#world, observer, time) &&
+      this.#knownFor(observer, id) > time
+    );
+  }
+
+  /** Without a third member, an agent cannot tell a lost member from its own isolation, and lists what it last knew. */
+  #hasWitness(observer: Host, id: NodeId): boolean {
+    const time = timeOf(this.#world, KEPT_FOR) + this.#limit;
+    const isWitness = (peer: Host): boolean =>
+      peer.id !== observer.id && this.#isPeer(peer, id, time) && this.#knows(observer, peer);
+    return (
+      this.#history.undisturbedFor > time && isSteady(this.#world, observer, time) && this.#world.live().some(isWitness)
+    );
+  }
+
+  /** Whether a pod has had the time to ask its siblings through another member, or that member the time to find all pods dead. */
+  #isHeard(id: NodeId): boolean {
+    const [world, limit] = [this.#world, this.#limit];
+    const pods = world.hostsOf(id).filter(({ isCopy }) => !isCopy);
+    const peers = world.live().filter((peer) => this.#isPeer(peer, id, limit));
+    if (pods.some(({ live }) => live))
+      return pods.some((pod) => isSteady(world, pod, limit) && peers.some((peer) => this.#knows(pod, peer)));
+    // A death has its own time limit with other thresholds and for outbound members.
+    const detection = Math.max(limit, timeOf(world, 2 * world.config.deadThreshold));
+    return peers.length > 0 && pods.every(({ since, role }) => role !== 'outbound' && world.now - since > detection);
+  }
+
+  /** Whether a new node may have got a lost member from an outbound one that could not know of the loss (docs/reliability.md, "Limits"). */
+  #wasMisled(observer: Host, id: NodeId): boolean {
+    const world = this.#world;
+    const [pods, knownFor] = [world.hostsOf(id), this.#knownFor(observer, id)];
+    if (knownFor >= this.#limit || pods.some(({ live }) => live)) return false;
+    const lostFor = world.now - Math.max(...pods.map(({ since }) => since));
+    const wasCutOff = (host: Host): boolean => host.role === 'outbound' && !isSteady(world, host, lostFor);
+    return lostFor - knownFor <= timeOf(world, DOUBTS_WITHIN) && world.live().some(wasCutOff);
+  }
+
+  #isPeer(host: Host, id: NodeId, time: number): boolean {
+    const isReachable = host.role !== 'outbound' && !host.isCopy;
+    return host.id !== id && isReachable && isSteady(this.#world, host, time) && this.#knownFor(host, id) >= time;
+  }
+
+  #knows({ life }: Host, { id }: Host): boolean {
+    return life?.deliveries.of(id) !== undefined;
+  }
+
+  #knownFor(host: Host, id: NodeId): number {
+    return this.#world.now - (this.#seenBy(host, id)?.knownAt ?? this.#world.now);
+  }
+
+  #seenBy({ life }: Host, id: NodeId): Seen | undefined {
+    return life && this.#seen.get(life)?.get(id);
+  }
+}
+
+/** What a long tolerance and a hanging server add, ms. */
+function graceOf({ tolerance, server }: Host): number {
+  return Math.max(0, tolerance - DEFAULT_TOLERANCE) + (server.state === 'hanging' ? 2 * HANGS_FOR : 0);
+}

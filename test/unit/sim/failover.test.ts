@@ -1,0 +1,152 @@
+import { describe, expect, it } from 'vitest';
+import { Clusters } from '../../helpers/sim-clusters.ts';
+
+/** `MEASURE=100` runs so many seeds, and prints the times for docs/reliability.md. */
+const MEASURE = process.env['MEASURE'];
+const SEEDS = Array.from({ length: Number(MEASURE ?? 3) }, (_, index) => index + 1);
+const PODS = ['app1', 'app2'];
+const ONE_READER = ['web1'];
+const INTOLERANT = { sidecar: { tolerance: 0 } };
+
+/** Expects a time above `least` and below `most` seconds with each seed. */
+function expectTimes(least: number, most: number, measure: (seed: number) => number): void {
+  const times = SEEDS.map(measure).toSorted((a, b) => a - b);
+  const summary = `${expect.getState().currentTestName}: ${times[times.length >> 1]} s (${times[0]} to ${times.at(-1)})`;
+  if (MEASURE !== undefined) process.stdout.write(`${summary}\n`);
+  expect(times.filter((time) => time <= least || time >= most)).toEqual([]);
+}
+
+const single = (seed: number, tolerance: number): Clusters =>
+  new Clusters(seed).do({ kind: 'join', host: 'app', sidecar: { tolerance } }).servers(['app'], 'ready').settle();
+const replicas = (seed: number, tolerance: number): Clusters =>
+  new Clusters(seed).start(PODS, { sidecar: { tolerance } }).settle();
+
+describe.each([
+  ['a single agent', single, ['app']],
+  ['settled replicas', replicas, PODS],
+])('the service of %s', (_, make, hosts) => {
+  it.each([
+    [0, 3],
+    [10, 14],
+    [30, 34],
+  ])('ends after a tolerance of %i s, and within %i s', (tolerance, most) => {
+    expectTimes(
+      tolerance,
+      most,
+      (seed) =>
+        make(seed, 1_000 * tolerance)
+          .servers(hosts, 'failing')
+          .observe(most + 5).listedUntil,
+    );
+  });
+
+  it('ends within 9 s at a tolerance of 0 s if the servers hang', () => {
+    expectTimes(5, 9, (seed) => make(seed, 0).servers(hosts, 'hanging').observe(15).listedUntil);
+  });
+
+  it('returns within 6 s after a long failure', () => {
+    expectTimes(
+      2,
+      6,
+      (seed) =>
+        make(seed, 0).servers(hosts, 'failing').settle().servers(hosts.slice(-1), 'ready').observe(15).missingUntil,
+    );
+  });
+});
+
+describe('replicas at a tolerance of 0 s', () => {
+  it.each(SEEDS)('publish nothing while one pod of two keeps failing (seed %i)', (seed) => {
+    expect(replicas(seed, 0).servers(['app1'], 'failing').observe(60)).toMatchObject({
+      newVersions: 0,
+      missingUntil: 0,
+    });
+  });
+
+  it.each([
+    ['calls are blocked', { dns: 'current', blocked: true }],
+    ['DNS is silent', { dns: 'silent', blocked: false }],
+  ] as const)('take the time of a question if %s', (_, conditions) => {
+    expectTimes(
+      9.5,
+      15,
+      (seed) =>
+        replicas(seed, 0)
+          .do({ kind: 'siblings', member: 'app', ...conditions })
+          .servers(PODS, 'failing')
+          .observe(20).listedUntil,
+    );
+  });
+
+  it('end the service within 15 s after the last working pod is killed', () => {
+    expectTimes(
+      0,
+      15,
+      (seed) => replicas(seed, 0).servers(['app1'], 'failing').settle().crash(['app2']).observe(20).listedUntil,
+    );
+  });
+
+  it.each(SEEDS)('have no gap if DNS lacks the only working pod, and its calls are blocked (seed %i)', (seed) => {
+    const clusters = new Clusters(seed).start(['app1'], INTOLERANT).settle();
+    clusters.do({ kind: 'siblings', member: 'app', dns: 'outdated', blocked: true }).start(['app2'], INTOLERANT).run(3);
+    expect(clusters.servers(['app1'], 'failing').observe(60).missingUntil).toBe(0);
+  });
+
+  it.each(['ready', 'failing'] as const)(
+    'have no gap if a new pod has no network for 15 s, and its server is %s',
+    (state) => {
+      for (const seed of SEEDS) {
+        const clusters = new Clusters(seed).start(['app1'], INTOLERANT).run(10);
+        expect(clusters.start(['app2'], { ...INTOLERANT, offlineFor: 15_000 }, state).observe(40).missingUntil).toBe(0);
+      }
+    },
+  );
+});
+
+describe('in a mesh of two', () => {
+  const onePod = (seed: number): Clusters => new Clusters(seed, ONE_READER).start(['app1']);
+
+  it.each([10, 50])('a pod that stops after %i s is never READY again beside a bad successor', (age) => {
+    for (const seed of SEEDS) {
+      const clusters = onePod(seed).run(age).stop(['app1']).run(30);
+      expect(clusters.start(['app2'], {}, 'failing').observe(20).listedUntil).toBe(0);
+    }
+  });
+
+  it('a pod that has crashed is READY for under 1 s after the start of a bad successor', () => {
+    expectTimes(
+      0,
+      1,
+      (seed) => onePod(seed).settle().crash(['app1']).run(30).start(['app2'], {}, 'failing').observe(20).listedUntil,
+    );
+  });
+
+  it.each([
+    ['one pod', 1, ONE_READER],
+    ['three pods', 15, ['web1', 'web2', 'web3']],
+  ])('a cluster that is scaled to zero leaves the lists of %s within %i s', (_, most, readers) => {
+    expectTimes(0, most, (seed) => new Clusters(seed, readers).start(PODS).settle().stop(PODS).observe(40).listedUntil);
+  });
+});
+
+describe.each(SEEDS)('a backup that is restored in a second cluster (seed %i)', (seed) => {
+  it('publishes nothing, serves its readers, and hides no failure of the original', () => {
+    const copies = ['app3', 'app4'];
+    const clusters = replicas(seed, 0).start(copies, { sidecar: { site: 'copy' } });
+    expect(clusters.observe(20)).toMatchObject({ urls: ['https://app.example.com'], newVersions: 0, missingUntil: 0 });
+    for (const { life } of copies.map((name) => clusters.world.host(name))) {
+      expect(life?.pod?.isCopy).toBe(true);
+      expect(life?.reader?.services?.size).toBe(3);
+    }
+    expect(clusters.servers(PODS, 'failing').observe(30).listedUntil).toBeLessThan(3);
+  });
+
+  it('is listed within 4 s if the original is lost', () => {
+    const clusters = replicas(seed, 0)
+      .crash(PODS)
+      .run(30)
+      .start(['app3'], { sidecar: { site: 'second' } });
+    const { missingUntil } = clusters.observe(20);
+    expect(missingUntil).toBeGreaterThan(0);
+    expect(missingUntil).toBeLessThan(4);
+  });
+});
