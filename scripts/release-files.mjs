@@ -4,10 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, parseDocument } from 'yaml';
 
-// node scripts/release-files.mjs TAG IMAGE FOLDER: writes the npm package, the executable, the chart and their checksums to an empty folder,
-// from the build in dist/. The chart's default image is the repository IMAGE. Needs Helm, and publishes nothing.
+// node scripts/release-files.mjs TAG IMAGE FOLDER: writes the npm package, the executable, the chart, the sidecar's
+// manifests and their checksums to an empty folder, from the build in dist/. The chart and the manifests name the image
+// in the repository IMAGE. Needs Helm, and publishes nothing.
 const [, , tag, image, folder] = process.argv;
 const CHART = 'deploy/helm/muster';
+const SIDECAR = 'deploy/sidecar';
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
 const chart = parse(readFileSync(`${CHART}/Chart.yaml`, 'utf8'));
 
@@ -26,6 +28,7 @@ try {
   run('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder]);
   packExecutable();
   packChart();
+  packSidecar();
   writeFileSync(join(folder, 'SHA256SUMS'), run('sha256sum', readdirSync(folder), folder));
 } finally {
   rmSync(work, { recursive: true });
@@ -54,6 +57,18 @@ function packChart() {
   values.getIn(['kubernetes', 'image']).commentBefore = undefined;
   writeFileSync(join(copy, 'values.yaml'), values.toString({ lineWidth: 0 }));
   run('helm', ['package', copy, '--destination', folder]);
+}
+
+/** Under its path in a checkout, which the commands of the guides use. */
+function packSidecar() {
+  const copy = join(work, SIDECAR);
+  cpSync(SIDECAR, copy, { recursive: true });
+  cpSync('LICENSE', join(copy, 'LICENSE'));
+  for (const name of readdirSync(copy, { recursive: true }).filter((each) => each.endsWith('.yaml'))) {
+    const file = join(copy, name);
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll('registry.example.com/muster:', `${image}:`));
+  }
+  run('tar', ['-czf', join(folder, `muster-sidecar-${version}.tar.gz`), '-C', work, SIDECAR]);
 }
 
 /** The executable unpacks itself into the cache folder. */

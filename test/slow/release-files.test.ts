@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -10,6 +10,7 @@ import { startSupervised, untilMatch } from '../helpers/supervised.ts';
 const IMAGE = 'registry.example.com/acme/muster';
 const SCRIPT = 'scripts/release-files.mjs';
 const EXECUTABLE = `muster-${version}-linux-${process.arch}`;
+const SIDECAR = `muster-sidecar-${version}.tar.gz`;
 
 describe('the files of a release', () => {
   const folder = mkdtempSync(join(tmpdir(), 'muster-release-files-'));
@@ -27,8 +28,8 @@ describe('the files of a release', () => {
 
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test('are the executable, the chart and the package, with checksums', () => {
-    const files = [`${EXECUTABLE}.tar.gz`, `muster-${version}.tgz`, `muster-mesh-${version}.tgz`];
+  test('are the executable, the chart, the package and the sidecar, with checksums', () => {
+    const files = [`${EXECUTABLE}.tar.gz`, `muster-${version}.tgz`, `muster-mesh-${version}.tgz`, SIDECAR];
     expect(written.toSorted()).toEqual(['SHA256SUMS', ...files].toSorted());
     const checked = run('sha256sum', '--check', 'SHA256SUMS');
     for (const file of files) expect(checked).toContain(file);
@@ -37,6 +38,15 @@ describe('the files of a release', () => {
   test('the chart names the published image', () => {
     const values: unknown = parse(run(join(tools, 'helm'), 'show', 'values', `muster-${version}.tgz`));
     expect(values).toMatchObject({ kubernetes: { image: { repository: IMAGE } } });
+  });
+
+  test('the sidecar names the published image, and its post-renderer runs without a checkout', () => {
+    run('tar', '-xzf', SIDECAR);
+    const images = run('grep', '-rhoE', '[^ ]+/muster:[^ ]+', 'deploy').trim().split('\n');
+    expect(new Set(images)).toEqual(new Set([`${IMAGE}:${version}`]));
+    writeFileSync(join(folder, 'kustomization.yaml'), 'kind: Component\ncomponents: [deploy/sidecar]');
+    const render = `PATH="${tools}:$PATH" deploy/sidecar/helm/run . < deploy/sidecar/sample-server.yaml`;
+    expect(run('sh', '-c', render)).toContain(`image: ${IMAGE}:${version}`);
   });
 
   test('the executable runs a mesh and the simulator without Node.js', () => {
