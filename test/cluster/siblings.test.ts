@@ -22,7 +22,7 @@ const LOAD_BALANCER = '10.77.0.171';
 const PUBLIC_NAME = 'market.ap.example.com';
 const SERVICE_URL = `https://${PUBLIC_NAME}`;
 const COPY_URL = 'https://drill.ap.example.com';
-const OVERRIDES = `clusters/${ID}/overrides.yaml`;
+const OVERRIDES = `apps/web/${ID}/overrides.yaml`;
 /** Longer than a question about the service, and than the 30 s after which a replica publishes fields that differ. */
 const WATCH_MS = 35_000;
 const POLLING = { timeout: DEADLINE_MS, interval: 100 };
@@ -86,7 +86,7 @@ async function expectWithdrawalWithoutQuestion(fail: () => Promise<void> | void)
 }
 
 const useImageOfRelease = async () =>
-  admin.run(`sed -i 's|/muster:.*|/muster:${RELEASE}|' clusters/muster/kustomization.yaml`);
+  admin.run(`sed -i 's|/muster:.*|/muster:${RELEASE}|' apps/web/muster/kustomization.yaml`);
 
 beforeAll(async () => {
   node.addAddress(HOST, LOAD_BALANCER);
@@ -94,7 +94,7 @@ beforeAll(async () => {
   await admin.run(`
     muster invite peer --host ${LAPTOP_ADDRESS} --gossip-port 7971 --output peer.yaml
     muster invite ${ID} --host ${HOST} --output ${ID}.yaml
-    git -C ${resolve('.')} archive ${RELEASE}:deploy/sidecar | tar -x -C clusters/muster`);
+    git -C ${resolve('.')} archive ${RELEASE}:deploy/sidecar | tar -x -C apps/web/muster`);
   const flags = ['--config', join(admin.folder, 'peer.yaml'), '--gossip-bind', `${LAPTOP_ADDRESS}:7971`];
   peer = await new AgentProcess('peer', flags).ready(DEADLINE_MS);
   await useImageOfRelease();
@@ -188,8 +188,8 @@ step('copy: a restore in a second namespace publishes nothing, says why, and ser
     kubectl create namespace drill
     kubectl get secrets muster-agent muster-agent-state --namespace market --output json |
       jq '.items[].metadata |= { name }' | kubectl create --namespace drill --filename -
-    cp -R clusters/${ID} clusters/copy
-    sed -i s/market/drill/ clusters/copy/*`);
+    cp -R apps/web/${ID} apps/web/copy
+    sed -i s/market/drill/ apps/web/copy/*`);
   await copy.apply();
   for (const pod of await copy.pods()) {
     await admin.until(`kubectl logs ${pod} --namespace drill --container muster`, /"REPLICA_IS_COPY"/);
@@ -235,7 +235,7 @@ step('failover: a scale-down has no gap, and the only pod then withdraws without
 
 step('rollback: the image of 0.4.0 runs with the new component, and takes over without a gap', async () => {
   await expectNoGap(async () => {
-    await admin.run('sed -i /serviceTolerance/d clusters/copy/overrides.yaml');
+    await admin.run('sed -i /serviceTolerance/d apps/web/copy/overrides.yaml');
     await useImageOfRelease();
     await copy.apply();
     await copy.responds(/^HTTP\S+ 200 [^]*"peer"/);

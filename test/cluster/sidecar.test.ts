@@ -20,7 +20,7 @@ const LOAD_BALANCER = '10.77.0.121';
 /** Long enough for the peer to declare a silent member dead. */
 const DETECTION_MS = 12_000;
 const REFERENCE = 'reference/sidecar.md';
-const OVERRIDES = 'clusters/prod-ap/overrides.yaml';
+const OVERRIDES = 'apps/web/prod-ap/overrides.yaml';
 const WORKS = /^HTTP\S+ 200 [^]*"peer"/;
 const SERVICE_URL = 'https://shop.ap.example.com';
 
@@ -87,6 +87,7 @@ step('sidecar: the container beside the agent reads the memberlist on localhost'
   await web.follow('Add the agent', 'muster invite');
   await web.follow('Add the agent', 'create secret');
   web.edit('Add the agent');
+  await web.follow('Add the agent', 'preflight');
   await web.apply();
   node.assignLoadBalancer('shop', 'muster-agent', LOAD_BALANCER);
   expect(await web.follow('Add the agent', 'get service')).toContain(LOAD_BALANCER);
@@ -114,7 +115,7 @@ step('sidecar: the consumer prints the usable services', async () => {
 step('overrides: a label changes, and nothing restarts', async () => {
   const before = await web.pods();
   await admin.run(`sed -i 's/env: prod/env: canary/' ${OVERRIDES}`);
-  await web.follow('Change labels and other settings', '--print-config');
+  await web.follow('Add the agent', 'preflight');
   await web.apply();
   await peerShows('the new label', ({ state }) => state.labels['env'] === 'canary');
   expect(await web.pods()).toEqual(before);
@@ -192,7 +193,7 @@ step('state: an alert fires while it cannot be stored, and it is stored afterwar
 
 step('overrides: new pods run with a typo, and keep the published labels and service', async () => {
   await admin.run(`sed -i s/labels:/lables:/ ${OVERRIDES}`);
-  await expect(web.follow('Change labels and other settings', '--print-config')).rejects.toThrow(/lables/);
+  await expect(web.follow('Add the agent', 'preflight')).rejects.toThrow(/lables/);
   await web.apply();
   await web.restart();
   await web.responds(WORKS);
@@ -315,7 +316,7 @@ async function expectRemoved(): Promise<void> {
 }
 
 step('sidecar: its removal restores the Deployment', async () => {
-  admin.write('clusters/prod-ap/kustomization.yaml', 'namespace: shop\nresources: [server.yaml]');
+  admin.write('apps/web/prod-ap/kustomization.yaml', 'namespace: shop\nresources: [server.yaml]');
   await web.follow('Add the agent', '--kustomize');
   await expectRemoved();
 });

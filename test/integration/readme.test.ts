@@ -66,7 +66,7 @@ test('README: CI runs all other commands, those of Docker and kubectl with Kuber
     'docker build',
     'kubectl create namespace shop',
     'kubectl create secret generic muster-agent',
-    'kubectl apply',
+    'kubectl kustomize . | npx muster preflight -',
   ]);
   const ci = await readFile('.ci/run', 'utf8');
   expect(ci).toMatch(/^ +npm ci$/m);

@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { isDeepStrictEqual } from 'node:util';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { codeBlock } from '../cluster/lab/manual.ts';
 import { editSettings } from '../cluster/lab/settings.ts';
@@ -10,9 +11,10 @@ import { ApiServer } from './api-server.ts';
 // The variants of deploy/sidecar, from the text of the docs. test/cluster runs the sidecar in real pods.
 
 const PAGE = 'guides/sidecar.md';
+const HELM_PAGE = 'guides/sidecar-with-helm.md';
 const REFERENCE = 'reference/sidecar.md';
 const PREPARE = 'Prepare the image, the mesh and a server';
-const CLUSTER = 'clusters/prod-ap';
+const CLUSTER = 'apps/web/prod-ap';
 const BUILD = `kubectl kustomize ${CLUSTER}`;
 const UNLABELLED = 'helm template web ./web-chart';
 
@@ -25,8 +27,12 @@ interface Manifest {
 let server: ApiServer;
 let folder: string;
 
-const run = async (script: string) =>
-  (await server.run('bash', '-euo', 'pipefail', '-c', `cd ${folder}\n${script}`)).stdout;
+async function run(script: string): Promise<string> {
+  const npx = `npx() { shift; ${resolve('dist/src/cli/main.js')} "$@"; }`;
+  const prelude = `cd ${folder}; export HELM_DATA_HOME=$PWD/helm; ${npx}`;
+  return (await server.run('bash', '-euo', 'pipefail', '-c', `${prelude}\n${script}`)).stdout;
+}
+
 const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
 const withOwnImage = (text: string) => text.replace(/\S+ # your image/, 'own.example.com/muster');
 const edit = (heading: string, page = PAGE) => editSettings({ folder, write }, page, heading, withOwnImage);
@@ -157,14 +163,17 @@ test('component: a patch of all Services cannot expose the headless one, and a n
 });
 
 test.each([
-  ['"true"', { runAsNonRoot: true }],
-  ['root-pod', { runAsNonRoot: true, runAsUser: 65_532 }],
-])('Flux: the post-renderer adds the agent to a workload with the label %s', async (label, securityContext) => {
+  ['"true"', 'flux', { startupProbe: {} }],
+  ['root-pod', 'flux', { securityContext: { runAsNonRoot: true, runAsUser: 65_532 } }],
+  ['"true"', 'flux, ../muster/service-mesh', { lifecycle: { postStart: {} } }],
+])('Flux: a workload with the label %s gets the agent from the components %s', async (label, components, agent) => {
   write(
     `${CLUSTER}/server.yaml`,
     stringify({ apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } }),
   );
-  editSettings({ folder, write }, PAGE, 'Flux', (text) => withOwnImage(text).replace('"true" } }', `${label} } }`));
+  editSettings({ folder, write }, HELM_PAGE, 'Flux', (text) =>
+    withOwnImage(text).replace('flux]', `${components}]`).replace('"true" } }', `${label} } }`),
+  );
   const objects = await objectsOf(BUILD);
   expect(objects.map(({ metadata }) => metadata.name)).toEqual(
     expect.arrayContaining(['muster-agent-state', 'muster-agent-pods']),
@@ -173,13 +182,102 @@ test.each([
   // Flux's helm-controller makes this kustomization of a post-renderer.
   const [renderer] = objects.flatMap(({ spec }) => spec?.postRenderers ?? []);
   write('kustomization.yaml', stringify({ resources: ['chart.yaml'], ...renderer?.kustomize }));
-  expect(await withAgent(`${UNLABELLED} > chart.yaml && kubectl kustomize`)).toMatchObject([
-    web({ securityContext, env }),
-  ]);
+  const workloads = await withAgent(`${UNLABELLED} > chart.yaml && kubectl kustomize`);
+  expect(workloads).toMatchObject([web({ ...agent, env })]);
+  expect(/startupProbe|livenessProbe/.test(JSON.stringify(workloads))).toBe(components === 'flux');
+});
+
+test('service-mesh: the agent has a hook in place of its probes, and the server keeps its own', async () => {
+  edit('Istio and Linkerd', REFERENCE);
+  const workloads = await withAgent(BUILD);
+  expect(workloads).toMatchObject([web({ lifecycle: { postStart: {} } })]);
+  expect(JSON.stringify(workloads).match(/\w+Probe/g)).toEqual(['readinessProbe']);
+});
+
+test('component: it changes nothing in a workload that already has the agent', async () => {
+  const [once] = (await objectsOf(BUILD)).filter(({ kind }) => kind === 'Deployment');
+  write(`${CLUSTER}/server.yaml`, stringify(once));
+  expect(await objectsOf(BUILD)).toContainEqual(once);
+});
+
+test('load balancer: the patch for AWS is valid, and reaches only the load balancer', async () => {
+  edit("The sidecar's load balancer", 'guides/load-balancers.md');
+  const classes = await run(`${BUILD} | kubectl create --dry-run=server -f - -o jsonpath={.spec.loadBalancerClass}`);
+  expect(classes).toBe('service.k8s.aws/nlb');
+});
+
+test('kubectl patch: undoing it restores the workload', async () => {
+  const follow = async (heading: string) => run(codeBlock(REFERENCE, heading, 'sh').replaceAll('shop', 'undone'));
+  const spec = async () => run('kubectl get deployment web --namespace undone --output jsonpath={.spec}');
+  await run('kubectl create namespace undone; kubectl apply -n undone -f deploy/sidecar/sample-server.yaml');
+  const before = await spec();
+  await follow('Use kubectl patch');
+  expect(await spec()).toContain('muster-account');
+  await follow('Undo the patch');
+  expect(await spec()).toBe(before);
+});
+
+describe('the post-renderer', () => {
+  const file = `${CLUSTER}/kustomization.yaml`;
+  const render = `apps/web/muster/helm/run ${CLUSTER}`;
+  beforeEach(async () => {
+    await run(`sed -i '/^namespace:/d; /^resources:/d; /server.yaml/d' ${file}`);
+    edit('Plain Helm', HELM_PAGE);
+  });
+
+  test.each(['helm3', 'helm4'])(
+    '%s: forgetting it removes only the agent, and a rollback restores that',
+    async (helm) => {
+      const path = `PATH=$(${resolve('scripts/install-kubernetes.sh')} ${helm}):$PATH`;
+      const renderer = helm === 'helm3' ? 'apps/web/muster/helm/run' : 'muster';
+      const follow = async (containing: string) => {
+        const block = codeBlock(HELM_PAGE, 'Plain Helm', 'sh', containing).replaceAll('shop', helm);
+        await run(`${path}\n${block.replace('--post-renderer muster', `--post-renderer ${renderer}`)}`);
+      };
+      const get = async (what: string, field: string) => run(`kubectl get -n ${helm} ${what} -o 'jsonpath={${field}}'`);
+      const agent = async () => get('deployment/web', '..initContainers[*].name');
+      await run(`kubectl create namespace ${helm}; ln -sfn ${resolve('test/cluster/lab/proxy-chart')} web-chart`);
+      await follow('preflight');
+      if (helm === 'helm4') await follow('plugin install');
+      await follow('helm upgrade');
+      expect(await agent()).toBe('muster');
+      const ids = await get(`--kustomize ${CLUSTER}`, '.items[*].metadata.uid');
+
+      await run(`${path}; helm upgrade web ./web-chart --namespace ${helm} --values values.yaml`);
+      expect(await agent()).toBe('');
+      await follow('rollback');
+      expect(await agent()).toBe('muster');
+      expect(await get(`--kustomize ${CLUSTER}`, '.items[*].metadata.uid')).toBe(ids);
+    },
+  );
+
+  test("it prints exactly the chart's objects, also with a label and a Secret from the folder", async () => {
+    edit('The post-renderer for Helm', REFERENCE);
+    await run(`echo 'secretGenerator: [{ name: cache, options: { disableNameSuffixHash: true } }]' >> ${file}`);
+    const [before, after] = [await objectsOf(UNLABELLED), await objectsOf(`${UNLABELLED} | ${render}`)];
+    expect(after).toHaveLength(before.length);
+    const changed = after.filter((object) => !before.some((each) => isDeepStrictEqual(each, object)));
+    expect(changed).toMatchObject([web()]);
+    expect(JSON.stringify(changed)).toContain('"muster.internal/siblings-service":"muster-agent-pods"');
+  });
+
+  test.each([
+    ['a namespace', `echo 'namespace: shop' >> ${file}`, 'remove namespace'],
+    ['a prefix', `echo 'namePrefix: eu-' >> ${file}`, 'remove namespace'],
+    ['a folder that is no component', `sed -i /^kind:/d ${file}`, "expected kind 'Component'"],
+    ['a missing kustomization', `rm ${file}`, 'does not exist'],
+    ['a chart without the label', 'echo > values.yaml', 'no workload got the agent'],
+  ])('it refuses %s, and leaves no file behind', async (_what, mistake, message) => {
+    const rendering = run(
+      `${mistake}; mkdir tmp; ${UNLABELLED} -f values.yaml > chart.yaml; TMPDIR=$PWD/tmp ${render} < chart.yaml`,
+    );
+    await expect(rendering).rejects.toMatchObject({ stdout: '', stderr: expect.stringContaining(message) });
+    expect(await run('ls -A tmp')).toBe('');
+  });
 });
 
 test('Argo CD: Kustomize renders the chart, and adds the agent', async () => {
-  edit('Argo CD');
+  edit('Argo CD', HELM_PAGE);
   // Kustomize downloads no chart that it finds here.
   await run(`mkdir -p ${CLUSTER}/charts/web-chart-1.0.0 && cp -RL web-chart ${CLUSTER}/charts/web-chart-1.0.0`);
   const helm = `$(${resolve('scripts/install-kubernetes.sh')} helm3)/helm`;
@@ -189,7 +287,7 @@ test('Argo CD: Kustomize renders the chart, and adds the agent', async () => {
 test('patch.yaml works in a kustomization once it has a kind and a name', async () => {
   const head = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }\n';
   write('patch.yaml', `${head}${readFileSync('deploy/sidecar/patch.yaml', 'utf8').replace('registry.', 'own.')}`);
-  const resources = [`${CLUSTER}/server.yaml`, 'clusters/muster/objects.yaml'];
+  const resources = [`${CLUSTER}/server.yaml`, 'apps/web/muster/objects.yaml'];
   write('kustomization.yaml', stringify({ resources, patches: [{ path: 'patch.yaml' }] }));
   expect(await withAgent('kubectl kustomize')).toMatchObject([web()]);
 });
@@ -197,7 +295,7 @@ test('patch.yaml works in a kustomization once it has a kind and a name', async 
 test('README: its files and commands give the sample server an agent with the built image, its Secret and its overrides', async () => {
   const readme = readFileSync('README.md', 'utf8').replaceAll(/(?<=namespace:? )shop/g, 'readme');
   for (const [content, name = ''] of readme.matchAll(/^# (\w+\.yaml)\n[^`]*/gm)) write(name, content);
-  write('eu.yaml', 'nodeId: prod-eu');
+  await run(`export HOME=$PWD\n${readme.match(/^npx muster (?:init|invite) .*/gm)?.join('\n')}`);
   // Kustomize follows no link to a file outside its folder.
   await run(`rm deploy; cp -R ${resolve('deploy')} .\n${readme.match(/^kubectl .*/gm)?.join('\n')}`);
   const pod = async (path: string) =>

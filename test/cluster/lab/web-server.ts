@@ -31,8 +31,8 @@ export class WebServer {
   }
 
   /** Writes the files that the guide shows below a heading. */
-  edit(heading: string): void {
-    editSettings(this.#admin, SIDECAR_PAGE, heading, (block) => this.#adapted(block));
+  edit(heading: string, page = SIDECAR_PAGE): void {
+    editSettings(this.#admin, page, heading, (block) => this.#adapted(block));
   }
 
   async kubectl(args: string): Promise<string> {
@@ -41,16 +41,24 @@ export class WebServer {
 
   /** Installs the server with Helm, starts the client, and takes the guide's preparations. */
   async prepare(helmFlags = '', label = 'true'): Promise<void> {
+    const { id, namespace } = this.#names;
+    await this.install('web-chart', helmFlags);
+    await this.#admin.run(`
+      helm template web ./web-chart --namespace ${namespace} ${helmFlags} \
+        --set-json 'deploymentLabels={"muster.internal/sidecar":"${label}"}' > apps/web/${id}/server.yaml`);
+  }
+
+  /** Like {@link prepare} for any chart in this folder, but writes no server.yaml. */
+  async install(chart: string, helmFlags: string): Promise<void> {
     const { namespace } = this.#names;
     await this.#admin.run(`
-      ln -s ${resolve('test/cluster/lab/web-chart')} web-chart
+      ln -s ${resolve('test/cluster/lab', chart)} web-chart
       helm install web ./web-chart --namespace ${namespace} --create-namespace ${helmFlags}
       ${this.documented(PREPARE, 'muster init')}
-      ${this.documented(PREPARE, 'mkdir')}
-      ${this.documented(PREPARE, 'helm template').replace("=true'", `=${label}' ${helmFlags}`)}`);
+      ${this.documented(PREPARE, 'mkdir')}`);
     const address = await this.kubectl('get service web --output jsonpath={.spec.clusterIP}');
-    const request = `timeout 20 wget -qO- http://${address}/healthz`;
-    const loop = `until ${request} 2>/dev/null; do usleep 200000; done; while usleep 200000; do (${request} || date) & done`;
+    const request = `timeout 20 wget -qO /dev/null http://${address}/healthz && echo ok`;
+    const loop = `until (${request}) 2>/dev/null; do usleep 200000; done; while usleep 200000; do (${request} || date) & done`;
     await this.kubectl(`rollout status ${this.#names.workload}`);
     await this.kubectl(`run client --image registry.example.com/busybox:1 --restart Never -- sh -c '${loop}'`);
     await this.#admin.until(`kubectl logs client --namespace ${namespace}`, /ok/);
