@@ -65,6 +65,10 @@ gossip:
     # or all addresses of a service record.
     - dns+srv://_gossip._tcp.muster.example.com
 
+  # With fixed, the agent contacts `factor` random peers in every cycle, and waits for the thresholds.
+  # Default: adaptive, which sends less and finds failures sooner. Agents of both schedules can share a mesh.
+  schedule: adaptive
+
   # Peers to which each change is relayed, and random peers contacted per cycle while a member is failing, 1 to 100.
   # Default: 3; sensible: 2 to 6. A higher value spreads changes faster, and costs more traffic.
   factor: 3

@@ -73,6 +73,7 @@ export function toGossipConfig(config: EffectiveConfig): GossipConfig {
     deadRetention: gossip.deadRetention,
     leftRetention: gossip.leftRetention,
     tombstoneTtl: millis(Math.max(gossip.deadRetention, gossip.leftRetention) + DAY),
+    ...(gossip.schedule === 'fixed' ? { fixedSchedule: true as const } : {}),
     ...(isReplica(config) ? { replicated: true as const } : {}),
     ...(config.rollingUpdate && !config.replicated ? { rollingUpdate: true as const } : {}),
     ...(relays.length > 0 ? { allowedRelays: relays } : {}),

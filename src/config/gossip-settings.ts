@@ -2,7 +2,7 @@ import { millis } from '../base/brands.ts';
 import { formatDuration } from '../base/duration.ts';
 import { isIdentityTemplate, STANDARD_IDENTITY } from '../base/node-identity.ts';
 import { DEFAULT_GOSSIP_CONFIG as GOSSIP } from '../gossip/contract/config.ts';
-import { duration, orNone, text, wholeNumber, YES_NO } from './kind.ts';
+import { choice, duration, orNone, text, wholeNumber, YES_NO } from './kind.ts';
 import { ADVERTISED, BIND, CERTIFICATES, PRIVATE_KEY, PROXY, TARGETS } from './kinds.ts';
 import type { SettingTable } from './setting.ts';
 
@@ -87,6 +87,15 @@ export const GOSSIP_SETTINGS = {
       'Three nodes that rarely fail together are enough. They need not run yet, and this node may be one of them.',
     reloadable: ['agent'],
   },
+  'gossip.schedule': {
+    flag: '--gossip-schedule',
+    placeholder: 'schedule',
+    kind: choice(['adaptive', 'fixed']),
+    defaultText: 'adaptive',
+    summary:
+      'With fixed, the agent contacts --gossip-factor random peers in every cycle, and waits for the thresholds.',
+    advice: 'The adaptive schedule sends less and finds failures sooner. Agents of both can share a mesh.',
+  },
   'gossip.factor': {
     flag: '--gossip-factor',
     kind: wholeNumber(1, 100),
@@ -116,7 +125,7 @@ export const GOSSIP_SETTINGS = {
     defaultText: String(GOSSIP.stalenessThreshold),
     summary: 'Consecutive cycles without an answer until a peer is suspected.',
     advice:
-      'Sensible: 3 to 20. Each further cycle tolerates worse links and delays detection by one interval. Up to the default, 3 cycles suffice if other peers confirm each failure.',
+      'Sensible: 3 to 20. Each further cycle tolerates worse links and delays detection by one interval. With the adaptive schedule and up to the default, 3 cycles suffice if other peers confirm each failure.',
   },
   'gossip.deadThreshold': {
     flag: '--dead-threshold',
@@ -125,7 +134,7 @@ export const GOSSIP_SETTINGS = {
     defaultText: String(GOSSIP.deadThreshold),
     summary: 'Consecutive cycles without an answer until a peer is dead. Must be greater than the staleness threshold.',
     advice:
-      'Sensible: twice the staleness threshold. The difference between the two, in intervals, is the suspicion timeout. If other peers confirm each failure, about 5.5 cycles suffice, but at least 5.4 s. Raise a threshold or the difference above its default to turn that off and tolerate longer pauses.',
+      'Sensible: twice the staleness threshold. The difference between the two, in intervals, is the suspicion timeout. With the adaptive schedule, if other peers confirm each failure, about 5.5 cycles suffice, but at least 5.4 s. Raise a threshold or the difference above its default to turn that off and tolerate longer pauses.',
   },
   'gossip.deadRetention': {
     flag: '--dead-retention',

@@ -23,6 +23,7 @@ const RELAY_EVERY = 10;
  *
  * It contacts `gossipFactor` random peers in each of these cases:
  *
+ * - It has the fixed schedule.
  * - A contact of the last cycle is still unanswered.
  * - No peer contacts it. It may have to refute a suspicion that it has not heard of.
  * - A member has died within the last minute. So the mesh learns of its return sooner.
@@ -164,6 +165,7 @@ export class Contacts {
     const { walk, routes } = this.#table;
     if (routes.isOutbound) return this.#dueRelays();
     if (config.randomContacts > 0) return walk.draw(config.randomContacts);
+    if (config.fixedSchedule) return this.#draw();
     // Perhaps it has to refute a suspicion, even if it is overloaded.
     const isForgotten = cycle - this.#metIn > CONTACT_EVERY;
     if (isForgotten && !this.#context.isOverloaded) return this.#draw();

@@ -175,11 +175,12 @@ export class FailureDetector {
     // The firewall of a node that is heard from but reaches nobody may refuse its connections.
     const refusalsCount = this.cyclesUnsynced <= 1 || !heardFromPeer;
     const missed = this.#context.isOverloaded ? OVERLOADED_WEIGHT : 1;
+    const refused = this.#context.config.fixedSchedule ? 1 : REFUSED_WEIGHT;
     for (const peer of this.#watched.values()) {
       const { id, evidence } = peer;
       if (!heardFromPeer) evidence.dropOutage();
       if (evidence.pending === 0) continue;
-      evidence.settle(refusalsCount && evidence.refusal === 'telling' ? REFUSED_WEIGHT : missed, !heardFromPeer);
+      evidence.settle(refusalsCount && evidence.refusal === 'telling' ? refused : missed, !heardFromPeer);
       this.decide(peer, {
         kind: 'cycleEnded',
         heardFromPeer,

@@ -84,8 +84,9 @@ export function timeToFind(config: GossipConfig): number {
   return (config.stalenessThreshold - 1) * config.gossipInterval;
 }
 
-/** False if a threshold or the suspicion timeout is above its default: the operator has asked for more patience. */
+/** False if the operator has asked for more patience: the fixed schedule, or a higher threshold or suspicion timeout. */
 export function hasEarlyVerdicts({ config, rules }: Pick<Context, 'config' | 'rules'>): boolean {
+  if (config.fixedSchedule) return false;
   const { stalenessThreshold, deadThreshold } = config;
   const standard = DEFAULT_GOSSIP_CONFIG;
   const isTimeoutLonger = deadThreshold - stalenessThreshold > standard.deadThreshold - standard.stalenessThreshold;

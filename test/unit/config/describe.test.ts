@@ -24,6 +24,7 @@ describe('the table of settings', () => {
       '--gossip-tls-identity MUSTER_GOSSIP_TLS_IDENTITY gossip.tls.identity',
       '--gossip-insecure MUSTER_GOSSIP_INSECURE gossip.insecure',
       '--join MUSTER_JOIN gossip.bootstrapPeers',
+      '--gossip-schedule MUSTER_GOSSIP_SCHEDULE gossip.schedule',
       '--gossip-factor MUSTER_GOSSIP_FACTOR gossip.factor',
       '--gossip-interval MUSTER_GOSSIP_INTERVAL gossip.interval',
       '--rpc-timeout MUSTER_RPC_TIMEOUT gossip.rpcTimeout',

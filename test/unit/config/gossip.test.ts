@@ -60,3 +60,12 @@ describe('the certificates of the gossip server', () => {
     expect(line).toBe('--gossip-tls-key: must be the path of a file in PEM, or its content, got "several lines"');
   });
 });
+
+it('--gossip-schedule fixed keeps all other settings and rules of the core', () => {
+  const adaptive = toGossipConfig(configOf({}));
+  expect(adaptive).not.toHaveProperty('fixedSchedule');
+  expect(toGossipConfig(configOf({ flags: { gossipSchedule: 'fixed' } }))).toEqual({
+    ...adaptive,
+    fixedSchedule: true,
+  });
+});

@@ -42,6 +42,7 @@ const TEXTS: Readonly<Record<Exclude<SettingKey, 'relays'>, fc.Arbitrary<string>
   'gossip.tls.identity': fc.constantFrom('spiffe://corp.example/cluster/{id}', 'spiffe://{mesh}/{id}'),
   'gossip.insecure': fc.constant('true'),
   'gossip.bootstrapPeers': fc.array(target, { minLength: 1, maxLength: 5 }).map((targets) => targets.join(',')),
+  'gossip.schedule': fc.constantFrom('adaptive', 'fixed'),
   'gossip.factor': between(1, 100),
   'gossip.interval': durationBetween(50, 300_000),
   'gossip.rpcTimeout': durationBetween(10, 300_000),

@@ -28,6 +28,7 @@ describe('defaults', () => {
         tls: { identity: 'spiffe://{mesh}/node/{id}' },
         insecure: false,
         bootstrapPeers: [],
+        schedule: 'adaptive',
         factor: 3,
         interval: 1_000,
         rpcTimeout: 900,
