@@ -41,6 +41,8 @@ export interface WorldOptions {
   readonly hasRelays?: boolean;
   /** The keys that each host has at first. Default: none. */
   readonly policyKeys?: readonly string[];
+  /** Whether the node that starts on a host gets the fixed schedule. Default: as in `config`. */
+  readonly hasFixedSchedule?: (host: Host) => boolean;
 }
 
 export interface HostOptions {
@@ -259,7 +261,7 @@ export class World {
     const config = host.isReplica ? replicaConfig(host, this.config) : this.config;
     const core = new GossipCore({
       ...setup,
-      config,
+      config: this.#options.hasFixedSchedule?.(host) === true ? { ...config, fixedSchedule: true } : config,
       metadataRules: METADATA_RULES,
       policyKeys: host.policyKeys,
       identity: { ...identityOf(host), signable: this.signatures && VALIDITY },

@@ -20,6 +20,8 @@ export interface CaseRange {
   readonly directives?: 'always' | 'sometimes';
   /** Whether the members are pods behind load balancers. `sometimes` is a third of the cases. Default: never. */
   readonly sidecars?: 'always' | 'sometimes';
+  /** Whether all or some nodes have the fixed schedule. `sometimes` is a third of the cases. Default: never. */
+  readonly fixedSchedule?: 'always' | 'sometimes';
 }
 
 /** The mix of `muster sim fuzz`. */
@@ -28,6 +30,7 @@ export const ALL_KINDS = {
   replicas: true,
   directives: 'sometimes',
   sidecars: 'sometimes',
+  fixedSchedule: 'sometimes',
 } as const;
 
 interface Paced {
@@ -51,6 +54,15 @@ const beginnings = fc.constantFrom(0, 3_000, 8_000, 8_000);
 
 /** Complete cases. The smallest is a mesh with the minimum number of nodes in one data centre and no faults. */
 export function cases(range: CaseRange): fc.Arbitrary<FuzzCase> {
+  if (range.fixedSchedule === undefined) return adaptiveCases(range);
+  const schedules = fc.oneof(
+    { weight: range.fixedSchedule === 'always' ? 0 : 2, arbitrary: fc.constant({}) },
+    { weight: 1, arbitrary: fc.record({ schedule: fc.constantFrom('fixed', 'mixed') }) },
+  );
+  return fc.tuple(adaptiveCases(range), schedules).map(([mesh, schedule]) => Object.assign({}, mesh, schedule));
+}
+
+function adaptiveCases(range: CaseRange): fc.Arbitrary<FuzzCase> {
   if (range.sidecars === undefined) return agentCases(range);
   const sidecars = sidecarCases(range.least, range.most);
   if (range.sidecars === 'always') return sidecars;

@@ -24,5 +24,7 @@ export interface FuzzCase {
   readonly noRelay?: number;
   /** Whether the members have certificates. */
   readonly signed?: boolean;
+  /** With `mixed`, a node draws its schedule at each start. Default: all have the adaptive one. */
+  readonly schedule?: 'fixed' | 'mixed';
   readonly actions: readonly Timed[];
 }

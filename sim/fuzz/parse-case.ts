@@ -65,6 +65,7 @@ const fuzzCases: z.ZodType<FuzzCase> = z.strictObject({
   outbound: z.int().min(0).exactOptional(),
   noRelay: z.int().min(0).exactOptional(),
   signed: z.boolean().exactOptional(),
+  schedule: z.enum(['fixed', 'mixed']).exactOptional(),
   actions: z.array(z.strictObject({ at: time, action: actions })),
 });
 

@@ -84,15 +84,17 @@ function worldOf(fuzzCase: FuzzCase, wire: boolean): World {
     ...(fuzzCase.signed === true ? { signed: true } : {}),
   };
   const transport = wire ? wireTransport : directTransport;
+  const chance = seededRandom(fuzzCase.seed ^ HOSTS);
+  const { schedule } = fuzzCase;
   const world = new World({
     seed: fuzzCase.seed,
     config,
     latency,
     transport,
+    hasFixedSchedule: ({ isOld }) => !isOld && (schedule === 'mixed' ? chance.below(2) === 0 : schedule === 'fixed'),
     hasRelays: fuzzCase.outbound !== undefined,
     policyKeys: fuzzCase.actions.some(({ action }) => action.kind === 'publish') ? ['a'] : [],
   });
-  const chance = seededRandom(fuzzCase.seed ^ HOSTS);
   const join = Array.from({ length: Math.min(fuzzCase.bootstraps, fuzzCase.nodes) }, (_, index) => `n${index}:7946`);
   join.push(...(fuzzCase.join ?? []).map(balancerAddress));
   for (let index = 0; index < fuzzCase.nodes; index += 1) {

@@ -8,6 +8,7 @@ export function tellCase(fuzzCase: FuzzCase): readonly string[] {
     `  ${nodes} nodes (${latency}), ${bootstraps} of them bootstrap nodes, started within ${startSpread} ms, clocks within ${drift} ppm,`,
     `  deadRetention ${deadRetention} ms, maxDeltaBytes ${maxDeltaBytes}, world seed ${seed}`,
     ...tellRoles(fuzzCase),
+    ...(fuzzCase.schedule === undefined ? [] : [`  gossip schedule: ${fuzzCase.schedule}`]),
     ...(fuzzCase.join === undefined ? [] : [`  pods join by the addresses of ${fuzzCase.join.join(' and ')}`]),
     ...actions.map(tellAction),
   ];

@@ -23,7 +23,7 @@ export type Settings = Partial<
   /** The deadline of a call. Default: the gossip interval. */
   readonly rpcTimeout?: Millis;
 };
-type SettingName = keyof Settings;
+type SettingName = Exclude<keyof Settings, 'fixedSchedule'>;
 
 const DAY = 86_400_000;
 const MAX_DELTA_BYTES = DEFAULT_GOSSIP_CONFIG.maxDeltaBytes;
@@ -57,6 +57,7 @@ const SETTING_NAMES = Object.keys(KINDS) as readonly SettingName[];
  */
 export function parseSetting(words: Words, notice: (text: string) => void): Settings {
   const word = words.take('the name of a setting');
+  if (word === 'fixedSchedule') return { fixedSchedule: true };
   if (word === 'leastContacts') {
     parseValue(words, word, wholeNumber(1, 100));
     notice('leastContacts is deprecated and has no effect: randomContacts sets the contacts of a cycle');
@@ -64,7 +65,7 @@ export function parseSetting(words: Words, notice: (text: string) => void): Sett
   }
   const name = SETTING_NAMES.find((candidate) => candidate === word);
   if (name === undefined) {
-    const like = nearest(word, SETTING_NAMES);
+    const like = nearest(word, [...SETTING_NAMES, 'fixedSchedule']);
     throw new Expected(`a setting of the protocol${like === undefined ? '' : ` (${like}?)`}`, word);
   }
   const value = parseValue(words, name, KINDS[name]);

@@ -1,3 +1,4 @@
+import type { Host } from '../../sim/engine/host.ts';
 import { LAN, type LatencyModel } from '../../sim/engine/latency.ts';
 import { directTransport, type Transport } from '../../sim/engine/transport.ts';
 import { type HostOptions, type Step, World } from '../../sim/engine/world.ts';
@@ -11,6 +12,7 @@ export interface TestWorld {
   readonly transport?: Transport;
   readonly rpcTimeout?: number;
   readonly hasRelays?: boolean;
+  readonly hasFixedSchedule?: (host: Host) => boolean;
   readonly policyKeys?: readonly string[];
 }
 

@@ -40,6 +40,13 @@ describe('simulations with random faults', () => {
     }
   });
 
+  it(`violate no invariant in 6 cases with fixed and mixed schedules (seed ${SEED})`, () => {
+    for (const fuzzCase of drawCases({ least: 3, most: 6, sidecars: 'sometimes', fixedSchedule: 'always' }, SEED, 6)) {
+      const { failure } = runCase(fuzzCase);
+      expect(failure, `replay: muster sim fuzz --case '${JSON.stringify(fuzzCase)}'`).toBeUndefined();
+    }
+  });
+
   it(`violate no invariant in 6 cases with the production codec (seed ${SEED})`, () => {
     for (const fuzzCase of drawCases({ least: 3, most: 10 }, SEED, 6)) {
       const { failure } = runCase(fuzzCase, { wire: true });
