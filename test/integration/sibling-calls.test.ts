@@ -2,10 +2,13 @@ import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { callSibling, SIBLING_PROTOCOL } from '../../src/node/siblings/protocol.ts';
+import { createMetrics } from '../../src/observability/metrics.ts';
 import type { SiblingRequest } from '../../src/pod/contract.ts';
 import { type Issued, makeCa, makeCertificate, makeNodeCertificate } from '../helpers/certificates.ts';
+import { eventually } from '../helpers/eventually.ts';
 import { localNode } from '../helpers/local-node.ts';
 import { openMeshTls } from '../helpers/mesh-tls.ts';
+import { MetricsText } from '../helpers/metrics-text.ts';
 import { closedAddress, reservePorts } from '../helpers/ports.ts';
 
 const RESPONSE = { instance: 'there', name: 'pods', isSettled: true, service: 'ready' } as const;
@@ -103,4 +106,18 @@ test('sibling calls: the port of an outbound replica serves no gossip, and may b
 test('sibling calls: without the setting, a replica takes none, and an outbound one opens no port', async () => {
   expect(await (await replica({})).call()).toMatchObject({ error: { kind: 'unsupported' } });
   expect(await (await replica({ outbound: true })).call()).toMatchObject({ error: { kind: 'refused' } });
+});
+
+test('sibling calls: an outbound replica that listens for them still serves its relay', async () => {
+  const flags = { gossipTlsCert: other.cert, gossipTlsKey: other.key, gossipTlsCa: ca.cert };
+  const metrics = createMetrics({ version: 'test', process: false });
+  const relay = localNode({ id: 'other', mesh: 'acme', flags, metrics });
+  await relay.start();
+  onTestFinished(async () => relay.stop());
+  await replica({ siblings: 'pods', outbound: true, join: [relay.address] });
+  const read = async () => new MetricsText(await metrics.registry.metrics());
+  const refusals = (text: MetricsText) => text.value('muster_handshake_failures_total', { reason: 'refused' });
+  const until = (text: MetricsText) => refusals(text) + text.value('muster_handshake_duration_seconds_count') > 0;
+  await eventually({ what: 'the relay has called its member', read, until });
+  expect(refusals(await read())).toBe(0);
 });

@@ -81,7 +81,7 @@ export class GossipListener {
   /** The node whose certificate a connection uses; undefined without TLS. */
   ownerOf(remote: string): NodeId | undefined {
     if (this.#options.tls === undefined) return undefined;
-    return this.#gate?.ownerOf(remote) ?? this.#relays.get(remote) ?? NOBODY;
+    return this.#relays.get(remote) ?? this.#gate?.ownerOf(remote) ?? NOBODY;
   }
 
   /** Takes a link that this node has opened, as if the relay had connected. */
