@@ -25,7 +25,8 @@ interface Seen {
   readonly knownAt: number;
   /** When it has last shown the member as DEAD. */
   downAt: number;
-  withdrawnAt: number;
+  /** When it has last held a record without `READY`. Undefined before the first with it: a stored one may be older. */
+  withdrawnAt?: number;
 }
 
 /**
@@ -56,11 +57,14 @@ class ServiceEnds implements Checker {
     this.#seen.set(life, seen);
     for (const id of this.#history.served) {
       if (!seen.has(id) && life.deliveries.of(id) !== undefined)
-        seen.set(id, { knownAt: at, downAt: Number.NEGATIVE_INFINITY, withdrawnAt: Number.NEGATIVE_INFINITY });
+        seen.set(id, { knownAt: at, downAt: Number.NEGATIVE_INFINITY });
     }
     for (const { id, from } of changesOf(step)) {
       const member = seen.get(id);
-      if (from === 'DEAD' && member !== undefined) member.downAt = at;
+      const record = life.core.record(id);
+      if (member === undefined || record === undefined) continue;
+      if (from === 'DEAD') member.downAt = at;
+      if (PRECEDENCE_RULES.hasReadyService(record.metadata)) member.withdrawnAt ??= Number.NEGATIVE_INFINITY;
     }
   }
 
@@ -99,7 +103,7 @@ class ServiceEnds implements Checker {
   /** Whether the observer has held a record without `READY` since the last server has gone. */
   #wasWithdrawn(observer: Host, id: NodeId, unready: number): boolean {
     const [{ now }, seen, record] = [this.#world, this.#seenBy(observer, id), observer.life?.core.record(id)];
-    if (seen === undefined || record === undefined || observer.id === id) return false;
+    if (seen?.withdrawnAt === undefined || record === undefined || observer.id === id) return false;
     if (!PRECEDENCE_RULES.hasReadyService(record.metadata)) seen.withdrawnAt = now;
     return now - seen.withdrawnAt < unready - NOTICED_WITHIN;
   }
