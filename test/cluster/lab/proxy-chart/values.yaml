@@ -1,4 +1,5 @@
 deploymentLabels: {}
-# The path of oauth2-proxy on the node. It is linked statically, so any image can run it.
+# The path of oauth2-proxy on the node, and any image that has glibc's loader for it.
 program: /usr/bin/oauth2-proxy
+image: registry.example.com/debian:12
 banner: first

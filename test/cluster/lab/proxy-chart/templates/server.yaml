@@ -13,7 +13,7 @@ spec:
       serviceAccountName: web
       containers:
         - name: web
-          image: registry.example.com/busybox:1
+          image: {{ .Values.image }}
           command:
             - /oauth2-proxy
             - --http-address=0.0.0.0:8080
