@@ -10,7 +10,9 @@ const INSIDE = new URL('./clusters/inside.ts', import.meta.url);
 
 const ROWS: readonly (readonly [keyof ClustersFigures, what: string, unit: string])[] = [
   ['idle', 'traffic of a pod at rest', 'B/s'],
-  ['rollout', 'traffic of a pod in a rollout of all clusters', 'B/s'],
+  ['rollout', 'traffic of a pod in a rollout of all clusters', 'kB'],
+  ['idleCalls', 'calls of a pod to its siblings at rest', 'B/s'],
+  ['rolloutCalls', 'calls of a pod to its siblings in the rollout', 'kB'],
   ['failed', 'all have dropped a cluster whose servers fail', 's'],
   ['lost', 'all have dropped a cluster whose pods are killed', 's'],
 ];
@@ -42,14 +44,10 @@ export const clusters: Bench = async ({
   }
   return ROWS.flatMap(([key, what, unit]): Figure[] => {
     const values = ours.map((figures) => figures[key]);
-    return rival === undefined
+    const others = theirs.map((figures) => figures[key]);
+    // A rival without calls between siblings gives no ratio for them.
+    return rival === undefined || others.includes(0)
       ? [{ what, unit, values }]
-      : pair(
-          what,
-          rival,
-          unit,
-          values,
-          theirs.map((figures) => figures[key]),
-        );
+      : pair(what, rival, unit, values, others);
   });
 };

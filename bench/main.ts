@@ -51,7 +51,7 @@ deploy takes --program. It installs Kubernetes and Helm as the tests do.
 open-tunnels takes --program and --rival (the main.js of another build).
 fleet takes --nodes (default 300; each run also has a tenth of them), --settle (quiet time before each step; default 10), --interval (default 10000)
 and --program. It needs kubectl.
-service takes --nodes (default 5), --settle (default 95), --idle (default 120) and --program.
+service takes --nodes (sites; default 5), --failures (default 40), --settle (default 60), --idle (default 60) and --program. It needs consul.
 sidecar takes --rival (the main.js of another build), --settle (default 15) and --program.
 sync takes --nodes (default 200), --idle (default 70) and --program.
 failures is the last part of mesh alone, with certificates. It takes the options of mesh; --settle is 3 by default.
@@ -69,6 +69,7 @@ const { values, positionals } = parseArgs({
     settle: { type: 'string' },
     idle: { type: 'string' },
     update: { type: 'string' },
+    failures: { type: 'string' },
     interval: { type: 'string' },
     rival: { type: 'string' },
     program: { type: 'string', default: 'dist/src/cli/main.js' },
@@ -78,7 +79,7 @@ const { values, positionals } = parseArgs({
 const names = positionals.length === 0 ? Object.keys(BENCHES) : positionals;
 const problems = [
   ...names.filter((name) => !(name in BENCHES)).map((name) => `there is no bench ${name}`),
-  ...(['runs', 'nodes', 'crowd', 'settle', 'idle', 'update', 'interval'] as const)
+  ...(['runs', 'nodes', 'crowd', 'settle', 'idle', 'update', 'failures', 'interval'] as const)
     .filter((name) => values[name] !== undefined && !/^[1-9]\d{0,4}$/.test(values[name]))
     .map((name) => `--${name}: must be a whole number from 1 to 99999`),
   ...(values.crowd !== undefined && Number(values.crowd) > Number(values.nodes ?? 0) - 4
@@ -100,7 +101,10 @@ const problems = [
   ...(names.includes('fleet') && spawnSync('kubectl', ['version', '--client']).error !== undefined
     ? ['kubectl is not on the PATH: scripts/install-kubernetes.sh installs it']
     : []),
-  ...(['mesh', 'failures', 'clusters'].some((name) => names.includes(name)) ? ['nft', 'ss'] : [])
+  ...(names.includes('service') && spawnSync('/bin/sh', ['-c', 'command -v consul']).status !== 0
+    ? ['consul is not on the PATH: scripts/install-consul.sh installs it']
+    : []),
+  ...(['mesh', 'failures', 'clusters', 'service'].some((name) => names.includes(name)) ? ['nft', 'ss'] : [])
     .filter((tool) => spawnSync(tool, ['--version']).error !== undefined)
     .map((tool) => `${tool} is not on the PATH: install nftables and iproute2, and add /usr/sbin`),
 ];
@@ -127,6 +131,7 @@ async function runAll(): Promise<void> {
       ...(values.settle === undefined ? {} : { settle: Number(values.settle) }),
       ...(values.idle === undefined ? {} : { idle: Number(values.idle) }),
       ...(values.update === undefined ? {} : { update: Number(values.update) }),
+      ...(values.failures === undefined ? {} : { failures: Number(values.failures) }),
       ...(values.interval === undefined ? {} : { interval: Number(values.interval) }),
       ...(values.rival === undefined ? {} : { rival: values.rival }),
     });

@@ -1,16 +1,17 @@
-import { execFileSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { crash } from '../mesh/agent.ts';
 import { serveApart } from '../mesh/apart.ts';
 import { startAll } from '../mesh/running-mesh.ts';
-import { INTERNAL, musterPods, type Pod, type Pods, serfPods } from './pods.ts';
+import { musterPods } from './muster-pods.ts';
+import { MeshNetwork, startRouter } from './network.ts';
+import { type Pod, type Pods, serfPods } from './pods.ts';
 
 const PODS = 2;
 /** A new pod's server works after this time, and then the old pod stops, ms. */
 const SERVER_START_MS = 10_000;
 /** The clusters begin their rollouts this far apart, so that one machine can start their agents, ms. */
-const STAGGER_MS = 1_500;
-/** Between the rollout and the failures, ms. */
+const STAGGER_MS = 3_000;
+/** The traffic of a rollout includes this time after the last old pod has got its signal, ms. */
 const REST_MS = 10_000;
 
 export interface ClustersRequest {
@@ -21,14 +22,15 @@ export interface ClustersRequest {
   readonly idleMs: number;
 }
 
-export type ClustersFigures = Readonly<Record<'idle' | 'rollout' | 'failed' | 'lost', number>>;
+export type ClustersFigures = Readonly<
+  Record<'idle' | 'idleCalls' | 'rollout' | 'rolloutCalls' | 'failed' | 'lost', number>
+>;
 
 serveApart(async ({ program, clusters, settleMs, idleMs }: ClustersRequest): Promise<ClustersFigures> => {
-  const rule = `ip saddr != ${INTERNAL} ip daddr != ${INTERNAL} counter`;
-  execFileSync('nft', [
-    `add table ip bench; add chain ip bench out { type filter hook output priority 0; }; add rule ip bench out ${rule}`,
-  ]);
-  const pods = program === 'serf' ? serfPods() : await musterPods(program, clusters);
+  const pods =
+    program === 'serf'
+      ? serfPods()
+      : await musterPods(new MeshNetwork(0, clusters), await startRouter(), { program, isReplicated: true });
   const running = new Set<Pod>();
   await startAll(PODS * clusters, async (number) => {
     const pod = await pods.start(number % clusters, Math.floor(number / clusters));
@@ -37,11 +39,11 @@ serveApart(async ({ program, clusters, settleMs, idleMs }: ClustersRequest): Pro
   });
   await pods.untilFormed([...running]);
   await delay(settleMs);
-  const idle = await bytesPerSecond(async () => delay(idleMs));
-  const rollout = await bytesPerSecond(async () =>
-    Promise.all(Array.from({ length: clusters }, async (_, cluster) => rollOut(pods, running, cluster))),
-  );
-  await delay(REST_MS);
+  const idle = await pods.trafficDuring(async () => delay(idleMs));
+  const rollout = await pods.trafficDuring(async () => {
+    await Promise.all(Array.from({ length: clusters }, async (_, cluster) => rollOut(pods, running, cluster)));
+    await delay(REST_MS);
+  });
   await pods.untilFormed([...running]);
   const timeDrop = async (
     cluster: number,
@@ -55,8 +57,10 @@ serveApart(async ({ program, clusters, settleMs, idleMs }: ClustersRequest): Pro
     return (performance.now() - before) / 1_000;
   };
   return {
-    idle: idle / running.size,
-    rollout: rollout / running.size,
+    idle: idle.betweenClusters / running.size / (idleMs / 1_000),
+    idleCalls: idle.betweenPods / running.size / (idleMs / 1_000),
+    rollout: rollout.betweenClusters / running.size / 1_000,
+    rolloutCalls: rollout.betweenPods / running.size / 1_000,
     failed: await timeDrop(clusters - 1, 'failed', async (pod) => pod.setServer(false)),
     lost: await timeDrop(clusters - 2, 'lost', async ({ agent }) => crash(agent.process)),
   };
@@ -72,15 +76,4 @@ async function rollOut(pods: Pods, running: Set<Pod>, cluster: number): Promise<
     old.agent.leave();
     running.add(pod).delete(old);
   }
-}
-
-async function bytesPerSecond(during: () => Promise<unknown>): Promise<number> {
-  const [bytes, at] = [countedBytes(), performance.now()];
-  await during();
-  return (1_000 * (countedBytes() - bytes)) / (performance.now() - at);
-}
-
-/** The bytes of all IP packets between clusters. */
-function countedBytes(): number {
-  return Number(/bytes (\d+)/.exec(execFileSync('nft', ['list table ip bench'], { encoding: 'utf8' }))?.[1]);
 }

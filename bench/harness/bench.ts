@@ -14,6 +14,8 @@ export interface BenchOptions {
   readonly idle?: number;
   /** Seconds that updates of the mesh go on after those that are timed. */
   readonly update?: number;
+  /** How many failures of a server are timed in a run. */
+  readonly failures?: number;
   /** Gossip interval of the mesh, ms. */
   readonly interval?: number;
   /** What the mesh is compared with: `serf`, `plaintext` for Muster without certificates, or the file of another build. */

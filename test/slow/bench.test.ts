@@ -22,13 +22,28 @@ test('a benchmark prints its table and writes its values', async () => {
   });
 });
 
-test('the benchmarks of the sidecar and of its check give ratios', async () => {
-  const short = ['--runs', '1', '--nodes', '2', '--settle', '1', '--idle', '2', '--rival', 'dist/src/cli/main.js'];
-  const { stdout } = await run(process.execPath, [...BENCH, 'sidecar', 'service', ...short]);
+test('the benchmark of the sidecar gives ratios', async () => {
+  const short = ['--runs', '1', '--settle', '1', '--rival', 'dist/src/cli/main.js'];
+  const { stdout } = await run(process.execPath, [...BENCH, 'sidecar', ...short]);
   expect(stdout).toMatch(/^sidecar +from exec to ready +[1-9].* ms +1 +\d.* the rival/m);
   expect(stdout).toMatch(/^sidecar +private memory when idle +[1-9].* MiB +1 +\d.* the rival/m);
-  expect(stdout).toMatch(/^service +private memory with the check +[1-9].* MiB +1 +\d.* no service/m);
-  expect(stdout).toMatch(/^service +idle gossip with the check +[1-9]/m);
+});
+
+test('the benchmark of services sets each setup against Consul', async () => {
+  const { stdout: tools } = await run('bash', ['scripts/install-consul.sh']);
+  const env = { ...process.env, PATH: `${tools.trim()}:${process.env['PATH']}` };
+  const short = ['--runs', '1', '--nodes', '3', '--failures', '2', '--settle', '1', '--idle', '6'];
+  const { stdout } = await run(process.execPath, [...BENCH, 'service', ...short], { env });
+  for (const row of ['dropped, mean', 'long failure, mean', 'lost site is dropped', 'idle traffic of a site']) {
+    expect(stdout.match(new RegExp(`${row}: \\D+(?:0s)? +[0.]*[1-9].* Consul v\\d`, 'g')), row).toHaveLength(4);
+  }
+  expect(stdout).toMatch(/for one failure: two pods +[1-9]/);
+  expect(stdout).toMatch(/for one failure: one agent +0\.00 /);
+});
+
+test('the benchmark of services does not start without Consul', async () => {
+  const alone = run(process.execPath, [...BENCH, 'service'], { env: { PATH: '' } });
+  await expect(alone).rejects.toMatchObject({ code: 2, stderr: expect.stringContaining('consul is not on the PATH') });
 });
 
 test('the agent of the HTTP benchmark lists its members, all at an address on loopback', async () => {
@@ -76,6 +91,7 @@ test('the benchmark of clusters times a failed server, and counts the traffic of
     '2',
   ]);
   expect(stdout).toMatch(/^clusters +traffic of a pod in a rollout of all clusters +[1-9]/m);
+  expect(stdout).toMatch(/^clusters +calls of a pod to its siblings in the rollout +[1-9]/m);
   expect(stdout).toMatch(/^clusters +all have dropped a cluster whose servers fail +[1-9]/m);
 });
 

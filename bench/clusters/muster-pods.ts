@@ -1,0 +1,92 @@
+import { SERVICES_PATH } from '../../src/fleet/paths.ts';
+import { startHaproxy } from '../../test/helpers/haproxy.ts';
+import { asInTheImage, issue } from '../mesh/muster.ts';
+import type { MeshNetwork, Servers } from './network.ts';
+import { idsOf, type Pod, type Pods, SLOTS } from './pods.ts';
+import { readJson, secondsUntil, untilLogged } from './polling.ts';
+
+const GOSSIP_PORT = 7_946;
+const HTTP_PORT = 7_980;
+
+interface MusterPodsOptions {
+  /** The file of the command `muster`. */
+  readonly program: string;
+  readonly isReplicated: boolean;
+  /** Default: that of the program. */
+  readonly tolerance?: string | undefined;
+}
+
+/** Agents with certificates, and haproxy in front of each cluster. */
+export async function musterPods(
+  network: MeshNetwork,
+  servers: Servers,
+  { program, isReplicated, tolerance }: MusterPodsOptions,
+): Promise<Pods> {
+  const { clusters } = network;
+  const certificates = await issue(clusters.length);
+  const advertisedBy = (cluster: number): string => `${network.balancerOf(cluster)}:${GOSSIP_PORT}`;
+  const sections = clusters.flatMap((cluster) =>
+    [`listen c${cluster}`, `bind ${advertisedBy(cluster)}`].concat(
+      Array.from(
+        { length: SLOTS },
+        (_, slot) => `server p${slot} ${network.addressOf(cluster, slot)}:${GOSSIP_PORT} disabled`,
+      ),
+    ),
+  );
+  // Each pod keeps a connection to each cluster.
+  const haproxy = await startHaproxy(
+    {},
+    ['global', `maxconn ${2 * SLOTS * clusters.length ** 2}`, ...sections].join('\n'),
+  );
+  return {
+    async start(cluster, slot) {
+      const [id, backend, address] = [`node-${cluster}`, `c${cluster}/p${slot}`, network.addressOf(cluster, slot)];
+      const http = `${address}:${HTTP_PORT}`;
+      const command = [process.execPath, program, 'agent', '--join', advertisedBy(cluster === 0 ? 1 : 0)];
+      const child = await network.start(cluster, slot, command, {
+        ...asInTheImage(),
+        ...certificates.get(id),
+        ...(isReplicated && { MUSTER_REPLICATED: 'true', MUSTER_SIBLINGS: network.podsNameOf(cluster) }),
+        MUSTER_NODE_ID: id,
+        MUSTER_LOG_FORMAT: 'json',
+        MUSTER_GOSSIP_BIND: `0.0.0.0:${GOSSIP_PORT}`,
+        MUSTER_GOSSIP_ADVERTISE: advertisedBy(cluster),
+        MUSTER_HTTP_BIND: http,
+        // The reader is outside the pod, in a network that has no way in or out.
+        MUSTER_HTTP_INSECURE: 'true',
+        MUSTER_LABELS: `release=${Math.floor(slot / 2)}`,
+        MUSTER_SERVICE_URL: `https://${id}.example.com`,
+        MUSTER_SERVICE_CHECK_URL: servers.urlOf(address),
+        MUSTER_SERVICE_TOLERANCE: tolerance,
+      });
+      await untilLogged(child, '"msg":"ready"');
+      await haproxy.command(`enable server ${backend}`);
+      return {
+        cluster,
+        agent: { id, process: child, http, leave: () => child.kill('SIGTERM') },
+        setServer: async (works) => servers.set(address, works),
+        unlist: async () => void (await haproxy.command(`disable server ${backend}`)),
+      };
+    },
+    untilFormed: async (pods) => untilAllList(pods, pods, true),
+    untilDropped: async (pods, observers) => untilAllList(observers, pods, false),
+    trafficDuring: async (work) => network.trafficDuring(work),
+  };
+}
+
+/** The ids that a reader of `/services` gets in a pod; undefined without a list. */
+export async function servicesAt({ agent }: Pod): Promise<readonly string[] | undefined> {
+  return (await readJson<readonly { readonly id: string }[]>(`http://${agent.http}${SERVICES_PATH}`))?.map(
+    ({ id }) => id,
+  );
+}
+
+/** Asks one agent at a time, so that the polling takes little CPU time from the mesh. */
+async function untilAllList(observers: readonly Pod[], pods: readonly Pod[], isListed: boolean): Promise<void> {
+  for (const observer of observers) {
+    await secondsUntil(`${observer.agent.id} ${isListed ? 'lists' : 'drops'} ${idsOf(pods).join(', ')}`, async () => {
+      const listed = await servicesAt(observer);
+      return idsOf(pods).every((id) => listed?.includes(id) === isListed);
+    });
+  }
+}

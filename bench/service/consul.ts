@@ -1,0 +1,78 @@
+import { type ChildProcess, execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { promisify } from 'node:util';
+import { type MeshNetwork, SCRATCH, type Servers } from '../clusters/network.ts';
+import { readJson, untilLogged } from '../clusters/polling.ts';
+import type { Sites } from './sites.ts';
+
+/** Turns off the check for updates. */
+const ENV = { CHECKPOINT_DISABLE: '1' };
+
+const nameOf = (site: number): string => `site-${site}`;
+
+async function consul(...args: readonly string[]): Promise<string> {
+  const env = { PATH: process.env['PATH'], ...ENV };
+  return (await promisify(execFile)('consul', args, { cwd: SCRATCH, env })).stdout;
+}
+
+/** Such as `Consul v1.7.3`. */
+export async function consulVersion(): Promise<string> {
+  return (await consul('version')).split('\n')[0] ?? '';
+}
+
+/** Federated datacenters with TLS and encrypted gossip. Each has one Consul server, which also runs the check. */
+export async function consulSites(network: MeshNetwork, servers: Servers): Promise<Sites> {
+  const encrypt = randomBytes(32).toString('base64');
+  await consul('tls', 'ca', 'create');
+  const start = async (site: number): Promise<ChildProcess> => {
+    const [name, address] = [nameOf(site), network.addressOf(site, 0)];
+    await consul('tls', 'cert', 'create', '-server', '-dc', name);
+    const configuration = {
+      server: true,
+      bootstrap_expect: 1,
+      datacenter: name,
+      node_name: name,
+      data_dir: `${SCRATCH}/${name}`,
+      bind_addr: address,
+      client_addr: address,
+      ports: { dns: -1 },
+      disable_update_check: true,
+      retry_join_wan: [network.addressOf(site === 0 ? 1 : 0, 0)],
+      retry_interval_wan: '1s',
+      encrypt,
+      ca_file: `${SCRATCH}/consul-agent-ca.pem`,
+      cert_file: `${SCRATCH}/${name}-server-consul-0.pem`,
+      key_file: `${SCRATCH}/${name}-server-consul-0-key.pem`,
+      verify_incoming_rpc: true,
+      verify_outgoing: true,
+      verify_server_hostname: true,
+      service: { name, check: { http: servers.urlOf(address), interval: '2s' } },
+    };
+    const file = `${SCRATCH}/${name}.json`;
+    await writeFile(file, JSON.stringify(configuration));
+    const agent = await network.start(site, 0, ['consul', 'agent', '-config-file', file], ENV);
+    await untilLogged(agent, 'Synced service');
+    return agent;
+  };
+  const agents = await Promise.all(network.clusters.map(start));
+  const queries = `http://${network.addressOf(0, 0)}:8500/v1/query`;
+  for (const name of network.clusters.map(nameOf)) await prepareQuery(queries, name);
+  return {
+    agents,
+    async offers(site) {
+      const result = await readJson<{ readonly Nodes: readonly unknown[] | null }>(
+        `${queries}/${nameOf(site)}/execute`,
+      );
+      return result === undefined ? undefined : (result.Nodes ?? []).length > 0;
+    },
+  };
+}
+
+/** A prepared query is Consul's way to fail over to another datacenter. */
+async function prepareQuery(url: string, name: string): Promise<void> {
+  const query = { Name: name, Service: { Service: name, OnlyPassing: true, Failover: { Datacenters: [name] } } };
+  const response = await fetch(url, { method: 'POST', body: JSON.stringify(query) });
+  const body = await response.text();
+  if (!response.ok) throw new Error(`Consul has refused the query ${name}: ${body}`);
+}
