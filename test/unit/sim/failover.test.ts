@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Clusters } from '../../helpers/sim-clusters.ts';
 
-/** `MEASURE=100` runs so many seeds, and prints the times for docs/reliability.md. */
+/** `MEASURE=20` runs so many seeds, and prints the times for docs/reliability.md. */
 const MEASURE = process.env['MEASURE'];
 const SEEDS = Array.from({ length: Number(MEASURE ?? 3) }, (_, index) => index + 1);
 const PODS = ['app1', 'app2'];
@@ -77,10 +77,10 @@ describe('replicas at a tolerance of 0 s', () => {
     );
   });
 
-  it('end the service within 15 s after the last working pod is killed', () => {
+  it('end the service within 3 s after the last working pod is deleted by force', () => {
     expectTimes(
       0,
-      15,
+      3,
       (seed) => replicas(seed, 0).servers(['app1'], 'failing').settle().crash(['app2']).observe(20).listedUntil,
     );
   });
