@@ -46,6 +46,8 @@ export interface YamlOptions {
    * empty, and tags and typographic quotes are errors. Default: false.
    */
   readonly isOwnFormat?: boolean;
+  /** Values have the types of YAML 1.2 even after `%YAML 1.1`, so times and `no` stay texts. Default: false. */
+  readonly ignoresVersion?: boolean;
 }
 
 /** Lines and columns count from 1. The reason is safe to print. */
@@ -97,7 +99,12 @@ export function parseYamlWithProblems(
   }
   const stop = excess && located(excess);
   // The parser's own check of keys takes quadratic time, and the warnings that it prints quote values.
-  const composer = new Composer({ uniqueKeys: false, logLevel: 'error', resolveKnownTags: !isOwnFormat });
+  const composer = new Composer({
+    uniqueKeys: false,
+    logLevel: 'error',
+    resolveKnownTags: !isOwnFormat,
+    ...(options.ignoresVersion === true && { schema: 'core' }),
+  });
   const documents = withoutStackTraces(() => [...composer.compose(tokens, true, text.length)]) as [
     Document.Parsed,
     ...Document.Parsed[],

@@ -70,6 +70,21 @@ test('CA folder of a release: it renews and invites, and old and new certificate
   }
 });
 
+test('CA folder with an API endpoint: 0.4.0 invites the cluster, and leaves the endpoint in the list', {
+  timeout: RELEASE_BUILD_MS,
+}, async () => {
+  const colleague = programIn(await buildRelease('1905b571'));
+  const mesh = await InvitedMesh.init(colleague);
+  const invite = ['invite', 'eu', '--host', '127.0.0.1', '--dir', mesh.path('acme')];
+  const apiEndpoint = 'https://api.example.org';
+  await outputOf([...invite, '--api-endpoint', apiEndpoint]);
+  expect(await runMuster(invite, colleague)).toMatchObject({
+    code: 0,
+    stderr: expect.not.stringContaining('Endpoint'),
+  });
+  expect(parse(await outputOf(invite))).toMatchObject({ cluster: { apiEndpoint } });
+});
+
 test('CA folder with an outbound cluster: a release refuses to invite, and leaves the list as it is', async () => {
   const mesh = await InvitedMesh.init(released);
   await mesh.invite('eu', released);

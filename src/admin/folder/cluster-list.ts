@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type NodeId, nodeId } from '../../base/brands.ts';
-import { MAX_LABELS } from '../../base/metadata.ts';
+import { isWebUrl, MAX_LABELS } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { nearest, quote, short } from '../../base/text.ts';
 import { isPlaceholder, LABELS } from '../../config/kinds.ts';
@@ -44,6 +44,11 @@ export interface InvitedCluster {
   readonly relays?: readonly NodeId[];
   /** Those of `muster invite --label`. */
   readonly labels?: Readonly<Record<string, string>>;
+  /**
+   * That of `muster invite --api-endpoint`. Tokens are sent there, so the key is not `apiEndpoint`, which a list of
+   * 0.4.0 may have as a note of the user.
+   */
+  readonly publishedApiEndpoint?: string;
   /** Validity of the latest certificate. */
   readonly notBefore: string;
   readonly notAfter: string;
@@ -111,12 +116,15 @@ export const labelsShape = z
   .refine((labels) => labels.length <= MAX_LABELS)
   .transform((labels) => (labels.length > 0 ? Object.fromEntries(labels) : undefined));
 
+export const endpointShape = z.string().refine(isWebUrl);
+
 /** The keys whose invalid values leave the list valid. */
 export const LENIENT_KEYS: Readonly<Record<string, z.ZodType>> = {
   revoked: switchShape,
   policyKeys: policyKeysShape,
   labels: labelsShape,
   renewedAt: timeShape,
+  publishedApiEndpoint: endpointShape,
 };
 
 const clusterKeys = {
@@ -154,7 +162,9 @@ const clusterShape = z
     const policyKeys = policyKeysShape.safeParse(cluster['policyKeys']).data;
     const labels = labelsShape.safeParse(cluster['labels']).data;
     const renewedAt = timeShape.safeParse(cluster['renewedAt']).data;
-    const common = { id, notBefore, notAfter, ...given({ renewedAt, secretName, revoked, policyKeys, labels }) };
+    const publishedApiEndpoint = endpointShape.safeParse(cluster['publishedApiEndpoint']).data;
+    const optional = given({ renewedAt, secretName, revoked, policyKeys, labels, publishedApiEndpoint });
+    const common = { id, notBefore, notAfter, ...optional };
     if (outbound) {
       const misplaced = (['address', ...REACHABLE_KEYS] as const).find((key) => cluster[key] !== undefined);
       if (misplaced !== undefined) complain(misplaced, 'must not be set for an outbound cluster');

@@ -52,7 +52,8 @@ export function editClusterList(text: string, wanted: ClusterList, changed?: str
 
 /** Its syntax tree is garbage before the result is parsed. */
 function editedText(text: string, wanted: ClusterList, changed: string | undefined, keepsAliases: boolean): string {
-  const parsed = parseYaml(withPlainSpaces(text));
+  // As a time of YAML 1.1, `notAfter` would be printed without its zone.
+  const parsed = parseYaml(withPlainSpaces(text), { ignoresVersion: true });
   if (!parsed.ok) return text;
   const content = contentOf(parsed.value, { asText: true });
   const written = WRITTEN.safeParse(content.ok && content.value).data?.clusters ?? [];
@@ -114,7 +115,7 @@ function editCluster(
   written: Readonly<Record<string, unknown>>,
 ): void {
   const isUnread = (key: string): boolean => LENIENT_KEYS[key]?.nullish().safeParse(written[key]).success === false;
-  for (const key of ['address', 'secretName', 'renewedAt', ...OPTIONAL_KEYS] as const)
+  for (const key of ['address', 'secretName', 'renewedAt', 'publishedApiEndpoint', ...OPTIONAL_KEYS] as const)
     if (cluster[key] === undefined && !isUnread(key)) former.delete(key);
   if (cluster.revoked === undefined && /^true$/i.test(String(former.get('revoked')))) former.delete('revoked');
   const hasLabels = Boolean(written['labels']) && !isUnread('labels');

@@ -6,11 +6,11 @@ import { contentOf, lineOf, parseYaml } from '../../config/yaml.ts';
 import { hasStrictLimits, sizeExcess } from '../../config/yaml-size.ts';
 import type { AdminInvocation } from '../invocation.ts';
 import { namesOf } from '../names.ts';
-import { isLabel, labelsShape, listUpToMistake, policyKeysShape, switchShape } from './cluster-list.ts';
+import { endpointShape, isLabel, labelsShape, listUpToMistake, policyKeysShape, switchShape } from './cluster-list.ts';
 
 const MAX_WARNINGS = 10;
 /** A misspelling of any other key makes the list invalid. */
-const KEYS = ['revoked', 'secretName', 'policyKeys', 'labels'];
+const KEYS = ['revoked', 'secretName', 'policyKeys', 'labels', 'publishedApiEndpoint'];
 const OUTLINE = z.looseObject({ clusters: z.array(z.looseObject({}).catch({})).catch([]) });
 
 interface Slip {
@@ -63,6 +63,9 @@ function problemOf(key: string, value: unknown, cluster: Readonly<Record<string,
   }
   if (key === 'labels' && !labelsShape.safeParse(value).success) {
     return 'labels is ignored, because it is not a map of labels as Kubernetes allows them';
+  }
+  if (key === 'publishedApiEndpoint' && !endpointShape.safeParse(value).success) {
+    return 'publishedApiEndpoint is ignored, because it is not an http:// or https:// URL without credentials';
   }
   const unread = key === 'labels' ? Object.entries(value ?? {}).filter((label) => !isLabel(label)) : [];
   if (unread.length > 0) {

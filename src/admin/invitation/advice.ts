@@ -52,6 +52,21 @@ export function movedNotice(
   );
 }
 
+/**
+ * The notice of a change of the API endpoint that the user may not expect, as after an unset variable. Safe to print.
+ *
+ * @param inFile that of the file that the invitation replaces
+ */
+export function endpointNotice(
+  given: string | undefined,
+  listed: string | undefined,
+  inFile: string | undefined,
+): string | undefined {
+  if (given === '' && (listed ?? inFile) !== undefined) return 'removed the API endpoint';
+  if (given !== undefined || listed === undefined || (inFile ?? listed) === listed) return undefined;
+  return `the API endpoint is ${quote(listed)} again, as in clusters.yaml; change it with --api-endpoint`;
+}
+
 function updateCommand(id: string, dir: string | undefined): string {
   const folder = dir === undefined ? '' : ` --dir ${shellWord(dir)}`;
   return `muster invite ${id} --keep-keys${folder} --output ${id}.yaml`;

@@ -73,6 +73,8 @@ export interface InviteArguments extends GivenInvitation {
   /** Whether the cluster keeps its certificates and their private keys. */
   readonly keepsKeys: boolean;
   readonly labels: LabelChanges;
+  /** An empty text removes it, and undefined keeps that of the last invitation. */
+  readonly apiEndpoint: string | undefined;
   /** Whether it only warns where it would ask. */
   readonly isConfirmed: boolean;
 }

@@ -10,7 +10,7 @@ import { recordCertificates } from '../folder/recorded-certificates.ts';
 import { readRemoval } from '../folder/removals.ts';
 import { exposedKeysProblem, isInPublicValues, targetProblem } from '../folder/targets.ts';
 import type { AdminInvocation } from '../invocation.ts';
-import { bootstrapNotice, movedNotice } from './advice.ts';
+import { bootstrapNotice, endpointNotice, movedNotice } from './advice.ts';
 import { DEFAULT_SECRET_NAME, type InviteArguments } from './arguments.ts';
 import { bootstrapPeersOf } from './bootstrap-peers.ts';
 import type { InvitationKeys, KeyRequest } from './cluster-keys.ts';
@@ -26,7 +26,7 @@ import { changeOfKeys, offeredKeys } from './policy-keys.ts';
 import { readSharedValues } from './shared-values.ts';
 
 /** What an invitation may have written into the file of a removed cluster. A new cluster with its name must not inherit that. */
-const OF_REMOVED_CLUSTER = ['cluster.labels', 'cluster.authUrl', 'relays', 'noRelay'];
+const OF_REMOVED_CLUSTER = ['cluster.labels', 'cluster.apiEndpoint', 'cluster.authUrl', 'relays', 'noRelay'];
 
 export interface Invited {
   /** Its new entry in the list. */
@@ -101,7 +101,8 @@ async function addCluster(
   const invitation = completion.value;
   const before = withoutRevoked(list, id);
   const labels = changedLabels(former?.labels, given.labels);
-  const problem = nobodyToDialProblem(before, invitation) ?? labelsProblem(labels, invitation.outbound);
+  const apiEndpoint = given.apiEndpoint ?? former?.publishedApiEndpoint ?? '';
+  const problem = nobodyToDialProblem(before, invitation) ?? labelsProblem(labels, apiEndpoint, invitation.outbound);
   if (problem !== undefined) return err(problem);
   const removal = await readRemoval(folder, id);
   if (!removal.ok) return removal;
@@ -119,17 +120,24 @@ async function addCluster(
   });
   if (!found.ok) return found;
   const { keys: clusterKeys, listed, unrecorded } = found.value;
-  const entry = { id, ...listedReach(invitation), ...listed, ...(Object.keys(labels).length > 0 && { labels }) };
+  const entry = {
+    id,
+    ...listedReach(invitation),
+    ...listed,
+    ...(Object.keys(labels).length > 0 && { labels }),
+    ...(apiEndpoint !== '' && { publishedApiEndpoint: apiEndpoint }),
+  };
   const after = withoutRevoked(withCluster(list, entry), id);
   const policyKeys = offeredKeys(folderKeys, given);
   const peers = bootstrapPeersOf(after, entry);
-  const membership = { mesh, peers, notAfter: new Date(listed.notAfter), policyKeys, labels };
+  const membership = { mesh, peers, notAfter: new Date(listed.notAfter), policyKeys, labels, apiEndpoint };
   const fresh =
     clusterKeys && listed.secretName === undefined
       ? renderMemberConfig(invitation, membership, clusterKeys)
       : renderValues(invitation, { name: listed.secretName ?? DEFAULT_SECRET_NAME }, membership);
   const replaced = [
     ...(mayDropKeys ? ['policy.keys'] : []),
+    ...(given.apiEndpoint === '' ? ['cluster.apiEndpoint'] : []),
     ...given.labels.dropped.map((key) => `cluster.labels.${key}`),
     ...(former === undefined && removal.value !== undefined ? OF_REMOVED_CLUSTER : []),
   ];
@@ -162,6 +170,7 @@ async function addCluster(
     ...outboundNotices(before, after, invitation),
     keys.value.notice,
     ...labelNotices(given.labels, former?.labels, own?.labels),
+    endpointNotice(given.apiEndpoint, former?.publishedApiEndpoint, own?.apiEndpoint),
     ...(sharedNotices.length > 0 ? sharedNotices : [own?.notice]),
     movedNotice(before.clusters, entry, given.dir),
   ];

@@ -18,13 +18,13 @@ export function changedLabels(previous: Labels | undefined, { set, dropped }: La
 }
 
 /** An error message, safe to print, if an agent would refuse these labels together. */
-export function labelsProblem(labels: Labels, outbound: boolean): string | undefined {
+export function labelsProblem(labels: Labels, apiEndpoint: string, outbound: boolean): string | undefined {
   const all = LABELS.read(
     Object.entries(labels).map(([name, text]) => ({ at: '--label', name, text })),
     quote,
   );
   if (!all.ok) return all.error.map(formatProblem).join('; ');
-  const size = metadataSizeProblem({ apiEndpoint: '', labels }, { outbound });
+  const size = metadataSizeProblem({ apiEndpoint, labels }, { outbound });
   return size && `--label: ${size}`;
 }
 

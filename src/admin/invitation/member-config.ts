@@ -9,6 +9,10 @@ const AUTH_START = `# The auth server, which lets people sign in. "muster up" st
 auth:
   # usersFile: /etc/muster/users.yaml`;
 
+const ENDPOINT_EXAMPLE = `  # URL of the cluster's API server, published to all members.
+  # apiEndpoint: https://api.example.com:6443
+`;
+
 /** What an invited cluster gets from its mesh. */
 interface Membership {
   readonly mesh: string;
@@ -18,6 +22,8 @@ interface Membership {
   /** The public keys whose policy the cluster obeys. */
   readonly policyKeys: readonly string[];
   readonly labels: Labels;
+  /** Empty for none. */
+  readonly apiEndpoint: string;
 }
 
 /** The configuration file of an invited cluster, with its keys. */
@@ -62,15 +68,24 @@ kubernetes:
 type TlsSections = Readonly<Record<'gossipTls' | 'authTls', string>>;
 
 /** Text is in double quotes, so that YAML 1.1 does not read an id such as `no` as false. */
-function settings(invitation: Invitation, { mesh, peers, policyKeys, labels }: Membership, tls: TlsSections): string {
+function settings(invitation: Invitation, membership: Membership, tls: TlsSections): string {
+  const { mesh, peers, policyKeys, labels, apiEndpoint } = membership;
   const peerList = yamlList(peers, '    ');
   const labelMap = labelSetting(labels);
+  const endpoint = endpointSetting(apiEndpoint);
   const reach = invitation.outbound
-    ? `${labelMap && `\ncluster:\n${labelMap}`}${outboundSettings(invitation.relays, peerList, tls)}`
-    : reachableSettings(invitation, labelMap, peerList, tls);
+    ? `${(endpoint || labelMap) && `\ncluster:\n${endpoint}${labelMap}`}${outboundSettings(invitation.relays, peerList, tls)}`
+    : reachableSettings(invitation, { endpoint, labelMap }, peerList, tls);
   return `nodeId: ${JSON.stringify(invitation.id)}
 mesh: ${JSON.stringify(mesh)}
 ${reach}${policySection(policyKeys)}`;
+}
+
+function endpointSetting(url: string): string {
+  if (url === '') return '';
+  return `  # URL of the cluster's API server. Change it with "muster invite --keep-keys --api-endpoint".
+  apiEndpoint: ${JSON.stringify(url)}
+`;
 }
 
 function labelSetting(labels: Labels): string {
@@ -118,16 +133,14 @@ function reachableSettings(
     authBindPort,
     noRelay,
   }: Addresses & { readonly noRelay: boolean },
-  labelMap: string,
+  { endpoint, labelMap }: Readonly<Record<'endpoint' | 'labelMap', string>>,
   peerList: string,
   { gossipTls, authTls }: TlsSections,
 ): string {
   const authUrl = JSON.stringify(`https://${formatHostPort({ host: authHost, port: authPort })}`);
   return `${noRelay ? '\n# This cluster does not relay for outbound clusters.\nnoRelay: true\n' : ''}
 cluster:
-  # URL of the cluster's API server, published to all members.
-  # apiEndpoint: https://api.example.com:6443
-  # Port at which the cluster's auth server is reached.
+${endpoint || ENDPOINT_EXAMPLE}  # Port at which the cluster's auth server is reached.
   apiPort: ${authPort}
 ${authHost === host ? '' : `  authUrl: ${authUrl}\n`}${labelMap}
 gossip:

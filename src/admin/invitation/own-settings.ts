@@ -32,6 +32,7 @@ interface Merged {
   /** Those of the existing file. */
   readonly policyKeys: readonly string[];
   readonly labels?: Labels;
+  readonly apiEndpoint?: string;
   /** Safe to print. */
   readonly notice?: string;
 }
@@ -56,14 +57,18 @@ export async function withOwnSettings(
     const notice = `replaced all of ${printable(path)}, because it was not a file of this cluster`;
     return { config, policyKeys: [], notice };
   }
-  const [policyKeys, labels] = [policyKeysOf(old), labelsOf(old)];
+  const apiEndpoint = old.getIn(['cluster', 'apiEndpoint']);
+  const existing = {
+    policyKeys: policyKeysOf(old),
+    labels: labelsOf(old),
+    ...(typeof apiEndpoint === 'string' && { apiEndpoint }),
+  };
   const skipped = [...writtenBy(former), ...replaced, ...(fresh.has('outbound') ? [] : ['kubernetes.rollingUpdate'])];
   const kept = copyMissing(old.contents, fresh.contents, { skipped, keeps }, []);
-  if (kept.length === 0) return { config, policyKeys, labels };
+  if (kept.length === 0) return { config, ...existing };
   return {
     config: fresh.toString({ lineWidth: 0 }),
-    policyKeys,
-    labels,
+    ...existing,
     notice: `kept your settings in ${printable(path)}: ${kept.map((key) => short(key)).join(', ')}`,
   };
 }

@@ -31,6 +31,7 @@ Examples:
     .option('--outbound', 'in place of --host: the cluster only dials out, and needs no open port')
     .option('--relay <id>', 'a relay that an outbound cluster may choose; repeatable; default: any', collect)
     .addOption(plainOption('--no-relay', 'the cluster does not relay for outbound ones'))
+    .option('--api-endpoint <url>', `URL of the cluster's API server, published to all members; "" removes it`)
     .option('--label <key=value>', 'a label of the cluster; KEY- drops one; repeatable', collect)
     .option('--keep-keys', 'keep the certificates and keys in the file of --output or --secret-file')
     .option('--dir <folder>', 'the folder that `muster init` created; default: the only one here')
@@ -78,10 +79,10 @@ ones: until then it knows only its own address.
 Without --keep-keys, a further invitation replaces the keys. Once the cluster
 uses the new ones, its earlier files lock it out, also in a Helm rollback.
 
-The cluster keeps its hosts, ports, relays, labels and days, unless you give
-others: --relay "" allows any relay again. With new keys, --outbound makes it
-outbound, and --host makes it reachable. If the file of --output exists, the
-settings that you have added to it stay.
+The cluster keeps its hosts, ports, relays, API endpoint, labels and days, unless
+you give others: --relay "" allows any relay again. With new keys, --outbound
+makes it outbound, and --host makes it reachable. If the file of --output exists,
+the settings that you have added to it stay.
 
 The command refuses to take a policy key away from a cluster, unless a key of
 "muster policy init" has replaced it as policy.key, or you give --drop-policy-keys.
@@ -95,6 +96,7 @@ Examples:
   muster invite store-18 --outbound --label env=prod --output store-18.yaml
   muster up prod-eu.yaml
   muster invite store-17 --keep-keys --label env=prod --output store-17.yaml
+  muster invite prod-eu --keep-keys --api-endpoint https://api.eu.example.com -o prod-eu.yaml
   muster invite prod-eu --output prod-eu-new.yaml
   muster invite prod-eu --secret-file prod-eu-keys.yaml --output values.yaml`,
     )

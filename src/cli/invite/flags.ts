@@ -10,7 +10,7 @@ import { DNS_SUBDOMAIN, labelKeyProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { type Kind, single, text as textKind, wholeNumber } from '../../config/kind.ts';
-import { isPlaceholder, LABELS } from '../../config/kinds.ts';
+import { ENDPOINT, isPlaceholder, LABELS } from '../../config/kinds.ts';
 import { splitAtCommas } from '../../config/layer.ts';
 import { formatProblem } from '../../config/problem.ts';
 import { SETTINGS } from '../../config/settings.ts';
@@ -25,6 +25,7 @@ export interface InviteFlags {
   readonly relay?: readonly string[];
   readonly noRelay?: boolean;
   readonly label?: readonly string[];
+  readonly apiEndpoint?: string;
   readonly dir?: string;
   readonly gossipPort?: string;
   readonly gossipBindPort?: string;
@@ -89,6 +90,7 @@ export function parseInviteFlags(id: string, flags: InviteFlags): Parsed<InviteA
     mayDropKeys: ok(flags.dropPolicyKeys === true),
     keepsKeys: readKeepKeys(flags),
     labels: parseLabelChanges(flags.label),
+    apiEndpoint: readIfGiven(ENDPOINT, '--api-endpoint', flags.apiEndpoint),
     isConfirmed: ok(flags.yes === true),
   });
 }

@@ -33,7 +33,7 @@ async function invite(id: string, flags: InviteFlags, now = NOW) {
   if (!invited.ok) throw new Error(invited.error);
   // Helm reads YAML 1.1.
   const file = parse(invited.value.config, { version: '1.1' }) as {
-    cluster?: { labels?: object };
+    cluster?: { labels?: object; apiEndpoint?: string };
     gossip: { tls: { cert: string } };
   };
   return { file, labels: file.cluster?.labels, notices: invited.value.notices.join('\n') };
@@ -102,6 +102,59 @@ describe('muster invite --label', () => {
     expect((await invite('hq', {})).labels).toBeUndefined();
     expect(await listText()).toContain('ask: the shop team');
   });
+});
+
+describe('muster invite --api-endpoint', () => {
+  const apiEndpoint = 'https://api.example.org:6443';
+  const endpointOf = async (id: string, flags: InviteFlags) => (await invite(id, flags)).file.cluster?.apiEndpoint;
+
+  it.each([
+    [{ host: 'a.example.com' }, false],
+    [{ outbound: true }, false],
+    [{ outbound: true }, true],
+  ])('stays in later invitations until it is removed: %j, with a Secret: %s', async (reach, hasSecret) => {
+    const secret = hasSecret ? { secretFile: join(folder, '..', 'keys.yaml') } : {};
+    const output = join(folder, '..', 'a.yaml');
+    expect(await endpointOf('a', { ...reach, ...secret, apiEndpoint })).toBe(apiEndpoint);
+    expect(await endpointOf('a', { ...secret, output })).toBe(apiEndpoint);
+    expect(await endpointOf('a', { output, keepKeys: true, apiEndpoint: 'https://[::1]' })).toBe('https://[::1]');
+    expect(await endpointOf('a', { output, keepKeys: true, apiEndpoint: '' })).toBeUndefined();
+    expect(await endpointOf('a', secret)).toBeUndefined();
+  });
+
+  it('says that it replaces another value in the file', async () => {
+    const output = join(folder, '..', 'hq.yaml');
+    await invite('hq', { output, apiEndpoint });
+    await edit(output, (text) => text.replace(apiEndpoint, 'https://other.example.org'));
+    expect(await invite('hq', { output })).toMatchObject({
+      file: { cluster: { apiEndpoint } },
+      notices: expect.stringContaining(`the API endpoint is "${apiEndpoint}" again`),
+    });
+  });
+
+  it('neither publishes nor changes a note that is called apiEndpoint', async () => {
+    await append('apiEndpoint: https://note.example.org');
+    expect(await endpointOf('hq', {})).toBeUndefined();
+    expect(await endpointOf('hq', { apiEndpoint })).toBe(apiEndpoint);
+    expect(await endpointOf('hq', { apiEndpoint: '' })).toBeUndefined();
+    expect(await listText()).toContain(' apiEndpoint: https://note.example.org\n');
+  });
+
+  it.each(['api.example.org', 'https://me:hunter2@api.example.org'])('never publishes %s', async (url) => {
+    await expect(invite('hq', { apiEndpoint: url })).rejects.toThrow(/^--api-endpoint: must (?!.*hunter2)/);
+    await append(`publishedApiEndpoint: ${url}`);
+    expect(await endpointOf('hq', {})).toBeUndefined();
+  });
+});
+
+it('a list that begins with %YAML 1.1 is edited, and keeps its values as they were typed', async () => {
+  await append('labels: &all { gpu: no }\n    notes: { <<: *all, since: 2026-01-01, opens: 8:30 }');
+  await edit(join(folder, 'clusters.yaml'), (text) => `%YAML 1.1\n---\n${text}`);
+  const before = await listText();
+  await invite('no', { outbound: true });
+  expect(await listText()).toContain(before);
+  expect((await invite('hq', { label: ['on=off'] })).labels).toEqual({ gpu: 'no', on: 'off' });
+  expect(parse(await listText())).toMatchObject({ clusters: [{ labels: { on: 'off' } }, { id: 'no' }] });
 });
 
 describe('what a command cannot read', () => {
