@@ -14,7 +14,10 @@ export interface Service {
 export interface ServiceQuery {
   /** In Kubernetes syntax, such as `env=prod,tier!=edge`. */
   readonly labelSelector?: string | undefined;
-  /** Keys of labels, the most important first. Clusters that share their values with the agent's own cluster come first. */
+  /**
+   * Labels as `KEY` or `KEY=VALUE`, the most important first. Clusters that have them come first. A key alone stands
+   * for the value of the agent's own cluster. An agent of 0.4.0 refuses values.
+   */
   readonly prefer?: string | readonly string[] | undefined;
 }
 

@@ -1,15 +1,15 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
-import { labelKeyProblem } from '../../../base/metadata.ts';
+import { labelKeyProblem, labelValueProblem } from '../../../base/metadata.ts';
 import { quote } from '../../../base/text.ts';
 import { SERVICES_PATH } from '../../../fleet/paths.ts';
 import { USABLE_SERVICES } from '../../../fleet/response-shapes.ts';
-import type { ServiceQuery, UsableServices } from '../../../fleet/usable-services.ts';
+import type { Preference, ServiceQuery, UsableServices } from '../../../fleet/usable-services.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { parameter, selectorOf } from '../member-query.ts';
 import { MEMBER_QUERY } from '../memberlist-schema.ts';
 import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
-/** Each key is compared with each member. */
+/** Each term is compared with each member. */
 const MAX_PREFERRED = 32;
 
 const PARAMETERS = {
@@ -17,7 +17,7 @@ const PARAMETERS = {
   prefer: {
     type: 'string',
     description:
-      "Keys of labels, the most important first, such as region,provider. Clusters that share these labels with the agent's come first.",
+      "Labels as KEY or KEY=VALUE, the most important first, such as role=primary,region. Clusters with these labels come first. A key alone stands for the value of the agent's own cluster, which leads among its equals.",
   },
 };
 
@@ -58,14 +58,22 @@ function parseServiceQuery(query: unknown): ServiceQuery {
   if (unknown !== undefined) {
     throw new HttpError('INVALID_INPUT', `The parameter ${quote(unknown)} is unknown. Use labelSelector or prefer.`);
   }
-  const prefer = parameter(query, 'prefer')
-    .flatMap((keys) => keys.split(',').map((key) => key.trim()))
-    .filter((key) => key !== '');
-  if (prefer.length > MAX_PREFERRED)
+  const terms = parameter(query, 'prefer')
+    .flatMap((list) => list.split(','))
+    .filter((term) => term.trim() !== '');
+  if (terms.length > MAX_PREFERRED)
     throw new HttpError('INVALID_INPUT', `prefer: may have at most ${MAX_PREFERRED} keys`);
-  for (const [index, key] of prefer.entries()) {
-    const problem = key.includes('=') ? 'must have no value, as in prefer=region,provider' : labelKeyProblem(key);
-    if (problem !== undefined) throw new HttpError('INVALID_INPUT', `prefer: key number ${index + 1} ${problem}`);
-  }
-  return { selector: selectorOf(parameter(query, 'labelSelector')), prefer };
+  return { prefer: terms.map(parsePreference), selector: selectorOf(parameter(query, 'labelSelector')) };
+}
+
+function parsePreference(term: string, index: number): Preference {
+  const [key = '', value] = term.split(/=(.*)/s, 2).map((part) => part.trim());
+  const refusal = (subject: string, problem: string): HttpError =>
+    new HttpError('INVALID_INPUT', `prefer: ${subject} number ${index + 1} ${problem}`);
+  const keyProblem = labelKeyProblem(key);
+  if (keyProblem !== undefined) throw refusal('key', keyProblem);
+  if (value === undefined) return { key };
+  const valueProblem = labelValueProblem(value);
+  if (valueProblem !== undefined) throw refusal('the value of key', valueProblem);
+  return { key, value };
 }

@@ -55,6 +55,25 @@ describe('/services', () => {
     expect(await listed(members, 'prefer=region&labelSelector=provider%3Dgcp')).toEqual(['eu-gcp', 'us-gcp']);
   });
 
+  it.each([
+    ['role=primary,region', 'us-primary eu-standby-own eu-standby us-'],
+    ['role+%3D+primary&prefer=region', 'us-primary eu-standby-own eu-standby us-'],
+    ['region,role=primary', 'eu-standby-own eu-standby us-primary us-'],
+    ['role=standby,role=', 'eu-standby-own eu-standby us- us-primary'],
+    ['zone,constructor=a,role=,role=primary', 'us- us-primary eu-standby-own eu-standby'],
+  ])('counts prefer=%s from the left, with the own cluster first among its equals', async (prefer, order) => {
+    const members = ['eu-standby-own', 'eu-standby', 'us-primary', 'us-'].map((id) => {
+      const [region = '', role = ''] = id.split('-');
+      return serving(id, { labels: { region, role } });
+    });
+    expect(await listed(members, `prefer=${prefer}`)).toEqual(order.split(' '));
+  });
+
+  it('keeps the own cluster first if it lacks a preferred key', async () => {
+    const members = [serving('own', { labels: {} }), serving('other', { labels: { zone: 'a' } })];
+    expect(await listed(members, 'prefer=zone')).toEqual(['own', 'other']);
+  });
+
   it('breaks ties in a stable order that differs between clusters, and ignores a label that the own one lacks', async () => {
     const others = ['a', 'b', 'c', 'd'].map((id) => serving(id, { labels: id < 'c' ? { zone: id } : {} }));
     const firsts = new Set<string | undefined>();
@@ -74,7 +93,9 @@ describe('/services', () => {
     ['watch=true', 'is unknown'],
     ['constructor=1', 'is unknown'],
     ['labelSelector=,', 'labelSelector: at character'],
-    ['prefer=region%3Deu', 'key number 1 must have no value'],
+    ['prefer=region==eu', 'the value of key number 1 must'],
+    ['prefer=region!=eu', 'key number 1 must be'],
+    ['prefer==eu', 'key number 1 must'],
     ['prefer=region,-', 'key number 2 must be'],
     [`prefer=${'a,'.repeat(33)}`, 'at most 32'],
   ])('refuses %s', async (query, message) => {
