@@ -64,7 +64,7 @@ STOPSIGNAL SIGTERM
 # Follows MUSTER_HTTP_BIND and MUSTER_HTTP_TLS_CERT; who sets these by flag or file sets the variables as well. It asks loopback, so
 # it need not check whose certificate that is.
 HEALTHCHECK --interval=10s --timeout=3s --start-period=10s --retries=3 \
-  CMD ["node", "-e", "process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'; fetch((process.env.MUSTER_HTTP_TLS_CERT ? 'https://' : 'http://') + (process.env.MUSTER_HTTP_BIND || '127.0.0.1:8080').replace('0.0.0.0:', '127.0.0.1:').replace('[::]:', '127.0.0.1:') + '/livez').then((answer) => process.exit(answer.ok ? 0 : 1), () => process.exit(1))"]
+  CMD ["node", "-e", "process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'; fetch((process.env.MUSTER_HTTP_TLS_CERT ? 'https://' : 'http://') + (process.env.MUSTER_HTTP_BIND || '127.0.0.1:8080').replace('0.0.0.0:', '127.0.0.1:').replace('[::]:', '127.0.0.1:').replace(/^:/, '127.0.0.1:') + '/livez').then((answer) => process.exit(answer.ok ? 0 : 1), () => process.exit(1))"]
 
 ENTRYPOINT ["node", "/app/dist/src/cli/main.js"]
 CMD ["agent"]

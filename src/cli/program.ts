@@ -4,7 +4,14 @@ import { registerAgent, registerAuthServer, registerDemo, registerDoctor, regist
 import { registerBlock } from './commands/block.ts';
 import { registerCert, registerInvite, registerRenew } from './commands/certificates.ts';
 import { registerControl, registerLabel } from './commands/control.ts';
-import { registerDescribe, registerEvents, registerInfo, registerMembers, registerWait } from './commands/inspect.ts';
+import {
+  registerDescribe,
+  registerEvents,
+  registerInfo,
+  registerMembers,
+  registerServices,
+  registerWait,
+} from './commands/inspect.ts';
 import { registerKeys } from './commands/keys.ts';
 import { registerKubeconfig, registerPreflight, registerSync } from './commands/kubernetes.ts';
 import { registerLogin, registerProxy, registerUi } from './commands/login.ts';
@@ -24,6 +31,7 @@ export function buildProgram(): Command {
   registerDoctor(program);
   registerPreflight(program);
   registerMembers(program);
+  registerServices(program);
   registerDescribe(program);
   registerInfo(program);
   registerEvents(program);

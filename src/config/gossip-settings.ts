@@ -18,7 +18,7 @@ export const GOSSIP_SETTINGS = {
     defaultText: '127.0.0.1:7946',
     summary: 'Address that the gossip server listens on. Port 0 means any free port.',
     advice:
-      'Use 0.0.0.0:7946 or [::]:7946 to accept connections from other machines, with certificates or --gossip-insecure.',
+      'Use 0.0.0.0:7946 or [::]:7946 (or just :7946) to accept connections from other machines, with certificates or --gossip-insecure.',
   },
   'gossip.advertise': {
     flag: '--gossip-advertise',
@@ -82,7 +82,8 @@ export const GOSSIP_SETTINGS = {
     placeholder: 'target',
     kind: TARGETS,
     defaultText: '',
-    summary: 'Bootstrap addresses: host:port, dns://name:port or dns+srv://_service._proto.name, comma-separated.',
+    summary:
+      'Bootstrap addresses: host (port 7946), host:port, dns://name:port or dns+srv://_service._proto.name, comma-separated.',
     advice:
       'Three nodes that rarely fail together are enough. They need not run yet, and this node may be one of them.',
     reloadable: ['agent'],

@@ -20,8 +20,10 @@ import {
   type HostPort,
   isLoopback,
   isUnspecified,
+  parseBind,
   parseHostPort,
   parseTarget,
+  withGossipPort,
 } from '../net/address.ts';
 import { type HttpProxy, parseProxyUrl, proxyName } from '../net/proxy.ts';
 import { parsePublicKey } from '../security/user-key.ts';
@@ -119,9 +121,10 @@ export function isPlaceholder(target: string): boolean {
 /** An address to listen on. Port 0 means any free port. */
 export const BIND: Kind<HostPort> = single({
   ...HOST_PORT,
+  rule: { pattern: '^[^ ]*:[0-9]{1,5}$' },
   expects: 'HOST:PORT, such as 127.0.0.1:7946, [::1]:7946 or 0.0.0.0:0',
   parse(given) {
-    const address = parseHostPort(given);
+    const address = parseBind(given);
     return address === undefined
       ? err('must be HOST:PORT, such as 127.0.0.1:7946, [::1]:7946 or 0.0.0.0:0')
       : ok(address);
@@ -169,13 +172,15 @@ export const PROXY: Kind<HttpProxy> = single({
 });
 
 const TARGET_LIST = listOf('a list of HOST:PORT, dns://NAME:PORT or dns+srv://_SERVICE._PROTO.NAME', (given) =>
-  isPlaceholder(given) ? err(`must be the address of a reachable member, not ${PLACEHOLDER}`) : parseTarget(given),
+  isPlaceholder(given)
+    ? err(`must be the address of a reachable member, not ${PLACEHOLDER}`)
+    : parseTarget(withGossipPort(given)),
 );
 
 /** A list of bootstrap addresses without duplicates. */
 export const TARGETS: Kind<readonly BootstrapTarget[]> = {
   ...TARGET_LIST,
-  rule: orVariable('^[A-Za-z+]+://[^ ]+$|:[0-9]{1,5}$'),
+  rule: orVariable('^[A-Za-z+]+://[^ ]+$|:[0-9]{1,5}$|^[A-Za-z0-9._-]+$|^\\[[0-9A-Fa-f:.]+\\]$'),
   read(given, quote) {
     const read = TARGET_LIST.read(given, quote);
     return read.ok ? ok(read.value.map((target) => ({ target, origin: 'configured' }))) : read;

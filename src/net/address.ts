@@ -35,6 +35,17 @@ export function parseHostPort(text: string): HostPort | undefined {
   return isIPv4(host) || isDnsName(host) ? { host, port } : undefined;
 }
 
+/** Parses an address to listen on. As in Go, `:port` means all addresses of both families. */
+export function parseBind(text: string): HostPort | undefined {
+  return parseHostPort(text.startsWith(':') ? `[::]${text}` : text);
+}
+
+/** Adds the default port of gossip to a host. IPv6 needs its brackets, because `::1:7946` could be meant either way. */
+export function withGossipPort(target: string): string {
+  const completed = `${target}:7946`;
+  return parseHostPort(completed) === undefined ? target : completed;
+}
+
 /** Formats `host:port`, with an IPv6 address in brackets. */
 export function formatHostPort({ host, port }: HostPort): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;

@@ -1,6 +1,6 @@
 /** The little that the supervisor reads of the agent's flags and variables. It never parses the file, and no value is an error. */
 import { isPem } from '../base/secrets.ts';
-import { type HostPort, parseHostPort } from '../net/address.ts';
+import { type HostPort, parseBind } from '../net/address.ts';
 
 /** The addresses in deploy/sidecar/patch.yaml. They replace unusable ones, because the probes and the server still call there. */
 const SIDECAR_BINDS = { http: { host: '127.0.0.1', port: 7980 }, metrics: { host: '::', port: 7990 } } as const;
@@ -31,5 +31,5 @@ export function supervisorSettings(args: readonly string[], env: NodeJS.ProcessE
 }
 
 function candidates(text: string | undefined, fallback: HostPort): readonly HostPort[] {
-  return text === undefined ? [] : [parseHostPort(text.trim()), fallback].filter((bind) => bind !== undefined);
+  return text === undefined ? [] : [parseBind(text.trim()), fallback].filter((bind) => bind !== undefined);
 }

@@ -23,6 +23,38 @@ async function waitForOutput(read: () => string, until: RegExp): Promise<void> {
   await eventually({ what: String(until), read, until: (text) => until.test(text) });
 }
 
+test('services lists a primary before its standby until its server fails, and wait follows that list', async (context) => {
+  const agents = agentsOf(context);
+  const server = await agents.start('server');
+  const spare = await agents.start('spare');
+  const start = async (id: string, { http }: AgentProcess, ...flags: readonly string[]) => {
+    const service = [`--service-url=https://${id}.example.com`, `--service-check-url=http://${http}/livez`];
+    return agents.start(id, ...FAST, ...service, '--service-tolerance=0s', ...flags);
+  };
+  const eu = await start('eu', server, '--label=role=primary');
+  const us = await start('us', spare, '--join', eu.gossip);
+  const wait = async (...flags: readonly string[]) => at(us, 'wait', `--timeout=${HANG_MS}ms`, ...flags);
+  expect(await wait('--for=services=2', '--for=service=eu')).toMatchObject({ code: 0 });
+  expect((await at(us, 'services', '--prefer', 'role=primary')).stdout.split('\n')).toEqual([
+    'NAME   URL                      LABELS',
+    'eu     https://eu.example.com   role=primary',
+    'us     https://us.example.com   -',
+    '',
+  ]);
+  expect(await at(us, 'services', '--prefer', 'a b')).toMatchObject({ code: 1, stdout: '' });
+
+  server.kill('SIGKILL');
+  expect(await wait('--for=services=0', '-l', 'role')).toMatchObject({ code: 0 });
+  expect(JSON.parse((await at(us, 'services', '--prefer=role=primary', '-o', 'json')).stdout)).toEqual([
+    { id: 'us', url: 'https://us.example.com', labels: {} },
+  ]);
+  expect(await at(us, 'services', '-l', 'role')).toMatchObject({ code: 0, stdout: 'NAME   URL   LABELS\n' });
+  expect(await wait('--for=service=eu', '--timeout=0s')).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('seen last: 1 usable service: us'),
+  });
+});
+
 describe('the commands for a running node', () => {
   const agents = new Agents();
   let first: AgentProcess;
@@ -122,7 +154,7 @@ describe('the commands for a running node', () => {
     expect(await at(loner, 'wait', '--for', 'members=3', '--state', 'HEALTHY', '--timeout', '30s')).toMatchObject({
       code: 0,
     });
-    expect(await at(loner, 'join', 'nonsense')).toMatchObject({ code: 2, stderr: expect.stringContaining('nonsense') });
+    expect(await at(loner, 'join', 'nonsense:')).toMatchObject({ code: 2, stderr: expect.stringContaining('nonsense') });
 
     expect(await at(first, 'forget', 'loner')).toMatchObject({
       code: 1,

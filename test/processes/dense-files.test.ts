@@ -27,11 +27,11 @@ test('a dense configuration that ae4f214 accepts is refused only with strict lim
 });
 
 test('the first of 130,000 invalid items are reported with their place', async () => {
-  const file = await fileWith(`gossip:\n  bootstrapPeers: [${'a,'.repeat(130_000)}]\n`);
+  const file = await fileWith(`gossip:\n  bootstrapPeers: [${'7,'.repeat(130_000)}]\n`);
   const exit = await runMuster(['agent', '--print-config', '--config', file], { env: { MUSTER_STRICT_LIMITS: 'off' } });
   expect(exit).toMatchObject({
     code: 2,
-    stderr: expect.stringMatching(/dense.yaml:2 gossip.bootstrapPeers: .*got "a"/),
+    stderr: expect.stringMatching(/dense.yaml:2 gossip.bootstrapPeers: .*got "7"/),
   });
 });
 
@@ -60,7 +60,7 @@ test('a dense clusters.yaml gets a warning, and is refused only with strict limi
 });
 
 test.for([
-  ['bootstrap peers', `gossip:\n  bootstrapPeers: [${'a,'.repeat(130_000)}]`, ['agent', '--config'], 'got "a"'],
+  ['bootstrap peers', `gossip:\n  bootstrapPeers: [${'7,'.repeat(130_000)}]`, ['agent', '--config'], 'got "7"'],
   ['empty users', `users: [${'{},'.repeat(85_000)}]`, ['policy', 'check'], 'the user on line 1 has no name'],
   [
     'groups',

@@ -7,6 +7,7 @@ import type { DemoFlags } from '../../demo/flags.ts';
 import type { Tracing } from '../../observability/tracing.ts';
 import { wantsTracing } from '../../observability/tracing-wanted.ts';
 import { version } from '../../process/version.ts';
+import { groupAgentFlags } from './agent-flag-groups.ts';
 import { collect, ENTRY_FILE, lazily, plainOption } from './options.ts';
 
 /** The widest column of flags in the help. */
@@ -20,6 +21,7 @@ export function registerAgent(program: Command): void {
     .option('--print-config', 'print the effective configuration, with the source of every value, and exit')
     .option('--record <file>', 'record the inputs and effects of the protocol in a new file, for muster sim replay');
   addSettings(agent, SETTING_LIST);
+  groupAgentFlags(agent);
   agent.addHelpText(
     'after',
     `
@@ -27,7 +29,7 @@ Every setting can also be set by the environment variable in brackets, and in th
 
 Examples:
   muster agent --node-id prod-eu --api-endpoint https://api.prod-eu.example.com:6443 --label env=prod
-  muster agent --config muster.yaml --join 10.0.3.7:7946
+  muster agent --config muster.yaml --join 10.0.3.7
   muster agent --config muster.yaml --print-config`,
   );
   agent.action(async (flags: FlagValues) => {

@@ -7,7 +7,10 @@ ${TOKEN_HELP}`;
 /** Registers `muster join`, `muster leave` and `muster forget`. */
 export function registerControl(program: Command): void {
   withNode(program.command('join').description('add bootstrap addresses to a running agent'))
-    .argument('<address...>', 'HOST:PORT, dns://NAME:PORT or dns+srv://_SERVICE._PROTO.NAME of other nodes')
+    .argument(
+      '<address...>',
+      'HOST (port 7946), HOST:PORT, dns://NAME:PORT or dns+srv://_SERVICE._PROTO.NAME of other nodes',
+    )
     .addHelpText(
       'after',
       `

@@ -80,6 +80,31 @@ Examples:
     .action(lazily(async () => (await import('../members/members.ts')).runMembers));
 }
 
+export function registerServices(program: Command): void {
+  withNode(program.command('services').description('list the usable services, the best first'))
+    .option('-o, --output <table|json|yaml>', 'output format; default table')
+    .option('-l, --selector <selector>', 'only members whose labels match, as in kubectl')
+    .option(
+      '--prefer <label>',
+      "put members with this label first: KEY=VALUE, or KEY for the agent's own value; repeatable, the most important first",
+      collect,
+    )
+    .addHelpText(
+      'after',
+      `
+Prints the list that programs get from /api/v1alpha1/services. Exits with 1 if
+the agent has none to give, as while it joins or stops.
+
+${TOKEN_HELP}
+
+Examples:
+  muster services
+  muster services -l env=prod --prefer role=primary,region
+  muster services -o json | jq -r '.[].url'`,
+    )
+    .action(lazily(async () => (await import('../services/services.ts')).runServices));
+}
+
 export function registerDescribe(program: Command): void {
   withNodeOrLogin(program.command('describe').description('show everything that an agent knows about one member'))
     .argument('<id>', 'id of the member')
@@ -134,7 +159,7 @@ export function registerWait(program: Command): void {
   withNode(program.command('wait').description('wait for a condition, in scripts'))
     .option(
       '--for <condition>',
-      'members=N, healthy=N (or >=N, <=N), member=ID or ready; repeatable, then all must be true at once',
+      'members=N, healthy=N, services=N (or >=N, <=N), member=ID, service=ID or ready; repeatable, then all must be true at once',
       collect,
     )
     .option(
@@ -151,6 +176,7 @@ Exits with 0 if the conditions are met, 3 after the timeout, 1 if the agent
 refuses the request, and 2 for invalid usage. Waits also for an agent that does
 not answer yet. members=N counts all listed members, including dead ones;
 healthy=N those whose agent is HEALTHY and whose API server is not known to fail.
+services=N and service=ID look at the usable services, as "muster services" does.
 
 ${TOKEN_HELP}
 
@@ -158,6 +184,7 @@ Examples:
   muster wait --for ready
   muster wait --for healthy=5 --timeout 1m
   muster wait --for 'members>=3' -l env=prod
+  muster wait --for service=prod-eu
   muster wait --for member=prod-eu --state DEAD --timeout 30s`,
     )
     .action(lazily(async () => (await import('../wait/wait.ts')).runWait));

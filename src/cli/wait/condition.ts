@@ -3,12 +3,13 @@ import { quote } from '../../base/text.ts';
 import { isHealthy } from '../../fleet/api-server.ts';
 import { isInState, type ShownState, shownState } from '../../fleet/member-state.ts';
 import { saysIncomplete } from '../../fleet/readiness.ts';
-import type { ListedMember, NodeInfo } from '../../remote/agent/agent-api.ts';
+import type { ListedMember, ListedServices, NodeInfo } from '../../remote/agent/agent-api.ts';
 import { counted, visible } from '../../terminal/text.ts';
 
 /** The state of a node at one poll. It contains only what the conditions need. */
 export interface Seen {
   readonly members?: readonly ListedMember[];
+  readonly services?: ListedServices;
   readonly readiness?: NodeInfo['readiness'];
   /** The node's own warning about its memberlist, safe to print. */
   readonly warning?: string | undefined;
@@ -19,13 +20,14 @@ export interface Condition {
   /** As given, safe to print. */
   readonly text: string;
   /** The part of {@link Seen} that the condition needs. */
-  readonly needs: 'members' | 'readiness';
+  readonly needs: 'members' | 'services' | 'readiness';
   isMet(seen: Seen): boolean;
   /** The actual state, for the message after a timeout; safe to print. */
   describe(seen: Seen): string;
 }
 
-const EXPECTED = 'members=N, healthy=N, member=ID or ready; N with = for exactly, >= for at least, <= for at most';
+const EXPECTED =
+  'members=N, healthy=N, services=N, member=ID, service=ID or ready; N with = for exactly, >= for at least, <= for at most';
 
 const RELATIONS: Readonly<Record<string, (count: number, wanted: number) => boolean>> = {
   '=': (count, wanted) => count === wanted,
@@ -41,18 +43,21 @@ const RELATIONS: Readonly<Record<string, (count: number, wanted: number) => bool
  */
 export function parseCondition(text: string, states: readonly ShownState[]): Result<Condition, string> {
   if (text === 'ready') return ok(ready);
-  const [, name, relation = '', count] = /^(members|healthy)(=|>=|<=)(\d{1,6})$/.exec(text) ?? [];
+  const [, name, relation = '', count] = /^(members|healthy|services)(=|>=|<=)(\d{1,6})$/.exec(text) ?? [];
   const holds = RELATIONS[relation];
   const hasState = (member: ListedMember): boolean => isInState(member, states);
   if (name !== undefined && holds !== undefined) {
     const wanted = Number(count);
     const counts = name === 'healthy' ? isClusterHealthy : hasState;
-    const condition = membersCondition(text, counts, (matching) => holds(matching.length, wanted));
+    const hasCount = (matching: readonly unknown[]): boolean => holds(matching.length, wanted);
+    const condition =
+      name === 'services' ? servicesCondition(text, hasCount) : membersCondition(text, counts, hasCount);
     return ok(relation === '>=' ? condition : ofWholeList(condition));
   }
-  const [, id] = /^member=(.+)$/s.exec(text) ?? [];
-  if (id !== undefined)
-    return ok(membersCondition(visible(text), hasState, (matching) => matching.some((one) => one.id === id)));
+  const [, kind, id] = /^(member|service)=(.+)$/s.exec(text) ?? [];
+  const hasId = (matching: readonly { readonly id: string }[]): boolean => matching.some((one) => one.id === id);
+  if (kind === 'member') return ok(membersCondition(visible(text), hasState, hasId));
+  if (kind === 'service') return ok(servicesCondition(visible(text), hasId));
   return err(`must be ${EXPECTED}; got ${quote(text)}`);
 }
 
@@ -76,6 +81,19 @@ function membersCondition(
   };
 }
 
+function servicesCondition(text: string, isMet: (services: ListedServices) => boolean): Condition {
+  return {
+    text,
+    needs: 'services',
+    isMet: ({ services = [] }) => isMet(services),
+    describe: ({ services = [] }) =>
+      `${listText(
+        'usable service',
+        services.map(({ id }) => id),
+      )} ("muster members" shows the status of each)`,
+  };
+}
+
 /** For a condition that a missing member could turn false. */
 function ofWholeList(condition: Condition): Condition {
   return {
@@ -93,11 +111,15 @@ const MOST_NAMED = 10;
 
 /** A short list of members: `3 members: a HEALTHY, b HEALTHY (API server UNREACHABLE), c DEAD`. */
 function membersText(members: readonly ListedMember[]): string {
-  const names = members.slice(0, MOST_NAMED).map((member) => {
+  const names = members.map((member) => {
     const isOnlyApiDown = member.peerState === 'HEALTHY' && !isClusterHealthy(member);
     return `${member.id} ${shownState(member)}${isOnlyApiDown ? ` (API server ${member.apiServer.status})` : ''}`;
   });
-  const more = members.length > MOST_NAMED ? [`${members.length - MOST_NAMED} more`] : [];
-  const count = counted(members.length, 'member');
-  return visible([count, [...names, ...more].join(', ')].filter((part) => part !== '').join(': '));
+  return listText('member', names);
+}
+
+function listText(noun: string, names: readonly string[]): string {
+  const more = names.length > MOST_NAMED ? [`${names.length - MOST_NAMED} more`] : [];
+  const shown = [...names.slice(0, MOST_NAMED), ...more].join(', ');
+  return visible([counted(names.length, noun), shown].filter((part) => part !== '').join(': '));
 }

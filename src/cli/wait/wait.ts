@@ -5,7 +5,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { RequestError } from '../../net/json-client.ts';
 import { isPermanent } from '../../net/json-client.ts';
 import { ExitCode } from '../../process/exit-code.ts';
-import { fetchInfo, fetchMemberlist } from '../../remote/agent/agent-api.ts';
+import { fetchInfo, fetchMemberlist, fetchServices } from '../../remote/agent/agent-api.ts';
 import { type NodeAccess, type NodeFlags, type NodeVariables, nodeAccess } from '../../remote/agent/node-access.ts';
 import { failed, misused, warn } from '../../terminal/complain.ts';
 import { allValid, eachValid, parseStates, parseTimeLimit } from '../../terminal/flags.ts';
@@ -93,14 +93,18 @@ export async function runWait(flags: WaitFlags): Promise<ExitCode> {
 async function look({ node, conditions, selector }: WaitRequest, most: number): Promise<Result<Seen, RequestError>> {
   const needs = new Set(conditions.map((condition) => condition.needs));
   const options = { timeout: most };
-  const [list, info] = await Promise.all([
+  const [list, services, info] = await Promise.all([
     needs.has('members') ? fetchMemberlist(node, { selector }, options) : undefined,
+    needs.has('services') ? fetchServices(node, { selector }, options) : undefined,
     needs.has('readiness') ? fetchInfo(node, options) : undefined,
   ]);
   if (list?.ok === false) return list;
+  if (services?.ok === false) return services;
   if (info?.ok === false) return info;
   return ok({
-    ...(list === undefined ? {} : { members: list.value.members, warning: list.value.warning }),
+    ...(list === undefined ? {} : { members: list.value.members }),
+    ...(services === undefined ? {} : { services: services.value.value }),
+    warning: list?.value.warning ?? services?.value.warning,
     ...(info === undefined ? {} : { readiness: info.value.value.readiness }),
   });
 }

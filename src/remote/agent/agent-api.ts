@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ok } from '../../base/result.ts';
+import { err, ok } from '../../base/result.ts';
 import { printable } from '../../base/text.ts';
 import type { PeerState } from '../../fleet/member-state.ts';
 import {
@@ -10,15 +10,17 @@ import {
   LOCAL_METADATA_PATH,
   MEMBERLIST_PATH,
   MEMBERS_API_PATH,
+  SERVICES_PATH,
 } from '../../fleet/paths.ts';
-import { CLUSTER, EVENT } from '../../fleet/response-shapes.ts';
+import { CLUSTER, EVENT, USABLE_SERVICES } from '../../fleet/response-shapes.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../gossip/contract/config.ts';
 import type { Requested } from '../../net/json-client.ts';
-import type { NodeAccess } from './node-access.ts';
+import { type NodeAccess, nodeName } from './node-access.ts';
 import { type AgentResponse, type RequestOptions, requestChange, requestJson } from './request.ts';
 import { RECEIVED_INFO, RECEIVED_MEMBER } from './shapes.ts';
 
 const MEMBERLIST = { shape: z.array(RECEIVED_MEMBER), name: 'a memberlist', item: 'member' };
+const SERVICES = { shape: USABLE_SERVICES, name: 'a list of services', item: 'service' };
 const EVENTS = { shape: z.array(EVENT), name: 'the last changes', item: 'event' };
 const INFO = { shape: RECEIVED_INFO, name: 'the state of the agent' };
 
@@ -72,6 +74,29 @@ export async function fetchMemberlist(
   if (!response.ok) return response;
   const { value, raw, asOf, warning } = response.value;
   return ok({ members: value, raw: Array.isArray(raw) ? raw : [], asOf, warning });
+}
+
+/** The usable services, the best first. Their strings are untrusted. */
+export type ListedServices = z.infer<typeof USABLE_SERVICES>;
+
+export interface ServicesQuery {
+  readonly selector?: string | undefined;
+  readonly prefer?: readonly string[];
+}
+
+export async function fetchServices(
+  node: NodeAccess,
+  { selector, prefer = [] }: ServicesQuery,
+  options?: RequestOptions,
+): Requested<AgentResponse<ListedServices>> {
+  const query = new URLSearchParams();
+  if (selector !== undefined) query.set('labelSelector', selector);
+  for (const terms of prefer) query.append('prefer', terms);
+  const path = query.size === 0 ? SERVICES_PATH : `${SERVICES_PATH}?${query.toString()}`;
+  const response = await requestJson(node, { method: 'GET', path }, SERVICES, options);
+  if (response.ok || response.error.status !== 404) return response;
+  // Agents up to 9c8081c lack the route.
+  return err({ ...response.error, message: `${nodeName(node)} lists no services: it is no agent of 0.4.0 or later` });
 }
 
 /** Fetches the latest events of a node, oldest first. */

@@ -36,3 +36,12 @@ it.for(['agent', 'auth-server'])('the help of muster %s wraps the descriptions o
   // A path or a URL can be longer than the column.
   expect(lines.filter((line) => line.length > 80 && line.trim().includes(' '))).toEqual([]);
 });
+
+it('the help of muster agent has each flag once under a topic, with those of the first day on top', () => {
+  const agent = buildProgram().commands.find((each) => each.name() === 'agent');
+  const sections = agent?.helpInformation().split(/^[A-Z].*:$/m) ?? [];
+  const groups = sections.slice(1).map((section) => Array.from(section.match(/(?<=^ {2}(?:-h, )?)--[a-z-]+/gm) ?? []));
+  expect(groups[0]?.slice(0, 4)).toEqual(['--config', '--node-id', '--mesh', '--join']);
+  expect(groups.at(-1)).toEqual(['--drain-timeout', '--help']);
+  expect(groups.flat()).toHaveLength((agent?.options.length ?? 0) + 1);
+});

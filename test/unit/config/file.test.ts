@@ -53,7 +53,7 @@ cluster:
   factor: 0
   bootstrapPeers:
     - a:1
-    - b
+    - b:0
 cluster:
   labels:
     ok: fine

@@ -279,7 +279,7 @@ describe('lists and labels', () => {
 
   it('have an error for every invalid entry', () => {
     const label = ['ok=1', '-x=1', 'k=a b', 'ok=2', 'none'];
-    expect(linesOf({ flags: { label, join: 'x,y:1,z' } }).map((line) => line.split(':')[0])).toEqual([
+    expect(linesOf({ flags: { label, join: 'x:,y:1,z:0' } }).map((line) => line.split(':')[0])).toEqual([
       '--join',
       '--join',
       '--label',

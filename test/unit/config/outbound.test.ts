@@ -124,7 +124,7 @@ describe('conflicts with --outbound', () => {
 
   it.each<[FlagValues, RegExp]>([
     [{ join: [] }, /^--outbound: needs --join too/],
-    [{ join: ['eu'] }, /^--join: /],
+    [{ join: ['eu:'] }, /^--join: /],
     [{ gossipTlsKey: undefined }, /^--gossip-tls-cert: needs --gossip-tls-key too/],
     [{ gossipAdvertise: 'a.example:7946' }, /^--gossip-advertise: must not be set with --outbound/],
   ])('the agent reports %j once', (flags, line) => {

@@ -15,7 +15,7 @@ import { LABEL_KEY_PATTERN, LABEL_VALUE_PATTERN } from '../label-patterns.ts';
 const MAX_TARGETS = 64;
 /** Syntax of a target for the OpenAPI document. It does not limit the port number to 65535. */
 const TARGET_PATTERN =
-  '^(?:(?:dns://)?(?:\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9_.-]+):[0-9]{1,5}|dns\\+srv://_[A-Za-z0-9-]+\\._[A-Za-z0-9-]+\\.[A-Za-z0-9_.-]+)$';
+  '^(?:(?:dns://)?(?:\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9_.-]+):[0-9]{1,5}|\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9_.-]+|dns\\+srv://_[A-Za-z0-9-]+\\._[A-Za-z0-9-]+\\.[A-Za-z0-9_.-]+)$';
 
 type Problem = string | undefined;
 
@@ -70,7 +70,7 @@ export const joinBody = z
     targets: z
       .array(
         z.string().meta({
-          description: 'host:port, dns://name:port or dns+srv://_service._proto.name',
+          description: 'host (port 7946), host:port, dns://name:port or dns+srv://_service._proto.name',
           pattern: TARGET_PATTERN,
         }),
       )

@@ -105,7 +105,7 @@ describe('joining', () => {
   });
 
   it.each([
-    [{ targets: ['10.0.0.1:7946', 'nowhere'] }, 'targets.1'],
+    [{ targets: ['10.0.0.1:7946', 'nowhere:0'] }, 'targets.1'],
     [{ targets: [] }, 'targets'],
     [{}, 'targets'],
     [{ targets: 'a:1' }, 'targets'],

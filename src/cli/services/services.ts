@@ -1,0 +1,28 @@
+import { ok } from '../../base/result.ts';
+import type { ExitCode } from '../../process/exit-code.ts';
+import { fetchServices, type ServicesQuery } from '../../remote/agent/agent-api.ts';
+import { warn } from '../../terminal/complain.ts';
+import { documentText } from '../../terminal/document.ts';
+import { parseOutput } from '../../terminal/flags.ts';
+import { type Column, renderTable } from '../../terminal/table.ts';
+import { asLines } from '../../terminal/text.ts';
+import { labelsText } from '../members/table.ts';
+import { type OutputFlags, runOnNode } from '../node-command.ts';
+
+const COMMAND = 'muster services';
+const COLUMNS: readonly Column[] = [{ title: 'NAME' }, { title: 'URL' }, { title: 'LABELS', least: 12 }];
+
+/** `muster services`: prints the usable services in the agent's order. */
+export async function runServices(flags: OutputFlags & ServicesQuery): Promise<ExitCode> {
+  const checks = { form: parseOutput(flags.output, ['table', 'json', 'yaml']) };
+  return runOnNode(COMMAND, flags, checks, async (node, { form }, output) => {
+    const response = await fetchServices(node, flags);
+    if (!response.ok) return response;
+    const { value: services, raw, warning } = response.value;
+    if (warning !== undefined) warn(COMMAND, warning);
+    if (form !== 'table') return ok(documentText(raw, form));
+    if (services.length === 0) warn(COMMAND, 'found no usable service; "muster members" shows the status of each');
+    const rows = services.map(({ id, url, labels }) => [id, url, labelsText(labels) || '-'].map((text) => ({ text })));
+    return ok(asLines(renderTable(COLUMNS, rows, { width: output.size()?.columns, color: output.color })));
+  });
+}
