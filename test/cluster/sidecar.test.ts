@@ -95,12 +95,13 @@ step('sidecar: the container beside the agent reads the memberlist on localhost'
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY' && service.url === SERVICE_URL);
   await peerShows('the label', ({ state }) => state.labels['env'] === 'prod');
   expect((await valuesOf('service')).filter((status) => status !== 'READY')).toEqual([]);
+  await peerShows('its endpoint', ({ state }) => state.apiEndpoint === 'https://api.prod-ap.example.com:6443');
   await peerShows('its API server is READY', ({ apiServer }) => apiServer.status === 'READY');
   expect(await web.members()).toMatchObject([
     { id: 'peer', peerState: 'HEALTHY' },
     { id: 'prod-ap', peerState: 'HEALTHY', isLocal: true, state: { labels: { env: 'prod' } } },
   ]);
-  const usable: unknown = JSON.parse(await admin.run(codeBlock(PAGE, 'Read the memberlist', 'sh', '/services')));
+  const usable: unknown = JSON.parse(await admin.run(codeBlock(PAGE, 'Read the memberlist', 'sh', 'muster services')));
   expect(usable).toEqual([{ id: 'prod-ap', url: SERVICE_URL, labels: { env: 'prod' } }]);
   expect(await admin.run(codeBlock(PAGE, 'Read the memberlist', 'sh', 'doctor'))).toMatch(/^peer /m);
   await web.expectUnharmed();
@@ -231,7 +232,7 @@ step('sidecar: the commands of an upgrade roll out a variable of the kustomizati
   web.edit('Change labels and other settings');
   await web.follow('Upgrade', '', OPERATE_PAGE);
   await web.settledAt(2);
-  await peerShows('its endpoint', ({ state }) => state.apiEndpoint === 'https://api.prod-ap.example.com:6443');
+  expect(await web.kubectl('exec deployment/web --container muster -- sh -c set')).toMatch(/DEAD_RETENTION='?90d/);
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');
   await web.expectUnharmed();
   // The next steps break the server on purpose.

@@ -27,12 +27,13 @@ test('README: the commands of muster create a mesh, and list its cluster with th
   const [gossip, web] = await reservePorts(2);
   const env = { PATH: process.env['PATH'], HOME: folder, MUSTER_HTTP: `http://127.0.0.1:${web}` };
   const shell = async (command: string) => run('sh', ['-c', `${MUSTER}\n${command}`], { cwd: folder, env });
-  const [init = '', invite = '', members = '', ...others] = (await commands()).filter((command) =>
+  const [init = '', invite = '', members = '', services = '', ...others] = (await commands()).filter((command) =>
     command.startsWith('npx '),
   );
   expect(others).toEqual([]);
   await shell(init);
-  await shell(invite);
+  // The agent checks its endpoint, so that must be on loopback.
+  await shell(invite.replace(/(?<=--api-endpoint )\S+/, env.MUSTER_HTTP));
   const [overrides = ''] = /^# overrides\.yaml\n[^`]*/m.exec(await readFile('README.md', 'utf8')) ?? [];
   // The agent plays the server too.
   await writeFile(join(folder, 'overrides.yaml'), overrides.replace(':8080', `:${web}`));
@@ -52,7 +53,9 @@ test('README: the commands of muster create a mesh, and list its cluster with th
     read: async () => (await fetch(`${env.MUSTER_HTTP}/readyz`)).status,
     until: (status) => status === 200,
   });
-  expect((await shell(members)).stdout).toMatch(/^prod-eu .* env=prod /m);
+  expect((await shell(members)).stdout).toMatch(new RegExp(`^prod-eu .* ${env.MUSTER_HTTP} +env=prod `, 'm'));
+  await shell('npx muster wait --for service=prod-eu --timeout 50s');
+  expect((await shell(services)).stdout).toMatch(/^prod-eu +https:\/\/shop\.eu\.example\.com +env=prod$/m);
 });
 
 test('README: CI runs all other commands, those of Docker and kubectl with Kubernetes', async () => {

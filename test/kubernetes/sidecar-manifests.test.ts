@@ -78,7 +78,7 @@ test.each(['Deployment', 'StatefulSet', 'DaemonSet'])(
     await run(`sed -i 's/Deployment/${kind}/; /replicas/d' ${CLUSTER}/server.yaml`);
     edit('Change labels and other settings');
     const env = expect.arrayContaining(
-      ['MUSTER_SUPERVISE', 'MUSTER_API_ENDPOINT'].map((name): unknown => expect.objectContaining({ name })),
+      ['MUSTER_SUPERVISE', 'MUSTER_DEAD_RETENTION'].map((name): unknown => expect.objectContaining({ name })),
     );
     const workloads = await withAgent(BUILD);
     expect(workloads).toMatchObject([{ kind, ...web({ env }) }]);
@@ -141,7 +141,7 @@ test('the NetworkPolicy of the reference is valid, and selects the pods and the 
 
 test('component: the documented patch empties MUSTER_SIBLINGS', async () => {
   editSettings({ folder, write }, PAGE, 'Change labels and other settings', (text) =>
-    text.replace(/MUSTER_API_ENDPOINT.*"/, 'MUSTER_SIBLINGS, value: ""'),
+    text.replace(/MUSTER_DEAD_RETENTION.*"/, 'MUSTER_SIBLINGS, value: ""'),
   );
   expect(await withAgent(BUILD)).toMatchObject([web({ env: expect.arrayContaining([{ name: 'MUSTER_SIBLINGS' }]) })]);
 });

@@ -154,7 +154,10 @@ describe('the commands for a running node', () => {
     expect(await at(loner, 'wait', '--for', 'members=3', '--state', 'HEALTHY', '--timeout', '30s')).toMatchObject({
       code: 0,
     });
-    expect(await at(loner, 'join', 'nonsense:')).toMatchObject({ code: 2, stderr: expect.stringContaining('nonsense') });
+    expect(await at(loner, 'join', 'nonsense:')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('nonsense'),
+    });
 
     expect(await at(first, 'forget', 'loner')).toMatchObject({
       code: 1,

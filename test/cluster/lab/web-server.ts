@@ -113,7 +113,8 @@ export class WebServer {
   }
 
   async members(): Promise<readonly MemberJson[]> {
-    return JSON.parse(await this.follow('Read the memberlist', 'memberlist\n')) as MemberJson[];
+    const request = `wget -qO- http://127.0.0.1:7980${MEMBERLIST_PATH}`;
+    return JSON.parse(await this.kubectl(`exec ${this.#names.workload} -- ${request}`)) as MemberJson[];
   }
 
   /** Waits until the response to a request for the memberlist, with its status line, matches in every pod. */
