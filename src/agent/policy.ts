@@ -98,8 +98,7 @@ export class AgentPolicy {
     const { node, config, metrics } = this.#options;
     this.#timer = undefined;
     const policy = this.#state();
-    const { policy: _, ...others } = node.observations;
-    node.observe({ ...others, ...(this.reports.hasReported ? config.possibleAuthServer : {}), ...given({ policy }) });
+    node.observe({ ...(this.reports.hasReported ? config.possibleAuthServer : {}), policy });
     const hasAuthServer =
       this.reports.hasReported || config.hasAuthServer === true || config.cluster.authUrl !== undefined;
     const isEnforced = policy?.enforced === policy?.held && policy?.problem === undefined;

@@ -1,11 +1,10 @@
 import { toApiMessage } from '../base/metadata.ts';
-import { given } from '../config/read.ts';
 import { everySecond } from '../net/every-second.ts';
 import type { MusterNode } from '../node/muster-node.ts';
 import type { RunningConfig } from '../process/reload.ts';
 
 interface RestartCheckOptions {
-  readonly node: Pick<MusterNode, 'certificateFileProblem' | 'observations' | 'observe'>;
+  readonly node: Pick<MusterNode, 'certificateFileProblem' | 'observe'>;
   readonly running: Pick<RunningConfig<object>, 'problems' | 'needRestart'>;
   /** The other files that were changed and refused, each in a sentence that anybody may read. */
   readonly refusedFiles: () => readonly string[];
@@ -18,12 +17,7 @@ interface RestartCheckOptions {
  * @returns a function that stops it
  */
 export function publishRestartProblem(options: RestartCheckOptions): () => void {
-  const { node } = options;
-  return everySecond(() => {
-    const { restartProblem: published, ...others } = node.observations;
-    const restartProblem = restartProblemOf(options);
-    if (restartProblem !== published) node.observe({ ...others, ...given({ restartProblem }) });
-  });
+  return everySecond(() => options.node.observe({ restartProblem: restartProblemOf(options) }));
 }
 
 /** All members can read the text, so it quotes no file. */

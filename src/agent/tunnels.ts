@@ -6,7 +6,7 @@ import { TUNNEL_REPORT } from '../security/reports.ts';
 import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
 interface TunnelOptions extends ReportTrust {
-  readonly node: Pick<MusterNode, 'observations' | 'observe'>;
+  readonly node: Pick<MusterNode, 'observe'>;
   readonly config: Pick<EffectiveConfig, 'isRelay' | 'mesh' | 'nodeId' | 'outbound'>;
 }
 
@@ -20,11 +20,9 @@ export function publishTunnels(options: TunnelOptions) {
     const newestFirst = reports.current;
     const linked = new Set(newestFirst.flatMap((report) => report.tunnelRelays));
     const tunnelRelays = [...linked].slice(0, MAX_RELAYS).toSorted().map(nodeId);
-    const { relaysTunnels: _, tunnelRelays: __, ...others } = node.observations;
     node.observe({
-      ...others,
-      ...(config.isRelay && newestFirst.some((report) => report.relaysTunnels) ? { relaysTunnels: true } : {}),
-      ...(config.outbound && tunnelRelays.length > 0 ? { tunnelRelays } : {}),
+      relaysTunnels: (config.isRelay && newestFirst.some((report) => report.relaysTunnels)) || undefined,
+      tunnelRelays: config.outbound && tunnelRelays.length > 0 ? tunnelRelays : undefined,
     });
   });
   return reports;

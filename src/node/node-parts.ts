@@ -1,6 +1,5 @@
 import type { Millis, NodeId, UnixMillis } from '../base/brands.ts';
 import { Listeners } from '../base/listeners.ts';
-import type { ClusterObservations } from '../base/metadata.ts';
 import { siblingsNameOf } from '../config/effective.ts';
 import type { MemberView } from '../gossip/contract/view.ts';
 import { Turns } from '../net/turns.ts';
@@ -16,7 +15,7 @@ import { DuplicateReports } from './duplicate-reports.ts';
 import { NodeExtensions } from './extensions/node-extensions.ts';
 import { NodeEvents } from './node-events.ts';
 import type { NodeOptions } from './options.ts';
-import { OwnMetadata, roleOf } from './own-metadata.ts';
+import { type ObservationChanges, OwnMetadata, roleOf } from './own-metadata.ts';
 import { Peers } from './peers.ts';
 import { createRefusalReport } from './refusal-report.ts';
 import { SiblingCalls } from './siblings/sibling-calls.ts';
@@ -152,8 +151,8 @@ export class NodeParts {
     return this.driver.core?.member(id, this.clock().wall);
   }
 
-  observe(observations: ClusterObservations): void {
-    if (this.metadata.observe(observations)) this.publishMetadata();
+  observe(changes: ObservationChanges): void {
+    if (this.metadata.observe(changes)) this.publishMetadata();
   }
 
   /** Without effect before the start: the core then gets the metadata with its identity. */
@@ -177,7 +176,6 @@ export class NodeParts {
   }
 
   #observeFlag(name: 'hasDuplicate' | 'keepsState', isSet: boolean): void {
-    const { [name]: _, ...others } = this.metadata.observations;
-    this.observe(isSet ? { ...others, [name]: true } : others);
+    this.observe({ [name]: isSet || undefined });
   }
 }

@@ -42,11 +42,13 @@ export interface KeptMetadata {
   readonly authServer?: AuthServerHealth;
 }
 
-/** The observations without those that were made at the endpoint of the API server. */
-export function withoutEndpoint(observations: ClusterObservations): ClusterObservations {
-  const found: readonly string[] = keysFrom('endpoint');
-  return Object.fromEntries(Object.entries(observations).filter(([key]) => !found.includes(key)));
-}
+/** The observations to change. `undefined` withdraws one, and those that are not named stay. */
+export type ObservationChanges = { readonly [Key in keyof ClusterObservations]?: ClusterObservations[Key] | undefined };
+
+/** Withdraws all that was found at the endpoint of the API server. */
+export const WITHOUT_ENDPOINT: ObservationChanges = Object.fromEntries(
+  keysFrom('endpoint').map((key) => [key, undefined]),
+);
 
 /**
  * Returns the metadata to publish under a new configuration, or after a restart: a value that was changed over HTTP stays until its setting
@@ -142,19 +144,18 @@ export class OwnMetadata {
    */
   set(metadata: ClusterSettings): boolean {
     const isChanged = !areEqual(metadata, this.#published);
-    if (metadata.apiEndpoint !== this.#published.apiEndpoint) {
-      this.#observations = withoutEndpoint(this.#observations);
-    }
+    if (metadata.apiEndpoint !== this.#published.apiEndpoint) this.observe(WITHOUT_ENDPOINT);
     this.#published = metadata;
     return isChanged;
   }
 
   /**
-   * Replaces what the node has observed of its cluster.
+   * Changes the named observations, and keeps all others.
    *
-   * @returns whether it has changed
+   * @returns whether any has changed
    */
-  observe(observations: ClusterObservations): boolean {
+  observe(changes: ObservationChanges): boolean {
+    const observations: ClusterObservations = given({ ...this.#observations, ...changes });
     const isChanged = !isDeepStrictEqual(observations, this.#observations);
     this.#observations = observations;
     return isChanged;

@@ -6,7 +6,7 @@ import { given } from '../../config/read.ts';
 import { type FileKind, ReloadedFile } from '../../files/reloaded-file.ts';
 import { systemClock } from '../../node/clock.ts';
 import type { MusterNode } from '../../node/muster-node.ts';
-import { withoutEndpoint } from '../../node/own-metadata.ts';
+import { WITHOUT_ENDPOINT } from '../../node/own-metadata.ts';
 import type { Metrics } from '../../observability/metrics.ts';
 import { version } from '../../process/version.ts';
 import { parseCertificates } from '../../security/credentials.ts';
@@ -56,8 +56,7 @@ export function monitorApiServer(
 ): ApiServerMonitor {
   const { cluster, hasAuthServer } = current();
   const { apiTlsServerName: tlsServerName, authUrl, authPublicUrl } = cluster;
-  const constant = { musterVersion: version, ...given({ authUrl, authPublicUrl, hasAuthServer, tlsServerName }) };
-  node.observe({ ...node.observations, ...constant });
+  node.observe({ musterVersion: version, ...given({ authUrl, authPublicUrl, hasAuthServer, tlsServerName }) });
   return new ApiServerMonitor({
     endpoint: () => node.metadata.apiEndpoint,
     configuredEndpoint: () => current().cluster.apiEndpoint,
@@ -67,7 +66,7 @@ export function monitorApiServer(
     known: () => node.observations,
     authority: () => authority?.current,
     hasRoomFor: (certificateAuthority) => node.hasRoomForAuthority(certificateAuthority),
-    publish: (observations) => node.observe({ ...observations, ...withoutEndpoint(node.observations) }),
+    publish: (observations) => node.observe({ ...WITHOUT_ENDPOINT, ...observations }),
     logger,
     now: () => systemClock().wall,
   });

@@ -1,7 +1,6 @@
 import type { Logger } from 'pino';
 import { type AuthServerHealth, toApiMessage } from '../../base/metadata.ts';
 import type { EffectiveConfig } from '../../config/effective.ts';
-import { given } from '../../config/read.ts';
 import { readPem } from '../../files/read.ts';
 import type { MusterNode } from '../../node/muster-node.ts';
 import { SIGN_IN_REPORT } from '../../security/reports.ts';
@@ -113,8 +112,8 @@ export class AuthServerMonitor {
 
   #publish(authServer: AuthServerHealth | undefined): void {
     const { node, logger } = this.#options;
-    const { authServer: before, ...others } = node.observations;
-    node.observe({ ...others, ...given({ authServer }) });
+    const { authServer: before } = node.observations;
+    node.observe({ authServer });
     if (authServer === undefined || authServer === before) return;
     const { status, message: problem } = authServer;
     if (status !== 'READY') logger.warn({ code: 'AUTH_SERVER_FAILING', status, problem }, 'sign-in fails');

@@ -39,10 +39,7 @@ function agent(role: 'relay' | 'outbound' | 'neither') {
   const published: ClusterObservations[] = [];
   const leases = publishTunnels({
     node: {
-      get observations() {
-        return own.observations;
-      },
-      observe: (observations) => void (own.observe(observations) && published.push(observations)),
+      observe: (observations) => void (own.observe(observations) && published.push(own.observations)),
     },
     config: { mesh: 'acme', nodeId: nodeId('eu'), isRelay: role === 'relay', outbound: role === 'outbound' },
     meshCa: () => issued.ca.cert,

@@ -76,7 +76,7 @@ it('own metadata: what was found at an endpoint is forgotten with it, and surviv
   expect(own.observations).toEqual({ musterVersion: '1.0.0' });
   own.observe({ apiServerUnknown: 'it answers 401' });
   own.set(CONFIGURED);
-  expect(own.observations).toEqual({});
+  expect(own.observations).toEqual({ musterVersion: '1.0.0' });
 
   const restarted = new OwnMetadata(CONFIGURED);
   restarted.restore(kept);
@@ -107,4 +107,12 @@ it.each<[Role, object]>([
   const published = RELAY_RULES.withRelays(own.encoded, relays);
   expect(published.length).toBeLessThanOrEqual(DEFAULT_WIRE_LIMITS.maxMetadataBytes);
   expect(decodeMetadata(published)).toEqual({ ok: true, value: { ...settings, ...keys, ...(outbound && { relays }) } });
+});
+
+it('own metadata: an observation leaves the others alone, and only undefined withdraws one', () => {
+  const own = new OwnMetadata(CONFIGURED);
+  own.observe({ musterVersion: '1.0.0', keepsState: true });
+  expect([own.observe({}), own.observe({ hasDuplicate: undefined })]).toEqual([false, false]);
+  expect(own.observe({ hasDuplicate: true, keepsState: undefined })).toBe(true);
+  expect(own.observations).toStrictEqual({ musterVersion: '1.0.0', hasDuplicate: true });
 });
