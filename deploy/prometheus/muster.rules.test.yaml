@@ -313,6 +313,26 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="ClusterServiceDown"})', eval_time: 2m, exp_samples: [{ labels: '{}', value: 1 }] }
 
+  - name: refused overrides raise one alert, unless they are corrected soon or the reporting agent is cut off
+    interval: 1m
+    input_series:
+      - { series: 'muster_member_overrides_refused{job="muster",instance="a",member="us"}', values: 1x4 }
+      - { series: 'muster_member_overrides_refused{job="muster",instance="b",member="us"}', values: 1x4 }
+      - { series: 'muster_member_overrides_refused{job="muster",instance="a",member="eu"}', values: 1 1 stale }
+      - { series: 'muster_member_overrides_refused{job="muster",instance="c",member="ap"}', values: 1x4 }
+      - { series: 'muster_relay_links{job="muster",instance="c"}', values: 0x4 }
+    alert_rule_test:
+      - { alertname: ClusterOverridesRefused, eval_time: 1m, exp_alerts: [] }
+      - alertname: ClusterOverridesRefused
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: muster, member: us }
+            exp_annotations:
+              summary: The overrides of us are invalid
+              description: "A maintenance may not begin, and new pods may lose the service. `muster doctor` in that cluster names the mistake."
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="ClusterOverridesRefused"})', eval_time: 3m, exp_samples: [{ labels: '{}', value: 1 }] }
+
   - name: a failed auth server raises an alert, unless its API server is the cause
     interval: 15s
     input_series:

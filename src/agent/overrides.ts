@@ -20,6 +20,9 @@ const MAX_LOGGED = 10;
 /** A failure is counted again after this time, so that its alert lasts, and also fires for one from before the first scrape. */
 const REMINDER_MS = 60_000;
 
+/** `refused`: the agent keeps the values of an earlier file. `neverValid`: it has none, so settings may be missing. */
+export type OverridesState = 'valid' | 'refused' | 'neverValid';
+
 /** The overrides in use. They are apart from the running configuration, so that an invalid file stops neither a start nor a new certificate. */
 export class AgentOverrides {
   readonly #running: RunningConfig<EffectiveConfig>;
@@ -47,6 +50,11 @@ export class AgentOverrides {
     return metadataSizeProblem(cluster, current) === undefined
       ? cluster
       : { ...cluster, labels: current.cluster.labels };
+  }
+
+  get state(): OverridesState {
+    if (this.#problems.length === 0) return 'valid';
+    return this.#wasValid ? 'refused' : 'neverValid';
   }
 
   get warnings(): readonly string[] {

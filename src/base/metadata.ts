@@ -86,6 +86,10 @@ export interface ClusterObservations {
   readonly service?: ApiServerHealth;
   /** Why the operator has taken the service out of use. Readers then ignore `service`: see {@link shownService}. */
   readonly serviceMaintenance?: string;
+  /** It has a `serviceUrl` and no check, so its service never becomes usable. */
+  readonly lacksServiceCheck?: true;
+  /** Its overrides are invalid. The cause stays in its log, because it may quote the file. */
+  readonly overridesRefused?: true;
   /** URL at which the cluster's auth server has the certificate of the mesh. */
   readonly authUrl?: string;
   /** URL at which it has a public certificate, for browsers. */

@@ -43,6 +43,8 @@ export interface Member {
     readonly hasAuthServer?: boolean | undefined;
     readonly hasDuplicate?: boolean | undefined;
     readonly keepsState?: boolean | undefined;
+    readonly lacksServiceCheck?: boolean | undefined;
+    readonly overridesRefused?: boolean | undefined;
     readonly restartProblem?: string | undefined;
     readonly relaysGossip?: boolean | undefined;
     readonly relaysTunnels?: boolean | undefined;

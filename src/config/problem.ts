@@ -18,7 +18,7 @@ export const CONFIG_PROBLEMS = Object.freeze({
   MUSTER_CONFIG_UNKNOWN_KEY: 'The file contains a key that is not a setting.',
   MUSTER_CONFIG_UNKNOWN_VARIABLE: 'A warning: the environment contains a MUSTER_ variable that is not a setting.',
   MUSTER_CONFIG_MISREAD:
-    'A warning: `auth.grantableRoles` is empty, or YAML drops a `!` before a value. `--print-manifest` refuses both. Or clients cannot parse `cluster.serviceUrl`.',
+    'A warning: `auth.grantableRoles` is empty, or YAML drops a `!` before a value. `--print-manifest` refuses both. Or the settings of the service are valid, but probably not what was meant.',
   MUSTER_CONFIG_FILE_UNREADABLE: 'The file cannot be read.',
   MUSTER_CONFIG_FILE_SYNTAX: 'The file is not YAML, or uses a part of YAML that is not supported.',
 });

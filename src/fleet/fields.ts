@@ -85,6 +85,18 @@ export const FIELDS = {
     listing: 'unlisted',
     description: 'Why its agent would fail or be refused if it started with its files as they are now.',
   },
+  lacksServiceCheck: {
+    type: 'flag',
+    name: 'lacks a check of its service',
+    listing: 'unlisted',
+    description: 'True if it has --service-url without --service-check-url, so that its service is never usable.',
+  },
+  overridesRefused: {
+    type: 'flag',
+    name: 'has invalid overrides',
+    listing: 'unlisted',
+    description: 'True while its agent refuses the file of --overrides-file.',
+  },
   keepsState: {
     type: 'flag',
     name: 'keeps its state',

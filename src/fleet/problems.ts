@@ -79,6 +79,13 @@ export function serviceProblem({ service }: MemberFacts): Problem | undefined {
   return { kind: 'service', severity: 'error', summary: 'service down', message: text, since };
 }
 
+export function overridesProblem({ peerState, state }: MemberFacts): Problem | undefined {
+  if (peerState === 'DEAD' || state.overridesRefused !== true) return undefined;
+  const message =
+    'its overrides are invalid, so a change of its service, maintenance or labels may have no effect: "muster doctor" in that cluster names the mistake';
+  return { kind: 'service', severity: 'warning', summary: 'overrides refused', message };
+}
+
 /** A short-lived certificate is no problem while a third of its lifetime is left: tools such as cert-manager renew it only then. */
 export function certificateProblem(member: MemberFacts, now: number): Problem | undefined {
   const { certificateExpiresAt: expiry, certificateIssuedAt: issue = Number.NEGATIVE_INFINITY } = member;

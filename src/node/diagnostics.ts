@@ -64,6 +64,7 @@ function memberFigures(
     kubernetesVersion,
     musterVersion,
     certificateExpiry,
+    refusesOverrides: isUp && published.overridesRefused === true,
     risksLockout: isUp && (published.restartProblem ?? refusal) !== undefined,
   };
 }

@@ -40,6 +40,8 @@ const TEXTS = {
   policyEnforced: ({ policy }) => policy?.enforced,
   policyProblem: ({ policy }) => policy?.problem,
   restartProblem: ({ restartProblem }) => restartProblem,
+  lacksServiceCheck: ({ lacksServiceCheck }) => String(lacksServiceCheck === true),
+  overridesRefused: ({ overridesRefused }) => String(overridesRefused === true),
   address: ({ address }) => address,
   relaysGossip: ({ relaysGossip }) => String(relaysGossip === true),
   relaysTunnels: ({ relaysTunnels }) => String(relaysTunnels === true),

@@ -18,6 +18,8 @@ export interface MemberFigures {
   readonly isServiceReady?: boolean | undefined;
   /** Whether it is alive, but a restart would fail or one of its agents is refused. */
   readonly risksLockout?: boolean;
+  /** Whether it is alive and has invalid overrides. */
+  readonly refusesOverrides?: boolean;
   readonly kubernetesVersion?: string | undefined;
   readonly musterVersion?: string | undefined;
   /** When its certificate for gossip expires; undefined for dead members, this node, and those that it was never connected to. */
@@ -90,6 +92,11 @@ export function createMetrics(options: MetricsOptions) {
   const lockoutRisk = gauge(
     'muster_member_lockout_risk',
     '1 for each live member whose restart would fail, or with an agent whose certificate is refused. No series for the others.',
+    ['member'],
+  );
+  const overridesRefused = gauge(
+    'muster_member_overrides_refused',
+    '1 for each live member whose overrides are invalid. No series for the others.',
     ['member'],
   );
   const info = gauge('muster_member_info', 'For each member 1, with the versions that it has published.', [
@@ -238,10 +245,20 @@ export function createMetrics(options: MetricsOptions) {
 
   function show(now: NodeFigures): void {
     for (const [state, count] of Object.entries(now.members)) members.set({ state }, count);
-    for (const byMember of [up, left, apiReady, authReady, serviceReady, lockoutRisk, info, peerExpiry])
+    for (const byMember of [
+      up,
+      left,
+      apiReady,
+      authReady,
+      serviceReady,
+      lockoutRisk,
+      overridesRefused,
+      info,
+      peerExpiry,
+    ])
       byMember.reset();
     for (const { id, isUp, hasLeft, isApiReady, isAuthReady, certificateExpiry: expiry, ...others } of now.each) {
-      const { isServiceReady, risksLockout, kubernetesVersion = '', musterVersion = '' } = others;
+      const { isServiceReady, risksLockout, refusesOverrides, kubernetesVersion = '', musterVersion = '' } = others;
       info.set({ member: id, kubernetes_version: kubernetesVersion, muster_version: musterVersion }, 1);
       up.set({ member: id }, Number(isUp));
       left.set({ member: id }, Number(hasLeft));
@@ -249,6 +266,7 @@ export function createMetrics(options: MetricsOptions) {
       if (isAuthReady !== undefined) authReady.set({ member: id }, Number(isAuthReady));
       if (isServiceReady !== undefined) serviceReady.set({ member: id }, Number(isServiceReady));
       if (risksLockout === true) lockoutRisk.set({ member: id }, 1);
+      if (refusesOverrides === true) overridesRefused.set({ member: id }, 1);
       if (expiry !== undefined) peerExpiry.set({ member: id }, expiry / 1_000);
     }
     indirect.set(now.indirect);

@@ -79,6 +79,8 @@ const OBSERVATIONS: { readonly [Key in keyof Observed]: WireField<Observed[Key]>
   relaysTunnels: { source: 'setting', read: readTrue },
   hasDuplicate: { source: 'agent', read: readTrue },
   restartProblem: { source: 'agent', read: textReader(isApiMessage) },
+  lacksServiceCheck: { source: 'agent', read: readTrue },
+  overridesRefused: { source: 'agent', read: readTrue },
   keepsState: { source: 'agent', read: readTrue },
   relays: { source: 'links', read: readRelays, write: unlessEmpty },
   tunnelRelays: { source: 'links', read: readRelays, write: unlessEmpty },

@@ -10,6 +10,9 @@ import { differingIn, PRECEDENCE_RULES, SETTINGS } from './replica-precedence.ts
 /** The fields by which others reach an outbound member and sign in to it. Any of its replicas may provide them. */
 const PATHS = ['relays', 'tunnelRelays', 'authServer'] as const;
 
+/** A replica knows these of itself, so their absence is a finding too. */
+const ALWAYS_KNOWN = ['restartProblem', 'keepsState', 'lacksServiceCheck', 'overridesRefused'] as const;
+
 /** All that the core knows of metadata: the relays, and how replicas compare and combine theirs (docs/protocol/replicas.md). */
 export const METADATA_RULES: MetadataRules & RelayRules = {
   ...RELAY_RULES,
@@ -29,7 +32,7 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
     if (own === undefined) return false;
     // The single agent that these replicas have replaced may have reported them.
     if (held?.hasDuplicate === true && own.hasDuplicate === undefined) return true;
-    if (own.restartProblem !== held?.restartProblem || own.keepsState !== held?.keepsState) return true;
+    if (ALWAYS_KNOWN.some((name) => own[name] !== held?.[name])) return true;
     if (own.authServer !== undefined && own.authServer.status !== held?.authServer?.status) return true;
     if (statusOf(own) === undefined) return false;
     if (own.kubernetesVersion !== undefined && own.kubernetesVersion !== held?.kubernetesVersion) return true;

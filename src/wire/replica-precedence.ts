@@ -13,6 +13,9 @@ type Setting = (typeof SETTINGS)[number];
 /** The policy has no precedence: a replica that lags must show, whatever its siblings enforce. */
 const ROLLED_OUT = SETTINGS.filter((name) => name !== 'policy');
 
+/** The flags come from the replica whose service the record has. Otherwise each question and answer would flip them. */
+const OF_SERVICE = ['service', 'lacksServiceCheck', 'overridesRefused'] as const;
+
 /** Whose settings and whose service the record of replicas has (docs/protocol/replicas.md, "Precedence"). */
 export const PRECEDENCE_RULES: PrecedenceRules = {
   differing(topic, ownBytes, heldBytes) {
@@ -33,7 +36,7 @@ export const PRECEDENCE_RULES: PrecedenceRules = {
   yielding(topic, ownBytes, heldBytes) {
     const [own, held] = [validMetadataOf(ownBytes), validMetadataOf(heldBytes)];
     if (own === undefined || held === undefined) return ownBytes;
-    const names = topic === 'service' ? (['service'] as const) : [...ROLLED_OUT, ...foundElsewhere(own, held)];
+    const names = topic === 'service' ? OF_SERVICE : [...ROLLED_OUT, ...foundElsewhere(own, held)];
     const merged = encodeMetadata({ ...own, ...Object.fromEntries(names.map((name) => [name, held[name]])) });
     return merged.length <= DEFAULT_WIRE_LIMITS.maxMetadataBytes ? merged : ownBytes;
   },

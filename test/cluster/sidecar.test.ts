@@ -212,7 +212,9 @@ step('maintenance: it begins without a restart, outlasts the pods, and ends', as
   const heading = 'Take a cluster out for maintenance';
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');
   const [pods, statuses] = [await web.pods(), await valuesOf('service')];
-  await web.follow(heading, 'serviceMaintenance', OPERATE_PAGE);
+  const [line] = /^.*serviceMaintenance.*$/m.exec(codeBlock(OPERATE_PAGE, heading, 'yaml')) ?? [];
+  await admin.run(`printf '\\n%s\\n' '${line}' >> ${OVERRIDES}`);
+  await web.follow(heading, 'apply', OPERATE_PAGE);
   await peerShows('the reason', ({ serviceMaintenance }) => serviceMaintenance === 'database upgrade');
   await admin.until(web.documented(heading, 'describe', OPERATE_PAGE), /in maintenance: database upgrade/);
   expect(await web.pods()).toEqual(pods);

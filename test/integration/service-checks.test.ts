@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import { createServer as createHttp2Server, createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import { createServer as createTcpServer, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
@@ -7,10 +7,11 @@ import { promisify } from 'node:util';
 import { type handleUnaryCall, Server, ServerCredentials, type ServiceDefinition, status } from '@grpc/grpc-js';
 import { fromJSON } from '@grpc/proto-loader';
 import protobuf from 'protobufjs';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { probeService } from '../../src/agent/service/probe.ts';
 import { listen } from '../helpers/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../helpers/certificates.ts';
+import { freeze } from '../helpers/fake-time.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 
 const READY = { status: 'READY', message: '' };
@@ -130,4 +131,50 @@ test.each(['https', 'grpcs'])('a %s:// check that verifies refuses an unknown au
 
 test.each(['http', 'https', 'grpc'])('a %s:// check says that it has timed out', async (scheme) => {
   expect(await probeService((await silentServer(scheme)).url, 50)).toMatchObject({ isTimeout: true });
+});
+
+describe('an http:// check', () => {
+  const answering = async (answer: (socket: Socket) => void) =>
+    (await listen(createTcpServer((socket) => socket.on('error', ignore).once('data', () => answer(socket))))).url;
+
+  test('hints at https:// if a port with TLS hangs up, sends an alert or responds with 400', async () => {
+    const urls = [
+      (await listen(createSecureServer(await certificate()))).url,
+      await answering((socket) => socket.end(Buffer.from('15030300020250', 'hex'))),
+      await answering((socket) => socket.end('HTTP/1.0 400 Bad Request\r\n\r\n')),
+    ];
+    const findings = await Promise.all(urls.map(async (url) => probeService(url, HANG_MS)));
+    for (const { message } of findings) expect(message).toMatch(/use https:\/\/$/);
+  });
+
+  test('accepts any type, and hangs up only after a late body or its own time limit', async () => {
+    freeze('setTimeout', 'clearTimeout');
+    const responses: ServerResponse[] = [];
+    const { url } = await listen(
+      createServer((_request, response) => {
+        responses.push(response);
+        response.flushHeaders();
+      }),
+    );
+    // By the end of the later checks, the server would have noticed that the first one has hung up.
+    const ask = async () => probeService(url, HANG_MS);
+    expect([await ask(), await ask(), await ask()]).toEqual([READY, READY, READY]);
+    expect(responses.map(({ req, destroyed }) => `${req.headers.accept} ${destroyed}`)).toEqual(
+      Array(3).fill('*/* false'),
+    );
+    const closed = responses.map(async (response) => once(response, 'close'));
+    responses[0]?.end('ok');
+    responses[1]?.write(Buffer.alloc(1 << 20));
+    await Promise.all(closed.slice(0, 2));
+    vi.advanceTimersByTime(1_000);
+    await closed[2];
+  });
+
+  test.each(['content-length: 9', 'transfer-encoding: chunked', 'content-encoding: gzip'])(
+    'passes with a body that breaks "%s"',
+    async (header) => {
+      const url = await answering((socket) => socket.end(`HTTP/1.1 200 OK\r\n${header}\r\n\r\nxx`));
+      expect(await probeService(url, HANG_MS)).toEqual(READY);
+    },
+  );
 });

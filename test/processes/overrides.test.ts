@@ -37,6 +37,8 @@ async function startCluster(context: TestContext) {
   const flags = ['--replicated', '--config', config, '--overrides-file', overrides, '--join', peer.gossip];
   flags.push('--gossip-advertise', await balancer.listen());
   return {
+    peer,
+    member: async () => (await peer.memberlist()).find(({ id }) => id === 'eu'),
     config,
     overrides,
     checked,
@@ -112,4 +114,60 @@ test('overrides: a flag wins, and the log says so', async (context) => {
   const pod = await start('--label=env=flag');
   await expect.poll(shown, PATIENTLY).toBe('flag https://prod.example.com READY');
   expect(pod.logged('OVERRIDE_HIDDEN')).toMatchObject([{ msg: expect.stringMatching(/cluster\.labels.*--label/) }]);
+});
+
+const REFUSED = { kind: 'service', severity: 'warning', summary: 'overrides refused' };
+
+test('overrides: peers warn of a refused file without quoting it, until it is corrected', async (context) => {
+  const { start, write, valid, shown, member, peer } = await startCluster(context);
+  const wide = valid('prod').replaceAll('  ', '    ');
+  await write(wide);
+  await start();
+  await expect.poll(shown, PATIENTLY).toMatch(/READY$/);
+  await write(`${wide}  serviceMaintenance: "hush"\n`);
+  await expect
+    .poll(member, PATIENTLY)
+    .toMatchObject({ health: 'WARNING', problems: [REFUSED], service: { status: 'READY' } });
+  expect(JSON.stringify(await member())).not.toMatch(/hush|overrides\.yaml/);
+  expect((await peer.metrics()).value('muster_member_overrides_refused', { member: 'eu' })).toBe(1);
+  await write(`${wide}    serviceMaintenance: "hush"\n`);
+  await expect.poll(member, PATIENTLY).toMatchObject({ health: 'HEALTHY', serviceMaintenance: 'hush' });
+  expect(await (await peer.get('/metrics')).text()).not.toContain('muster_member_overrides_refused{');
+});
+
+test('overrides: a service without a check stays healthy, and the log names the setting', async (context) => {
+  const { start, member } = await startCluster(context);
+  const pod = await start('--service-url=https://shop.example.com');
+  await expect.poll(member, PATIENTLY).toMatchObject({ health: 'HEALTHY', state: { lacksServiceCheck: true } });
+  expect(pod.logged('MUSTER_CONFIG_MISREAD')).toMatchObject([{ msg: expect.stringContaining('--service-check-url') }]);
+});
+
+test('overrides: with a check URL that lacks http://, the service fails only after the last old pod', {
+  tags: 'full',
+}, async (context) => {
+  const { start, write, valid, shown, member, peer } = await startCluster(context);
+  await write(valid('prod'));
+  const old = await start();
+  await expect.poll(shown, PATIENTLY).toMatch(/READY$/);
+  await write(valid('prod').replace('http://', ''));
+  await expect.poll(member, PATIENTLY).toMatchObject({ problems: [REFUSED] });
+  const events = async () =>
+    z
+      .array(EVENT)
+      .parse(await (await peer.get(EVENTS_PATH)).json())
+      .flatMap(({ changes }) => changes);
+  const before = await events();
+
+  const pod = await start();
+  // A server has two minutes to start.
+  await expect.poll(() => pod.logged('SERVICE_FAILING'), { ...PATIENTLY, timeout: 120_000 + START_MS }).not.toEqual([]);
+  await pod.handshakes(6);
+  expect(await events()).toEqual(before);
+
+  old.kill('SIGTERM');
+  const failure = { kind: 'service', severity: 'error', message: expect.stringContaining('serviceCheckUrl') };
+  await expect.poll(member, PATIENTLY).toMatchObject({ health: 'DEGRADED', problems: [failure, REFUSED] });
+  expect((await peer.metrics()).value('muster_cluster_service_ready', { member: 'eu' })).toBe(0);
+  await write(valid('prod'));
+  await expect.poll(member, PATIENTLY).toMatchObject({ health: 'HEALTHY', service: { status: 'READY' } });
 });

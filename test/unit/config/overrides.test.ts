@@ -3,7 +3,11 @@ import { overridesWarnings, readOverrides, withOverrides } from '../../../src/co
 import { formatProblem } from '../../../src/config/problem.ts';
 import { configOf, inputOf } from './inputs.ts';
 
-const MAIN = { labels: { env: 'dev', team: 'a' }, serviceUrl: 'https://invited.example.com' };
+const MAIN = {
+  labels: { env: 'dev', team: 'a' },
+  serviceUrl: 'https://invited.example.com',
+  serviceCheckUrl: 'tcp://127.0.0.1:1',
+};
 const INVITED = { ...MAIN, serviceCheckVerify: false, serviceTolerance: 10_000 };
 
 function read(text: string, env = {}) {
@@ -21,7 +25,10 @@ describe('overrides', () => {
     ['cluster: { serviceUrl: "https://new.example.com" }', { serviceUrl: 'https://new.example.com' }],
     ['cluster: { serviceUrl: "" }', { serviceUrl: undefined }],
     ['cluster: {}', {}],
-    ['# nothing yet', {}],
+    ['# nothing yet\ncluster: {}', {}],
+    ['cluster:\n  serviceMaintenance:\n  # none', {}],
+    ['cluster:\n  serviceMaintenance: "#12"', { serviceMaintenance: '#12' }],
+    ['cluster: { labels: { mesh: a, service: b } }', { labels: { mesh: 'a', service: 'b' } }],
   ])('replace the main file setting by setting: %s', (text, changed) => {
     expect(read(text)).toEqual({ values: { ...INVITED, ...changed }, problems: '' });
   });
@@ -35,6 +42,24 @@ describe('overrides', () => {
       });
     },
   );
+
+  it.each([
+    ['# nothing yet', /^o\.yaml: has no setting/, {}],
+    ['---\r\ncluster:\r\n  # serviceUrl: https://a\r\n', /^o\.yaml: has no setting/, {}],
+    ['cluster:\r\n  serviceMaintenance: #12 upgrade', /^o\.yaml:2 .*no maintenance begins/, {}],
+    ['cluster: { serviceCheckUrl: "" }', /set cluster\.serviceCheckUrl/, { serviceCheckUrl: undefined }],
+    [
+      'cluster:\n  labels:\n    serviceMaintenance: upgrade\n    service_tolerance: 2s',
+      /^o\.yaml:2 .*not set cluster\.serviceMaintenance.*\n.*not set cluster\.serviceTolerance/,
+      { labels: { serviceMaintenance: 'upgrade', service_tolerance: '2s' } },
+    ],
+  ])('apply with a warning: %j', (text, warning, changed) => {
+    expect(read(text)).toEqual({ values: { ...INVITED, ...changed }, problems: expect.stringMatching(warning) });
+  });
+
+  it.each(['http://[127.0.0.1]:8080/?secret', 'tcp://10.0.0.256:1'])('warn of the check %s', (url) => {
+    expect(read(`cluster:\n  serviceCheckUrl: ${url}`).problems).toMatch(/^(?!.*secret)o\.yaml:2 .*every check fails/);
+  });
 
   it('give the whole check and the maintenance despite a wrong indentation', () => {
     const kept = { serviceCheckUrl: 'grpc://127.0.0.1:1', serviceCheckHost: 'dex', serviceMaintenance: 'new disks' };

@@ -33,6 +33,14 @@ describe('the metadata of replicas', () => {
     expect(RULES.differingSettings(bytes(UNKNOWN), bytes({ ...ready(1), ...authority(1) }))).toEqual([]);
   });
 
+  it('keep the flags of the replica whose service they have, so that a question changes nothing else', () => {
+    const troubled = bytes({ overridesRefused: true, lacksServiceCheck: true });
+    const well = bytes({ service: { status: 'READY', since: unixMillis(1), message: '' } });
+    expect(RULES.precedence.yielding('service', troubled, well)).toEqual(well);
+    expect(RULES.differingSettings(well, troubled)).toEqual([]);
+    expect(RULES.contradicts(well, troubled)).toBe(true);
+  });
+
   it('treat the problem of a restart as an observation, which a replica corrects only after minutes', () => {
     const [troubled, well] = [bytes({ restartProblem: 'invalid' }), bytes({})];
     expect([RULES.contradicts(well, troubled), RULES.contradicts(troubled, well)]).toEqual([true, true]);

@@ -84,6 +84,15 @@ groups:
           summary: The service of {{ $labels.member }} does not answer or is not ready
           description: "`muster describe {{ $labels.member }}` says why. Its agent is alive."
 
+      - alert: ClusterOverridesRefused
+        expr: max by (job, member) (muster_member_overrides_refused unless on (job, instance) muster_relay_links == 0) == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The overrides of {{ $labels.member }} are invalid
+          description: "A maintenance may not begin, and new pods may lose the service. `muster doctor` in that cluster names the mistake."
+
       - alert: ClusterLockoutRisk
         expr: max by (job, member) (muster_member_lockout_risk unless on (job, instance) muster_relay_links == 0) == 1
         for: 5m

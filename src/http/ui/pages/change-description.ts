@@ -153,6 +153,8 @@ const SENTENCES: { readonly [Field in FieldChange['field']]?: (to: string) => st
   },
   policyProblem: problem('Its policy'),
   restartProblem: (to) => (to === '' ? 'Its files no longer prevent a restart.' : `A restart would fail: ${to}.`),
+  lacksServiceCheck: (to) => `Its service ${to === 'true' ? 'now' : 'no longer'} lacks a check.`,
+  overridesRefused: (to) => `Its overrides are ${to === 'true' ? 'invalid' : 'valid again'}.`,
   relaysGossip: (to) => `It ${to === 'true' ? 'now' : 'no longer'} relays gossip for outbound clusters.`,
   relaysTunnels: (to) => `It ${to === 'true' ? 'now' : 'no longer'} relays sign-in and kubectl for outbound clusters.`,
 };

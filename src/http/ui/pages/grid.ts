@@ -3,6 +3,7 @@ import { memberHref, plainName } from './frame.ts';
 import { type Group, grouped, MAX_GROUPS } from './groups.ts';
 import { shownState } from './member-state.ts';
 import { type PageQuery, pageHref } from './page-query.ts';
+import { whyUnusable } from './unusable-service.ts';
 
 /** Up to this many cells show their names. */
 const MAX_NAMED = 12;
@@ -68,7 +69,10 @@ function bounded(groups: readonly Group[]): readonly Group[] {
 
 function cell(member: JudgedMember, isFilteredOut: boolean) {
   const { id, verdict } = member;
-  const problems = verdict.problems.map(({ summary }) => summary).join(', ');
+  const problems = [...verdict.problems, whyUnusable(member) ?? []]
+    .flat()
+    .map(({ summary }) => summary)
+    .join(', ');
   const label = `${plainName(id)}: ${problems === '' ? 'healthy' : problems}`;
   return { id, href: memberHref(id), kind: shownState(member).kind, label, isFilteredOut };
 }

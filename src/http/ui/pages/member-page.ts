@@ -20,6 +20,9 @@ import { shownTime, sinceText } from './time.ts';
 /** Outbound members that the page of their relay names. */
 const MAX_SERVED = 20;
 
+/** The default of `apiPort`, and that of an invitation. A member has one of them even if nothing listens there. */
+const DEFAULT_PORTS: ReadonlySet<number> = new Set([443, 8443]);
+
 export interface PageSurroundings {
   /** Wall time; ages are relative to it. */
   readonly now: UnixMillis;
@@ -64,6 +67,7 @@ export function memberPage(
       certificate: certificateFact(member, now),
       signIn: lacksAuthServer ? { text: 'none', note: 'It has no auth server.' } : signInFact(member),
       lacksAuthServer,
+      showsPort: !lacksAuthServer || !DEFAULT_PORTS.has(member.decoded.apiPort),
       path: pathFact(member),
       isOrphan: member.orphaned === true,
       outbound: member.outbound === true ? outboundFacts(member, relays) : undefined,

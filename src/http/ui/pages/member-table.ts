@@ -6,15 +6,15 @@ import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { textOrder, valueOrder } from '../../../fleet/order.ts';
 import type { ShownMember } from '../../../fleet/port.ts';
 import type { Relays, Traffic } from '../../../fleet/relays.ts';
-import type { Problem } from '../../../fleet/verdict.ts';
 import { selected } from '../../api/member-query.ts';
 import { factColumns, pathFact } from './facts.ts';
 import { sortLink } from './filters.ts';
 import { memberHref } from './frame.ts';
 import { grouped } from './groups.ts';
-import { byHealth, shownState, unhealthySummary } from './member-state.ts';
+import { byHealth, categoryOf, shownState, unhealthySummary } from './member-state.ts';
 import { type PageQuery, pageHref, type Sort } from './page-query.ts';
 import { shownTime } from './time.ts';
+import { type Cause, whyUnusable } from './unusable-service.ts';
 
 /** The longest query string that the links of all labels repeat. */
 const MAX_REPEATED_CHARACTERS = 256;
@@ -82,8 +82,9 @@ function words(search: string): readonly string[] {
   return search.toLowerCase().split(/\s+/).filter(Boolean);
 }
 
-function isFound({ id, address, decoded, outbound }: ShownMember, relays: Relays, wanted: readonly string[]): boolean {
+function isFound(member: JudgedMember, relays: Relays, wanted: readonly string[]): boolean {
   if (wanted.length === 0) return true;
+  const { id, address, decoded, outbound } = member;
   const labels = Object.entries(decoded.labels).map(([key, value]) => `${key}=${value}`);
   const route = outbound === true ? `outbound ${relays.via(id)}` : address;
   const maintenance = decoded.serviceMaintenance === undefined ? '' : `maintenance ${decoded.serviceMaintenance}`;
@@ -91,7 +92,11 @@ function isFound({ id, address, decoded, outbound }: ShownMember, relays: Relays
     .join('\n')
     .toLowerCase();
   const values = LISTED_FIELDS.flatMap(({ key }) => decoded[key] ?? []);
-  return wanted.every((word) => text.includes(word) || values.some((value) => isInValue(word, value)));
+  // Only the whole word counts, or a search for the region `us` would find it.
+  const state = categoryOf(member) === 'UNUSABLE' ? 'unusable' : undefined;
+  return wanted.every(
+    (word) => word === state || text.includes(word) || values.some((value) => isInValue(word, value)),
+  );
 }
 
 /** A number must begin the value, so that `1.2` does not find the version `v1.31.2`. A word such as `eks` may be anywhere. */
@@ -122,8 +127,15 @@ function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
 }
 
 /** What the state of a member does not say, and no other column does. */
-function noteOf({ orphaned, verdict }: JudgedMember): Problem | undefined {
-  return verdict.problems.find(({ kind }) => orphaned === true || kind === 'api-server' || kind === 'link');
+function noteOf(member: JudgedMember): Cause | undefined {
+  if (categoryOf(member) === 'UNUSABLE') return whyUnusable(member);
+  return member.verdict.problems.find(
+    ({ kind, severity }) =>
+      member.orphaned === true ||
+      kind === 'api-server' ||
+      kind === 'link' ||
+      (kind === 'service' && severity === 'warning'),
+  );
 }
 
 /** Data for the template `relays`. */

@@ -1,31 +1,49 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { counted } from '../../../base/text.ts';
-import { countHealth, type JudgedMember } from '../../../fleet/fleet.ts';
+import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { linkSentences } from '../../../fleet/links.ts';
 import { valueOrder } from '../../../fleet/order.ts';
 import { usableUrl } from '../../../fleet/usable-services.ts';
-import { HEALTH_NAMES, HEALTHS } from '../../../fleet/verdict.ts';
 import type { NodeStatus } from '../../../gossip/contract/view.ts';
 import { memberHref } from './frame.ts';
-import { byHealth, causesOf, SHOWN_STATES, shownState, stateSince } from './member-state.ts';
-import { filterLink, type PageQuery } from './page-query.ts';
+import {
+  byHealth,
+  type Category,
+  categoryOf,
+  causesOf,
+  SHOWN_STATES,
+  shownState,
+  stateSince,
+  unhealthyCounts,
+} from './member-state.ts';
+import { filterLink, type PageQuery, pageHref, UNFILTERED } from './page-query.ts';
 import { sinceText } from './time.ts';
 
 /** The headline counts the healthy clusters, and the tally all others. So each cluster is counted once. */
 export function headline(members: readonly JudgedMember[], { isolated }: NodeStatus, query: PageQuery) {
-  const counts = countHealth(members);
+  const healthy = members.filter((member) => categoryOf(member) === 'HEALTHY').length;
   const others = members.filter(({ isLocal, left }) => !isLocal && !left);
   const hasLostAll = others.length > 0 && others.every(({ state }) => state === 'DEAD');
   return {
-    sentence: sentence(counts.HEALTHY, members.length, isolated && !hasLostAll),
+    sentence: sentence(healthy, members.length, isolated && !hasLostAll),
     detail: hasLostAll ? 'No other cluster responds. They may be down, or this node has no network.' : '',
-    tally: HEALTHS.filter((health) => health !== 'HEALTHY' && counts[health] > 0).map((health) => ({
-      kind: SHOWN_STATES[health].kind,
-      name: HEALTH_NAMES[health],
-      count: counts[health],
-      link: filterLink(query, 'health', health),
+    tally: unhealthyCounts(members).map(({ category, name, count }) => ({
+      key: category,
+      kind: SHOWN_STATES[category].kind,
+      name,
+      count,
+      link: categoryLink(query, category),
     })),
   };
+}
+
+/** The search finds the categories that are no value of `health`. */
+function categoryLink(query: PageQuery, category: Category): ReturnType<typeof filterLink> {
+  if (category !== 'UNUSABLE' && category !== 'MAINTENANCE') return filterLink(query, 'health', category);
+  const { search, sort, group } = query;
+  const word = category.toLowerCase();
+  const active = search === word;
+  return { active, href: `${pageHref(UNFILTERED, { sort, group, search: active ? '' : word })}#members` };
 }
 
 /** Undefined if no member has a service. */
@@ -51,7 +69,7 @@ const MAX_LINK_SENTENCES = 3;
 
 /** The members that are not healthy with their causes, the worst first, and the broken links that those causes do not name. */
 export function attention(members: readonly JudgedMember[], query: PageQuery, now: UnixMillis) {
-  const troubled = members.filter(({ verdict }) => verdict.health !== 'HEALTHY').toSorted(byHealth);
+  const troubled = members.filter((member) => categoryOf(member) !== 'HEALTHY').toSorted(byHealth);
   const listed = new Set(troubled.slice(0, MAX_LISTED));
   const links = linkSentences(
     members.flatMap((member) =>
@@ -72,7 +90,10 @@ export function attention(members: readonly JudgedMember[], query: PageQuery, no
       };
     }),
     more: troubled.length - listed.size,
-    moreHref: filterLink({ ...query, filters: {} }, 'problem', 'any').href,
+    // The filter would hide the members that have no problem.
+    moreHref: troubled.some(({ verdict }) => verdict.health === 'HEALTHY')
+      ? `${pageHref(UNFILTERED)}#members`
+      : filterLink({ ...query, filters: {} }, 'problem', 'any').href,
     links: links.slice(0, MAX_LINK_SENTENCES).map(({ text }) => text),
     moreLinks: Math.max(0, links.length - MAX_LINK_SENTENCES),
   };

@@ -58,7 +58,7 @@ describe('the memberlist page', () => {
     ];
     const { body } = await getList(app);
     expect(rows(body)).toEqual([
-      ['test-1 no API endpoint', 'Failed', 'none', 'no sign-in', 'none', '2 min ago'],
+      ['test-1', 'Failed', 'none', 'no sign-in', 'none', '2 min ago'],
       [`test-3 ${api('test-3')}`, 'Degraded API server down', 'direct', 'no sign-in', 'none', '1 s ago'],
       [`prod-us ${api('prod-us')}`, 'Suspected', 'none', 'no sign-in', 'none', '7 s ago'],
       [`test-2 ${api('test-2')}`, 'Stopped', 'none', 'no sign-in', 'none', '26 h ago'],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { member, NOON, outboundMember, relayMember, setUp } from '../fixture.ts';
+import { MEMBERLIST, member, NOON, outboundMember, relayMember, setUp } from '../fixture.ts';
 import { getList, getPage, names, rows, text } from '../html.ts';
 
 const service = { status: 'READY', since: unixMillis(NOON), message: '' } as const;
@@ -35,3 +35,41 @@ test('the pages mention auth servers only in a mesh that has one', async () => {
   expect((await getPage(app, '/members/a')).body).toContain('It has no auth server');
   expect((await getPage(app, '/members/e')).body).toContain('Auth port');
 });
+
+const serviceUrl = 'https://z.example';
+
+test.each([
+  [{ serviceUrl, lacksServiceCheck: true }, 'unusable', 'set serviceCheckUrl or --service-check-url'],
+  [{ serviceUrl }, 'unusable', 'may be starting or stopping'],
+  [{ service }, 'unusable', 'set serviceUrl or --service-url'],
+  [{ service, serviceUrl: 'http://10.0.0.256' }, 'unusable', 'neither an IP address nor a name'],
+  [{ service, serviceUrl, serviceMaintenance: 'new disks' }, 'maintenance', 'is in maintenance: new disks'],
+] as const)('the pages count, rank and explain the service %j, and its health stays', async (decoded, word, cause) => {
+  const { app, port } = setUp();
+  port.list = [...MEMBERS.slice(0, 1), member('z', { decoded })];
+  const { body } = await getList(app);
+  expect(body).toContain('<h1>1 of 2 clusters healthy</h1>');
+  expect(body).not.toContain('z: healthy');
+  expect(names(body)).toEqual(['z', 'a']);
+  expect(text(body)).toContain(cause);
+  expect(text((await getPage(app, '/members/z')).body)).toContain(cause);
+  expect(body).toContain(`href="?q=${word}#members"`);
+  expect(names((await getList(app, `?q=${word}`)).body)).toEqual(['z']);
+  expect((await app.inject(`${MEMBERLIST}?id=z`)).json()).toMatchObject([{ health: 'HEALTHY', problems: [] }]);
+});
+
+test('among members with warnings, one whose service is not usable comes first', async () => {
+  const { app, port } = setUp();
+  const decoded = { serviceUrl, overridesRefused: true } as const;
+  port.list = [member('a', { isLocal: true, decoded: { ...decoded, service } }), member('z', { decoded })];
+  expect(names((await getList(app)).body)).toEqual(['z', 'a']);
+});
+
+test.each([443, 8443])(
+  'the page of a member without an auth server leaves out the default port %i',
+  async (apiPort) => {
+    const { app, port } = setUp();
+    port.list = [member('a', { isLocal: true, decoded: { apiEndpoint: '', apiPort } })];
+    expect(text((await getPage(app, '/members/a')).body)).not.toContain(`port ${apiPort}`);
+  },
+);

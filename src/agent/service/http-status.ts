@@ -1,0 +1,52 @@
+import type { IncomingMessage } from 'node:http';
+import { dialUrl, type TlsOptions } from '../../net/dial.ts';
+import { responseTo } from '../../net/http-client.ts';
+import { namingStalls } from '../../net/limits.ts';
+import { rawRequest } from '../../net/raw-http.ts';
+
+const MAX_BODY_BYTES = 64 << 10;
+const MAX_BODY_MS = 1_000;
+
+interface StatusOptions {
+  readonly host: string;
+  /** Used only for `https:`. */
+  readonly tls: TlsOptions;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Requests a URL, and returns the status as soon as it arrives. So no body can change or delay the result.
+ *
+ * @throws {Error} as `dial` does, also if the connection breaks or the response is not HTTP
+ */
+export async function askHttpStatus(url: URL, { host, tls, signal }: StatusOptions): Promise<number> {
+  const socket = await dialUrl(url, { isDirect: true, tls, signal });
+  try {
+    const headers = { host, 'user-agent': 'muster', accept: '*/*' };
+    const asked = rawRequest(socket, { path: url.pathname + url.search, headers }).end();
+    const response = await namingStalls(
+      signal,
+      () => ({ kind: 'response' }),
+      async () => responseTo(asked, signal),
+    );
+    discardBody(response, () => void socket.destroy());
+    return response.statusCode ?? 0;
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  }
+}
+
+/** A server that is cut off while it writes its body logs a broken pipe for every check. */
+function discardBody(response: IncomingMessage, hangUp: () => void): void {
+  const timer = setTimeout(hangUp, MAX_BODY_MS).unref();
+  let bytes = 0;
+  response.on('data', (chunk: Buffer) => {
+    bytes += chunk.length;
+    if (bytes > MAX_BODY_BYTES) hangUp();
+  });
+  response.on('error', hangUp).on('close', () => {
+    clearTimeout(timer);
+    hangUp();
+  });
+}
