@@ -50,7 +50,7 @@ test.each([
   const { body } = await getList(app);
   expect(body).toContain('<h1>1 of 2 clusters healthy</h1>');
   expect(body).not.toContain('z: healthy');
-  expect(names(body)).toEqual(['z', 'a']);
+  expect(names(body)).toEqual(['z', 'a this node']);
   expect(text(body)).toContain(cause);
   expect(text((await getPage(app, '/members/z')).body)).toContain(cause);
   expect(body).toContain(`href="?q=${word}#members"`);
@@ -62,7 +62,7 @@ test('among members with warnings, one whose service is not usable comes first',
   const { app, port } = setUp();
   const decoded = { serviceUrl, overridesRefused: true } as const;
   port.list = [member('a', { isLocal: true, decoded: { ...decoded, service } }), member('z', { decoded })];
-  expect(names((await getList(app)).body)).toEqual(['z', 'a']);
+  expect(names((await getList(app)).body)).toEqual(['z', 'a this node']);
 });
 
 test.each([443, 8443])(
