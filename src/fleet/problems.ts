@@ -81,8 +81,7 @@ export function serviceProblem({ service }: MemberFacts): Problem | undefined {
 
 export function overridesProblem({ peerState, state }: MemberFacts): Problem | undefined {
   if (peerState === 'DEAD' || state.overridesRefused !== true) return undefined;
-  const message =
-    'its overrides are invalid, so a change of its service, maintenance or labels may have no effect: "muster doctor" in that cluster names the mistake';
+  const message = 'its overrides are invalid, so changes may not apply: run "muster doctor" there';
   return { kind: 'service', severity: 'warning', summary: 'overrides refused', message };
 }
 

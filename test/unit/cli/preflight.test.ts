@@ -74,7 +74,16 @@ test.each<[string, object[], RegExp]>([
   ['invalid overrides', [web(), overrides('cluster:\n  lables: {}')], /^problem +overrides +overrides.yaml:2/],
   ['empty overrides of a HelmRelease', [RELEASE, overrides('')], /^problem +overrides .*empty/],
   ['a misnamed file of overrides', [web(), overrides('', 'overrides.yml')], /^problem.*no key overrides.yaml/],
-  ['a warning of --print-config', [web(), overrides('cluster: { serviceUrl: "http://10.0.0.256" }')], /^warning.*host/],
+  [
+    'a warning of --print-config',
+    [web(), overrides('cluster: { serviceUrl: "http://10.0.0.256", serviceCheckUrl: "tcp://a:1" }')],
+    /^warning.*host/,
+  ],
+  [
+    'a setting among the labels',
+    [web(), overrides('cluster: { labels: { serviceMaintenance: a } }')],
+    /^warning.*not set cluster.serviceMaintenance/,
+  ],
   [
     'a hidden override',
     [web({ env: { MUSTER_LABELS: 'a=b' } }), overrides('cluster: { labels: { c: d } }')],
