@@ -35,6 +35,9 @@ interface Seen {
  */
 export const serviceEnds: CheckerFactory = (world) => new ServiceEnds(world);
 
+const hasParted = (pod: Host): boolean =>
+  pod.hasLeft && pod.sidecar !== undefined && !pod.isOld && pod.since > pod.onlineAt;
+
 class ServiceEnds implements Checker {
   readonly invariant = 'service ends';
   demands = 0;
@@ -127,8 +130,6 @@ class ServiceEnds implements Checker {
     const pods = this.#world.hostsOf(id);
     const endedAt = Math.max(...pods.map(({ since }) => since));
     const time = now - endedAt + this.#limit;
-    const hasParted = (pod: Host): boolean =>
-      pod.hasLeft && pod.sidecar !== undefined && !pod.isOld && pod.since > pod.onlineAt;
     // That version reaches one pod of the observer's member, from which the others must get it.
     if (this.#world.hostsOf(observer.id).length > 1 && now - endedAt < this.#limit) return false;
     return (

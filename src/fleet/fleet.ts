@@ -115,7 +115,7 @@ export function judged(
   return wanted.map(({ member, facts }) => Object.assign({ verdict: fleet.judge(facts, now) }, member));
 }
 
-export function countHealth(members: readonly Judged[]): Readonly<Record<Health, number>> {
+function countHealth(members: readonly Judged[]): Readonly<Record<Health, number>> {
   const counts = { FAILED: 0, DEGRADED: 0, SUSPECTED: 0, WARNING: 0, STOPPED: 0, HEALTHY: 0 };
   for (const { verdict } of members) counts[verdict.health] += 1;
   return counts;

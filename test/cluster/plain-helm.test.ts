@@ -107,28 +107,31 @@ step('post-renderer: it adds the agent to a running release, and no request fail
   await admin.until(storedState, /10\.77\.0\.254/);
 });
 
-step("token: the server's may read its Secret, and the agent's container has only those of Muster", async () => {
-  const accountsIn = async (container: string) => {
-    const find = 'find / -path /proc -prune -o -path /sys -prune -o -type f -name "*token" -print 2>/dev/null';
-    const tokens = await web.kubectl(`exec deployment/web -c ${container} -- sh -c 'cut -d. -f2 $(${find})'`);
-    const claims = tokens.split('\n').map((part) => Buffer.from(part, 'base64url').toString());
-    return new Set(claims.join().match(/(?<=system:serviceaccount:login:)[\w-]+/g));
-  };
-  expect(await accountsIn('web')).toEqual(new Set(['web']));
-  expect(await accountsIn('muster')).toEqual(new Set(['muster-agent-health', 'muster-agent-state']));
+const accountsIn = async (container: string) => {
+  const find = 'find / -path /proc -prune -o -path /sys -prune -o -type f -name "*token" -print 2>/dev/null';
+  const tokens = await web.kubectl(`exec deployment/web -c ${container} -- sh -c 'cut -d. -f2 $(${find})'`);
+  const claims = tokens.split('\n').map((part) => Buffer.from(part, 'base64url').toString());
+  return new Set(claims.join().match(/(?<=system:serviceaccount:login:)[\w-]+/g));
+};
 
-  const readSecretAs = async (container: string) =>
-    admin.run(`
+const readSecretAs = async (container: string) =>
+  admin.run(`
       read_file() { kubectl exec deployment/web -n login -c ${container} -- cat ${SERVICE_ACCOUNT}/$1; }
       read_file ca.crt > ca.crt
       kubectl --kubeconfig /dev/null --server https://${node.address}:6443 --certificate-authority ca.crt \
         --token "$(read_file token)" --namespace "$(read_file namespace)" get secret web --output name`);
+
+step("token: the server's may read its Secret, and the agent's container has only those of Muster", async () => {
+  expect(await accountsIn('web')).toEqual(new Set(['web']));
+  expect(await accountsIn('muster')).toEqual(new Set(['muster-agent-health', 'muster-agent-state']));
+
   expect(await readSecretAs('web')).toBe('secret/web\n');
   await expect(readSecretAs('muster')).rejects.toThrow(/Forbidden.*muster-agent-health/);
 });
 
+const inAgent = async (command: string) => web.kubectl(`exec deployment/web --container muster -- ${command}`);
+
 step('volume: it is in memory, and filling it harms nobody', async () => {
-  const inAgent = async (command: string) => web.kubectl(`exec deployment/web --container muster -- ${command}`);
   expect(await inAgent('grep /var/lib/muster /proc/mounts')).toMatch(/^tmpfs /);
   await expect(inAgent('dd if=/dev/zero of=/var/lib/muster/filler bs=1M count=40')).rejects.toThrow(/No space/);
   await expectListed();

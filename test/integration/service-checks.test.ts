@@ -133,10 +133,10 @@ test.each(['http', 'https', 'grpc'])('a %s:// check says that it has timed out',
   expect(await probeService((await silentServer(scheme)).url, 50)).toMatchObject({ isTimeout: true });
 });
 
-describe('an http:// check', () => {
-  const answering = async (answer: (socket: Socket) => void) =>
-    (await listen(createTcpServer((socket) => socket.on('error', ignore).once('data', () => answer(socket))))).url;
+const answering = async (answer: (socket: Socket) => void) =>
+  (await listen(createTcpServer((socket) => socket.on('error', ignore).once('data', () => answer(socket))))).url;
 
+describe('an http:// check', () => {
   test('hints at https:// if a port with TLS hangs up, sends an alert or responds with 400', async () => {
     const urls = [
       (await listen(createSecureServer(await certificate()))).url,

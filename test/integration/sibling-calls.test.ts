@@ -108,6 +108,8 @@ test('sibling calls: without the setting, a replica takes none, and an outbound 
   expect(await (await replica({ outbound: true })).call()).toMatchObject({ error: { kind: 'refused' } });
 });
 
+const refusals = (text: MetricsText) => text.value('muster_handshake_failures_total', { reason: 'refused' });
+
 test('sibling calls: an outbound replica that listens for them still serves its relay', async () => {
   const flags = { gossipTlsCert: other.cert, gossipTlsKey: other.key, gossipTlsCa: ca.cert };
   const metrics = createMetrics({ version: 'test', process: false });
@@ -116,7 +118,6 @@ test('sibling calls: an outbound replica that listens for them still serves its 
   onTestFinished(async () => relay.stop());
   await replica({ siblings: 'pods', outbound: true, join: [relay.address] });
   const read = async () => new MetricsText(await metrics.registry.metrics());
-  const refusals = (text: MetricsText) => text.value('muster_handshake_failures_total', { reason: 'refused' });
   const until = (text: MetricsText) => refusals(text) + text.value('muster_handshake_duration_seconds_count') > 0;
   await eventually({ what: 'the relay has called its member', read, until });
   expect(refusals(await read())).toBe(0);

@@ -195,7 +195,7 @@ test('service-mesh: the agent has a hook in place of its probes, and the server 
 });
 
 test('component: it changes nothing in a workload that already has the agent', async () => {
-  const [once] = (await objectsOf(BUILD)).filter(({ kind }) => kind === 'Deployment');
+  const once = (await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment');
   write(`${CLUSTER}/server.yaml`, stringify(once));
   expect(await objectsOf(BUILD)).toContainEqual(once);
 });

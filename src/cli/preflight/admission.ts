@@ -161,10 +161,11 @@ function checkTokens(admitted: PodManifest): readonly Finding[] {
   });
 }
 
+const annotate = (domain: string): string => `add muster to the pod's annotation ${domain}/skip-containers`;
+
 function tokenRemedy(path: string): string {
   if (path === SERVICE_ACCOUNT)
     return 'unless it needs that for the state, mount muster-account there as patch.yaml does';
-  const annotate = (domain: string): string => `add muster to the pod's annotation ${domain}/skip-containers`;
   if (path.includes('eks.amazonaws.com')) return annotate('eks.amazonaws.com');
   return path.includes('/azure/')
     ? annotate('azure.workload.identity')

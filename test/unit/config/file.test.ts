@@ -28,7 +28,13 @@ cluster:
     expect(config.gossip).toMatchObject({ bind: { host: '::1', port: 0 }, factor: 4, interval: 250 });
     expect(config.http.insecure).toBe(true);
     expect(config.gossip.bootstrapPeers.map(({ target }) => target)).toEqual(['a:1', 'dns://b:2']);
-    expect(config.cluster).toEqual({ apiEndpoint: '', apiPort: 6443, labels: { env: 'prod', 1: '' } });
+    expect(config.cluster).toEqual({
+      apiEndpoint: '',
+      apiPort: 6443,
+      serviceCheckVerify: false,
+      serviceTolerance: 10_000,
+      labels: { env: 'prod', 1: '' },
+    });
   });
 
   it.each([
@@ -199,8 +205,9 @@ describe('the example file', () => {
   it('has every setting', () => {
     const { sources } = configOf({ file });
     const missing = SETTING_LIST.filter(({ key }) => sources[key as keyof typeof sources].kind !== 'file');
-    // A copy of the example must not begin a maintenance.
-    expect(missing.map(({ key }) => key)).toEqual(['cluster.serviceMaintenance']);
+    // A copy of the example must not begin a maintenance, or call siblings.
+    expect(missing.map(({ key }) => key)).toEqual(['siblings', 'cluster.serviceMaintenance']);
+    expect(file).toContain('siblings: ""');
     expect(file).toContain('serviceMaintenance: ""');
   });
 });

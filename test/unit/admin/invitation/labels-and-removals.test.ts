@@ -104,9 +104,10 @@ describe('muster invite --label', () => {
   });
 });
 
+const endpointOf = async (id: string, flags: InviteFlags) => (await invite(id, flags)).file.cluster?.apiEndpoint;
+
 describe('muster invite --api-endpoint', () => {
   const apiEndpoint = 'https://api.example.org:6443';
-  const endpointOf = async (id: string, flags: InviteFlags) => (await invite(id, flags)).file.cluster?.apiEndpoint;
 
   it.each([
     [{ host: 'a.example.com' }, false],
