@@ -10,7 +10,7 @@ import { newUserKey } from '../../../src/security/user-key.ts';
 import { configOf, inputOf, linesOf } from './inputs.ts';
 
 const SAMPLES = [
-  ...'true 5 200 700ms 2m 2h 127.0.0.1:1234 https://a.example /a a=b 10.0.0.7 spiffe://a/{id} json info localhost'.split(
+  ...'true 5 200 700ms 2m 2h 127.0.0.1:1234 https://a.example /a a=b 10.0.0.7 spiffe://a/{id} json info fixed localhost'.split(
     ' ',
   ),
   newUserKey().publicKey,

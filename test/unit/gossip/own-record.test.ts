@@ -75,11 +75,12 @@ describe('a node', () => {
     'neither refutes nor resends its record for a digest without hashes: %j',
     (config) => {
       const { mesh, version } = singleNode(config);
-      // In its first cycles a replica waits for the member's record, and withholds its own.
+      // A replica withholds its record until it has met another member.
+      mesh.start('c', { join: ['a:1'] });
       mesh.run(6_000);
       const deltas: number[] = [];
       mesh.watch = (_name, effect) => {
-        if (effect.kind === 'answerHeartbeat') deltas.push(effect.message.delta.length);
+        if (effect.kind === 'answerHeartbeat') deltas.push(effect.message.delta.filter(({ id }) => id === 'a').length);
       };
       const receive = (state: 'HEALTHY' | 'SUSPECTED_DEAD'): void => {
         const entry = new DigestEntry({ version, state, left: false, address: 'a:1' }, Fingerprint.NONE);
@@ -94,6 +95,18 @@ describe('a node', () => {
       expect(deltas).toEqual([0, 1]);
     },
   );
+
+  it('asks a caller for its record if it is a replica that has reached nobody', () => {
+    const { mesh } = singleNode({ replicated: true });
+    mesh.run(20_000);
+    const answers: unknown[] = [];
+    mesh.watch = (_name, effect) => {
+      if (effect.kind === 'answerHeartbeat')
+        answers.push([effect.message.delta, effect.message.digest.get(nodeId('a'))?.version]);
+    };
+    claim(mesh, { version: EPOCH - 1_000 });
+    expect(answers).toEqual([[[], 0]]);
+  });
 
   it('refutes at most one report in each cycle, and the next one when the cycle ends', () => {
     const mesh = formedMesh(3);
