@@ -25,8 +25,11 @@ interface Seen {
   readonly knownAt: number;
   /** When it has last shown the member as DEAD. */
   downAt: number;
-  /** When it has last held a record without `READY`. Undefined before the first with it: a stored one may be older. */
+  /** Whether its record has `READY`, and when that has last ended. */
+  isReady?: boolean;
   withdrawnAt?: number;
+  /** When it has last lacked `READY` by a withdrawal that came after the last working server. */
+  endedAt?: number;
 }
 
 /**
@@ -67,7 +70,9 @@ class ServiceEnds implements Checker {
       const record = life.core.record(id);
       if (member === undefined || record === undefined) continue;
       if (from === 'DEAD') member.downAt = at;
-      if (PRECEDENCE_RULES.hasReadyService(record.metadata)) member.withdrawnAt ??= Number.NEGATIVE_INFINITY;
+      const isReady = PRECEDENCE_RULES.hasReadyService(record.metadata);
+      if (member.isReady === true && !isReady) member.withdrawnAt = at;
+      member.isReady = isReady;
     }
   }
 
@@ -103,12 +108,12 @@ class ServiceEnds implements Checker {
     return isClosed && hearEachOther(world, history, observer, id) ? 'all its pods are in maintenance' : undefined;
   }
 
-  /** Whether the observer has held a record without `READY` since the last server has gone. */
+  /** Whether the observer has got a withdrawal of `READY` since the last server has gone. */
   #wasWithdrawn(observer: Host, id: NodeId, unready: number): boolean {
-    const [{ now }, seen, record] = [this.#world, this.#seenBy(observer, id), observer.life?.core.record(id)];
-    if (seen?.withdrawnAt === undefined || record === undefined || observer.id === id) return false;
-    if (!PRECEDENCE_RULES.hasReadyService(record.metadata)) seen.withdrawnAt = now;
-    return now - seen.withdrawnAt < unready - NOTICED_WITHIN;
+    const [{ now }, seen] = [this.#world, this.#seenBy(observer, id)];
+    if (seen?.withdrawnAt === undefined || observer.id === id) return false;
+    if (seen.isReady === false && now - seen.withdrawnAt <= this.#history.unreadyFor(id)) seen.endedAt = now;
+    return seen.endedAt !== undefined && now - seen.endedAt < unready - NOTICED_WITHIN;
   }
 
   /** Whether the observer has found the member dead after its last server had gone. The age of its new pods is then no excuse. */
