@@ -53,6 +53,8 @@ export const noGhosts: CheckerFactory = (world) => {
       for (const { id, from, to, version, left } of changesOf(step)) {
         if (id === host.id) continue;
         const ghost = (why: string): Violation => new Violation('no ghosts', at, host.name, id, why);
+        // A newer version arrives, and ends the local verdict on the older one in the same step.
+        if (from === 'DEAD' && to === 'DEAD' && life.core.shown(id) === 'HEALTHY') continue;
         if (to === 'DEAD') {
           this.demands += 1;
           known.set(id, { version, left, isPublic: life.core.record(id)?.state === 'DEAD' });

@@ -43,6 +43,11 @@ export const PRECEDENCE_RULES: PrecedenceRules = {
 
   hasReadyService: (bytes) => validMetadataOf(bytes)?.service?.status === 'READY',
 
+  hasNotes(bytes) {
+    const { balanced, replaced, questions } = notesOf(bytes);
+    return balanced === true || replaced.length + questions.length > 0;
+  },
+
   questionsIn: (bytes) => notesOf(bytes).questions,
 
   isQuestionOrAnswer(beforeBytes, afterBytes) {

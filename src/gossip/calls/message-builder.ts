@@ -3,7 +3,7 @@ import { shuffle } from '../../base/random.ts';
 import { type Delta, firstThatFit, lackingRecords, MAX_DELTA_RECORDS } from '../../store/delta.ts';
 import { digestFor } from '../../store/digest.ts';
 import { BUCKETS, type Fingerprint, type Scope, WHOLE } from '../../store/fingerprint.ts';
-import { type Digest, DigestEntry, type MemberRecord } from '../../store/record.ts';
+import { type Digest, DigestEntry, hasOtherMetadata, type MemberRecord } from '../../store/record.ts';
 import type { Context } from '../contract/context.ts';
 import type { Diff, Heartbeat } from '../contract/messages.ts';
 import type { BroadcastQueue } from '../members/broadcast-queue.ts';
@@ -168,8 +168,10 @@ export class MessageBuilder {
    */
   #isOwed(id: NodeId, theirs: Digest): boolean {
     const [claim, held] = [theirs.get(id), this.#table.store.get(id)];
-    if (claim === undefined || held === undefined || claim.version >= held.version || this.#table.isUnproven(id))
-      return false;
+    if (claim === undefined || held === undefined || this.#table.isUnproven(id)) return false;
+    // Two replicas may have chosen the same version just before their member was lost.
+    const isTie = claim.version === held.version && hasOtherMetadata(claim, held.metadataHash);
+    if (claim.version >= held.version && !(isTie && this.#context.rules.sendsWithheldTies)) return false;
     const { routes } = this.#table;
     if (!this.#context.rules.sendsWithheldVersions) return claim.state === 'HEALTHY' && this.#table.isOrphan(id);
     if (routes.isJudged(id) && this.#table.isLiving(id)) return false;

@@ -26,6 +26,8 @@ export interface PrecedenceRules {
   /** The own metadata with the values of `held` on a topic. */
   yielding(topic: Topic, own: Uint8Array, held: Uint8Array): Uint8Array;
   hasReadyService(metadata: Uint8Array): boolean;
+  /** False for every version that a replica of 0.2.0 has published. */
+  hasNotes(metadata: Uint8Array): boolean;
   questionsIn(metadata: Uint8Array): readonly Question[];
   /** True if one of two versions has a question, and readers see no difference between them. */
   isQuestionOrAnswer(before: Uint8Array, after: Uint8Array): boolean;

@@ -140,6 +140,16 @@ describe.each(SEEDS)('a backup that is restored in a second cluster (seed %i)', 
     expect(clusters.servers(PODS, 'failing').observe(30).listedUntil).toBeLessThan(3);
   });
 
+  it('hides the original only briefly if it has failed while it could not reach it', () => {
+    const clusters = replicas(seed, 0).do({ kind: 'partition', groups: [['web2', 'app3']] });
+    clusters
+      .start(['web2'])
+      .start(['app3'], { sidecar: { site: 'copy' } }, 'failing')
+      .run(15);
+    const { missingUntil } = clusters.crash(['app3']).do({ kind: 'heal' }).observe(45);
+    expect(missingUntil).toBeLessThan(15);
+  });
+
   it('is listed within 4 s if the original is lost', () => {
     const clusters = replicas(seed, 0)
       .crash(PODS)
