@@ -17,7 +17,10 @@ import { Site, type SitePod } from './lab/site.ts';
 const [ORIGINAL, COPY] = ['https://original.example.com', 'https://copy.example.com'];
 
 async function servicesAt(agent: AgentProcess): Promise<string> {
-  const services = (await (await agent.get('/api/v1alpha1/services')).json()) as { url: string }[];
+  const response = await agent.get('/api/v1alpha1/services');
+  // An agent that still joins has no list.
+  if (response.status === 503) return '';
+  const services = (await response.json()) as { url: string }[];
   return services.map(({ url }) => url).join();
 }
 
@@ -64,20 +67,24 @@ async function settledMesh(context: TestContext, role: string) {
     balancer.backends.clear();
     for (const { management } of hosts) balancer.backends.add({ host: management, port: GOSSIP_PORT });
   };
-  const start = async (site: Site, url: string) =>
-    site.startBoth(key, [
-      role === 'outbound' ? '--outbound' : `--gossip-advertise=${address}`,
-      `--join=${reader.gossip}`,
-      `--service-url=${url}`,
-      '--service-tolerance=0s',
-    ]);
+  const start = async (site: Site, url: string, status = 200) =>
+    site.startBoth(
+      key,
+      [
+        role === 'outbound' ? '--outbound' : `--gossip-advertise=${address}`,
+        `--join=${reader.gossip}`,
+        `--service-url=${url}`,
+        '--service-tolerance=0s',
+      ],
+      status,
+    );
   const [first, second] = [new Site(lab, [lab.host(1), lab.host(2)]), new Site(lab, [lab.host(3), lab.host(4)])];
   routeTo(first);
   const pods = await start(first, ORIGINAL);
   await until(reader, ORIGINAL);
   await delay(SETTLE_MS + 5_000);
   const version = async () => appIn(await reader.memberlist())?.version;
-  return { reader, pods, nextKey, second, start, routeTo, version };
+  return { reader, pods, nextKey, first, second, start, routeTo, version };
 }
 
 test.concurrent.for(['reachable', 'outbound'])(
@@ -133,4 +140,13 @@ test.concurrent('siblings: a copy with equal pod addresses hides no failure, and
   await until(reader, COPY);
   await untilLogged(copies, 'REPLICA_IS_NO_COPY');
   expect(pods.flatMap(({ agent }) => agent.logged('REPLICA_IS_COPY'))).toEqual([]);
+});
+
+test.concurrent('siblings: after an orderly stop, failing pods are listed neither by the reader nor by themselves', async (context) => {
+  const { reader, pods, first, start } = await settledMesh(context, 'reachable');
+  await stop(pods, 'SIGTERM');
+  await until(reader, '');
+  const atReader = listsDuring(reader, 20_000);
+  const atPods = (await start(first, ORIGINAL, 503)).map(async ({ agent }) => listsDuring(agent, 12_000));
+  expect(await Promise.all([atReader, ...atPods])).toEqual([[''], [''], ['']]);
 });

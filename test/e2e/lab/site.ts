@@ -30,11 +30,14 @@ export class Site {
       ip([`address add fd09::${index + 1}/64 dev pods nodad`, 'link set pods up'], namespace);
   }
 
-  async startBoth(key: Issued, flags: readonly string[]): Promise<readonly [SitePod, SitePod]> {
-    return Promise.all([this.#start(this.hosts[0], key, flags), this.#start(this.hosts[1], key, flags)]);
+  async startBoth(key: Issued, flags: readonly string[], status: number): Promise<readonly [SitePod, SitePod]> {
+    return Promise.all([
+      this.#start(this.hosts[0], key, flags, status),
+      this.#start(this.hosts[1], key, flags, status),
+    ]);
   }
 
-  async #start(host: Host, key: Issued, flags: readonly string[]): Promise<SitePod> {
+  async #start(host: Host, key: Issued, flags: readonly string[], status: number): Promise<SitePod> {
     const { agents, network } = this.#lab;
     const folder = await agents.directory();
     const [own, ca, hosts, recording] = [
@@ -43,7 +46,7 @@ export class Site {
       join(folder, 'hosts'),
       join(folder, 'recording'),
     ];
-    const pod = { recording, status: 200, useKey: (next: Issued) => writeFileSync(own, `${next.cert}\n${next.key}`) };
+    const pod = { recording, status, useKey: (next: Issued) => writeFileSync(own, `${next.cert}\n${next.key}`) };
     pod.useKey(key);
     writeFileSync(ca, (await agents.ca).cert);
     writeFileSync(hosts, 'fd09::1 pods\nfd09::2 pods\n');
