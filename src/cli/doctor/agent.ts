@@ -64,7 +64,7 @@ function aboutService({ status, message }: NonNullable<NodeInfo['service']>, mai
   if (status !== 'UNKNOWN') return problem(what, `fails its check at --service-check-url: ${message ?? status}`);
   return warning(
     what,
-    "has no result: set --service-check-url, or find the cause under SERVICE_UNKNOWN in the agent's log",
+    "has not passed its check, or lacks --service-check-url. The agent's log has the cause under SERVICE_UNKNOWN",
   );
 }
 

@@ -16,6 +16,9 @@ const SECURITY = z.looseObject({ runAsUser: z.number().optional(), runAsNonRoot:
 const LABELLED = z.looseObject({ labels: TEXTS.optional(), annotations: TEXTS.optional() });
 const METADATA = LABELLED.extend({ name: NAME, namespace: NAME.or(z.literal('')).optional() });
 
+const PROBED = z.looseObject({ port: NUMBER_OR_TEXT }).optional();
+const PROBE = z.looseObject({ httpGet: PROBED, tcpSocket: PROBED, grpc: PROBED }).optional();
+
 const CONTAINER = z.looseObject({
   name: z.string(),
   image: z.string().optional(),
@@ -31,7 +34,9 @@ const CONTAINER = z.looseObject({
   ),
   ports: listOf(z.looseObject({ containerPort: z.number(), protocol: z.string().optional() })),
   volumeMounts: listOf(z.looseObject({ name: z.string(), mountPath: z.string(), subPath: z.string().optional() })),
-  startupProbe: z.looseObject({ httpGet: z.looseObject({ port: NUMBER_OR_TEXT }).optional() }).optional(),
+  startupProbe: PROBE,
+  readinessProbe: PROBE,
+  livenessProbe: PROBE,
   resources: RESOURCES.optional(),
   securityContext: SECURITY.optional(),
 });

@@ -54,10 +54,18 @@ function checkPorts(others: readonly Container[], settings: Draft): readonly Fin
     const other = others.find(({ ports }) =>
       ports.some(({ containerPort, protocol = 'TCP' }) => containerPort === bind?.port && protocol === 'TCP'),
     );
-    if (other === undefined) return [];
-    const text = `the container ${short(other.name)} declares ${bind?.port}, which the agent takes first`;
-    return [problem('port', `${text}: give it another port, or change ${places}`)];
+    const rest = `${bind?.port}, which the agent takes first: give it another port, or change ${places}`;
+    if (other !== undefined) return [problem('port', `the container ${short(other.name)} declares ${rest}`)];
+    // A server need not declare its port. But a probe may also be meant for the agent.
+    const probed = bind && others.find((container) => isProbedAt(container, bind.port));
+    return probed === undefined ? [] : [warning('port', `the container ${short(probed.name)} is probed at ${rest}`)];
   });
+}
+
+function isProbedAt({ startupProbe, readinessProbe, livenessProbe }: Container, port: number): boolean {
+  return [startupProbe, readinessProbe, livenessProbe].some(
+    (probe) => (probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc)?.port === port,
+  );
 }
 
 function checkStateToken({ workload, agent }: Sidecar, settings: Draft): readonly Finding[] {

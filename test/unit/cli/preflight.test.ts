@@ -93,6 +93,7 @@ test.each<[string, object[], RegExp]>([
   ['a Secret without certificates', [web(), secret('nodeId: a\ngossip: { advertise: "a:1" }')], /^problem +settings/],
   ['the placeholder', [web({ agent: { image: 'registry.example.com/muster:1' } })], /^warning +image/],
   ['too little memory', [web({ agent: { resources: { limits: { memory: '128M' } } } })], /^warning +memory/],
+  ['a probed port', [web({ server: { readinessProbe: { tcpSocket: { port: 7990 } } } })], /^warning +port .*7990/],
   ['hostNetwork', [web({ pod: { hostNetwork: true } })], /^warning +network/],
   ['a long grace period', [web({ pod: LONG_GRACE })], /^warning +grace period/],
   ['the loss of Guaranteed', [web({ server: GUARANTEED })], /^warning +QoS/],
