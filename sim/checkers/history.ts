@@ -133,6 +133,7 @@ export class History {
       times[pod.isInMaintenance ? 'closed' : 'open'] = now;
       if (pod.onlineAt > now) continue;
       isPresent = true;
+      if (looksLikeCopy(this.#world, pod)) continue;
       isReady ||= pod.serves;
       isTolerable ||= pod.serves || isTolerated(pod, now);
     }
@@ -168,6 +169,12 @@ export class History {
       originals.every((pod) => pod.callsSiblings && isSteady(world, pod, time))
     );
   }
+}
+
+/** With two sites behind one address, a pod cannot tell itself from a copy until that address has led to its own site. */
+function looksLikeCopy(world: World, { id, life, role, callsSiblings }: Host): boolean {
+  if (life?.hasFoundAddress !== false || !callsSiblings || role === 'outbound') return false;
+  return world.hostsOf(id).some(({ sidecar }) => sidecar?.site === 'second');
 }
 
 function servesInTwoSites(pods: readonly Host[]): boolean {

@@ -104,6 +104,8 @@ export class NodeProcess {
   awaitsState = false;
   /** Whether it has followed since its start, and has not got its member's record. */
   lacksRecord = false;
+  /** Whether a call to its advertised address has led to it, or from it to a sibling that it can call. */
+  hasFoundAddress = false;
   /** Whether it was asked to leave. */
   isLeaving = false;
   /** Whether the graceful leave is complete. */

@@ -85,7 +85,12 @@ export class PodNetwork {
     if (there === undefined || target.vanished || !network.reaches(target.name, host.name)) return;
     const served = target.life;
     if (served === undefined || !target.callsSiblings || network.refuses(target.name)) respond();
-    else within(target, served, there, () => served.pod?.serve(request, respond));
+    else {
+      within(target, served, there, () => served.pod?.serve(request, respond));
+      if (request.ask !== 'identity') return;
+      served.hasFoundAddress = true;
+      life.hasFoundAddress ||= target.sidecar?.site === host.sidecar?.site && !this.conditions.has(host.id);
+    }
   }
 
   #travel(from: Host, to: Host): number | undefined {
