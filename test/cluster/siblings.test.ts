@@ -17,7 +17,7 @@ const step = procedure();
 
 const RELEASE = '1905b57';
 const ID = 'prod-sa';
-const HOST = 'muster.sa.example.com';
+const HOST = 'muster.market.example.com';
 const LOAD_BALANCER = '10.77.0.171';
 const PUBLIC_NAME = 'market.ap.example.com';
 const SERVICE_URL = `https://${PUBLIC_NAME}`;
