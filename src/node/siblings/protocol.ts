@@ -13,7 +13,7 @@ import { refusedCertificate } from '../tls/refusals.ts';
 
 /** Its name in ALPN. */
 export const SIBLING_PROTOCOL = 'muster-sibling/1';
-/** Both sides close the connection after this time. */
+/** Both sides close the connection after this time. As in gossip, a slow TLS handshake extends the caller's. */
 const SIBLING_TIMEOUT_MS = 2_000;
 const MAX_LINE_BYTES = 2_048;
 
@@ -62,7 +62,7 @@ export async function callSibling(
   return new Promise((resolve) => {
     const end = (result: Result<SiblingResponse, SiblingFailure>): void => {
       signal?.removeEventListener('abort', abort);
-      clearTimeout(timer);
+      cancelDeadline();
       connection.destroy();
       resolve(result);
     };
@@ -84,7 +84,9 @@ export async function callSibling(
     const failed = (cause: string): void => fail(connection.rejection === undefined ? 'failed' : 'refused', cause);
     // With `h2`, an agent of 0.4.0 finishes the TLS handshake too, and logs no failure.
     const connection = new PeerSocket(place, { tls, proxy, protocols: [SIBLING_PROTOCOL, 'h2'] }, { ready, failed });
-    const timer = setTimeout(() => fail('timeout', connection.timeoutCause), SIBLING_TIMEOUT_MS);
+    const cancelDeadline = connection.deadlines.start(SIBLING_TIMEOUT_MS, () =>
+      fail('timeout', connection.timeoutCause),
+    );
     signal?.addEventListener('abort', abort);
   });
 }
