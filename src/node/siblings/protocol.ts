@@ -14,7 +14,7 @@ import { refusedCertificate } from '../tls/refusals.ts';
 /** Its name in ALPN. */
 export const SIBLING_PROTOCOL = 'muster-sibling/1';
 /** Both sides close the connection after this time. As in gossip, a slow TLS handshake extends the caller's. */
-const SIBLING_TIMEOUT_MS = 2_000;
+const SIBLING_TIMEOUT_MS = 5_000;
 const MAX_LINE_BYTES = 2_048;
 
 /** The part of a replica that takes calls from the gossip port. */
