@@ -124,7 +124,7 @@ beforeEach(({ onTestFailed }) => {
 afterAll(async () => {
   ingress.stop();
   peer.kill('SIGKILL');
-  await admin.run('kubectl delete namespace market drill second --ignore-not-found --wait=false');
+  await admin.run('kubectl delete namespace market rehearsal drill second --ignore-not-found --wait=false');
 });
 
 step('upgrade: the component of 0.4.0 is replaced without a gap or a failed request', async () => {
@@ -194,6 +194,19 @@ step('public URL: a check there fails on 503, a wrong certificate and a refusal,
   await admin.run(`cp local-check.yaml ${OVERRIDES}`);
   await reload();
   await peerLists(SERVICE_URL);
+});
+
+step('drill: a restore without the Secrets starts the server, and the mesh sees nothing of it', async () => {
+  const rehearsal = new WebServer(admin, { id: 'rehearsal', namespace: 'rehearsal', workload: 'deployment/web' });
+  const before = await member();
+  await admin.run(`
+    cp -R apps/web/${ID} apps/web/rehearsal
+    sed -i s/market/rehearsal/ apps/web/rehearsal/*
+    ${rehearsal.documented('Restore a lost cluster', '', RESTORE_PAGE).replace(/.*muster-backup.*/, '')}`);
+  await rehearsal.settledAt(2);
+  await rehearsal.responds(/^HTTP\S+ 503 [^]*muster\.yaml/);
+  await rehearsal.scale(0);
+  expect(await member()).toMatchObject({ version: before?.version, service: { url: SERVICE_URL, status: 'READY' } });
 });
 
 step('copy: a restore in a second namespace publishes nothing, says why, and serves its readers', async () => {
