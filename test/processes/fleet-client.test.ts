@@ -77,7 +77,8 @@ async function ports(): Promise<readonly string[]> {
 test('after a login, the commands know the whole fleet, also what has changed since', async () => {
   const { mesh, env, muster, users, start, knows } = await startFleet();
   const eu = await start('eu', users.view);
-  await Promise.all([start('bare'), start('us', users.view).then(async () => start('closed', users.none))]);
+  const [us] = await Promise.all([start('us', users.view), start('bare')]);
+  await start('closed', users.none);
   const login = async () =>
     muster('login', `https://${eu.address}`, `--ca=${mesh.path('acme/ca.crt')}`, `--key=${mesh.path('key')}`);
   await login();
@@ -119,6 +120,8 @@ test('after a login, the commands know the whole fleet, also what has changed si
   expect(await muster('members', '-l', '=')).toMatchObject({ code: 1, stderr: expect.stringContaining('400') });
   expect((await muster('members', '--mesh=lab')).stderr).toContain('you are signed in to acme');
 
+  // The command must begin with eu, but would take us if eu needs more than a second.
+  us.kill('SIGSTOP');
   const follower = startMuster(['events', '--follow'], { env });
   onTestFinished(() => void follower.kill('SIGKILL'));
   let followed = '';
@@ -127,6 +130,7 @@ test('after a login, the commands know the whole fleet, also what has changed si
     eventually({ what: `the events have ${pattern}`, read: () => followed, until: (text) => pattern.test(text) });
   await follows(/late/);
   eu.kill('SIGKILL');
+  us.kill('SIGCONT');
   await follows(/eu does not respond; the next changes are those that us notices\n.* eu /s);
   expect((await muster('members', '-o', 'name', 'late')).stdout).toBe('late\n');
 });
