@@ -16,7 +16,7 @@ const SECURITY = z.looseObject({ runAsUser: z.number().optional(), runAsNonRoot:
 const LABELLED = z.looseObject({ labels: TEXTS.optional(), annotations: TEXTS.optional() });
 const METADATA = LABELLED.extend({ name: NAME, namespace: NAME.or(z.literal('')).optional() });
 
-const PROBED = z.looseObject({ port: NUMBER_OR_TEXT }).optional();
+const PROBED = z.looseObject({ port: NUMBER_OR_TEXT, path: z.string().optional() }).optional();
 const PROBE = z.looseObject({ httpGet: PROBED, tcpSocket: PROBED, grpc: PROBED }).optional();
 
 const CONTAINER = z.looseObject({
@@ -32,7 +32,9 @@ const CONTAINER = z.looseObject({
       valueFrom: z.looseObject({ fieldRef: z.looseObject({ fieldPath: z.string() }).optional() }).optional(),
     }),
   ),
-  ports: listOf(z.looseObject({ containerPort: z.number(), protocol: z.string().optional() })),
+  ports: listOf(
+    z.looseObject({ containerPort: z.number(), name: z.string().optional(), protocol: z.string().optional() }),
+  ),
   volumeMounts: listOf(z.looseObject({ name: z.string(), mountPath: z.string(), subPath: z.string().optional() })),
   startupProbe: PROBE,
   readinessProbe: PROBE,

@@ -77,6 +77,18 @@ export function serverPorts({ workload, agent }: Sidecar): readonly number[] {
   return [...new Set(ports)];
 }
 
+/** The ports at which the kubelet requests a path from the containers beside the agent. */
+export function portsOfProbedPath({ workload, agent }: Sidecar, path: string): readonly number[] {
+  const found = containersOf(workload.spec.template)
+    .filter((container) => container !== agent)
+    .flatMap(({ startupProbe, readinessProbe, livenessProbe, ports }) =>
+      [startupProbe, readinessProbe, livenessProbe]
+        .flatMap((probe) => (probe?.httpGet?.path?.split('?')[0] === path ? [probe.httpGet.port] : []))
+        .map((port) => ports.find(({ name }) => name === port)?.containerPort ?? port),
+    );
+  return [...new Set(found.filter((port) => typeof port === 'number'))];
+}
+
 function checkStateToken({ workload, agent }: Sidecar, settings: Draft): readonly Finding[] {
   // In the image, /var/run is a link to /run.
   const folder = posix.dirname(posix.normalize(settings.find('stateTokenFile') ?? '')).replace(/^\/run\//, '/var/run/');

@@ -25,7 +25,7 @@ import { parseCertificates, parseCredentials } from '../../security/credentials.
 import { type Finding, notChecked, problem, warning } from '../doctor/finding.ts';
 import { agentEnvironment, type MountedFile, mountedFile, type Surroundings } from './agent-input.ts';
 import type { Sidecar } from './objects.ts';
-import { serverPorts } from './pod.ts';
+import { portsOfProbedPath, serverPorts } from './pod.ts';
 
 /** `settings` has those that are known and valid. */
 export async function checkSettings(
@@ -109,9 +109,15 @@ function checkServicePort(checkUrl: string | undefined, settings: Draft, sidecar
     return [problem('port', `${fact}, so the agent would check itself: use your server's`)];
   }
   const known = sidecar.isPatch === true ? [] : serverPorts(sidecar);
-  if (known.length === 0 || known.includes(port)) return [];
-  const remedy = 'correct the URL, or declare the port if your server listens there';
-  return [warning('port', `${fact}, but your containers declare or probe only ${known.join(', ')}: ${remedy}`)];
+  if (known.length > 0 && !known.includes(port)) {
+    const remedy = 'correct the URL, or declare the port if your server listens there';
+    return [warning('port', `${fact}, but your containers declare or probe only ${known.join(', ')}: ${remedy}`)];
+  }
+  // Dex and Keycloak serve their health on another port than their users.
+  const probed = url === checkUrl ? portsOfProbedPath(sidecar, new URL(url).pathname) : [];
+  if (probed.length === 0 || probed.includes(port)) return [];
+  const remedy = 'correct the URL, unless your server has that path on both ports';
+  return [warning('port', `${fact}, but your probes request its path at ${probed.join(', ')}: ${remedy}`)];
 }
 
 function checkCertificate({ mesh, nodeId: id, gossip }: EffectiveConfig): readonly Finding[] {

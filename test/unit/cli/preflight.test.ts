@@ -58,6 +58,10 @@ const GUARANTEED = { resources: { requests: { cpu: 0.5, memory: '1Gi' }, limits:
 const POD_TOKEN = { MUSTER_STATE_TOKEN_FILE: '/var/run/secrets/kubernetes.io/serviceaccount/token' };
 const ON_7980 = { ports: [{ containerPort: 7980 }] };
 const TWO_PORTS = { ports: [{ containerPort: 4180 }], readinessProbe: { httpGet: { port: 9000 } } };
+const KEYCLOAK = {
+  ports: [{ containerPort: 8080 }, { containerPort: 9000, name: 'internal' }],
+  readinessProbe: { httpGet: { path: '/health/ready', port: 'internal' } },
+};
 const LONG_GRACE = { terminationGracePeriodSeconds: 60 };
 const RELEASE = {
   kind: 'HelmRelease',
@@ -72,6 +76,11 @@ test.each<[string, object[], RegExp]>([
   ['a taken port', [web({ server: ON_7980 })], /^problem +port .*web declares 7980/],
   ['a check of the memberlist', [web(), checking('http://127.0.0.1:7980/readyz')], /^problem +port .*7980.*itself/],
   ['a mistyped port', [web({ server: TWO_PORTS }), checking('http://127.0.0.1:4810')], /^warning.*4810.*4180, 9000:/],
+  [
+    "a probe's path at another port",
+    [web({ server: KEYCLOAK }), checking('http://127.0.0.1:8080/health/ready')],
+    /^warning.*8080.*its path at 9000:/,
+  ],
   ['a check of the gossip port', [RELEASE, checking('tcp://LOCALHOST:7946')], /^problem +port .*7946.*itself/],
   ['a check of the metrics', [web({ env: { MUSTER_SERVICE_CHECK_URL: 'http://[::1]:7990' } })], /7990.*itself/],
   ['a root pod', [web({ pod: ROOT })], /^problem +user .*root-pod/],
@@ -234,3 +243,10 @@ test('a quota counts an init container together with the sidecars before it', ()
   );
   expect(amounts).toEqual([3000, 9000, 8000]);
 });
+
+test.each(['http://127.0.0.1:9000/health/ready', 'http://127.0.0.1:8080/realms/master', 'tcp://127.0.0.1:8080'])(
+  'a server with a port for its probes may be checked at %s',
+  async (url) => {
+    expect(await alarms(web({ server: KEYCLOAK }), checking(url))).toEqual([]);
+  },
+);
