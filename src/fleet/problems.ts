@@ -33,7 +33,9 @@ export const COPY_PROBLEM: Problem = Object.freeze({
   severity: 'error',
   summary: 'agent is a copy',
   message:
-    'this agent is a copy and publishes nothing, because its advertised address leads to another cluster or namespace: invite the copy under another name, or set MUSTER_SIBLINGS to an empty value if both are meant to be one member',
+    'this agent is a copy, because its advertised address leads to another cluster or namespace. ' +
+    'It publishes nothing until the original stops. After a drill, delete it. For a move, point that address here. ' +
+    'To keep both, invite it under another name, or set MUSTER_SIBLINGS to an empty value if they are one member',
 });
 
 /** Only the problems in the JSON of a member show that its agent is a copy. */
