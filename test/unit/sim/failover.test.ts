@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { COPY_URL } from '../../../sim/engine/identity.ts';
 import { Clusters } from '../../helpers/sim-clusters.ts';
 
 /** `MEASURE=20` runs so many seeds, and prints the times for docs/reliability.md. */
@@ -147,6 +148,14 @@ describe.each(SEEDS)('a backup that is restored in a second cluster (seed %i)', 
       expect(life?.reader?.services?.size).toBe(3);
     }
     expect(clusters.servers(PODS, 'failing').observe(30).listedUntil).toBeLessThan(3);
+  });
+
+  it('takes over while the original is scaled to zero, and yields within 100 s of its return', () => {
+    const clusters = replicas(seed, 0).start(['app3'], { sidecar: { site: 'copy' } });
+    expect(clusters.settle().stop(PODS).run(25).observe(5).urls).toEqual([COPY_URL]);
+    clusters.start(['app4', 'app5']).run(100);
+    expect(clusters.observe(40)).toMatchObject({ urls: ['https://app.example.com'], missingUntil: 0 });
+    expect(clusters.world.host('app3').life?.pod?.isCopy).toBe(true);
   });
 
   it('hides the original only briefly if it has failed while it could not reach it', () => {
