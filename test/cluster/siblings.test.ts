@@ -196,6 +196,18 @@ step('public URL: a check there fails on 503, a wrong certificate and a refusal,
   await peerLists(SERVICE_URL);
 });
 
+step(
+  'pipeline: its check fails on a wrong port that was only just applied, and passes after the correction',
+  async () => {
+    const pipeline = `${web.documented('Add the agent', '--kustomize')}\n${web.documented('Check the agent')}`;
+    await admin.run(`sed -i s/:8080/:8081/ ${OVERRIDES}`);
+    await expect(admin.run(pipeline.replace('--timeout 1m', '--timeout 10s'))).rejects.toThrow('does not pass');
+    await peerLists();
+    await admin.run(`sed -i s/:8081/:8080/ ${OVERRIDES}\n${pipeline}`);
+    await peerLists(SERVICE_URL);
+  },
+);
+
 step('drill: a restore without the Secrets starts the server, and the mesh sees nothing of it', async () => {
   const rehearsal = new WebServer(admin, { id: 'rehearsal', namespace: 'rehearsal', workload: 'deployment/web' });
   const before = await member();
