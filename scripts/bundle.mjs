@@ -22,10 +22,7 @@ const APART = {
   'src/security/authority.ts': 'src/cli/authority',
   'src/node/grpc/reflection.ts': 'src/node/reflection',
   'src/observability/tracing.ts': 'src/cli/tracing',
-  'sim/cli/fuzz.ts': 'sim/cli/fuzz',
-  'sim/cli/list.ts': 'sim/cli/list',
-  'sim/cli/run.ts': 'sim/cli/run',
-  'sim/cli/size.ts': 'sim/cli/size',
+  'sim/cli/commands.ts': 'sim/cli/commands',
   'sim/replay/cli.ts': 'sim/replay/cli',
   'sim/report/svg.ts': 'sim/report/svg',
 };

@@ -34,14 +34,14 @@ Examples:
   muster sim run ./my-scenario.txt --report report`,
     )
     .action(async (scenario: string, { trace, ...flags }: { readonly trace?: true } & Omit<Flags, 'trace'>) => {
-      const { runSimRun } = await import('../../../sim/cli/run.ts');
+      const { runSimRun } = await import('../../../sim/cli/commands.ts');
       process.exitCode = await runSimRun({ scenario, flags, trace: trace === true });
     });
   sim
     .command('list')
     .description('list the built-in scenarios')
     .addHelpText('after', '\nExamples:\n  muster sim list')
-    .action(lazily(async () => (await import('../../../sim/cli/list.ts')).runSimList));
+    .action(lazily(async () => (await import('../../../sim/cli/commands.ts')).runSimList));
   sim
     .command('size')
     .description('predict a mesh of this size: time to spread changes and to detect crashes, and traffic')
@@ -60,7 +60,7 @@ Examples:
   muster sim size --nodes 500 --interval 500ms --factor 4
   muster sim size --nodes 60 --network world --loss 2%`,
     )
-    .action(lazily(async () => (await import('../../../sim/cli/size.ts')).runSimSize));
+    .action(lazily(async () => (await import('../../../sim/cli/commands.ts')).runSimSize));
   sim
     .command('fuzz')
     .description('run random faults until an invariant is violated, and shrink the failure')
@@ -78,7 +78,7 @@ Examples:
   muster sim fuzz --runs 1000 --nodes 3..30 --seed 5`,
     )
     .action(async ({ wire, ...flags }: { readonly wire?: true } & Omit<Flags, 'wire'>) => {
-      const { runSimFuzz } = await import('../../../sim/cli/fuzz.ts');
+      const { runSimFuzz } = await import('../../../sim/cli/commands.ts');
       process.exitCode = runSimFuzz({ flags, wire: wire === true });
     });
   sim
