@@ -13,6 +13,8 @@ export interface Watcher {
   /** The client's address, as returned by `subscriberOf`. */
   readonly client: string;
   readonly cursor: WatchCursor;
+  /** A number that increases while the client reads from its connection. */
+  progress(): number;
   /**
    * Sends a limited number of pending events, as far as the client reads.
    *
@@ -46,7 +48,7 @@ export class WatchHub {
   readonly #feed: ChangeFeed;
   readonly #metrics: Metrics;
   readonly #places: FairPlaces;
-  /** The values are the cursor's steps at the last heartbeat. */
+  /** The values are their progress at the last heartbeat. */
   readonly #watchers = new Map<Watcher, number | undefined>();
   /** Watchers that may have something to send, in the order of their turns. */
   readonly #due = new Set<Watcher>();
@@ -161,12 +163,12 @@ export class WatchHub {
   /** Requests a bookmark from every watcher. If a watcher has made no progress since the last one, its client does not read. */
   #beat(): void {
     if (this.#watchers.size > 0) this.#feed.refresh();
-    for (const [watcher, stepsBefore] of this.#watchers) {
+    for (const [watcher, progressBefore] of this.#watchers) {
       const { cursor } = watcher;
-      if (cursor.steps === stepsBefore && !cursor.isWaiting) {
+      if (watcher.progress() === progressBefore && !cursor.isWaiting) {
         watcher.end('slow_reader');
       } else {
-        this.#watchers.set(watcher, cursor.steps);
+        this.#watchers.set(watcher, watcher.progress());
         cursor.requestBookmark();
       }
     }

@@ -96,6 +96,10 @@ export class EventStream extends Readable implements Watcher {
     done(error);
   }
 
+  progress(): number {
+    return this.cursor.steps;
+  }
+
   send(): boolean {
     if (!this.#wanted) return false;
     const events = this.cursor.take(BATCH_BYTES);

@@ -49,10 +49,14 @@ export function registerWebSocket(app: FastifyInstance, hub: WatchHub, logger: L
   });
 }
 
+type WatchSocket = Pick<ChannelSocket, 'bufferedBytes' | 'sender' | 'respond' | 'release' | 'endSlowReader'>;
+
 /** @param client as in {@link Watcher} */
-function memberWatches(socket: ChannelSocket, client: string, frames: SharedFrames, hub: WatchHub): Session {
+export function memberWatches(socket: WatchSocket, client: string, frames: SharedFrames, hub: WatchHub): Session {
   /** Watchers that wait for room in the buffer, in the order of their turns. */
   const waiting = new Set<Watcher>();
+  /** Of all channels together, since one may wait for long while the client reads the others. */
+  let progress = 0;
 
   function wakeNext(): void {
     const [next] = waiting;
@@ -80,13 +84,16 @@ function memberWatches(socket: ChannelSocket, client: string, frames: SharedFram
         transport: 'websocket',
         client,
         cursor,
+        progress: () => progress,
         send() {
           const room = BUFFER_BYTES - socket.bufferedBytes;
           if (room <= 0) {
             waiting.add(watcher);
             return false;
           }
+          const { steps } = cursor;
           for (const event of cursor.take(room)) send(event);
+          progress += cursor.steps - steps;
           if (!cursor.isAtEnd) return true;
           wakeNext();
           return false;
