@@ -237,6 +237,8 @@ step('quick start: a fourth cluster gets the policy from the others', async () =
   await adminOf(store18).run('helm uninstall muster --namespace muster --wait');
   await expect(adminOf(store18).run('kubectl get crd directivesets.muster.internal')).rejects.toThrow(/not found/);
   await follow('Add a cluster');
+  // While hq still suspects store-18, its list is not whole, and a new pod holds back its record for a few cycles.
+  await laptop.until('muster members --auth-server READY --output name', /^store-19$/m);
   expect(await laptop.run('muster login')).toMatch(/^store-19 +alice +muster-view /m);
   expect(await laptop.run('kubectl --context store-19 get nodes --output name')).toBe('node/s18\n');
 });
