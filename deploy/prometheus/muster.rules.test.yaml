@@ -69,6 +69,10 @@ tests:
       - { series: 'muster_members{job="muster",instance="a",state="SUSPECTED_DEAD"}', values: 2x80 }
       - { series: 'muster_members{job="muster",instance="b",state="HEALTHY"}', values: 3x80 }
       - { series: 'muster_duplicate_id_total{job="muster",instance="a"}', values: 0x70 1x10 }
+      - { series: 'muster_waiting_copy{job="muster",instance="a"}', values: 1x80 }
+      # One move has just begun, and another has ended.
+      - { series: 'muster_waiting_copy{job="muster",instance="b"}', values: 0x70 1x10 }
+      - { series: 'muster_waiting_copy{job="muster",instance="c"}', values: 1x40 0x40 }
       - { series: 'muster_handshakes_total{job="muster",instance="a",side="client",result="ok"}', values: 0+30x80 }
       - { series: 'muster_handshakes_total{job="muster",instance="a",side="client",result="failed"}', values: 0+10x80 }
       - { series: 'muster_late_cycles_total{job="muster",instance="a"}', values: 0+1x80 }
@@ -102,6 +106,7 @@ tests:
           - { labels: '{alertname="MusterMembersSuspected"}', value: 1 }
           - { labels: '{alertname="MusterViewsDiffer"}', value: 1 }
           - { labels: '{alertname="MusterDuplicateId"}', value: 1 }
+          - { labels: '{alertname="MusterCopyWaits"}', value: 1 }
           - { labels: '{alertname="MusterHandshakesFail"}', value: 1 }
           - { labels: '{alertname="MusterLateCycles"}', value: 1 }
           - { labels: '{alertname="MusterEventLoopSlow"}', value: 1 }

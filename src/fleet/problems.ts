@@ -33,8 +33,10 @@ export const COPY_PROBLEM: Problem = Object.freeze({
   severity: 'error',
   summary: 'agent is a copy',
   message:
-    'this agent is a copy, because its advertised address leads to another cluster or namespace. ' +
-    'It publishes nothing until the original stops. After a drill, delete it. For a move, point that address here. ' +
+    'this agent is a copy, because its advertised address has led to another cluster or namespace. ' +
+    'It publishes nothing until that address leads here. ' +
+    'While nobody responds there, a restart of its pods promotes it. ' +
+    'After a drill, delete it. For a move, point that address here. ' +
     'To keep both, invite it under another name, or set MUSTER_SIBLINGS to an empty value if they are one member',
 });
 

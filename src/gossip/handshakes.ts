@@ -108,6 +108,8 @@ export class Handshakes {
   /** First step at B: answers the heartbeat. */
   heartbeatReceived(call: CallId, message: Heartbeat): void {
     if (this.#refuses(call, message)) return;
+    const { silence, self } = this.#context;
+    if (silence !== undefined && message.source !== self) silence.isCalled = true;
     this.#intake.markAlive(message.source);
     this.#intake.readClaims(message);
     this.#completeness.noteDigest(message);

@@ -100,6 +100,9 @@ export class Scheduler {
         // Must not wait, however many are due: it may be the only way for a live member to hear of a false report in time.
         if (detector.suspicion(task.id, task.since) !== undefined) handshakes.contact(task.id);
         break;
+      case 'unsent':
+        handshakes.failed(task.exchange, 'unreachable');
+        break;
       case 'recall':
         remembered.recall();
         break;

@@ -188,6 +188,7 @@ export function createMetrics(options: MetricsOptions) {
       'Times this node published a higher version to refute a record of itself.',
     ),
     isolated: gauge('muster_isolated', '1 while this node receives nothing from any other node, else 0.'),
+    waitingCopy: gauge('muster_waiting_copy', '1 while this agent is a copy of its cluster and waits, else 0.'),
     lateCycles: counter('muster_late_cycles_total', 'Gossip cycles that began more than half an interval late.'),
     eventLoopDelay: histogram(
       'muster_event_loop_delay_seconds',

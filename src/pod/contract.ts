@@ -30,6 +30,8 @@ export interface SiblingResponse {
   readonly service?: PodService | undefined;
   /** Only for `service`: the latest versions of the member's record that the responder has published itself. */
   readonly versions?: readonly number[] | undefined;
+  /** Only for `service`: the advertised address has led to the responder or one of its siblings. */
+  readonly ownsAddress?: boolean | undefined;
   /** Only for `identity`: how the responder sees the caller. */
   readonly relation?: Relation | undefined;
 }

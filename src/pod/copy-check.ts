@@ -1,4 +1,4 @@
-import type { SiblingResponse } from './contract.ts';
+import type { Relation, SiblingResponse } from './contract.ts';
 import { SETTLE_MS, type Siblings } from './siblings.ts';
 import type { Timers } from './timers.ts';
 
@@ -7,8 +7,8 @@ const CALL_MS = 2_000;
 const INTERVAL_MS = 5_000;
 /** The interval while the pod waits for DNS, or a copy misses its original. */
 const URGENT_INTERVAL_MS = 1_000;
-/** A copy takes over when its original has been silent for this long. One lost call must not be enough. */
-const TAKEOVER_MS = 10_000;
+/** An undecided pod publishes when the address has been silent for this long. One lost call must not be enough. */
+const SILENT_ADDRESS_MS = 10_000;
 /**
  * How long a pod waits if the name lists the responder's address, but nobody responds there. That is a sibling whose
  * calls are blocked, or a pod of the copy that has the same address and is still starting.
@@ -29,6 +29,7 @@ export class CopyCheck {
   readonly #timers: Timers;
   readonly #changed: () => void;
   #role: PodRole = 'starting';
+  #isSilent = false;
   #ownsAddress = false;
   #startedAt = 0;
   #silentSince: number | undefined;
@@ -41,6 +42,15 @@ export class CopyCheck {
 
   get role(): PodRole {
     return this.#role;
+  }
+
+  /** Whether this is a copy whose original does not respond. Its gossip would keep the lost member alive. */
+  get isSilent(): boolean {
+    return this.#isSilent;
+  }
+
+  get ownsAddress(): boolean {
+    return this.#ownsAddress;
   }
 
   start(): void {
@@ -59,46 +69,62 @@ export class CopyCheck {
     const wasListed = this.#siblings.identity.address !== undefined;
     this.#siblings.callAdvertised(CALL_MS, (there) => {
       if (there === undefined) {
-        this.#silentSince ??= this.#timers.now;
-        const knowsOriginal = this.#role === 'copy' || this.#role === 'undecided';
-        const waits = knowsOriginal && this.#timers.now - this.#silentSince < TAKEOVER_MS;
-        this.#next(waits ? this.#role : 'member', waits);
+        this.#noteSilence();
         return;
       }
       this.#silentSince = undefined;
+      const decide = (relation: Relation): void =>
+        relation === 'sibling' ? this.noteOwnAddress() : this.#next(this.#judge(there, relation, wasListed));
       if (there.relation === 'sibling') this.noteOwnAddress();
-      else this.#judge(there, wasListed);
+      else this.#siblings.relationOf(there, decide);
     });
   }
 
-  /** @param wasListed whether the call had the address of this pod, without which the responder cannot judge it */
-  #judge(there: SiblingResponse, wasListed: boolean): void {
-    this.#siblings.relationOf(there, (relation) => {
-      const { identity, addresses } = this.#siblings;
-      const isListed = addresses.some((address) => address === there.address);
-      const holdMs = isListed && relation === 'unknown' ? SILENT_POD_MS : SETTLE_MS + INTERVAL_MS;
-      const mayHold = this.#role !== 'member' && this.#timers.now - this.#startedAt < holdMs;
-      const needsTime = !wasListed || (relation === 'unknown' && (!isListed || there.relation === 'foreign'));
-      if (relation === 'sibling') this.noteOwnAddress();
-      // A known copy also waits through a rollout of the original, whose new pods are not settled.
-      else if (this.#role === 'copy') this.#next('copy');
-      // A rollout may change the name, or mistype it.
-      else if (there.name !== identity.name || !there.isSettled) this.#next('member');
-      else if (relation === 'foreign' && there.relation === 'foreign') this.#next('copy');
-      else if (mayHold && needsTime) this.#next('undecided', true);
-      else this.#next('member');
+  #noteSilence(): void {
+    this.#silentSince ??= this.#timers.now;
+    const mayWait = this.#role === 'undecided' && this.#timers.now - this.#silentSince < SILENT_ADDRESS_MS;
+    this.#next(this.#role === 'copy' || mayWait ? this.#role : 'member');
+    if (!this.#isSilent) return;
+    // Some pods cannot reach their own balancer, and a peer's heartbeat arrives at only one of them.
+    this.#siblings.callEach((sibling) => {
+      if (sibling?.ownsAddress === true) this.noteOwnAddress();
     });
   }
 
-  #next(role: PodRole, isUrgent = false): void {
+  /** The role of this pod after a response from an agent that is not known as a sibling. */
+  #judge(there: SiblingResponse, relation: Relation, wasListed: boolean): PodRole {
+    // A known copy also waits through a rollout of the original, whose new pods are not settled.
+    if (this.#role === 'copy') return 'copy';
+    // A rollout may change the name, or mistype it.
+    if (there.name !== this.#siblings.identity.name || !there.isSettled) return 'member';
+    if (relation === 'foreign' && there.relation === 'foreign') return 'copy';
+    if (this.#role === 'member') return 'member';
+    return this.#timers.now - this.#startedAt < this.#patienceMs(there, relation, wasListed) ? 'undecided' : 'member';
+  }
+
+  /**
+   * How long after its start a pod waits for the evidence that is missing.
+   *
+   * @param wasListed whether the call had the address of this pod, without which the responder cannot judge it
+   */
+  #patienceMs(there: SiblingResponse, relation: Relation, wasListed: boolean): number {
+    const isSilentPod = relation === 'unknown' && this.#siblings.addresses.some((each) => each === there.address);
+    if (isSilentPod) return !wasListed || there.relation === 'foreign' ? SILENT_POD_MS : 0;
+    const awaitsDns = !wasListed || relation === 'unknown';
+    return awaitsDns ? SETTLE_MS + INTERVAL_MS : 0;
+  }
+
+  #next(role: PodRole): void {
     if (this.#ownsAddress) return;
-    this.#timers.after(isUrgent ? URGENT_INTERVAL_MS : INTERVAL_MS, () => this.#call());
-    this.#become(role);
+    const isSilent = role === 'copy' && this.#silentSince !== undefined;
+    this.#timers.after(isSilent || role === 'undecided' ? URGENT_INTERVAL_MS : INTERVAL_MS, () => this.#call());
+    this.#become(role, isSilent);
   }
 
-  #become(role: PodRole): void {
-    if (role === this.#role) return;
+  #become(role: PodRole, isSilent = false): void {
+    if (role === this.#role && isSilent === this.#isSilent) return;
     this.#role = role;
+    this.#isSilent = isSilent;
     this.#changed();
   }
 }

@@ -1,5 +1,5 @@
 import type { SiblingVerdict } from '../gossip/contract/input.ts';
-import type { Check, PodRuntime, SiblingRequest, SiblingResponse } from './contract.ts';
+import type { Check, PodRuntime, PodService, SiblingRequest, SiblingResponse } from './contract.ts';
 import { CopyCheck, type PodRole } from './copy-check.ts';
 import { type PodSettings, ServerChecks } from './server-checks.ts';
 import { DEFAULT_TOLERANCE_MS } from './service-health.ts';
@@ -46,7 +46,8 @@ export class Pod {
     this.#poll = new ServicePoll(this.#siblings, this.#checks, this.#timers);
     if (!runtime.siblings.isReachable) return;
     this.#copy = new CopyCheck(this.#siblings, this.#timers, () => {
-      runtime.input({ kind: 'followingChanged', isFollowing: this.#role !== 'member' });
+      const isSilent = this.#copy?.isSilent === true;
+      runtime.input({ kind: 'followingChanged', isFollowing: this.#role !== 'member', ...(isSilent && { isSilent }) });
       this.review();
     });
   }
@@ -78,6 +79,7 @@ export class Pod {
     const record = this.#isRunning ? this.#runtime.record() : undefined;
     if (record === undefined) return;
     this.#poll?.noteRecord(record);
+    if (record.isCalledInSilence === true) this.#copy?.noteOwnAddress();
     const mayAsk = this.#role === 'member' || this.#role === 'starting';
     if (!mayAsk || !record.hasReadyService || this.#checks.service === 'ready') this.#reliance = undefined;
     else if (this.#reliance === undefined) this.#rely({});
@@ -95,8 +97,10 @@ export class Pod {
     }
     siblings.noteCaller(request);
     this.#checks.noteCall();
+    const report = (service: PodService): void =>
+      respond({ ...siblings.identity, service, versions: this.#poll?.published, ownsAddress: this.#copy?.ownsAddress });
     if (this.isCopy) respond({ ...siblings.identity, service: 'unsure' });
-    else this.#checks.confirm((service) => respond({ ...siblings.identity, service, versions: this.#poll?.published }));
+    else this.#checks.confirm(report);
   }
 
   /**

@@ -55,9 +55,13 @@ export class Siblings {
   keepGreeting(): void {
     this.#firstGreetingAt ??= this.#timers.now;
     this.#timers.after(GREETING_INTERVAL_MS, () => this.keepGreeting());
-    if (this.identity.isSettled) return;
+    if (!this.identity.isSettled) this.callEach(() => undefined);
+  }
+
+  /** Updates the addresses, and calls each of them. */
+  callEach(done: Responded): void {
     this.resolve(() => {
-      for (const address of this.addresses.slice(0, MAX_SIBLINGS)) this.call(address, () => undefined);
+      for (const address of this.addresses.slice(0, MAX_SIBLINGS)) this.call(address, done);
     });
   }
 

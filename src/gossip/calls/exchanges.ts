@@ -3,7 +3,7 @@ import type { Delta } from '../../store/delta.ts';
 import type { Fingerprint } from '../../store/fingerprint.ts';
 import type { Context } from '../contract/context.ts';
 import type { DirectiveMessage, DirectivesEnded } from '../contract/directive-messages.ts';
-import type { Connection } from '../contract/effect.ts';
+import type { Connection, Effect } from '../contract/effect.ts';
 import type { ExchangeId } from '../contract/input.ts';
 import type { Diff, Probe } from '../contract/messages.ts';
 import type { MemberTable } from '../members/member-table.ts';
@@ -116,7 +116,7 @@ export class Exchanges {
     const exchange = this.#begin(purpose, asked, this.#table.store.get(asked)?.address ?? '');
     const { id, address } = exchange;
     const message = { ...this.#context.envelope, target, ...(nonce === undefined ? {} : { nonce }) };
-    this.#context.emit({ kind: 'sendProbe', exchange: id, address, ...forOthers(exchange), message });
+    this.#send({ kind: 'sendProbe', exchange: id, address, ...forOthers(exchange), message });
   }
 
   sendHeartbeat(exchange: Exchange, connection: Connection, detail: Detail): void {
@@ -125,12 +125,12 @@ export class Exchanges {
     exchange.detail = detail;
     exchange.rounds += 1;
     exchange.heldThen = message.fingerprint;
-    this.#context.emit({ kind: 'sendHeartbeat', exchange: id, address, connection, message });
+    this.#send({ kind: 'sendHeartbeat', exchange: id, address, connection, message });
   }
 
   sendDiff(exchange: Exchange, message: Diff): void {
     const { id, address } = exchange;
-    this.#context.emit({ kind: 'sendDiff', exchange: id, address, message });
+    this.#send({ kind: 'sendDiff', exchange: id, address, message });
   }
 
   get(id: ExchangeId): Exchange | undefined {
@@ -149,6 +149,11 @@ export class Exchanges {
 
   end(id: ExchangeId): void {
     this.#open.delete(id);
+  }
+
+  #send(call: Extract<Effect, { exchange: ExchangeId }>): void {
+    if (this.#context.silence === undefined) this.#context.emit(call);
+    else this.#context.plan(0, { kind: 'unsent', exchange: call.exchange });
   }
 
   #begin(purpose: Purpose, peer: NodeId | undefined, address: string): Exchange {

@@ -25,6 +25,8 @@ export class Context {
   readonly agenda = new Heap<Task>();
   now: Now;
   cycle = 0;
+  /** Set while this node makes no calls (docs/protocol/siblings.md, "Copies"). */
+  silence: { isCalled: boolean } | undefined;
   /** How late the latest cycles have started on average, in ms. */
   #lateness = 0;
   #effects: Effect[] = [];

@@ -1,10 +1,13 @@
 import type { Millis, NodeId } from '../../base/brands.ts';
+import type { ExchangeId } from './input.ts';
 
 /**
  * What the core plans for later; `GossipCore` performs it when the time has come. `since` is the time at which the reason for a task began.
  * If it no longer matches, the task is outdated and does nothing.
  */
 export type Task =
+  /** Fails a call that a silent node has not made. */
+  | { readonly kind: 'unsent'; readonly exchange: ExchangeId }
   | { readonly kind: 'join' }
   | { readonly kind: 'broadcast' }
   | { readonly kind: 'linkBroadcast' }

@@ -87,4 +87,6 @@ export interface SharedRecord {
   /** Whether another process has published this version. */
   readonly isAdopted: boolean;
   readonly hasReadyService: boolean;
+  /** Another member's heartbeat has reached this replica while it is silent, so the advertised address leads here. */
+  readonly isCalledInSilence?: boolean;
 }

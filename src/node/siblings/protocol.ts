@@ -37,6 +37,7 @@ const RESPONSE = z.object({
   isSettled: z.boolean(),
   service: z.enum(['ready', 'unsure', 'failed']).optional(),
   versions: z.array(z.number()).optional(),
+  ownsAddress: z.boolean().optional(),
   relation: z.enum(['sibling', 'foreign', 'unknown']).optional(),
 });
 

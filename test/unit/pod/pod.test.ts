@@ -17,6 +17,7 @@ interface Around {
   advertised: SiblingResponse | undefined;
   server: (timeoutMs: number) => ServerFinding;
   version: number;
+  isCalledInSilence: boolean;
 }
 
 function podWith(first: Partial<Around> = {}, toleranceMs = 0) {
@@ -27,6 +28,7 @@ function podWith(first: Partial<Around> = {}, toleranceMs = 0) {
     advertised: SIBLING,
     server: () => READY,
     version: 1,
+    isCalledInSilence: false,
     ...first,
   };
   const inputs: string[] = [];
@@ -38,10 +40,16 @@ function podWith(first: Partial<Around> = {}, toleranceMs = 0) {
       return () => clearTimeout(timer);
     },
     publish: () => undefined,
-    record: () => ({ version: around.version as Version, isAdopted: around.version > 1, hasReadyService: true }),
+    record: () => ({
+      version: around.version as Version,
+      isAdopted: around.version > 1,
+      hasReadyService: true,
+      isCalledInSilence: around.isCalledInSilence,
+    }),
     input: (input) => {
       if (input.kind === 'siblingsCalled') inputs.push(input.verdict);
       else if (!input.isFollowing) inputs.push('publish');
+      else if (input.isSilent === true) inputs.push('silence');
     },
     siblings: {
       name: 'pods',
@@ -192,12 +200,28 @@ describe('a copy', () => {
     expect([pass(3) + pass(10, { sibling: SIBLING }), pod.isCopy]).toEqual(['', true]);
   });
 
-  test('waits for DNS, and through a rollout and a lost call, but takes over from a lost original', () => {
-    const { pass } = podWith({ advertised: ORIGINAL, listed: [] });
+  test('waits for DNS and through a rollout, and only falls silent without its original', () => {
+    const { pod, pass } = podWith({ advertised: ORIGINAL, listed: [] });
     const young = { advertised: { ...ORIGINAL, isSettled: false, address: undefined } };
     const gone = { advertised: undefined };
-    expect(pass(30) + pass(20, { listed: ['A'] }) + pass(30, young) + pass(5, gone) + pass(20, young)).toBe('');
-    expect(pass(20, gone)).toBe('publish');
+    expect(pass(30) + pass(20, { listed: ['A', 'B'] }) + pass(30, young)).toBe('');
+    expect([pass(7, gone), pass(20, young), pass(600, gone), pod.isCopy]).toEqual(['silence', '', 'silence', true]);
+  });
+
+  test('an undecided pod publishes after 10 s of silence', () => {
+    const { pass } = podWith({ advertised: ORIGINAL, listed: [] });
+    expect([pass(3) + pass(10, { advertised: undefined }), pass(6)]).toEqual(['', 'publish']);
+  });
+
+  test.each<[string, Partial<Around>]>([
+    ["a peer's heartbeat", { isCalledInSilence: true }],
+    ['a sibling', { sibling: { ...SIBLING, ownsAddress: true } }],
+  ])('that cannot reach its balancer learns from %s that it owns the address, and says so', (_, change) => {
+    const { pod, pass } = podWith({ advertised: ORIGINAL });
+    expect([pass(40), pass(60, { advertised: undefined }), pass(4, change)]).toEqual(['', 'silence', 'publish']);
+    const respond = vi.fn<(response: SiblingResponse) => void>();
+    pod.serve({ ask: 'service' }, respond);
+    expect(respond.mock.calls).toMatchObject([[{ ownsAddress: true }]]);
   });
 
   test('publishes as soon as the advertised address leads to it', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { COPY_URL } from '../../../sim/engine/identity.ts';
+import { nodeId } from '../../../src/base/brands.ts';
 import { Clusters } from '../../helpers/sim-clusters.ts';
 
 /** `MEASURE=20` runs so many seeds, and prints the times for docs/reliability.md. */
@@ -150,9 +151,24 @@ describe.each(SEEDS)('a backup that is restored in a second cluster (seed %i)', 
     expect(clusters.servers(PODS, 'failing').observe(30).listedUntil).toBeLessThan(3);
   });
 
-  it('takes over while the original is scaled to zero, and yields within 100 s of its return', () => {
-    const clusters = replicas(seed, 0).start(['app3'], { sidecar: { site: 'copy' } });
-    expect(clusters.settle().stop(PODS).run(25).observe(5).urls).toEqual([COPY_URL]);
+  it('lets a lost original fail within 20 s, keeps its own list, and gossips again when that returns', () => {
+    const clusters = replicas(seed, 0)
+      .start(['app3', 'app4'], { sidecar: { site: 'copy' } })
+      .settle();
+    const [copy, reader] = ['app3', 'web1'].map((name) => clusters.world.host(name).life);
+    for (const host of PODS) clusters.do({ kind: 'crash', host, withMachine: true });
+    expect(clusters.observe(90).listedUntil).toBeLessThan(20);
+    expect([reader?.core.shown(nodeId('app')), copy?.reader?.services?.size]).toEqual(['DEAD', 3]);
+    clusters.start(['app5']).run(10);
+    expect(clusters.observe(10)).toMatchObject({ urls: ['https://app.example.com'], missingUntil: 0 });
+    expect([copy?.pod?.isCopy, copy?.core.shown(nodeId('web'))]).toEqual([true, 'HEALTHY']);
+  });
+
+  it('takes over if it starts while the original is scaled to zero, and yields within 100 s of its return', () => {
+    const clusters = replicas(seed, 0)
+      .stop(PODS)
+      .start(['app3'], { sidecar: { site: 'copy' } });
+    expect(clusters.run(25).observe(5).urls).toEqual([COPY_URL]);
     clusters.start(['app4', 'app5']).run(100);
     expect(clusters.observe(40)).toMatchObject({ urls: ['https://app.example.com'], missingUntil: 0 });
     expect(clusters.world.host('app3').life?.pod?.isCopy).toBe(true);

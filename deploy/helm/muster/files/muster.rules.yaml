@@ -170,6 +170,15 @@ groups:
           summary: Two live agents of {{ $labels.job }} use the same id
           description: Give one of them another --node-id. `muster info` names the id and both addresses.
 
+      - alert: MusterCopyWaits
+        expr: muster_waiting_copy == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is a copy of its cluster, and publishes nothing"
+          description: After a drill, delete it. For a move, point the advertised address at it. While nobody responds there, a restart of its pods promotes it.
+
       - alert: MusterHandshakesFail
         expr: |
           sum by (job, instance) (rate(muster_handshakes_total{side="client",result="failed"}[5m]))
