@@ -14,17 +14,25 @@ export class LastKnown {
   /** Each doubted member is in one of the two. It moves only to `dropped`, so that a later isolation does not bring it back. */
   readonly #kept = new Set<NodeId>();
   readonly #dropped = new Set<NodeId>();
+  readonly #onReview: (unreachable: readonly ShownMember[]) => void;
+  #unreachable: ReadonlySet<NodeId> = new Set();
   #cutOffAt = Number.NEGATIVE_INFINITY;
   #reviewAt = Number.POSITIVE_INFINITY;
 
-  /** It follows the node by itself, so that the result does not depend on how often somebody asks. */
-  constructor(port: MembershipPort, clock: () => Now) {
+  /**
+   * It follows the node by itself, so that the result does not depend on how often somebody asks.
+   *
+   * @param onReview gets the members that gossip has failed to reach, while no peer could say whether they are down
+   */
+  constructor(port: MembershipPort, clock: () => Now, onReview: (unreachable: readonly ShownMember[]) => void) {
+    this.#onReview = onReview;
     this.#port = port;
     this.#clock = clock;
     this.#cycleMs = cycleOf(port);
     port.subscribe((id, member) => {
       if (member === undefined || !isDoubted(member)) this.#forget(id);
       else if (!this.#kept.has(id) && !this.#dropped.has(id)) this.#reviewAt = Number.NEGATIVE_INFINITY;
+      if (member?.state === 'SUSPECTED_DEAD' && !isDoubted(member)) this.#reviewAt = Number.NEGATIVE_INFINITY;
     });
     port.subscribeToStatus?.(() => {
       if (clock().monotonic >= this.#reviewAt) this.review(port.members());
@@ -36,7 +44,9 @@ export class LastKnown {
     const { wall, monotonic } = this.#clock();
     const peers = members.filter(({ isLocal }) => !isLocal);
     const isSilent = peers.every(({ lastSeen }) => wall - lastSeen >= SILENT_CYCLES * this.#cycleMs);
-    if (peers.some(isDoubted) && (isSilent || this.#port.status().isolated)) this.#cutOffAt = monotonic;
+    const { isolated, firstRoundTried } = this.#port.status();
+    const isCutOff = isSilent || isolated;
+    if (peers.some(isDoubted) && isCutOff) this.#cutOffAt = monotonic;
     const isSettled = monotonic - this.#cutOffAt >= RECOVERY_CYCLES * this.#cycleMs;
     const relays = new Set(members.flatMap((member) => (isLiveRelay(member) ? [member.id] : [])));
     for (const peer of peers) {
@@ -47,8 +57,25 @@ export class LastKnown {
         this.#dropped.add(id);
       } else if (!this.#dropped.has(id)) this.#kept.add(id);
     }
-    this.#reviewAt = this.#kept.size > 0 ? monotonic + this.#cycleMs : Number.POSITIVE_INFINITY;
+    // A copy has the URL of its original, of which it knows as little as of a peer.
+    const uncertain = members.filter((member) =>
+      isDoubted(member) ? this.#kept.has(member.id) : member.state === 'SUSPECTED_DEAD' || member.isCopy === true,
+    );
+    // Every new pod is unsure of all members until its first round, and of some for a little longer.
+    const unreachable = uncertain.filter(
+      ({ id, state, isLocal }) =>
+        firstRoundTried && (isCutOff || state === 'DEAD' || (!isLocal && this.#unreachable.has(id))),
+    );
+    this.#unreachable = new Set(unreachable.map(({ id }) => id));
+    const pauseMs = firstRoundTried ? this.#cycleMs : 0;
+    this.#reviewAt = uncertain.length > 0 ? monotonic + pauseMs : Number.POSITIVE_INFINITY;
+    this.#onReview(unreachable);
     return this.#kept;
+  }
+
+  /** Whether the last review has passed this member to `onReview`. */
+  isUnreachable(id: NodeId): boolean {
+    return this.#unreachable.has(id);
   }
 
   #forget(id: NodeId): void {

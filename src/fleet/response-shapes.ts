@@ -272,5 +272,14 @@ export const PLAIN_LABELS = z.record(z.string(), z.string()).meta({ propertyName
 
 /** The response of `/services`. */
 export const USABLE_SERVICES = z.array(
-  z.object({ id, url: z.string().describe("The URL of the member's service."), labels: PLAIN_LABELS }),
+  z.object({
+    id,
+    url: z.string().describe("The URL of the member's service."),
+    labels: PLAIN_LABELS,
+    lastKnown: z.boolean().describe('True if the agent has lost contact, and only remembers it as READY.').optional(),
+    responds: z
+      .boolean()
+      .describe('Whether the URL of a last known service responds to the agent. Absent until that is known.')
+      .optional(),
+  }),
 );

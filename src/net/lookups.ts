@@ -14,6 +14,8 @@ const MAX_STALLED_NAMES = 1_024;
 
 type Lookup = (name: string) => Promise<readonly LookupAddress[]>;
 
+export class TooManyLookups extends Error {}
+
 /** The names whose last lookup has stalled. They take turns on one thread, so that the other one stays free. */
 const stalled = new Set<string>();
 const retries = pLimit(1);
@@ -30,7 +32,7 @@ export function sharedLookups(query: Lookup, maxNames = Number.POSITIVE_INFINITY
     const known = fresh.get(name) ?? retried.get(name);
     if (known !== undefined) return known;
     const running = stalled.has(name) ? retried : fresh;
-    if (running.size >= maxNames) throw new Error(`too many names are being looked up, ${name} is not`);
+    if (running.size >= maxNames) throw new TooManyLookups(`too many names are being looked up, ${name} is not`);
     const started = running === retried ? retries(notingStall, query, name) : notingStall(query, name);
     const found = started.finally(() => running.delete(name));
     running.set(name, found);

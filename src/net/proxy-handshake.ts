@@ -35,8 +35,11 @@ export class ProxyRefusal extends ProxyError {
   }
 }
 
+/** A SOCKS5 proxy reports that it does not reach the server. */
+export class TargetUnreachable extends ProxyError {}
+
 /** A SOCKS5 proxy reports that the server has refused its connection. HTTP has no status that means only this. */
-export class TargetRefused extends ProxyError {}
+export class TargetRefused extends TargetUnreachable {}
 
 /** Names the proxy in an error of the connection to it. The failures of a gateway stay as they are: to the user it is the server. */
 export function proxyFailure(error: unknown, proxy: HttpProxy, server: HostPort, hasConnected = false): unknown {
@@ -145,7 +148,8 @@ export async function socksHandshake(
   const [, reply = 0] = await exchange(request, 2);
   if (reply !== 0) {
     const [what, status] = SOCKS_REFUSALS.get(reply) ?? [`failure ${reply}`, 502];
-    throw refusal(what, remedyFor(status, proxy, server), reply === CONNECTION_REFUSED ? TargetRefused : ProxyError);
+    const Kind = reply === CONNECTION_REFUSED ? TargetRefused : TargetUnreachable;
+    throw refusal(what, remedyFor(status, proxy, server), status >= 500 ? Kind : ProxyError);
   }
   // The address and port from which the proxy has connected.
   const [, type, first = 0] = await receive(socket, 3, signal);

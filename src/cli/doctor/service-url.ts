@@ -1,12 +1,12 @@
 import { failureReason, NOT_HTTP } from '../../net/failure-reason.ts';
 import { sendRequest } from '../../net/http-client.ts';
+import { GATEWAY_ERRORS, probeUrl } from '../../net/url-probe.ts';
 import type { ListedMember } from '../../remote/agent/agent-api.ts';
 import { type Finding, warning } from './finding.ts';
 
 const WHAT = 'service URL';
 const TIMEOUT_MS = 5_000;
-/** What an ingress responds if it reaches no server. Any other status may be right for the URL's own path. */
-const GATEWAY_ERRORS: ReadonlySet<number> = new Set([502, 503, 504]);
+const MAX_PEER_URLS = 3;
 const REMEDY = 'Check its ingress, and try it from another cluster: some pods cannot reach their own public address';
 
 /** Requests the published URL as a consumer would. A failure is only a warning, since it may be that of this pod. */
@@ -27,4 +27,25 @@ export async function checkServiceUrl(
     const cause = failureReason(error, '');
     return [cause === NOT_HTTP ? { what: WHAT, text: `${url} responds, but not with HTTP/1.1` } : failed(cause)];
   }
+}
+
+/** Tries a few working services of other clusters, as the agent will once it is cut off. */
+export async function checkPeerUrls(members: readonly ListedMember[]): Promise<readonly Finding[]> {
+  const ownAddress = members.find(({ isLocal }) => isLocal)?.address ?? '';
+  const urls = members
+    .filter(({ isLocal, peerState, service }) => !isLocal && peerState === 'HEALTHY' && service?.status === 'READY')
+    .flatMap(({ service }) => service?.url ?? [])
+    .filter((url) => URL.canParse(url));
+  const check = async (url: string): Promise<Finding> => {
+    const what = 'failover';
+    const { responds, cause } = await probeUrl(url, ownAddress);
+    if (responds === true) return { what, text: `${url} responds from here` };
+    const effect =
+      responds === false
+        ? 'If only gossip is cut, this agent takes that site for lost, and lists it last'
+        : 'If that site is lost and no other peer is left, it keeps its place in the list';
+    const remedy = 'Let this agent reach the URL, or turn off cluster.checkLastKnown (MUSTER_CHECK_LAST_KNOWN=false)';
+    return warning(what, `${url} fails from here: ${cause}. ${effect}. ${remedy}`);
+  };
+  return Promise.all(urls.slice(0, MAX_PEER_URLS).map(check));
 }

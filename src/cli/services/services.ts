@@ -1,4 +1,5 @@
 import { ok } from '../../base/result.ts';
+import { lastKnownText } from '../../fleet/usable-services.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { fetchServices, type ServicesQuery } from '../../remote/agent/agent-api.ts';
 import { warn } from '../../terminal/complain.ts';
@@ -22,7 +23,13 @@ export async function runServices(flags: OutputFlags & ServicesQuery): Promise<E
     if (warning !== undefined) warn(COMMAND, warning);
     if (form !== 'table') return ok(documentText(raw, form));
     if (services.length === 0) warn(COMMAND, 'found no usable service; "muster members" shows the status of each');
-    const rows = services.map(({ id, url, labels }) => [id, url, labelsText(labels) || '-'].map((text) => ({ text })));
-    return ok(asLines(renderTable(COLUMNS, rows, { width: output.size()?.columns, color: output.color })));
+    // The column comes last and only when needed, so that scripts find the others in their places.
+    const columns = services.some(({ lastKnown }) => lastKnown) ? [...COLUMNS, { title: 'STATUS' }] : COLUMNS;
+    const rows = services.map(({ id, url, labels, lastKnown, responds }) =>
+      [id, url, labelsText(labels) || '-', lastKnown === true ? lastKnownText({ responds }) : 'ready']
+        .slice(0, columns.length)
+        .map((text) => ({ text })),
+    );
+    return ok(asLines(renderTable(columns, rows, { width: output.size()?.columns, color: output.color })));
   });
 }

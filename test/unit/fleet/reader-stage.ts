@@ -19,7 +19,7 @@ const POLL_MS = 250;
 export function metadataOf(name: string, changes: Partial<NodeMetadata> = {}): Uint8Array {
   const service = { serviceUrl: `https://${name}.example.com`, service: READY };
   const relay = name.startsWith('r') ? { relaysGossip: true } : {};
-  return encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {}, ...service, ...relay, ...changes });
+  return encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: { name }, ...service, ...relay, ...changes });
 }
 
 export const named = (kind: string, count: number): string[] =>
@@ -35,6 +35,11 @@ export class Stage {
   usable: UsableServices;
   warning: string | undefined;
   readonly #options: NodeOptions;
+  /** The members whose URL the agent has requested, and what each URL does. By default it responds. */
+  readonly requested: string[] = [];
+  readonly urls = new Map<string, 'hangs' | 'refuses' | 'no verdict'>();
+  mostOpen = 0;
+  readonly #open = new Set<{ at: number; end: () => void }>();
   #held = '';
   #step = (): void => undefined;
 
@@ -87,6 +92,7 @@ export class Stage {
   wait(seconds: number): void {
     for (let passed = 0; passed < seconds * 1_000; passed += POLL_MS) {
       this.mesh.run(POLL_MS);
+      for (const request of this.#open) if (request.at <= this.mesh.now && this.#open.delete(request)) request.end();
       this.#step();
     }
   }
@@ -154,6 +160,14 @@ export class Stage {
     const clock = () => ({ monotonic: millis(mesh.now), wall: unixMillis(EPOCH + mesh.now) });
     const read = withReturns(port, clock);
     read.subscribe((id, member) => this.watched.set(id, member));
-    return new UsableServices(read, clock);
+    this.#open.clear();
+    return new UsableServices(read, clock, (url, done) => {
+      const name = new URL(url).hostname.replace('.example.com', '');
+      const fault = this.urls.get(name);
+      const end = () => done(fault === 'no verdict' ? undefined : fault === undefined);
+      this.requested.push(name);
+      this.#open.add({ at: mesh.now + (fault === 'hangs' ? 2_000 : 1), end });
+      this.mostOpen = Math.max(this.mostOpen, this.#open.size);
+    });
   }
 }

@@ -1,7 +1,8 @@
 import { type DestinationStream, pino } from 'pino';
-import { type NodeId, nodeId, type UnixMillis, unixMillis, type Version } from '../../../src/base/brands.ts';
+import { millis, type NodeId, nodeId, type UnixMillis, unixMillis, type Version } from '../../../src/base/brands.ts';
 import type { NodeMetadata } from '../../../src/base/metadata.ts';
 import type { MembershipPort, ShownMember } from '../../../src/fleet/port.ts';
+import { UsableServices } from '../../../src/fleet/usable-services.ts';
 import type { BootstrapTarget } from '../../../src/gossip/contract/input.ts';
 import type { NodeStatus } from '../../../src/gossip/contract/view.ts';
 import type { ControlPort } from '../../../src/http/api/control/control-port.ts';
@@ -204,6 +205,10 @@ export function setUp(options: Partial<HttpAppOptions> = {}) {
       checksum: () => new DirectiveSet().checksum,
     },
     port,
+    services: new UsableServices(options.port ?? port, () => ({
+      wall: unixMillis(clock.wall),
+      monotonic: millis(performance.now()),
+    })),
     control,
     reports: [TUNNEL_REPORT, SIGN_IN_REPORT, POLICY_REPORT, ADDRESS_REPORT].map((kind) => ({
       kind,

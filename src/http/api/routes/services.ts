@@ -34,7 +34,7 @@ export function registerServices(app: FastifyInstance, { responses }: RouteConte
   app.get(SERVICES_PATH, { config: { access: 'read' }, schema: SCHEMA }, (request, reply) => {
     const query = parseServiceQuery(request.query);
     refuseIfUnavailable(usable);
-    const response = responses.get(request, `services ${request.url}`, () => {
+    const response = responses.get(request, `services ${usable.revision} ${request.url}`, () => {
       // The request may have waited for its turn.
       refuseIfUnavailable(usable);
       const { services, warning } = usable.list(query);

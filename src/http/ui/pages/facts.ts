@@ -2,6 +2,7 @@ import type { UnixMillis } from '../../../base/brands.ts';
 import { LISTED_FIELDS } from '../../../fleet/fields.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { timeLeftText } from '../../../fleet/problems.ts';
+import { lastKnownText } from '../../../fleet/usable-services.ts';
 import { signInWord } from '../../../fleet/verdict.ts';
 import type { Sort } from './page-query.ts';
 
@@ -70,9 +71,11 @@ export const SERVICE_WORDS = {
   NONE: 'none',
 };
 
-export function serviceFact({ verdict: { service } }: JudgedMember): Fact {
+export function serviceFact({ verdict: { service }, lastKnown }: JudgedMember): Fact {
   if (service === undefined) return NONE;
   const { status, message, url, maintenance } = service;
+  if (lastKnown !== undefined)
+    return { text: lastKnownText(lastKnown), title: url, tone: lastKnown.responds === false ? 'failing' : 'lacking' };
   if (maintenance !== undefined) return { text: `maintenance: ${maintenance}`, title: maintenance };
   if (status === 'READY' && url !== undefined && !URL.canParse(url))
     return { text: 'invalid URL', title: url, tone: 'lacking' };

@@ -38,6 +38,8 @@ interface Notice {
 function notices(port: MembershipPort): readonly Notice[] {
   const { isolated, leaving, firstRoundTried, waitingFor, duplicateIds, linkedRelays } = port.status();
   const isJoining = !firstRoundTried || (listState(port).incomplete === true && waitingFor.length === 0);
+  // A node that has never had a peer is better served by the addresses that it waits for.
+  const hasLostContact = isolated && (waitingFor.length === 0 || port.members().length > 1);
   const paths =
     linkedRelays === undefined
       ? 'the other nodes can reach its gossip port, and that it can reach theirs'
@@ -46,15 +48,15 @@ function notices(port: MembershipPort): readonly Notice[] {
     ...(leaving
       ? [{ what: 'This node is leaving the mesh.', advice: 'Use the page of another cluster from now on.' }]
       : []),
-    ...(isolated
+    ...(hasLostContact
       ? [
           {
             what: 'This node is isolated: it has no contact with any other node, so this page may be out of date.',
-            advice: `Check that ${paths}. "muster doctor" on its host checks this and its certificate.`,
+            advice: `The others may be down. If they are not, check that ${paths}. "muster doctor" on its host checks this and its certificate.`,
           },
         ]
       : []),
-    ...(waitingFor.length > 0
+    ...(waitingFor.length > 0 && !hasLostContact
       ? [
           {
             what: `This node is alone and still waiting for ${waitingFor.join(', ')}.`,
@@ -70,7 +72,7 @@ function notices(port: MembershipPort): readonly Notice[] {
       what,
       advice: '"muster doctor" on the host of this node shows whether the problem is solved.',
     })),
-    ...(!isJoining || leaving
+    ...(!isJoining || leaving || hasLostContact
       ? []
       : [
           {

@@ -20,13 +20,14 @@ import { filterLink, type PageQuery, pageHref, UNFILTERED } from './page-query.t
 import { sinceText } from './time.ts';
 
 /** The headline counts the healthy clusters, and the tally all others. So each cluster is counted once. */
-export function headline(members: readonly JudgedMember[], { isolated }: NodeStatus, query: PageQuery) {
+export function headline(members: readonly JudgedMember[], { isolated, waitingFor }: NodeStatus, query: PageQuery) {
   const healthy = members.filter((member) => categoryOf(member) === 'HEALTHY').length;
   const others = members.filter(({ isLocal, left }) => !isLocal && !left);
   const hasLostAll = others.length > 0 && others.every(({ state }) => state === 'DEAD');
+  const hasNotice = isolated || waitingFor.length > 0;
   return {
     sentence: sentence(healthy, members.length, isolated && !hasLostAll),
-    detail: hasLostAll ? 'No other cluster responds. They may be down, or this node has no network.' : '',
+    detail: hasLostAll && !hasNotice ? 'No other cluster responds. They may be down, or this node has no network.' : '',
     tally: unhealthyCounts(members).map(({ category, name, count }) => ({
       key: category,
       kind: SHOWN_STATES[category].kind,
@@ -50,10 +51,16 @@ function categoryLink(query: PageQuery, category: Category): ReturnType<typeof f
 export function serviceSummary(members: readonly JudgedMember[]): string | undefined {
   const services = members.flatMap(({ verdict }) => verdict.service ?? []);
   if (services.length === 0) return undefined;
-  const usable = members.filter((member) => usableUrl(member) !== undefined).length;
-  const inMaintenance = services.filter(({ maintenance }) => maintenance !== undefined).length;
-  const summary = `${usable} of ${counted(services.length, 'service')} usable`;
-  return inMaintenance === 0 ? summary : `${summary}, ${inMaintenance} in maintenance`;
+  const remembered = members.flatMap(({ lastKnown }) => lastKnown ?? []);
+  const usable = members.filter((member) => member.lastKnown === undefined && usableUrl(member) !== undefined).length;
+  const others = {
+    'last known and responding': remembered.filter(({ responds }) => responds === true),
+    'last known': remembered.filter(({ responds }) => responds === undefined),
+    'last known and not responding': remembered.filter(({ responds }) => responds === false),
+    'in maintenance': services.filter(({ maintenance }) => maintenance !== undefined),
+  };
+  const counts = Object.entries(others).flatMap(([name, { length }]) => (length === 0 ? [] : `${length} ${name}`));
+  return [`${usable} of ${counted(services.length, 'service')} usable`, ...counts].join(', ');
 }
 
 /** Short enough for one line of a phone. */

@@ -86,7 +86,7 @@ describe('the memberlist page', () => {
     });
     const seen = text((await getList(app)).body);
     expect(seen).toContain(
-      'This node is isolated: it has no contact with any other node, so this page may be out of date. Check that',
+      'This node is isolated: it has no contact with any other node, so this page may be out of date. The others may be down.',
     );
     expect(seen).toContain('This node is leaving');
     expect(seen).toContain('waiting for &lt;seed&gt;. Check that an agent');
