@@ -44,8 +44,7 @@ export class LastKnown {
     const { wall, monotonic } = this.#clock();
     const peers = members.filter(({ isLocal }) => !isLocal);
     const isSilent = peers.every(({ lastSeen }) => wall - lastSeen >= SILENT_CYCLES * this.#cycleMs);
-    const { isolated, firstRoundTried } = this.#port.status();
-    const isCutOff = isSilent || isolated;
+    const isCutOff = isSilent || this.#port.status().isolated;
     if (peers.some(isDoubted) && isCutOff) this.#cutOffAt = monotonic;
     const isSettled = monotonic - this.#cutOffAt >= RECOVERY_CYCLES * this.#cycleMs;
     const relays = new Set(members.flatMap((member) => (isLiveRelay(member) ? [member.id] : [])));
@@ -61,14 +60,12 @@ export class LastKnown {
     const uncertain = members.filter((member) =>
       isDoubted(member) ? this.#kept.has(member.id) : member.state === 'SUSPECTED_DEAD' || member.isCopy === true,
     );
-    // Every new pod is unsure of all members until its first round, and of some for a little longer.
+    // While a peer responds, gossip settles a suspicion by itself.
     const unreachable = uncertain.filter(
-      ({ id, state, isLocal }) =>
-        firstRoundTried && (isCutOff || state === 'DEAD' || (!isLocal && this.#unreachable.has(id))),
+      ({ id, state, isLocal }) => isCutOff || state === 'DEAD' || (!isLocal && this.#unreachable.has(id)),
     );
     this.#unreachable = new Set(unreachable.map(({ id }) => id));
-    const pauseMs = firstRoundTried ? this.#cycleMs : 0;
-    this.#reviewAt = uncertain.length > 0 ? monotonic + pauseMs : Number.POSITIVE_INFINITY;
+    this.#reviewAt = uncertain.length > 0 ? monotonic + this.#cycleMs : Number.POSITIVE_INFINITY;
     this.#onReview(unreachable);
     return this.#kept;
   }

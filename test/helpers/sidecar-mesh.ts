@@ -69,6 +69,8 @@ export class SidecarMesh {
         `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
       ],
       [...this.#clusters.values()].slice(0, 2).flatMap((cluster) => ['--join', cluster.address]),
+      // No request may leave this machine.
+      build === 'today' ? ['--check-last-known=false'] : [],
       more,
     ].flat();
     const agent = await this.#agents.add(new AgentProcess(id, flags, { ...(await programOf(build)), env })).ready();

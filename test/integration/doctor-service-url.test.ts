@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { createServer as createTcpServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { checkServiceUrl } from '../../src/cli/doctor/service-url.ts';
+import { checkPeerUrls, checkServiceUrl } from '../../src/cli/doctor/service-url.ts';
 import { listen } from '../helpers/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../helpers/certificates.ts';
 
@@ -35,4 +35,21 @@ test('doctor: accepts a service with another protocol', async () => {
     socket.on('error', () => undefined).once('data', () => socket.end('220 ready\r\n')),
   );
   expect(await check((await listen(server)).url)).toEqual([passed('not with HTTP')]);
+});
+
+test('doctor: tries three working services of peers, and names the setting if one fails', async () => {
+  const { url } = await listen(
+    createServer((request, response) => response.writeHead(Number(request.url?.slice(1))).end()),
+  );
+  const peer = (path: number, status = 'READY') => ({
+    peerState: 'HEALTHY',
+    service: { url: `${url}/${path}`, status },
+  });
+  const own = { ...peer(502), isLocal: true, address: '127.0.0.1:7946' };
+  const members = [own, peer(504, 'NOT_READY'), peer(200), peer(503), peer(404), peer(502)];
+  expect(await checkPeerUrls(members as never)).toEqual([
+    { what: 'failover', text: `${url}/200 responds from here` },
+    { what: 'failover', text: expect.stringMatching(/with 503.*cluster.checkLastKnown/), isWarning: true },
+    { what: 'failover', text: `${url}/404 responds from here` },
+  ]);
 });

@@ -28,7 +28,11 @@ test('services lists a primary before its standby until its server fails, and wa
   const server = await agents.start('server');
   const spare = await agents.start('spare');
   const start = async (id: string, { http }: AgentProcess, ...flags: readonly string[]) => {
-    const service = [`--service-url=https://${id}.example.com`, `--service-check-url=http://${http}/livez`];
+    const service = [
+      `--service-url=https://${id}.example.com`,
+      `--service-check-url=http://${http}/livez`,
+      '--check-last-known=false',
+    ];
     return agents.start(id, ...FAST, ...service, '--service-tolerance=0s', ...flags);
   };
   const eu = await start('eu', server, '--label=role=primary');

@@ -28,7 +28,7 @@ async function startCluster(context: TestContext) {
     server.close();
   });
   await Promise.all([agents.certify('eu'), agents.certify('peer')]);
-  const peer = await agents.start('peer');
+  const peer = await agents.start('peer', '--check-last-known=false');
   const [config, overrides] = [join(folder, 'muster.yaml'), join(folder, 'overrides.yaml')];
   const write = async (text: string, file = overrides) => {
     await writeFile(`${file}.new`, text);

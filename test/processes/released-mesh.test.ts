@@ -312,7 +312,14 @@ describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) =
         dialled.push(url);
         socket.destroy();
       });
-      const flags = ['--config', sidecar.path('eu.yaml'), '--replicated', '--data-dir', data];
+      const flags = [
+        '--config',
+        sidecar.path('eu.yaml'),
+        '--replicated',
+        '--data-dir',
+        data,
+        '--check-last-known=false',
+      ];
       flags.push(`--gossip-proxy=http://${await listen(proxy)}`);
       const eu = await agents.add(new AgentProcess('eu', flags, { env })).ready();
 

@@ -16,7 +16,7 @@ test('service: another member sees a late start and a death, and never the check
   const url = 'https://shop.example';
   const env = { MUSTER_SERVICE_CHECK_URL: `${server.url}/secret?key=secret`, http_proxy: proxy.url, no_proxy: '' };
   const shop = await start('shop', ['--service-url', url, '--drain-timeout', '1s'], { env });
-  const peer = await start('peer', ['--join', shop.gossip]);
+  const peer = await start('peer', ['--join', shop.gossip, '--check-last-known=false']);
   const shows = async (status: string) =>
     peer.waitFor((members) => members.some(({ service }) => service?.status === status), CHECKED_MS, status);
   const metric = async () => /^muster_cluster_service_ready.*/m.exec(await (await peer.get('/metrics')).text())?.[0];

@@ -85,9 +85,7 @@ describe('the memberlist page', () => {
       duplicateIds: [{ id: nodeId('prod-eu'), addresses: ['10.0.0.1:1', '10.9.9.9:1'] }],
     });
     const seen = text((await getList(app)).body);
-    expect(seen).toContain(
-      'This node is isolated: it has no contact with any other node, so this page may be out of date. The others may be down.',
-    );
+    expect(seen).not.toContain('This node is isolated');
     expect(seen).toContain('This node is leaving');
     expect(seen).toContain('waiting for &lt;seed&gt;. Check that an agent');
     expect(seen).toContain('Two live agents use the id prod-eu, at 10.0.0.1:1 and 10.9.9.9:1.');

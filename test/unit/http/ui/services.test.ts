@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { MEMBERLIST, member, NOON, outboundMember, relayMember, setUp } from '../fixture.ts';
+import { MEMBERLIST, member, NOON, nodeStatus, outboundMember, relayMember, setUp } from '../fixture.ts';
 import { getList, getPage, names, rows, text } from '../html.ts';
 
 const service = { status: 'READY', since: unixMillis(NOON), message: '' } as const;
@@ -24,6 +24,25 @@ test('the pages count the usable services, and show URLs and the reason for a ma
   ]);
   expect(text((await getPage(app, '/members/b')).body)).toContain('Service maintenance: &lt;b&gt;move');
   expect(names((await getList(app, '?q=maintenance')).body)).toEqual(['b']);
+});
+
+test('the page of a cut-off agent says so once, and which last known services respond', async () => {
+  const { app, port } = setUp();
+  const remembered = [true, false, undefined].map((responds, at) => ({
+    ...member(`m${at}`, { state: 'DEAD', decoded: { service, serviceUrl: 'https://m.example' } }),
+    lastKnown: { responds },
+  }));
+  port.list = [...MEMBERS.slice(0, 1), ...remembered];
+  port.currentStatus = nodeStatus({ isolated: true, waitingFor: ['m0:7946'] });
+  const { body } = await getList(app, '?sort=name');
+  expect(text(body).match(/is isolated|is alone|No other cluster/g)).toEqual(['is isolated']);
+  expect(body).toContain('usable, 1 last known and responding, 1 last known, 1 last known and not responding');
+  expect(rows(body).map((cells) => cells[2]?.split(' https')[0])).toEqual([
+    'ready',
+    'last known, responds',
+    'last known, does not respond',
+    'last known',
+  ]);
 });
 
 test('the pages mention auth servers only in a mesh that has one', async () => {
