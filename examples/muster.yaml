@@ -204,6 +204,9 @@ cluster:
   # A reason, such as "database upgrade", takes that server out of use without an alert. Default: none.
   serviceMaintenance: ""
 
+  # Whether an agent that reaches no peer requests the service URLs that it remembers. Default: true.
+  checkLastKnown: true
+
   # At most 64 labels with the syntax of Kubernetes. Default: none.
   labels:
     env: prod

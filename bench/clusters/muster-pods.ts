@@ -56,6 +56,7 @@ export async function musterPods(
         MUSTER_HTTP_INSECURE: 'true',
         MUSTER_LABELS: `release=${Math.floor(slot / 2)}`,
         MUSTER_SERVICE_URL: `https://${id}.example.com`,
+        MUSTER_CHECK_LAST_KNOWN: 'false',
         MUSTER_SERVICE_CHECK_URL: servers.urlOf(address),
         MUSTER_SERVICE_TOLERANCE: tolerance,
       });

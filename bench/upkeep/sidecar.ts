@@ -38,6 +38,7 @@ export async function startSidecar(args: readonly string[], folder: string, ca: 
     MUSTER_SIBLINGS: 'localhost',
     MUSTER_API_ENDPOINT: apiServer.url,
     MUSTER_SERVICE_URL: 'https://node-1.example.com',
+    MUSTER_CHECK_LAST_KNOWN: 'false',
     MUSTER_SERVICE_CHECK_URL: `http://127.0.0.1:${SERVER_PORT}/`,
   };
   const supervisor = spawn(process.execPath, [...args, 'agent'], { env, stdio: ['ignore', 'pipe', 'pipe'] });

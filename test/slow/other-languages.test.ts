@@ -27,7 +27,7 @@ interface Member extends MemberJson {
 
 const LABELS = Object.fromEntries(AWKWARD_LABELS.map((text) => [text, text]));
 const LABEL_FLAGS = AWKWARD_LABELS.map((text) => `--label=${text}=${text}`);
-const SERVICE_URL = 'https://shop.example.com';
+const SERVICE_URL = 'https://127.0.0.1:1/shop';
 /** The fields whose values are from a list, besides the type of an event. */
 const CHOICES = new Set(['peerState', 'status', 'kind', 'severity', 'health', 'reachability', 'to']);
 

@@ -99,7 +99,7 @@ test('an agent of ee5a96e passes on the service of replicas, and what they note 
   for (const replica of [first, second]) await replicas.stop(replica, 'SIGKILL');
 
   // Only the old agent is left to provide the record.
-  const reader = await agents.start('reader', '--join', old.gossip);
+  const reader = await agents.start('reader', '--join', old.gossip, '--check-last-known=false');
   await reader.waitFor((members) => appIn(members) !== undefined, HANG_MS, 'the member');
   expect(appIn(await reader.memberlist())).toMatchObject({
     service: { url, status: 'READY' },
