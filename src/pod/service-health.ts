@@ -58,6 +58,8 @@ export class SteadyServiceHealth {
     const isStarting = !this.#hasPassed && this.#current === undefined;
     if (this.#passes === 0) this.#fail(found, at, wall);
     else if (isStarting || this.#passes >= RECOVERY_PASSES) this.#pass(wall);
+    // A replica has given up `READY` only to ask its siblings. Three slow passes would outlast that question.
+    else if (!this.#isPastTolerance) this.#current ??= { status: 'READY', message: '', since: wall };
     return this.#current;
   }
 
