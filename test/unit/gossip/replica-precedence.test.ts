@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../src/base/brands.ts';
 import type { ApiServerStatus, NodeMetadata } from '../../../src/base/metadata.ts';
+import { PRECEDENCE_RULES } from '../../../src/wire/replica-precedence.ts';
 import { labelsOf, Pods, type PodsKind } from '../../helpers/sim-pods.ts';
 
 const service = (status: ApiServerStatus, since = 1): Partial<NodeMetadata> => ({
@@ -36,6 +37,24 @@ describe.each(CASES)('the settings of $kind replicas, seed $seed', ({ kind, seed
     pods.kill('c').run(50);
     expect(pods.releases).toEqual(['v1 v2 v1']);
     expect(pods.watch().run(100).versions).toBe(0);
+  });
+
+  it.each([
+    ['a change', READY],
+    ['a renewal', {}],
+  ])('settle within 50 s after a rollback if the question loses to %s of the same moment', (_, change) => {
+    const pods = running(kind, seed).start('c', 'v2').run(3).kill('c');
+    let hasAsked = false;
+    pods.world.listen(({ host }) => {
+      const record = host.life?.core.record(host.id);
+      if (hasAsked || record === undefined || PRECEDENCE_RULES.questionsIn(record.metadata).length === 0) return;
+      hasAsked = true;
+      // The sibling that overwrites the question stops before it can ask itself.
+      const sibling = host.name === 'a' ? 'b' : 'a';
+      pods.world.at(pods.world.now, () => pods.change(sibling, change));
+      pods.world.at(pods.world.now + 100, () => pods.kill(sibling));
+    });
+    expect([pods.run(50).releases, hasAsked]).toEqual([['v1 v2 v1'], true]);
   });
 
   it('change once in a rollback after the old pods have gone', () => {
