@@ -1,12 +1,14 @@
 import { createServer } from 'node:http';
 import { pino } from 'pino';
+import { Registry } from 'prom-client';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ServiceMonitor } from '../../../src/agent/service/monitor.ts';
 import { millis, unixMillis } from '../../../src/base/brands.ts';
 import { checkAgent } from '../../../src/cli/doctor/agent.ts';
 import { warning } from '../../../src/cli/doctor/finding.ts';
 import type { SiblingCalls } from '../../../src/node/siblings/sibling-calls.ts';
-import type { SiblingNetwork } from '../../../src/pod/contract.ts';
+import { declarerIn } from '../../../src/observability/server-metrics.ts';
+import type { Relation, SiblingNetwork } from '../../../src/pod/contract.ts';
 import { UNLISTED_WARNING } from '../../../src/pod/siblings.ts';
 import { listen } from '../../helpers/api-monitor.ts';
 import { freeze } from '../../helpers/fake-time.ts';
@@ -15,7 +17,7 @@ import { info } from '../cli/fixture.ts';
 const [OWN, OTHER] = ['10.0.0.1', '10.0.0.2'];
 
 /** A monitor in virtual time. `pass` returns its warning after DNS has given these addresses for a while. */
-function replica() {
+function replica(network: Partial<SiblingNetwork> = {}) {
   freeze('setTimeout', 'clearTimeout', 'Date', 'performance');
   const log: unknown[] = [];
   let listed: readonly string[] = [];
@@ -27,7 +29,9 @@ function replica() {
     ownAddresses: () => [OWN],
     resolve: (done) => queueMicrotask(() => done(listed)),
     call: () => undefined,
+    ...network,
   };
+  const waitingCopy = declarerIn(new Registry()).gauge('copy', 'copy');
   const monitor = new ServiceMonitor({
     node: {
       observations: {},
@@ -39,6 +43,7 @@ function replica() {
       },
     },
     config: { cluster: {}, drainTimeout: millis(0), replicated: true, rollingUpdate: false },
+    metrics: { waitingCopy },
     now: () => unixMillis(Date.now()),
     logger: pino({}, { write: (line) => void log.push(JSON.parse(line)) }),
   });
@@ -50,7 +55,7 @@ function replica() {
     step?.();
     return monitor.siblingsProblem;
   };
-  return { log, pass };
+  return { log, pass, waitingCopy };
 }
 
 test("siblings' name: the agent warns until the name lists its pod, and logs that once", async () => {
@@ -74,4 +79,18 @@ test("siblings' name: doctor does not count the warning as a problem", async () 
   );
   const { findings } = await checkAgent({ url: new URL(url) }, undefined);
   expect(findings).toContainEqual(warning('agent', UNLISTED_WARNING));
+});
+
+test('the metric of a waiting copy is 1 until the advertised address leads to a sibling', async () => {
+  let relation: Relation = 'foreign';
+  const original = { instance: 'there', name: 'pdos', address: OTHER, isSettled: true };
+  const { pass, waitingCopy } = replica({
+    isReachable: true,
+    call: (_address, _request, done) => queueMicrotask(() => done({ ...original, relation })),
+  });
+  await pass(10, OWN);
+  expect((await waitingCopy.get()).values).toMatchObject([{ value: 1 }]);
+  relation = 'sibling';
+  await pass(10, OWN);
+  expect((await waitingCopy.get()).values).toMatchObject([{ value: 0 }]);
 });
