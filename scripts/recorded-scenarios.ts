@@ -1,4 +1,7 @@
-// The runs that write-fault-recordings.ts records. They need the simulator of 0.4.0 or later.
+// The runs that write-fault-recordings.ts records. They need the simulator of 0.5.0 or later.
+import type { FuzzCase } from '../sim/fuzz/case.ts';
+
+export const SEED = 1;
 
 export interface RecordedScenario {
   /** The name of the recording for each host. A recorded host must not restart. */
@@ -94,4 +97,49 @@ export const RECORDED_SCENARIOS: readonly RecordedScenario[] = [
     recorded: { app1: 'working-pod', app2: 'failing-pod', app3: 'late-pod', app4: 'new-pod', shop2: 'outbound-pod' },
   },
   { text: MESH_OF_TWO, recorded: { n0: 'only-peer', app2: 'only-pod' } },
+  { text: `set fixedSchedule${FAULTS}`, recorded: { n0: 'fixed-schedule' } },
 ];
+
+type Actions = FuzzCase['actions'];
+
+function servers(second: number, state: 'ready' | 'failing', ...hosts: readonly string[]): Actions {
+  return hosts.map((host) => ({ at: second * 1_000, action: { kind: 'server', host, state } }));
+}
+
+function pod(second: number, host: string, revision: number, site?: 'copy'): Actions {
+  const sidecar = { tolerance: 0, ...(site && { site }) };
+  return [
+    { at: second * 1_000, action: { kind: 'replica', host, revision, sidecar } },
+    ...servers(second + 2, 'ready', host),
+  ];
+}
+
+/** Pods that call each other. Only a case of the fuzzer can describe them. */
+export const SIBLINGS_CASE: FuzzCase = {
+  seed: SEED,
+  latency: 'wan',
+  nodes: 3,
+  bootstraps: 1,
+  drift: 0,
+  startSpread: 0,
+  deadRetention: 604_800_000,
+  maxDeltaBytes: 393_216,
+  signed: true,
+  actions: [
+    ...pod(2, 'app1', 0),
+    ...pod(5, 'app2', 0),
+    ...servers(50, 'failing', 'app1'),
+    ...servers(60, 'failing', 'app2'),
+    ...servers(70, 'ready', 'app1', 'app2'),
+    // A rollout is undone.
+    ...pod(80, 'app3', 1),
+    { at: 95_000, action: { kind: 'leave', host: 'app3' } },
+    // A copy waits, and then the original is lost.
+    ...pod(160, 'app4', 0, 'copy'),
+    { at: 170_000, action: { kind: 'crash', host: 'n2', withMachine: false } },
+    { at: 240_000, action: { kind: 'crash', host: 'app1', withMachine: true } },
+    { at: 240_000, action: { kind: 'crash', host: 'app2', withMachine: true } },
+    ...servers(300, 'failing', 'app4'),
+  ],
+};
+export const RECORDED_SIBLINGS: RecordedScenario['recorded'] = { app1: 'sibling', app4: 'copy' };

@@ -37,7 +37,7 @@ async function listening(): Promise<string> {
   return ` --host 127.0.0.1 --gossip-port ${gossip} --auth-port ${auth}`;
 }
 
-/** @param release the folder of its build, which is of 0.3.0 or later */
+/** @param release the folder of its build, which is of 0.5.0 or later */
 export async function writeReleasedMesh(release: string, target: string): Promise<void> {
   installKubernetes();
   const home = mkdtempSync(join(tmpdir(), 'muster-released-'));
@@ -82,7 +82,7 @@ export async function writeReleasedMesh(release: string, target: string): Promis
     }
     await invite('eu', await listening());
     await invite('us', await listening());
-    await invite('store', ' --outbound --relay eu');
+    await invite('store', ' --outbound --relay eu --api-endpoint https://api.store.example.com:6443');
     await invite('kiosk', ' --outbound --relay eu');
     await invite('lab', await listening());
     const options = '--no-relay --auth-host localhost --gossip-bind-port 7946 --auth-bind-port 8443';

@@ -21,7 +21,7 @@ const PATIENCE_MS = 180_000;
 
 const isReady = ({ service }: MemberJson): boolean => service?.status === 'READY';
 
-/** @param release the folder of its build, which is of 0.4.0 or later */
+/** @param release the folder of its build, which is of 0.5.0 or later */
 export async function writeReleasedSidecar(release: string, target: string): Promise<void> {
   installKubernetes();
   const [agents, program, api] = [new Agents(), programIn(release), await ApiServer.start()];
@@ -37,15 +37,20 @@ export async function writeReleasedSidecar(release: string, target: string): Pro
   const failing = new Set(['/eu2']);
   const server = createServer(({ url = '' }, response) => response.writeHead(failing.has(url) ? 503 : 200).end());
   await once(server.listen(0, '127.0.0.1'), 'listening');
+  const writeOverrides = (pod: string, text: string): void => {
+    writeFileSync(path('new'), text);
+    renameSync(path('new'), path(`${pod}.overrides`));
+  };
   const override = (pod: string, revision: number, more = ''): void => {
     const text = `cluster:
   labels: { env: prod, revision: "${revision}" }
   serviceUrl: https://shop.${pod.slice(0, 2)}.example.com
   serviceCheckUrl: http://127.0.0.1:${(server.address() as AddressInfo).port}/${pod}
   serviceCheckHost: shop.example.com
+  serviceCheckVerify: false
+  serviceTolerance: 12s
 ${more}`;
-    writeFileSync(path('new'), text);
-    renameSync(path('new'), path(`${pod}.overrides`));
+    writeOverrides(pod, text);
   };
 
   const balancers = new Map(['eu', 'us', 'ap', 'sa', 'lab', 'kiosk'].map((id) => [id, new Balancer()]));
@@ -90,6 +95,11 @@ ${more}`;
         await agent.waitFor((all) => all.some((one) => one.id === id && holds(one)), PATIENCE_MS, `${id} ${what}`);
     };
     for (const id of ['eu', 'us', 'ap', 'sa']) await shows(id, 'is ready', isReady);
+
+    writeOverrides('sa1', 'cluster: { serviceUrl: "https://shop.sa.example.com" }');
+    await shows('sa', 'lacks a check', ({ state }) => 'lacksServiceCheck' in state);
+    writeOverrides('sa1', 'cluster: [');
+    await shows('sa', 'refuses its overrides', ({ state }) => 'overridesRefused' in state);
 
     override('us1', 1, '  serviceMaintenance: "Umzug nach Zürich: #7"\n');
     sa1.kill('SIGKILL');

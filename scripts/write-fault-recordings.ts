@@ -4,16 +4,22 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
+import type { CheckerFactory } from '../sim/checkers/checker.ts';
 import type * as Identity from '../sim/engine/identity.ts';
 import type * as Signatures from '../sim/engine/signatures.ts';
 import type { World } from '../sim/engine/world.ts';
+import type * as RunCase from '../sim/fuzz/run-case.ts';
 import type * as Run from '../sim/run/run.ts';
 import type * as Parse from '../sim/scenario/parse.ts';
 import type * as Recording from '../src/wire/recording.ts';
 import { buildRelease } from '../test/helpers/release.ts';
-import { RECORDED_SCENARIOS, type RecordedScenario } from './recorded-scenarios.ts';
-
-const SEED = 1;
+import {
+  RECORDED_SCENARIOS,
+  RECORDED_SIBLINGS,
+  type RecordedScenario,
+  SEED,
+  SIBLINGS_CASE,
+} from './recorded-scenarios.ts';
 
 const [commit] = process.argv.slice(2);
 if (commit === undefined) throw new Error('usage: write-fault-recordings.ts COMMIT');
@@ -21,6 +27,7 @@ const release = await buildRelease(commit);
 const load = async <Module>(path: string): Promise<Module> => import(join(release, path)) as Promise<Module>;
 const { identityOf } = await load<typeof Identity>('sim/engine/identity.ts');
 const { VALIDITY } = await load<typeof Signatures>('sim/engine/signatures.ts');
+const { runCase } = await load<typeof RunCase>('sim/fuzz/run-case.ts');
 const { runScenario } = await load<typeof Run>('sim/run/run.ts');
 const { parseScenario } = await load<typeof Parse>('sim/scenario/parse.ts');
 const { headerLine, stepLine } = await load<typeof Recording>('src/wire/recording.ts');
@@ -42,7 +49,11 @@ function record(world: World, recorded: RecordedScenario['recorded']): void {
         startedAt: new Date(now.wall).toISOString(),
         // The setup that `World` gives the first process of a host.
         seed: SEED * 7_919 + lives,
-        config: { ...world.config, ...(host.isReplica && { replicated: true }) },
+        config: {
+          ...world.config,
+          ...(host.isReplica && { replicated: true }),
+          ...(host.callsSiblings && { startsFollowing: true }),
+        },
         identity: { ...identityOf(host), signable: world.signatures && VALIDITY },
         bootstrap: host.join.map((target) => ({ target, origin: 'configured' })),
         policyKeys: host.policyKeys,
@@ -54,21 +65,21 @@ function record(world: World, recorded: RecordedScenario['recorded']): void {
   });
 }
 
+/** Only a checker gets the world. */
+function recorder(recorded: RecordedScenario['recorded']): CheckerFactory {
+  return (world) => {
+    record(world, recorded);
+    return { invariant: 'bounds', demands: 0 };
+  };
+}
+
 for (const { text, recorded } of RECORDED_SCENARIOS) {
   const scenario = parseScenario(text, 'faults');
   if (!scenario.ok) throw new Error(scenario.error.join('\n'));
-  runScenario(scenario.value, {
-    seed: SEED,
-    settles: false,
-    // Only a checker gets the world.
-    checkers: [
-      (world) => {
-        record(world, recorded);
-        return { invariant: 'bounds', demands: 0 };
-      },
-    ],
-  });
+  runScenario(scenario.value, { seed: SEED, settles: false, checkers: [recorder(recorded)] });
 }
+const { failure } = runCase(SIBLINGS_CASE, { checkers: [recorder(RECORDED_SIBLINGS)] });
+if (failure !== undefined) throw failure;
 mkdirSync('test/released/faults', { recursive: true });
 for (const [name, lines] of recordings)
   writeFileSync(`test/released/faults/${commit}-${name}.br`, brotliCompressSync(lines.join('')));

@@ -8,6 +8,7 @@ import { runMuster } from '../test/helpers/program.ts';
 import { buildRelease, programIn } from '../test/helpers/release.ts';
 import { writeReleasedMesh } from './released-mesh.ts';
 import { writeReleasedReplica } from './released-replica.ts';
+import { writeReleasedSiblingCalls } from './released-sibling-calls.ts';
 import { writeReleasedSidecar } from './released-sidecar.ts';
 
 const [, , commit = ''] = process.argv;
@@ -48,5 +49,6 @@ try {
   rmSync(work, { recursive: true });
 }
 await writeReleasedReplica(program, folder);
+await writeReleasedSiblingCalls(program, folder);
 await writeReleasedMesh(release, join(folder, 'throwaway-mesh'));
 await writeReleasedSidecar(release, join(folder, 'throwaway-sidecar'));

@@ -23,6 +23,11 @@ export class ReleasedSidecar {
     .map((release) => new ReleasedSidecar(release))
     .filter((sidecar) => existsSync(sidecar.path('eu.yaml')));
 
+  /** Those with refused overrides, and with the components `siblings` and `service-mesh`. */
+  static readonly since050: readonly ReleasedSidecar[] = ReleasedSidecar.all.filter(
+    ({ release }) => release !== '1905b57',
+  );
+
   readonly release: string;
 
   private constructor(release: string) {

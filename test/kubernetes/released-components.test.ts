@@ -45,6 +45,11 @@ const KUSTOMIZATIONS = {
   outbound: { components: ['muster', 'muster/outbound'] },
   Flux: { components: ['muster', 'muster/flux'], resources: ['release.yaml'] },
 };
+const SINCE_050 = {
+  siblings: { components: ['muster', 'muster/siblings'], namePrefix: 'eu-' },
+  'siblings with Flux': { components: ['muster', 'muster/flux', 'muster/siblings'], resources: ['release.yaml'] },
+  'service mesh': { components: ['muster', 'muster/service-mesh'] },
+};
 
 /** Each value with its path, as in `Service/muster-agent/spec/ports/0/port=7946`. */
 function valuesIn(value: unknown, path: string): readonly string[] {
@@ -92,7 +97,7 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
     expect(values.map((value) => value.split('/')[0])).toEqual(['Service', 'Deployment']);
   });
 
-  test.for(Object.entries(KUSTOMIZATIONS))(
+  test.for(Object.entries({ ...KUSTOMIZATIONS, ...(ReleasedSidecar.since050.includes(sidecar) && SINCE_050) }))(
     "%s: a kustomization keeps every value in its place with today's components",
     async ([, kustomization], context) => {
       const before = await render(context, sidecar.path('component'), kustomization);

@@ -27,3 +27,16 @@ describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) =
     expect(outcome.inputs).toBeGreaterThan(200);
   });
 });
+
+it.for(ReleasedSidecar.since050)(
+  'the state Secret of $release says who lacks a check and refuses its overrides',
+  async (sidecar) => {
+    const reading = await decodeState(sidecar.packedState, 'acme');
+    assert(reading.kind === 'found');
+    const record = reading.state.records.find(({ id }) => id === 'sa');
+    expect(record && validMetadataOf(record.metadata)).toMatchObject({
+      lacksServiceCheck: true,
+      overridesRefused: true,
+    });
+  },
+);
