@@ -221,7 +221,8 @@ test('load balancer: the patch for AWS is valid, and reaches only the load balan
 });
 
 test('kubectl patch: undoing it restores the workload', async () => {
-  const follow = async (heading: string) => run(codeBlock(REFERENCE, heading, 'sh').replaceAll('shop', 'undone'));
+  const follow = async (heading: string, containing = '') =>
+    run(codeBlock(REFERENCE, heading, 'sh', containing).replaceAll('shop', 'undone'));
   const spec = async () => run('kubectl get deployment web --namespace undone --output jsonpath={.spec}');
   await run('kubectl create namespace undone; kubectl apply -n undone -f deploy/sidecar/sample-server.yaml');
   const before = await spec();
@@ -229,6 +230,8 @@ test('kubectl patch: undoing it restores the workload', async () => {
   expect(await spec()).toContain('muster-account');
   await follow('Calls between pods');
   expect(await spec()).toContain('muster-agent-pods');
+  await follow('Readers in other pods', 'patch-file');
+  expect(await spec()).toContain('MUSTER_HTTP_READERS_BIND');
   await follow('Undo the patch');
   expect(await spec()).toBe(before);
 });
