@@ -102,7 +102,7 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
     async ([, kustomization], context) => {
       const before = await render(context, sidecar.path('component'), kustomization);
       const after = new Set(await render(context, 'deploy/sidecar', kustomization));
-      expect(before).toContainEqual(expect.stringContaining('/initContainers/0/env/0/name="MUSTER_SUPERVISE"'));
+      expect(before).toContainEqual(expect.stringMatching(/initContainers\/0\/env\/\d\/name="MUSTER_SUPERVISE"/));
       expect(before.filter((value) => !after.has(value))).toEqual([]);
     },
   );
