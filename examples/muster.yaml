@@ -115,6 +115,11 @@ http:
   # File with the keys that encrypt browser sessions, one per line. Default: none; sessions end with the process.
   sessionKeyFile: /etc/muster/session-keys
 
+  # A second port, at which every client needs a token and can only read, and a folder with one token in each file.
+  # Both are required. Default: none.
+  readersBind: 0.0.0.0:7981
+  readersDir: /etc/muster-readers
+
   # JWTs that are also accepted as bearer tokens. Default: none.
   oidc:
     # The exact value of their iss claim, and an audience that their aud claim must contain. Both are required.

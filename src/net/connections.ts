@@ -28,6 +28,11 @@ export interface ConnectionLimits {
   readonly connections: number;
   /** Of those, how many of one subscriber may be without a complete request. Above that its oldest is closed. Default: all. */
   readonly unproven?: number;
+  /**
+   * Up to this many connections without a complete request are not closed to make room. Otherwise a flood could close
+   * each new connection before its first request is read. Default: none.
+   */
+  readonly spared?: number;
   /** Bytes held for all connections together: incomplete requests, and answers that the peers do not take. */
   readonly heldBytes: number;
   /** Idle time until TCP keepalive probes a connection. Default: {@link KEEP_ALIVE_MS}. */
@@ -39,6 +44,8 @@ interface Connection {
   readonly remote: string;
   readonly localAddress: string | undefined;
   readonly subscriber: string;
+  /** Whose share it belongs to: the account of its latest request, or else its subscriber. */
+  holder: string;
   readonly openedAt: number;
   readonly heldBytes: () => number;
   /** A complete request has arrived over it. */
@@ -47,7 +54,7 @@ interface Connection {
   isUpgraded: boolean;
 }
 
-/** Connections by subscriber, least recently used first. */
+/** Connections by holder, least recently used first. */
 type Ranked = Map<string, Set<Connection>>;
 
 /**
@@ -98,7 +105,9 @@ export class Connections {
     if (known === undefined) socket.setKeepAlive(true, this.#limits.keepAliveMs ?? KEEP_ALIVE_MS);
     else this.#remove(known);
     if (this.#open.size >= this.#limits.connections) {
-      const least = leastOf(this.#unproven) ?? leastOf(this.#proven);
+      let excess = -(this.#limits.spared ?? 0);
+      for (const { size } of this.#unproven.values()) excess += size;
+      const least = (excess > 0 ? leastOf(this.#unproven) : undefined) ?? leastOf(this.#proven);
       if (least !== undefined) this.#close(least, 'too_many_connections');
     }
     const connection: Connection = {
@@ -106,6 +115,7 @@ export class Connections {
       remote,
       localAddress: known?.localAddress ?? socket.localAddress,
       subscriber,
+      holder: subscriber,
       openedAt: performance.now(),
       heldBytes,
       isProven: false,
@@ -122,11 +132,15 @@ export class Connections {
   }
 
   /** Called when a complete request has arrived over a connection. */
-  used(remote: string, { isUpgrade = false } = {}): void {
+  used(
+    remote: string,
+    { isUpgrade = false, account }: { isUpgrade?: boolean; account?: string | undefined } = {},
+  ): void {
     const connection = this.#open.get(remote);
     if (connection === undefined) return;
     unrank(connection.isProven ? this.#proven : this.#unproven, connection);
     connection.isProven = true;
+    connection.holder = account ?? connection.subscriber;
     connection.isUpgraded ||= isUpgrade;
     rank(this.#proven, connection);
     this.received();
@@ -156,10 +170,9 @@ export class Connections {
     const floods = (this.#floods.get(subscriber) ?? 0) + 1;
     this.#floods.set(subscriber, Math.min(floods, MAX_FLOODS), { ttl: floods < MAX_FLOODS ? FLOODS_MS : REFUSAL_MS });
     if (floods < MAX_FLOODS) return;
-    for (const ranked of [this.#unproven, this.#proven]) {
-      for (const connection of ranked.get(subscriber) ?? []) {
-        if (!connection.isUpgraded && !keep(connection.socket)) this.#close(connection, 'too_many_connections');
-      }
+    for (const connection of this.#open.values()) {
+      if (connection.subscriber !== subscriber || connection.isUpgraded) continue;
+      if (!keep(connection.socket)) this.#close(connection, 'too_many_connections');
     }
   }
 
@@ -192,14 +205,14 @@ export class Connections {
 
   /** Closes the largest connections of the subscribers that hold the most memory, until enough is free. */
   #relieve(excess: number): void {
-    const bySubscriber = new Map<string, number>();
+    const byHolder = new Map<string, number>();
     const holders = [...this.#open.values()]
       .map((connection) => ({ connection, bytes: connection.heldBytes() }))
       .filter(({ bytes }) => bytes > 0);
     for (const { connection, bytes } of holders) {
-      bySubscriber.set(connection.subscriber, (bySubscriber.get(connection.subscriber) ?? 0) + bytes);
+      byHolder.set(connection.holder, (byHolder.get(connection.holder) ?? 0) + bytes);
     }
-    const share = ({ connection }: (typeof holders)[number]): number => bySubscriber.get(connection.subscriber) ?? 0;
+    const share = ({ connection }: (typeof holders)[number]): number => byHolder.get(connection.holder) ?? 0;
     let left = excess;
     for (const holder of holders.toSorted((a, b) => share(b) - share(a) || b.bytes - a.bytes)) {
       if (left <= 0) return;
@@ -230,15 +243,15 @@ export function remoteOf({ remoteAddress, remotePort }: Pick<Socket, 'remoteAddr
 }
 
 function rank(ranked: Ranked, connection: Connection): void {
-  const same = ranked.get(connection.subscriber);
-  if (same === undefined) ranked.set(connection.subscriber, new Set([connection]));
+  const same = ranked.get(connection.holder);
+  if (same === undefined) ranked.set(connection.holder, new Set([connection]));
   else same.add(connection);
 }
 
 function unrank(ranked: Ranked, connection: Connection): void {
-  const same = ranked.get(connection.subscriber);
+  const same = ranked.get(connection.holder);
   same?.delete(connection);
-  if (same?.size === 0) ranked.delete(connection.subscriber);
+  if (same?.size === 0) ranked.delete(connection.holder);
 }
 
 /** Returns the least recently used connection of the subscriber with the most connections. */

@@ -12,7 +12,7 @@ export interface Authentication {
   /** Tokens of the token file, which may be reloaded. */
   readonly tokens?: { readonly current: TokenSet } | undefined;
   readonly jwt?: JwtPrincipals | undefined;
-  readonly sessions: Sessions;
+  readonly sessions: Pick<Sessions, 'secret' | 'begin' | 'read' | 'end'>;
 }
 
 export type CredentialKind = 'bearer' | 'session' | 'none';

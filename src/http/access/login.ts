@@ -5,7 +5,7 @@ import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
 import { MEMBERLIST_PATH } from '../../fleet/paths.ts';
 import type { Metrics } from '../../observability/metrics.ts';
-import { type CookieScope, cookieName, cookieOptions } from '../middleware/cookie-sessions.ts';
+import { type CookieScope, cookieName, cookieOptions, secureBehindProxy } from '../middleware/cookie-sessions.ts';
 import { askedPage, withBasePath } from '../middleware/return-page.ts';
 import { sendPage } from '../ui/page.ts';
 import { type Authentication, checkToken, refused } from './authenticator.ts';
@@ -49,7 +49,7 @@ export function registerLogin(app: FastifyInstance, { authentication, metrics, .
       if (outcome.refusal !== undefined) throw refused(outcome.refusal);
       const { cookie: value, maxAge } = authentication.sessions.begin(outcome.principal);
       return reply
-        .setCookie(name, value, { ...cookieOptions(scope), maxAge })
+        .setCookie(name, value, { ...cookieOptions(scope), ...secureBehindProxy(request), maxAge })
         .redirect(withBasePath(askedPage(request) ?? MEMBERLIST_PATH, scope.basePath), 303);
     },
   );

@@ -3,11 +3,11 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { LRUCache } from 'lru-cache';
 import type { UnixMillis } from '../../base/brands.ts';
 import type { MembershipPort } from '../../fleet/port.ts';
-import { subscriberOf } from '../../net/client-network.ts';
 import { CompressibleBody, compressed } from '../middleware/compression.ts';
 import { HttpError } from '../middleware/errors.ts';
 import type { FairJobQueue } from '../middleware/fair-job-queue.ts';
 import type { Representation } from '../middleware/negotiation.ts';
+import { quotaHolderOf } from '../middleware/rate-limit.ts';
 
 /** Limit of all cached responses together. The latest response is always cached. */
 const MAX_KEPT_BYTES = 4 << 20;
@@ -77,7 +77,7 @@ export class SharedResponses {
     // Each request waits in the queue of its own client, even if another client waits for the same response: that client's earlier requests
     // must not delay it. The state is read again when the turn comes, so the response is current and may be cached by then.
     const takeTurn = async (): Promise<SharedResponse> =>
-      this.#turns.run(subscriberOf(request.ip), async () => {
+      this.#turns.run(quotaHolderOf(request), async () => {
         if (request.socket.destroyed) throw new HttpError('REQUEST_TIMEOUT', 'The client did not wait for its answer.');
         const cached = this.#current(name);
         if (cached !== undefined) return cached;

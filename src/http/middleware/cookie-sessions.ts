@@ -1,5 +1,6 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes, randomUUID } from 'node:crypto';
 import type { CookieSerializeOptions } from '@fastify/cookie';
+import type { FastifyRequest } from 'fastify';
 import { ExpiringMap } from './expiring-map.ts';
 
 /** Ended sessions to remember until they expire. */
@@ -77,7 +78,7 @@ export class CookieSessions<Data extends object> {
 
   #decrypt(cookie: string | undefined): (Data & SessionEnd) | undefined {
     const [text] = [this.#secrets()].flat().flatMap((secret) => unseal(cookie ?? '', secret) ?? []);
-    // {@link begin} encrypted the text, so the content is valid.
+    // {@link begin} encrypted the text, so the content is valid unless the client has the secret.
     return text === undefined ? undefined : (JSON.parse(text) as Data & SessionEnd);
   }
 }
@@ -121,6 +122,11 @@ export interface CookieScope {
 export function cookieName(name: `muster-${string}`, { secure, basePath }: CookieScope): string {
   if (!secure) return name;
   return `${basePath === '' ? '__Host-' : '__Secure-'}${name}`;
+}
+
+/** Marks a cookie `Secure` if a proxy has ended the browser's TLS. A false header only restricts its sender's cookie. */
+export function secureBehindProxy({ headers }: FastifyRequest): { readonly secure?: true } {
+  return /^https\b/i.test(String(headers.origin ?? headers['x-forwarded-proto'])) ? { secure: true } : {};
 }
 
 /** Scripts cannot read the cookie, and neither requests from other sites nor those to other base paths carry it. */

@@ -63,12 +63,18 @@ export function bucketsOf(limit: RateLimit): LRUCache<string, TokenBucket> {
 /** Tells clients apart. Default: by their address, for IPv6 by the /64 network. */
 export type ClientOf = (request: FastifyRequest) => string;
 
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** See `ServerOptions.accountOf`. */
+    account: string | undefined;
+  }
+}
+
+/** Whose quotas a request uses: those of its account, or else of its client network. */
+export const quotaHolderOf: ClientOf = ({ account, ip }) => account ?? subscriberOf(ip);
+
 /** Limits the request rate of each client, and sets `RateLimit-*` headers on every response. */
-export function registerRateLimit(
-  app: FastifyInstance,
-  limit: RateLimit,
-  clientOf: ClientOf = ({ ip }) => subscriberOf(ip),
-): void {
+export function registerRateLimit(app: FastifyInstance, limit: RateLimit, clientOf: ClientOf = quotaHolderOf): void {
   const buckets = bucketsOf(limit);
   app.addHook('onRequest', (request, reply, done) => {
     const { allowed, remaining, resetS } = buckets.memo(clientOf(request)).take();
@@ -81,6 +87,7 @@ export function registerRateLimit(
       return;
     }
     reply.header('retry-after', resetS);
-    throw new HttpError('TOO_MANY_REQUESTS', 'This address sends too many requests.');
+    const sender = request.account === undefined ? 'address' : 'token';
+    throw new HttpError('TOO_MANY_REQUESTS', `This ${sender} sends too many requests.`);
   });
 }

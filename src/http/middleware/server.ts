@@ -1,6 +1,12 @@
 import type { IncomingMessage, Server } from 'node:http';
 import accepts from '@fastify/accepts';
-import { type FastifyInstance, type FastifyPluginCallback, type FastifyServerOptions, fastify } from 'fastify';
+import {
+  type FastifyInstance,
+  type FastifyPluginCallback,
+  type FastifyRequest,
+  type FastifyServerOptions,
+  fastify,
+} from 'fastify';
 import { formatHostPort, type HostPort } from '../../net/address.ts';
 import type { Connections } from '../../net/connections.ts';
 import { bindServer, unmapClient } from '../../net/listen.ts';
@@ -76,6 +82,8 @@ export interface ServerOptions extends Omit<ErrorAnswerOptions, 'convert'> {
   /** Default: 100 requests per second, bursts of 200. */
   readonly rateLimit?: RateLimit | false;
   readonly clientOf?: ClientOf;
+  /** Names the valid token of a request. All its requests then share their quotas, whatever their addresses. */
+  readonly accountOf?: (request: FastifyRequest) => string | undefined;
 }
 
 /**
@@ -100,8 +108,10 @@ export function createServer(options: ServerOptions): FastifyInstance {
   hideIgnoredUpgrades(app.server);
   if (options.tracing !== undefined) app.register(options.tracing);
   app.register(accepts);
+  app.decorateRequest('account', undefined);
   app.addHook('onRequest', (request, reply, done) => {
     reply.header('x-request-id', request.id);
+    request.account = options.accountOf?.(request);
     done();
   });
   app.addHook('onResponse', (request, reply, done) => {

@@ -7,6 +7,7 @@ import { EVENTS_PATH, MEMBERLIST_PATH } from '../../fleet/paths.ts';
 import { type SharedResponse, sendShared } from '../api/shared-responses.ts';
 import { VISITOR_HEADER } from '../middleware/access.ts';
 import { CompressibleBody } from '../middleware/compression.ts';
+import { secureBehindProxy } from '../middleware/cookie-sessions.ts';
 import type { ErrorBody } from '../middleware/errors.ts';
 import { askedPage } from '../middleware/return-page.ts';
 import { policyOfPage } from '../middleware/security-headers.ts';
@@ -93,7 +94,8 @@ export async function sendMadePage(
   const place = visitor !== undefined || principal?.kind === 'session' ? plain.indexOf(SESSION_PLACE) : -1;
   if (place === -1) return sendShared(request, reply, page);
   // The auth server relies on `Origin` and SameSite cookies instead.
-  const csrfToken = visitor === undefined ? reply.generateCsrf({ userInfo: principal?.id ?? '' }) : '';
+  const csrfToken =
+    visitor === undefined ? reply.generateCsrf({ ...secureBehindProxy(request), userInfo: principal?.id ?? '' }) : '';
   const form = await server.view('logout.eta', { csrfToken, visitor });
   const own = Buffer.concat([plain.subarray(0, place), Buffer.from(form), plain.subarray(place)]);
   return sendShared(request, reply, { ...page, body: new CompressibleBody(own) });

@@ -50,6 +50,8 @@ describe('the table of settings', () => {
       '--http-base-path MUSTER_HTTP_BASE_PATH http.basePath',
       '--http-rate MUSTER_HTTP_RATE http.rate',
       '--http-burst MUSTER_HTTP_BURST http.burst',
+      '--http-readers-bind MUSTER_HTTP_READERS_BIND http.readersBind',
+      '--http-readers-dir MUSTER_HTTP_READERS_DIR http.readersDir',
       '--metrics-bind MUSTER_METRICS_BIND metrics.bind',
       '--metrics-members MUSTER_METRICS_MEMBERS metrics.members',
       '--api-endpoint MUSTER_API_ENDPOINT cluster.apiEndpoint',

@@ -10,7 +10,7 @@ export type Transport = 'sse' | 'websocket';
 /** A watch over any transport. */
 export interface Watcher {
   readonly transport: Transport;
-  /** The client's address, as returned by `subscriberOf`. */
+  /** The client, as returned by `quotaHolderOf`. */
   readonly client: string;
   readonly cursor: WatchCursor;
   /** A number that increases while the client reads from its connection. */
@@ -39,7 +39,6 @@ export interface WatchHubOptions {
   readonly metrics: Metrics;
   /** For tests. */
   readonly heartbeatMs?: number;
-  /** For tests. */
   readonly maxWatchers?: number;
 }
 

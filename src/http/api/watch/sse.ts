@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { subscriberOf } from '../../../net/client-network.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { acceptedType } from '../../middleware/negotiation.ts';
+import { quotaHolderOf } from '../../middleware/rate-limit.ts';
 import { parameter, parseMemberQuery } from '../member-query.ts';
 import type { WatchCursor } from './cursor.ts';
 import type { Watcher, WatchHub } from './hub.ts';
@@ -44,7 +44,7 @@ export function serverSentWatch(hub: WatchHub): ServeWatch {
     // Node.js does not report that a client has gone while its response waits for another one.
     if (reply.raw.socket === null) throw new HttpError('BAD_REQUEST', 'A watch must not wait for another response.');
     if (request.method === 'HEAD') return reply.send();
-    const client = subscriberOf(request.ip);
+    const client = quotaHolderOf(request);
     const admission = hub.admit(client, frames, query, request.headers['last-event-id']?.toString());
     const preamble = Buffer.from(`retry: ${Math.round(RETRY_MS * (1 + Math.random()))}\n\n`);
     if (typeof admission === 'string') {

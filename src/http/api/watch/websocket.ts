@@ -1,7 +1,6 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../../base/brands.ts';
-import { subscriberOf } from '../../../net/client-network.ts';
 import { MEMBER_WATCH, parsePart } from '../../middleware/channel-messages.ts';
 import {
   CHANNELS_PATH,
@@ -11,6 +10,7 @@ import {
   type Session,
 } from '../../middleware/channel-socket.ts';
 import { ERROR_SCHEMA, HttpError } from '../../middleware/errors.ts';
+import { quotaHolderOf } from '../../middleware/rate-limit.ts';
 import { isUpgrade } from '../../middleware/upgrades.ts';
 import { parseMemberQuery } from '../member-query.ts';
 import type { Watcher, WatchHub } from './hub.ts';
@@ -45,7 +45,7 @@ export function registerWebSocket(app: FastifyInstance, hub: WatchHub, logger: L
     route: { config: { access: 'read' }, schema: WEBSOCKET_SCHEMA },
     kinds: ['watch'],
     unknownChannel: 'refuse',
-    begin: (socket, { ip }) => memberWatches(socket, subscriberOf(ip), frames, hub),
+    begin: (socket, request) => memberWatches(socket, quotaHolderOf(request), frames, hub),
   });
 }
 

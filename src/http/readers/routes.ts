@@ -1,0 +1,26 @@
+import type { FastifyInstance } from 'fastify';
+import { EVENTS_PATH, LOCAL_INFO_PATH, MEMBERLIST_PATH, MEMBERS_PATH, SERVICES_PATH } from '../../fleet/paths.ts';
+import { HttpError } from '../middleware/errors.ts';
+import { ASSETS_PATH } from '../ui/asset-routes.ts';
+
+const GET = new Set([
+  ...[MEMBERLIST_PATH, SERVICES_PATH, EVENTS_PATH, LOCAL_INFO_PATH, `${MEMBERS_PATH}*`, '/ws'],
+  ...['/api/v1alpha1/sd/prometheus', '/api/v1alpha1/openapi.json', '/api/v1alpha1/try'],
+  ...['/', '/login', '/healthz', '/livez', '/readyz'],
+]);
+const POST = new Set(['/login', '/logout', '/api/v1/getparams.execute']);
+
+function isListed(method: string, url: string): boolean {
+  if (method === 'POST') return POST.has(url);
+  return (method === 'GET' || method === 'HEAD') && (GET.has(url) || url.startsWith(`${ASSETS_PATH}/`));
+}
+
+/** Refuses every route that is not listed here, and leaves it out of the OpenAPI document. */
+export function allowOnlyReaderRoutes(app: FastifyInstance): void {
+  app.addHook('onRoute', (route) => {
+    if (!isListed(String(route.method), route.url)) route.schema = { hide: true };
+  });
+  app.addHook('onRequest', ({ method, routeOptions: { url = '' } }, _reply, done) => {
+    done(isListed(method, url) ? undefined : new HttpError('NOT_FOUND', "The readers' port does not serve this."));
+  });
+}

@@ -1,0 +1,110 @@
+import type { FastifyInstance } from 'fastify';
+import type { Logger } from 'pino';
+import { rawMessageOf } from '../../base/text.ts';
+import { Reloaded } from '../../files/reloaded-file.ts';
+import type { HostPort } from '../../net/address.ts';
+import { connectionShare } from '../../net/descriptors.ts';
+import { everySecond } from '../../net/every-second.ts';
+import { bindServer } from '../../net/listen.ts';
+import { closeRevokedRequests, type TokenSet } from '../access/tokens.ts';
+import { createHttpApp, type HttpAppOptions } from '../app.ts';
+import { bearerToken } from '../middleware/access.ts';
+import { httpConnections } from '../middleware/connections.ts';
+import { allowOnlyReaderRoutes } from './routes.ts';
+import { readerSessions } from './sessions.ts';
+import { READER_TOKENS, type ReaderTokens, readReaderTokens } from './tokens.ts';
+
+/** These limits keep a flood within a sidecar's memory, and leave time for gossip. */
+const MAX_CONNECTIONS = 512;
+const MAX_WATCHERS = 256;
+const MAX_HELD_BYTES = 16 << 20;
+
+/** The port for other pods. Every reader needs a token, whatever its address, and no fault here stops the agent. */
+export class ReadersServer {
+  readonly app: FastifyInstance;
+  readonly #bind: HostPort;
+  readonly #tokens: Reloaded<ReaderTokens>;
+  readonly #logger: Logger;
+  #problem: string | undefined;
+  #stopUpdates: (() => void) | undefined;
+  #updating: Promise<void> | undefined;
+  #closing: Promise<undefined> | undefined;
+
+  private constructor(bind: HostPort, tokens: Reloaded<ReaderTokens>, options: HttpAppOptions) {
+    this.app = createReadersApp(tokens, options);
+    this.#bind = bind;
+    this.#tokens = tokens;
+    this.#logger = options.logger;
+  }
+
+  static async open(bind: HostPort, folder: string, options: HttpAppOptions): Promise<ReadersServer> {
+    // A watch of the folder would miss a file that is rewritten in place, so each update reads them all.
+    const source = { paths: [], load: async () => readReaderTokens(folder) };
+    const tokens = new Reloaded(source, await source.load(), READER_TOKENS, options.logger, options.metrics);
+    return new ReadersServer(bind, tokens, options);
+  }
+
+  get warnings(): readonly string[] {
+    return [...this.#tokens.warnings, this.#problem ?? []].flat();
+  }
+
+  /** From now on the server listens whenever it has a token and its port is free. */
+  start(): void {
+    const update = (): void => {
+      this.#updating ??= this.#update().finally(() => (this.#updating = undefined));
+    };
+    this.#stopUpdates = everySecond(update);
+    update();
+  }
+
+  async close(): Promise<void> {
+    this.#stopUpdates?.();
+    await this.#updating;
+    this.#closing ??= this.app.close();
+    await this.#closing;
+  }
+
+  async #update(): Promise<void> {
+    const { server } = this.app;
+    try {
+      await Promise.all([this.#tokens.reload(), this.app.ready()]);
+      const hasToken = this.#tokens.current.set.size > 0;
+      if (hasToken && !server.listening) await bindServer(server, this.#bind);
+      if (!hasToken && server.listening) server.close();
+      this.#problem = undefined;
+    } catch (error) {
+      const problem = `The readers' port is closed: ${rawMessageOf(error)}. Check --http-readers-bind.`;
+      if (problem !== this.#problem) this.#logger.warn({ code: 'HTTP_READERS_PROBLEM' }, problem);
+      this.#problem = problem;
+    }
+  }
+}
+
+function createReadersApp(loaded: Reloaded<ReaderTokens>, options: HttpAppOptions): FastifyInstance {
+  const tokens = {
+    onReload: loaded.onReload,
+    get current(): TokenSet {
+      return loaded.current.set;
+    },
+  };
+  const sessions = readerSessions(options.now, (digest) => loaded.current.secrets.get(digest));
+  // Where file descriptors are scarce, this port gets a quarter of what the others get.
+  const connections = Math.ceil(connectionShare(4 * MAX_CONNECTIONS) / 4);
+  const app = createHttpApp({
+    ...options,
+    restrictRoutes: allowOnlyReaderRoutes,
+    authentication: { tokens, sessions },
+    connections: httpConnections(options.logger, { connections, spared: connections / 4, heldBytes: MAX_HELD_BYTES }),
+    watching: { maxWatchers: MAX_WATCHERS },
+    // Behind an ingress or a service mesh all readers have one address, so the quotas are per token.
+    accountOf: ({ headers: { authorization, cookie = '' }, server }) => {
+      if (authorization !== undefined) {
+        return tokens.current.find(bearerToken(authorization) ?? '')?.digest.toString('base64url');
+      }
+      const { 'muster-session': session } = server.parseCookie(cookie);
+      return session === undefined ? undefined : sessions.read(session, tokens.current)?.token;
+    },
+  });
+  closeRevokedRequests(app, tokens);
+  return app;
+}

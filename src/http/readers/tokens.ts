@@ -1,0 +1,58 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { shownPath } from '../../base/secrets.ts';
+import { quote } from '../../base/text.ts';
+import { fileErrorReason, readSmallFile } from '../../files/read.ts';
+import type { ReloadKind } from '../../files/reloaded-file.ts';
+import { tokenIn } from '../../files/token.ts';
+import { digestOf } from '../../security/tokens.ts';
+import { TOKEN_FILE, TokenSet } from '../access/tokens.ts';
+
+/** A token also encrypts its sessions, so it is longer than those of a token file. */
+const TOKEN = /^[\w.~+/=-]{32,512}$/;
+const MAX_FILES = 16;
+
+export interface ReaderTokens {
+  readonly set: TokenSet;
+  /** The tokens themselves, by their digests in base64url. */
+  readonly secrets: ReadonlyMap<string, string>;
+  readonly problems: readonly string[];
+}
+
+export const READER_TOKENS: ReloadKind<ReaderTokens> = {
+  name: "readers' tokens",
+  what: TOKEN_FILE.what,
+  reloaded: ({ set }) => TOKEN_FILE.reloaded(set),
+  unusable: TOKEN_FILE.unusable,
+  isSame: isDeepStrictEqual,
+  warningOf: ({ set, problems }) => {
+    if (problems.length === 0) return undefined;
+    const effect = set.size === 0 ? "The readers' port is closed" : "Some readers' tokens are ignored";
+    const remedy = 'Each key of the Secret muster-readers, or file in --http-readers-dir, needs one token';
+    const problem = `${effect}: ${problems.slice(0, 3).join('; ')}. ${remedy}, as from "openssl rand -hex 32".`;
+    return { code: 'HTTP_READERS_PROBLEM', problem };
+  },
+};
+
+/** Reads one token from each file. Never rejects, so that a token which is gone never stays in use. */
+export async function readReaderTokens(folder: string): Promise<ReaderTokens> {
+  const problems: string[] = [];
+  const secrets = new Map<string, string>();
+  const entries = await readdir(folder).catch((error: unknown) => {
+    problems.push(`the folder can not be read: ${fileErrorReason(error)}`);
+    return [];
+  });
+  // The kubelet's own entries and the swap files of editors begin with a dot.
+  const names = entries.filter((name) => !name.startsWith('.')).toSorted();
+  if (names.length === 0) problems.unshift('there is no token');
+  if (names.length > MAX_FILES) problems.push(`only the first ${MAX_FILES} of ${names.length} files are read`);
+  for (const name of names.slice(0, MAX_FILES)) {
+    const token = await readSmallFile(join(folder, name), 'token file').then(tokenIn, () => undefined);
+    const ignore = (cause: string): number => problems.push(`${quote(shownPath(name))}: ${cause}`);
+    if (token?.ok !== true) ignore(token?.error ?? 'it is no small, readable text file');
+    else if (TOKEN.test(token.value)) secrets.set(digestOf(token.value).toString('base64url'), token.value);
+    else ignore('the token must be 32 to 512 letters, digits or any of ._~+/=-');
+  }
+  return { set: TokenSet.ofReaders([...secrets.values()]), secrets, problems };
+}
