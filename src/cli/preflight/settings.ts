@@ -102,10 +102,10 @@ function checkServicePort(checkUrl: string | undefined, settings: Draft, sidecar
   const url = checkUrl?.replace(/^(?:tcp|grpcs?):/i, 'http:');
   if (url === undefined || !URL.canParse(url)) return [];
   const { host, port } = addressOf(new URL(url));
-  const binds = [settings.find('gossip.bind'), settings.find('http.bind'), settings.find('metrics.bind')];
+  const binds = ['gossip.bind', 'http.bind', 'http.readersBind', 'metrics.bind'] as const;
   if (!(isLoopback(host) || isUnspecified(host))) return [];
   const fact = `serviceCheckUrl has the port ${port}`;
-  if (binds.some((bind) => bind?.port === port)) {
+  if (binds.some((key) => settings.find(key)?.port === port)) {
     return [problem('port', `${fact}, so the agent would check itself: use your server's`)];
   }
   const known = sidecar.isPatch === true ? [] : serverPorts(sidecar);

@@ -57,6 +57,7 @@ const ROOT = { securityContext: { runAsUser: 0 } };
 const GUARANTEED = { resources: { requests: { cpu: 0.5, memory: '1Gi' }, limits: { cpu: '500m', memory: '1024Mi' } } };
 const POD_TOKEN = { MUSTER_STATE_TOKEN_FILE: '/var/run/secrets/kubernetes.io/serviceaccount/token' };
 const ON_7980 = { ports: [{ containerPort: 7980 }] };
+const READERS = { MUSTER_HTTP_READERS_BIND: '[::]:7981', MUSTER_HTTP_READERS_DIR: '/etc/muster-readers' };
 const TWO_PORTS = { ports: [{ containerPort: 4180 }], readinessProbe: { httpGet: { port: 9000 } } };
 const KEYCLOAK = {
   ports: [{ containerPort: 8080 }, { containerPort: 9000, name: 'internal' }],
@@ -75,6 +76,12 @@ test.each<[string, object[], RegExp]>([
   ['two agents', [web(), RELEASE], /^problem +workload +2 .*Deployment web, the HelmRelease web/],
   ['a taken port', [web({ server: ON_7980 })], /^problem +port .*web declares 7980/],
   ['a check of the memberlist', [web(), checking('http://127.0.0.1:7980/readyz')], /^problem +port .*7980.*itself/],
+  [
+    "a taken readers' port",
+    [web({ env: READERS, server: { ports: [{ containerPort: 7981 }] } })],
+    /7981.*READERS_BIND/,
+  ],
+  ["a check of the readers' port", [web({ env: READERS }), checking('tcp://127.0.0.1:7981')], /7981.*itself/],
   ['a mistyped port', [web({ server: TWO_PORTS }), checking('http://127.0.0.1:4810')], /^warning.*4810.*4180, 9000:/],
   [
     "a probe's path at another port",
