@@ -30,6 +30,7 @@ const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   startup: async () => (await import('./startup.ts')).startup,
   sync: async () => (await import('./sync.ts')).sync,
   tunnel: async () => (await import('./tunnel.ts')).tunnel,
+  'two-sites': async () => (await import('./service.ts')).twoSites,
   upkeep: async () => (await import('./upkeep.ts')).upkeep,
 };
 
@@ -53,6 +54,7 @@ open-tunnels takes --program and --rival (the main.js of another build).
 fleet takes --nodes (default 300; each run also has a tenth of them), --settle (quiet time before each step; default 10), --interval (default 10000)
 and --program. It needs kubectl.
 service takes --nodes (sites; default 5), --failures (default 40), --settle (default 60), --idle (default 60) and --program. It needs consul.
+two-sites is the last part of service alone. Both take --losses (default 5) and --rival (the main.js of another build, for the idle traffic).
 sidecar takes --rival (the main.js of another build), --settle (default 15) and --program.
 sync takes --nodes (default 200), --idle (default 70) and --program.
 upkeep takes --nodes (default 30, then 300), --settle (default 70, or 110 for 300), the seconds of its phases --idle, --update (default 65 each)
@@ -77,6 +79,7 @@ const { values, positionals } = parseArgs({
     soak: { type: 'string' },
     'node-option': { type: 'string', multiple: true },
     failures: { type: 'string' },
+    losses: { type: 'string' },
     interval: { type: 'string' },
     rival: { type: 'string' },
     program: { type: 'string', default: 'dist/src/cli/main.js' },
@@ -86,7 +89,9 @@ const { values, positionals } = parseArgs({
 const names = positionals.length === 0 ? Object.keys(BENCHES) : positionals;
 const problems = [
   ...names.filter((name) => !(name in BENCHES)).map((name) => `there is no bench ${name}`),
-  ...(['runs', 'nodes', 'crowd', 'settle', 'idle', 'update', 'rollout', 'soak', 'failures', 'interval'] as const)
+  ...(
+    ['runs', 'nodes', 'crowd', 'settle', 'idle', 'update', 'rollout', 'soak', 'failures', 'losses', 'interval'] as const
+  )
     .filter((name) => values[name] !== undefined && !/^[1-9]\d{0,4}$/.test(values[name]))
     .map((name) => `--${name}: must be a whole number from 1 to 99999`),
   ...(values.crowd !== undefined && Number(values.crowd) > Number(values.nodes ?? 0) - 4
@@ -100,7 +105,7 @@ const problems = [
     ? []
     : ['--rival: must be serf, plaintext or the main.js of another build']),
   ...(values.rival === 'serf' || values.rival === 'plaintext'
-    ? ['directives', 'open-tunnels', 'sidecar', 'upkeep']
+    ? ['directives', 'open-tunnels', 'service', 'sidecar', 'two-sites', 'upkeep']
     : []
   )
     .filter((name) => positionals.includes(name))
@@ -111,10 +116,14 @@ const problems = [
   ...(names.includes('fleet') && spawnSync('kubectl', ['version', '--client']).error !== undefined
     ? ['kubectl is not on the PATH: scripts/install-kubernetes.sh installs it']
     : []),
-  ...(names.includes('service') && spawnSync('/bin/sh', ['-c', 'command -v consul']).status !== 0
+  ...(['service', 'two-sites'].some((name) => names.includes(name)) &&
+  spawnSync('/bin/sh', ['-c', 'command -v consul']).status !== 0
     ? ['consul is not on the PATH: scripts/install-consul.sh installs it']
     : []),
-  ...(['mesh', 'failures', 'clusters', 'service'].some((name) => names.includes(name)) ? ['nft', 'ss'] : [])
+  ...(['mesh', 'failures', 'clusters', 'service', 'two-sites'].some((name) => names.includes(name))
+    ? ['nft', 'ss']
+    : []
+  )
     .filter((tool) => spawnSync(tool, ['--version']).error !== undefined)
     .map((tool) => `${tool} is not on the PATH: install nftables and iproute2, and add /usr/sbin`),
 ];
@@ -145,6 +154,7 @@ async function runAll(): Promise<void> {
       ...(values.soak === undefined ? {} : { soak: Number(values.soak) }),
       ...(values['node-option'] === undefined ? {} : { nodeOptions: values['node-option'] }),
       ...(values.failures === undefined ? {} : { failures: Number(values.failures) }),
+      ...(values.losses === undefined ? {} : { losses: Number(values.losses) }),
       ...(values.interval === undefined ? {} : { interval: Number(values.interval) }),
       ...(values.rival === undefined ? {} : { rival: values.rival }),
     });

@@ -1,17 +1,22 @@
 import type { Bench } from './harness/bench.ts';
-import { type Figure, ratios } from './harness/figure.ts';
+import { type Figure, pair, ratios } from './harness/figure.ts';
 import { runApart } from './mesh/apart.ts';
 import type { ServiceFigures, ServiceRequest, ServiceResults } from './service/inside.ts';
+import type { TwoSitesFigures, TwoSitesRequest, TwoSitesResults } from './service/inside-two-sites.ts';
 
 const SITES = 5;
 const FAILURES = 40;
+const LOSSES = 5;
 /** Replicas withdraw a service at once only after the name of their pods has listed them for 35 s. */
 const SETTLE_S = 60;
 /** Consul's datacenters compare their whole state once a minute. */
 const IDLE_S = 60;
 const INSIDE = new URL('./service/inside.ts', import.meta.url);
+const INSIDE_TWO_SITES = new URL('./service/inside-two-sites.ts', import.meta.url);
 
-const ROWS: readonly (readonly [keyof ServiceFigures, what: string, unit: string])[] = [
+type Rows<Key> = readonly (readonly [Key, what: string, unit: string])[];
+
+const ROWS: Rows<keyof ServiceFigures> = [
   ['failed', 'a failed server is dropped, mean', 's'],
   ['slowest', 'a failed server is dropped, slowest', 's'],
   ['recovered', 'it is back after a short failure, mean', 's'],
@@ -25,8 +30,14 @@ const ROWS: readonly (readonly [keyof ServiceFigures, what: string, unit: string
   ['failingCalls', 'calls between its pods for one failure', 'kB'],
 ];
 
+const TWO_SITES_ROWS: Rows<keyof TwoSitesFigures> = [
+  ['mean', 'one of two sites is lost, the standby leads, mean', 's'],
+  ['slowest', 'one of two sites is lost, the standby leads, slowest', 's'],
+  ['traffic', 'idle traffic of one of two sites', 'B/s'],
+];
+
 /** What a reader in another site sees when servers fail. Consul and four setups of Muster run at the same time. */
-export const service: Bench = async ({
+const failingServers: Bench = async ({
   runs,
   nodes = SITES,
   failures = FAILURES,
@@ -42,8 +53,47 @@ export const service: Bench = async ({
     note(`run ${run + 1} of ${runs}, ${nodes} sites, ${failures} failures`);
     results.push(await runApart(INSIDE, request));
   }
+  return besideConsul(ROWS, results);
+};
+
+/** What a reader at the standby sees when the primary's site is lost, and no third site can confirm that. */
+export const twoSites: Bench = async ({
+  runs,
+  losses = LOSSES,
+  settle = SETTLE_S,
+  idle = IDLE_S,
+  program,
+  rival,
+  note,
+}) => {
+  const request: TwoSitesRequest = { program, rival, losses, settleMs: settle * 1_000, idleMs: idle * 1_000 };
+  const results: TwoSitesResults[] = [];
+  for (let run = 0; run < runs; run += 1) {
+    note(`run ${run + 1} of ${runs}, 2 sites, ${losses} losses`);
+    results.push(await runApart(INSIDE_TWO_SITES, request));
+  }
+  const [, ...setups] = results[0]?.keys() ?? [];
+  const besideRival = (name: string): Figure[] => {
+    const valuesOf = (key: keyof TwoSitesFigures) => results.map((result) => result.get(name)?.[key] ?? Number.NaN);
+    return pair(
+      `idle traffic beside the rival: ${name}`,
+      'the rival',
+      'B/s',
+      valuesOf('traffic'),
+      valuesOf('rivalTraffic'),
+    );
+  };
+  return [...besideConsul(TWO_SITES_ROWS, results), ...(rival === undefined ? [] : setups.flatMap(besideRival))];
+};
+
+export const service: Bench = async (options) => [...(await failingServers(options)), ...(await twoSites(options))];
+
+function besideConsul<Key extends string>(
+  rows: Rows<Key>,
+  results: readonly ReadonlyMap<string, Readonly<Record<Key, number>>>[],
+): Figure[] {
   const [consul = '', ...others] = results[0]?.keys() ?? [];
-  return ROWS.flatMap(([key, what, unit]) => {
+  return rows.flatMap(([key, what, unit]) => {
     const valuesOf = (name: string): number[] => results.map((result) => result.get(name)?.[key] ?? Number.NaN);
     return [consul, ...others].map((name): Figure => {
       const [title, values, theirs] = [`${what}: ${name}`, valuesOf(name), valuesOf(consul)];
@@ -51,4 +101,4 @@ export const service: Bench = async ({
       return { what: title, unit, values, against: { what: consul, ratios: ratios(values, theirs) } };
     });
   });
-};
+}

@@ -7,6 +7,7 @@ import { readJson, secondsUntil, untilLogged } from './polling.ts';
 
 const GOSSIP_PORT = 7_946;
 const HTTP_PORT = 7_980;
+const INGRESS_PORT = 8_080;
 
 interface MusterPodsOptions {
   /** The file of the command `muster`. */
@@ -14,13 +15,15 @@ interface MusterPodsOptions {
   readonly isReplicated: boolean;
   /** Default: that of the program. */
   readonly tolerance?: string | undefined;
+  /** The cluster with the label `role=primary`. */
+  readonly primary?: number | undefined;
 }
 
 /** Agents with certificates, and haproxy in front of each cluster. */
 export async function musterPods(
   network: MeshNetwork,
   servers: Servers,
-  { program, isReplicated, tolerance }: MusterPodsOptions,
+  { program, isReplicated, tolerance, primary }: MusterPodsOptions,
 ): Promise<Pods> {
   const { clusters } = network;
   const certificates = await issue(clusters.length);
@@ -32,6 +35,14 @@ export async function musterPods(
         (_, slot) => `server p${slot} ${network.addressOf(cluster, slot)}:${GOSSIP_PORT} disabled`,
       ),
     ),
+  );
+  // A service's URL is lost with its cluster, and requests to it count as traffic.
+  const ingressOf = (cluster: number): string => `${network.balancerOf(cluster)}:${INGRESS_PORT}`;
+  sections.push(
+    'frontend ingress',
+    'mode http',
+    `bind ${clusters.map(ingressOf).join()}`,
+    'http-request return status 200',
   );
   // Each pod keeps a connection to each cluster.
   const haproxy = await startHaproxy(
@@ -54,9 +65,8 @@ export async function musterPods(
         MUSTER_HTTP_BIND: http,
         // The reader is outside the pod, in a network that has no way in or out.
         MUSTER_HTTP_INSECURE: 'true',
-        MUSTER_LABELS: `release=${Math.floor(slot / 2)}`,
-        MUSTER_SERVICE_URL: `https://${id}.example.com`,
-        MUSTER_CHECK_LAST_KNOWN: 'false',
+        MUSTER_LABELS: `release=${Math.floor(slot / 2)}${cluster === primary ? ',role=primary' : ''}`,
+        MUSTER_SERVICE_URL: `http://${ingressOf(cluster)}`,
         MUSTER_SERVICE_CHECK_URL: servers.urlOf(address),
         MUSTER_SERVICE_TOLERANCE: tolerance,
       });
@@ -76,8 +86,8 @@ export async function musterPods(
 }
 
 /** The ids that a reader of `/services` gets in a pod; undefined without a list. */
-export async function servicesAt({ agent }: Pod): Promise<readonly string[] | undefined> {
-  return (await readJson<readonly { readonly id: string }[]>(`http://${agent.http}${SERVICES_PATH}`))?.map(
+export async function servicesAt({ agent }: Pod, query = ''): Promise<readonly string[] | undefined> {
+  return (await readJson<readonly { readonly id: string }[]>(`http://${agent.http}${SERVICES_PATH}${query}`))?.map(
     ({ id }) => id,
   );
 }

@@ -59,9 +59,10 @@ export class MeshNetwork {
     const input = `table ip ${this.#name} {
       counter betweenClusters {}
       counter betweenPods {}
+      chain cuts {}
       chain mesh {
         ${siblings.map((match) => `${match} counter name betweenPods return`).join('\n')}
-        counter name betweenClusters
+        counter name betweenClusters jump cuts
       }
       chain input { type filter hook input priority 0; ${within(`${this.#prefix}.0.0/16`)} jump mesh; }
       chain output { type filter hook postrouting priority 0; ${within(`${this.#prefix}.0.0/16`)} jump mesh; }
@@ -113,10 +114,15 @@ export class MeshNetwork {
 
   /** Silently drops all packets between a cluster and the others. */
   async cutOff(cluster: number): Promise<void> {
-    const [add, range] = [`add rule ip ${this.#name} mesh`, `${this.#prefix}.${cluster}.0/24`];
+    const [add, range] = [`add rule ip ${this.#name} cuts`, `${this.#prefix}.${cluster}.0/24`];
     await run('nft', [
       `${add} ip saddr ${range} ip daddr != ${range} drop; ${add} ip saddr != ${range} ip daddr ${range} drop`,
     ]);
+  }
+
+  /** Undoes every {@link cutOff}. */
+  async reconnect(): Promise<void> {
+    await run('nft', [`flush chain ip ${this.#name} cuts`]);
   }
 
   async trafficDuring(work: () => Promise<unknown>): Promise<Traffic> {

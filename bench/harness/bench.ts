@@ -22,6 +22,8 @@ export interface BenchOptions {
   readonly nodeOptions?: readonly string[];
   /** How many failures of a server are timed in a run. */
   readonly failures?: number;
+  /** How many losses of a site are timed in a run. */
+  readonly losses?: number;
   /** Gossip interval of the mesh, ms. */
   readonly interval?: number;
   /** What the mesh is compared with: `serf`, `plaintext` for Muster without certificates, or the file of another build. */

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { type MeshNetwork, SCRATCH, type Servers } from '../clusters/network.ts';
 import { readJson, untilLogged } from '../clusters/polling.ts';
-import type { Sites } from './sites.ts';
+import { PRIMARY, type Sites, STANDBY } from './sites.ts';
 
 /** Turns off the check for updates. */
 const ENV = { CHECKPOINT_DISABLE: '1' };
@@ -58,15 +58,17 @@ export async function consulSites(network: MeshNetwork, servers: Servers): Promi
   const agents = await Promise.all(network.clusters.map(start));
   const queries = `http://${network.addressOf(0, 0)}:8500/v1/query`;
   for (const name of network.clusters.map(nameOf)) await prepareQuery(queries, name);
-  return {
-    agents,
-    async offers(site) {
-      const result = await readJson<{ readonly Nodes: readonly unknown[] | null }>(
-        `${queries}/${nameOf(site)}/execute`,
-      );
-      return result === undefined ? undefined : (result.Nodes ?? []).length > 0;
-    },
+  const offers: Sites['offers'] = async (site) => {
+    const result = await readJson<{ readonly Nodes: readonly unknown[] | null }>(`${queries}/${nameOf(site)}/execute`);
+    return result === undefined ? undefined : (result.Nodes ?? []).length > 0;
   };
+  // A prepared query prefers its own datacenter, so the reader asks for the primary first.
+  const leader: Sites['leader'] = async () => {
+    const hasPrimary = await offers(PRIMARY);
+    if (hasPrimary === true) return PRIMARY;
+    return hasPrimary === false && (await offers(STANDBY)) === true ? STANDBY : undefined;
+  };
+  return { agents, offers, leader };
 }
 
 /** A prepared query is Consul's way to fail over to another datacenter. */

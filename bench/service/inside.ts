@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { MeshNetwork, type Servers, startRouter } from '../clusters/network.ts';
-import { secondsUntil } from '../clusters/polling.ts';
+import { MeshNetwork, startRouter } from '../clusters/network.ts';
 import { serveApart } from '../mesh/apart.ts';
 import { cpuMs, privateMiB, rssMiB } from '../mesh/process-figures.ts';
 import { consulSites, consulVersion } from './consul.ts';
-import { musterSites, type Setup, type Sites } from './sites.ts';
+import { form, type Mesh, untilOffered } from './mesh.ts';
+import { musterSites, type Setup } from './sites.ts';
 
 const MUSTER_SETUPS: readonly Setup[] = [
   { name: 'one agent at 0s', pods: 1, tolerance: '0s' },
@@ -36,11 +36,6 @@ export type ServiceFigures = Costs & Times;
 /** By the names of the setups. Consul is the first. */
 export type ServiceResults = ReadonlyMap<string, ServiceFigures>;
 
-interface Mesh extends Sites, Setup {
-  readonly network: MeshNetwork;
-  readonly setServers: (site: number, works: boolean) => void;
-}
-
 serveApart(async ({ program, sites, failures, settleMs, idleMs }: ServiceRequest): Promise<ServiceResults> => {
   const servers = await startRouter();
   const consul: Setup = { name: await consulVersion(), pods: 1, tolerance: '0s' };
@@ -58,16 +53,6 @@ serveApart(async ({ program, sites, failures, settleMs, idleMs }: ServiceRequest
   };
   return new Map(await Promise.all(meshes.map(measure)));
 });
-
-async function form(setup: Setup, network: MeshNetwork, servers: Servers, started: Promise<Sites>): Promise<Mesh> {
-  const setServers = (site: number, works: boolean): void => {
-    for (let slot = 0; slot < setup.pods; slot += 1) servers.set(network.addressOf(site, slot), works);
-  };
-  for (const site of network.clusters) setServers(site, true);
-  const mesh = { ...setup, ...(await started), network, setServers };
-  for (const site of network.clusters) await untilOffered(mesh, site, true);
-  return mesh;
-}
 
 /** What one site needs while nobody reads. */
 async function idleCosts({ agents, network }: Mesh, idleMs: number): Promise<Costs> {
@@ -122,11 +107,6 @@ async function timeChange(mesh: Mesh, site: number, works: boolean): Promise<num
   }
   mesh.setServers(site, works);
   return untilOffered(mesh, site, works);
-}
-
-async function untilOffered({ name, offers }: Mesh, site: number, isOffered: boolean): Promise<number> {
-  const what = `the reader of ${name} ${isOffered ? 'gets' : 'drops'} site ${site}`;
-  return secondsUntil(what, async () => (await offers(site)) === isOffered);
 }
 
 function sum(values: readonly number[]): number {

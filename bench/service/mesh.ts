@@ -1,0 +1,28 @@
+import type { MeshNetwork, Servers } from '../clusters/network.ts';
+import { secondsUntil } from '../clusters/polling.ts';
+import type { Setup, Sites } from './sites.ts';
+
+export interface Mesh extends Sites, Setup {
+  readonly network: MeshNetwork;
+  readonly setServers: (site: number, works: boolean) => void;
+}
+
+export async function form(
+  setup: Setup,
+  network: MeshNetwork,
+  servers: Servers,
+  started: Promise<Sites>,
+): Promise<Mesh> {
+  const setServers = (site: number, works: boolean): void => {
+    for (let slot = 0; slot < setup.pods; slot += 1) servers.set(network.addressOf(site, slot), works);
+  };
+  for (const site of network.clusters) setServers(site, true);
+  const mesh = { ...setup, ...(await started), network, setServers };
+  for (const site of network.clusters) await untilOffered(mesh, site, true);
+  return mesh;
+}
+
+export async function untilOffered({ name, offers }: Mesh, site: number, isOffered: boolean): Promise<number> {
+  const what = `the reader of ${name} ${isOffered ? 'gets' : 'drops'} site ${site}`;
+  return secondsUntil(what, async () => (await offers(site)) === isOffered);
+}
