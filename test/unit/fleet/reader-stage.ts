@@ -39,6 +39,7 @@ export class Stage {
   readonly requested: string[] = [];
   readonly urls = new Map<string, 'hangs' | 'refuses' | 'no verdict'>();
   mostOpen = 0;
+  isCopy = false;
   readonly #open = new Set<{ at: number; end: () => void }>();
   #held = '';
   #step = (): void => undefined;
@@ -124,6 +125,7 @@ export class Stage {
       invariant(decoded !== undefined, 'the metadata are valid');
       return Object.assign(view, {
         decoded,
+        isCopy: view.isLocal && this.isCopy,
         isQuestioned: isReadyQuestioned(view.metadata),
         gossipedState: mesh.core(own).record(view.id)?.state,
       });

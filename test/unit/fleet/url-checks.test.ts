@@ -49,6 +49,13 @@ describe('last known services: in a mesh of two', () => {
     expect(stage.requested.length).toBeLessThan(30);
   });
 
+  it('a silent copy puts its own entry last, which has the URL of the lost original', () => {
+    const stage = cutOff();
+    stage.isCopy = true;
+    stage.urls.set('r0', 'hangs');
+    expect(leaders(stage, 12, 'r0').at(-1)).toBe('r1');
+  });
+
   it('one result moves no reader in either direction, and two do', () => {
     const stage = cutOff();
     stage.wait(20);
