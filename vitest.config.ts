@@ -32,7 +32,7 @@ const pure = [
 /** Load tests: they take the whole machine, or judge how a process copes with load. */
 const slowAlone = [
   'test/attacks/floods.test.ts',
-  'test/slow/{bench,fifty,guard,links,release-files,signed-floods,starved,watchers}.test.ts',
+  'test/slow/{bench,fifty,guard,links,readers-flood,release-files,signed-floods,starved,watchers}.test.ts',
 ];
 const endToEnd = { tags, globalSetup: ['test/e2e/lab/global-setup.ts'], testTimeout: 900_000, hookTimeout: 600_000 };
 

@@ -17,7 +17,14 @@ var source = cmp.Or(os.Getenv("MUSTER_HTTP"), "http://127.0.0.1:7980") + "/api/v
 var direct = http.Client{Timeout: 2 * time.Second, Transport: &http.Transport{}} // It ignores HTTP_PROXY.
 
 func fetch() (urls []string, err error) {
-	response, err := direct.Get(source)
+	request, err := http.NewRequest(http.MethodGet, source, nil)
+	if err != nil {
+		return nil, err
+	}
+	if token := strings.TrimSpace(os.Getenv("MUSTER_TOKEN")); token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
+	response, err := direct.Do(request)
 	if err != nil {
 		return nil, err
 	}

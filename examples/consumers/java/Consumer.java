@@ -13,9 +13,12 @@ public class Consumer {
   public static void main(String[] args) throws InterruptedException {
     var agent = System.getenv().getOrDefault("MUSTER_HTTP", "http://127.0.0.1:7980");
     var source = URI.create(agent + "/api/v1alpha1/services?labelSelector=env%3Dprod&prefer=region");
+    var request = HttpRequest.newBuilder(source);
+    var token = System.getenv().getOrDefault("MUSTER_TOKEN", "").strip();
+    if (!token.isEmpty()) request.header("Authorization", "Bearer " + token);
     var direct = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
     for (List<String> urls = List.of(); ; Thread.sleep(1000)) {
-      var pending = direct.sendAsync(HttpRequest.newBuilder(source).build(), HttpResponse.BodyHandlers.ofString());
+      var pending = direct.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
       try {
         var response = pending.get(2, TimeUnit.SECONDS); // A request's own timeout would not cover the body.
         if (response.statusCode() != 200) throw new IOException(response.statusCode() + " " + response.body());

@@ -3,6 +3,8 @@ import json, os, sys, threading, time, urllib.request
 
 SOURCE = os.getenv("MUSTER_HTTP", "http://127.0.0.1:7980") + "/api/v1alpha1/services?labelSelector=env%3Dprod&prefer=region"
 direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))  # It ignores HTTP_PROXY.
+if token := os.getenv("MUSTER_TOKEN", "").strip():
+    direct.addheaders.append(("Authorization", "Bearer " + token))
 urls = []
 
 

@@ -19,6 +19,8 @@ function isListed(method: string, url: string): boolean {
 export function allowOnlyReaderRoutes(app: FastifyInstance): void {
   app.addHook('onRoute', (route) => {
     if (!isListed(String(route.method), route.url)) route.schema = { hide: true };
+    // Its warnings are not for everybody who reaches an ingress.
+    if (route.url === '/readyz') route.config = { access: 'read' };
   });
   app.addHook('onRequest', ({ method, routeOptions: { url = '' } }, _reply, done) => {
     done(isListed(method, url) ? undefined : new HttpError('NOT_FOUND', "The readers' port does not serve this."));

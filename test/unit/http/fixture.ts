@@ -188,13 +188,19 @@ class FakeControl implements ControlPort {
 
 /** An app with a fake node, a clock that the test moves, and the log lines. */
 export function setUp(options: Partial<HttpAppOptions> = {}) {
+  const { appOptions, ...fakes } = fakeSurroundings(options);
+  return { app: createHttpApp(appOptions), ...fakes };
+}
+
+/** All of {@link setUp} but the app. */
+export function fakeSurroundings(options: Partial<HttpAppOptions> = {}) {
   const port = new FakePort();
   const control = new FakeControl();
   const clock = { wall: NOON };
   const lines: Record<string, unknown>[] = [];
   const sink: DestinationStream = { write: (line) => lines.push(JSON.parse(line)) };
   const metrics = createMetrics({ version: '1.2.3', process: false });
-  const app = createHttpApp({
+  const appOptions: HttpAppOptions = {
     directives: {
       cluster: 'local',
       trust: () => ({ mesh: 'default', keys: [] }),
@@ -222,8 +228,8 @@ export function setUp(options: Partial<HttpAppOptions> = {}) {
     generateRequestId: () => 'generated-id',
     allowWrites: true,
     ...options,
-  });
-  return { app, port, control, clock, lines, metrics };
+  };
+  return { appOptions, port, control, clock, lines, metrics };
 }
 
 /** An outbound member that names these relays, for gossip and for tunnels. */
