@@ -26,7 +26,8 @@ def server_of(url):
     bare = host.strip("[]")
     # A name cannot have the brackets of an IPv6 address.
     name = host if bare == host else f"ip-{bare.replace(':', '-')}.invalid"
-    tls = f" ssl verify required ca-file @system-ca sni str({bare}) verifyhost {bare}" if scheme == "https" else ""
+    names = f"sni str({bare}) check-sni {bare} verifyhost {bare}"
+    tls = f" ssl verify required ca-file @system-ca {names}" if scheme == "https" else ""
     return name if port == default_port else f"{name}:{port}", f"{host}:{port}{tls}"
 
 
