@@ -8,4 +8,5 @@ export const VERSION_PLACES: Readonly<Record<string, RegExp>> = {
   'docs/getting-started/install-kubernetes.md': /(?<=\/muster:)\d[\w.-]*/g,
   'docs/getting-started/install.md': /(?<=muster-mesh-)\d[\w.-]*(?=\.tgz)/g,
   'docs/guides/sidecar.md': /(?<=\/muster:)\d[\w.-]*/g,
+  'examples/failover/proxy.yaml': /(?<=\/muster:)\d[\w.-]*/g,
 };

@@ -6,6 +6,7 @@ import { EVENTS_PATH } from '../../src/fleet/paths.ts';
 import { EVENT } from '../../src/fleet/response-shapes.ts';
 import { AgentProcess, type MemberJson } from '../helpers/agent-process.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { exampleCommands } from '../helpers/examples.ts';
 import { procedure } from '../helpers/procedure.ts';
 import { codeBlock, commandsOf } from './lab/manual.ts';
 import { LAPTOP_ADDRESS, Node } from './lab/node.ts';
@@ -107,8 +108,8 @@ step('sidecar: the container beside the agent reads the memberlist on localhost'
 });
 
 step('sidecar: the consumer prints the usable services', async () => {
-  await admin.start(codeBlock(PAGE, 'Run a consumer', 'sh', 'port-forward')).prints(/Forwarding/);
-  const printed = await admin.start(`env ${codeBlock(PAGE, 'Run a consumer', 'sh', 'python3')}`).prints(/^https:.*\n/m);
+  await admin.start('kubectl port-forward deployment/web --namespace shop 7980').prints(/Forwarding/);
+  const printed = await admin.start(`env --chdir examples ${exampleCommands().get('Python')}`).prints(/^https:.*\n/m);
   expect(/^https:.*/m.exec(printed)?.[0]).toBe(SERVICE_URL);
 });
 

@@ -16,11 +16,13 @@ const OWNER_IS_QUESTION = 0xc00c;
 export type DnsAnswer = readonly string[] | 'NXDOMAIN';
 
 /**
- * A name server for the hosts of a lab. It has one answer for all names, with a TTL of 0, so a change of the answer applies to the next
- * query.
+ * A name server for the hosts of a lab. Its answers have a TTL of 0, so a change applies to the next query.
  */
 export class DnsServer {
   answer: DnsAnswer = [];
+  /** The names that have an address of their own, in place of {@link answer}. */
+  readonly names = new Map<string, string>();
+  isSilent = false;
   /** The only SRV record. */
   service: { readonly name: string; readonly host: string; readonly port: number } | undefined;
   /** The number of queries for an A record. */
@@ -29,7 +31,9 @@ export class DnsServer {
 
   private constructor(socket: Socket) {
     this.#socket = socket;
-    socket.on('message', (query, { port, address }) => socket.send(this.#reply(query), port, address));
+    socket.on('message', (query, { port, address }) => {
+      if (!this.isSilent) socket.send(this.#reply(query), port, address);
+    });
   }
 
   /** @throws {Error} when port 53 of the address cannot be bound */
@@ -50,7 +54,9 @@ export class DnsServer {
     const question = query.subarray(HEADER_BYTES, endOfName + 5);
     const isForAddress = query.readUInt32BE(endOfName + 1) === A_RECORD;
     if (isForAddress) this.asked += 1;
-    const addresses = isForAddress && this.answer !== 'NXDOMAIN' ? this.answer : [];
+    const own = [...this.names].find(([name]) => encodedName(name).equals(question.subarray(0, -4)));
+    const answer = own === undefined ? this.answer : [own[1]];
+    const addresses = isForAddress && answer !== 'NXDOMAIN' ? answer : [];
     const { service } = this;
     const isForService =
       service !== undefined &&
@@ -59,7 +65,7 @@ export class DnsServer {
     const records = isForService ? [serviceRecord(service.host, service.port)] : addresses.map(addressRecord);
     const header = Buffer.alloc(HEADER_BYTES);
     header.writeUInt16BE(query.readUInt16BE(0), 0);
-    header.writeUInt16BE(FLAGS | (this.answer === 'NXDOMAIN' ? NXDOMAIN : 0), 2);
+    header.writeUInt16BE(FLAGS | (answer === 'NXDOMAIN' ? NXDOMAIN : 0), 2);
     header.writeUInt16BE(1, 4);
     header.writeUInt16BE(records.length, 6);
     return Buffer.concat([header, question, ...records]);

@@ -1,0 +1,207 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { join, resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { codeBlock } from '../cluster/lab/manual.ts';
+import { makeCertificate } from '../helpers/certificates.ts';
+import { eventually } from '../helpers/eventually.ts';
+import { START_MS } from '../helpers/patience.ts';
+import { procedure } from '../helpers/procedure.ts';
+import { DnsServer } from './lab/dns.ts';
+import { Lab } from './lab/lab.ts';
+import type { Host } from './lab/network.ts';
+import { SharedIssuer } from './lab/shared-issuer.ts';
+
+// examples/failover runs at the standby `eu`, with the commands of its Deployment and the settings of its guide.
+const step = procedure();
+
+const CHECK_PATH = '/jwks';
+const PROXY_PORT = 8000;
+const WITHOUT_DNS_MS = 60_000;
+
+type Site = Awaited<ReturnType<typeof startSite>>;
+interface Deployment {
+  readonly spec: { template: { spec: { containers: readonly { command: readonly string[] }[] } } };
+}
+
+const cleanups: (() => unknown)[] = [];
+let lab: Lab;
+let dns: DnsServer;
+let issuer: SharedIssuer;
+let folder: string;
+let tokens: string;
+let ap: Site;
+let eu: Site;
+let us: Site;
+/** The primary issues it in the first step. */
+let refreshToken: string;
+let log = '';
+
+const write = (name: string, content: string) => writeFileSync(join(folder, name), content);
+const withLabDns = () => ['sh', '-ec', 'mount --bind "$0" /etc/resolv.conf; exec "$@"', join(folder, 'resolv.conf')];
+
+function runOn({ inside: [ip, ...inside] }: Host, command: readonly string[], variables: object = {}): void {
+  const env = { PATH: process.env['PATH'], ...variables };
+  const child = spawn(ip, [...inside, ...withLabDns(), ...command], { cwd: folder, env });
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (log += String(chunk)));
+  cleanups.push(() => child.kill());
+}
+
+/** Starts a provider, an ingress that serves only the site's own name, and an agent whose check bypasses that. */
+async function startSite(id: string, host: Host, role: string, flags: readonly string[] = []) {
+  const name = `shop.${id}.example.com`;
+  const server = issuer.createProvider(id);
+  await once(server.listen(0, lab.network.observer), 'listening');
+  cleanups.push(() => server.close().closeAllConnections());
+  const address = `${lab.network.observer}:${(server.address() as AddressInfo).port}`;
+
+  const { cert, key } = await makeCertificate({ issuer: await lab.agents.ca, names: [{ type: 2, value: name }] });
+  write(`${id}.pem`, `${cert}\n${key}\n`);
+  write(
+    `${id}.ingress`,
+    `listen ingress
+      mode http
+      bind :443 ssl crt ${id}.pem strict-sni
+      http-request return status 404 unless { req.hdr(Host) ${name} }
+      server provider ${address}\n`,
+  );
+  runOn(host, ['haproxy', '-q', '-db', '-n', '100', '-f', `${id}.ingress`]);
+  dns.names.set(name, host.address);
+
+  const urls = { serviceUrl: `https://${name}`, serviceCheckUrl: `http://${address}${CHECK_PATH}` };
+  const override = (changes: object) =>
+    write(`${id}.yaml`, JSON.stringify({ cluster: { labels: { env: 'prod', role }, ...urls, ...changes } }));
+  override({});
+  const own = [`--overrides-file=${join(folder, `${id}.yaml`)}`, `--join=${lab.host(1).gossip}`, ...flags];
+  return { host, override, agent: await lab.startUnwatched({ ...host, name: id }, own, withLabDns()) };
+}
+
+function startProxy(): void {
+  const settings = codeBlock('guides/failover.md', 'Run the proxy', 'yaml').replace('muster-readers', '127.0.0.1');
+  const variables: object = {
+    ...Object.fromEntries([...settings.matchAll(/- (\w+)=(.*)/g)].map(([, name = '', value]) => [name, value])),
+    CHECK_PATH,
+    CA_FILE: 'ca.crt',
+    LISTEN: `:${PROXY_PORT}`,
+    TOKEN_FILE: join(tokens, 'failover'),
+  };
+  const example = resolve('examples/failover');
+  const [deployment] = parseAllDocuments(
+    readFileSync(join(example, 'proxy.yaml'), 'utf8').replaceAll('/etc/failover', example),
+  ).map((each) => each.toJS() as Deployment);
+  for (const { command } of deployment?.spec.template.spec.containers ?? []) runOn(eu.host, command, variables);
+}
+
+/** The sites of the list that the follower has last applied. */
+const listed = () =>
+  log
+    .split('backend listed\n')
+    .at(-1)
+    ?.match(/(?<=^ {2}server shop\.)\w+/gm)
+    ?.join();
+
+/** Refreshes the token up to ten times a second, until a site responds and a condition holds. @returns the errors */
+async function refreshUntil(event: string, site: string, isOver = () => true): Promise<readonly string[]> {
+  const start = performance.now();
+  const errors: string[] = [];
+  const refresh = async () => issuer.refresh(refreshToken).catch((error: unknown) => void errors.push(String(error)));
+  while ((await refresh()) !== site || !isOver()) {
+    if (performance.now() - start > START_MS) throw new Error(`${event}: ${site} does not respond; ${errors.at(-1)}`);
+    await delay(100);
+  }
+  process.stdout.write(`${event}: ${((performance.now() - start) / 1000).toFixed(1)} s, ${errors.length} failed\n`);
+  return errors;
+}
+
+beforeAll(async () => {
+  lab = new Lab(3);
+  [folder, tokens] = [await lab.agents.directory(), await lab.agents.directory()];
+  dns = await DnsServer.listen(lab.network.observer);
+  cleanups.push(() => dns.close());
+  issuer = new SharedIssuer(`http://${lab.host(1).management}:${PROXY_PORT}`);
+  write('resolv.conf', `nameserver ${lab.network.observer}\n`);
+  write('ca.crt', (await lab.agents.ca).cert);
+  writeFileSync(join(tokens, 'failover'), `${'token'.repeat(8)}\n`);
+  [ap, eu] = await Promise.all([
+    startSite('ap', lab.host(0), 'primary'),
+    startSite('eu', lab.host(1), 'second', ['--http-readers-bind=127.0.0.1:7981', `--http-readers-dir=${tokens}`]),
+  ]);
+  startProxy();
+});
+beforeEach(({ onTestFailed }) => {
+  onTestFailed(() => void process.stderr.write(`${lab.agents.describe()}\n${log}\n`));
+});
+afterAll(async () => {
+  for (const cleanup of cleanups) cleanup();
+  await lab.dispose();
+});
+
+step('failover: a client that knows only the issuer signs in at the primary', async () => {
+  await eventually({ what: 'the list', deadlineMs: START_MS, read: listed, until: (sites) => sites === 'ap,eu' });
+  const session = await issuer.signIn();
+  expect(session.site).toBe('ap');
+  ({ refreshToken } = session);
+});
+
+step("failover: after the site's loss, the primary's refresh token and a new sign-in work at the standby", async () => {
+  lab.network.cut([ap.host], [eu.host]);
+  expect((await refreshUntil('lost site', 'eu')).length).toBeLessThanOrEqual(1);
+  expect(await issuer.signIn()).toMatchObject({ site: 'eu' });
+  expect(await refreshUntil('lost site goes last', 'eu', () => listed() === 'eu,ap')).toEqual([]);
+});
+
+step('failover: the return of the primary costs no request', async () => {
+  lab.network.heal();
+  expect(await refreshUntil('return', 'ap', () => listed() === 'ap,eu')).toEqual([]);
+});
+
+step('failover: a maintenance costs no request', async () => {
+  ap.override({ serviceMaintenance: 'new database' });
+  expect(await refreshUntil('maintenance', 'eu')).toEqual([]);
+  ap.override({});
+  expect(await refreshUntil('end of maintenance', 'ap')).toEqual([]);
+});
+
+step('failover: a third site joins and becomes the primary, which costs no request', async () => {
+  const starting = startSite('us', lab.host(2), 'third');
+  expect(await refreshUntil('third site', 'ap', () => listed() === 'ap,eu,us')).toEqual([]);
+  us = await starting;
+  us.override({ labels: { env: 'prod', role: 'primary' } });
+  ap.override({ labels: { env: 'prod' } });
+  expect(await refreshUntil('new primary', 'us', () => listed() === 'us,eu,ap')).toEqual([]);
+});
+
+step('failover: a URL outside the domain or without TLS is skipped', async () => {
+  for (const serviceUrl of ['https://shop.ap.example.org', 'http://shop.ap.example.com']) {
+    log = '';
+    ap.override({ serviceUrl, labels: { env: 'prod' } });
+    expect(await refreshUntil('skipped URL', 'us', () => log.includes('Skipped ap'))).toEqual([]);
+    ap.override({ labels: { env: 'prod' } });
+    expect(await refreshUntil('corrected URL', 'us', () => listed() === 'us,eu,ap')).toEqual([]);
+  }
+});
+
+step('failover: a minute without DNS costs no request, although the list changes', async () => {
+  dns.isSilent = true;
+  const end = performance.now() + WITHOUT_DNS_MS;
+  ap.override({ serviceMaintenance: 'new database' });
+  expect(await refreshUntil('no DNS', 'us', () => performance.now() > end && listed() === 'us,eu')).toEqual([]);
+  dns.isSilent = false;
+});
+
+step('failover: without its agent the proxy keeps the list, and still leaves a lost site', async () => {
+  log = '';
+  eu.agent.kill('SIGKILL');
+  expect(await refreshUntil('no agent', 'us', () => log.split('keeps its list').length > 3)).toEqual([]);
+  lab.network.cut([us.host], [eu.host]);
+  expect((await refreshUntil('lost site without an agent', 'eu')).length).toBeLessThanOrEqual(1);
+});
+
+step("failover: the proxy refuses another proxy's check", async () => {
+  const headers = { 'muster-failover': 'check' };
+  expect((await fetch(`http://${eu.host.management}:${PROXY_PORT}${CHECK_PATH}`, { headers })).status).toBe(508);
+});
