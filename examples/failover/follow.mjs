@@ -50,7 +50,7 @@ async function apply(backend) {
   const result = await askHaproxy('reload');
   // haproxy reports the result from version 2.7 on.
   if (result.startsWith('Success=0')) throw new Error(result);
-  console.log(backend);
+  process.stdout.write(backend);
 }
 
 let applied;
@@ -65,7 +65,7 @@ for (let attempt = 1; ; attempt += 1) {
       writeFileSync('started', '');
     }
   } catch (error) {
-    console.error(`haproxy keeps its list: ${error.cause?.message || error.message}`);
+    process.stderr.write(`haproxy keeps its list: ${error.cause?.message || error.message}\n`);
     if (attempt === ATTEMPTS_AT_START) writeFileSync('started', '');
   }
   await delay(1000);
