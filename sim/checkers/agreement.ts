@@ -79,7 +79,7 @@ export const agreement: CheckerFactory = (world) => {
           'the record has the labels or the service of another replica',
         );
       }
-      for (const id of new Set([...world.hosts.values()].map((host) => host.id))) oneContent(world, id);
+      for (const id of new Set([...world.hosts.values()].map((host) => host.id))) oneContent(world, id, results);
     },
   };
 };
@@ -104,9 +104,18 @@ class Results {
 
   /** Whether a record lacks only recent versions of pods that still ask each other, or have a new result. */
   isCurrent({ id, version }: MemberRecord): boolean {
-    const since = this.#recently;
-    const isBusy = this.#of(id).size > 1 || this.#hasChanged(id);
-    return isBusy && version >= (this.#versions.get(id)?.findLast(({ at }) => at < since)?.version ?? 0);
+    return version >= this.#spreadVersion(id);
+  }
+
+  /** Whether it is one of those versions. Two pods that ask at once may choose the same, until the tie-break reaches all. */
+  isSpreading({ id, version }: MemberRecord): boolean {
+    return this.#world.hostsOf(id).length > 1 && version > this.#spreadVersion(id);
+  }
+
+  /** The last version that has had the time to spread, or infinity if the pods have no reason to publish. */
+  #spreadVersion(id: NodeId): number {
+    if (this.#of(id).size <= 1 && !this.#hasChanged(id)) return Number.POSITIVE_INFINITY;
+    return this.#versions.get(id)?.findLast(({ at }) => at < this.#recently)?.version ?? 0;
   }
 
   /** The results that the record may have. A failure that a pod has only just reported may be missing. */
@@ -133,7 +142,7 @@ class Results {
  * Records with the same version and state must have the same content on all nodes, including tombstones. Only the time of death may differ
  * between tombstones: nodes do not compare them.
  */
-function oneContent(world: World, id: NodeId): void {
+function oneContent(world: World, id: NodeId, results: Results): void {
   const held = new Map<string, { readonly by: string; readonly record: MemberRecord }>();
   const compare = (by: string, part: string, record: MemberRecord): void => {
     const claim = `${part} ${record.version} ${severity(record)}`;
@@ -146,7 +155,7 @@ function oneContent(world: World, id: NodeId): void {
   };
   for (const { name, life } of world.live()) {
     const record = life?.core.record(id);
-    if (record === undefined) continue;
+    if (record === undefined || results.isSpreading(record)) continue;
     compare(name, 'content', record.with({ diedAfter: 0 }));
     if (life?.core.shown(id) === 'DEAD') compare(name, 'time of death', record);
   }

@@ -13,6 +13,8 @@ export type Invariant =
   | 'directives'
   | 'whole list'
   | 'service ends'
+  | 'quick drop'
+  | 'order'
   | 'service lasts'
   | 'ready returns'
   | 'becomes whole'

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../src/base/brands.ts';
 import { isBackend } from '../engine/balancer.ts';
-import type { Host } from '../engine/host.ts';
+import type { Host, NodeProcess } from '../engine/host.ts';
 import type { Step, World } from '../engine/world.ts';
 
 /** A clock that is further off than this counts as a fault, ms. */
@@ -13,12 +13,18 @@ const RECOVERY = 5_000;
 /** The time in which a pod is settled, and what outdated DNS adds, ms. */
 const SETTLES_WITHIN = 42_000;
 const DNS_CACHE = 35_000;
+/** The time in which a copy recognises a settled original, with current DNS, ms. */
+const DETECTS_WITHIN = 8_000;
+/** Cycles in which readers must fail over, with the default thresholds. */
+const FAILS_OVER_WITHIN = 20;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /** When each was last true of the running pods of a member. Copies do not count. */
 interface Times {
   /** None has a network. */
   absent: number;
+  /** Some pod runs. */
+  present: number;
   /** No such pod has a working server. */
   unready: number;
   /** Nor has one a server that fails within its tolerance. */
@@ -44,7 +50,10 @@ export class History {
   readonly #members = new Map<NodeId, Times>();
   /** The members with a working server in each of two sites. */
   readonly #doubled = new Set<NodeId>();
-  #disturbedAt = Number.NEGATIVE_INFINITY;
+  /** The copies that have had the time to recognise their original. They remain copies, whatever happens to it. */
+  readonly #detected = new WeakSet<NodeProcess>();
+  #disturbedAt = NEVER;
+  #faultyAt = NEVER;
 
   constructor(world: World) {
     this.#world = world;
@@ -56,7 +65,27 @@ export class History {
 
   /** Since the last fault of the network or a clock, pause or lie. Pods may come and go meanwhile. */
   get undisturbedFor(): number {
-    return this.#world.now - this.#disturbedAt;
+    return Math.min(this.#world.now - this.#disturbedAt, this.soundFor);
+  }
+
+  /** The same, but faults of the network do not count. */
+  get soundFor(): number {
+    return this.#world.now - this.#faultyAt;
+  }
+
+  /** For how long no pod of a member has run. */
+  absentFor(id: NodeId): number {
+    return this.#world.now - this.#note(id).present;
+  }
+
+  /** For how long the pods of a member have been able to find and call each other. */
+  callableFor(id: NodeId): number {
+    return Math.min(this.undisturbedFor, this.#world.now - this.#note(id).estranged);
+  }
+
+  /** The time in which they come to trust their name. */
+  settlingTime(id: NodeId): number {
+    return SETTLES_WITHIN + this.#dnsLag(id);
   }
 
   /** For how long some pod of a member has always run. */
@@ -99,7 +128,7 @@ export class History {
     if (!network.calmOnceOnline) this.#disturbedAt = now;
     for (const host of hosts.values()) {
       this.#note(host.id);
-      if (host.life !== undefined && this.#isFaulty(host)) this.#disturbedAt = now;
+      if (host.life !== undefined && this.#isFaulty(host)) this.#faultyAt = now;
     }
   }
 
@@ -107,7 +136,7 @@ export class History {
   stepped({ at, host, input }: Step): void {
     if (input.kind === 'start') this.#note(host.id, host);
     else if (input.kind === 'metadataChanged') this.#note(host.id);
-    if (this.#isFaulty(host)) this.#disturbedAt = at;
+    if (this.#isFaulty(host)) this.#faultyAt = at;
   }
 
   #note(id: NodeId, starting?: Host): Times {
@@ -116,6 +145,7 @@ export class History {
     if (times === undefined) {
       times = {
         absent: now,
+        present: NEVER,
         unready: now,
         intolerable: now,
         ready: NEVER,
@@ -129,6 +159,7 @@ export class History {
     let [isPresent, isReady, isTolerable] = [false, false, false];
     for (const pod of this.#world.hostsOf(id)) {
       if (!pod.live || pod === starting || pod.isCopy) continue;
+      times.present = now;
       if (pod.serves) times.ready = now;
       times[pod.isInMaintenance ? 'closed' : 'open'] = now;
       if (pod.onlineAt > now) continue;
@@ -150,21 +181,28 @@ export class History {
   }
 
   #isFaulty(host: Host): boolean {
-    const { id, isCopy, paused, liar, clock } = host;
-    if (isCopy && !this.#reachesOriginal(host)) this.unguarded.add(id);
+    const { id, isCopy, paused, liar, clock, life, since } = host;
+    if (isCopy && life !== undefined && !this.#detected.has(life)) {
+      if (!this.#reachesOriginal(host)) this.unguarded.add(id);
+      else if (this.#world.now - since >= DETECTS_WITHIN + this.#dnsLag(id)) this.#detected.add(life);
+    }
     return (
       paused || liar !== undefined || Math.abs(clock.ahead) > CLOCK_TOLERANCE || (isCopy && this.unguarded.has(id))
     );
   }
 
+  #dnsLag(id: NodeId): number {
+    return this.#world.sidecars.network.conditions.has(id) ? DNS_CACHE : 0;
+  }
+
   /** Whether the member's address leads a copy only to settled pods that take its calls. */
   #reachesOriginal({ id, callsSiblings }: Host): boolean {
     const world = this.#world;
-    const time = SETTLES_WITHIN + (world.sidecars.network.conditions.has(id) ? DNS_CACHE : 0);
+    const time = this.settlingTime(id);
     const originals = world.hostsOf(id).filter((pod) => isBackend(pod, world.now));
     return (
       callsSiblings &&
-      Math.min(this.undisturbedFor, world.now - this.#note(id).estranged) >= time &&
+      this.callableFor(id) >= time &&
       originals.length > 0 &&
       originals.every((pod) => pod.callsSiblings && isSteady(world, pod, time))
     );
@@ -192,6 +230,21 @@ function isTolerated({ server, tolerance, life, since }: Host, now: number): boo
 /** The time of so many cycles, which count as a second at least. */
 export function timeOf({ config }: World, cycles: number): number {
   return cycles * Math.max(1_000, config.gossipInterval);
+}
+
+/** The time in which a reachable member that is lost must be found dead. */
+export function detectionTime(world: World): number {
+  return timeOf(world, Math.max(FAILS_OVER_WITHIN, 2 * world.config.deadThreshold));
+}
+
+/** Whether a host is a copy whose calls to its original may have failed within this time. It then starts no gossip. */
+export function mayBeSilent(world: World, { id, isCopy, callsSiblings }: Host, time: number): boolean {
+  if (!isCopy || !callsSiblings) return false;
+  const from = world.now - time - DETECTS_WITHIN;
+  const originals = world.hostsOf(id).filter((pod) => !pod.isCopy && (pod.since > from || isBackend(pod, from)));
+  return (
+    originals.length === 0 || originals.some((pod) => !pod.callsSiblings || !isSteady(world, pod, world.now - from))
+  );
 }
 
 /** Whether a node has run for this long. An outbound one must have had a link to a running relay all the time. */

@@ -10,6 +10,8 @@ import { directives } from './directives.ts';
 import { noGhosts } from './ghosts.ts';
 import { labels } from './labels.ts';
 import { monotony } from './monotony.ts';
+import { order } from './order.ts';
+import { quickDrop } from './quick-drop.ts';
 import { relaying } from './relaying.ts';
 import { readyReturns, serviceLasts } from './service.ts';
 import { serviceEnds } from './service-ends.ts';
@@ -29,6 +31,8 @@ export const CHECKER_OF: Readonly<Record<Invariant, CheckerFactory>> = {
   'whole list': wholeList,
   'becomes whole': becomesWhole,
   'service ends': serviceEnds,
+  'quick drop': quickDrop,
+  order,
   'service lasts': serviceLasts,
   'ready returns': readyReturns,
   labels,

@@ -4,8 +4,8 @@ import { DEFAULT_TOLERANCE, type Host, type NodeProcess } from '../engine/host.t
 import type { Step, World } from '../engine/world.ts';
 import { changesOf } from './changes.ts';
 import { type Checker, type CheckerFactory, Violation } from './checker.ts';
-import { History, isSteady, timeOf } from './history.ts';
-import { hearEachOther, lists, RECOVERS_WITHIN, settingsTime } from './service.ts';
+import { detectionTime, History, isSteady, mayBeSilent, timeOf } from './history.ts';
+import { hangingTime, hearEachOther, lists, RECOVERS_WITHIN, settingsTime } from './service.ts';
 
 /** Cycles in which `READY` must end. */
 const ENDS_WITHIN = 20;
@@ -17,13 +17,16 @@ const KEPT_FOR = 35;
 const ASKS_WITHIN = 2;
 /** The time in which all pods have noticed a failure, and their earlier versions have spread, ms. */
 const NOTICED_WITHIN = 5_000;
-/** The timeout of a check, ms. */
-const HANGS_FOR = 5_000;
 
-/** What a process has seen of a member. */
+/** What the world has delivered to a process about a member. */
 interface Seen {
   readonly knownAt: number;
-  /** When it has last shown the member as DEAD. */
+  /** The highest version, and when that has arrived. */
+  version?: number;
+  versionAt?: number;
+  /** When it last had to lack the member, because a third one could confirm its loss. */
+  confirmedAt?: number;
+  /** When it has last shown the member as DEAD. That adds a demand, and excuses nothing. */
   downAt: number;
   /** Whether its record has `READY`, and when that has last ended. */
   isReady?: boolean;
@@ -34,7 +37,8 @@ interface Seen {
 
 /**
  * No reader gets a service 20 s after its last working server has gone, or after all its pods have begun a maintenance.
- * A new pod does not bring back a service that has ended.
+ * Neither a new pod nor the reader's later isolation brings back a service that has ended. A loss that no third member
+ * can confirm is left to the checker of the order.
  */
 export const serviceEnds: CheckerFactory = (world) => new ServiceEnds(world);
 
@@ -62,24 +66,22 @@ class ServiceEnds implements Checker {
     const seen = this.#seen.get(life) ?? new Map<NodeId, Seen>();
     this.#seen.set(life, seen);
     for (const id of this.#history.served) {
-      if (!seen.has(id) && life.deliveries.of(id) !== undefined)
-        seen.set(id, { knownAt: at, downAt: Number.NEGATIVE_INFINITY });
+      const record = life.deliveries.of(id);
+      if (record === undefined || record.version === seen.get(id)?.version) continue;
+      const member = seen.get(id) ?? { knownAt: at, downAt: Number.NEGATIVE_INFINITY };
+      const isReady = PRECEDENCE_RULES.hasReadyService(record.metadata);
+      if (member.isReady === true && !isReady) member.withdrawnAt = at;
+      seen.set(id, Object.assign(member, { isReady, version: record.version, versionAt: at }));
     }
     for (const { id, from } of changesOf(step)) {
       const member = seen.get(id);
-      const record = life.core.record(id);
-      if (member === undefined || record === undefined) continue;
-      if (from === 'DEAD') member.downAt = at;
-      const isReady = PRECEDENCE_RULES.hasReadyService(record.metadata);
-      if (member.isReady === true && !isReady) member.withdrawnAt = at;
-      member.isReady = isReady;
+      if (member !== undefined && from === 'DEAD') member.downAt = at;
     }
   }
 
   onCycle(): void {
     const [world, history] = [this.#world, this.#history];
     history.look();
-    if (history.undisturbedFor < timeOf(world, RECOVERS_WITHIN)) return;
     for (const id of history.served) {
       if (history.unreadyFor(id) === 0 && history.closedFor(id) === 0) continue;
       for (const observer of world.live()) {
@@ -94,18 +96,37 @@ class ServiceEnds implements Checker {
 
   #whyEnded(observer: Host, id: NodeId): string | undefined {
     const [world, history] = [this.#world, this.#history];
+    const seen = this.#seenBy(observer, id);
+    if (
+      seen?.confirmedAt !== undefined &&
+      seen.confirmedAt > (seen.versionAt ?? 0) &&
+      history.absentFor(id) > world.now - seen.confirmedAt
+    )
+      return 'its death was confirmed';
+    if (history.undisturbedFor < timeOf(world, RECOVERS_WITHIN)) return undefined;
     if (!isSteady(world, observer, observer.role === 'outbound' ? this.#limit : 0)) return undefined;
-    const view = observer.life?.core.member(id, observer.clock.read(world.now).wall);
     const unready = history.unreadyFor(id) - Math.max(...world.hostsOf(id).map(graceOf));
     if (this.#wasWithdrawn(observer, id, unready)) return 'no server has worked since its withdrawal';
-    if (view?.state === 'DEAD' || view?.unconfirmed === true) {
-      if (view.state === 'DEAD' && this.#hasParted(observer, id)) return 'its last pod has stopped in order';
+    if (mayBeSilent(world, observer, this.#limit)) return undefined;
+    if (this.#isMissing(observer, id)) {
+      if (this.#hasParted(observer, id)) return 'its last pod has stopped in order';
       if (!this.#hasWitness(observer, id)) return undefined;
     } else if (this.#hasReturned(observer, id, unready)) return 'it has returned without a working server';
     if (!this.#isHeard(id) || this.#wasMisled(observer, id)) return undefined;
+    if (history.absentFor(id) > 0) {
+      if (seen !== undefined) seen.confirmedAt = world.now;
+      return `no pod has run for ${(history.absentFor(id) / 1_000).toFixed(0)} s`;
+    }
     if (unready > this.#limit) return `no server has worked for ${(history.unreadyFor(id) / 1_000).toFixed(0)} s`;
     const isClosed = history.closedFor(id) > settingsTime(world, id, this.#limit);
     return isClosed && hearEachOther(world, history, observer, id) ? 'all its pods are in maintenance' : undefined;
+  }
+
+  /** Whether no pod of a member runs, or gossip has brought the observer nothing of it since one does. */
+  #isMissing(observer: Host, id: NodeId): boolean {
+    if (observer.id === id) return false;
+    const age = this.#world.now - (this.#seenBy(observer, id)?.versionAt ?? 0);
+    return age >= this.#history.presentFor(id) || observer.life?.deliveries.isOnlyStored(id) === true;
   }
 
   /** Whether the observer has got a withdrawal of `READY` since the last server has gone. */
@@ -132,11 +153,12 @@ class ServiceEnds implements Checker {
   /** Whether the pods of a member have all stopped in order, while the observer was there to hear their last version. */
   #hasParted(observer: Host, id: NodeId): boolean {
     const { now } = this.#world;
-    const pods = this.#world.hostsOf(id);
+    const pods = this.#world.hostsOf(id).filter(({ isCopy }) => !isCopy);
     const endedAt = Math.max(...pods.map(({ since }) => since));
     const time = now - endedAt + this.#limit;
     // That version reaches one pod of the observer's member, from which the others must get it.
-    if (this.#world.hostsOf(observer.id).length > 1 && now - endedAt < this.#limit) return false;
+    if (now - endedAt < (this.#world.hostsOf(observer.id).length > 1 ? this.#limit : detectionTime(this.#world) / 2))
+      return false;
     return (
       pods.every((pod) => pod.life === undefined && (now - pod.since > time || hasParted(pod))) &&
       this.#history.undisturbedFor > time &&
@@ -147,7 +169,9 @@ class ServiceEnds implements Checker {
 
   /** Without a third member, an agent cannot tell a lost member from its own isolation, and lists what it last knew. */
   #hasWitness(observer: Host, id: NodeId): boolean {
-    const time = timeOf(this.#world, KEPT_FOR) + this.#limit;
+    // A witness from before the loss confirms it at once. After a later one, the agent keeps the member for a while.
+    const sinceLoss = this.#history.absentFor(id) || Number.POSITIVE_INFINITY;
+    const time = Math.min(sinceLoss + NOTICED_WITHIN, timeOf(this.#world, KEPT_FOR) + this.#limit);
     const isWitness = (peer: Host): boolean =>
       peer.id !== observer.id && this.#isPeer(peer, id, time) && this.#knows(observer, peer);
     return (
@@ -163,7 +187,7 @@ class ServiceEnds implements Checker {
     if (pods.some(({ live }) => live))
       return pods.some((pod) => isSteady(world, pod, limit) && peers.some((peer) => this.#knows(pod, peer)));
     // A death has its own time limit with other thresholds and for outbound members.
-    const detection = Math.max(limit, timeOf(world, 2 * world.config.deadThreshold));
+    const detection = detectionTime(world);
     return peers.length > 0 && pods.every(({ since, role }) => role !== 'outbound' && world.now - since > detection);
   }
 
@@ -196,6 +220,6 @@ class ServiceEnds implements Checker {
 }
 
 /** What a long tolerance and a hanging server add, ms. */
-function graceOf({ tolerance, server }: Host): number {
-  return Math.max(0, tolerance - DEFAULT_TOLERANCE) + (server.state === 'hanging' ? 2 * HANGS_FOR : 0);
+function graceOf(pod: Host): number {
+  return Math.max(0, pod.tolerance - DEFAULT_TOLERANCE) + hangingTime(pod);
 }

@@ -3,7 +3,7 @@ import type { Host, NodeProcess } from '../engine/host.ts';
 import type { World } from '../engine/world.ts';
 import { changesOf } from './changes.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
-import { History, isSteady, timeOf } from './history.ts';
+import { History, isSteady, mayBeSilent, timeOf } from './history.ts';
 
 /** Cycles in which the return of a server or of a member overtakes the reports of its failure. */
 const RETURNS_WITHIN = 14;
@@ -13,6 +13,8 @@ export const RECOVERS_WITHIN = 30;
 const LISTED_WITHIN = 20;
 /** Cycles in which a pod that yields gets its settings into the record (docs/protocol/replicas.md, "Precedence"). */
 const ROLLS_BACK_WITHIN = 65;
+/** The timeout of a check, ms. */
+const HANGS_FOR = 5_000;
 
 /** A reader that gets the service of another member goes on doing so while some server works, or fails within its tolerance. */
 export const serviceLasts: CheckerFactory = (world) => {
@@ -102,7 +104,7 @@ export function settingsTime(world: World, id: NodeId, usual: number): number {
 export function hearEachOther(world: World, history: History, observer: Host, id: NodeId): boolean {
   const time = timeOf(world, RECOVERS_WITHIN);
   if (history.undisturbedFor < time || history.presentFor(observer.id) < timeOf(world, RETURNS_WITHIN)) return false;
-  if (observer.onlineAt > Math.max(0, world.now - time)) return false;
+  if (observer.onlineAt > Math.max(0, world.now - time) || mayBeSilent(world, observer, time)) return false;
   const pods = world.hostsOf(id).filter(({ live }) => live);
   // After a fault, 0.4.0 may restore the service only together with its settings, for which it waits 30 s.
   if (history.undisturbedFor < 2 * time && pods.some(({ isOld }) => isOld)) return false;
@@ -115,6 +117,12 @@ export function hearEachOther(world: World, history: History, observer: Host, id
   if (!hosts.some((host) => host.id !== id && observer.join.includes(host.dialled) && isAround(host))) return false;
   if ([observer, ...pods].every(({ role }) => role !== 'outbound')) return true;
   return hosts.every((host) => host.role !== 'relay' || isAround(host));
+}
+
+/** What checks that hang may add to a failure that has begun at `failedAt`, ms. A server that has changed since may have hung. */
+export function hangingTime({ server }: Host, failedAt = Number.POSITIVE_INFINITY): number {
+  const mayHaveHung = server.workedFor < HANGS_FOR && server.since > failedAt - HANGS_FOR;
+  return server.state === 'hanging' || mayHaveHung ? 2 * HANGS_FOR : 0;
 }
 
 /** Whether a reader of `/services` at this host gets the member now. */

@@ -25,6 +25,10 @@ export class Deliveries {
     return this.#latest.get(id) ?? this.#known?.records.get(id);
   }
 
+  isOnlyStored(id: NodeId): boolean {
+    return this.#stored.has(id);
+  }
+
   hasOtherThan(self: NodeId): boolean {
     return (this.#known?.records.size ?? 0) > 1 || this.#latest.size > Number(this.#latest.has(self));
   }

@@ -24,10 +24,14 @@ export function metadataOf(host: Host, service = host.service, since = host.serv
     ...(service === 'unknown'
       ? {}
       : { service: { status: STATUSES[service], since: since ?? unixMillis(EPOCH), message: '' } }),
-    ...(host.sidecar && { serviceUrl: host.isCopy ? COPY_URL : `https://${name}.example.com` }),
+    ...(host.sidecar && { serviceUrl: serviceUrlOf(host) }),
     ...(host.isInMaintenance && { serviceMaintenance: 'planned' }),
     ...(host.role === 'relay' ? { relaysGossip: true } : {}),
   });
+}
+
+export function serviceUrlOf({ isCopy, isReplica, id, name }: Host): string {
+  return isCopy ? COPY_URL : `https://${isReplica ? id : name}.example.com`;
 }
 
 /** The number of label changes that a record has. */

@@ -115,12 +115,15 @@ export class Network {
     return [cuts, groups, slow, refusing].every(({ size }) => size === 0) && this.conditions === CALM;
   }
 
-  /** Whether packets from one host can reach another. */
+  /** Whether gossip from one host can reach another. */
   reaches(from: string, to: string): boolean {
+    return this.routes(from, to) && (this.#cuts.size === 0 || !this.#cuts.has(`${from}>${to}`));
+  }
+
+  /** The same for other ports, which a cut link leaves open. */
+  routes(from: string, to: string): boolean {
     if (this.offline.size > 0 && (this.offline.has(from) || this.offline.has(to))) return false;
-    return (
-      this.#groups.get(from) === this.#groups.get(to) && (this.#cuts.size === 0 || !this.#cuts.has(`${from}>${to}`))
-    );
+    return this.#groups.get(from) === this.#groups.get(to);
   }
 
   /**

@@ -2,6 +2,7 @@ import type { NodeId, Now } from '../../src/base/brands.ts';
 import type { NodeMetadata } from '../../src/base/metadata.ts';
 import type { MembershipPort, ShownMember } from '../../src/fleet/port.ts';
 import { withReturns } from '../../src/fleet/returns.ts';
+import type { UrlProbe } from '../../src/fleet/url-checks.ts';
 import { UsableServices } from '../../src/fleet/usable-services.ts';
 import type { GossipConfig } from '../../src/gossip/contract/config.ts';
 import type { Effect } from '../../src/gossip/contract/effect.ts';
@@ -13,24 +14,29 @@ import { isReadyQuestioned } from '../../src/wire/replica-notes.ts';
 /** Hosts that get their results from `service` steps publish no URL. */
 const DEFAULTS: NodeMetadata = { apiEndpoint: '', apiPort: 0, labels: {}, serviceUrl: 'https://example.com' };
 
+/** Each reader sees its own cluster as the standby and all others as primaries, so that any loss tests the order. */
+const PREFER = [{ key: 'role', value: 'primary' }];
+const [PRIMARY, STANDBY] = [{ role: 'primary' }, { role: 'standby' }];
+
 interface Agent {
   readonly core: GossipCore;
   readonly awaitsState: boolean;
+  readonly pod: { readonly isCopy: boolean } | undefined;
 }
 
 /** A program that requests `/services` from the agent beside it. The agent's own code makes the list. */
 export class Reader {
-  readonly #core: GossipCore;
+  readonly #agent: Agent;
   readonly #clock: () => Now;
   readonly #usable: UsableServices;
   readonly #memberListeners = new Set<Parameters<MembershipPort['subscribe']>[0]>();
   readonly #statusListeners = new Set<() => void>();
-  /** It holds until a member changes, unless it has a warning: services that were last known expire. */
+  /** It holds until a member changes or a request ends, unless it has a warning: services that were last known expire. */
   #latest: { readonly services: ReadonlyMap<string, string>; readonly until: number } | undefined;
 
-  constructor(nodeId: NodeId, agent: Agent, { mesh, gossipInterval }: GossipConfig, clock: () => Now) {
+  constructor(nodeId: NodeId, agent: Agent, { mesh, gossipInterval }: GossipConfig, clock: () => Now, probe: UrlProbe) {
     const { core } = agent;
-    this.#core = core;
+    this.#agent = agent;
     this.#clock = clock;
     const port: MembershipPort = {
       nodeId,
@@ -46,15 +52,20 @@ export class Reader {
       warnings: () => [],
       isRevoked: () => false,
     };
-    this.#usable = new UsableServices(withReturns(port, clock), clock);
+    this.#usable = new UsableServices(withReturns(port, clock), clock, (url, done) =>
+      probe(url, (responds) => {
+        this.#latest = undefined;
+        done(responds);
+      }),
+    );
   }
 
-  /** The URLs by member. Undefined while the agent responds with an error. */
+  /** The URLs by member, the best first. Undefined while the agent responds with an error. */
   get services(): ReadonlyMap<string, string> | undefined {
     const now = this.#clock().monotonic;
     if (this.#latest !== undefined && now <= this.#latest.until) return this.#latest.services;
     if ((this.#usable.outage() ?? this.#usable.joining()) !== undefined) return undefined;
-    const { services, warning } = this.#usable.list({ selector: [], prefer: [] });
+    const { services, warning } = this.#usable.list({ selector: [], prefer: PREFER });
     this.#latest = {
       services: new Map(services.map(({ id, url }) => [id, url])),
       until: warning === undefined ? Number.POSITIVE_INFINITY : now,
@@ -70,7 +81,7 @@ export class Reader {
       if (event.kind !== 'memberChanged' && event.kind !== 'reachabilityChanged' && event.kind !== 'proofChanged')
         continue;
       this.#latest = undefined;
-      const view = this.#core.member(event.id, this.#clock().wall);
+      const view = this.#agent.core.member(event.id, this.#clock().wall);
       const member = view && this.#shown(view);
       for (const listener of this.#memberListeners) listener(event.id, member);
     }
@@ -80,9 +91,10 @@ export class Reader {
   #shown(view: MemberView): ShownMember {
     const decoded = validMetadataOf(view.metadata);
     const added = {
-      decoded: decoded?.serviceUrl === undefined ? { ...DEFAULTS, ...decoded } : decoded,
-      gossipedState: this.#core.record(view.id)?.state,
+      decoded: { ...DEFAULTS, ...decoded, labels: view.isLocal ? STANDBY : PRIMARY },
+      gossipedState: this.#agent.core.record(view.id)?.state,
       isQuestioned: isReadyQuestioned(view.metadata),
+      isCopy: view.isLocal && this.#agent.pod?.isCopy === true,
     };
     return Object.assign(added, view);
   }

@@ -16,6 +16,7 @@ import { Balancer, balancerAddress } from './balancer.ts';
 import { Calls } from './calls.ts';
 import { Host, NodeProcess, type ReplicaKind, type Role, type ServerState, type ServiceResult } from './host.ts';
 import { identityOf, metadataOf } from './identity.ts';
+import { Ingress } from './ingress.ts';
 import type { LatencyModel } from './latency.ts';
 import { Liar } from './liar.ts';
 import { Network } from './network.ts';
@@ -90,6 +91,7 @@ export class World {
   readonly #networkListeners: (() => void)[] = [];
   readonly #serverListeners: ((host: Host) => void)[] = [];
   readonly sidecars: Sidecars;
+  readonly ingress: Ingress;
   readonly #calls: Calls;
   readonly #links: RelayLinks;
   /** Only in a mesh with certificates. */
@@ -110,6 +112,12 @@ export class World {
       now: () => this.#now,
       later: (delay: number, action: () => void) => this.#later(delay, action),
       takeIn: (host: Host, life: NodeProcess, input: Input) => this.#input(host, life, input),
+      within: (host: Host, life: NodeProcess, delay: number, action: () => void) =>
+        this.#later(delay, () => {
+          if (host.life !== life) return;
+          if (host.paused) life.held.push(action);
+          else action();
+        }),
     };
     this.#calls = new Calls({
       ...shared,
@@ -130,13 +138,8 @@ export class World {
       random: seededRandom(options.seed ^ 0x51b5),
       hostsOf: (id) => this.hostsOf(id),
       behind: (address) => this.#balancers.get(address)?.pick(this.#now),
-      within: (host, life, delay, action) =>
-        this.#later(delay, () => {
-          if (host.life !== life) return;
-          if (host.paused) life.held.push(action);
-          else action();
-        }),
     });
+    this.ingress = new Ingress(shared);
   }
 
   /** Virtual time since the start of the run, ms. */
@@ -279,7 +282,10 @@ export class World {
     host.since = this.#now;
     life.deliveries.addStored(setup.remembered ?? [], host.clock.read(this.#now).wall, this.config);
     this.#planLateRead(host, life);
-    if (host.sidecar !== undefined) this.#hasServices = true;
+    if (host.sidecar !== undefined) {
+      this.#hasServices = true;
+      this.ingress.add(host);
+    }
     this.#input(host, life, { kind: 'start' });
     this.sidecars.start(host, life);
   }
@@ -428,7 +434,14 @@ export class World {
     const now = host.clock.read(this.#now);
     life.note(input, now.wall, this.config);
     const effects = life.core.handle(input, now);
-    if (this.#hasServices) life.reader ??= new Reader(host.id, life, this.config, () => host.clock.read(this.#now));
+    if (this.#hasServices)
+      life.reader ??= new Reader(
+        host.id,
+        life,
+        this.config,
+        () => host.clock.read(this.#now),
+        this.ingress.probeOf(host, life),
+      );
     life.reader?.stepped(effects);
     // A copy has started with a backup of the Secret.
     if (host.readsStateAfter !== undefined && !host.isCopy) this.#secretOf(host).writeIfDue(life, this.#now);

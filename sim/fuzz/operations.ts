@@ -30,15 +30,35 @@ const stuck = fc.record({
   outcome: fc.constantFrom('undo', 'crash', 'fail'),
 });
 
-/** Another cluster starts with the identity of the member, and the servers of one of the two may fail. */
+/** Another cluster starts with the identity of the member, and the servers of one of the two may fail, or the first be `lost`. */
 const site = fc.record({
   kind: fc.constant('site'),
   site: fc.constantFrom(...SITES),
   isFirstSettled: fc.constantFrom(true, true, false),
   pods: fc.integer({ min: 1, max: 2 }),
-  fails: fc.constantFrom('neither', 'first', 'first', 'other'),
-  after: fc.constantFrom(5_000, 20_000, 45_000),
+  fails: fc.constantFrom('neither', 'first', 'first', 'other', 'lost'),
+  after: fc.constantFrom<number>(5_000, 20_000, 45_000),
 });
+
+/** What a standby is there for. */
+export const disasters = fc.oneof(
+  fc.record({
+    kind: fc.constant('site'),
+    site: fc.constant('copy'),
+    isFirstSettled: fc.constant(true),
+    pods: fc.integer({ min: 1, max: 2 }),
+    fails: fc.constantFrom('first', 'lost', 'lost'),
+    after: fc.constantFrom(10_000, 20_000),
+  }),
+  fc.record({
+    kind: fc.constant('recreate'),
+    ending: fc.constantFrom('vanish', 'crash'),
+    state,
+    after: fc.constant(undefined),
+  }),
+  // All servers fail when the pods have settled, perhaps after a rollout.
+  fc.record({ kind: fc.constant('breakdown'), failure, rollout: fc.option(rollout, { nil: undefined, freq: 2 }) }),
+);
 
 /** What happens to the pods of a member in a healthy network. */
 export const operations = fc.oneof(
@@ -86,14 +106,17 @@ export const operations = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('publish') }) },
 );
 
-/** The `cluster` is cut off and starts another pod meanwhile, or the only `pod` whose server works is cut off. */
+/**
+ * The `cluster` is cut off and starts another pod meanwhile, or the only `pod` whose server works is cut off, or a
+ * firewall blocks only `gossip`.
+ */
 export const cutOff = fc.record({
   kind: fc.constant('cutOff'),
-  what: fc.constantFrom('cluster', 'pod'),
+  what: fc.constantFrom('cluster', 'pod', 'gossip'),
   lasts: fc.constantFrom(5_000, 20_000, 40_000),
 });
 
-type Operation = ValueOf<typeof operations | typeof cutOff>;
+type Operation = ValueOf<typeof operations | typeof cutOff | typeof disasters>;
 
 /** @param pod picks the pod that an operation on a single one hits */
 export function operate(deployment: Deployment, operation: Operation, at: number, pod: number): void {
@@ -110,6 +133,10 @@ export function operate(deployment: Deployment, operation: Operation, at: number
     case 'outage':
       deployment.setServers(at, old, operation.failure);
       deployment.setServers(at + operation.lasts, [host], 'ready');
+      break;
+    case 'breakdown':
+      if (operation.rollout !== undefined) rollOut(deployment, operation.rollout, at);
+      deployment.setServers(Math.max(at, deployment.busyUntil + SETTLED), deployment.running, operation.failure);
       break;
     case 'scale':
       if (old.length < MAX_PODS) deployment.start(at, operation.state);
@@ -207,16 +234,19 @@ function addSite(deployment: Deployment, operation: ValueOf<typeof site>, at: nu
   // An outbound member has no address that could lead to only one of its sites.
   const sidecar = { site: template.role === undefined ? operation.site : 'second' };
   const other = Array.from({ length: pods }, (_, index) => deployment.start(at + 170 * index, 'ready', { sidecar }));
-  if (fails !== 'neither') deployment.setServers(at + after, fails === 'first' ? first : other, 'failing');
   // Later operations concern the first site.
   deployment.running = first;
-  if (sidecar.site === 'copy') for (const host of other) deployment.end(at + after + 25_000, host, 'leave');
+  if (fails === 'lost') for (const host of first) deployment.end(at + after, host, 'vanish');
+  else if (fails !== 'neither') deployment.setServers(at + after, fails === 'first' ? first : other, 'failing');
+  if (sidecar.site === 'copy') for (const host of other) deployment.end(at + after + 35_000, host, 'leave');
 }
 
 function cut(deployment: Deployment, { what, lasts }: ValueOf<typeof cutOff>, at: number, host: string): void {
   if (what === 'cluster') deployment.start(at + 0.6 * lasts);
-  else deployment.failAllBut(at, host);
-  deployment.add(at, { kind: 'partition', groups: [what === 'cluster' ? deployment.running : [host]] });
+  else if (what === 'pod') deployment.failAllBut(at, host);
+  if (what === 'gossip')
+    for (const pod of deployment.running) deployment.add(at, { kind: 'isolate', host: pod, way: 'both' });
+  else deployment.add(at, { kind: 'partition', groups: [what === 'cluster' ? deployment.running : [host]] });
   deployment.add(at + lasts, { kind: 'heal' });
   if (what === 'cluster') deployment.end(at + lasts, host, 'leave');
 }

@@ -6,7 +6,7 @@ import type { Timed } from '../faults/action.ts';
 import type { FuzzCase } from './case.ts';
 import { Deployment } from './deployment.ts';
 import { expand, faults, type ValueOf } from './fault.ts';
-import { conditions, cutOff, MAX_PODS, operate, operations, SETTLED } from './operations.ts';
+import { conditions, cutOff, disasters, MAX_PODS, operate, operations, SETTLED } from './operations.ts';
 
 /** In a mesh without relays, the addresses of so many members are the bootstrap addresses. */
 const FOUNDERS = 2;
@@ -27,7 +27,13 @@ const mishaps = fc.oneof(
   },
 );
 
-type Happening = ValueOf<typeof mishaps>;
+const drills = fc.oneof(
+  { weight: 6, arbitrary: disasters },
+  { weight: 2, arbitrary: cutOff },
+  { weight: 2, arbitrary: mishaps },
+);
+
+type Happening = ValueOf<typeof drills>;
 
 interface Planned {
   readonly gap: number;
@@ -41,28 +47,45 @@ function plans(happening: fc.Arbitrary<Happening>): fc.Arbitrary<readonly Planne
   return fc.array(fc.record({ gap, member: pick, pod: pick, happening }), { maxLength: 8, size: 'max' });
 }
 
+/** A few disasters, which mostly have the time to show their effect. */
+const drillPlans = fc.array(
+  fc.record({ gap: fc.constantFrom(3_000, 25_000, 25_000), member: pick, pod: pick, happening: drills }),
+  { minLength: 1, maxLength: 4, size: 'max' },
+);
+
 const membersFor = (pods: number): number => Math.max(FOUNDERS, Math.ceil(pods / MAX_PODS));
 
 /** Meshes as in docs/guides/sidecar.md, with about `least` to `most` pods: signed members with one to three pods behind one address. */
 export function sidecarCases(least: number, most: number): fc.Arbitrary<FuzzCase> {
+  const [fewest, all] = [membersFor(least), membersFor(most)];
+  return fc.oneof(
+    { weight: 2, arbitrary: meshes(fewest, all, false) },
+    { weight: 1, arbitrary: meshes(fewest, fewest, true) },
+    { weight: 1, arbitrary: meshes(Math.min(fewest + 1, all), all, true) },
+  );
+}
+
+/** @param isDrill whether disasters hit a mesh that is set up well, so that few excuses apply */
+function meshes(minLength: number, maxLength: number, isDrill: boolean): fc.Arbitrary<FuzzCase> {
+  const usual = { weight: isDrill ? 20 : 3, arbitrary: fc.constant(undefined) };
   const member = fc.record({
     starts: fc.array(fc.nat({ max: 5_000 }), { minLength: 1, maxLength: MAX_PODS }),
     stateAfter: fc.constantFrom(undefined, undefined, 0, 0, 3_500, 12_000),
     isOutbound: fc.boolean(),
     tolerance,
-    agent: fc.constantFrom(undefined, undefined, undefined, undefined, ...AGENT_KINDS),
-    siblings: fc.oneof({ weight: 3, arbitrary: fc.constant(undefined) }, { weight: 2, arbitrary: conditions }),
+    agent: fc.oneof(usual, usual, { weight: 3, arbitrary: fc.constantFrom(...AGENT_KINDS) }),
+    siblings: fc.oneof(usual, { weight: 2, arbitrary: conditions }),
   });
   const drawn = fc.record({
     seed: fc.nat({ max: 1_000_000 }),
     latency: fc.constantFrom(...LATENCY_MODELS.map(({ name }) => name)),
     // A replica is never a relay, so outbound members need single agents.
-    relays: fc.constantFrom(0, 0, 0, 1, 2),
-    members: fc.array(member, { minLength: membersFor(least), maxLength: membersFor(most), size: 'max' }),
+    relays: isDrill && maxLength === FOUNDERS ? fc.constant(0) : fc.constantFrom(0, 0, 0, 1, 2),
+    members: fc.array(member, { minLength, maxLength, size: 'max' }),
     // A further bootstrap address at which no cluster runs.
     hasLostFounder: fc.constantFrom(false, false, false, true),
     begin: fc.constantFrom(8_000, 22_000, SETTLED, SETTLED),
-    plan: fc.oneof(plans(operations), plans(mishaps)),
+    plan: isDrill ? drillPlans : fc.oneof(plans(operations), plans(mishaps)),
   });
   return drawn.map(({ seed, latency, relays, members, hasLostFounder, begin, plan }): FuzzCase => {
     const deployments = members.map(({ starts, stateAfter, isOutbound, agent, siblings, ...sidecar }, index) => {

@@ -1,4 +1,6 @@
 import type { CaseRange } from '../../sim/fuzz/arbitraries.ts';
+import { LastKnown } from '../../src/fleet/last-known.ts';
+import { UrlChecks } from '../../src/fleet/url-checks.ts';
 import type { Topic } from '../../src/gossip/contract/precedence-rules.ts';
 import { GossipCore } from '../../src/gossip/core.ts';
 import { FailureDetector } from '../../src/gossip/detection/failure-detector.ts';
@@ -147,7 +149,88 @@ export const SIDECARS: readonly Sabotage[] = [
           },
       ),
   },
+  {
+    name: 'callers-never-expire',
+    what: 'a pod remembers its callers for good, so the quick drop is lost after a rollout',
+    expected: 'quick drop',
+    among,
+    apply: keepsCallers,
+  },
+  {
+    name: 'dead-return',
+    what: 'a cluster whose death was confirmed returns as last known once all peers are down',
+    expected: 'service ends',
+    among,
+    apply: () =>
+      replaced(
+        LastKnown.prototype,
+        'review',
+        (review) =>
+          function (this: LastKnown, members) {
+            const kept = review.call(this, members);
+            const peers = members.filter(({ isLocal }) => !isLocal);
+            const isCutOff = kept.size > 0 && peers.every(({ state }) => state === 'DEAD');
+            return isCutOff ? new Set(peers.map(({ id }) => id)) : kept;
+          },
+      ),
+  },
+  {
+    name: 'lost-site-leads',
+    what: 'a remembered service keeps its place, although its URL does not respond',
+    expected: 'order',
+    among,
+    apply: () => replaced(UrlChecks.prototype, 'run', () => () => undefined),
+  },
+  {
+    name: 'remembered-go-last',
+    what: 'a remembered service goes last, although its URL responds',
+    expected: 'order',
+    among,
+    apply: () => replaced(UrlChecks.prototype, 'responds', () => () => false),
+  },
+  {
+    name: 'copy-gossips-on',
+    what: 'a copy keeps its lost original alive',
+    expected: 'service ends',
+    among,
+    apply: () =>
+      replaced(
+        GossipCore.prototype,
+        'handle',
+        (handle) =>
+          function (this: GossipCore, input, now) {
+            const isChange = input.kind === 'followingChanged';
+            return handle.call(this, isChange ? { kind: input.kind, isFollowing: input.isFollowing } : input, now);
+          },
+      ),
+  },
 ];
+
+/** Each query of DNS renews all callers that a pod has ever had. */
+function keepsCallers(): () => void {
+  const renewals = new WeakMap<Siblings, Map<string | undefined, () => void>>();
+  return both(
+    replaced(
+      Siblings.prototype,
+      'noteCaller',
+      (noteCaller) =>
+        function (this: Siblings, request) {
+          const renew = (): void => noteCaller.call(this, request);
+          renewals.set(this, new Map(renewals.get(this)).set(request.address, renew));
+          renew();
+        },
+    ),
+    replaced(
+      Siblings.prototype,
+      'resolve',
+      (resolve) =>
+        function (this: Siblings, done) {
+          for (const renew of renewals.get(this)?.values() ?? []) renew();
+          resolve.call(this, done);
+        },
+    ),
+  );
+}
 
 /** The first step of a core runs its joiner and then reviews its list, which shows that the two belong together. */
 function waitsForEveryAddress(): () => void {

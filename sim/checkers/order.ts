@@ -1,0 +1,119 @@
+import { type NodeId, nodeId } from '../../src/base/brands.ts';
+import type { Host, NodeProcess } from '../engine/host.ts';
+import type { World } from '../engine/world.ts';
+import { type CheckerFactory, Violation } from './checker.ts';
+import { detectionTime, History, isSteady, timeOf } from './history.ts';
+
+/** Cycles in which the survivor of two sites puts the other one last, and for which it may lead in a new pod. */
+const ALONE_WITHIN = 12;
+const NEW_POD_WITHIN = 6;
+/** Cycles in which an outbound member that is cut off finds the others dead. */
+const OUTBOUND_WITHIN = 35;
+/** The time in which the order follows up to four URLs: two requests, and a pause before each, ms. */
+const FOLLOWS_WITHIN = 10_000;
+const OPEN_REQUESTS = 4;
+
+/** When each was last true for a process. */
+interface Times {
+  /** Its site could exchange gossip with another member. */
+  inTouch: number;
+  /** It had no other member in its list. */
+  empty: number;
+  /** A request to the URL would have got a response, or would have failed. */
+  readonly responded: Map<string, number>;
+  readonly failed: Map<string, number>;
+}
+
+/**
+ * A lost service that is still listed stands behind all that respond. One that responds keeps the place that `prefer`
+ * gives it, before the reader's own, whatever happens to gossip.
+ */
+export const order: CheckerFactory = (world) => {
+  const history = new History(world);
+  const timesOf = new WeakMap<NodeProcess, Times>();
+
+  function sample(observer: Host, life: NodeProcess): Times {
+    const times = timesOf.get(life) ?? {
+      inTouch: Number.NEGATIVE_INFINITY,
+      empty: world.now,
+      responded: new Map(),
+      failed: new Map(),
+    };
+    timesOf.set(life, times);
+    if (isInTouch(world, observer)) times.inTouch = world.now;
+    for (const url of world.ingress.urls)
+      times[world.ingress.outcome(observer, url) === 'response' ? 'responded' : 'failed'].set(url, world.now);
+    return times;
+  }
+
+  /** Whether the observer has had the time to miss a member in gossip, and to request its URL. */
+  function isLost(observer: Host, id: NodeId, { inTouch, empty }: Times, follows: number): boolean {
+    const age = world.now - Math.max(observer.since, empty);
+    const isPair = [...world.hosts.values()].every((host) => host.id === id || host.id === observer.id);
+    const isRelayed = [observer, ...world.hostsOf(id)].some(({ role }) => role === 'outbound');
+    const usual = (isRelayed ? timeOf(world, OUTBOUND_WITHIN) : detectionTime(world)) + (isPair ? 0 : follows);
+    if (history.soundFor < usual) return false;
+    const isQuick = isPair && !isRelayed;
+    // The last contact may have come up to a cycle after it was sampled.
+    const alone = isQuick ? timeOf(world, ALONE_WITHIN + 1) : usual;
+    if (world.now - inTouch >= alone && age >= alone) return true;
+    if (history.absentFor(id) < usual || history.undisturbedFor < usual) return false;
+    if (isQuick) return age >= timeOf(world, NEW_POD_WITHIN);
+    return age >= usual && isSteady(world, observer, usual);
+  }
+
+  function sampleAll(): void {
+    for (const host of world.live()) if (host.life?.reader !== undefined) sample(host, host.life);
+  }
+
+  world.listenNetwork(sampleAll);
+  world.listenServers(sampleAll);
+  return {
+    invariant: 'order',
+    demands: 0,
+    onStep(step) {
+      history.stepped(step);
+      if (step.input.kind === 'start' && step.life.reader !== undefined) sampleAll();
+    },
+    onCycle() {
+      history.look();
+      for (const observer of world.live()) {
+        const { life, name } = observer;
+        if (life?.reader === undefined) continue;
+        const times = sample(observer, life);
+        const services = [...(life.reader.services ?? [])].filter(([, url]) => world.ingress.urls.includes(url));
+        if (services.every(([id]) => id === observer.id)) times.empty = world.now;
+        const follows = FOLLOWS_WITHIN * Math.ceil(services.length / OPEN_REQUESTS);
+        const isLongAgo = (at = Number.NEGATIVE_INFINITY): boolean => world.now - at > follows;
+        /** An earlier entry that no working service may follow. */
+        let ahead: string | undefined;
+        for (const [id, url] of services) {
+          const isOwn = id === observer.id;
+          const responds = isLongAgo(times.failed.get(url)) && isLongAgo(observer.since);
+          // A copy lists the URL of its original as its own.
+          const works = responds || (isOwn && observer.sidecar?.site === undefined && observer.serves);
+          if (works && ahead !== undefined) throw new Violation('order', world.now, name, id, `it is behind ${ahead}`);
+          if (isOwn) ahead = 'the standby, although its URL responds';
+          else if (isLongAgo(times.responded.get(url)) && isLost(observer, nodeId(id), times, follows)) {
+            ahead = `${id}, which is lost`;
+            this.demands += 1;
+          } else if (works && isLongAgo(times.inTouch)) this.demands += 1;
+        }
+      }
+    },
+  };
+};
+
+/** Whether packets pass, in either direction, between another member and the observer or a sibling that it hears. */
+function isInTouch(world: World, observer: Host): boolean {
+  const { network } = world;
+  const reached = new Set([observer]);
+  for (const { name } of reached) {
+    for (const other of world.live()) {
+      if (!network.reaches(name, other.name) && !network.reaches(other.name, name)) continue;
+      if (other.id !== observer.id) return true;
+      reached.add(other);
+    }
+  }
+  return false;
+}
