@@ -3,19 +3,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, type TestContext, test } from 'vitest';
 import { linesOf } from '../../sim/replay/cli.ts';
 import { replay } from '../../sim/replay/replay.ts';
-import { callSibling } from '../../src/node/siblings/protocol.ts';
-import type { MeshTls } from '../../src/node/tls/mesh-tls.ts';
-import { SETTLE_MS } from '../../src/pod/siblings.ts';
 import type { AgentProcess } from '../helpers/agent-process.ts';
 import { Balancer } from '../helpers/balancer.ts';
 import { makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { measured } from '../helpers/measured.ts';
-import { openMeshTls } from '../helpers/mesh-tls.ts';
 import { appIn, SETTLED_MS } from '../helpers/replicas.ts';
 import { labOf } from './lab/lab.ts';
 import { GOSSIP_PORT } from './lab/network.ts';
-import { Site, type SitePod } from './lab/site.ts';
+import { Site, stopPods, untilLogged } from './lab/site.ts';
 
 const [ORIGINAL, COPY] = ['https://original.example.com', 'https://copy.example.com'];
 
@@ -37,33 +33,11 @@ async function until(agent: AgentProcess, wanted: string): Promise<number> {
   });
 }
 
-async function untilLogged(pods: readonly SitePod[], code: string): Promise<void> {
-  const read = () => pods.every(({ agent }) => agent.logged(code).length > 0);
-  await eventually({ what: code, deadlineMs: SETTLED_MS, read, until: Boolean });
-}
-
-/** Asks the pods as `muster doctor` does, so that they do not remember the caller as a sibling. */
-async function untilSettled({ hosts }: Site, tls: MeshTls): Promise<void> {
-  for (const { management: host } of hosts) {
-    await eventually({
-      what: `the pod at ${host} is settled`,
-      deadlineMs: SETTLE_MS + SETTLED_MS,
-      read: async () => callSibling({ host, port: GOSSIP_PORT }, { ask: 'service' }, { tls }),
-      until: (response) => response.ok && response.value.isSettled,
-    });
-  }
-}
-
 /** All lists that a reader gets in this time. */
 async function listsDuring(agent: AgentProcess, ms: number): Promise<readonly string[]> {
   const seen = new Set<string>();
   for (const end = Date.now() + ms; Date.now() < end; await delay(100)) seen.add(await servicesAt(agent));
   return [...seen];
-}
-
-async function stop(pods: readonly SitePod[], signal: NodeJS.Signals): Promise<void> {
-  for (const { agent } of pods) agent.kill(signal);
-  await Promise.all(pods.map(async ({ agent }) => agent.exited));
 }
 
 /** A mesh of two: a reader, and a site with two settled pods. */
@@ -97,9 +71,7 @@ async function settledMesh(context: TestContext, role: string) {
   routeTo(first);
   const pods = await start(first, ORIGINAL);
   await until(reader, ORIGINAL);
-  const tls = await openMeshTls({ id: 'app', mesh: lab.agents.mesh, credentials: key, ca: issuer });
-  context.onTestFinished(() => tls.close());
-  await untilSettled(first, tls);
+  await first.untilSettled(key);
   const version = async () => appIn(await reader.memberlist())?.version;
   return { reader, pods, nextKey, first, second, start, routeTo, version };
 }
@@ -125,7 +97,7 @@ test.concurrent.for(['reachable', 'outbound'])(
     failing.status = 200;
     measured(`${role} siblings: back in /services`, await until(reader, ORIGINAL));
 
-    await stop(pods, 'SIGTERM');
+    await stopPods(pods, 'SIGTERM');
     measured(`${role} siblings: scaled to zero`, await until(reader, ''));
     // A question would have ended `READY` too, only later.
     expect(pods.some(({ recording }) => readFileSync(recording, 'utf8').includes('"withdraw"'))).toBe(true);
@@ -133,7 +105,7 @@ test.concurrent.for(['reachable', 'outbound'])(
   },
 );
 
-test.concurrent('siblings: a copy with equal pod addresses hides no failure, and takes over after a loss', async (context) => {
+test.concurrent('siblings: a copy with equal pod addresses hides no failure, and takes over with the address', async (context) => {
   const { reader, pods, second, start, routeTo } = await settledMesh(context, 'reachable');
   const lists = listsDuring(reader, 15_000);
   const copies = await start(second, COPY);
@@ -152,7 +124,7 @@ test.concurrent('siblings: a copy with equal pod addresses hides no failure, and
   await until(reader, '');
   expect(await listsDuring(reader, 10_000)).toEqual(['']);
 
-  await stop(pods, 'SIGKILL');
+  await stopPods(pods, 'SIGKILL');
   routeTo(second);
   await until(reader, COPY);
   await untilLogged(copies, 'REPLICA_IS_NO_COPY');
@@ -161,7 +133,7 @@ test.concurrent('siblings: a copy with equal pod addresses hides no failure, and
 
 test.concurrent('siblings: after an orderly stop, failing pods are listed neither by the reader nor by themselves', async (context) => {
   const { reader, pods, first, start } = await settledMesh(context, 'reachable');
-  await stop(pods, 'SIGTERM');
+  await stopPods(pods, 'SIGTERM');
   await until(reader, '');
   const atReader = listsDuring(reader, 20_000);
   const atPods = (await start(first, ORIGINAL, 503)).map(async ({ agent }) => listsDuring(agent, 12_000));

@@ -3,10 +3,16 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import type { AgentProcess } from '../../helpers/agent-process.ts';
+import { callSibling } from '../../../src/node/siblings/protocol.ts';
+import { SETTLE_MS } from '../../../src/pod/siblings.ts';
+import { AgentProcess } from '../../helpers/agent-process.ts';
 import type { Issued } from '../../helpers/certificates.ts';
+import { eventually } from '../../helpers/eventually.ts';
+import { openMeshTls } from '../../helpers/mesh-tls.ts';
+import type { ProgramOptions } from '../../helpers/program.ts';
+import { SETTLED_MS } from '../../helpers/replicas.ts';
 import { ip } from './command.ts';
-import type { Lab } from './lab.ts';
+import { HTTP_PORT, type Lab } from './lab.ts';
 import { GOSSIP_PORT, type Host } from './network.ts';
 
 export interface SitePod {
@@ -14,30 +20,34 @@ export interface SitePod {
   readonly recording: string;
   /** With what its server responds. */
   status: number;
+  /** How long its server takes for each of the next checks. Later ones take no time. */
+  readonly delaysMs: number[];
   useKey(key: Issued): void;
 }
 
-/** A cluster of two pods of the member `app`. They have a network of their own, with the same IPv6 addresses in every site. */
+/** A cluster of two pods of one member. They have a network of their own, with the same IPv6 addresses in every site. */
 export class Site {
   readonly hosts: readonly [Host, Host];
   readonly #lab: Lab;
+  readonly #id: string;
+  readonly #program: ProgramOptions;
 
-  constructor(lab: Lab, hosts: readonly [Host, Host]) {
+  constructor(lab: Lab, hosts: readonly [Host, Host], id = 'app', program: ProgramOptions = {}) {
     this.#lab = lab;
     this.hosts = hosts;
+    this.#id = id;
+    this.#program = program;
     ip([`link add name pods netns ${hosts[0].namespace} type veth peer name pods netns ${hosts[1].namespace}`]);
     for (const [index, { namespace }] of hosts.entries())
       ip([`address add fd09::${index + 1}/64 dev pods nodad`, 'link set pods up'], namespace);
   }
 
-  async startBoth(key: Issued, flags: readonly string[], status: number): Promise<readonly [SitePod, SitePod]> {
-    return Promise.all([
-      this.#start(this.hosts[0], key, flags, status),
-      this.#start(this.hosts[1], key, flags, status),
-    ]);
+  async startBoth(key: Issued, flags: readonly string[], status: number): Promise<[SitePod, SitePod]> {
+    return Promise.all([this.start(this.hosts[0], key, flags, status), this.start(this.hosts[1], key, flags, status)]);
   }
 
-  async #start(host: Host, key: Issued, flags: readonly string[], status: number): Promise<SitePod> {
+  /** Starts a pod with an empty disk. */
+  async start(host: Host, key: Issued, flags: readonly string[], status: number): Promise<SitePod> {
     const { agents, network } = this.#lab;
     const folder = await agents.directory();
     const [own, ca, hosts, recording] = [
@@ -46,23 +56,59 @@ export class Site {
       join(folder, 'hosts'),
       join(folder, 'recording'),
     ];
-    const pod = { recording, status, useKey: (next: Issued) => writeFileSync(own, `${next.cert}\n${next.key}`) };
+    const useKey = (next: Issued): void => writeFileSync(own, `${next.cert}\n${next.key}`);
+    const pod: Omit<SitePod, 'agent'> = { recording, status, delaysMs: [], useKey };
     pod.useKey(key);
     writeFileSync(ca, (await agents.ca).cert);
     writeFileSync(hosts, 'fd09::1 pods\nfd09::2 pods\n');
-    const server = createServer((_, response) => response.writeHead(pod.status).end()).unref();
+    const server = createServer((_, response) => {
+      setTimeout(() => response.writeHead(pod.status).end(), pod.delaysMs.shift() ?? 0).unref();
+    }).unref();
     await once(server.listen(0, network.observer), 'listening');
-    const agent = await this.#lab.startUnwatched(
-      { ...host, name: 'app' },
+    const agent = new AgentProcess(
+      this.#id,
       [
+        [`--mesh=${agents.mesh}`, `--http-bind=${host.management}:${HTTP_PORT}`, '--http-insecure'],
         ['--replicated', '--siblings=pods', `--gossip-bind=[::]:${GOSSIP_PORT}`, `--record=${recording}`],
         [`--gossip-tls-cert=${own}`, `--gossip-tls-key=${own}`, `--gossip-tls-ca=${ca}`],
         [`--service-check-url=http://${network.observer}:${(server.address() as AddressInfo).port}/`, ...flags],
       ].flat(),
-      // `ip netns exec` gives each command a mount namespace of its own.
-      ['sh', '-ec', 'mount --bind "$0" /etc/hosts; RESOLV_MULTI=on exec "$@"', hosts],
+      {
+        ...this.#program,
+        env: { MUSTER_HTTP_RATE: '1000000', RESOLV_MULTI: 'on', ...this.#program.env },
+        // `ip netns exec` gives each command a mount namespace of its own.
+        inside: [...host.inside, 'sh', '-ec', 'mount --bind "$0" /etc/hosts; exec "$@"', hosts],
+      },
     );
     void agent.exited.then(() => server.close());
-    return Object.assign(pod, { agent });
+    return Object.assign(pod, { agent: await agents.add(agent).ready() });
   }
+
+  /** Asks the pods as `muster doctor` does, so that they do not remember the caller as a sibling. */
+  async untilSettled(key: Issued): Promise<void> {
+    const { mesh, ca } = this.#lab.agents;
+    const tls = await openMeshTls({ id: this.#id, mesh, credentials: key, ca: await ca });
+    try {
+      for (const { management: host } of this.hosts) {
+        await eventually({
+          what: `the pod at ${host} is settled`,
+          deadlineMs: SETTLE_MS + SETTLED_MS,
+          read: async () => callSibling({ host, port: GOSSIP_PORT }, { ask: 'service' }, { tls }),
+          until: (response) => response.ok && response.value.isSettled,
+        });
+      }
+    } finally {
+      tls.close();
+    }
+  }
+}
+
+export async function untilLogged(pods: readonly SitePod[], code: string): Promise<void> {
+  const read = () => pods.every(({ agent }) => agent.logged(code).length > 0);
+  await eventually({ what: code, deadlineMs: SETTLED_MS, read, until: Boolean });
+}
+
+export async function stopPods(pods: readonly SitePod[], signal: NodeJS.Signals): Promise<void> {
+  for (const { agent } of pods) agent.kill(signal);
+  await Promise.all(pods.map(async ({ agent }) => agent.exited));
 }

@@ -1,0 +1,77 @@
+/** What readers see in the mesh of two-sites.ts. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect } from 'vitest';
+import { SERVICES_PATH } from '../../../src/fleet/paths.ts';
+import { MEMBERLIST, type MemberJson } from '../../helpers/agent-process.ts';
+import { eventually } from '../../helpers/eventually.ts';
+import { HANG_MS } from '../../helpers/patience.ts';
+import { runMuster } from '../../helpers/program.ts';
+import type { SitePod } from './site.ts';
+
+export const BOTH_HEALTHY = 'primary, standby';
+export const FAILED_OVER = 'standby, primary (remembered, fails)';
+/** Longer than a question about the service, and than several checks of a URL. */
+export const WATCH_MS = 15_000;
+/** An overloaded node takes eight times as long for a verdict. */
+const VERDICT_MS = 8 * HANG_MS;
+
+/** What a reader that prefers the primary gets, such as `standby, primary (remembered, fails)`. */
+async function listAt({ agent }: SitePod): Promise<string> {
+  const response = await agent.get(`${SERVICES_PATH}?prefer=role=primary`);
+  const entries = (await response.json()) as { id: string; lastKnown?: boolean; responds?: boolean }[];
+  if (!response.ok) return `status ${response.status}`;
+  const shown = entries.map(({ id, lastKnown, responds }) => {
+    const notes = lastKnown === true ? ['remembered'] : [];
+    if (responds !== undefined) notes.push(responds ? 'responds' : 'fails');
+    return notes.length === 0 ? id : `${id} (${notes.join(', ')})`;
+  });
+  return shown.join(', ');
+}
+
+/** @returns how long it took until all pods had the list, in milliseconds */
+export async function untilListed(pods: readonly SitePod[], wanted: string): Promise<number> {
+  return eventually({
+    what: `all pods list "${wanted}"`,
+    deadlineMs: VERDICT_MS,
+    read: async () => Promise.all(pods.map(listAt)),
+    until: (lists) => lists.every((list) => list === wanted),
+  });
+}
+
+/** All orders, without the notes of {@link listAt}, that readers get until some work has ended. */
+export async function ordersDuring(pods: readonly SitePod[], work: Promise<unknown>): Promise<readonly string[]> {
+  const seen = new Set<string>();
+  const ended = work.then(() => true);
+  do {
+    for (const pod of pods) seen.add((await listAt(pod)).replaceAll(/ \(.*?\)/g, ''));
+  } while (!(await Promise.race([ended, delay(200, false)])));
+  return [...seen];
+}
+
+export async function untilPrimary(
+  pods: readonly SitePod[],
+  what: string,
+  holds: (member: MemberJson) => boolean,
+): Promise<number> {
+  const isShown = (members: readonly MemberJson[]) => members.some((one) => one.id === 'primary' && holds(one));
+  return Math.max(...(await Promise.all(pods.map(async ({ agent }) => agent.waitFor(isShown, VERDICT_MS, what)))));
+}
+
+export const untilDead = async (pods: readonly SitePod[]) =>
+  untilPrimary(pods, 'is dead', ({ peerState }) => peerState === 'DEAD');
+
+/** The page and `muster services` give this status for the primary, and the page says once that it is alone. */
+export async function expectShown({ agent }: SitePod, status: string): Promise<void> {
+  const page = async () => (await agent.get(MEMBERLIST, { accept: 'text/html' })).text();
+  await eventually({
+    what: 'the notice',
+    deadlineMs: VERDICT_MS,
+    read: page,
+    until: (text) => text.includes('is isolated'),
+  });
+  const text = await page();
+  expect(text).toContain(status);
+  expect(text.match(/node is isolated|node is alone|No other cluster responds|only just started/g)).toHaveLength(1);
+  const { stdout } = await runMuster(['services'], { env: { MUSTER_HTTP: `http://${agent.http}` } });
+  expect(stdout).toMatch(new RegExp(`^primary .* ${status}$`, 'm'));
+}
