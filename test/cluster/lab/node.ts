@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -15,6 +15,15 @@ export function addToDns(name: string, address: string): void {
   const other = known.find((line) => line.endsWith(` ${name}`) && line !== `${address} ${name}`);
   if (other !== undefined) throw new Error(`another test has this name already: ${other}`);
   appendFileSync(file, `${address} ${name}\n`);
+}
+
+/** Points a name at another address of the same length. Writing in place keeps the lines that other tests append. */
+export function changeDns(name: string, address: string): void {
+  const file = join(LAB, 'hosts');
+  const before = readFileSync(file, 'utf8');
+  const after = before.replaceAll(/^.+$/gm, (line) => (line.endsWith(` ${name}`) ? `${address} ${name}` : line));
+  if (after.length !== before.length) throw new Error(`${address} is not as long as the address of ${name}`);
+  writeFileSync(file, after, { flag: 'r+' });
 }
 
 /** A one-node cluster. global-setup.ts starts `eu` and `us`. */
