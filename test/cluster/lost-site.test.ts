@@ -37,8 +37,9 @@ async function read(path: string): Promise<readonly unknown[]> {
   );
 }
 
+const lists = async () => z.array(z.array(ENTRY)).parse(await read(`${SERVICES_PATH}?prefer=role=primary`));
+
 async function standbyLists(expected: readonly object[]): Promise<void> {
-  const lists = async () => z.array(z.array(ENTRY)).parse(await read(`${SERVICES_PATH}?prefer=role=primary`));
   await expect.poll(lists, POLLING).toEqual([expected, expected]);
 }
 

@@ -32,8 +32,8 @@ test.for(BUILDS)('gossip cut: a primary of %s leads while its URL responds', asy
   await untilListed([...primary.pods, ...standby.pods], BOTH_HEALTHY);
 });
 
-test('--no-check-last-known: the agent sends no request, and a failing primary stays first', async (context) => {
-  const { primary, standby, cutGossip } = await twoSites(context, 'today', ['--no-check-last-known']);
+test('--check-last-known=false: the agent sends no request, and a failing primary stays first', async (context) => {
+  const { primary, standby, cutGossip } = await twoSites(context, 'today', ['--check-last-known=false']);
   primary.ingress.status = 503;
   cutGossip();
   await untilDead(standby.pods);
