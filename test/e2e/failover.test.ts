@@ -117,6 +117,16 @@ async function refreshUntil(event: string, site: string, isOver = () => true): P
   return errors;
 }
 
+/** Cuts a site off from the proxy. @returns the errors until haproxy's check has noticed that */
+async function lose({ host, agent }: Site): Promise<readonly string[]> {
+  const from = log.length;
+  lab.network.cut([host], [eu.host]);
+  // A retry can reach the standby earlier, but the next request then tries the lost site again.
+  return refreshUntil(`loss of ${agent.id}`, 'eu', () =>
+    log.includes(`listed/shop.${agent.id}.example.com is DOWN`, from),
+  );
+}
+
 beforeAll(async () => {
   lab = new Lab(3);
   [folder, tokens] = [await lab.agents.directory(), await lab.agents.directory()];
@@ -148,8 +158,7 @@ step('failover: a client that knows only the issuer signs in at the primary', as
 });
 
 step("failover: after the site's loss, the primary's refresh token and a new sign-in work at the standby", async () => {
-  lab.network.cut([ap.host], [eu.host]);
-  expect((await refreshUntil('lost site', 'eu')).length).toBeLessThanOrEqual(1);
+  expect((await lose(ap)).length).toBeLessThanOrEqual(1);
   expect(await issuer.signIn()).toMatchObject({ site: 'eu' });
   expect(await refreshUntil('lost site goes last', 'eu', () => listed() === 'eu,ap')).toEqual([]);
 });
@@ -197,8 +206,7 @@ step('failover: without its agent the proxy keeps the list, and still leaves a l
   log = '';
   eu.agent.kill('SIGKILL');
   expect(await refreshUntil('no agent', 'us', () => log.split('keeps its list').length > 3)).toEqual([]);
-  lab.network.cut([us.host], [eu.host]);
-  expect((await refreshUntil('lost site without an agent', 'eu')).length).toBeLessThanOrEqual(1);
+  expect((await lose(us)).length).toBeLessThanOrEqual(1);
 });
 
 step("failover: the proxy refuses another proxy's check", async () => {
