@@ -134,18 +134,18 @@ tests:
           - exp_labels: { severity: info, job: muster, member: edge }
             exp_annotations:
               summary: The agent of edge can not check its API server
-              description: "`muster describe edge` says more. The agent needs --api-token-file, or an address in --api-endpoint or --api-check-url."
+              description: "`muster describe edge` says more. The agent needs an address in MUSTER_API_ENDPOINT or MUSTER_API_CHECK_URL, and perhaps MUSTER_API_TOKEN_FILE. In a sidecar, which has them, check that the API server accepts its token."
       - alertname: ClusterAgentDown
         eval_time: 19m
         exp_alerts:
           - exp_labels: { severity: critical, job: muster, member: eu }
             exp_annotations:
               summary: eu is down, or its agent is
-              description: Its agent answers no other cluster, or it is outbound and its relays are down. `muster forget eu` ends the alert for a cluster that is gone for good.
+              description: Its agent answers no other cluster, or it is outbound and its relays are down. If it is gone for good, run `muster remove eu --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
           - exp_labels: { severity: warning, job: muster, member: us }
             exp_annotations:
               summary: The agent of us was shut down and has not come back
-              description: "`muster forget us` ends the alert for a cluster that is gone for good."
+              description: If it is gone for good, run `muster remove us --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
       - alertname: MusterHandshakesFail
         eval_time: 20m
         exp_alerts:
@@ -159,29 +159,29 @@ tests:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
               summary: The certificate of a expires in 23h 40m 0s
-              description: Run `muster renew` if `muster invite` has issued it. Otherwise replace the files; the node notices by itself.
+              description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
           - exp_labels: { severity: warning, job: muster, instance: b }
             exp_annotations:
               summary: The certificate of b has expired
-              description: Run `muster renew` if `muster invite` has issued it. Otherwise replace the files; the node notices by itself.
+              description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
       - alertname: MusterGossipCertificateExpires
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
               summary: The certificate with which a takes part in the mesh, or its CA, has to be replaced soon
-              description: /readyz says which and until when. Run `muster renew`, or replace the files; the node notices by itself.
+              description: At this agent, `muster info` says which and until when. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, replace the files or their Secret.
           - exp_labels: { severity: critical, job: muster, instance: a }
             exp_annotations:
               summary: The certificate with which a takes part in the mesh expires in 23h 40m 0s
-              description: All other nodes refuse it afterwards. Run `muster renew`, or replace the files; the node notices by itself.
+              description: All other nodes refuse it afterwards. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, replace the files or their Secret.
       - alertname: ClusterCertificateExpires
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, member: eu }
             exp_annotations:
               summary: The certificate with which eu takes part in the mesh expires in 23h 40m 0s
-              description: All other nodes refuse it afterwards. Run `muster renew`, or look why your own CA does not renew its certificate.
+              description: All other nodes refuse it afterwards. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, check why it does not renew.
       - alertname: MusterMembersSuspected
         eval_time: 20m
         exp_alerts:
@@ -378,3 +378,101 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 14m
         exp_samples: [{ labels: '{alertname="MusterAgentRestarts",instance="a"}', value: 1 }]
+
+  # From 10m on, the servers fail for 25 s in every 35, and are out for 15 s of them. The scrapes of a and b never see that together.
+  - name: a flapping server raises an alert that is pending within two minutes, and a maintenance ends it
+    interval: 15s
+    input_series:
+      - { series: 'muster_cluster_service_passing{job="muster",instance="a",member="us"}', values: 1x40 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 }
+      - { series: 'muster_cluster_service_passing{job="muster",instance="b",member="us"}', values: 1x40 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 }
+      - { series: 'muster_cluster_service_passing{job="muster",instance="a",member="eu"}', values: 1x40 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 stale }
+      - { series: 'muster_cluster_service_maintenance{job="muster",instance="a",member="eu"}', values: _x84 1x10 }
+      - { series: 'muster_cluster_auth_ready{job="muster",instance="a",member="us"}', values: 1x40 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 }
+      - { series: 'muster_cluster_api_ready{job="muster",instance="a",member="ap"}', values: 1x40 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 }
+      - { series: 'muster_cluster_auth_ready{job="muster",instance="a",member="ap"}', values: 1x40 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 1 0 1 0 1 0 1 }
+    promql_expr_test:
+      - expr: count by (member) (ALERTS{alertname="ClusterServiceFlaps",alertstate="pending"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{member="us"}', value: 1 }
+          - { labels: '{member="eu"}', value: 1 }
+      - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+        exp_samples:
+          - { labels: '{alertname="ClusterServiceFlaps",member="us"}', value: 1 }
+          - { labels: '{alertname="ClusterSignInFlaps",member="us"}', value: 1 }
+          - { labels: '{alertname="ClusterApiFlaps",member="ap"}', value: 1 }
+
+  - name: neither rollouts nor one long outage count as flapping
+    interval: 15s
+    input_series:
+      - { series: 'muster_cluster_service_passing{job="muster",instance="a",member="slow-rollout"}', values: 1x20 0x10 1x90 }
+      - { series: 'muster_cluster_service_passing{job="muster",instance="a",member="rollback"}', values: 1x20 0x10 1x12 0x10 1x70 }
+      - { series: 'muster_cluster_service_passing{job="muster",instance="a",member="three-pods"}', values: 1x20 0x2 1x4 0x2 1x4 0x2 1x90 }
+      - { series: 'muster_cluster_service_passing{job="muster",instance="a",member="down"}', values: 1x20 0x100 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: [] }
+
+  # Each name has the time that is left and the lifetime.
+  - name: the limits of a certificate follow its lifetime, and are fixed for a long one
+    interval: 1m
+    input_series:
+      - { series: 'muster_http_certificate_expiry_timestamp_seconds{job="muster",instance="25h-of-72h"}', values: 90000x6 }
+      - { series: 'muster_http_certificate_lifetime_seconds{job="muster",instance="25h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_gossip_certificate_expiry_timestamp_seconds{job="muster",instance="25h-of-72h"}', values: 90000x6 }
+      - { series: 'muster_gossip_certificate_lifetime_seconds{job="muster",instance="25h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_peer_certificate_expiry_timestamp_seconds{job="muster",instance="a",member="25h-of-72h"}', values: 90000x6 }
+      - { series: 'muster_peer_certificate_lifetime_seconds{job="muster",instance="a",member="25h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_http_certificate_expiry_timestamp_seconds{job="muster",instance="23h-of-72h"}', values: 82800x6 }
+      - { series: 'muster_http_certificate_lifetime_seconds{job="muster",instance="23h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_gossip_certificate_expiry_timestamp_seconds{job="muster",instance="23h-of-72h"}', values: 82800x6 }
+      - { series: 'muster_gossip_certificate_lifetime_seconds{job="muster",instance="23h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_peer_certificate_expiry_timestamp_seconds{job="muster",instance="a",member="23h-of-72h"}', values: 82800x6 }
+      - { series: 'muster_peer_certificate_lifetime_seconds{job="muster",instance="a",member="23h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_http_certificate_expiry_timestamp_seconds{job="muster",instance="11h-of-72h"}', values: 39600x6 }
+      - { series: 'muster_http_certificate_lifetime_seconds{job="muster",instance="11h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_gossip_certificate_expiry_timestamp_seconds{job="muster",instance="11h-of-72h"}', values: 39600x6 }
+      - { series: 'muster_gossip_certificate_lifetime_seconds{job="muster",instance="11h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_peer_certificate_expiry_timestamp_seconds{job="muster",instance="a",member="11h-of-72h"}', values: 39600x6 }
+      - { series: 'muster_peer_certificate_lifetime_seconds{job="muster",instance="a",member="11h-of-72h"}', values: 259200x6 }
+      - { series: 'muster_http_certificate_expiry_timestamp_seconds{job="muster",instance="15d-of-825d"}', values: 1296000x6 }
+      - { series: 'muster_http_certificate_lifetime_seconds{job="muster",instance="15d-of-825d"}', values: 71280000x6 }
+      - { series: 'muster_gossip_certificate_expiry_timestamp_seconds{job="muster",instance="15d-of-825d"}', values: 1296000x6 }
+      - { series: 'muster_gossip_certificate_lifetime_seconds{job="muster",instance="15d-of-825d"}', values: 71280000x6 }
+      - { series: 'muster_peer_certificate_expiry_timestamp_seconds{job="muster",instance="a",member="15d-of-825d"}', values: 1296000x6 }
+      - { series: 'muster_peer_certificate_lifetime_seconds{job="muster",instance="a",member="15d-of-825d"}', values: 71280000x6 }
+      - { series: 'muster_http_certificate_expiry_timestamp_seconds{job="muster",instance="8d-of-825d"}', values: 691200x6 }
+      - { series: 'muster_http_certificate_lifetime_seconds{job="muster",instance="8d-of-825d"}', values: 71280000x6 }
+      - { series: 'muster_gossip_certificate_expiry_timestamp_seconds{job="muster",instance="8d-of-825d"}', values: 691200x6 }
+      - { series: 'muster_gossip_certificate_lifetime_seconds{job="muster",instance="8d-of-825d"}', values: 71280000x6 }
+      - { series: 'muster_peer_certificate_expiry_timestamp_seconds{job="muster",instance="a",member="8d-of-825d"}', values: 691200x6 }
+      - { series: 'muster_peer_certificate_lifetime_seconds{job="muster",instance="a",member="8d-of-825d"}', values: 71280000x6 }
+      - { series: 'muster_http_certificate_expiry_timestamp_seconds{job="muster",instance="6d-of-825d"}', values: 518400x6 }
+      - { series: 'muster_http_certificate_lifetime_seconds{job="muster",instance="6d-of-825d"}', values: 71280000x6 }
+      - { series: 'muster_gossip_certificate_expiry_timestamp_seconds{job="muster",instance="6d-of-825d"}', values: 518400x6 }
+      - { series: 'muster_gossip_certificate_lifetime_seconds{job="muster",instance="6d-of-825d"}', values: 71280000x6 }
+      - { series: 'muster_peer_certificate_expiry_timestamp_seconds{job="muster",instance="a",member="6d-of-825d"}', values: 518400x6 }
+      - { series: 'muster_peer_certificate_lifetime_seconds{job="muster",instance="a",member="6d-of-825d"}', values: 71280000x6 }
+      # An agent of 0.5.0 with a new certificate of 72 hours.
+      - { series: 'muster_gossip_certificate_expiry_timestamp_seconds{job="muster",instance="old"}', values: 259200x6 }
+      - { series: 'muster_gossip_certificate_renewal_due{job="muster",instance="old"}', values: 0x6 }
+      - { series: 'muster_peer_certificate_expiry_timestamp_seconds{job="muster",instance="old",member="25h-of-72h"}', values: 90000x6 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MusterCertificateExpires",alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{instance="23h-of-72h"}', value: 1 }
+          - { labels: '{instance="11h-of-72h"}', value: 1 }
+          - { labels: '{instance="6d-of-825d"}', value: 1 }
+      - expr: count by (instance) (ALERTS{alertname="MusterGossipCertificateExpires",alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{instance="11h-of-72h"}', value: 1 }
+          - { labels: '{instance="6d-of-825d"}', value: 1 }
+      - expr: count by (member) (ALERTS{alertname="ClusterCertificateExpires",alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{member="23h-of-72h"}', value: 1 }
+          - { labels: '{member="11h-of-72h"}', value: 1 }
+          - { labels: '{member="8d-of-825d"}', value: 1 }
+          - { labels: '{member="6d-of-825d"}', value: 1 }

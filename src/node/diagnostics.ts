@@ -1,11 +1,11 @@
 import type { NodeId, UnixMillis } from '../base/brands.ts';
-import { type ClusterObservations, shownService } from '../base/metadata.ts';
+import type { ClusterObservations } from '../base/metadata.ts';
 import type { EffectiveConfig } from '../config/effective.ts';
 import { given } from '../config/read.ts';
 import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../gossip/contract/view.ts';
 import type { GossipCore } from '../gossip/core.ts';
 import type { MemberFigures, NodeFigures } from '../observability/metrics.ts';
-import type { Validity } from '../security/certificate.ts';
+import { type Validity, validityOf } from '../security/certificate.ts';
 import { validMetadataOf } from '../wire/metadata.ts';
 import { relayFiguresOf } from './links/figures.ts';
 import type { MeshTls } from './tls/mesh-tls.ts';
@@ -30,7 +30,9 @@ export function figuresOf(
   const isTold = views.length <= config.metrics.members && !status.leaving;
   const each = isTold ? views.map((view) => memberFigures(view, certificateOf, tls?.refused.of(view, now))) : [];
   const { tombstoneCount: tombstones, ownVersion, lastContact } = core;
-  const certificate = tls && { expiresAt: tls.expiresAt, isRenewalDue: tls.isRenewalDue };
+  const own = tls && validityOf(tls.current.credentials.certificate);
+  const certificate = tls &&
+    own && { expiresAt: tls.expiresAt, lifetimeMs: own.to - own.from, isRenewalDue: tls.isRenewalDue };
   return {
     members,
     each,
@@ -43,27 +45,36 @@ export function figuresOf(
 }
 
 function memberFigures(
-  { id, state, left, metadata, isLocal }: MemberView,
+  { id, state, left, metadata, isLocal, unconfirmed }: MemberView,
   certificateOf: (id: NodeId) => Validity | undefined,
   refusal: string | undefined,
 ): MemberFigures {
   const published: ClusterObservations = validMetadataOf(metadata) ?? {};
   const { apiServer, authServer, kubernetesVersion, musterVersion } = published;
   const isUp = state !== 'DEAD';
-  const [isApiReady, isAuthReady, isServiceReady] = [apiServer, authServer, shownService(published)].map((health) =>
+  const isInMaintenance = published.serviceMaintenance !== undefined;
+  // As in the memberlist, a status that may come from a snapshot says nothing about the service.
+  const isServiceShown = isUp && unconfirmed !== true && !isInMaintenance;
+  const isChecked = published.serviceUrl !== undefined && published.lacksServiceCheck !== true;
+  const service = isServiceShown ? published.service : undefined;
+  const [isApiReady, isAuthReady, isServiceReady] = [apiServer, authServer, service].map((health) =>
     isUp && health !== undefined ? health.status === 'READY' : undefined,
   );
-  const certificateExpiry = !isUp || isLocal ? undefined : certificateOf(id)?.to;
+  const certificate = !isUp || isLocal ? undefined : certificateOf(id);
   return {
     id,
+    isLocal,
     isUp,
     hasLeft: left,
     isApiReady,
     isAuthReady,
     isServiceReady,
+    isServicePassing: isServiceShown && isChecked ? isServiceReady === true : isServiceReady,
+    isInMaintenance,
     kubernetesVersion,
     musterVersion,
-    certificateExpiry,
+    certificateExpiry: certificate?.to,
+    certificateLifetimeMs: certificate && certificate.to - certificate.from,
     refusesOverrides: isUp && published.overridesRefused === true,
     risksLockout: isUp && (published.restartProblem ?? refusal) !== undefined,
   };

@@ -6,6 +6,7 @@ import { createServerMetrics, declarerIn, type MetricsOptions } from './server-m
 /** A member in the metrics. */
 export interface MemberFigures {
   readonly id: string;
+  readonly isLocal?: boolean;
   /** Whether its agent is shown as alive, also while it is suspected. */
   readonly isUp: boolean;
   /** Whether it has left gracefully. */
@@ -16,6 +17,9 @@ export interface MemberFigures {
   readonly isAuthReady?: boolean | undefined;
   /** Whether its service is ready; undefined if it has none, or nobody knows. */
   readonly isServiceReady?: boolean | undefined;
+  /** Like `isServiceReady`, but also false while its check does not pass and no failure is published yet. */
+  readonly isServicePassing?: boolean | undefined;
+  readonly isInMaintenance?: boolean;
   /** Whether it is alive, but a restart would fail or one of its agents is refused. */
   readonly risksLockout?: boolean;
   /** Whether it is alive and has invalid overrides. */
@@ -24,6 +28,7 @@ export interface MemberFigures {
   readonly musterVersion?: string | undefined;
   /** When its certificate for gossip expires; undefined for dead members, this node, and those that it was never connected to. */
   readonly certificateExpiry: UnixMillis | undefined;
+  readonly certificateLifetimeMs?: number | undefined;
 }
 
 /** The values of a node that are read at each scrape, so that they are always current and cost nothing in between. */
@@ -43,6 +48,7 @@ export interface NodeFigures {
   readonly certificate?: {
     /** Of the node's own certificate, and of the CA that issued it. */
     readonly expiresAt: { readonly certificate: UnixMillis; readonly ca: UnixMillis };
+    readonly lifetimeMs: number;
     readonly isRenewalDue: boolean;
   };
 }
@@ -74,6 +80,7 @@ export function createMetrics(options: MetricsOptions) {
     ['member'],
   );
   const left = gauge('muster_member_left', 'For each member 1 if it has left gracefully, else 0.', ['member']);
+  const local = gauge('muster_member_local', '1 for the member that this agent belongs to.', ['member']);
   const apiReady = gauge(
     'muster_cluster_api_ready',
     "For each live member 1 if its cluster's API server is ready, else 0. No series if that is not known.",
@@ -89,6 +96,12 @@ export function createMetrics(options: MetricsOptions) {
     "For each live member 1 if its cluster's service is ready, else 0. No series if it has none, or that is not known.",
     ['member'],
   );
+  const servicePassing = gauge(
+    'muster_cluster_service_passing',
+    'For each live member with a checked service 1 if it is ready, else 0, also before a failure shows. No series in a maintenance.',
+    ['member'],
+  );
+  const maintenance = gauge('muster_cluster_service_maintenance', '1 for each member in maintenance.', ['member']);
   const lockoutRisk = gauge(
     'muster_member_lockout_risk',
     '1 for each live member whose restart would fail, or with an agent whose certificate is refused. No series for the others.',
@@ -125,6 +138,15 @@ export function createMetrics(options: MetricsOptions) {
   const peerExpiry = gauge(
     'muster_peer_certificate_expiry_timestamp_seconds',
     'For each other live member, when its certificate for gossip expires, in seconds since 1970.',
+    ['member'],
+  );
+  const lifetime = gauge(
+    'muster_gossip_certificate_lifetime_seconds',
+    "The time from the start to the end of this node's certificate for gossip; 0 without certificates.",
+  );
+  const peerLifetime = gauge(
+    'muster_peer_certificate_lifetime_seconds',
+    'For each other live member, the time from the start to the end of its certificate for gossip.',
     ['member'],
   );
   const renewalDue = gauge(
@@ -246,29 +268,29 @@ export function createMetrics(options: MetricsOptions) {
 
   function show(now: NodeFigures): void {
     for (const [state, count] of Object.entries(now.members)) members.set({ state }, count);
-    for (const byMember of [
-      up,
-      left,
-      apiReady,
-      authReady,
-      serviceReady,
-      lockoutRisk,
-      overridesRefused,
-      info,
-      peerExpiry,
-    ])
-      byMember.reset();
-    for (const { id, isUp, hasLeft, isApiReady, isAuthReady, certificateExpiry: expiry, ...others } of now.each) {
-      const { isServiceReady, risksLockout, refusesOverrides, kubernetesVersion = '', musterVersion = '' } = others;
+    // A member without a value has no series.
+    const showEach = (metric: typeof up, valueOf: (member: MemberFigures) => boolean | number | undefined): void => {
+      metric.reset();
+      for (const member of now.each) {
+        const value = valueOf(member);
+        if (value !== undefined) metric.set({ member: member.id }, Number(value));
+      }
+    };
+    showEach(up, (member) => member.isUp);
+    showEach(left, (member) => member.hasLeft);
+    showEach(local, (member) => member.isLocal === true || undefined);
+    showEach(apiReady, (member) => member.isApiReady);
+    showEach(authReady, (member) => member.isAuthReady);
+    showEach(serviceReady, (member) => member.isServiceReady);
+    showEach(servicePassing, (member) => member.isServicePassing);
+    showEach(maintenance, (member) => member.isInMaintenance === true || undefined);
+    showEach(lockoutRisk, (member) => member.risksLockout === true || undefined);
+    showEach(overridesRefused, (member) => member.refusesOverrides === true || undefined);
+    showEach(peerExpiry, ({ certificateExpiry: ms }) => (ms === undefined ? ms : ms / 1_000));
+    showEach(peerLifetime, ({ certificateLifetimeMs: ms }) => (ms === undefined ? ms : ms / 1_000));
+    info.reset();
+    for (const { id, kubernetesVersion = '', musterVersion = '' } of now.each) {
       info.set({ member: id, kubernetes_version: kubernetesVersion, muster_version: musterVersion }, 1);
-      up.set({ member: id }, Number(isUp));
-      left.set({ member: id }, Number(hasLeft));
-      if (isApiReady !== undefined) apiReady.set({ member: id }, Number(isApiReady));
-      if (isAuthReady !== undefined) authReady.set({ member: id }, Number(isAuthReady));
-      if (isServiceReady !== undefined) serviceReady.set({ member: id }, Number(isServiceReady));
-      if (risksLockout === true) lockoutRisk.set({ member: id }, 1);
-      if (refusesOverrides === true) overridesRefused.set({ member: id }, 1);
-      if (expiry !== undefined) peerExpiry.set({ member: id }, expiry / 1_000);
     }
     indirect.set(now.indirect);
     if (now.relays !== undefined) showRelays(now.relays, now.each.length > 0);
@@ -277,6 +299,7 @@ export function createMetrics(options: MetricsOptions) {
     lastContact.set((now.lastContact ?? 0) / 1_000);
     certificateExpiry.set((now.certificate?.expiresAt.certificate ?? 0) / 1_000);
     caExpiry.set((now.certificate?.expiresAt.ca ?? 0) / 1_000);
+    lifetime.set((now.certificate?.lifetimeMs ?? 0) / 1_000);
     renewalDue.set(Number(now.certificate?.isRenewalDue ?? false));
   }
 

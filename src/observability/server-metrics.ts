@@ -85,6 +85,10 @@ export function createServerMetrics(options: MetricsOptions) {
       'muster_http_certificate_expiry_timestamp_seconds',
       'When the certificate of the HTTP server expires, in seconds since 1970; 0 without TLS.',
     ),
+    httpCertificateLifetime: gauge(
+      'muster_http_certificate_lifetime_seconds',
+      "The time from the start to the end of the HTTP server's certificate; 0 without TLS.",
+    ),
     /** Returns the current values of all metrics as Prometheus text. */
     scrape: async (): Promise<string> => registry.metrics(),
   };

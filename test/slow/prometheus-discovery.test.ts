@@ -1,13 +1,10 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { allHealthy } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 import { reservePorts } from '../helpers/ports.ts';
-import { exitOf } from '../helpers/program.ts';
+import { startPrometheus } from '../helpers/prometheus.ts';
 
 interface Target {
   readonly health: string;
@@ -31,25 +28,10 @@ scrape_configs:
 `;
 }
 
-/** Starts Prometheus on loopback. The test fails on a machine without it, so that it is not skipped unnoticed. */
-function startPrometheus(directory: string, listen: string): ChildProcess {
-  const child = spawn(
-    'prometheus',
-    [
-      `--config.file=${join(directory, 'prometheus.yml')}`,
-      `--storage.tsdb.path=${directory}`,
-      `--web.listen-address=${listen}`,
-    ],
-    { stdio: 'ignore' },
-  );
-  child.once('error', () => undefined);
-  return child;
-}
-
 test('Prometheus discovers the members with a label and scrapes them', async (context) => {
   const agents = agentsOf(context);
-  const ports = await reservePorts(4);
-  const [listen = '', ...https] = ports.map((port) => `127.0.0.1:${port}`);
+  const ports = await reservePorts(3);
+  const https = ports.map((port) => `127.0.0.1:${port}`);
   const member = async (id: string, http: string, env: string, ...join: readonly string[]) => {
     const labels = ['--label', `env=${env}`, '--label', 'topology.kubernetes.io/region=eu'];
     return agents.start(id, '--http-bind', http, '--api-endpoint', `http://${http}`, ...labels, ...join);
@@ -60,19 +42,7 @@ test('Prometheus discovers the members with a label and scrapes them', async (co
   await member('c', third, 'dev', '--join', a.gossip);
   await a.waitFor(allHealthy('a', 'b', 'c'), HANG_MS, 'the three');
 
-  const directory = await agents.directory();
-  await writeFile(join(directory, 'prometheus.yml'), configuration(a.http));
-  const prometheus = startPrometheus(directory, listen);
-  const ended = exitOf(prometheus as Parameters<typeof exitOf>[0]);
-  onTestFinished(async () => {
-    prometheus.kill('SIGTERM');
-    await ended.catch(() => undefined);
-  });
-
-  const query = async <Data>(path: string): Promise<Data> => {
-    const answer = await fetch(`http://${listen}${path}`, { signal: AbortSignal.timeout(HANG_MS) });
-    return ((await answer.json()) as { data: Data }).data;
-  };
+  const query = await startPrometheus(await agents.directory(), configuration(a.http));
   await eventually({
     what: 'the two members in production are up',
     deadlineMs: 4 * HANG_MS,

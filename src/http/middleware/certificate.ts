@@ -7,6 +7,7 @@ import { rawMessageOf } from '../../base/text.ts';
 import { readPem } from '../../files/read.ts';
 import { Reloaded, type ReloadKind, type Source } from '../../files/reloaded-file.ts';
 import type { ServerMetrics } from '../../observability/server-metrics.ts';
+import { validityOf } from '../../security/certificate.ts';
 import { KEY_EXCHANGE_GROUPS } from '../../security/credentials.ts';
 import { privateKeyIn, privateKeyPem } from '../../security/user-key.ts';
 
@@ -55,7 +56,11 @@ export class CertificateSource extends Reloaded<Certificate> {
       metrics,
     );
     const expiry = other?.expiry ?? metrics.httpCertificateExpiry;
-    const setExpiry = (): void => expiry.set(Date.parse(new X509Certificate(opened.current.cert).validTo) / 1_000);
+    const setExpiry = (): void => {
+      const { from, to } = validityOf(new X509Certificate(opened.current.cert));
+      expiry.set(to / 1_000);
+      if (other === undefined) metrics.httpCertificateLifetime.set((to - from) / 1_000);
+    };
     setExpiry();
     opened.onReload(setExpiry);
     return opened;

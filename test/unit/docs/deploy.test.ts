@@ -32,6 +32,13 @@ describe('the Prometheus rules and the Grafana dashboard', () => {
     for (const { help } of own) expect(reference).toContain(`| ${help} |`);
   });
 
+  it('an alert advises only commands that read, or that the guides run for a sidecar', () => {
+    const rules = JSON.stringify(read('deploy/prometheus/muster.rules.yaml'));
+    const advised = [...rules.replaceAll(/ {{.*?}}/g, '').matchAll(/`muster ([^`]+)`/g)].map(([, command]) => command);
+    const reading = ['describe', 'doctor', 'info', 'policy status'];
+    expect(new Set(advised)).toEqual(new Set([...reading, 'init', 'invite', 'remove --http URL', 'renew --http URL']));
+  });
+
   it.each(['muster', 'muster-sync'])('%s.rules.yaml has a test for every alert', (file) => {
     const rules = readFileSync(`deploy/prometheus/${file}.rules.yaml`, 'utf8');
     const tests = readFileSync(`deploy/prometheus/${file}.rules.test.yaml`, 'utf8');

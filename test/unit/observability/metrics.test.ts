@@ -1,9 +1,12 @@
+import { pino } from 'pino';
 import { register } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import { millis, type UnixMillis, unixMillis, type Version } from '../../../src/base/brands.ts';
 import type { GossipEvent } from '../../../src/gossip/contract/event.ts';
+import { CertificateSource } from '../../../src/http/middleware/certificate.ts';
 import { recordGossipEvent } from '../../../src/observability/count-events.ts';
 import { createMetrics, type NodeFigures } from '../../../src/observability/metrics.ts';
+import { makeCertificate } from '../../helpers/certificates.ts';
 import { EVENTS } from './fixture.ts';
 
 /** The samples of a scrape: series to value. */
@@ -129,12 +132,24 @@ describe('the metrics of a node', () => {
   it('show when the certificates of the mesh expire', async () => {
     const metrics = createMetrics({ version: '1.2.3', process: false });
     const expiresAt = { certificate: unixMillis(2_000), ca: unixMillis(3_000) };
-    const certificate = { expiresAt, isRenewalDue: true };
+    const certificate = { expiresAt, lifetimeMs: 1_500, isRenewalDue: true };
     metrics.observe(() => ({ ...figures(), certificate }));
     const seen = await samples(metrics);
     expect(seen.get('muster_gossip_certificate_expiry_timestamp_seconds')).toBe('2');
     expect(seen.get('muster_gossip_ca_expiry_timestamp_seconds')).toBe('3');
     expect(seen.get('muster_gossip_certificate_renewal_due')).toBe('1');
+    expect(seen.get('muster_gossip_certificate_lifetime_seconds')).toBe('1.5');
+  });
+
+  it('show the lifetime of the HTTP certificate that is in use', async () => {
+    const metrics = createMetrics({ version: '1.2.3', process: false });
+    const from = new Date();
+    const lasting = async (seconds: number) =>
+      makeCertificate({ from, to: new Date(from.getTime() + seconds * 1_000) });
+    const source = await CertificateSource.open(await lasting(600), pino({ level: 'silent' }), metrics);
+    expect((await samples(metrics)).get('muster_http_certificate_lifetime_seconds')).toBe('600');
+    await source.configure(await lasting(900));
+    expect((await samples(metrics)).get('muster_http_certificate_lifetime_seconds')).toBe('900');
   });
 
   it('have a series for each member, as long as the node lists it', async () => {

@@ -41,7 +41,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.member }} is down, or its agent is"
-          description: Its agent answers no other cluster, or it is outbound and its relays are down. `muster forget {{ $labels.member }}` ends the alert for a cluster that is gone for good.
+          description: Its agent answers no other cluster, or it is outbound and its relays are down. If it is gone for good, run `muster remove {{ $labels.member }} --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
 
       - alert: ClusterAgentDown
         expr: |
@@ -52,7 +52,7 @@ groups:
           severity: warning
         annotations:
           summary: The agent of {{ $labels.member }} was shut down and has not come back
-          description: "`muster forget {{ $labels.member }}` ends the alert for a cluster that is gone for good."
+          description: If it is gone for good, run `muster remove {{ $labels.member }} --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
 
       - alert: ClusterApiDown
         expr: max by (job, member) (muster_cluster_api_ready unless on (job, instance) muster_relay_links == 0) == 0
@@ -84,6 +84,40 @@ groups:
           summary: The service of {{ $labels.member }} does not answer or is not ready
           description: "`muster describe {{ $labels.member }}` says why. Its agent is alive."
 
+      # These three cover outages that are too short for the alerts above. `resets` counts the outages, and two of them, as in a rollout and its
+      # rollback, leave its window before `for` has passed. Agents are scraped at different moments, so `max` over them would hide a short one.
+      - alert: ClusterServiceFlaps
+        expr: |
+          avg by (job, member) (1 - avg_over_time(muster_cluster_service_passing[5m]) and resets(muster_cluster_service_passing[10m]) >= 2) > 0.05
+            unless on (job, member) (muster_cluster_service_maintenance unless on (job, instance) muster_relay_links == 0)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The service of {{ $labels.member }} keeps failing, and was out for {{ $value | humanizePercentage }} of the last 5 minutes
+          description: The log of its agent has each cause, with the code SERVICE_UNKNOWN or SERVICE_FAILING.
+
+      - alert: ClusterApiFlaps
+        expr: |
+          avg by (job, member) (1 - avg_over_time(muster_cluster_api_ready[5m]) and resets(muster_cluster_api_ready[10m]) >= 2) > 0.05
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The API server of {{ $labels.member }} keeps failing, and was out for {{ $value | humanizePercentage }} of the last 5 minutes
+          description: The log of its agent has each cause, with the code API_SERVER_FAILING.
+
+      - alert: ClusterSignInFlaps
+        expr: |
+          avg by (job, member) (1 - avg_over_time(muster_cluster_auth_ready[5m]) and resets(muster_cluster_auth_ready[10m]) >= 2) > 0.05
+            unless on (job, member) resets(muster_cluster_api_ready[10m]) >= 2
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The auth server of {{ $labels.member }} keeps failing, and was out for {{ $value | humanizePercentage }} of the last 5 minutes
+          description: The log of its agent has each cause, with the code AUTH_SERVER_FAILING.
+
       - alert: ClusterOverridesRefused
         expr: max by (job, member) (muster_member_overrides_refused unless on (job, instance) muster_relay_links == 0) == 1
         for: 2m
@@ -112,7 +146,7 @@ groups:
           severity: info
         annotations:
           summary: The agent of {{ $labels.member }} can not check its API server
-          description: "`muster describe {{ $labels.member }}` says more. The agent needs --api-token-file, or an address in --api-endpoint or --api-check-url."
+          description: "`muster describe {{ $labels.member }}` says more. The agent needs an address in MUSTER_API_ENDPOINT or MUSTER_API_CHECK_URL, and perhaps MUSTER_API_TOKEN_FILE. In a sidecar, which has them, check that the API server accepts its token."
 
       # The available relays include those that are down. Without any relay the cluster is DEAD, which raises ClusterAgentDown.
       - alert: ClusterRelayLost
@@ -168,7 +202,7 @@ groups:
           severity: critical
         annotations:
           summary: Two live agents of {{ $labels.job }} use the same id
-          description: Give one of them another --node-id. `muster info` names the id and both addresses.
+          description: Give one of them its own file from `muster invite`, or without certificates another --node-id. `muster info` names the id and both addresses.
 
       - alert: MusterCopyWaits
         expr: muster_waiting_copy == 1
@@ -221,7 +255,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} can not write its snapshot"
-          description: After a restart it needs a bootstrap node to find the mesh. Check its --data-dir.
+          description: After a restart it needs a bootstrap node to find the mesh. Check that its data directory is writable and not full. In a sidecar that is the volume at /var/lib/muster.
 
       # The agent tries again at least once a minute, so a short outage of the API server raises no alert.
       - alert: MusterStateNotStored
@@ -278,13 +312,18 @@ groups:
           summary: The mesh of {{ $labels.instance }} holds {{ $value }} of at most 10000 directives
           description: At the limit no further user can be blocked. Use the names of removed clusters again.
 
+      # As in the memberlist, a certificate is fine while a third of its lifetime is left. cert-manager renews it only then, which `for` allows.
+      # Agents of 0.5.0 report no lifetime, so `unless` leaves them the limit in days.
       - alert: MusterCertificateExpires
-        expr: (muster_http_certificate_expiry_timestamp_seconds > 0) - time() < 7 * 24 * 3600
+        expr: |
+          (muster_http_certificate_expiry_timestamp_seconds > 0) - time() < 7 * 24 * 3600
+            unless muster_http_certificate_expiry_timestamp_seconds - time() > muster_http_certificate_lifetime_seconds / 3
+        for: 5m
         labels:
           severity: warning
         annotations:
           summary: The certificate of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}
-          description: Run `muster renew` if `muster invite` has issued it. Otherwise replace the files; the node notices by itself.
+          description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
 
       - alert: MusterGossipCertificateExpires
         expr: muster_gossip_certificate_renewal_due == 1
@@ -293,22 +332,28 @@ groups:
           severity: warning
         annotations:
           summary: The certificate with which {{ $labels.instance }} takes part in the mesh, or its CA, has to be replaced soon
-          description: /readyz says which and until when. Run `muster renew`, or replace the files; the node notices by itself.
+          description: At this agent, `muster info` says which and until when. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, replace the files or their Secret.
 
+      # The last line covers agents of 0.5.0, and a certificate that `muster renew` has extended, which keeps its start.
       - alert: MusterGossipCertificateExpires
-        expr: (muster_gossip_certificate_expiry_timestamp_seconds > 0) - time() < 7 * 24 * 3600
+        expr: |
+          (muster_gossip_certificate_expiry_timestamp_seconds > 0) - time() < 7 * 24 * 3600
+            unless muster_gossip_certificate_expiry_timestamp_seconds - time() > muster_gossip_certificate_lifetime_seconds / 6
+            unless muster_gossip_certificate_renewal_due == 0
         labels:
           severity: critical
         annotations:
           summary: The certificate with which {{ $labels.instance }} takes part in the mesh {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}
-          description: All other nodes refuse it afterwards. Run `muster renew`, or replace the files; the node notices by itself.
+          description: All other nodes refuse it afterwards. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, replace the files or their Secret.
 
       # Also for clusters whose agents are not scraped. After a renewal, agents with an old connection still know the old certificate.
       - alert: ClusterCertificateExpires
-        expr: max by (job, member) (muster_peer_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600
+        expr: |
+          max by (job, member) (muster_peer_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600
+            unless on (job, member) muster_peer_certificate_expiry_timestamp_seconds - time() > muster_peer_certificate_lifetime_seconds / 3
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: The certificate with which {{ $labels.member }} takes part in the mesh expires in {{ $value | humanizeDuration }}
-          description: All other nodes refuse it afterwards. Run `muster renew`, or look why your own CA does not renew its certificate.
+          description: All other nodes refuse it afterwards. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, check why it does not renew.
