@@ -44,7 +44,8 @@ export class LastKnown {
     const { wall, monotonic } = this.#clock();
     const peers = members.filter(({ isLocal }) => !isLocal);
     const isSilent = peers.every(({ lastSeen }) => wall - lastSeen >= SILENT_CYCLES * this.#cycleMs);
-    const isCutOff = isSilent || this.#port.status().isolated;
+    const { isolated } = this.#port.status();
+    const isCutOff = isSilent || isolated;
     if (peers.some(isDoubted) && isCutOff) this.#cutOffAt = monotonic;
     const isSettled = monotonic - this.#cutOffAt >= RECOVERY_CYCLES * this.#cycleMs;
     const relays = new Set(members.flatMap((member) => (isLiveRelay(member) ? [member.id] : [])));
@@ -56,10 +57,13 @@ export class LastKnown {
         this.#dropped.add(id);
       } else if (!this.#dropped.has(id)) this.#kept.add(id);
     }
-    // A copy has the URL of its original, of which it knows as little as of a peer.
-    const uncertain = members.filter((member) =>
-      isDoubted(member) ? this.#kept.has(member.id) : member.state === 'SUSPECTED_DEAD' || member.isCopy === true,
-    );
+    const uncertain = members.filter((member) => {
+      if (isDoubted(member)) return this.#kept.has(member.id);
+      // A copy has the URL of its original, of which it knows as little as of a peer.
+      if (member.isLocal) return member.isCopy === true;
+      // An agent that is overloaded, or has many peers, is isolated long before it suspects them all.
+      return member.state === 'SUSPECTED_DEAD' || (member.state === 'HEALTHY' && isolated);
+    });
     // While a peer responds, gossip settles a suspicion by itself.
     const unreachable = uncertain.filter(
       ({ id, state, isLocal }) => isCutOff || state === 'DEAD' || (!isLocal && this.#unreachable.has(id)),

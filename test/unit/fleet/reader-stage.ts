@@ -40,6 +40,8 @@ export class Stage {
   readonly urls = new Map<string, 'hangs' | 'refuses' | 'no verdict'>();
   mostOpen = 0;
   isCopy = false;
+  /** Makes the agent report that it is isolated, whatever it holds of its peers. */
+  isIsolated = false;
   readonly #open = new Set<{ at: number; end: () => void }>();
   #held = '';
   #step = (): void => undefined;
@@ -152,7 +154,7 @@ export class Stage {
         return () => stepListeners.delete(listener);
       },
       revision: () => mesh.core(own).revision,
-      status: () => mesh.status(own),
+      status: () => ({ ...mesh.status(own), ...(this.isIsolated && { isolated: true }) }),
       history: () => [],
       listening: () => true,
       warnings: () => [],

@@ -84,6 +84,15 @@ describe('last known services: in a larger mesh', () => {
     expect(stage.requested).toEqual([]);
   });
 
+  it('an isolated agent checks the leader before it suspects it', () => {
+    const stage = new Stage(named('r', 3));
+    stage.urls.set('r1', 'refuses');
+    stage.isIsolated = true;
+    expect(leaders(stage, 4).at(-1)).toBe('r0');
+    stage.isIsolated = false;
+    expect(leaders(stage, 1)).toEqual(['r1']);
+  });
+
   it('four requests are open at most, the leader is checked first, and the others follow', () => {
     const names = named('r', 20);
     const stage = new Stage(names);
