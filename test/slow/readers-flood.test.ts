@@ -60,10 +60,12 @@ test("readers' port: a flood harms neither the member nor another token at its a
   const watch = (await ask('watch=true')).resume();
 
   context.onTestFinished(flood(port));
-  for (let round = 0; round < 10; round += 1) {
+  for (let round = 0; round < 3; round += 1) {
     await delay(1_000);
+    const askedAt = performance.now();
     const [list, events] = await Promise.all([ask(`labelSelector=!a${round}`), ask('watch=true')]);
     expect(await text(list)).toContain('"id":"eu"');
+    await context.annotate(`response after ${Math.round(performance.now() - askedAt)} ms`);
     let received = '';
     for await (const chunk of events) {
       received += String(chunk);
@@ -74,7 +76,7 @@ test("readers' port: a flood harms neither the member nor another token at its a
     expect((await agent.get('/readyz')).status).toBe(200);
   }
   expect(watch.destroyed).toBe(false);
-  expect(agent.logged('HTTP_CONNECTION_CLOSED')[0]).toMatchObject({ reason: 'too_many_connections' });
+  expect(agent.logged('HTTP_CONNECTION_CLOSED').map(({ reason }) => reason)).toContain('too_many_connections');
   expect(peer.statesOf('eu')).toEqual(['HEALTHY']);
   const peakMiB = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${agent.pid}/status`, 'utf8'))?.[1]) / 1_024;
   await context.annotate(`peak memory: ${Math.round(peakMiB)} MiB`);

@@ -14,6 +14,7 @@ import type { ServerMetrics } from '../../observability/server-metrics.ts';
 import { type Certificate, httpsOptions } from './certificate.ts';
 import { httpConnections, limitConnections } from './connections.ts';
 import { answerError, answerUnreadable, type ErrorAnswerOptions } from './error-answers.ts';
+import { FairJobQueue } from './fair-job-queue.ts';
 import { hideIgnoredUpgrades, offersIgnoredUpgrade } from './ignored-upgrades.ts';
 import { registerCors } from './origin.ts';
 import { reportProxyHeaders } from './proxy-protocol.ts';
@@ -111,7 +112,7 @@ export function createServer(options: ServerOptions): FastifyInstance {
   app.decorateRequest('account', undefined);
   app.addHook('onRequest', (request, reply, done) => {
     reply.header('x-request-id', request.id);
-    request.account = options.accountOf?.(request);
+    if (!request.raw.socket.destroyed) request.account = options.accountOf?.(request);
     done();
   });
   app.addHook('onResponse', (request, reply, done) => {
@@ -124,11 +125,26 @@ export function createServer(options: ServerOptions): FastifyInstance {
   // `reportProxyHeaders` delays all earlier listeners, and the limits must see one address before and after the TLS handshake.
   app.server.on('connection', unmapClient).on('secureConnection', unmapClient);
   limitConnections(app, options.connections ?? httpConnections(logger));
+  if (options.accountOf !== undefined) admitInTurns(app);
   registerTimeLimit(app, options.handlerTimeout ?? HANDLER_TIMEOUT_MS);
   if (corsOrigins.length > 0) registerCors(app, corsOrigins);
   if (rateLimit !== false) registerRateLimit(app, rateLimit, options.clientOf);
   registerRouting(app);
   return app;
+}
+
+/**
+ * Admits one request in each turn of the event loop, and the accounts in rotation. Even refusing a request on each
+ * connection in one turn would delay gossip by seconds, if the process gets only a sidecar's share of a core.
+ */
+function admitInTurns(app: FastifyInstance): void {
+  const turns = new FairJobQueue();
+  app.addHook('onRequest', ({ account = '', raw: { socket } }, _reply, done) => {
+    const admit = (): void => {
+      if (!socket.destroyed) done();
+    };
+    turns.run(account, admit).catch(() => socket.destroy());
+  });
 }
 
 function listenerOf(certificate: Certificate | undefined, common: FastifyServerOptions): FastifyInstance {

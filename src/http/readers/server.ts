@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { FastifyInstance } from 'fastify';
 import type { Logger } from 'pino';
 import { rawMessageOf } from '../../base/text.ts';
@@ -18,6 +19,8 @@ import { READER_TOKENS, type ReaderTokens, readReaderTokens } from './tokens.ts'
 const MAX_CONNECTIONS = 512;
 const MAX_WATCHERS = 256;
 const MAX_HELD_BYTES = 16 << 20;
+/** Linux allows this many by default. Beyond them it drops connections, and their clients wait ever longer to retry. */
+const BACKLOG = 4_096;
 
 /** The port for other pods. Every reader needs a token, whatever its address, and no fault here stops the agent. */
 export class ReadersServer {
@@ -66,10 +69,11 @@ export class ReadersServer {
 
   async #update(): Promise<void> {
     const { server } = this.app;
+    const listen = async (bind: HostPort) => once(server.listen({ ...bind, backlog: BACKLOG }), 'listening');
     try {
       await Promise.all([this.#tokens.reload(), this.app.ready()]);
       const hasToken = this.#tokens.current.set.size > 0;
-      if (hasToken && !server.listening) await bindServer(server, this.#bind);
+      if (hasToken && !server.listening) await bindServer(server, this.#bind, listen);
       if (!hasToken && server.listening) server.close();
       this.#problem = undefined;
     } catch (error) {
