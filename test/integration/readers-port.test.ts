@@ -60,8 +60,11 @@ test("readers' port: of all routes and a future one it serves only those listed,
     const [method, url] = route.split(' ') as ['GET', string];
     const { statusCode } = await app.inject({ method, url });
     const name = route.replace('HEAD', 'GET').replace(/(?<=assets).*|\/api\/v1alpha1/, '');
-    if (![404, 405].includes(statusCode)) served.add(`${statusCode === 401 ? 'token' : 'open'} ${name}`);
-    else expect((await app.inject({ method, url, headers: bearer(TOKENS.apps) })).statusCode, route).toBe(statusCode);
+    if (![404, 405].includes(statusCode)) {
+      served.add(`${statusCode === 401 ? 'token' : 'open'} ${name}`);
+      continue;
+    }
+    expect((await app.inject({ method, url, headers: bearer(TOKENS.apps) })).statusCode, route).toBe(statusCode);
   }
   const data = ['events', 'local/info', 'memberlist', 'members/*', 'readyz', 'sd/prometheus', 'services', 'ws'];
   expect([...served].toSorted()).toEqual([
@@ -85,11 +88,7 @@ test("readers' port: a session holds at another pod, and ends only with its own 
   const socket = new WebSocket(`ws://127.0.0.1:${other.port}/ws`, { headers: bearer(TOKENS.apps) });
   await once(socket, 'open');
   expect(watch.status).toBe(200);
-  await Promise.all([
-    watch.text().catch(String),
-    once(socket, 'close'),
-    rm(join(other.folder, 'apps')),
-  ]);
+  await Promise.all([watch.text().catch(String), once(socket, 'close'), rm(join(other.folder, 'apps'))]);
   expect(await Promise.all([apps, bearer(TOKENS.apps), people].map(other.status))).toEqual([401, 401, 200]);
   other.clock.wall += 8 * 3_600_000;
   expect(await other.status(people)).toBe(401);

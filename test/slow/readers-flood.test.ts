@@ -16,12 +16,13 @@ const MAX_REQUESTS = 200_000;
 /** The container's limit is 512 MiB, and includes the supervisor and the data folder. */
 const MAX_AGENT_MIB = 400;
 
+const head = (query: string, accept: string, token = TOKENS.apps): string =>
+  `GET ${MEMBERLIST}?${query} HTTP/1.1\r\nHost: a\r\nAccept: ${accept}\r\nAuthorization: Bearer ${token}\r\n\r\n`;
+
 /** Opens connections that ask for uncached pages, watch, have a wrong token or stay silent. Returns what stops it. */
 function flood(port: number): () => void {
   const sockets = new Set<Socket>();
   let left = MAX_REQUESTS;
-  const head = (query: string, accept: string, token = TOKENS.apps): string =>
-    `GET ${MEMBERLIST}?${query} HTTP/1.1\r\nHost: a\r\nAccept: ${accept}\r\nAuthorization: Bearer ${token}\r\n\r\n`;
   const page = (): string => head(`q=${left}`, 'text/html');
   const kinds = [page, page, () => head('watch=true', '*/*'), () => head('', '*/*', 'wrong'), () => ''];
   const open = (request: () => string): void => {

@@ -12,6 +12,13 @@ import { runMuster, startMuster } from '../helpers/program.ts';
 import { bearer, startWithReaders, TOKENS } from '../helpers/readers-port.ts';
 import { startSupervised, untilMatch } from '../helpers/supervised.ts';
 
+const order = async (origin: string) => {
+  const response = await fetch(`${origin}/api/v1alpha1/services?prefer=role=primary`, {
+    headers: bearer(TOKENS.apps),
+  });
+  return ((await response.json()) as { id: string }[]).map(({ id }) => id).join();
+};
+
 async function startServer() {
   const server = await listen(createServer((_, response) => response.end()));
   return { ...server, flags: ['--service-url', server.url, '--service-check-url', server.url, '--label=env=prod'] };
@@ -42,12 +49,6 @@ test("readers' port: a lost primary goes last on both ports, and the list outlas
   const [first, second] = [await startServer(), await startServer()];
   const primary = await agents.start('eu', ...first.flags, '--label=role=primary');
   const { agent, url } = await startWithReaders(agents, 'us', ...second.flags, '--join', primary.gossip);
-  const order = async (origin: string) => {
-    const response = await fetch(`${origin}/api/v1alpha1/services?prefer=role=primary`, {
-      headers: bearer(TOKENS.apps),
-    });
-    return ((await response.json()) as { id: string }[]).map(({ id }) => id).join();
-  };
   const both = async () => `${await order(`http://${agent.http}`)} ${await order(url)}`;
   await untilMatch(both, /^eu,us eu,us$/);
   primary.kill('SIGKILL');

@@ -4,9 +4,20 @@ import { HttpError } from '../middleware/errors.ts';
 import { ASSETS_PATH } from '../ui/asset-routes.ts';
 
 const GET = new Set([
-  ...[MEMBERLIST_PATH, SERVICES_PATH, EVENTS_PATH, LOCAL_INFO_PATH, `${MEMBERS_PATH}*`, '/ws'],
-  ...['/api/v1alpha1/sd/prometheus', '/api/v1alpha1/openapi.json', '/api/v1alpha1/try'],
-  ...['/', '/login', '/healthz', '/livez', '/readyz'],
+  MEMBERLIST_PATH,
+  SERVICES_PATH,
+  EVENTS_PATH,
+  LOCAL_INFO_PATH,
+  `${MEMBERS_PATH}*`,
+  '/ws',
+  '/api/v1alpha1/sd/prometheus',
+  '/api/v1alpha1/openapi.json',
+  '/api/v1alpha1/try',
+  '/',
+  '/login',
+  '/healthz',
+  '/livez',
+  '/readyz',
 ]);
 const POST = new Set(['/login', '/logout', '/api/v1/getparams.execute']);
 

@@ -69,6 +69,7 @@ describe('the table of settings', () => {
       '--service-check-verify MUSTER_SERVICE_CHECK_VERIFY cluster.serviceCheckVerify',
       '--service-tolerance MUSTER_SERVICE_TOLERANCE cluster.serviceTolerance',
       '--service-maintenance MUSTER_SERVICE_MAINTENANCE cluster.serviceMaintenance',
+      '--check-last-known MUSTER_CHECK_LAST_KNOWN cluster.checkLastKnown',
       '--label MUSTER_LABELS cluster.labels',
       '--policy-key MUSTER_POLICY_KEYS policy.keys',
       '--data-dir MUSTER_DATA_DIR dataDir',
