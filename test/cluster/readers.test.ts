@@ -14,7 +14,7 @@ const step = procedure();
 
 const FAILOVER_PAGE = 'guides/failover.md';
 const READ = 'Read it from another pod';
-const [LOAD_BALANCER, PRIMARY_ADDRESS, STANDBY_ADDRESS] = ['10.77.0.191', '10.77.0.192', '10.77.0.193'] as const;
+const [LOAD_BALANCER, PRIMARY_ADDRESS, STANDBY_ADDRESS] = ['10.77.0.231', '10.77.0.232', '10.77.0.233'] as const;
 const STANDBY_URL = 'https://portal.eu.example.com';
 /** The status of a response tells the sites apart. */
 const [PRIMARY, STANDBY] = [200, 202];
