@@ -9,7 +9,8 @@ import {
   readOverrides,
   withOverrides,
 } from '../config/overrides.ts';
-import { formatProblem } from '../config/problem.ts';
+import { type ConfigProblem, formatProblem } from '../config/problem.ts';
+import { selfCheckWarnings } from '../config/self-check.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import type { RunningConfig } from '../process/reload.ts';
 import type { MemberRecord } from '../store/record.ts';
@@ -66,6 +67,10 @@ export class AgentOverrides {
     return this.#problems.slice(0, 1).map((problem) => `The overrides are invalid, ${effect}: ${problem}`);
   }
 
+  get selfCheck(): readonly ConfigProblem[] {
+    return selfCheckWarnings(withOverrides(this.#running.current, this.#overrides));
+  }
+
   reload(): void {
     const { current, input } = this.#running;
     const { overrides, problems } = readOverrides(current, input);
@@ -76,7 +81,7 @@ export class AgentOverrides {
       this.#overrides = overrides;
       for (const sentence of hiddenOverrides(current, overrides))
         this.#logger.warn({ code: 'OVERRIDE_HIDDEN' }, sentence);
-      for (const warning of overridesWarnings(current, overrides))
+      for (const warning of [...overridesWarnings(current, overrides), ...this.selfCheck])
         this.#logger.warn({ code: warning.code }, formatProblem(warning));
       return;
     }

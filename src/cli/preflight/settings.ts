@@ -17,8 +17,9 @@ import {
 } from '../../config/overrides.ts';
 import { formatProblem } from '../../config/problem.ts';
 import { type ConfigInput, readSettings } from '../../config/read.ts';
+import { checkedAddress, selfCheckText } from '../../config/self-check.ts';
 import { SETTING_LIST } from '../../config/settings.ts';
-import { addressOf, isLoopback, isUnspecified } from '../../net/address.ts';
+import { isLoopback, isUnspecified } from '../../net/address.ts';
 import { lastValidTime } from '../../policy/extension.ts';
 import { validityOf } from '../../security/certificate.ts';
 import { parseCertificates, parseCredentials } from '../../security/credentials.ts';
@@ -98,23 +99,22 @@ function overridesIn(text: string, config: EffectiveConfig): OverridesReading {
 
 /** The URL is not quoted, since its query may be secret. */
 function checkServicePort(checkUrl: string | undefined, settings: Draft, sidecar: Sidecar): readonly Finding[] {
-  // The parser normalizes a host only after http:// or https://.
-  const url = checkUrl?.replace(/^(?:tcp|grpcs?):/i, 'http:');
-  if (url === undefined || !URL.canParse(url)) return [];
-  const { host, port } = addressOf(new URL(url));
-  const binds = ['gossip.bind', 'http.bind', 'http.readersBind', 'metrics.bind'] as const;
+  const address = checkedAddress(checkUrl);
+  if (checkUrl === undefined || address === undefined) return [];
+  const { host, port } = address;
+  const keys = ['gossip.bind', 'http.bind', 'http.readersBind', 'metrics.bind'] as const;
+  const binds = keys.map((key) => settings.find(key));
+  const selfCheck = selfCheckText(address, binds);
+  if (selfCheck !== undefined) return [problem('port', `serviceCheckUrl ${selfCheck}`)];
   if (!(isLoopback(host) || isUnspecified(host))) return [];
   const fact = `serviceCheckUrl has the port ${port}`;
-  if (binds.some((key) => settings.find(key)?.port === port)) {
-    return [problem('port', `${fact}, so the agent would check itself: use your server's`)];
-  }
   const known = sidecar.isPatch === true ? [] : serverPorts(sidecar);
   if (known.length > 0 && !known.includes(port)) {
     const remedy = 'correct the URL, or declare the port if your server listens there';
     return [warning('port', `${fact}, but your containers declare or probe only ${known.join(', ')}: ${remedy}`)];
   }
   // Dex and Keycloak serve their health on another port than their users.
-  const probed = url === checkUrl ? portsOfProbedPath(sidecar, new URL(url).pathname) : [];
+  const probed = /^http/i.test(checkUrl) ? portsOfProbedPath(sidecar, new URL(checkUrl).pathname) : [];
   if (probed.length === 0 || probed.includes(port)) return [];
   const remedy = 'correct the URL, unless your server has that path on both ports';
   return [warning('port', `${fact}, but your probes request its path at ${probed.join(', ')}: ${remedy}`)];

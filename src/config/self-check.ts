@@ -1,0 +1,34 @@
+import { addressOf, type HostPort, isLoopback, isUnspecified } from '../net/address.ts';
+import type { EffectiveConfig } from './effective.ts';
+import { type ConfigProblem, problemSource } from './problem.ts';
+
+/** Where the check of a service connects. Undefined without a valid URL. */
+export function checkedAddress(checkUrl = ''): HostPort | undefined {
+  // The parser normalizes a host only after http:// or https://.
+  const url = checkUrl.replace(/^(?:tcp|grpcs?):/i, 'http:');
+  return URL.canParse(url) ? addressOf(new URL(url)) : undefined;
+}
+
+/** Says that the check leads to a port of the agent. The URL is not quoted, since its query may be secret. */
+export function selfCheckText({ host, port }: HostPort, binds: readonly (HostPort | undefined)[]): string | undefined {
+  const hosts = host === 'localhost' || isUnspecified(host) ? ['127.0.0.1', '::1'] : [host];
+  const takes = (bound: string): boolean =>
+    bound === 'localhost' || isUnspecified(bound) ? hosts.some(isLoopback) : hosts.includes(bound);
+  if (!binds.some((bind) => bind?.port === port && takes(bind.host))) return undefined;
+  return `has the port ${port}, so the agent would check itself: use your server's`;
+}
+
+/** It is no error, because releases start with such a check. */
+export function selfCheckWarnings({
+  cluster,
+  gossip,
+  http,
+  metrics,
+  sources,
+}: EffectiveConfig): readonly ConfigProblem[] {
+  const key = 'cluster.serviceCheckUrl';
+  const address = checkedAddress(cluster.serviceCheckUrl);
+  const message = address && selfCheckText(address, [gossip.bind, http.bind, http.readersBind, metrics.bind]);
+  if (message === undefined) return [];
+  return [{ code: 'MUSTER_CONFIG_MISREAD', source: problemSource(sources[key], key), message }];
+}
