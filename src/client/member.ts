@@ -6,6 +6,13 @@ interface Server<Status> {
   readonly message?: string | undefined;
 }
 
+interface MemberService extends Server<ServerStatus> {
+  readonly url?: string | undefined;
+  readonly unconfirmed?: boolean | undefined;
+  readonly lastKnown?: boolean | undefined;
+  readonly responds?: boolean | undefined;
+}
+
 /**
  * A member in `/api/v1alpha1/memberlist` (docs/reference/http.md). Times are in ISO 8601. Agents up to deddb0c lack the fields from
  * `certificateIssuedAt` on. Every agent sends `address`, `version` and `state.apiPort`; they are optional so that a program may build a
@@ -22,6 +29,7 @@ export interface Member {
   readonly since?: string | undefined;
   readonly lastSeen: string;
   readonly isLocal: boolean;
+  readonly isCopy?: boolean | undefined;
   readonly reachability?: 'direct' | 'indirect' | undefined;
   readonly lastError?: string | undefined;
   readonly refusedCertificate?: string | undefined;
@@ -65,7 +73,7 @@ export interface Member {
   readonly certificateExpiresAt?: string | undefined;
   readonly authServer?: Server<ServerStatus | 'NONE'>;
   /** The server that the agent runs beside. With a URL and no check it is `UNKNOWN`. */
-  readonly service?: (Server<ServerStatus> & { readonly url?: string | undefined }) | undefined;
+  readonly service?: MemberService | undefined;
   /** Why its operator has taken the service out of use. The service is then `UNKNOWN`. */
   readonly serviceMaintenance?: string | undefined;
   readonly policy?: {

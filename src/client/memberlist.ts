@@ -13,7 +13,7 @@ const TIMEOUT_MS = 45_000;
 const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 5_000;
 
-/** These words mark the `Warning` of a short list, in all releases that send one. */
+/** Servers up to 0.5.0 send no code, so only these words mark their `Warning` of a short list. */
 const SHORT = 'may lack members';
 
 export interface MemberlistOptions {
@@ -82,7 +82,7 @@ export async function fetchList(
   path: string,
   parameters: URLSearchParams,
   options: MemberlistOptions,
-): Promise<{ readonly list: unknown; readonly warning: string | undefined }> {
+): Promise<{ readonly list: unknown; readonly warning: string | undefined; readonly code: string | null }> {
   return within(options, async (signal) => {
     // After a 304, a browser would repeat the `Warning` of its cached response.
     const init = { signal, cache: 'no-store', headers: { accept: 'application/json' } } as const;
@@ -90,16 +90,17 @@ export async function fetchList(
     const response = await send(query === '' ? path : `${path}?${query}`, init);
     return {
       warning: /^299 \S+ "([^"]*)"/.exec(response.headers.get('warning') ?? '')?.[1],
+      code: response.headers.get('x-warning-code'),
       list: await response.json().catch(() => undefined),
     };
   });
 }
 
 async function wholeList(send: Fetch, filter: MemberFilter, options: MemberlistOptions): Promise<Required<Update>> {
-  const { warning, list: members } = await fetchList(send, MEMBERLIST, filterParameters(filter), options);
+  const { warning, code, list: members } = await fetchList(send, MEMBERLIST, filterParameters(filter), options);
   if (!Array.isArray(members)) throw new ClusterError('The response is cut off, or is no memberlist.', { status: 502 });
-  if (warning?.includes(SHORT) === true)
-    throw new ClusterError(warning, { status: 503, reason: 'MEMBERLIST_UNRELIABLE' });
+  if (code === null ? warning?.includes(SHORT) === true : code === 'INCOMPLETE')
+    throw new ClusterError(warning ?? `the memberlist ${SHORT}`, { status: 503, reason: 'MEMBERLIST_UNRELIABLE' });
   const ignored = ignoredFilter(filter, members);
   if (ignored !== undefined) {
     throw new ClusterError(`The agent is too old for the filter ${ignored}.`, {

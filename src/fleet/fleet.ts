@@ -1,4 +1,5 @@
 import { authServerPresence } from './auth-server.ts';
+import type { Judged } from './category.ts';
 import { indirectLink, linkProblem, missingLinks, pathOf } from './links.ts';
 import { factsOf, type MemberFacts } from './member-facts.ts';
 import { policyProblem, policyVerdict } from './policy.ts';
@@ -15,11 +16,8 @@ import {
   signInProblem,
 } from './problems.ts';
 import { Relays, TRAFFICS } from './relays.ts';
-import { HEALTH_NAMES, HEALTHS, type Health, type Problem, type Verdict } from './verdict.ts';
-
-interface Judged {
-  readonly verdict: Verdict;
-}
+import { serviceNoteOf } from './service.ts';
+import type { Health, Problem, Verdict } from './verdict.ts';
 
 export interface JudgedMember extends ShownMember, Judged {}
 
@@ -90,6 +88,7 @@ export class Fleet {
       problems,
       authServer,
       service: member.service,
+      serviceNote: serviceNoteOf(member),
       policy,
       path,
       brokenLinks: [...gossip, ...tunnels, ...indirect],
@@ -118,21 +117,6 @@ export function judged(
 /** With so many fields, `Object.assign` would make V8 store the result as a hash table, which is large and slow. */
 function withVerdict(member: ShownMember, verdict: Verdict): JudgedMember {
   return { verdict, ...member };
-}
-
-function countHealth(members: readonly Judged[]): Readonly<Record<Health, number>> {
-  const counts = { FAILED: 0, DEGRADED: 0, SUSPECTED: 0, WARNING: 0, STOPPED: 0, HEALTHY: 0 };
-  for (const { verdict } of members) counts[verdict.health] += 1;
-  return counts;
-}
-
-/** For example `40 clusters: 35 healthy, 4 failed, 1 stopped`, or `All 3 clusters are healthy`. */
-export function countText(members: readonly Judged[]): string {
-  const [counts, total] = [countHealth(members), members.length];
-  if (counts.HEALTHY === total && total > 1) return `All ${total} clusters are healthy`;
-  const order = ['HEALTHY', ...HEALTHS.filter((health) => health !== 'HEALTHY')] as const;
-  const parts = order.flatMap((health) => (counts[health] === 0 ? [] : [`${counts[health]} ${HEALTH_NAMES[health]}`]));
-  return total === 0 ? 'No clusters' : `${total} ${total === 1 ? 'cluster' : 'clusters'}: ${parts.join(', ')}`;
 }
 
 /** Nobody checks the auth server of a dead agent. */

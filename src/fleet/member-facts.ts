@@ -22,6 +22,7 @@ export interface MemberFacts extends RelayFacts {
     ListedValues & {
       readonly policy?: PublishedPolicy | undefined;
       readonly hasDuplicate?: boolean | undefined;
+      readonly lacksServiceCheck?: boolean | undefined;
       readonly overridesRefused?: boolean | undefined;
       readonly restartProblem?: string | undefined;
     };

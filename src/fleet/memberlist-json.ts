@@ -1,7 +1,7 @@
 import { apiServerOf, type ServerFacts } from './api-server.ts';
 import { type JudgedMember, judged } from './fleet.ts';
 import type { MembershipPort, ShownMember } from './port.ts';
-import { serviceOf } from './service.ts';
+import { type ServiceFacts, serviceOf } from './service.ts';
 
 /** A member in the JSON form of the memberlist. */
 export function judgedJson(member: JudgedMember) {
@@ -32,9 +32,10 @@ export function memberJson(member: ShownMember) {
     peerState: member.state,
     since: new Date(member.since).toISOString(),
     apiServer: serverJson(apiServerOf(member)),
-    ...(service === undefined ? {} : { service: { url: service.url, ...serverJson(service) } }),
+    ...(service === undefined ? {} : { service: serviceJson(service) }),
     ...(serviceMaintenance === undefined ? {} : { serviceMaintenance }),
     isLocal: member.isLocal,
+    ...(member.isCopy === true ? { isCopy: true } : {}),
     reachability: member.reachability,
     ...(member.lastError === undefined ? {} : { lastError: member.lastError }),
     ...(member.refusedCertificate === undefined ? {} : { refusedCertificate: member.refusedCertificate }),
@@ -49,6 +50,10 @@ export function localMemberJson(port: MembershipPort, now: number) {
   const local = judged(port.members(), now).find(({ isLocal }) => isLocal);
   if (local === undefined) throw new Error('the node does not show itself');
   return judgedJson(local);
+}
+
+function serviceJson({ maintenance: _, ...service }: ServiceFacts) {
+  return { ...service, ...serverJson(service) };
 }
 
 function timeJson(time: number | undefined): string | undefined {

@@ -40,11 +40,6 @@ export const COPY_PROBLEM: Problem = Object.freeze({
     'To keep both, invite it under another name, or set MUSTER_SIBLINGS to an empty value if they are one member',
 });
 
-/** Only the problems in the JSON of a member show that its agent is a copy. */
-export function saysCopy(problems: readonly { readonly summary?: string | undefined }[] = []): boolean {
-  return problems.some(({ summary }) => summary === COPY_PROBLEM.summary);
-}
-
 export function duplicateProblem({ peerState, state, isCopy }: MemberFacts): Problem | undefined {
   if (isCopy === true) return COPY_PROBLEM;
   return peerState !== 'DEAD' && state.hasDuplicate === true ? DUPLICATE_PROBLEM : undefined;

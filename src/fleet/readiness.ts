@@ -33,9 +33,11 @@ export interface ListState {
   readonly warning?: string;
 }
 
-/** Clients that have only the `Warning` header recognise an incomplete list by this ending. All releases that warn have it. */
+/** Clients up to 0.5.0 decide by these words, so they must stay. */
 const MAY_LACK_MEMBERS = 'so its memberlist may lack members';
 const HAS_LEFT = 'this agent has left its mesh, so its memberlist no longer changes';
+
+const DUPLICATE_ID = 'two live agents use one node id, so the memberlist lacks one of them: see /readyz';
 
 /** Decides for every reader whether the memberlist is whole and current. */
 export function listState(port: MembershipPort): ListState {
@@ -50,21 +52,22 @@ export function listState(port: MembershipPort): ListState {
   return isolated ? { warning: 'no other agent answers this one, so its memberlist may be outdated' } : {};
 }
 
-/** Whether a warning that came with a memberlist is that of an incomplete one. */
-export function saysIncomplete(warning: string | undefined): boolean {
-  return warning?.endsWith(MAY_LACK_MEMBERS) === true;
-}
-
-/** Whether a warning that came with a memberlist is that of an agent that has left or is stopping. */
-export function saysLeft(warning: string | undefined): boolean {
-  return warning === HAS_LEFT;
+/** Why a list may be short or outdated, as a part of a sentence and for programs. Agents up to 0.5.0 send no code. */
+export interface ListWarning {
+  readonly warning?: string | undefined;
+  readonly warningCode?: string | undefined;
 }
 
 /** Returns the warning of {@link listState}, or else a warning that two agents with one id alternate in the memberlist. */
-export function listWarning(port: MembershipPort): string | undefined {
-  const isDuplicate = port.status().duplicateIds.length > 0;
-  return (
-    listState(port).warning ??
-    (isDuplicate ? 'two live agents use one node id, so the memberlist lacks one of them: see /readyz' : undefined)
-  );
+export function listWarning(port: MembershipPort): ListWarning {
+  const { incomplete, warning } = listState(port);
+  const { leaving, duplicateIds } = port.status();
+  if (incomplete === true) return { warning, warningCode: 'INCOMPLETE' };
+  if (warning !== undefined) return { warning, warningCode: leaving ? 'LEFT' : 'ISOLATED' };
+  return duplicateIds.length > 0 ? { warning: DUPLICATE_ID, warningCode: 'DUPLICATE_ID' } : {};
+}
+
+/** As Kubernetes sends warnings: https://kubernetes.io/blog/2020/09/03/warnings/ */
+export function warningHeaders({ warning, warningCode = '' }: ListWarning): Readonly<Record<string, string>> {
+  return warning === undefined ? {} : { warning: `299 - "${warning}"`, 'x-warning-code': warningCode };
 }

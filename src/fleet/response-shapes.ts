@@ -86,6 +86,14 @@ const AUTH_SERVER = z
 
 const MAINTENANCE = text.describe('Why its operator has taken the service out of use. The service is then UNKNOWN.');
 
+const LAST_KNOWN = {
+  lastKnown: z.boolean().describe('True if the agent has lost contact, and only remembers it as READY.').optional(),
+  responds: z
+    .boolean()
+    .describe('Whether the URL of a last known service responds to the agent. Absent until that is known.')
+    .optional(),
+};
+
 const SERVICE = z
   .object({
     url: FIELD_TYPES.url.describe('Where other clusters reach it; absent without --service-url.').optional(),
@@ -93,7 +101,11 @@ const SERVICE = z
       .enum(API_STATUSES)
       .describe('UNKNOWN if the member is DEAD or has no check, or while the server may be starting or stopping.'),
     since: time.describe('When it began to pass or to fail, in UTC; absent for UNKNOWN.').optional(),
-    message: text.describe('Why it is NOT_READY or UNREACHABLE.').optional(),
+    message: text
+      .describe('Why it is NOT_READY or UNREACHABLE. At its own agent, UNKNOWN has the last failure.')
+      .optional(),
+    unconfirmed: z.boolean().describe('True if it is UNKNOWN because its record may be from a snapshot.').optional(),
+    ...LAST_KNOWN,
   })
   .describe(
     "The cluster's own server beside its agent; absent if the member publishes neither an address nor a result.",
@@ -156,6 +168,7 @@ export const MEMBER = z.object({
   service: SERVICE.optional(),
   serviceMaintenance: MAINTENANCE.optional(),
   isLocal: z.boolean().describe('True for the node that answers.'),
+  isCopy: z.boolean().describe('True if the responding agent is only a copy of this member.').optional(),
   reachability: z
     .enum(['direct', 'indirect'])
     .describe('Whether the node that answers reaches it by its own handshakes, or knows of it through others only.')
@@ -235,6 +248,12 @@ export const INFO = z.object({
     .boolean()
     .describe('Whether the server beside this agent passes its check, whatever other replicas find.')
     .optional(),
+  checksLastKnown: z.boolean().describe('The setting cluster.checkLastKnown.').optional(),
+  warningsByCode: z
+    .object({ copy: text, overridesRefused: text, siblingsUnlisted: text, selfCheck: text })
+    .partial()
+    .describe('Those of readiness.warnings that have a code for programs.')
+    .optional(),
   members: z.object({
     total: count.describe('All members in the memberlist, including this node.'),
     healthy: count,
@@ -276,10 +295,6 @@ export const USABLE_SERVICES = z.array(
     id,
     url: z.string().describe("The URL of the member's service."),
     labels: PLAIN_LABELS,
-    lastKnown: z.boolean().describe('True if the agent has lost contact, and only remembers it as READY.').optional(),
-    responds: z
-      .boolean()
-      .describe('Whether the URL of a last known service responds to the agent. Absent until that is known.')
-      .optional(),
+    ...LAST_KNOWN,
   }),
 );

@@ -1,4 +1,4 @@
-import type { ServerFacts } from './api-server.ts';
+import { isServing, type ServerFacts } from './api-server.ts';
 import type { ShownMember } from './port.ts';
 
 /** The server beside the agent of a member. */
@@ -6,6 +6,11 @@ export interface ServiceFacts extends ServerFacts {
   readonly url?: string | undefined;
   /** The reason for a maintenance. The status is then `UNKNOWN`. */
   readonly maintenance?: string | undefined;
+  /** The member is alive, but its record may come from a snapshot. */
+  readonly unconfirmed?: boolean | undefined;
+  /** `/services` has it only as last known. */
+  readonly lastKnown?: boolean | undefined;
+  readonly responds?: boolean | undefined;
 }
 
 /**
@@ -15,11 +20,71 @@ export interface ServiceFacts extends ServerFacts {
 export function serviceOf({
   state,
   unconfirmed,
-  decoded: { serviceUrl: url, service, serviceMaintenance: maintenance },
+  lastKnown,
+  lastCheckFailure,
+  decoded,
 }: ShownMember): ServiceFacts | undefined {
+  const { serviceUrl: url, service, serviceMaintenance: maintenance } = decoded;
   if (maintenance !== undefined) return { url, status: 'UNKNOWN', maintenance };
   if (url === undefined && service === undefined) return undefined;
-  return state === 'DEAD' || unconfirmed === true || service === undefined
-    ? { url, status: 'UNKNOWN' }
-    : { url, ...service };
+  const unknown = { url, status: 'UNKNOWN', ...(lastKnown && { lastKnown: true, ...lastKnown }) } as const;
+  if (state === 'DEAD') return unknown;
+  if (unconfirmed === true) return { ...unknown, unconfirmed };
+  return { ...unknown, ...(service ?? { message: lastCheckFailure }) };
+}
+
+/** Whether a service is ready, and a client can parse its URL. */
+export function isUsable({ status, url = '' }: Pick<ServiceFacts, 'status' | 'url'>): boolean {
+  return status === 'READY' && URL.canParse(url);
+}
+
+/** What pages and commands say of a service that is only last known. */
+export function lastKnownText({ responds }: Pick<ServiceFacts, 'responds'>): string {
+  if (responds === undefined) return 'last known';
+  return responds ? 'last known, responds' : 'last known, does not respond';
+}
+
+/** Why `/services` leaves a service out or only remembers it, where no problem says so. It leaves `health` alone. */
+export interface ServiceNote {
+  readonly kind: 'unusable' | 'maintenance' | 'lastKnown';
+  /** It continues "the service is". The other two have the form of those of a problem. */
+  readonly text: string;
+  readonly summary: string;
+  readonly message: string;
+}
+
+interface ServiceOwner {
+  readonly peerState: ShownMember['state'];
+  readonly service?: Omit<ServiceFacts, 'since'> | undefined;
+  readonly state: { readonly [Flag in 'lacksServiceCheck' | 'overridesRefused']?: boolean | undefined };
+}
+
+export function serviceNoteOf({ service, peerState, state }: ServiceOwner): ServiceNote | undefined {
+  if (service === undefined) return undefined;
+  const { status, url, maintenance, message } = service;
+  if (maintenance !== undefined) return note('maintenance', 'maintenance', `in maintenance: ${maintenance}`);
+  if (service.lastKnown === true) {
+    const summary = lastKnownText(service);
+    return note('lastKnown', summary, `still listed here (${summary})`);
+  }
+  if (peerState === 'DEAD' || !isServing(status) || isUsable(service)) return undefined;
+  if (url === undefined) return unusable('no service URL', 'it has no address; set serviceUrl or --service-url');
+  if (!URL.canParse(url)) return unusable('invalid URL', 'the host in serviceUrl is neither an IP address nor a name');
+  if (state.lacksServiceCheck === true) {
+    const remedy =
+      state.overridesRefused === true ? 'correct serviceCheckUrl' : 'set serviceCheckUrl or --service-check-url';
+    return unusable('no check', `nothing checks it; ${remedy}`);
+  }
+  if (service.unconfirmed === true) return unusable('not confirmed', 'this node has no current result of its check');
+  // Only the member's own agent knows the failure until it is published.
+  const cause = message === undefined ? '; its own agent logs the cause' : ` (${message})`;
+  return unusable('check not passed', `it does not pass its check${cause}`);
+}
+
+function unusable(summary: string, reason: string): ServiceNote {
+  return note('unusable', summary, `not usable: ${reason}`);
+}
+
+function note(kind: ServiceNote['kind'], summary: string, text: string): ServiceNote {
+  return { kind, summary, text, message: `its service is ${text}` };
 }

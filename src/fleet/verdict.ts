@@ -1,7 +1,7 @@
 import { API_SERVER_STATUSES } from '../base/metadata.ts';
 import type { ServerFacts } from './api-server.ts';
 import type { Traffic } from './relays.ts';
-import type { ServiceFacts } from './service.ts';
+import type { ServiceFacts, ServiceNote } from './service.ts';
 
 /** The categories of members, the worst first (docs/reference/http.md, "Health and problems"). Each member is in one. */
 export const HEALTHS = ['FAILED', 'DEGRADED', 'SUSPECTED', 'WARNING', 'STOPPED', 'HEALTHY'] as const;
@@ -77,6 +77,7 @@ export interface Verdict {
   readonly authServer: ServerFacts<(typeof AUTH_STATUSES)[number]>;
   /** Absent if the member has none. */
   readonly service?: ServiceFacts | undefined;
+  readonly serviceNote?: ServiceNote | undefined;
   readonly policy: PolicyVerdict;
   readonly path: Path;
   readonly brokenLinks: readonly BrokenLink[];

@@ -35,6 +35,7 @@ export interface JsonResponse {
   readonly asOf: number;
   /** The value of `Warning`. */
   readonly warning?: string | undefined;
+  readonly warningCode?: string | undefined;
 }
 
 /** Why a request has failed. Decide by `respondent`, `status`, `code` and `failure`: the texts are for people, and may be reworded. */
@@ -209,7 +210,8 @@ export class JsonClient {
   ): Result<JsonResponse, RequestError> {
     const body = jsonIn(content);
     const isSuccess = status >= 200 && status < 300;
-    if (isSuccess && body !== undefined) return ok({ status, body, asOf, warning: headers.warning });
+    if (isSuccess && body !== undefined)
+      return ok({ status, body, asOf, warning: headers.warning, warningCode: headers['x-warning-code']?.toString() });
     const said = errorIn(body);
     const detail = said.message ?? meaningOf(status);
     const described = this.#options.describe?.(this.name, { status, statusText, ...said });

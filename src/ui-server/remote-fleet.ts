@@ -1,9 +1,8 @@
 import { nodeId, type UnixMillis, unixMillis, type Version } from '../base/brands.ts';
 import { API_SERVER_STATUSES, type ApiServerHealth, type NodeMetadata } from '../base/metadata.ts';
 import { ok } from '../base/result.ts';
+import { saysCopy, saysIncomplete } from '../fleet/earlier-sentences.ts';
 import type { MembershipPort, ShownMember } from '../fleet/port.ts';
-import { saysCopy } from '../fleet/problems.ts';
-import { saysIncomplete } from '../fleet/readiness.ts';
 import type { NodeStatus } from '../gossip/contract/view.ts';
 import { HttpError } from '../http/middleware/errors.ts';
 import type { Profile } from '../login/profile/profile.ts';
@@ -131,7 +130,7 @@ export class RemoteFleet implements MembershipPort {
     const lead = list.asOf - Date.now();
     this.#clockLeadMs = Math.abs(lead) > CLOCK_NOISE_MS ? lead : 0;
     this.#info = info;
-    this.#isIncomplete = saysIncomplete(list.warning);
+    this.#isIncomplete = saysIncomplete(list);
     this.#members = list.members.map(shownMember);
     this.#history = events.map(({ event }) => journalEntry(event));
     this.#revision += 1;
@@ -192,7 +191,10 @@ export function shownMember(member: ListedMember): ShownMember {
     verified: member.verified === true,
     metadata: Uint8Array.of(),
     decoded: decoded as NodeMetadata,
-    ...(saysCopy(member.problems) && { isCopy: true }),
+    ...(saysCopy(member) && { isCopy: true }),
+    ...(member.service?.unconfirmed === true && { unconfirmed: true }),
+    ...(member.service?.lastKnown === true && { lastKnown: { responds: member.service.responds } }),
+    ...(member.service?.status === 'UNKNOWN' && { lastCheckFailure: member.service.message }),
     lastError: member.lastError,
     refusedCertificate: member.refusedCertificate,
     certificateIssuedAt: certificateIssuedAt === undefined ? undefined : timeOf(certificateIssuedAt),

@@ -223,7 +223,7 @@ step('maintenance: it begins without a restart, outlasts the pods, and ends', as
 
   await web.restart();
   await web.responds(WORKS);
-  expect((await member())?.service).toEqual({ url: SERVICE_URL, status: 'UNKNOWN' });
+  expect((await member())?.service).toMatchObject({ url: SERVICE_URL, status: 'UNKNOWN' });
 
   await admin.run(`sed -i /serviceMaintenance/d ${OVERRIDES}`);
   await web.apply();
@@ -313,7 +313,7 @@ step('replicas: scaled to zero, the cluster is DEAD and has not left', async () 
   await admin.run('kubectl scale deployment web --namespace shop --replicas 0');
   await peerShows('DEAD', ({ peerState }) => peerState === 'DEAD');
   expect(await member()).not.toHaveProperty('left', true);
-  expect((await member())?.service).toEqual({ url: SERVICE_URL, status: 'UNKNOWN' });
+  expect((await member())?.service).toMatchObject({ url: SERVICE_URL, status: 'UNKNOWN' });
 });
 
 async function expectRemoved(): Promise<void> {

@@ -43,7 +43,12 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
   const policy = new AgentPolicy({ ...shared, node, config, current: () => config, meshCa: () => undefined });
   const http = await HttpServer.open(config, {
     ...shared,
-    port: membershipPort(node, config, () => [], isCopy),
+    port: membershipPort(
+      node,
+      config,
+      () => [],
+      () => ({ isCopy: isCopy?.() === true }),
+    ),
     control: controlPort(node, config),
     directives: policy.port,
     reports: [policy.reports],

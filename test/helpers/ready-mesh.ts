@@ -1,4 +1,4 @@
-import { saysIncomplete } from '../../src/fleet/readiness.ts';
+import { saysIncomplete } from '../../src/fleet/earlier-sentences.ts';
 import { fetchMemberlist, type ListedMember } from '../../src/remote/agent/agent-api.ts';
 import { eventually } from './eventually.ts';
 import { START_MS } from './patience.ts';
@@ -23,7 +23,7 @@ export async function untilMeshReady(
     if (!list.ok) return [JSON.stringify(list.error)];
     const { members, warning } = list.value;
     const own = members.find(({ isLocal }) => isLocal);
-    if (own === undefined || saysIncomplete(warning)) return [`the list of ${own?.id} is incomplete`];
+    if (own === undefined || saysIncomplete({ warning })) return [`the list of ${own?.id} is incomplete`];
     return [...clusters, ...others].flatMap((id) => {
       const member = members.find((each) => each.id === id);
       const lack = member === undefined ? 'is not listed' : lackOf(member, own, clusters.includes(id), needsLogins);

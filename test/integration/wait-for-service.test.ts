@@ -14,6 +14,7 @@ test.each<[string, number, object, number, string]>([
   ['fails with invalid overrides', 200, warned('The overrides are invalid, so'), 3, 'overrides are invalid'],
   ['fails if only other pods work', 200, info({ passesServiceCheck: false }), 3, 'does not pass'],
   ['fails in a copy', 200, warned('This agent is a copy and'), 3, 'is a copy'],
+  ['fails in a copy with other words', 200, info({ warningsByCode: { copy: 'A twin.' } }), 3, 'A twin.'],
   ['passes in a copy of another cluster', 200, warned('This agent is a copy and', 'prod-us'), 0, ''],
   ['passes without the right to read the info', 403, {}, 0, ''],
   ['fails while the info is unavailable', 503, {}, 1, '503'],

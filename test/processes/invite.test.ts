@@ -200,7 +200,7 @@ test('muster doctor: names what is wrong before an agent runs, and finds no faul
   expect((await doctor()).stdout).toContain(`ok       peer          c0 at 127.0.0.1:${other}: both directions work`);
   const { stdout: ofOther } = await runMuster(['doctor', '--config', files[0]], { env: { MUSTER_HTTP: endpoint } });
   expect(ofOther).toContain(`problem  agent         ${endpoint} is the agent of c1: restart it if you have changed`);
-  expect(ofOther).toContain('its nodeId to c0. Otherwise set MUSTER_HTTP to');
+  expect(ofOther).toContain('its nodeId to c0. Otherwise set --http or MUSTER_HTTP to');
   peer.kill('SIGKILL');
   await eventually({
     what: 'the peer is shown as dead',

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { saysIncomplete } from '../../src/fleet/readiness.ts';
+import { saysIncomplete } from '../../src/fleet/earlier-sentences.ts';
 import { allHealthy, MEMBERLIST, type MemberJson } from '../helpers/agent-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { START_MS } from '../helpers/patience.ts';
@@ -113,7 +113,7 @@ describe.each(['today', RELEASE])('sidecars beside agents of %s', (build) => {
     const read = async (): Promise<{ count: number; isMarked: boolean }> => {
       const response = await second.get(MEMBERLIST);
       const { length: count } = (await response.json()) as unknown[];
-      return { count, isMarked: saysIncomplete(response.headers.get('warning')?.replace(/"$/, '')) };
+      return { count, isMarked: saysIncomplete({ warning: response.headers.get('warning')?.replace(/"$/, '') }) };
     };
     await second.waitFor(
       (members) => members.some(({ peerState }) => peerState === 'DEAD'),

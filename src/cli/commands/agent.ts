@@ -123,18 +123,21 @@ export function registerDoctor(program: Command): void {
     .command('doctor')
     .description('check the agent on this host, its certificate, its servers and the way to its peers')
     .option('--config <file>', 'the configuration file of the agent; its environment variables count too')
+    .option('--http <url>', "URL or HOST:PORT of the agent's HTTP server; default: that of its settings [MUSTER_HTTP]")
     .addHelpText(
       'after',
       `
 Asks each peer whether it reaches this agent, so it also finds ports that are
 closed on the way back. Exits with 3 if it finds a problem. If the agent
-requires a token, set MUSTER_TOKEN. MUSTER_HTTP overrides its HTTP address.
+requires a token, set MUSTER_TOKEN. The id, mesh and address are those of the
+running agent.
 
 On a machine with a login and no agent, it checks your sessions, gateways and
 contexts. In a script, the missing agent still counts as a problem.
 
 Examples:
   muster doctor
+  muster doctor --http 127.0.0.1:8081
   muster doctor --config prod-eu.yaml`,
     )
     .action(lazily(async () => (await import('../doctor/doctor.ts')).runDoctor));

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { whyNoTunnels } from '../../fleet/auth-server.ts';
+import { CATEGORY_NAMES, categoryOf } from '../../fleet/category.ts';
 import { LISTED_FIELDS } from '../../fleet/fields.ts';
 import { linkSentences, pathText } from '../../fleet/links.ts';
 import { shownState } from '../../fleet/member-state.ts';
@@ -110,12 +111,12 @@ function authServerText({ peerState, verdict }: JudgedListedMember, asOf: number
   return `${status}${time}${message === undefined ? '' : `: ${message}`}`;
 }
 
-function serviceFacts({ service, serviceMaintenance: reason }: ListedMember, asOf: number): readonly Fact[] {
+function serviceFacts({ service, verdict: { serviceNote } }: JudgedListedMember, asOf: number): readonly Fact[] {
   if (service === undefined) return [];
   const { url, status, since, message } = service;
   const time = since === undefined ? '' : ` since ${pastTime(since, asOf)}`;
   const text = status === 'UNKNOWN' ? 'unknown' : `${status}${time}${message === undefined ? '' : `: ${message}`}`;
-  return [['Service', [reason === undefined ? text : `in maintenance: ${reason}`]], ...ifPresent('Service URL', url)];
+  return [['Service', [serviceNote?.text ?? text]], ...ifPresent('Service URL', url)];
 }
 
 function expiryText({
@@ -181,6 +182,9 @@ function statusOf(member: JudgedListedMember, relays: Relays, asOf: number): Sta
   if (health !== 'HEALTHY' && (status === 'UNKNOWN' || status === 'READY')) {
     return { text: `${health}: ${problems.map(({ summary }) => summary).join(', ')}`, style: HEALTH_STYLES[health] };
   }
+  const category = categoryOf(member);
+  if (category !== health)
+    return { text: `service ${CATEGORY_NAMES[category]}; agent alive${agentSince}`, style: 'warning' };
   if (status === 'UNKNOWN') return { text: `healthy${agentSince}; its API server is not checked`, style };
   if (status === 'READY') {
     const both = Date.parse(since ?? '') > Date.parse(member.since ?? '') ? since : member.since;

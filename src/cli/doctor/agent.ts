@@ -1,10 +1,12 @@
-import { saysRevoked } from '../../fleet/earlier-sentences.ts';
-import { formatHostPort, type HostPort, isUnspecified } from '../../net/address.ts';
-import { UNLISTED_WARNING } from '../../pod/siblings.ts';
+import { nodeId } from '../../base/brands.ts';
+import type { EffectiveConfig } from '../../config/effective.ts';
+import { saysRevoked, warningsByCodeOf } from '../../fleet/earlier-sentences.ts';
+import type { ServiceNote } from '../../fleet/service.ts';
+import { formatHostPort, type HostPort, isUnspecified, parseHostPort } from '../../net/address.ts';
 import { fetchInfo, fetchMemberlist, type ListedMember, type NodeInfo } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
-import { troubles } from '../info/info.ts';
+import { ownServiceNote, troubles } from '../info/info.ts';
 import { type Finding, problem, revocation, warning } from './finding.ts';
 
 /**
@@ -15,23 +17,45 @@ import { type Finding, problem, revocation, warning } from './finding.ts';
 export async function checkAgent(
   node: NodeAccess,
   id: string | undefined,
-): Promise<{ readonly members: readonly ListedMember[]; readonly findings: readonly Finding[] }> {
+): Promise<{
+  readonly info?: NodeInfo;
+  readonly members: readonly ListedMember[];
+  readonly findings: readonly Finding[];
+}> {
   const [info, list] = await Promise.all([fetchInfo(node), fetchMemberlist(node)]);
   if (!info.ok) {
     const { respondent, message } = info.error;
     return {
       members: [],
-      findings: [problem('agent', respondent === undefined ? `${message}. Is it running?` : message)],
+      findings: [
+        problem(
+          'agent',
+          respondent === undefined ? `${message}. Is it running? --http names another address` : message,
+        ),
+      ],
     };
   }
   const found = info.value.value.id;
   if (id !== undefined && found !== id) {
-    const remedy = `restart it if you have changed its nodeId to ${id}. Otherwise set MUSTER_HTTP to the address of the agent of ${id}`;
+    const remedy = `restart it if you have changed its nodeId to ${id}. Otherwise set --http or MUSTER_HTTP to the address of the agent of ${id}`;
     return { members: [], findings: [problem('agent', `${node.url.origin} is the agent of ${found}: ${remedy}`)] };
   }
   if (!list.ok) return { members: [], findings: [problem('agent', list.error.message)] };
   const { members } = list.value;
-  return { members, findings: [...aboutAgent(info.value.value), aboutVersions(members)] };
+  return { info: info.value.value, members, findings: [...aboutAgent(info.value.value), aboutVersions(members)] };
+}
+
+/** The configuration with what the running agent says of itself, since it may have flags that this command lacks. */
+export function asRunning(config: EffectiveConfig, info: NodeInfo | undefined): EffectiveConfig {
+  if (info === undefined) return config;
+  const { gossip, cluster } = config;
+  return {
+    ...config,
+    nodeId: nodeId(info.id),
+    mesh: info.mesh,
+    gossip: { ...gossip, advertise: parseHostPort(info.gossipAddress) ?? gossip.advertise },
+    cluster: { ...cluster, checkLastKnown: cluster.checkLastKnown && info.checksLastKnown !== false },
+  };
 }
 
 /** The URL at which this host reaches a server of its own. */
@@ -43,49 +67,47 @@ export function localUrl(bind: HostPort, hasTls: boolean): string {
 function aboutAgent(info: NodeInfo): readonly Finding[] {
   const { readiness, apiServer, state } = info;
   if (saysRevoked(readiness)) return [revocation(info.id)];
-  const found = troubles(info).map(([name, text]) => aboutTrouble(name, text));
+  const found = troubles(info).map(([name, text]) => aboutTrouble(name, text, info));
   if (readiness.status !== 'ready') found.push(problem('agent', 'is not ready: see /readyz'));
   const ready: readonly Finding[] = found.length > 0 ? [] : [{ what: 'agent', text: 'runs and is ready' }];
-  const ofApiServer =
-    state.apiEndpoint === ''
-      ? aboutInnerApiServer(apiServer, isOutboundAddress(info.gossipAddress))
-      : aboutApiServer(apiServer, state);
+  const ofApiServer = state.apiEndpoint === '' ? aboutInnerApiServer(info) : aboutApiServer(apiServer, state);
   return [
     ...ready,
     ...found,
     ofApiServer,
-    ...(info.service === undefined ? [] : [aboutService(info.service, info.serviceMaintenance)]),
+    ...(info.service === undefined ? [] : [aboutService(info.service, ownServiceNote(info))]),
   ];
 }
 
-function aboutService({ status, message }: NonNullable<NodeInfo['service']>, maintenance: string | undefined): Finding {
+function aboutService({ status, message }: NonNullable<NodeInfo['service']>, note: ServiceNote | undefined): Finding {
   const what = 'service';
-  if (maintenance !== undefined) return { what, text: `is in maintenance: ${maintenance}` };
-  if (status === 'READY') return { what, text: 'is ready' };
-  if (status !== 'UNKNOWN') return problem(what, `fails its check at --service-check-url: ${message ?? status}`);
-  return warning(
-    what,
-    "has not passed its check, or lacks --service-check-url. The agent's log has the cause under SERVICE_UNKNOWN",
-  );
+  if (note?.kind === 'unusable') return warning(what, `is ${note.text}`);
+  if (note !== undefined || status === 'READY') return { what, text: `is ${note?.text ?? 'ready'}` };
+  return problem(what, `fails its check at --service-check-url: ${message ?? status}`);
 }
 
 /** Some names of `muster info` do not say what was checked. */
-function aboutTrouble(name: string, text: string): Finding {
+function aboutTrouble(name: string, text: string, info: NodeInfo): Finding {
   if (name === 'waiting for') return problem('agent', `is waiting for ${text} to answer`);
-  // The list stays correct without calls between pods, so a pipeline must not fail.
-  if (text.startsWith(UNLISTED_WARNING)) return warning('agent', text);
+  const { siblingsUnlisted, selfCheck } = warningsByCodeOf(info);
+  // The agent works with these settings, so a pipeline must not fail.
+  if (text === siblingsUnlisted || text === selfCheck) return warning('agent', text);
   return problem(name === 'warning' ? 'agent' : name, text);
 }
 
 /** For a cluster without an API endpoint, which people reach through a tunnel. */
-function aboutInnerApiServer({ status, message }: NodeInfo['apiServer'], isOutbound: boolean): Finding {
+function aboutInnerApiServer({ apiServer: { status, message }, authServer, gossipAddress }: NodeInfo): Finding {
   const what = 'API server';
   if (status === 'READY') return { what, text: 'is ready inside the cluster' };
   if (status !== 'UNKNOWN') return problem(what, message ?? status);
   if (message !== undefined) return warning(what, `its health is unknown: ${message}`);
-  return isOutbound
-    ? warning(what, 'is not checked: set --api-check-url')
-    : problem(what, 'has no address that others could use: set --api-endpoint or, for tunnels only, --api-check-url');
+  if (isOutboundAddress(gossipAddress)) return warning(what, 'is not checked: set --api-check-url');
+  // Only sign-in needs the address. Without it, the pages and the other commands call such a cluster healthy.
+  const finding = authServer?.status === 'NONE' ? warning : problem;
+  return finding(
+    what,
+    'has no address that others could use: set --api-endpoint or, for tunnels only, --api-check-url',
+  );
 }
 
 function aboutApiServer({ status, message }: NodeInfo['apiServer'], state: NodeInfo['state']): Finding {

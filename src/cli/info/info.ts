@@ -1,6 +1,7 @@
 import { ok } from '../../base/result.ts';
 import { policyStatusOf } from '../../fleet/policy.ts';
 import { Relays, shownAddress } from '../../fleet/relays.ts';
+import { type ServiceNote, serviceNoteOf } from '../../fleet/service.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { fetchInfo, fetchMemberlist, type NodeInfo } from '../../remote/agent/agent-api.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
@@ -48,6 +49,8 @@ export function infoLines(info: NodeInfo, { asOf, color, relays = new Relays([])
   const { state, software, startedAt } = info;
   const isOutbound = isOutboundAddress(info.gossipAddress);
   const policy = policyStatusOf(state);
+  const note = ownServiceNote(info);
+  const cause = note?.kind === 'unusable' ? { message: note.text } : {};
   const facts: readonly Fact[] = [
     ['node', info.id, 'title'],
     ['mesh', info.mesh],
@@ -61,7 +64,7 @@ export function infoLines(info: NodeInfo, { asOf, color, relays = new Relays([])
     ...(state.kubernetesVersion === undefined ? [] : [['Kubernetes', state.kubernetesVersion] as const]),
     ...authServerFacts(info.authServer),
     ...(isOutbound ? [] : [['auth port', String(state.apiPort)] as const]),
-    ...(info.service === undefined ? [] : [serverFact('service', info.service)]),
+    ...(info.service === undefined ? [] : [serverFact('service', { ...info.service, ...cause })]),
     ...(info.serviceMaintenance === undefined ? [] : [['maintenance', info.serviceMaintenance] as const]),
     ...(info.service?.url === undefined ? [] : [['service URL', info.service.url] as const]),
     ['labels', labelsText(state.labels) || 'none'],
@@ -72,6 +75,10 @@ export function infoLines(info: NodeInfo, { asOf, color, relays = new Relays([])
   ];
   const widest = Math.max(...facts.map(([name]) => name.length));
   return facts.map(([name, text, style]) => `${name.padEnd(widest)}   ${styled(visible(text), style, color)}`);
+}
+
+export function ownServiceNote({ state, service, serviceMaintenance: maintenance }: NodeInfo): ServiceNote | undefined {
+  return serviceNoteOf({ peerState: 'HEALTHY', state, service: service && { ...service, maintenance } });
 }
 
 function outboundFacts({ id }: NodeInfo, relays: Relays): readonly Fact[] {

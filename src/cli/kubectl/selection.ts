@@ -1,7 +1,7 @@
 import { type LabelSelector, selects } from '../../base/label-selector.ts';
 import { short } from '../../base/text.ts';
 import { offersSignIn } from '../../fleet/auth-server.ts';
-import { saysIncomplete } from '../../fleet/readiness.ts';
+import { saysIncomplete } from '../../fleet/earlier-sentences.ts';
 import { isForAllClusters } from '../../login/credentials/user.ts';
 import { loginCommand, type Profile } from '../../login/profile/profile.ts';
 import { renewsItself } from '../../login/renewal.ts';
@@ -46,7 +46,7 @@ export async function selectClusters(profiles: readonly Profile[], selector: Lab
       const labels = new Map(profile.clusters.map(({ id, labels: stored }) => [id, stored]));
       for (const { id, state } of members.values()) labels.set(id, state.labels);
       const matching = [...labels].filter(([, own]) => selects(selector, own)).map(([id]) => id);
-      const warning = list.ok && saysIncomplete(list.value.warning) ? list.value.warning : undefined;
+      const warning = list.ok && saysIncomplete(list.value) ? list.value.warning : undefined;
       return { profile, members, labels, matching, problem: list.ok ? warning : list.error.message };
     }),
   );

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { millis } from '../../base/brands.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { errorMessage } from '../../base/text.ts';
-import { saysLeft } from '../../fleet/readiness.ts';
+import { saysLeft } from '../../fleet/earlier-sentences.ts';
 import type { JudgedList } from '../../remote/agent/judged-list.ts';
 import { documentText } from '../../terminal/document.ts';
 import { note } from '../../terminal/poll.ts';
@@ -39,7 +39,7 @@ export function listHandler(
   return async (list) => {
     const content = contentOf(list);
     if (content === last?.content && performance.now() < last.retryAt) return;
-    if (saysLeft(list.warning) || (await mayBeShort(node, list, ended)) || ended.aborted) return;
+    if (saysLeft(list) || (await mayBeShort(node, list, ended)) || ended.aborted) return;
     const failure = await run(command, documentText(sortedMembers(list, sort).raw, 'json'), ended);
     if (failure === undefined) {
       last = { content, retryAt: Number.POSITIVE_INFINITY };

@@ -1,4 +1,4 @@
-import { saysIncomplete } from '../../fleet/readiness.ts';
+import { saysIncomplete } from '../../fleet/earlier-sentences.ts';
 import { fetchInfo, type Memberlist } from '../../remote/agent/agent-api.ts';
 import type { NodeAccess } from '../../remote/agent/node-access.ts';
 
@@ -10,7 +10,7 @@ const UNMARKED_MS = 15_000;
 
 /** Whether a list that has just been fetched may lack members. It may cost a request, so ask only before acting on a change. */
 export async function mayBeShort(node: NodeAccess, list: Memberlist, signal: AbortSignal): Promise<boolean> {
-  if (saysIncomplete(list.warning)) return true;
+  if (saysIncomplete(list)) return true;
   const info = await fetchInfo(node, { signal });
   if (!info.ok) return true;
   const { incomplete, startedAt } = info.value.value;

@@ -115,10 +115,11 @@ function listedColumn({ key, title, isProminent }: ListedField): MemberColumn {
   return { title: title.toUpperCase(), ...shrinking, cell: ({ state }) => state[key] ?? '-' };
 }
 
-function problemCell({ verdict: { problems } }: JudgedListedMember): Cell {
-  const [worst] = problems;
-  if (worst === undefined) return { text: '-' };
-  return { text: problems.map(({ summary }) => summary).join(', '), style: SEVERITY_STYLES[worst.severity] };
+function problemCell({ verdict: { problems, serviceNote } }: JudgedListedMember): Cell {
+  const causes = serviceNote?.kind === 'unusable' ? [...problems, serviceNote] : problems;
+  if (causes.length === 0) return { text: '-' };
+  const style = SEVERITY_STYLES[problems[0]?.severity ?? 'warning'];
+  return { text: causes.map(({ summary }) => summary).join(', '), style };
 }
 
 function expiryText(leftMs: number | undefined): string {
@@ -143,8 +144,8 @@ function apiServerCell({ peerState, apiServer: { status, message } }: ListedMemb
   return { text: status, style: status === 'READY' ? 'good' : 'bad' };
 }
 
-function serviceCell({ service, serviceMaintenance }: ListedMember): Cell {
-  if (serviceMaintenance !== undefined) return { text: 'maintenance' };
+function serviceCell({ verdict: { service, serviceNote } }: JudgedListedMember): Cell {
+  if (serviceNote !== undefined && serviceNote.kind !== 'unusable') return { text: serviceNote.summary };
   if (service === undefined) return { text: '-' };
   const { status } = service;
   return status === 'UNKNOWN' ? { text: status } : { text: status, style: status === 'READY' ? 'good' : 'bad' };

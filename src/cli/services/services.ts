@@ -1,5 +1,5 @@
 import { ok } from '../../base/result.ts';
-import { lastKnownText } from '../../fleet/usable-services.ts';
+import { lastKnownText } from '../../fleet/service.ts';
 import type { ExitCode } from '../../process/exit-code.ts';
 import { fetchServices, type ServicesQuery } from '../../remote/agent/agent-api.ts';
 import { warn } from '../../terminal/complain.ts';

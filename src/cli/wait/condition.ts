@@ -1,8 +1,8 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { isHealthy } from '../../fleet/api-server.ts';
+import { saysIncomplete, warningsByCodeOf } from '../../fleet/earlier-sentences.ts';
 import { isInState, type ShownState, shownState } from '../../fleet/member-state.ts';
-import { saysIncomplete } from '../../fleet/readiness.ts';
 import type { ListedMember, ListedServices, NodeInfo } from '../../remote/agent/agent-api.ts';
 import { counted, visible } from '../../terminal/text.ts';
 
@@ -15,6 +15,7 @@ export interface Seen {
   readonly info?: NodeInfo;
   /** The node's own warning about its memberlist, safe to print. */
   readonly warning?: string | undefined;
+  readonly warningCode?: string | undefined;
 }
 
 /** A condition of `muster wait`. */
@@ -32,9 +33,6 @@ export interface Condition {
 
 const EXPECTED =
   'members=N, healthy=N, services=N, member=ID, service=ID or ready; N with = for exactly, >= for at least, <= for at most';
-
-/** The warnings of an agent that does not publish its service as configured. */
-const OWN_FAULT = /^(?:This agent is a copy|The overrides are invalid)/;
 
 const RELATIONS: Readonly<Record<string, (count: number, wanted: number) => boolean>> = {
   '=': (count, wanted) => count === wanted,
@@ -114,10 +112,13 @@ function withOwnAgent(id: string | undefined, condition: Condition): Condition {
 
 /** Safe to print. */
 function ownFault(info: NodeInfo): string | undefined {
-  const warning = info.readiness.warnings?.find((text) => OWN_FAULT.test(text));
+  const { overridesRefused, copy } = warningsByCodeOf(info);
+  const warning = overridesRefused ?? copy;
   if (warning !== undefined) return visible(warning);
   // Agents before 0.5.0 lack the field.
   if (info.passesServiceCheck !== false) return undefined;
+  if (info.service?.message !== undefined)
+    return visible(`the server beside this agent does not pass its check: ${info.service.message}`);
   return "the server beside this agent has no check, or does not pass it: see serviceCheckUrl and the agent's log";
 }
 
@@ -125,8 +126,8 @@ function ownFault(info: NodeInfo): string | undefined {
 function ofWholeList(condition: Condition): Condition {
   return {
     ...condition,
-    isMet: (seen) => !saysIncomplete(seen.warning) && condition.isMet(seen),
-    describe: (seen) => `${condition.describe(seen)}${saysIncomplete(seen.warning) ? ` (${seen.warning})` : ''}`,
+    isMet: (seen) => !saysIncomplete(seen) && condition.isMet(seen),
+    describe: (seen) => `${condition.describe(seen)}${saysIncomplete(seen) ? ` (${seen.warning})` : ''}`,
   };
 }
 

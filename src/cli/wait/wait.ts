@@ -105,6 +105,7 @@ async function look({ node, conditions, selector }: WaitRequest, most: number): 
     ...(list === undefined ? {} : { members: list.value.members }),
     ...(services === undefined ? {} : { services: services.value.value }),
     warning: list?.value.warning ?? services?.value.warning,
+    warningCode: list?.value.warningCode ?? services?.value.warningCode,
     ...(info?.ok === true ? { info: info.value.value, readiness: info.value.value.readiness } : {}),
   });
 }

@@ -39,6 +39,7 @@ const ANSWER_FIELDS = [
   'retry-after',
   'vary',
   'warning',
+  'x-warning-code',
   'x-accel-buffering',
 ];
 

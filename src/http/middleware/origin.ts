@@ -53,7 +53,7 @@ export function registerCors(app: FastifyInstance, origins: readonly string[]): 
     origin: [...origins],
     methods: ['GET', 'HEAD', 'PUT', 'PATCH', 'POST', 'DELETE'],
     allowedHeaders: ['Authorization', 'Content-Type', 'If-None-Match', 'Last-Event-ID', 'X-Request-ID'],
-    exposedHeaders: ['ETag', 'Retry-After', 'Warning', 'X-Request-ID'],
+    exposedHeaders: ['ETag', 'Retry-After', 'Warning', 'X-Request-ID', 'X-Warning-Code'],
     maxAge: PREFLIGHT_MAX_AGE_S,
     strictPreflight: false,
   });

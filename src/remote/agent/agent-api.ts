@@ -50,6 +50,7 @@ export interface Memberlist {
   readonly asOf: number;
   /** Why the list may be outdated, safe to print. */
   readonly warning?: string | undefined;
+  readonly warningCode?: string | undefined;
 }
 
 /** An event as a node reports it. Its strings are untrusted. */
@@ -72,8 +73,8 @@ export async function fetchMemberlist(
   const path = query.size === 0 ? MEMBERLIST_PATH : `${MEMBERLIST_PATH}?${query.toString()}`;
   const response = await requestJson(node, { method: 'GET', path }, MEMBERLIST, options);
   if (!response.ok) return response;
-  const { value, raw, asOf, warning } = response.value;
-  return ok({ members: value, raw: Array.isArray(raw) ? raw : [], asOf, warning });
+  const { value, raw, asOf, warning, warningCode } = response.value;
+  return ok({ members: value, raw: Array.isArray(raw) ? raw : [], asOf, warning, warningCode });
 }
 
 /** The usable services, the best first. Their strings are untrusted. */

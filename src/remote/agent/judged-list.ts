@@ -1,10 +1,10 @@
 import { API_SERVER_STATUSES } from '../../base/metadata.ts';
 import { err, ok } from '../../base/result.ts';
+import { saysCopy } from '../../fleet/earlier-sentences.ts';
 import { Fleet } from '../../fleet/fleet.ts';
 import type { MemberFacts } from '../../fleet/member-facts.ts';
 import { type Filters, passes } from '../../fleet/member-filters.ts';
 import { isInState, type ShownState } from '../../fleet/member-state.ts';
-import { saysCopy } from '../../fleet/problems.ts';
 import type { Relays } from '../../fleet/relays.ts';
 import type { Verdict } from '../../fleet/verdict.ts';
 import type { Requested } from '../../net/json-client.ts';
@@ -85,7 +85,7 @@ function factsOf(member: ListedMember): MemberFacts {
   return {
     ...member,
     since: timeOf(member.since),
-    isCopy: saysCopy(member.problems),
+    isCopy: saysCopy(member),
     via: path?.kind === 'indirect' ? path.via?.[0] : undefined,
     apiServer: { ...apiServer, since: timeOf(apiServer.since) },
     authServer: status && { status, since: timeOf(authServer?.since), message: authServer?.message },

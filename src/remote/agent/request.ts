@@ -52,6 +52,7 @@ export interface AgentResponse<Value> {
   readonly asOf: number;
   /** The node's own warning about the response, safe to print. */
   readonly warning: string | undefined;
+  readonly warningCode?: string | undefined;
 }
 
 /** Sends a request and validates the response. It never takes longer than the timeout, and follows no redirect. */
@@ -72,9 +73,9 @@ export async function requestJson<Value>(
     if (failure === 'too_large') return err(invalid(`more than ${MAX_RESPONSE_MIB} MiB`));
     return failure === 'not_json' ? err(invalid('not JSON')) : response;
   }
-  const { body: raw, asOf, warning } = response.value;
+  const { body: raw, asOf, warning, warningCode } = response.value;
   const checked = expected.shape.safeParse(raw);
-  if (checked.success) return ok({ value: checked.data, raw, asOf, warning: warningIn(warning) });
+  if (checked.success) return ok({ value: checked.data, raw, asOf, warning: warningIn(warning), warningCode });
   return err(invalid(firstIssue(checked.error, expected.item)));
 }
 

@@ -6,7 +6,7 @@ import { nodeId } from '../../base/brands.ts';
 import { AUTH_IDENTITY, nodeIdentity } from '../../base/node-identity.ts';
 import { err, ok } from '../../base/result.ts';
 import { printable, short } from '../../base/text.ts';
-import { saysIncomplete } from '../../fleet/readiness.ts';
+import { saysIncomplete } from '../../fleet/earlier-sentences.ts';
 import type {
   JsonClient,
   JsonRequest,
@@ -102,7 +102,10 @@ export abstract class AuthServerClient {
     const members = checked(path, response.value, z.array(RECEIVED_MEMBER));
     const warning = warningIn(response.value.warning);
     return members.ok
-      ? ok({ members: members.value, whyIncomplete: saysIncomplete(warning) ? warning : undefined })
+      ? ok({
+          members: members.value,
+          whyIncomplete: saysIncomplete({ ...response.value, warning }) ? warning : undefined,
+        })
       : members;
   }
 

@@ -121,6 +121,13 @@ describe('members', () => {
     });
   });
 
+  it('recognises a short list by its code, whatever the words are', async () => {
+    const headers = { warning: '299 - "wait"', 'x-warning-code': 'INCOMPLETE' };
+    await withAgent({ lists: [(response) => response.writeHead(200, headers).end('[]')] }, async ({ client }) => {
+      await expect(client.members()).rejects.toMatchObject({ reason: 'MEMBERLIST_UNRELIABLE', message: 'wait' });
+    });
+  });
+
   it('rejects a short list, and reports an outdated one', async () => {
     await withAgent({ lists: [list([{ id: 'a' }], SHORT), list([{ id: 'a' }], ISOLATED)] }, async ({ client }) => {
       await expect(client.members()).rejects.toMatchObject({

@@ -1,5 +1,13 @@
 import { expect, it } from 'vitest';
-import { proofRefusalOf, saysRevoked, signInErrorOf } from '../../../src/fleet/earlier-sentences.ts';
+import {
+  proofRefusalOf,
+  saysCopy,
+  saysIncomplete,
+  saysLeft,
+  saysRevoked,
+  signInErrorOf,
+  warningsByCodeOf,
+} from '../../../src/fleet/earlier-sentences.ts';
 
 it.each([
   [{ detail: 'The key is not in policy.keys of this cluster.' }, 'untrusted'],
@@ -24,4 +32,24 @@ it.each([
   'the identity provider https://id.example.com can not be used: connection refused',
 ])('readiness: nobody can sign in to an auth server of ae4f214 with the warning %j', (warning) => {
   expect(signInErrorOf({ warnings: ['a file is refused', warning] })).toBe(warning);
+});
+
+it.each([
+  [saysIncomplete, 'INCOMPLETE', 'this agent is still joining its mesh, so its memberlist may lack members'],
+  [saysLeft, 'LEFT', 'this agent has left its mesh, so its memberlist no longer changes'],
+])('%o reads the sentence only without a code such as %s', (says, warningCode, warning) => {
+  expect(says({ warning })).toBe(true);
+  expect(says({ warning: 'other words', warningCode })).toBe(true);
+  expect(says({ warning, warningCode: 'ISOLATED' })).toBe(false);
+});
+
+it('recognises a copy by its fields, and one of 0.5.0 by its words', () => {
+  expect([{ isCopy: true }, { problems: [{ summary: 'agent is a copy' }] }, {}].map(saysCopy)).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  const readiness = { warnings: ['This agent is a copy.'] };
+  expect(warningsByCodeOf({ readiness })).toEqual({ copy: 'This agent is a copy.' });
+  expect(warningsByCodeOf({ readiness, warningsByCode: {} })).toEqual({});
 });

@@ -66,6 +66,17 @@ describe('the service of a member', () => {
     expect(again.map(({ service }) => service)).toEqual(JSON_LIST.map(({ service }) => service));
   });
 
+  it.each([
+    [{ lastCheckFailure: 'connection refused' }, '(connection refused)'],
+    [{ unconfirmed: true }, 'no current result'],
+    [{ state: 'DEAD', lastKnown: { responds: false } }, 'last known, does not respond'],
+  ] as const)('has the same note at the agent, in commands and in muster ui: %j', (facts, words) => {
+    const atAgent = judged([{ ...member('a', { decoded: { serviceUrl: url } }), ...facts }], NOON);
+    const json = atAgent.map((each) => MEMBER.parse(judgedJson(each)));
+    for (const [each] of [atAgent, listOf(...json).members, judged(json.map(shownMember), NOON)])
+      expect(each?.verdict.serviceNote?.message).toContain(words);
+  });
+
   it.each([{ wide: false, width: 120 }, { wide: false }, { wide: true }])(
     'has a column in muster members only if a member has one: %o',
     (options) => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
-import { countText, judged } from '../../../src/fleet/fleet.ts';
+import { countText } from '../../../src/fleet/category.ts';
+import { judged } from '../../../src/fleet/fleet.ts';
 import { linkSentences } from '../../../src/fleet/links.ts';
 import type { ShownMember } from '../../../src/fleet/port.ts';
 import { member, NOON, outboundMember, relayMember } from '../http/fixture.ts';

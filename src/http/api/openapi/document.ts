@@ -45,6 +45,11 @@ const WARNING = {
   schema: { type: 'string' },
 };
 
+const WARNING_CODE = {
+  description: 'With a warning about the list: INCOMPLETE, ISOLATED, LEFT, DUPLICATE_ID, LAST_KNOWN or a later code.',
+  schema: { type: 'string' },
+};
+
 /** Makes the OpenAPI document. `@fastify/swagger` reads the routes of a server, so they are registered on one that never listens. */
 export async function describeRoutes(
   routes: readonly DescribedRoute[],
@@ -87,7 +92,7 @@ function applyNames(operation: Operation, names: OperationNames, schemas: NamedS
   }
   for (const [status, response] of Object.entries(operation.responses)) {
     const isError = status === 'default' || status.startsWith('4');
-    if (names.warns === true && !isError) response.headers = { Warning: WARNING };
+    if (names.warns === true && !isError) response.headers = { Warning: WARNING, 'X-Warning-Code': WARNING_CODE };
     for (const [type, body] of Object.entries(response.content ?? {})) {
       const name = type === 'text/event-stream' ? 'WatchEvent' : names.response;
       body.schema = schemas.add(body.schema, isError ? 'ErrorResponse' : name, 'response');

@@ -34,6 +34,8 @@ export function registerInfo(app: FastifyInstance, { port, now, version, respons
       readiness: readinessOf(port),
       incomplete: listState(port).incomplete === true,
       passesServiceCheck: local.service && port.passesServiceCheck?.(),
+      checksLastKnown: port.checksLastKnown,
+      warningsByCode: port.warningsByCode?.(),
       members: countAgents(port.members()),
       startedAt,
       software: { muster: version, node: process.version },

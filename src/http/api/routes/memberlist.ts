@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { judged } from '../../../fleet/fleet.ts';
 import { MEMBERLIST_PATH } from '../../../fleet/paths.ts';
-import { listWarning } from '../../../fleet/readiness.ts';
+import { listWarning, warningHeaders } from '../../../fleet/readiness.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { addVary, preferredRepresentation } from '../../middleware/negotiation.ts';
 import { makePage, sendMadePage } from '../../ui/page.ts';
@@ -51,9 +51,9 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
       );
       return sendMadePage(reply, page);
     }
-    // As Kubernetes sends warnings: https://kubernetes.io/blog/2020/09/03/warnings/
-    const warning = listWarning(port);
-    if (warning !== undefined) reply.header('warning', `299 - "${warning}"`);
+    const headers = warningHeaders(listWarning(port));
+    const { warning } = headers;
+    reply.headers(headers);
     const query = parseMemberQuery(request.query);
     const name = queryKey(query);
     // A cache keeps the headers that a 304 lacks, so the end of a warning must change the tag.

@@ -2,6 +2,7 @@ import type { FastifyInstance, FastifySchema } from 'fastify';
 import { labelKeyProblem, labelValueProblem } from '../../../base/metadata.ts';
 import { quote } from '../../../base/text.ts';
 import { SERVICES_PATH } from '../../../fleet/paths.ts';
+import { warningHeaders } from '../../../fleet/readiness.ts';
 import { USABLE_SERVICES } from '../../../fleet/response-shapes.ts';
 import type { Preference, ServiceQuery, UsableServices } from '../../../fleet/usable-services.ts';
 import { HttpError } from '../../middleware/errors.ts';
@@ -37,9 +38,9 @@ export function registerServices(app: FastifyInstance, { responses }: RouteConte
     const response = responses.get(request, `services ${usable.revision} ${request.url}`, () => {
       // The request may have waited for its turn.
       refuseIfUnavailable(usable);
-      const { services, warning } = usable.list(query);
+      const { services, ...warning } = usable.list(query);
       const { headers, body } = jsonResponse(services);
-      return { headers: warning === undefined ? headers : { ...headers, warning: `299 - "${warning}"` }, body };
+      return { headers: { ...headers, ...warningHeaders(warning) }, body };
     });
     return sendShared(request, reply.header('cache-control', 'no-store'), response);
   });

@@ -269,8 +269,9 @@ function isSame(a: ShownMember | undefined, b: ShownMember | undefined): boolean
 /** A verdict for comparison, without the errors of calls, which may differ each time. */
 function shownOf(verdict: Verdict | undefined): string {
   if (verdict === undefined) return '';
-  const { problems, policy, path, brokenLinks } = verdict;
-  return JSON.stringify([problems, policy, path, brokenLinks.filter(({ severity }) => severity !== 'info')]);
+  const { problems, serviceNote, policy, path, brokenLinks } = verdict;
+  const links = brokenLinks.filter(({ severity }) => severity !== 'info');
+  return JSON.stringify([problems, serviceNote, policy, path, links]);
 }
 
 function hoursLeft(member: JudgedMember | undefined): number {

@@ -2,7 +2,7 @@ import type { UnixMillis } from '../../../base/brands.ts';
 import { LISTED_FIELDS } from '../../../fleet/fields.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { timeLeftText } from '../../../fleet/problems.ts';
-import { lastKnownText } from '../../../fleet/usable-services.ts';
+import { lastKnownText } from '../../../fleet/service.ts';
 import { signInWord } from '../../../fleet/verdict.ts';
 import type { Sort } from './page-query.ts';
 

@@ -3,7 +3,6 @@ import { memberHref, plainName } from './frame.ts';
 import { type Group, grouped, MAX_GROUPS } from './groups.ts';
 import { shownState } from './member-state.ts';
 import { type PageQuery, pageHref } from './page-query.ts';
-import { whyUnusable } from './unusable-service.ts';
 
 /** Up to this many cells show their names. */
 const MAX_NAMED = 12;
@@ -69,7 +68,7 @@ function bounded(groups: readonly Group[]): readonly Group[] {
 
 function cell(member: JudgedMember, isFilteredOut: boolean) {
   const { id, verdict } = member;
-  const problems = [...verdict.problems, whyUnusable(member) ?? []]
+  const problems = [...verdict.problems, verdict.serviceNote ?? []]
     .flat()
     .map(({ summary }) => summary)
     .join(', ');

@@ -1,28 +1,6 @@
 import { type UnixMillis, unixMillis } from '../../../base/brands.ts';
+import { CATEGORIES, type Category, categoryOf } from '../../../fleet/category.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
-import { HEALTH_NAMES } from '../../../fleet/verdict.ts';
-import { hasUnusableService, whyUnusable } from './unusable-service.ts';
-
-/** The values of `health`, the worst first, and two for members that are HEALTHY without a usable service. */
-const CATEGORIES = [
-  'FAILED',
-  'DEGRADED',
-  'SUSPECTED',
-  'UNUSABLE',
-  'WARNING',
-  'STOPPED',
-  'MAINTENANCE',
-  'HEALTHY',
-] as const;
-export type Category = (typeof CATEGORIES)[number];
-
-const CATEGORY_NAMES = { ...HEALTH_NAMES, UNUSABLE: 'unusable', MAINTENANCE: 'in maintenance' };
-
-export function categoryOf(member: JudgedMember): Category {
-  const { health, service } = member.verdict;
-  if (health !== 'HEALTHY' || !hasUnusableService(member)) return health;
-  return service?.maintenance === undefined ? 'UNUSABLE' : 'MAINTENANCE';
-}
 
 /** A state for display. `kind` selects the style and the icon. */
 export interface ShownState {
@@ -64,30 +42,13 @@ export function causesOf(member: JudgedMember): readonly string[] {
     return isOfCalls ? withError(message, lastError) : message;
   });
   return problems
-    .concat(whyUnusable(member)?.message ?? [])
+    .concat(verdict.serviceNote?.message ?? [])
     .map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`);
 }
 
 /** An error such as `no answer in time: …` says all that the message does. */
 function withError(message: string, error: string): string {
   return error.startsWith('no answer') ? error : `${message}: ${error}`;
-}
-
-/** Counts the members that are not shown as healthy, the worst first. */
-export function unhealthyCounts(members: readonly JudgedMember[]) {
-  const found = members.map(categoryOf).filter((category) => category !== 'HEALTHY');
-  return CATEGORIES.map((category) => ({
-    category,
-    name: CATEGORY_NAMES[category],
-    count: found.filter((each) => each === category).length,
-  })).filter(({ count }) => count > 0);
-}
-
-/** For example `1 failed, 2 suspected`. Empty if all are healthy. */
-export function unhealthySummary(members: readonly JudgedMember[]): string {
-  return unhealthyCounts(members)
-    .map(({ count, name }) => `${count} ${name}`)
-    .join(', ');
 }
 
 /** Sorts the worst first. */
@@ -97,7 +58,7 @@ export function byHealth(a: JudgedMember, b: JudgedMember): number {
 
 /** A warning must not move an unusable service down the list. */
 function rankOf(member: JudgedMember): number {
-  const { health, service } = member.verdict;
-  const isUnusable = health === 'WARNING' && service?.maintenance === undefined && hasUnusableService(member);
+  const { health, serviceNote } = member.verdict;
+  const isUnusable = health === 'WARNING' && serviceNote?.kind === 'unusable';
   return CATEGORIES.indexOf(isUnusable ? 'UNUSABLE' : categoryOf(member));
 }

@@ -1,20 +1,21 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { LabelSelector } from '../../../base/label-selector.ts';
 import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
+import { categoryOf, unhealthySummary } from '../../../fleet/category.ts';
 import { LISTED_FIELDS, perListedField } from '../../../fleet/fields.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { textOrder, valueOrder } from '../../../fleet/order.ts';
 import type { ShownMember } from '../../../fleet/port.ts';
 import type { Relays, Traffic } from '../../../fleet/relays.ts';
+import type { Problem } from '../../../fleet/verdict.ts';
 import { selected } from '../../api/member-query.ts';
 import { factColumns, pathFact } from './facts.ts';
 import { sortLink } from './filters.ts';
 import { memberHref } from './frame.ts';
 import { grouped } from './groups.ts';
-import { byHealth, categoryOf, shownState, unhealthySummary } from './member-state.ts';
+import { byHealth, shownState } from './member-state.ts';
 import { type PageQuery, pageHref, type Sort } from './page-query.ts';
 import { shownTime } from './time.ts';
-import { type Cause, whyUnusable } from './unusable-service.ts';
 
 /** The longest query string that the links of all labels repeat. */
 const MAX_REPEATED_CHARACTERS = 256;
@@ -127,8 +128,8 @@ function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
 }
 
 /** What the state of a member does not say, and no other column does. */
-function noteOf(member: JudgedMember): Cause | undefined {
-  if (categoryOf(member) === 'UNUSABLE') return whyUnusable(member);
+function noteOf(member: JudgedMember): Pick<Problem, 'summary' | 'message'> | undefined {
+  if (categoryOf(member) === 'UNUSABLE') return member.verdict.serviceNote;
   return member.verdict.problems.find(
     ({ kind, severity }) =>
       member.orphaned === true ||

@@ -1,21 +1,13 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { counted } from '../../../base/text.ts';
+import { type Category, categoryOf, unhealthyCounts } from '../../../fleet/category.ts';
 import type { JudgedMember } from '../../../fleet/fleet.ts';
 import { linkSentences } from '../../../fleet/links.ts';
 import { valueOrder } from '../../../fleet/order.ts';
-import { usableUrl } from '../../../fleet/usable-services.ts';
+import { isUsable } from '../../../fleet/service.ts';
 import type { NodeStatus } from '../../../gossip/contract/view.ts';
 import { memberHref } from './frame.ts';
-import {
-  byHealth,
-  type Category,
-  categoryOf,
-  causesOf,
-  SHOWN_STATES,
-  shownState,
-  stateSince,
-  unhealthyCounts,
-} from './member-state.ts';
+import { byHealth, causesOf, SHOWN_STATES, shownState, stateSince } from './member-state.ts';
 import { filterLink, type PageQuery, pageHref, UNFILTERED } from './page-query.ts';
 import { sinceText } from './time.ts';
 
@@ -51,8 +43,8 @@ function categoryLink(query: PageQuery, category: Category): ReturnType<typeof f
 export function serviceSummary(members: readonly JudgedMember[]): string | undefined {
   const services = members.flatMap(({ verdict }) => verdict.service ?? []);
   if (services.length === 0) return undefined;
-  const remembered = members.flatMap(({ lastKnown }) => lastKnown ?? []);
-  const usable = members.filter((member) => member.lastKnown === undefined && usableUrl(member) !== undefined).length;
+  const remembered = services.filter(({ lastKnown }) => lastKnown);
+  const usable = services.filter((service) => service.lastKnown !== true && isUsable(service)).length;
   const others = {
     'last known and responding': remembered.filter(({ responds }) => responds === true),
     'last known': remembered.filter(({ responds }) => responds === undefined),

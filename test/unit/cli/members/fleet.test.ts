@@ -78,7 +78,8 @@ describe('muster members', () => {
       { ...listed('f'), service: { status: 'UNKNOWN', url }, serviceMaintenance: 'upgrade' },
     );
     expect(countLine(list).text).toBe('6 clusters: 2 healthy, 1 degraded, 2 unusable, 1 in maintenance.');
-    expect(detailLines(list.members)[1]?.text).toMatch(/^c\b.* d: its service is not usable/);
+    expect(detailLines(list.members)[1]?.text).toMatch(/^c: its service is not usable: it has no address/);
+    expect(detailLines(list.members)[2]?.text).toMatch(/^d: its service is not usable: it does not pass its check/);
   });
 
   it('says that a service is not usable if invalid overrides have left it without a URL', () => {

@@ -27,18 +27,28 @@ function fleet() {
 
 describe('the memberlist as JSON', () => {
   it.each([
-    [{}, undefined],
-    [{ leaving: true, isolated: true }, '299 - "this agent has left its mesh, so its memberlist no longer changes"'],
-    [{ isolated: true }, '299 - "no other agent answers this one, so its memberlist may be outdated"'],
-    [{ waitingFor: ['a:1'] }, '299 - "this agent has not reached any other yet, so its memberlist may lack members"'],
+    [{}, undefined, undefined],
+    [
+      { leaving: true, isolated: true },
+      '299 - "this agent has left its mesh, so its memberlist no longer changes"',
+      'LEFT',
+    ],
+    [{ isolated: true }, '299 - "no other agent answers this one, so its memberlist may be outdated"', 'ISOLATED'],
+    [
+      { waitingFor: ['a:1'] },
+      '299 - "this agent has not reached any other yet, so its memberlist may lack members"',
+      'INCOMPLETE',
+    ],
     [
       { duplicateIds: [{ id: nodeId('x'), addresses: ['a:1', 'b:2'] }] },
       '299 - "two live agents use one node id, so the memberlist lacks one of them: see /readyz"',
+      'DUPLICATE_ID',
     ],
-  ])('has the right warning header when the node status is %j', async (status, warning) => {
+  ])('has the right warning header when the node status is %j', async (status, warning, code) => {
     const { app, port } = setUp();
     port.currentStatus = nodeStatus(status);
-    expect((await app.inject(MEMBERLIST)).headers['warning']).toBe(warning);
+    const { headers } = await app.inject(MEMBERLIST);
+    expect([headers['warning'], headers['x-warning-code']]).toEqual([warning, code]);
   });
 
   it('has all fields of each member', async () => {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { countText, judged } from '../../../../src/fleet/fleet.ts';
+import { countText } from '../../../../src/fleet/category.ts';
+import { judged } from '../../../../src/fleet/fleet.ts';
 import { FILTER_NAMES } from '../../../../src/fleet/member-filters.ts';
 import type { ShownMember } from '../../../../src/fleet/port.ts';
 import { MEMBER } from '../../../../src/fleet/response-shapes.ts';

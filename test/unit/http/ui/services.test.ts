@@ -59,7 +59,7 @@ const serviceUrl = 'https://z.example';
 
 test.each([
   [{ serviceUrl, lacksServiceCheck: true }, 'unusable', 'set serviceCheckUrl or --service-check-url'],
-  [{ serviceUrl }, 'unusable', 'may be starting or stopping'],
+  [{ serviceUrl }, 'unusable', 'does not pass its check'],
   [{ service }, 'unusable', 'set serviceUrl or --service-url'],
   [{ service, serviceUrl: 'http://10.0.0.256' }, 'unusable', 'neither an IP address nor a name'],
   [{ service, serviceUrl, serviceMaintenance: 'new disks' }, 'maintenance', 'is in maintenance: new disks'],
