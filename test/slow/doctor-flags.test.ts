@@ -34,3 +34,11 @@ test('an agent that checks itself says so in its log, and once in doctor', async
   expect(await warnings()).toHaveLength(1);
   expect(await warnings(env)).toHaveLength(1);
 });
+
+test('doctor: names the failure of a server that is down, and does not blame its ingress', async (context) => {
+  const url = `http://${await closedAddress()}`;
+  const agent = await agentsOf(context).start('a', '--service-url', url, '--service-check-url', url);
+  const { stdout } = await runMuster(['doctor', '--http', agent.http]);
+  expect(stdout).toContain('it does not pass its check (connection refused)');
+  expect(stdout).not.toContain('ingress');
+});

@@ -28,7 +28,7 @@ interface Expected {
   /** The words of both pages, `members` and `describe`. */
   readonly cause: string;
   readonly isListed: boolean;
-  /** `muster_cluster_service_ready` and `muster_cluster_service_usable`; `-` for no series. */
+  /** `muster_cluster_service_ready` and `muster_cluster_service_passing`; `-` for no series. */
   readonly metrics: string;
 }
 
@@ -133,7 +133,7 @@ async function readAll(url: string) {
     status: /^Status: +(.*)/m.exec(described.stdout)?.[1],
     texts: texts.map((text) => text.toLowerCase()),
     services: { code: services.code, isListed: /^shop /m.test(services.stdout) },
-    metrics: ['ready', 'usable'].map(metric).join(' '),
+    metrics: ['ready', 'passing'].map(metric).join(' '),
   };
 }
 

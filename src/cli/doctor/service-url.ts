@@ -16,7 +16,8 @@ export async function checkServiceUrl(
   const url = own?.service?.url;
   // The check of the settings reports an invalid URL.
   if (url === undefined || !URL.canParse(url) || own?.serviceMaintenance !== undefined) return [];
-  const failed = (cause: string): Finding => warning(WHAT, `${url} fails from here: ${cause}. ${REMEDY}`);
+  const remedy = own?.service?.message === undefined ? REMEDY : 'The server fails its check too, so begin there';
+  const failed = (cause: string): Finding => warning(WHAT, `${url} fails from here: ${cause}. ${remedy}`);
   try {
     const request = { maxBytes: 0, timeoutMs: TIMEOUT_MS };
     const { status } = await sendRequest(new URL(url), request, { tls: { rejectUnauthorized: true } });
