@@ -103,7 +103,7 @@ export function checkNodeCertificate(
     const name = forLog(certificate.issuer.replaceAll('\n', ', '));
     return problem(
       'certificate_unknown_issuer',
-      `was issued by "${name}", which is no CA of this mesh: check --gossip-tls-ca`,
+      `was issued by "${name}", which is no CA of this mesh: check --gossip-tls-ca, which must list an intermediate CA itself, because its root is not enough`,
     );
   }
   if (certificate.ca) {
@@ -196,9 +196,11 @@ export function tlsTo(
   identity: string,
   ca: string,
   whyRevoked?: (validity: Validity) => string | undefined,
-): Pick<ConnectionOptions, 'ca' | 'checkServerIdentity'> {
+): Pick<ConnectionOptions, 'ca' | 'allowPartialTrustChain' | 'checkServerIdentity'> {
   return {
     ca,
+    // An intermediate CA is enough. By default OpenSSL needs the root, which vouches for all its intermediates.
+    allowPartialTrustChain: true,
     checkServerIdentity: (_host, { raw }) => {
       const certificate = new X509Certificate(raw);
       const uris = urisOf(certificate);

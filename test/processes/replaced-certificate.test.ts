@@ -98,6 +98,7 @@ test(
       });
     }
     expect(store.logged('LINK_FAILED')[0]).toMatchObject({ cause: expect.stringContaining(REFUSED) });
+    expect(store.logged('LINK_FAILED')[0]?.['cause']).toContain('pods must share one certificate');
     const { code, stdout } = await doctor(store);
     expect([code, stdout]).toEqual([3, expect.stringContaining(REFUSED)]);
     expect(stdout).not.toMatch(/MTU|firewall/);

@@ -91,11 +91,11 @@ export async function connectWithTls(
   const { mesh, revoked } = config;
   let shown = { from: 0 };
   const ca = await authoritiesOf(config);
-  if (shared?.ca !== ca) shared = { ca, secureContext: createSecureContext({ ca }) };
   const tls = tlsTo(nodeIdentity(AUTH_IDENTITY, mesh, nodeId(id)), ca, (validity) => {
     shown = validity;
     return revoked?.refusal('connection', id, validity);
   });
+  if (shared?.ca !== ca) shared = { ca, secureContext: createSecureContext(tls) };
   const socket = await connect({ ...tls, secureContext: shared.secureContext });
   revoked?.follow(socket, id, shown);
   return socket;

@@ -68,7 +68,7 @@ export class CertificateChecks {
       return err({ code: 'certificate_revoked', detail: `was revoked with "muster ${command} ${id}"` });
     }
     if (acceptsExpired ? !this.isReplaced(checked.value) : this.accept(checked.value, certificate.raw)) return checked;
-    const detail = `was replaced: "${checked.value.id}" has used one that was issued later`;
+    const detail = `was replaced: "${checked.value.id}" has used one that was issued later, and all its pods must share one certificate`;
     this.#noteRefused(checked.value.id, 'certificate_replaced');
     return err({ code: 'certificate_replaced', detail });
   }
