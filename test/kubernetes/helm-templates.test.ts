@@ -243,6 +243,7 @@ describe('the Helm chart', () => {
     ['gossip.bind=localhost:7946', /gossip\.bind must not be a loopback address/],
     ['gossip.advertise=muster.eu.example.com:0', /gossip\.advertise must be HOST:PORT with a port other than 0/],
     ['kubernetes.certificate.issuerRef.name=ca', /gossip\.tls\.cert and kubernetes\.certificate\.issuerRef exclude/],
+    ['kubernetes.certificate.ca=text', /certificate\.ca needs kubernetes\.certificate\.issuerRef/],
     ['relays={prod-us}', /relays is only for a cluster with outbound/],
     [
       'kubernetes.proxy.url=http://ana:secret@proxy.test:3128',
@@ -512,6 +513,34 @@ describe('the options of the Helm chart', () => {
     for (const spec of [auth, gossip])
       expect(JSON.stringify(podOf(manifests))).toContain(JSON.stringify(spec?.['secretName']));
   });
+
+  it('cert-manager: the agent and the sync take the listed CAs, and a new list replaces no pod', async () => {
+    const [ca, next] = ['-----BEGIN CERTIFICATE-----one', '-----BEGIN CERTIFICATE-----two'];
+    const manifests = await render(EVERY_OPTION, ...set(`certificate.ca=${ca}`));
+    expect(parse(settingsOf(manifests))).toMatchObject({ gossip: { tls: { ca } } });
+    expect(JSON.stringify(podOf(manifests))).not.toContain('gossip/ca.crt');
+    const sync = manifests.filter(isOfSync);
+    expect(find(sync, 'ConfigMap')).toMatchObject({ data: { 'ca.crt': ca } });
+    expect(JSON.stringify(podOf(sync))).not.toContain('gossip-certificate');
+    const changed = await render(EVERY_OPTION, ...set(`certificate.ca=${next}`));
+    expect(ofKind(changed, 'Deployment')).toEqual(ofKind(manifests, 'Deployment'));
+  });
+
+  it.each(['/etc/ca.crt', '-----BEGIN CERTIFICATE----- -----BEGIN PRIVATE KEY-----'])(
+    'cert-manager: %s is refused as the list of CAs',
+    async (ca) => {
+      await expect(render(EVERY_OPTION, ...set(`certificate.ca=${ca}`))).rejects.toThrow(/ca must be certificates/);
+    },
+  );
+
+  it.each(['certificate.issuerRef.name=ca', 'existingSecret=keys'])(
+    'the notes say that gossip.tls.ca has no effect with %s',
+    async (value) => {
+      const flags = ['--set=gossip.tls.cert=,gossip.tls.key=,auth.tls.cert=,auth.tls.key=', ...set(value)];
+      expect(await notes(invited, ...flags)).toContain('gossip.tls.ca has no effect');
+      expect(await notes(invited, ...flags, '--set=gossip.tls.ca=')).not.toContain('gossip.tls.ca');
+    },
+  );
 
   it('any namespace: no object of the auth server names the namespace muster', async () => {
     const printed = JSON.stringify(await render(invited, '--namespace=123', ...set(SIGN_IN)));

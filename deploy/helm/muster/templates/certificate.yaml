@@ -11,6 +11,10 @@ kind: Certificate
 metadata: {{- include "muster.metadata" (list $ $name) | nindent 2 }}
 spec:
   secretName: {{ $name }}-certificate
+  # A renewal needs no restart. In a rollout, peers would refuse the old pods as soon as a new pod uses the new key.
+  secretTemplate:
+    annotations:
+      reloader.stakater.com/ignore: "true"
   duration: 2160h
   # Earlier than the agent begins to warn.
   renewBefore: 1080h
