@@ -101,10 +101,12 @@ export function certificateProblem(member: MemberFacts, now: number): Problem | 
 export function refusalProblem({ refusedCertificate, peerState, isLocal }: MemberFacts): Problem | undefined {
   if (refusedCertificate === undefined) return undefined;
   const isGone = peerState === 'DEAD' || isLocal;
-  const what = refusedCertificate === 'certificate_revoked' ? 'was revoked' : 'a later invitation has replaced';
-  const message = isGone
+  const isRevoked = refusedCertificate === 'certificate_revoked';
+  const what = isRevoked ? 'was revoked' : 'a later invitation has replaced';
+  const text = isGone
     ? `its agent is refused for a certificate that ${what}: install the file of its latest invitation`
     : `one of its agents is refused for a certificate that ${what}: keep one agent, with the file of the latest invitation, or give that file to all replicas`;
+  const message = isRevoked ? text : `${text}. With your own CA, all its pods must share one certificate`;
   return { kind: 'certificate', severity: isGone ? 'error' : 'warning', summary: 'certificate refused', message };
 }
 

@@ -94,7 +94,12 @@ test(
     for (const agent of [hub, store]) {
       await poll(storeAt(agent)).toMatchObject({
         refusedCertificate: 'certificate_replaced',
-        problems: expect.arrayContaining([expect.objectContaining({ summary: 'certificate refused' })]),
+        problems: expect.arrayContaining([
+          expect.objectContaining({
+            summary: 'certificate refused',
+            message: expect.stringContaining('pods must share one certificate'),
+          }),
+        ]),
       });
     }
     expect(store.logged('LINK_FAILED')[0]).toMatchObject({ cause: expect.stringContaining(REFUSED) });
