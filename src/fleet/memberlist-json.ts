@@ -52,7 +52,8 @@ export function localMemberJson(port: MembershipPort, now: number) {
   return judgedJson(local);
 }
 
-function serviceJson({ maintenance: _, ...service }: ServiceFacts) {
+function serviceJson(facts: ServiceFacts) {
+  const { maintenance: _, ...service } = facts;
   return { ...service, ...serverJson(service) };
 }
 

@@ -83,7 +83,7 @@ test.each<[string, Situation, Expected]>([
   const service = { serviceUrl: server.url, serviceCheckUrl: server.url, serviceTolerance: '0s' };
   const url = await startAgent({ nodeId: 'shop', ...service, ...situation.flags });
   if (situation.server === 'killed') {
-    expect(await runInProcess(['wait', '--for=service=shop', '--http', url])).toMatchObject({ code: 0 });
+    await untilListed(url);
     server.stop();
   }
   await expect.poll(async () => readAll(url), PATIENTLY).toEqual(matching(expected));
@@ -94,7 +94,7 @@ test('all readers agree on a service in the state: remembered', async (context) 
   const server = await listen(createServer((_request, response) => response.end()));
   const shop = await agents.start('shop', '--service-url', server.url, '--service-check-url', server.url);
   const url = await startAgent({ nodeId: 'reader', mesh: agents.mesh, join: [shop.gossip] });
-  expect(await runInProcess(['wait', '--for=service=shop', '--http', url])).toMatchObject({ code: 0 });
+  await untilListed(url);
   const watch = createClient({ server: url }).watchMembers({}, { signal: context.signal });
   await watch.next();
   shop.kill('SIGKILL');
@@ -117,6 +117,10 @@ async function startAgent(given: FlagValues): Promise<string> {
   await agent.start(new Promise(() => undefined));
   onTestFinished(async () => agent.stop());
   return `http://${httpBind}`;
+}
+
+async function untilListed(url: string): Promise<void> {
+  expect(await runInProcess(['wait', '--for=service=shop', '--http', url])).toMatchObject({ code: 0 });
 }
 
 async function readAll(url: string) {

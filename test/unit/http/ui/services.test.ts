@@ -28,10 +28,11 @@ test('the pages count the usable services, and show URLs and the reason for a ma
 
 test('the page of a cut-off agent says so once, and which last known services respond', async () => {
   const { app, port } = setUp();
-  const remembered = [true, false, undefined].map((responds, at) => ({
-    ...member(`m${at}`, { state: 'DEAD', decoded: { service, serviceUrl: 'https://m.example' } }),
-    lastKnown: { responds },
-  }));
+  const remembered = [true, false, undefined].map((responds, at) =>
+    Object.assign(member(`m${at}`, { state: 'DEAD', decoded: { service, serviceUrl: 'https://m.example' } }), {
+      lastKnown: { responds },
+    }),
+  );
   port.list = [...MEMBERS.slice(0, 1), ...remembered];
   port.currentStatus = nodeStatus({ isolated: true, waitingFor: ['m0:7946'] });
   const { body } = await getList(app, '?sort=name');
