@@ -371,7 +371,7 @@ describe('a mesh with certificates', () => {
     const tls = await openMeshTls({ id: 'b', credentials: old, ca });
     expect(await greet(a.node.address, 'b', tls)).toMatchObject({
       detail:
-        'the peer refuses the certificate of this node (certificate_replaced): b was invited again since. Install the latest file of "muster invite b", and stop any second agent with this id. With your own CA, all pods must share one certificate',
+        'the peer refuses the certificate of this node (certificate_replaced): all pods must share one certificate, the newest. Install the latest file of "muster invite b", and stop any second agent with this id',
     });
     const b = await start('b', { join: a.node.address, cert: old });
     await eventually({

@@ -30,7 +30,7 @@ export function refusedCertificate(reason: string, id: NodeId): string {
 
 /** Why a certificate counts as replaced, and how its cluster returns. */
 export function replacement(id: string): string {
-  return `${id} was invited again since. Install the latest file of "muster invite ${id}", and stop any second agent with this id. With your own CA, all pods must share one certificate`;
+  return `all pods must share one certificate, the newest. Install the latest file of "muster invite ${id}", and stop any second agent with this id`;
 }
 
 /**

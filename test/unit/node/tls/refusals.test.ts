@@ -9,7 +9,7 @@ it.each([
   ['certificate_expired', 'extend it with "muster renew", or replace it by a new one'],
   [
     'certificate_replaced',
-    'prod-eu was invited again since. Install the latest file of "muster invite prod-eu", and stop any second agent with this id. With your own CA, all pods must share one certificate',
+    'all pods must share one certificate, the newest. Install the latest file of "muster invite prod-eu", and stop any second agent with this id',
   ],
   ['certificate_usage', 'replace it by a new one, such as with "muster invite prod-eu"'],
 ])('a refused certificate: says what to do about %s', (reason, remedy) => {
