@@ -4,6 +4,7 @@ import { AgentPolicy } from '../../src/agent/policy.ts';
 import { AuthServer } from '../../src/auth-server/server.ts';
 import { loadAuthConfig } from '../../src/config/auth.ts';
 import type { FlagValues } from '../../src/config/layer.ts';
+import { UsableServices } from '../../src/fleet/usable-services.ts';
 import { HttpServer } from '../../src/http/server.ts';
 import { systemClock } from '../../src/node/clock.ts';
 import { MusterNode } from '../../src/node/muster-node.ts';
@@ -41,14 +42,16 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
   const node = new MusterNode({ config, logger, metrics });
   const shared = { metrics, logger, now: () => systemClock().wall };
   const policy = new AgentPolicy({ ...shared, node, config, current: () => config, meshCa: () => undefined });
+  const port = membershipPort(
+    node,
+    config,
+    () => [],
+    () => ({ isCopy: isCopy?.() === true }),
+  );
   const http = await HttpServer.open(config, {
     ...shared,
-    port: membershipPort(
-      node,
-      config,
-      () => [],
-      () => ({ isCopy: isCopy?.() === true }),
-    ),
+    port,
+    services: new UsableServices(port, systemClock),
     control: controlPort(node, config),
     directives: policy.port,
     reports: [policy.reports],

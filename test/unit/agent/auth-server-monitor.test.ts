@@ -11,7 +11,14 @@ import { listen } from '../../helpers/api-monitor.ts';
 import { makeCa, makeCertificate } from '../../helpers/certificates.ts';
 import { freeze } from '../../helpers/fake-time.ts';
 
-const CLUSTER = { apiEndpoint: '', apiPort: 8443, labels: {}, serviceCheckVerify: false, serviceTolerance: millis(0) };
+const CLUSTER = {
+  apiEndpoint: '',
+  apiPort: 8443,
+  labels: {},
+  checkLastKnown: false,
+  serviceCheckVerify: false,
+  serviceTolerance: millis(0),
+};
 const [LOCAL, SHARED] = ['https://127.0.0.1:8443', 'https://auth.example.com'];
 const READY = { status: 'READY', message: '' } as const;
 const NOT_READY = { status: 'NOT_READY', message: 'no rights' } as const;
