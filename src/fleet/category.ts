@@ -21,8 +21,10 @@ export interface Judged {
   readonly verdict: Verdict;
 }
 
-export function categoryOf({ verdict: { health, serviceNote } }: Judged): Category {
+export function categoryOf({ verdict: { health, service, serviceNote } }: Judged): Category {
   if (health !== 'HEALTHY' || serviceNote === undefined) return health;
+  // An isolated agent lists such a service in its usual place.
+  if (serviceNote.kind === 'lastKnown' && service?.responds !== false) return health;
   return serviceNote.kind === 'maintenance' ? 'MAINTENANCE' : 'UNUSABLE';
 }
 

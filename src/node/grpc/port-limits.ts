@@ -33,7 +33,7 @@ export interface RelayLoad {
 export function portLimits(
   load: RelayLoad | undefined,
   descriptors = connectionShare(Number.POSITIVE_INFINITY),
-): Required<ConnectionLimits> {
+): Required<Omit<ConnectionLimits, 'spared'>> {
   const linked = (): number => load?.linked() ?? 0;
   return {
     get connections() {

@@ -46,6 +46,16 @@ test('the page of a cut-off agent says so once, and which last known services re
   ]);
 });
 
+test('a member that an isolated agent has not suspected yet is unusable only if its URL fails', async () => {
+  const { app, port } = setUp();
+  port.list = [true, false, undefined].map((responds, at) =>
+    Object.assign(member(`m${at}`, { decoded: { service, serviceUrl: 'https://m.example' } }), {
+      lastKnown: { responds },
+    }),
+  );
+  expect(names((await getList(app, '?q=unusable')).body)).toEqual(['m1']);
+});
+
 test('the pages mention auth servers only in a mesh that has one', async () => {
   const { app, port } = setUp();
   port.list = MEMBERS;
