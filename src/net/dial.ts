@@ -40,8 +40,8 @@ const systemLookup: LookupFunction = callbackify(async (name: string, _options: 
 ]);
 
 /**
- * An absent option has the default of Node.js, with two exceptions: `servername` is the host, unless that is an IP address, and without `ca`
- * the authorities of the system are trusted too.
+ * An absent option has the default of Node.js, with these exceptions: `servername` is the host, unless that is an IP
+ * address. Without `ca`, the system's authorities are trusted too. As in Go and curl, an intermediate one is enough.
  */
 export type TlsOptions = Omit<ConnectionOptions, 'host' | 'port' | 'path' | 'socket' | 'lookup' | 'timeout'> & {
   /** Decides on the certificate of a server in place of all other checks if it has expired. Default: it is refused. */
@@ -130,7 +130,8 @@ export function startTls(connection: Duplex, host: string, options: TlsOptions):
 }
 
 function defaultTrust({ ca, secureContext, rejectUnauthorized, cert, pfx }: TlsOptions): TlsOptions {
-  if (ca !== undefined || secureContext !== undefined || rejectUnauthorized === false) return {};
+  if (ca !== undefined) return { allowPartialTrustChain: true };
+  if (secureContext !== undefined || rejectUnauthorized === false) return {};
   if (cert === undefined && pfx === undefined) return { secureContext: trustingContext() };
   return { ca: trustedAuthorities(), allowPartialTrustChain: true };
 }

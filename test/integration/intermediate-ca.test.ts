@@ -4,6 +4,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { connectWithTls } from '../../src/gateway/tunnel/remote.ts';
 import { dialUrl } from '../../src/net/dial.ts';
+import { fetchSignInInfo } from '../../src/remote/auth-server/auth-api.ts';
 import { tlsTo } from '../../src/security/certificate.ts';
 import { type Issued, makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { HANG_MS } from '../helpers/patience.ts';
@@ -23,7 +24,11 @@ const bundle = (...all: readonly Issued[]): string => all.map(({ cert }) => cert
 /** Stands in for an auth server. Its certificate is followed by the intermediate CA, as in cert-manager's tls.crt. */
 async function serve(issuer: Issued, identity = IDENTITY): Promise<URL> {
   const issued = await makeCertificate({ issuer, names: [{ type: 6, value: identity }] });
-  const server = createServer({ key: issued.key, cert: bundle(issued, issuer) });
+  const server = createServer({ key: issued.key, cert: bundle(issued, issuer) }, (_request, response) =>
+    response
+      .setHeader('content-type', 'application/json')
+      .end(JSON.stringify({ mesh: 'acme', cluster: 'eu', sources: [] })),
+  );
   onTestFinished(() => server.close().closeAllConnections());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return new URL(`https://127.0.0.1:${(server.address() as AddressInfo).port}`);
@@ -65,4 +70,11 @@ describe.for(Object.entries(CLIENTS))('intermediate CA: %s', ([, connect]) => {
     expect(await outcome(await serve(expired), expired)).toContain('expired');
     expect(await outcome(await serve(first, 'spiffe://acme/node/eu'), first)).toContain(`not that of ${IDENTITY}`);
   });
+});
+
+test('intermediate CA: the first request of a login needs no root', async () => {
+  const ask = async (issuer: Issued) =>
+    fetchSignInInfo((await serve(issuer)).origin, { ca: first.cert }, AbortSignal.timeout(HANG_MS));
+  expect(await ask(first)).toMatchObject({ ok: true });
+  expect(await ask(unlisted)).toMatchObject({ error: { failure: 'other_authority' } });
 });

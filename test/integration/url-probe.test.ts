@@ -9,6 +9,7 @@ import { makeCa, makeNodeCertificate } from '../helpers/certificates.ts';
 import { useProxyVariables } from '../helpers/proxy-variables.ts';
 
 const responds = async (url: string, ownAddress = '127.0.0.1:7946') => (await probeUrl(url, ownAddress)).responds;
+const peerResponds = async () => responds('https://peer.test', 'eu.test:7946');
 const resolveTo = (address: string) => vi.spyOn(dns.promises, 'lookup').mockResolvedValue([{ address }] as never);
 
 afterEach(() => void vi.restoreAllMocks());
@@ -61,10 +62,9 @@ test('URL check: a proxy that is down or forbids the request gives no verdict, b
   );
   resolveTo('127.0.0.1');
   useProxyVariables({ HTTPS_PROXY: url.replace('127.0.0.1', 'proxy.test') });
-  const check = async () => responds('https://peer.test', 'eu.test:7946');
-  expect(await check()).toBe(false);
+  expect(await peerResponds()).toBe(false);
   status = 403;
-  expect(await check()).toBeUndefined();
+  expect(await peerResponds()).toBeUndefined();
   stop();
-  expect(await check()).toBeUndefined();
+  expect(await peerResponds()).toBeUndefined();
 });

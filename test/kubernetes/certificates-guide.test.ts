@@ -156,7 +156,10 @@ async function issueAsDocumented(heading: string, id: string, issuer: Issued): P
 }
 
 step('certificates.md, "Use your own CA": add it, renew all certificates, and remove the old one', async () => {
-  const [previous, own] = [await mesh.read('acme/ca.crt'), await makeCa()];
+  const previous = await mesh.read('acme/ca.crt');
+  // An intermediate CA, whose root nobody lists.
+  const to = new Date(Date.now() + 365 * 86_400_000);
+  const own = await makeCertificate({ issuer: await makeCa(), isCa: true, names: [], to });
   const replaceFiles = async (ca: string, issuer?: Issued): Promise<void> => {
     for (const cluster of mesh.running) {
       const { id, file } = cluster;

@@ -12,14 +12,14 @@ function leaders(stage: Stage, seconds: number, primary?: string) {
   });
 }
 
-describe('last known services: in a mesh of two', () => {
-  function cutOff(fault?: 'hangs' | 'refuses' | 'no verdict'): Stage {
-    const stage = new Stage(named('r', 2), REPLICATED);
-    if (fault !== undefined) stage.urls.set('r1', fault);
-    stage.block();
-    return stage;
-  }
+function cutOff(fault?: 'hangs' | 'refuses' | 'no verdict'): Stage {
+  const stage = new Stage(named('r', 2), REPLICATED);
+  if (fault !== undefined) stage.urls.set('r1', fault);
+  stage.block();
+  return stage;
+}
 
+describe('last known services: in a mesh of two', () => {
   it.each(['hangs', 'refuses'] as const)('a primary whose URL %s goes last within 12 s, until it returns', (fault) => {
     const stage = cutOff(fault);
     stage.wait(11);
