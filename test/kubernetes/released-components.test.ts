@@ -51,9 +51,10 @@ const SINCE_050 = {
   'service mesh': { components: ['muster', 'muster/service-mesh'] },
 };
 
-/** Each value with its path, as in `Service/muster-agent/spec/ports/0/port=7946`. */
+/** Each value with its path, as in `Service/muster-agent/spec/ports/0/port=7946`. A null counts as absent. */
 function valuesIn(value: unknown, path: string): readonly string[] {
-  if (typeof value !== 'object' || value === null) return [`${path}=${JSON.stringify(value)}`];
+  if (value === null) return [];
+  if (typeof value !== 'object') return [`${path}=${JSON.stringify(value)}`];
   return Object.entries(value).flatMap(([key, inner]) => valuesIn(inner, `${path}/${key}`));
 }
 
@@ -64,7 +65,7 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
     const server = sidecar.text('component/sample-server.yaml');
     await writeFile(
       join(folder, 'server.yaml'),
-      `${server}      volumes: [{ name: tls, secret: { secretName: tls } }]`,
+      `${server}      affinity:\n      volumes: [{ name: tls, secret: { secretName: tls } }]`,
     );
     await writeFile(join(folder, 'release.yaml'), stringify(HELM_RELEASE));
     const build = async (fields: object): Promise<readonly Manifest[]> => {
@@ -104,6 +105,9 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
       const after = new Set(await render(context, 'deploy/sidecar', kustomization));
       expect(before).toContainEqual(expect.stringMatching(/initContainers\/0\/env\/\d\/name="MUSTER_SUPERVISE"/));
       expect(before.filter((value) => !after.has(value))).toEqual([]);
+      // Since 0.5.0 nothing is added. To 0.4.0, the components add what those of 0.5.0 did.
+      const [since = sidecar] = ReleasedSidecar.since050;
+      expect(after).toEqual(new Set(await render(context, since.path('component'), kustomization)));
     },
   );
 });

@@ -7,6 +7,7 @@ import { parseAllDocuments, stringify } from 'yaml';
 import { codeBlock } from '../cluster/lab/manual.ts';
 import { editSettings } from '../cluster/lab/settings.ts';
 import { ApiServer } from './api-server.ts';
+import { REPEATING_POD } from './repeating-pod.ts';
 
 // The variants of deploy/sidecar, from the text of the docs. test/cluster runs the sidecar in real pods.
 
@@ -17,7 +18,7 @@ const REFERENCE = 'reference/sidecar.md';
 const PREPARE = 'Prepare the image, the mesh and a server';
 const CLUSTER = 'apps/web/prod-ap';
 const BUILD = `kubectl kustomize ${CLUSTER}`;
-const UNLABELLED = 'helm template web ./web-chart';
+const UNLABELLED = 'helm template web ./web-chart --set deploymentLabels.app=web';
 
 interface Manifest {
   readonly kind: string;
@@ -56,6 +57,13 @@ async function withAgent(build: string): Promise<readonly Manifest[]> {
 function web(agent: object = {}): object {
   const initContainers = [{ name: 'muster', image: expect.stringMatching(/^own\.example\.com\/muster:\d/), ...agent }];
   return { metadata: { name: 'web' }, spec: { template: { spec: { containers: [{ name: 'web' }], initContainers } } } };
+}
+
+const REPEATING = { spec: { template: { spec: REPEATING_POD } } };
+
+async function repeatEntries(): Promise<void> {
+  const file = `${CLUSTER}/server.yaml`;
+  write(file, await run(`kubectl patch --local -f ${file} --type merge -p '${JSON.stringify(REPEATING)}' -o yaml`));
 }
 
 beforeAll(async () => {
@@ -127,6 +135,31 @@ test('component: it takes over from kubectl patch, with the names of objects def
   expect(variables).toContain('SIBLINGS_SERVICE MUSTER_SIBLINGS');
 });
 
+test.each([
+  ['Change labels and other settings', OPERATE_PAGE],
+  ['Roll a sidecar back to 0.3.0', 'guides/upgrading.md'],
+  ['Patch the agent', REFERENCE],
+  ['Select the workload', REFERENCE],
+  ["Use the pod's token for the state", 'reference/preflight.md'],
+])('the patch under "%s" keeps the repeated entries of the server', async (heading, page) => {
+  await repeatEntries();
+  await run(`mkdir ${CLUSTER}/server; cp ${CLUSTER}/server.yaml ${CLUSTER}/server`);
+  edit(heading, page);
+  expect((await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment')).toMatchObject(REPEATING);
+});
+
+test('a second server passes the preflight with its own namespace and invitation', async () => {
+  const heading = 'Add a second server to a cluster';
+  await run(`cp -R apps/web apps/login; sed -i s/shop/login/ apps/login/prod-ap/kustomization.yaml`);
+  edit(heading);
+  const printed = await run(`
+    export HOME=$PWD; npx muster init acme
+    kubectl create namespace login; kubectl create serviceaccount default --namespace login
+    ${codeBlock(PAGE, heading, 'sh')}`);
+  expect(printed).toMatch(/is for prod-ap-login.*deployment.apps\/web created/s);
+  expect(printed).not.toMatch(/^warning/m);
+});
+
 test('outbound: the load balancer goes, and the headless Service stays', async () => {
   await run(`sed -i 's|- ../muster$|&\\n  &/outbound|' ${CLUSTER}/kustomization.yaml`);
   expect((await objectsOf(BUILD)).filter(({ kind }) => kind === 'Service')).toMatchObject([
@@ -141,18 +174,16 @@ test('the NetworkPolicy of the reference is valid, and selects the pods and the 
   );
 });
 
-test('component: the requests for a large mesh keep the memory limit', async () => {
-  const [, requests = ''] = /`(resources: \{.*?)`/.exec(readFileSync(`docs/${REFERENCE}`, 'utf8')) ?? [];
-  editSettings({ folder, write }, OPERATE_PAGE, 'Change labels and other settings', (text) =>
-    text.replace(/env: .*/, requests),
-  );
+test('component: the documented patch replaces a variable and the requests, and keeps the memory limit', async () => {
+  edit('Patch the agent', REFERENCE);
+  const env = expect.arrayContaining([{ name: 'MUSTER_SUPERVISE', value: 'false' }]);
   const resources = { requests: { cpu: '100m', memory: '192Mi' }, limits: { memory: '512Mi' } };
-  expect(await withAgent(BUILD)).toMatchObject([web({ resources })]);
+  expect(await withAgent(BUILD)).toMatchObject([web({ resources, env })]);
 });
 
 test('component: the documented patch empties MUSTER_SIBLINGS', async () => {
-  editSettings({ folder, write }, OPERATE_PAGE, 'Change labels and other settings', (text) =>
-    text.replace(/MUSTER_DEAD_RETENTION.*"/, 'MUSTER_SIBLINGS, value: ""'),
+  editSettings({ folder, write }, REFERENCE, 'Patch the agent', (text) =>
+    text.replaceAll('env/2', 'env/1').replace('SUPERVISE', 'SIBLINGS').replace('false', ''),
   );
   expect(await withAgent(BUILD)).toMatchObject([web({ env: expect.arrayContaining([{ name: 'MUSTER_SIBLINGS' }]) })]);
 });
@@ -185,7 +216,7 @@ test.each([
       stringify({ apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } }),
     );
     editSettings({ folder, write }, HELM_PAGE, 'Flux', (text) =>
-      withOwnImage(text).replace('siblings]', `${components}]`).replace('"true" } }', `${label} } }`),
+      withOwnImage(text).replace('siblings]', `${components}]`).replace('value: "true"', `value: ${label}`),
     );
     const objects = await objectsOf(BUILD);
     expect(objects.map(({ metadata }) => metadata.name)).toEqual(
@@ -220,18 +251,21 @@ test('load balancer: the patch for AWS is valid, and reaches only the load balan
   expect(classes).toBe('service.k8s.aws/nlb');
 });
 
-test('kubectl patch: undoing it restores the workload', async () => {
+test('kubectl patch: it keeps repeated entries, and undoing it restores the workload', async () => {
   const follow = async (heading: string, containing = '') =>
     run(codeBlock(REFERENCE, heading, 'sh', containing).replaceAll('shop', 'undone'));
   const spec = async () => run('kubectl get deployment web --namespace undone --output jsonpath={.spec}');
-  await run('kubectl create namespace undone; kubectl apply -n undone -f deploy/sidecar/sample-server.yaml');
+  await repeatEntries();
+  await run(`kubectl create namespace undone; kubectl apply -n undone -f ${CLUSTER}/server.yaml`);
   const before = await spec();
+  expect(JSON.parse(before)).toMatchObject(REPEATING.spec);
   await follow('Use kubectl patch');
   expect(await spec()).toContain('muster-account');
   await follow('Calls between pods');
   expect(await spec()).toContain('muster-agent-pods');
   await follow('Readers in other pods', 'patch-file');
   expect(await spec()).toContain('MUSTER_HTTP_READERS_BIND');
+  await run('kubectl set env deployment/web --namespace undone --containers muster MUSTER_LABELS=env=prod');
   await follow('Undo the patch');
   expect(await spec()).toBe(before);
 });
@@ -278,6 +312,39 @@ describe('the post-renderer', () => {
     const changed = after.filter((object) => !before.some((each) => isDeepStrictEqual(each, object)));
     expect(changed).toMatchObject([web()]);
     expect(JSON.stringify(changed)).toContain('"muster.internal/siblings-service":"muster-agent-pods"');
+  });
+
+  test('Helm 3: an upgrade that adds the agent keeps repeated entries', async () => {
+    await repeatEntries();
+    const stored = await run(`
+      PATH=$(${resolve('scripts/install-kubernetes.sh')} helm3):$PATH
+      mkdir -p odd/templates; cp web-chart/Chart.yaml odd; cp ${CLUSTER}/server.yaml odd/templates
+      helm install web ./odd --namespace odd --create-namespace >&2
+      helm upgrade web ./odd --namespace odd --post-renderer apps/web/muster/helm/run --post-renderer-args ${CLUSTER} >&2
+      kubectl get deployment web --namespace odd --output json`);
+    expect(JSON.parse(stored)).toMatchObject(web());
+    expect(JSON.parse(stored)).toMatchObject(REPEATING);
+  });
+
+  test('Helm 4: it renders a repeated label, and a hook with the name of another object', async () => {
+    const account = 'apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: web\n';
+    await run('cp -RL web-chart odd; helm plugin install apps/web/muster/helm');
+    write('odd/templates/a-hook.yaml', `${account}  annotations: { helm.sh/hook: pre-install }`);
+    write('odd/templates/account.yaml', `${account}  labels: { team: first, team: last }`);
+    const objects = await objectsOf(
+      `helm template web ./odd -f values.yaml --post-renderer muster --post-renderer-args ${CLUSTER}`,
+    );
+    expect(objects.filter(({ metadata }) => metadata.name === 'web')).toMatchObject([
+      { kind: 'ServiceAccount', metadata: { labels: { team: 'last' } } },
+      { kind: 'Service' },
+      web(),
+      { kind: 'ServiceAccount', metadata: { annotations: { 'helm.sh/hook': 'pre-install' } } },
+    ]);
+  });
+
+  test('it names an object that the chart has twice', async () => {
+    const stderr = expect.stringContaining('the chart has the Service web twice');
+    await expect(run(`{ ${UNLABELLED}; ${UNLABELLED}; } | ${render}`)).rejects.toMatchObject({ stdout: '', stderr });
   });
 
   test.each([
