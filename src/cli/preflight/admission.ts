@@ -4,7 +4,7 @@ import { SERVICE_ACCOUNT } from '../../kubernetes/access.ts';
 import { type Answered, isTemporary } from '../../kubernetes/client.ts';
 import { type Finding, notChecked, problem, warning } from '../doctor/finding.ts';
 import type { Manifest } from './manifests.ts';
-import { type LiveNamespace, refusalText } from './namespace.ts';
+import { type LiveNamespace, refusalText, unchecked } from './namespace.ts';
 import {
   AGENT_CONTAINER,
   agentIn,
@@ -16,8 +16,8 @@ import {
   type Sidecar,
   type Workload,
 } from './objects.ts';
-import { withAgentPatch } from './patch.ts';
-import { checkQuotas } from './quota.ts';
+import { withResourcesPatch } from './patch.ts';
+import type { NextPod } from './quota.ts';
 import {
   fittedResources,
   hasTooLittleMemory,
@@ -37,7 +37,7 @@ export async function checkAdmission(
   sidecar: Sidecar,
   manifests: readonly Manifest[],
   live: LiveNamespace,
-): Promise<readonly Finding[]> {
+): Promise<{ readonly findings: readonly Finding[]; readonly next: NextPod }> {
   const listed = await live.list(LIMIT_RANGE, 'LimitRange');
   const ranges = (listed.ok ? listed.value : [])
     .flatMap(({ spec }) => spec.limits ?? [])
@@ -62,7 +62,8 @@ export async function checkAdmission(
     findings.push(notChecked('injection', `a service mesh or a webhook may change the pod, but ${cause}`));
   }
   const next = response.ok ? response.value : mapContainers(pod, (each) => [withDefaultResources(each, ranges)]);
-  return [...findings, ...(await checkQuotas(sidecar.workload, { pod: next, isAdmitted: response.ok }, live))];
+  const known = { isAdmitted: response.ok, isAccepted: passes(trial), hasDefaults: listed.ok };
+  return { findings, next: { workload: sidecar.workload, pod: next, ...known } };
 }
 
 /** The pod that the workload's controller would create. */
@@ -95,11 +96,11 @@ async function judge(
   const { pod, response } = first;
   if (response.ok || passes(first)) return { finding: { what: WHAT, text: 'accepts the pod' }, trial: first };
   const reason = refusalText(response.error);
-  if (isTemporary(response.error)) return { finding: notChecked(WHAT, reason), trial: first };
+  if (isTemporary(response.error)) return { finding: unchecked(WHAT, reason), trial: first };
   const control = await attempt(withoutAgent(pod, agent), live);
   if (!control.response.ok && !passes(control)) {
     const text = `the dry run of a pod fails without the agent too: ${refusalText(control.response.error)}`;
-    return { finding: notChecked(WHAT, text), trial: first };
+    return { finding: unchecked(WHAT, text), trial: first };
   }
   const refused = `refuses the pod because of the agent, so the ${workload.kind} would get no new pods: ${reason}`;
   for (const cpuLimit of [undefined, SUGGESTED_CPU_LIMIT]) {
@@ -111,7 +112,7 @@ async function judge(
     const mended = mapContainers(pod, (each) => [each === agent ? { ...agent, resources } : each]);
     const trial = await attempt(mended, live);
     if (passes(trial)) {
-      return { finding: withAgentPatch(problem(WHAT, `${refused}. To mend it`), workload, { resources }), trial };
+      return { finding: withResourcesPatch(problem(WHAT, `${refused}. To mend it`), workload, resources), trial };
     }
   }
   const remedy = `Patch the container ${AGENT_CONTAINER} to meet this rule, or have it exempted`;

@@ -49,7 +49,7 @@ function expanded(value: string, values: ReadonlyMap<string, string | undefined>
 
 export type MountedFile =
   | { readonly status: 'found'; readonly holder: string; readonly text: string }
-  | { readonly status: 'missing' | 'unusable' | 'unknown'; readonly reason: string };
+  | { readonly status: 'missing' | 'unusable' | 'unknown' | 'refused'; readonly reason: string };
 
 /** Reads a file of the agent's container from its Secret or ConfigMap. */
 export async function mountedFile(
@@ -65,7 +65,7 @@ export async function mountedFile(
   if (own?.content['sops'] !== undefined) return { status: 'unknown', reason: `${holder} is encrypted with SOPS` };
   const found = own === undefined ? await live?.get(FILE_HOLDER, kind, name) : ok(fieldsOf(FILE_HOLDER, own));
   if (found === undefined) return { status: 'unknown', reason: `${holder} is not in the input; --cluster reads it` };
-  if (!found.ok) return { status: 'unknown', reason: refusalText(found.error) };
+  if (!found.ok) return { status: 'refused', reason: refusalText(found.error) };
   if (found.value === undefined) return { status: 'missing', reason: `${holder} does not exist` };
   const { data, stringData, binaryData } = found.value;
   const [plain, encoded] = kind === 'Secret' ? [stringData?.[key], data?.[key]] : [data?.[key], binaryData?.[key]];

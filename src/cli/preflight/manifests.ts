@@ -4,20 +4,13 @@ import * as z from 'zod';
 import { isRecord } from '../../base/json.ts';
 import { ExplainedError, short } from '../../base/text.ts';
 import { contentWithProblem, parseYamlWithProblems } from '../../config/yaml.ts';
-import { AGENT_CONTAINER, agentIn, HELM_RELEASE, type Sidecar, WORKLOAD } from './objects.ts';
+import { AGENT_CONTAINER, agentIn, HELM_RELEASE, POLICY_API, type Sidecar, WORKLOAD } from './objects.ts';
 
 const MAX_DOCUMENTS = 20_000;
 const WORKLOAD_KINDS: readonly string[] = WORKLOAD.shape.kind.options;
+const CORE = ['ConfigMap', 'List', 'Secret', 'Service', 'ServiceAccount'];
 /** Documents of other kinds are not parsed, so CRDs cost little time and memory. */
-const PARSED_KINDS = new Set([
-  ...WORKLOAD_KINDS,
-  'ConfigMap',
-  'HelmRelease',
-  'HorizontalPodAutoscaler',
-  'List',
-  'Secret',
-  'ServiceAccount',
-]);
+const PARSED_KINDS = new Set([...WORKLOAD_KINDS, ...CORE, 'HelmRelease', 'HorizontalPodAutoscaler', 'NetworkPolicy']);
 /** Helm prints these lines before a chart from a registry. */
 const HELM_PREAMBLE = new Set(['Pulled', 'Digest']);
 
@@ -37,7 +30,7 @@ export interface Manifest {
 /** @throws {InvalidManifests} */
 export function parseManifests(text: string): readonly Manifest[] {
   // YAML allows this marker in no value.
-  const documents = text.split(/(?<=\n)(?=---(?:\s|$))/, MAX_DOCUMENTS + 1);
+  const documents = text.split(/(?<=\n)(?=---(?:\s|$))/, MAX_DOCUMENTS + 1).flatMap(splitJson);
   if (documents.length > MAX_DOCUMENTS) throw new InvalidManifests(`it has more than ${MAX_DOCUMENTS} documents`);
   let line = 1;
   const manifests = documents.flatMap((document) => {
@@ -47,6 +40,20 @@ export function parseManifests(text: string): readonly Manifest[] {
   });
   if (manifests.length === 0) throw new InvalidManifests('it is empty; has the command that renders it failed?');
   return manifests;
+}
+
+/** kubectl and jq print several JSON objects with nothing between them. */
+function splitJson(document: string): readonly string[] {
+  if (!/^(?:---)?\s*\{\s*"/.test(document)) return [document];
+  const starts = [0];
+  let [depth, isInText] = [0, false];
+  for (const { 0: mark, index } of document.matchAll(/\\.|["{]|\}(?:\s*(?=\{))?/g)) {
+    if (mark === '"') isInText = !isInText;
+    else if (!isInText) depth += mark === '{' ? 1 : -1;
+    const end = index + mark.length;
+    if (depth === 0 && document[end] === '{' && starts.push(end) > MAX_DOCUMENTS) break;
+  }
+  return starts.map((start, index) => document.slice(start, starts[index + 1]));
 }
 
 function manifestsIn(document: string, line: number): readonly Manifest[] {
@@ -90,6 +97,8 @@ function objectsIn(content: unknown, line: number): readonly Manifest[] {
     throw new InvalidManifests(`the document at line ${line} is no Kubernetes object, as it has no kind: ${remedy}`);
   }
   const { kind, items, metadata } = content;
+  // Calico and Antrea have a kind of the same name.
+  if (kind === 'NetworkPolicy' && content['apiVersion'] !== POLICY_API) return [];
   if (kind === 'List' && Array.isArray(items)) return items.flatMap((item) => objectsIn(item, line));
   const [name, namespace] = ['name', 'namespace'].map((key) => {
     const value = isRecord(metadata) ? metadata[key] : undefined;

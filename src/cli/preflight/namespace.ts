@@ -9,7 +9,8 @@ import {
   NOT_FOUND,
   parsed,
 } from '../../kubernetes/client.ts';
-import { POD, type PodManifest, WORKLOAD, type Workload } from './objects.ts';
+import { type Finding, warning } from '../doctor/finding.ts';
+import { POD, POLICY_API, type PodManifest, WORKLOAD, type Workload } from './objects.ts';
 
 /**
  * The workload's namespace, to which this class sends only reads and dry runs. Its methods reject if the API server cannot be
@@ -50,6 +51,8 @@ export class LiveNamespace {
   }
 
   #path(kind: string): string {
+    if (kind === 'Namespace') return '/api/v1/namespaces';
+    if (kind === 'NetworkPolicy') return `/apis/${POLICY_API}/namespaces/${this.#name}/networkpolicies`;
     const apps = WORKLOAD.shape.kind.safeParse(kind).success ? 'apis/apps/v1' : 'api/v1';
     const group = kind === 'HorizontalPodAutoscaler' ? 'apis/autoscaling/v2' : apps;
     return `/${group}/namespaces/${this.#name}/${kind.toLowerCase()}s`;
@@ -68,3 +71,6 @@ export class LiveNamespace {
 export function refusalText({ detail, message }: KubernetesProblem): string {
   return (detail ?? message).replace(/^pods? "[^"]*" is (?:forbidden|invalid): /i, '');
 }
+
+/** For a check of the cluster that was asked for, and whose failure must not look like a pass. */
+export const unchecked = (what: string, reason: string): Finding => warning(what, `not checked: ${reason}`);

@@ -4,6 +4,7 @@ import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
 
 export const AGENT_CONTAINER = 'muster';
 export const SIDECAR_LABEL = 'muster.internal/sidecar';
+export const POLICY_API = 'networking.k8s.io/v1';
 
 const listOf = <Item extends z.ZodType>(item: Item): z.ZodDefault<z.ZodArray<Item>> => z.array(item).default([]);
 /** Such names become parts of a request's path. */
@@ -72,7 +73,7 @@ export const POD = z.object({
 
 const STRATEGY = z.looseObject({
   type: z.string().optional(),
-  rollingUpdate: z.looseObject({ maxSurge: NUMBER_OR_TEXT.optional() }).optional(),
+  rollingUpdate: z.looseObject({ maxSurge: NUMBER_OR_TEXT, maxUnavailable: NUMBER_OR_TEXT }).partial().optional(),
 });
 
 export const WORKLOAD = z.object({
@@ -128,6 +129,20 @@ export const QUOTA = z.object({
   status: z.object({ used: QUANTITIES.optional() }).optional(),
 });
 
+const SERVICE = z.object({ type: z.string(), ports: z.array(z.unknown()), allocateLoadBalancerNodePorts: z.boolean() });
+/** Of any object, with what a quota counts of a Service. */
+export const OBJECT = z.object({ metadata: LABELLED, spec: SERVICE.partial().optional() });
+
+const EXPRESSION = z.object({ key: z.string(), operator: z.string(), values: listOf(z.string()) });
+const SELECTOR = z.object({ matchLabels: TEXTS.optional(), matchExpressions: listOf(EXPRESSION) }).optional();
+const PEERS = listOf(z.object({ ipBlock: z.unknown().optional(), podSelector: SELECTOR, namespaceSelector: SELECTOR }));
+const PORTS = listOf(z.object({ protocol: z.string(), port: NUMBER_OR_TEXT, endPort: z.number() }).partial());
+const RULE = z.preprocess((rule) => rule ?? {}, z.object({ ports: PORTS, from: PEERS, to: PEERS }));
+const POLICY = { podSelector: SELECTOR, policyTypes: listOf(z.string()), ingress: listOf(RULE), egress: listOf(RULE) };
+export const NETWORK_POLICY = z.object({ metadata: METADATA, spec: z.object(POLICY).prefault({}) });
+
+export type Labels = z.infer<typeof TEXTS>;
+export type Policy = z.infer<typeof NETWORK_POLICY>;
 export type Container = z.infer<typeof CONTAINER>;
 export type Resources = z.infer<typeof RESOURCES>;
 export type PodManifest = z.infer<typeof POD>;

@@ -1,17 +1,26 @@
-import { stringifyYaml } from '../../config/yaml-writer.ts';
 import type { Finding } from '../doctor/finding.ts';
-import { AGENT_CONTAINER, SIDECAR_LABEL, type Workload } from './objects.ts';
+import { AGENT_CONTAINER, agentIn, type Resources, SIDECAR_LABEL, type Workload } from './objects.ts';
 
-/** Adds to a finding the entry of a kustomization that sets these fields of the agent's container. */
-export function withAgentPatch(finding: Finding, { kind, metadata }: Workload, fields: object): Finding {
+/** An operation of a JSON patch, whose path begins at the agent's container. */
+type Step = readonly [op: 'add' | 'remove' | 'test', path: string, value?: unknown];
+
+/** Adds the entry of a kustomization to a finding. It is a JSON patch, since a merge drops the server's repeated ports. */
+export function withAgentPatch(finding: Finding, { kind, metadata, spec }: Workload, ...steps: Step[]): Finding {
   const { name, labels = {} } = metadata;
   // Under a name prefix, a patch sees another name than the rendered one.
   const target = SIDECAR_LABEL in labels ? `labelSelector: ${SIDECAR_LABEL}` : `name: "${name}"`;
-  const spec = { template: { spec: { initContainers: [{ name: AGENT_CONTAINER, ...fields }] } } };
-  const patch = stringifyYaml({ apiVersion: 'apps/v1', kind, metadata: { name }, spec }).trimEnd().split('\n');
-  return {
-    ...finding,
-    text: `${finding.text}, add this to "patches" in kustomization.yaml:`,
-    snippet: [`- target: { kind: ${kind}, ${target} }`, '  patch: |', ...patch.map((line) => `    ${line}`)],
-  };
+  const position = spec.template.spec.initContainers.findIndex((each) => each.name === AGENT_CONTAINER);
+  const patch = [['test', 'name', AGENT_CONTAINER] as const, ...steps].map(([op, path, value]) => {
+    const rest = value === undefined ? '' : `, value: ${JSON.stringify(value)}`;
+    return `    - { op: ${op}, path: /spec/template/spec/initContainers/${position}/${path}${rest} }`;
+  });
+  const snippet = [`- target: { kind: ${kind}, ${target} }`, '  patch: |', ...patch];
+  return { ...finding, text: `${finding.text}, add this to "patches" in kustomization.yaml:`, snippet };
+}
+
+/** The patch keeps the agent's other requests and limits. */
+export function withResourcesPatch(finding: Finding, workload: Workload, { requests, limits }: Resources): Finding {
+  const own = agentIn(workload.spec.template)?.resources;
+  const resources = { ...own, requests: { ...own?.requests, ...requests }, limits: { ...own?.limits, ...limits } };
+  return withAgentPatch(finding, workload, ['add', 'resources', resources]);
 }

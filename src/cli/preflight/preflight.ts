@@ -10,12 +10,15 @@ import { findAccess, type KubernetesFlags } from '../../kubernetes/find-access.t
 import { ExitCode } from '../../process/exit-code.ts';
 import { attempt, misused, warn } from '../../terminal/complain.ts';
 import { standardOutput } from '../../terminal/standard-output.ts';
-import { type Finding, formatFinding, notChecked, problem } from '../doctor/finding.ts';
+import { type Finding, formatFinding, notChecked, problem, warning } from '../doctor/finding.ts';
 import { checkAdmission } from './admission.ts';
-import { findSidecars, InvalidManifests, parseManifests } from './manifests.ts';
-import { LiveNamespace, refusalText } from './namespace.ts';
-import { AUTOSCALER, SIDECAR_LABEL, type Sidecar } from './objects.ts';
+import type { Surroundings } from './agent-input.ts';
+import { fieldsOf, findSidecars, InvalidManifests, parseManifests } from './manifests.ts';
+import { LiveNamespace, refusalText, unchecked } from './namespace.ts';
+import { agentFlows, checkIstio, checkPolicies } from './network.ts';
+import { AUTOSCALER, agentIn, NETWORK_POLICY, OBJECT, SIDECAR_LABEL, type Sidecar, WORKLOAD } from './objects.ts';
 import { checkAutoscaler, checkPod } from './pod.ts';
+import { checkQuotas } from './quota.ts';
 import { checkSettings } from './settings.ts';
 
 const COMMAND = 'muster preflight';
@@ -90,9 +93,10 @@ export async function checkManifests(text: string, { namespace: flag, cluster }:
   }
   const manifests = all.filter((each) => namespace === undefined || (each.namespace ?? namespace) === namespace);
   const live = cluster && new LiveNamespace(cluster.api, namespace ?? cluster.namespace);
-  const { settings, findings: ofSettings } = await checkSettings(sidecar, { manifests, live });
+  const { settings, url, findings: ofSettings } = await checkSettings(sidecar, { manifests, live });
   const place = cluster === undefined ? '' : `, in the namespace ${namespace} of ${cluster.name}`;
   const findings: Finding[] = [{ what: 'workload', text: `${titleOf(sidecar)} has the agent${place}` }, ...ofSettings];
+  findings.push(...(await checkOtherWorkloads(sidecar, url, { manifests, live })));
   if (sidecar.isPatch === true) {
     const remedy = 'check the output of "helm template" with the post-renderer in deploy/sidecar/helm';
     return [...findings, notChecked('pod', `only Flux renders the pod of a HelmRelease: ${remedy}`)];
@@ -101,9 +105,44 @@ export async function checkManifests(text: string, { namespace: flag, cluster }:
   const own = manifests.filter(({ kind }) => kind === 'HorizontalPodAutoscaler').map(({ content }) => content);
   const stored = (await live?.list(AUTOSCALER, 'HorizontalPodAutoscaler')) ?? ok([]);
   findings.push(...checkAutoscaler(workload, [...own, ...(stored.ok ? stored.value : [])]));
-  if (!stored.ok) findings.push(notChecked('autoscaler', refusalText(stored.error)));
-  if (live !== undefined) return [...findings, ...(await checkAdmission(sidecar, manifests, live))];
-  return [...findings, notChecked('admission', 'quotas, LimitRanges, policies and service meshes need --cluster')];
+  if (!stored.ok) findings.push(unchecked('autoscaler', refusalText(stored.error)));
+  const found = await live?.get(OBJECT, 'Namespace', namespace ?? '');
+  const labels = { 'kubernetes.io/metadata.name': namespace ?? '', ...(found?.ok && found.value?.metadata.labels) };
+  const flows = agentFlows(settings, url);
+  const policies = (await live?.list(NETWORK_POLICY, 'NetworkPolicy')) ?? ok([]);
+  if (!policies.ok) findings.push(unchecked('network', refusalText(policies.error)));
+  const added = manifests.filter(({ kind }) => kind === 'NetworkPolicy').map((each) => fieldsOf(NETWORK_POLICY, each));
+  findings.push(...checkPolicies(sidecar, flows, policies.ok ? [...policies.value, ...added] : added, labels));
+  if (live === undefined) {
+    const skipped = notChecked('admission', 'quotas, LimitRanges, policies and service meshes need --cluster');
+    return [...findings, ...checkIstio(workload.spec.template, flows, labels), skipped];
+  }
+  const { findings: ofAdmission, next } = await checkAdmission(sidecar, manifests, live);
+  findings.push(...ofAdmission, ...checkIstio(next.pod, flows, next.isAdmitted ? undefined : labels));
+  return [...findings, ...(await checkQuotas(next, manifests, live))];
+}
+
+/** All agents of a namespace share the Services, so they count as one server. */
+async function checkOtherWorkloads(own: Sidecar, url: string | undefined, around: Surroundings): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (const kind of WORKLOAD.shape.kind.options) {
+    const listed = (await around.live?.list(WORKLOAD.omit({ kind: true }), kind)) ?? ok([]);
+    if (!listed.ok) findings.push(unchecked('workload', refusalText(listed.error)));
+    for (const { metadata, spec } of listed.ok ? listed.value : []) {
+      const agent = agentIn(spec.template);
+      const isInInput = around.manifests.some((each) => each.kind === kind && each.name === metadata.name);
+      const release = own.isPatch && metadata.labels?.['helm.toolkit.fluxcd.io/name'];
+      if (agent === undefined || isInInput || release === own.workload.metadata.name) continue;
+      const other = { agent, workload: { kind, metadata, spec } };
+      const { url: theirs } = await checkSettings(other, { ...around, manifests: [] });
+      const text = `${titleOf(other)} has the agent too, and the pods of each would vouch for the other's server`;
+      const remedy = 'give this one its own namespace and invitation';
+      const differs = url !== undefined && theirs !== undefined && url !== theirs;
+      if (differs) findings.push(problem('workload', `${text}. Only one of their service URLs is listed: ${remedy}`));
+      else findings.push(warning('workload', `${text}. Unless both are one server, as with a canary, ${remedy}`));
+    }
+  }
+  return findings;
 }
 
 function titleOf({ workload, isPatch }: Sidecar): string {

@@ -1,13 +1,16 @@
 /** Computes whether the ResourceQuotas have room for the whole rollout. */
 import { isDeepStrictEqual } from 'node:util';
 import { ok } from '../../base/result.ts';
-import { counted } from '../../base/text.ts';
+import { counted, short } from '../../base/text.ts';
 import type { Answered } from '../../kubernetes/client.ts';
-import { type Finding, notChecked, problem } from '../doctor/finding.ts';
-import { type LiveNamespace, refusalText } from './namespace.ts';
+import { type Finding, problem } from '../doctor/finding.ts';
+import type { Manifest } from './manifests.ts';
+import { type LiveNamespace, refusalText, unchecked } from './namespace.ts';
 import {
+  AGENT_CONTAINER,
   type Container,
   containersOf,
+  OBJECT,
   POD,
   type PodManifest,
   QUOTA,
@@ -15,14 +18,20 @@ import {
   WORKLOAD,
   type Workload,
 } from './objects.ts';
-import { amountOf, COMPUTE, podAmount, quantityOf } from './resources.ts';
+import { withResourcesPatch } from './patch.ts';
+import { amountOf, COMPUTE, podAmount, quantityOf, SUGGESTED_CPU_LIMIT } from './resources.ts';
 
 const WHAT = 'quota';
 
-interface NextPod {
+export interface NextPod {
+  readonly workload: Workload;
   readonly pod: PodManifest;
   /** Whether it has what webhooks add. */
   readonly isAdmitted: boolean;
+  /** Whether its dry run has passed, or has only lacked room. */
+  readonly isAccepted: boolean;
+  /** Whether the LimitRanges could be read. */
+  readonly hasDefaults: boolean;
 }
 
 interface Rollout {
@@ -33,19 +42,70 @@ interface Rollout {
   readonly surge: number;
 }
 
-export async function checkQuotas(workload: Workload, next: NextPod, live: LiveNamespace): Promise<readonly Finding[]> {
+export async function checkQuotas(next: NextPod, input: readonly Manifest[], live: LiveNamespace): Promise<Finding[]> {
   const quotas = await live.list(QUOTA, 'ResourceQuota');
-  if (!quotas.ok) return [notChecked(WHAT, refusalText(quotas.error))];
+  if (!quotas.ok) return [unchecked(WHAT, refusalText(quotas.error))];
   if (quotas.value.length === 0) return [];
-  const rollout = await planRollout(workload, next, live);
-  if (!rollout.ok) return [notChecked(WHAT, refusalText(rollout.error))];
-  if (workload.kind === 'DaemonSet' && rollout.value.replicas === 0) {
-    return [notChecked(WHAT, 'the number of pods of a new DaemonSet is unknown')];
+  const rollout = await planRollout(next, live);
+  if (!rollout.ok) return [unchecked(WHAT, refusalText(rollout.error))];
+  const isUnknown = next.workload.kind === 'DaemonSet' && rollout.value.replicas === 0;
+  const findings = isUnknown ? [unchecked(WHAT, 'the number of pods of a new DaemonSet is unknown')] : [];
+  for (const quota of quotas.value) {
+    findings.push(...checkDemands(quota, next, rollout.value), ...checkQuota(quota, rollout.value));
+    findings.push(...(await checkCounts(quota, input, live)));
   }
-  return quotas.value.flatMap((quota) => checkQuota(quota, rollout.value));
+  const alarms = findings.filter(({ isProblem, isWarning }) => isProblem ?? isWarning);
+  return alarms.length > 0 ? alarms : findings;
 }
 
-async function planRollout(workload: Workload, { pod, isAdmitted }: NextPod, live: LiveNamespace): Answered<Rollout> {
+/** What an object adds to a key of a quota. Helm's hooks do not last. */
+function countOf(key: string, kind: string, content: unknown): number {
+  const object = OBJECT.safeParse(content).data;
+  if (object === undefined || object.metadata.annotations?.['helm.sh/hook'] !== undefined) return 0;
+  const { type, ports = [], allocateLoadBalancerNodePorts: allocates = true } = object.spec ?? {};
+  if (key === 'services.loadbalancers') return Number(type === 'LoadBalancer');
+  if (key !== 'services.nodeports') return Number(key.replace('count/', '') === `${kind.toLowerCase()}s`);
+  return type === 'NodePort' || (type === 'LoadBalancer' && allocates) ? ports.length : 0;
+}
+
+async function checkCounts(quota: Quota, manifests: readonly Manifest[], live: LiveNamespace): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (const [key, hard] of Object.entries(quota.spec.hard)) {
+    const [most = 0, used = 0] = [hard, quota.status?.used?.[key]].map((each) => amountOf(key, each));
+    let [growth, unread] = [0, 0];
+    for (const { kind, name = '', content } of manifests.filter((each) => countOf(key, each.kind, each.content) > 0)) {
+      const stored = await live.get(OBJECT, kind, name);
+      growth += countOf(key, kind, content) - (stored.ok ? countOf(key, kind, stored.value) : 0);
+      if (!stored.ok) unread += countOf(key, kind, content);
+    }
+    // Objects that cannot be read may be among the used ones.
+    const [room, least] = [Math.max(0, most - used), growth - Math.min(used, unread)];
+    const text = `${quota.metadata.name} has no room for new objects: raise ${key} from ${hard} to ${used + growth}`;
+    if (least > room) findings.push(problem(WHAT, text));
+    else if (growth > room) findings.push(unchecked(WHAT, `you may not read which objects exist, and ${text}`));
+  }
+  return findings;
+}
+
+/** Stands in for the dry run: a quota on CPU or memory refuses a pod unless each container states that amount. */
+function checkDemands(quota: Quota, { workload, ...next }: NextPod, { current }: Rollout): readonly Finding[] {
+  if (next.isAccepted || isInScope(quota, next.pod) !== true) return [];
+  const problems = Object.keys(quota.spec.hard).flatMap((key) => {
+    const [side, resource] = [key.startsWith('limits.') ? 'limits' : 'requests', key.replace(/^\w+\./, '')] as const;
+    if (!COMPUTE.some((each) => each === resource) || !next.hasDefaults || next.pod.spec.resources) return [];
+    const lacks = ({ resources }: Container): boolean => resources?.[side]?.[resource] === undefined;
+    const names = containersOf(next.pod).flatMap((each) => (lacks(each) ? [each.name] : []));
+    // If such a container runs with the amount, a webhook may have set it.
+    const isFilled = current.flatMap(containersOf).some((each) => names.includes(each.name) && !lacks(each));
+    if (names.length === 0 || isFilled) return [];
+    const text = `${quota.metadata.name} refuses new pods without ${key} for ${short(names.join(', '))}`;
+    if (key !== 'limits.cpu' || names.join() !== AGENT_CONTAINER) return [problem(WHAT, `${text}: set it`)];
+    return withResourcesPatch(problem(WHAT, `${text}. To mend it`), workload, { limits: { cpu: SUGGESTED_CPU_LIMIT } });
+  });
+  return problems.length > 0 ? problems : [unchecked(WHAT, `no dry run confirms the room in ${quota.metadata.name}`)];
+}
+
+async function planRollout({ workload, pod, isAdmitted }: NextPod, live: LiveNamespace): Answered<Rollout> {
   const { kind, metadata, spec } = workload;
   const found = await live.get(WORKLOAD, kind, metadata.name);
   if (!found.ok) return found;
@@ -88,20 +148,22 @@ function withInjected(pod: PodManifest, running: PodManifest, template: PodManif
   return { ...pod, spec: { overhead, priorityClassName, ...pod.spec, containers, initContainers } };
 }
 
+/** A rollout that may stop a pod first needs no extra room. Any other advances, if slowly, with room for one. */
 function surgeOf({ kind, spec }: Workload, replicas: number): number {
   const { type = 'RollingUpdate', rollingUpdate } = spec.strategy ?? spec.updateStrategy ?? {};
   if (type !== 'RollingUpdate') return 0;
-  const surge = rollingUpdate?.maxSurge ?? (kind === 'Deployment' ? '25%' : 0);
-  const count = typeof surge === 'number' ? surge : Math.ceil((replicas * (Number.parseInt(surge, 10) || 0)) / 100);
-  return Math.min(replicas, count);
+  const [surge = 0, unavailable = 0] = [rollingUpdate?.maxSurge, rollingUpdate?.maxUnavailable]
+    .map((value) => value ?? (kind === 'Deployment' ? '25%' : 0))
+    .map((value) => (typeof value === 'number' ? value : (replicas * (Number.parseInt(value, 10) || 0)) / 100));
+  return surge > 0 && unavailable < 1 ? Math.min(replicas, 1) : 0;
 }
 
 function checkQuota(quota: Quota, { current, next, replicas, surge }: Rollout): readonly Finding[] {
   const { metadata, spec, status } = quota;
   const applies = isInScope(quota, next);
   if (applies === false) return [];
-  if (applies === undefined) return [notChecked(WHAT, `${metadata.name} has a scope that this command does not know`)];
-  if (status?.used === undefined) return [notChecked(WHAT, `${metadata.name} has no status yet`)];
+  if (applies === undefined) return [unchecked(WHAT, `${metadata.name} has a scope that this command does not know`)];
+  if (status?.used === undefined) return [unchecked(WHAT, `${metadata.name} has no status yet`)];
   const counting = current.filter((pod) => isInScope(quota, pod));
   const shortages = Object.entries(spec.hard).flatMap(([key, hard]) => {
     const resource = key.replace(/^(?:requests\.|limits\.|count\/)/, '');

@@ -25,14 +25,15 @@ import { validityOf } from '../../security/certificate.ts';
 import { parseCertificates, parseCredentials } from '../../security/credentials.ts';
 import { type Finding, notChecked, problem, warning } from '../doctor/finding.ts';
 import { agentEnvironment, type MountedFile, mountedFile, type Surroundings } from './agent-input.ts';
+import { unchecked } from './namespace.ts';
 import type { Sidecar } from './objects.ts';
 import { portsOfProbedPath, serverPorts } from './pod.ts';
 
-/** `settings` has those that are known and valid. */
+/** `settings` has those that are known and valid, and `url` is the service URL after the overrides. */
 export async function checkSettings(
   sidecar: Sidecar,
   surroundings: Surroundings,
-): Promise<{ readonly settings: Draft; readonly findings: readonly Finding[] }> {
+): Promise<{ readonly settings: Draft; readonly url: string | undefined; readonly findings: readonly Finding[] }> {
   const what = 'settings';
   const { env, unknown } = agentEnvironment(sidecar);
   const file = await mountedFile(sidecar, env['MUSTER_CONFIG'], surroundings);
@@ -59,7 +60,7 @@ export async function checkSettings(
   const { cluster } =
     overrides.status === 'found' ? withOverrides(known, overridesIn(overrides.text, known).overrides) : known;
   findings.push(...checkOverrides(known, overrides), ...checkServicePort(cluster.serviceCheckUrl, settings, sidecar));
-  return { settings, findings };
+  return { settings, url: cluster.serviceUrl, findings };
 }
 
 /** Nothing of this machine counts, and each file has this text. */
@@ -78,6 +79,7 @@ function partialConfig(env: Environment): EffectiveConfig {
 
 function aboutAbsence(what: string, file: Exclude<MountedFile, { status: 'found' }>, effect: string): Finding {
   if (file.status === 'missing') return warning(what, `${file.reason}, so ${effect}`);
+  if (file.status === 'refused') return unchecked(what, file.reason);
   return file.status === 'unusable' ? problem(what, file.reason) : notChecked(what, file.reason);
 }
 

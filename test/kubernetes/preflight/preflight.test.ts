@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { SERVICE_ACCOUNT } from '../../../src/kubernetes/access.ts';
 import { codeBlock } from '../../cluster/lab/manual.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/certificates.ts';
 import { ApiServer } from '../api-server.ts';
+import { REPEATING_POD } from '../repeating-pod.ts';
 import { App } from './app.ts';
 import { startPodWebhook } from './pod-webhook.ts';
 
@@ -46,9 +47,9 @@ async function prepared(server?: ConstructorParameters<typeof App>[1], ...object
   return app;
 }
 
-async function installWithoutAgent(app: App): Promise<void> {
+async function installWithoutAgent(app: App, count = 2): Promise<void> {
   await app.run('kubectl apply --validate=false -n $NS -f server.json');
-  await app.until('pods', (pods) => pods.length === 2);
+  await app.until('pods', (pods) => pods.length === count);
 }
 
 const limitRange = (limit: object) => ({
@@ -124,13 +125,14 @@ test('no patch is printed that would leave the agent too little memory', async (
 
 test('the printed patches keep Guaranteed and allow for a long grace period, also under a name prefix', async () => {
   const container = { resources: { limits: { cpu: 1, memory: '1Gi' } } };
-  const app = await prepared({ container, pod: { terminationGracePeriodSeconds: 60 } });
+  const { hostAliases } = REPEATING_POD;
+  const app = await prepared({ container, pod: { hostAliases, terminationGracePeriodSeconds: 60 } });
   await app.run("sed -i '1i namePrefix: a-' kustomization.yaml");
   const report = await app.preflight();
   expect(report).toMatchObject({ code: 0, alarms: ['warning QoS class', 'warning grace period'] });
   app.mend(report);
   expect(await app.preflight()).toMatchObject(CLEAN);
-  expect((await app.install(2))[0]).toMatchObject({ status: { qosClass: 'Guaranteed' } });
+  expect((await app.install(2))[0]).toMatchObject({ spec: { hostAliases }, status: { qosClass: 'Guaranteed' } });
 });
 
 test.each(['printed', 'documented'])("the %s patch gives the agent the pod's token again", async (source) => {
@@ -155,6 +157,12 @@ test('a proxy that starts after the agent is found, and the component service-me
   const rewrite = add('initContainers/0/startupProbe/httpGet', { path: '/app-health/muster/startupz', port: 15_020 });
   const proxy = { name: 'istio-proxy', image: 'proxy' };
   webhook.review = () => [rewrite, add('initContainers/0', { ...proxy, restartPolicy: 'Always' })];
+  expect(await app.preflight()).toMatchObject({ alarms: ['warning service mesh'], ...saying(/STRICT/) });
+  const annotations: unknown = parse(codeBlock('reference/sidecar.md', 'Istio and Linkerd', 'yaml', 'excludeInbound'));
+  const patch = stringify([
+    add('template/metadata/annotations', { 'muster.internal/state-secret': 'state', ...(annotations as object) }),
+  ]);
+  app.append(`  - ${JSON.stringify({ target: { kind: 'Deployment' }, patch })}`);
   expect(await app.preflight()).toMatchObject(CLEAN);
   webhook.review = () => [add('containers/0', { ...proxy, name: 'linkerd-proxy' })];
   expect(await app.preflight()).toMatchObject({ code: 0, alarms: ['warning service mesh'] });
@@ -181,12 +189,18 @@ test('an injected token warns, and a policy is a problem only if it refuses the 
   webhook.review = ({ spec }) => (spec.volumes.some((volume) => 'emptyDir' in volume) ? 'no emptyDir' : []);
   expect(await app.preflight()).toMatchObject({ ...REFUSED, ...saying(/no emptyDir/, 3) });
   webhook.review = () => 'no bare pods';
-  expect(await app.preflight()).toMatchObject({ ...CLEAN, ...saying(/^skipped +admission .*no bare pods/m) });
+  expect(await app.preflight()).toMatchObject({
+    alarms: ['warning admission'],
+    ...saying(/not checked.*no bare pods/),
+  });
 });
 
-test('without the namespace, the Secret is a warning and admission is skipped', async () => {
-  const skipped = saying(/^skipped +admission .*namespaces "\S+" not found/m);
-  expect(await new App(api).preflight()).toMatchObject({ alarms: ['warning settings'], ...skipped });
+test('without the namespace, the Secret and admission are warnings', async () => {
+  const skipped = saying(/^warning +admission .*namespaces "\S+" not found/m);
+  expect(await new App(api).preflight()).toMatchObject({
+    alarms: ['warning settings', 'warning admission'],
+    ...skipped,
+  });
 });
 
 test('a workload alone is checked with the Secret, the overrides and the HPA in --namespace', async () => {
@@ -208,7 +222,7 @@ test('a workload alone is checked with the Secret, the overrides and the HPA in 
   });
 });
 
-test('it skips what a user may not do, sends only reads and dry runs, and fails without credentials', async () => {
+test('it warns of what a user may not do, sends only reads and dry runs, and fails without credentials', async () => {
   const app = await prepared();
   await installWithoutAgent(app);
   await app.setQuota({ pods: '3' });
@@ -217,8 +231,10 @@ test('it skips what a user may not do, sends only reads and dry runs, and fails 
     app.preflight(
       `sed 's/"token":"secret"/${fields}/' $KUBECONFIG > own; muster preflight all.yaml --cluster --kubeconfig own`,
     );
-  const skipped = saying(/^skipped +settings.*^skipped +admission [^\n]*cannot create.*^skipped +quota/ms);
-  expect(await withUser('&,"as":"ana"')).toMatchObject({ ...CLEAN, ...skipped });
+  const skipped = saying(
+    /^warning +settings.*^warning +network.*^warning +admission [^\n]*cannot create.*^warning +quota/ms,
+  );
+  expect(await withUser('&,"as":"ana"')).toMatchObject(skipped);
   await app.run('kubectl create rolebinding ana -n $NS --clusterrole edit --user ana');
   expect(await withUser('&,"as":"ana"')).toMatchObject({ ...CLEAN, text: expect.not.stringContaining('skipped') });
   expect(await withUser('"token":"expired"')).toMatchObject(saying(/credentials were refused/, 1));
@@ -227,6 +243,95 @@ test('it skips what a user may not do, sends only reads and dry runs, and fails 
     .map(({ verb, requestURI }) => (requestURI.endsWith('?dryRun=All') ? `dry ${verb}` : verb));
   expect(new Set(requests)).toEqual(new Set(['get', 'list', 'dry create', 'dry patch']));
   expect(await app.run('kubectl get deployments,pods -n $NS -o yaml')).not.toContain('initContainers');
+});
+
+async function asViewer(app: App) {
+  await app.run('kubectl create rolebinding view -n $NS --clusterrole view --user viewer');
+  await app.run(`sed 's/"token":"secret"/&,"as":"viewer"/' $KUBECONFIG > viewer`);
+  return async () => app.preflight('kubectl kustomize . | muster preflight - --cluster --kubeconfig viewer');
+}
+
+test('with the role view, a missing CPU limit is a problem, and room without a dry run is a warning', async () => {
+  const app = await prepared(STATEFUL);
+  const preflight = await asViewer(app);
+  await app.setQuota({ 'limits.cpu': '2' });
+  const report = await preflight();
+  expect(report).toMatchObject(saying(/^problem +quota .*without limits.cpu for muster\./m, 3));
+  app.mend(report);
+  const mended = await preflight();
+  expect(mended).toMatchObject(saying(/^warning +quota +not checked/m));
+  expect(report.text + mended.text).not.toMatch(/^ok +quota/m);
+  await app.install(2);
+});
+
+test("with the role view, a LimitRange's default counts, and the namespace's label shows Istio", async () => {
+  const app = await prepared({}, limitRange({ default: { cpu: '500m' } }));
+  const preflight = await asViewer(app);
+  await app.setQuota({ 'limits.cpu': '2' });
+  await app.run('kubectl label namespace $NS istio-injection=enabled');
+  expect(await preflight()).toMatchObject(saying(/^warning +service mesh .*STRICT/m));
+});
+
+test('a quota needs room for the new objects, but not again for those that exist', async () => {
+  const app = await prepared();
+  const enough = { 'count/secrets': '4', 'services.loadbalancers': '1', 'services.nodeports': '1' };
+  await app.setQuota({ 'count/secrets': '3', 'services.loadbalancers': '0', 'services.nodeports': '0' });
+  expect(await app.preflight()).toMatchObject(
+    saying(/secrets from 3 to 4.*loadbalancers from 0 to 1.*nodeports from 0 to 1/s, 3),
+  );
+  const preflight = await asViewer(app);
+  expect(await preflight()).toMatchObject(saying(/^warning +quota [^\n]*secrets.*^problem [^\n]*loadbalancers/ms, 3));
+  await expect(app.install(2)).rejects.toThrow(/exceeded quota.*services.loadbalancers/);
+  await app.setQuota(enough);
+  await app.install(2);
+  expect(await app.preflight()).toMatchObject(CLEAN);
+});
+
+test.each([
+  ['the default strategy', {}, CLEAN],
+  ['maxUnavailable: 0', { maxUnavailable: 0, maxSurge: 3 }, saying(/pods from 4 to 5/, 3)],
+  ['a percentage that comes to 0', { maxUnavailable: '24%' }, saying(/pods from 4 to 5/, 3)],
+])('four replicas under a quota of four pods, with %s', async (_name, rollingUpdate, expected) => {
+  const app = await prepared({ spec: { replicas: 4, strategy: { rollingUpdate } } });
+  await installWithoutAgent(app, 4);
+  await app.setQuota({ pods: '4' });
+  expect(await app.preflight()).toMatchObject(expected);
+});
+
+test('a second workload with the agent is a warning with the same service URL, and a problem with another', async () => {
+  const app = await prepared();
+  await app.run(`
+    sed -i 's|cluster: {}|cluster: { serviceUrl: https://shop.example.com }|' kustomization.yaml
+    sed -i '1i generatorOptions: { disableNameSuffixHash: true }' kustomization.yaml`);
+  await app.install(2);
+  expect((await app.preflight()).text).not.toContain('agent too');
+  await app.run('sed -i s/web/second/g server.json');
+  expect(await app.preflight()).toMatchObject(saying(/^warning +workload +the Deployment web .*canary/m));
+  await app.run('sed -i s/shop.example/login.example/ kustomization.yaml');
+  expect(await app.preflight()).toMatchObject(saying(/^problem +workload +the Deployment web .*service URLs/m, 3));
+});
+
+test("the printed NetworkPolicy opens what the cluster's policies block, and a later one does not replace it", async () => {
+  const spec = { podSelector: {}, policyTypes: ['Ingress', 'Egress'] };
+  const app = await prepared(
+    {},
+    { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'deny' }, spec },
+  );
+  const open = async (blocked: RegExp) => {
+    const report = await app.preflight();
+    expect(report).toMatchObject({ alarms: ['warning network'], ...saying(blocked) });
+    await app.run(`kubectl apply -n $NS -f - <<'END'\n${report.text.replaceAll(/^\S.*\n/gm, '')}END`);
+  };
+  await open(/\(deny\) block port 7946 from other clusters/);
+  await app.run(String.raw`sed -i 's|\[muster\]|[muster, muster/siblings, muster/readers]|' kustomization.yaml`);
+  await open(/block port 7981 from readers\./);
+  expect(await app.preflight()).toMatchObject(CLEAN);
+});
+
+test('it reads the JSON objects that kubectl create prints in a row', async () => {
+  const app = await prepared();
+  const json = 'kubectl create -k . --dry-run=client --validate=false -o json | muster preflight - --cluster';
+  expect(await app.preflight(json)).toEqual(await app.preflight());
 });
 
 test.each([

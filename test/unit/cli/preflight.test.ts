@@ -15,20 +15,24 @@ const PATCH = parse(readFileSync('deploy/sidecar/patch.yaml', 'utf8')) as {
 };
 
 interface Changes {
+  readonly marks?: object;
   readonly pod?: object;
   readonly server?: object;
   readonly agent?: object;
   readonly env?: Readonly<Record<string, string | object>>;
 }
 
-function web({ pod, server, agent, env = {} }: Changes = {}): object {
+function web({ marks, pod, server, agent, env = {} }: Changes = {}): object {
   const { metadata, spec } = PATCH.spec.template;
   const [own] = spec.initContainers;
   const more = Object.entries(env).map(([name, value]) =>
     typeof value === 'string' ? { name, value } : { name, valueFrom: value },
   );
   const initContainers = [{ ...own, image: 'own/muster', env: [...own.env, ...more], ...agent }];
-  const template = { metadata, spec: { ...spec, initContainers, containers: [{ name: 'web', ...server }], ...pod } };
+  const template = {
+    metadata: { ...metadata, ...marks },
+    spec: { ...spec, initContainers, containers: [{ name: 'web', ...server }], ...pod },
+  };
   return { kind: 'Deployment', metadata: { name: 'web', namespace: 'shop' }, spec: { template } };
 }
 
@@ -197,6 +201,11 @@ describe('the input of preflight', () => {
   test.each([
     ['a List', yaml({ kind: 'List', items: objects })],
     ['JSON', JSON.stringify({ kind: 'List', items: objects }, undefined, '\t')],
+    ['JSON objects in a row', objects.map((each) => JSON.stringify(each, undefined, 4)).join('\r\n')],
+    [
+      'JSON objects with braces in a text',
+      [{ kind: 'Pod', a: '"}{\\' }, ...objects].map((each) => JSON.stringify(each)).join(''),
+    ],
     ['CRLF', text.replaceAll('\n', '\r\n')],
     ["Helm's preamble and empty documents", `Pulled: a/b:1\nDigest: sha256:0\n---\n# Source: a\n--- # b\n${text}---`],
     [
@@ -220,6 +229,8 @@ describe('the input of preflight', () => {
     ['no separator', `kind: Service\n${text}`, /line 1 has two objects/],
     ['a wrong type', yaml(web({ server: { ports: 'x' } })), /containers.0.ports must be of the type array/],
     ['too many documents', '---\n'.repeat(20_001), /more than 20000 documents/],
+    ['too many JSON objects', '{"kind":"Pod"}'.repeat(20_001), /more than 20000 documents/],
+    ['a JSON object without a kind', '{"kind":"Pod"}\n\n{"a":1}', /line 3 is no Kubernetes object/],
     ['endless nesting', '['.repeat(100_000), /deeper than 100/],
   ])('is refused if it has %s', async (_name, input, message) => {
     await expect(report(input)).rejects.toThrow(message);
@@ -257,3 +268,72 @@ test.each(['http://127.0.0.1:9000/health/ready', 'http://127.0.0.1:8080/realms/m
     expect(await alarms(web({ server: KEYCLOAK }), checking(url))).toEqual([]);
   },
 );
+
+const policy = (spec: object, apiVersion = 'networking.k8s.io/v1') => ({
+  apiVersion,
+  kind: 'NetworkPolicy',
+  metadata: { name: 'web' },
+  spec,
+});
+const selecting = (operator: string, values?: string[]) => ({
+  podSelector: { matchExpressions: [{ key: 'muster.internal/agent', operator, values }] },
+});
+const admitting = (port: object) => ({ ingress: [{ ports: [port] }] });
+const GOSSIP = '7946 from other clusters';
+const SIBLINGS = { MUSTER_SIBLINGS: 'muster-agent-pods' };
+const OUTSIDE = { ipBlock: { cidr: '192.0.2.0/24' } };
+const ONLY_DNS = { ingress: [{}], egress: [{ ports: [{ port: 53, protocol: 'UDP' }] }] };
+const NO_URLS = { MUSTER_CHECK_LAST_KNOWN: 'false' };
+
+test.each<[object, Record<string, string>, string]>([
+  [admitting({ port: 8080 }), READERS, `${GOSSIP}, 7981 from readers`],
+  [admitting({ port: 7946, protocol: 'UDP' }), {}, GOSSIP],
+  [admitting({ port: 'muster-gossip' }), SIBLINGS, ''],
+  [admitting({ port: 7000, endPort: 7980 }), READERS, '7981 from readers'],
+  [admitting({ protocol: 'TCP' }), {}, ''],
+  [{ ingress: [{ from: [{ podSelector: {} }] }] }, SIBLINGS, GOSSIP],
+  [
+    { ingress: [{ from: [OUTSIDE, { namespaceSelector: { matchLabels: { a: 'b' } } }] }] },
+    SIBLINGS,
+    '7946 from sibling pods',
+  ],
+  [{ podSelector: { matchLabels: { app: 'other' } } }, {}, ''],
+  [selecting('In', ['true']), {}, GOSSIP],
+  [selecting('NotIn', ['true']), {}, ''],
+  [selecting('Exists'), {}, GOSSIP],
+  [selecting('DoesNotExist'), {}, ''],
+  [{}, { MUSTER_OUTBOUND: 'true' }, ''],
+  [{ policyTypes: ['Egress'] }, {}, '7946 to other clusters, 443 to their service URLs, 53 to DNS'],
+  [
+    ONLY_DNS,
+    { MUSTER_SERVICE_URL: 'https://a.example.com:8443' },
+    '7946 to other clusters, 8443 to their service URLs',
+  ],
+  [ONLY_DNS, { ...NO_URLS, MUSTER_JOIN: 'a.example.com:30946' }, '7946 to other clusters, 30946 to other clusters'],
+  [ONLY_DNS, { ...NO_URLS, MUSTER_GOSSIP_PROXY: 'proxy:3128' }, '3128 to the proxy'],
+])('the NetworkPolicy %j with %j blocks "%s", and the printed one opens that', async (spec, env, blocked) => {
+  const input = yaml(web({ env }), policy(spec));
+  const found = (await checkManifests(input, {})).find(({ what }) => what === 'network');
+  expect(/block port (.*?)\./.exec(found?.text ?? '')?.[1] ?? '').toBe(blocked);
+  const printed = found?.snippet?.join('\n') ?? '';
+  expect(await report(`${input}---\n${printed}`)).not.toContain('NetworkPolicies');
+  // Another direction would cut off the server.
+  expect([/Ingress/.test(printed), /Egress/.test(printed)]).toEqual([/ from /.test(blocked), / to /.test(blocked)]);
+});
+
+test("Calico's NetworkPolicy is not read as one of Kubernetes", async () => {
+  expect(await alarms(web(), policy({}, 'projectcalico.org/v3'))).toEqual([]);
+});
+
+test.each([
+  ['true', '17946', [expect.stringMatching(/STRICT.* add 7946 to \S+excludeInboundPorts$/)]],
+  ['true', '7800, 7946', []],
+  ['false', '', []],
+])('Istio: with inject: %s and the excluded ports "%s", only proxied gossip warns', async (inject, ports, expected) => {
+  const labels = { 'sidecar.istio.io/inject': inject, 'istio.io/rev': 'stable' };
+  const annotations = {
+    'traffic.sidecar.istio.io/excludeInboundPorts': ports,
+    'traffic.sidecar.istio.io/excludeOutboundPorts': '7946',
+  };
+  expect(await alarms(web({ marks: { labels, annotations } }))).toEqual(expected);
+});

@@ -1,0 +1,110 @@
+/** Finds the agent's traffic that NetworkPolicies or Istio would block. */
+import { short } from '../../base/text.ts';
+import type { Draft } from '../../config/draft.ts';
+import { addressOf } from '../../net/address.ts';
+import { type Finding, warning } from '../doctor/finding.ts';
+import { containersOf, type Labels, POLICY_API, type PodManifest, type Policy, type Sidecar } from './objects.ts';
+
+const SIDES = { ingress: 'from', egress: 'to' } as const;
+const TYPES = { ingress: 'Ingress', egress: 'Egress' } as const;
+
+type Peer = 'other clusters' | 'their service URLs' | 'sibling pods' | 'readers' | 'DNS' | 'the proxy';
+type Flow = readonly [direction: keyof typeof TYPES, peer: Peer, port: number];
+
+/** The other clusters' service URLs are unknown, so this one's stands for them. */
+export function agentFlows(settings: Draft, serviceUrl = ''): readonly Flow[] {
+  const [gossip = 7946, proxy] = [settings.find('gossip.bind')?.port, settings.find('gossip.proxy')?.address.port];
+  const siblings = settings.find('siblings') !== undefined && gossip;
+  const peers = (settings.find('gossip.bootstrapPeers') ?? []).map(({ target }) => Number(target.split(':').at(-1)));
+  const own = settings.find('outbound') === true ? [] : [Number(settings.find('gossip.advertise')?.port) || gossip];
+  const url = URL.canParse(serviceUrl) ? addressOf(new URL(serviceUrl)).port : 443;
+  const flows: (readonly [Flow[0], Peer, unknown])[] = [
+    ['ingress', 'other clusters', settings.find('outbound') !== true && gossip],
+    ['ingress', 'sibling pods', siblings],
+    ['ingress', 'readers', settings.find('http.readersBind')?.port],
+    ...Array.from(new Set(proxy ? [] : [...own, ...peers]), (port): Flow => ['egress', 'other clusters', port]),
+    ['egress', 'the proxy', proxy],
+    ['egress', 'their service URLs', settings.find('cluster.checkLastKnown') !== false && url],
+    ['egress', 'sibling pods', siblings],
+    ['egress', 'DNS', 53],
+  ];
+  return flows.filter((flow): flow is Flow => Number.isInteger(flow[2]));
+}
+
+/** Of two policies with one name, the later counts. */
+export function checkPolicies(sidecar: Sidecar, flows: readonly Flow[], all: Policy[], namespace: Labels): Finding[] {
+  const { template, selector } = sidecar.workload.spec;
+  const policies = new Map(all.map(({ metadata, spec }) => [metadata.name, spec]));
+  const isolating = ([direction]: Flow): readonly string[] =>
+    [...policies].flatMap(([name, { podSelector, policyTypes: types, egress }]) => {
+      const applies = types.length > 0 ? types.includes(TYPES[direction]) : direction !== 'egress' || egress.length > 0;
+      return applies && matches(podSelector, template.metadata.labels) ? [name] : [];
+    });
+  const blocked = flows.filter((flow) => {
+    const rules = isolating(flow).map((name) => policies.get(name)?.[flow[0]] ?? []);
+    return rules.length > 0 && !rules.flat().some((rule) => admits(rule, flow, sidecar, namespace));
+  });
+  // Under the name of an existing policy, the new one would replace that policy's rules.
+  let name = 'muster-agent';
+  for (let number = 2; policies.has(name); number += 1) name = `muster-agent-${number}`;
+  const names = [...new Set(blocked.flatMap(isolating))].slice(0, 5).map(short).join(', ');
+  const ports = blocked.map(([direction, peer, port]) => `${port} ${SIDES[direction]} ${peer}`).join(', ');
+  const text = `NetworkPolicies (${names}) block port ${ports}. Add this one, narrowed to the peers that you know:`;
+  const snippet = policyFor(name, { ...selector?.matchLabels, 'muster.internal/agent': 'true' }, blocked);
+  return blocked.length === 0 ? [] : [{ ...warning('network', text), snippet }];
+}
+
+function matches(selector: Policy['spec']['podSelector'], labels: Labels = {}): boolean {
+  const holds = (selector?.matchExpressions ?? []).every(({ key, operator, values }) => {
+    const isFound = operator.endsWith('In') ? values.some((each) => each === labels[key]) : Object.hasOwn(labels, key);
+    return isFound === (operator === 'In' || operator === 'Exists');
+  });
+  return holds && Object.entries(selector?.matchLabels ?? {}).every(([key, value]) => labels[key] === value);
+}
+
+function admits(rule: Policy['spec']['egress'][number], flow: Flow, sidecar: Sidecar, namespace: Labels): boolean {
+  const [direction, peer, wanted] = flow;
+  const name = sidecar.agent.ports.find(({ containerPort }) => containerPort === wanted)?.name;
+  const hasPort = rule.ports.some(({ protocol = 'TCP', port = wanted, endPort }) => {
+    if (protocol !== (peer === 'DNS' ? 'UDP' : 'TCP')) return false;
+    if (typeof port === 'number') return port <= wanted && wanted <= (endPort ?? port);
+    // A name is that of a port in the receiving pod.
+    return direction === 'ingress' || peer === 'sibling pods' ? port === name : peer === 'DNS';
+  });
+  const { labels } = sidecar.workload.spec.template.metadata;
+  const hasPeer = rule[SIDES[direction]].some(({ ipBlock, podSelector, namespaceSelector: ofNamespace }) => {
+    if (peer === 'other clusters' || peer === 'their service URLs') return ipBlock !== undefined;
+    return peer !== 'sibling pods' || (!ipBlock && matches(podSelector, labels) && matches(ofNamespace, namespace));
+  });
+  return (hasPort || rule.ports.length === 0) && (hasPeer || rule[SIDES[direction]].length === 0);
+}
+
+/** It names only directions that are restricted already, because any other would cut off the server's traffic. */
+function policyFor(name: string, labels: Labels, flows: readonly Flow[]): readonly string[] {
+  const pods = `podSelector: { matchLabels: ${JSON.stringify(labels)} }`;
+  const rules = flows.flatMap(([direction, peer, port], index) => {
+    const peers = peer === 'sibling pods' ? `, ${SIDES[direction]}: [{ ${pods} }]` : '';
+    const udp = peer === 'DNS' ? `, { port: ${port}, protocol: UDP }` : '';
+    const rule = `    - { ports: [{ port: ${port} }${udp}]${peers} } # ${peer}`;
+    return flows[index - 1]?.[0] === direction ? [rule] : [`  ${direction}:`, rule];
+  });
+  const head = [`apiVersion: ${POLICY_API}`, 'kind: NetworkPolicy', `metadata: { name: ${name} }`, 'spec:'];
+  const types = [...new Set(flows.map(([direction]) => TYPES[direction]))].join(', ');
+  return [...head, `  ${pods}`, `  policyTypes: [${types}]`, ...rules];
+}
+
+/** @param namespace its labels, unless the pod has passed admission. Labels then say whether Istio would inject it */
+export function checkIstio(pod: PodManifest, flows: readonly Flow[], namespace?: Labels): readonly Finding[] {
+  const marks = { ...namespace, ...pod.metadata.annotations, ...pod.metadata.labels };
+  const [ofPod, ofNamespace] = [marks['sidecar.istio.io/inject'], namespace?.['istio-injection']];
+  const isAsked = ofPod === 'true' || ofNamespace === 'enabled' || 'istio.io/rev' in marks;
+  const isExpected = namespace !== undefined && isAsked && ofPod !== 'false' && ofNamespace !== 'disabled';
+  if (!isExpected && containersOf(pod).every(({ name }) => name !== 'istio-proxy')) return [];
+  const missing = flows.flatMap(([direction, peer, port]) => {
+    const key = `traffic.sidecar.istio.io/exclude${direction === 'ingress' ? 'In' : 'Out'}boundPorts`;
+    const isExcluded = pod.metadata.annotations?.[key]?.split(',').map(Number).includes(port) === true;
+    return !isExcluded && (peer === 'other clusters' || peer === 'sibling pods') ? [`${port} to ${key}`] : [];
+  });
+  const remedy = `in the pod's annotations, add ${[...new Set(missing)].join(' and ')}`;
+  return missing.length === 0 ? [] : [warning('service mesh', `Istio's STRICT mode would break gossip: ${remedy}`)];
+}
