@@ -49,7 +49,9 @@ function find(objects: readonly Manifest[], wanted = 'Deployment'): Manifest {
 
 function postRender(names: readonly string[]): readonly Manifest[] {
   write('kustomization.yaml', { kind: 'Component', ...using(names) });
-  const objects = objectsOf(execFileSync('deploy/sidecar/helm/run', [folder], { input: stringify(SERVER) }));
+  const objects = objectsOf(
+    execFileSync(join(process.cwd(), 'deploy/sidecar/helm/run'), [folder], { input: stringify(SERVER) }),
+  );
   expect(objects).toHaveLength(1);
   return objects;
 }
