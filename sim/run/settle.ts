@@ -7,6 +7,8 @@ import type { World } from '../engine/world.ts';
  * declared dead.
  */
 export const SETTLE_CYCLES = 60;
+/** The backoff for a spare relay is just as long, so the version that names it may need these cycles to spread. */
+const LATE_LINK_CYCLES = 10;
 
 /**
  * Ends all faults, waits until the mesh has settled, and checks the invariants that must hold then. It repairs the network, ends lies, resumes paused
@@ -32,6 +34,13 @@ export function settle(world: World, checkers: readonly Checker[]): void {
     while (siblings.some(({ labelsSet }) => labelsSet > pod.labelsSet)) world.relabel(pod.name);
     if (siblings.some(({ isInMaintenance }) => !isInMaintenance)) world.setMaintenance(pod.name, false);
   }
-  world.runUntil(world.now + SETTLE_CYCLES * world.config.gossipInterval);
+  const { gossipInterval } = world.config;
+  let linkedAt = Number.NEGATIVE_INFINITY;
+  world.listen(({ at, input }) => {
+    if (input.kind === 'linkOpened') linkedAt = at;
+  });
+  world.runUntil(world.now + SETTLE_CYCLES * gossipInterval);
+  const spreadAt = linkedAt + LATE_LINK_CYCLES * gossipInterval;
+  if (spreadAt > world.now) world.runUntil(spreadAt);
   for (const checker of checkers) checker.onSettled?.();
 }
