@@ -31,6 +31,7 @@ cluster:
     expect(config.cluster).toEqual({
       apiEndpoint: '',
       apiPort: 6443,
+      checkLastKnown: true,
       serviceCheckVerify: false,
       serviceTolerance: 10_000,
       labels: { env: 'prod', 1: '' },

@@ -51,7 +51,14 @@ describe('defaults', () => {
         burst: 200,
       },
       metrics: { members: 1_000 },
-      cluster: { apiEndpoint: '', apiPort: 8443, labels: {}, serviceCheckVerify: false, serviceTolerance: 10_000 },
+      cluster: {
+        apiEndpoint: '',
+        apiPort: 8443,
+        labels: {},
+        checkLastKnown: true,
+        serviceCheckVerify: false,
+        serviceTolerance: 10_000,
+      },
       drainTimeout: 25_000,
       log: { level: 'info', format: 'json' },
     });

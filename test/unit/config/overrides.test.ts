@@ -8,7 +8,7 @@ const MAIN = {
   serviceUrl: 'https://invited.example.com',
   serviceCheckUrl: 'tcp://127.0.0.1:1',
 };
-const INVITED = { ...MAIN, serviceCheckVerify: false, serviceTolerance: 10_000 };
+const INVITED = { ...MAIN, checkLastKnown: true, serviceCheckVerify: false, serviceTolerance: 10_000 };
 
 function read(text: string, env = {}) {
   const flags = { config: 'muster.yaml', overridesFile: 'o.yaml' };

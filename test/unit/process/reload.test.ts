@@ -21,6 +21,8 @@ const STARTS: readonly Values[] = [
     ...CERTIFIED,
     'gossip.advertise': 'eu.example.com:7946',
     stateTokenFile: 'token',
+    'http.readersBind': '127.0.0.1:7981',
+    'http.readersDir': 'readers',
     'http.tls.cert': 'c.crt',
     'http.tls.key': 'c.key',
     'http.oidc.issuer': 'https://id.example.com',
