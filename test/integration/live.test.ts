@@ -171,8 +171,10 @@ describe('one WebSocket for all clusters', () => {
         written.push(`${data[0]}${String(data.subarray(1))}`);
         if (String(data.subarray(1)) === 'exit\n') {
           pod.send(Buffer.from('\u0003{"status":"Failure","message":"exit code 2","reason":"NonZeroExitCode"}'));
-        } else pod.send(Buffer.from('\u0001$ '));
+        }
       });
+      // The test repeats the size until the terminal is open, so it may arrive several times.
+      pod.once('message', () => pod.send(Buffer.from('\u0001$ ')));
     });
     for (const cluster of ['eu', 'us']) {
       const mesh = await startMesh({ api });
