@@ -3,7 +3,15 @@ import { short } from '../../base/text.ts';
 import type { Draft } from '../../config/draft.ts';
 import { addressOf } from '../../net/address.ts';
 import { type Finding, warning } from '../doctor/finding.ts';
-import { containersOf, type Labels, POLICY_API, type PodManifest, type Policy, type Sidecar } from './objects.ts';
+import {
+  agentIn,
+  containersOf,
+  type Labels,
+  POLICY_API,
+  type PodManifest,
+  type Policy,
+  type Sidecar,
+} from './objects.ts';
 
 const SIDES = { ingress: 'from', egress: 'to' } as const;
 const TYPES = { ingress: 'Ingress', egress: 'Egress' } as const;
@@ -49,7 +57,7 @@ export function checkPolicies(sidecar: Sidecar, flows: readonly Flow[], all: Pol
   for (let number = 2; policies.has(name); number += 1) name = `muster-agent-${number}`;
   const names = [...new Set(blocked.flatMap(isolating))].slice(0, 5).map(short).join(', ');
   const ports = blocked.map(([direction, peer, port]) => `${port} ${SIDES[direction]} ${peer}`).join(', ');
-  const text = `NetworkPolicies (${names}) block port ${ports}. Add this one, narrowed to the peers that you know:`;
+  const text = `NetworkPolicies (${names}) block port ${ports}. Also admit the API server and Prometheus, which are not checked. Add this policy, narrowed to the peers that you know:`;
   const snippet = policyFor(name, { ...selector?.matchLabels, 'muster.internal/agent': 'true' }, blocked);
   return blocked.length === 0 ? [] : [{ ...warning('network', text), snippet }];
 }
@@ -106,5 +114,11 @@ export function checkIstio(pod: PodManifest, flows: readonly Flow[], namespace?:
     return !isExcluded && (peer === 'other clusters' || peer === 'sibling pods') ? [`${port} to ${key}`] : [];
   });
   const remedy = `in the pod's annotations, add ${[...new Set(missing)].join(' and ')}`;
-  return missing.length === 0 ? [] : [warning('service mesh', `Istio's STRICT mode would break gossip: ${remedy}`)];
+  const texts = missing.length === 0 ? [] : [`Istio's STRICT mode would break gossip: ${remedy}`];
+  // Only a dry run shows where the proxy goes.
+  if (isExpected && agentIn(pod)?.startupProbe !== undefined)
+    texts.push(
+      "unless Istio's proxy is a native sidecar, your server would never start: add the component service-mesh",
+    );
+  return texts.map((text) => warning('service mesh', text));
 }

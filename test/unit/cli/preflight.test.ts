@@ -325,11 +325,13 @@ test("Calico's NetworkPolicy is not read as one of Kubernetes", async () => {
   expect(await alarms(web(), policy({}, 'projectcalico.org/v3'))).toEqual([]);
 });
 
+const LATE_PROXY = expect.stringContaining('add the component service-mesh');
+
 test.each([
-  ['true', '17946', [expect.stringMatching(/STRICT.* add 7946 to \S+excludeInboundPorts$/)]],
-  ['true', '7800, 7946', []],
+  ['true', '17946', [expect.stringMatching(/STRICT.* add 7946 to \S+excludeInboundPorts$/), LATE_PROXY]],
+  ['true', '7800, 7946', [LATE_PROXY]],
   ['false', '', []],
-])('Istio: with inject: %s and the excluded ports "%s", only proxied gossip warns', async (inject, ports, expected) => {
+])('Istio: with inject: %s and the excluded ports "%s", gossip and probe warn', async (inject, ports, expected) => {
   const labels = { 'sidecar.istio.io/inject': inject, 'istio.io/rev': 'stable' };
   const annotations = {
     'traffic.sidecar.istio.io/excludeInboundPorts': ports,
