@@ -37,6 +37,7 @@ export function figuresOf(
     members,
     each,
     indirect,
+    isIsolated: status.isolated,
     relays: relayFiguresOf(views, status, config.relays),
     tombstones,
     ownVersion,

@@ -41,12 +41,6 @@ export function recordGossipEvent(metrics: Metrics, event: GossipEvent): void {
     case 'refuted':
       metrics.refutations.inc();
       break;
-    case 'isolated':
-      metrics.isolated.set(1);
-      break;
-    case 'reconnected':
-      metrics.isolated.set(0);
-      break;
     case 'lateCycle':
       metrics.lateCycles.inc();
       break;
@@ -68,6 +62,8 @@ export function recordGossipEvent(metrics: Metrics, event: GossipEvent): void {
     case 'leaving':
       // Not counted: a leaving node stops before its next scrape.
       break;
+    case 'isolated':
+    case 'reconnected':
     case 'relaysChanged':
     case 'proofChanged':
     case 'clockAhead':

@@ -39,6 +39,7 @@ export interface NodeFigures {
   readonly each: readonly MemberFigures[];
   /** Live members that other nodes reach and this one does not. */
   readonly indirect: number;
+  readonly isIsolated?: boolean;
   readonly relays?: RelayFigures;
   readonly tombstones: number;
   readonly ownVersion: Version;
@@ -149,6 +150,7 @@ export function createMetrics(options: MetricsOptions) {
     'For each other live member, the time from the start to the end of its certificate for gossip.',
     ['member'],
   );
+  const isolated = gauge('muster_isolated', '1 while this node receives nothing from any other node, else 0.');
   const renewalDue = gauge(
     'muster_gossip_certificate_renewal_due',
     '1 if the certificate for gossip or its CA has to be replaced soon, else 0.',
@@ -209,7 +211,6 @@ export function createMetrics(options: MetricsOptions) {
       'muster_refutations_total',
       'Times this node published a higher version to refute a record of itself.',
     ),
-    isolated: gauge('muster_isolated', '1 while this node receives nothing from any other node, else 0.'),
     waitingCopy: gauge('muster_waiting_copy', '1 while this agent is a copy of its cluster and waits, else 0.'),
     lateCycles: counter('muster_late_cycles_total', 'Gossip cycles that began more than half an interval late.'),
     eventLoopDelay: histogram(
@@ -293,6 +294,7 @@ export function createMetrics(options: MetricsOptions) {
       info.set({ member: id, kubernetes_version: kubernetesVersion, muster_version: musterVersion }, 1);
     }
     indirect.set(now.indirect);
+    isolated.set(Number(now.isIsolated ?? false));
     if (now.relays !== undefined) showRelays(now.relays, now.each.length > 0);
     tombstones.set(now.tombstones);
     ownVersion.set(now.ownVersion);

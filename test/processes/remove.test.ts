@@ -10,7 +10,8 @@ import { newUserKey } from '../../src/security/user-key.ts';
 import { makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { runInProcess } from '../helpers/in-process.ts';
-import { InvitedMesh } from '../helpers/invited-mesh.ts';
+import { InvitedMesh, outputOf } from '../helpers/invited-mesh.ts';
+import { HANG_MS } from '../helpers/patience.ts';
 import { startAgent } from '../helpers/policy-cluster.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { runMuster } from '../helpers/program.ts';
@@ -276,4 +277,24 @@ it('muster remove: says what to do in a mesh without a policy key', async () => 
     stderr: expect.stringMatching(/policy init.*muster forget ci/),
   });
   expect(await readFile(join(folder, 'clusters.yaml'), 'utf8')).toContain('id: ci');
+});
+
+it('muster remove: the survivor of two is no longer isolated, and with the advised file waits for nobody', async () => {
+  const mesh = await InvitedMesh.init({});
+  for (const id of ['ap', 'eu']) await mesh.invite(id, {});
+  const [ap, eu] = [await mesh.start('ap', {}), await mesh.start('eu', {})];
+  const patiently = { timeout: HANG_MS, interval: 200 };
+  const isolated = async () => (await eu.metrics()).value('muster_isolated');
+  await expect.poll(async () => eu.memberlist(), patiently).toHaveLength(2);
+  ap.kill('SIGKILL');
+  await expect.poll(isolated, patiently).toBe(1);
+
+  const folder = ['--dir', mesh.path('acme')];
+  const { stderr } = await runMuster(['remove', 'ap', '--yes', '--http', eu.http, '--timeout', '2m', ...folder]);
+  await expect.poll(isolated, patiently).toBe(0);
+  const [, advice = ''] = /eu is now alone.*"muster (.*)"/.exec(stderr) ?? [];
+  await outputOf([...advice.split(' '), '--output', mesh.path('eu.yaml'), ...folder]);
+  eu.kill('SIGTERM');
+  await eu.exited;
+  expect(await (await (await mesh.start('eu', {})).get('/readyz')).json()).toEqual({ status: 'ready' });
 });

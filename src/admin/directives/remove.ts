@@ -68,6 +68,12 @@ async function remove(opened: CaughtUp, id: string, reason: string | undefined):
   const outcome = await publish(others, revocationDraft(id, removal, signedReason), `Remove ${id} for good${strands}?`);
   await updateFolder(context, id, removal);
   context.say(`${id} is removed.`);
+  const [last, another] = remaining;
+  if (last !== undefined && another === undefined && removal.address !== undefined) {
+    context.warn(
+      `${last.id} is now alone. If its file has ${removal.address} in bootstrapPeers, it waits for that address after each start: give it the file of "muster invite ${last.id} --keep-keys", and restart it`,
+    );
+  }
   const leftovers = leftoverNotice(
     context.members.find((each) => each.id === id),
     id,

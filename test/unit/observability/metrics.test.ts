@@ -67,7 +67,6 @@ describe('counting gossip events', () => {
     [EVENTS.forgotten, { muster_forgotten_total: '1' }],
     [EVENTS.accused, { 'muster_accusations_total{state="SUSPECTED_DEAD"}': '1' }],
     [EVENTS.refuted, { muster_refutations_total: '1' }],
-    [EVENTS.isolated, { muster_isolated: '1' }],
     [EVENTS.lateCycle, { muster_late_cycles_total: '1' }],
     [EVENTS.duplicateId, { muster_duplicate_id_total: '1' }],
     [EVENTS.messageRefused, { 'muster_messages_refused_total{reason="wrong_mesh"}': '1' }],
@@ -97,10 +96,6 @@ describe('counting gossip events', () => {
       'muster_handshakes_total{side="server",result="ok"}': '1',
       'muster_digest_elisions_total{side="server"}': '1',
     });
-  });
-
-  it('sets muster_isolated only while the node is isolated', async () => {
-    expect(await changedBy(EVENTS.isolated, EVENTS.reconnected)).toEqual({});
   });
 
   it('counts members that appear and that are removed', async () => {
