@@ -812,7 +812,7 @@ describe('an upgrade of the Helm chart replaces the pod only if a setting change
   const values = [
     '--set-json',
     'metrics.bind="0.0.0.0:9090"',
-    '--set-json=auth.impersonate=false,cluster.hasAuthServer=false',
+    '--set-json=auth.impersonate=false,cluster.hasAuthServer=false,cluster.checkLastKnown=false',
   ];
   const flags = [...users, '--values', 'examples/muster.yaml', ...values];
   beforeAll(async () => {
