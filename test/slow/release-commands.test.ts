@@ -14,6 +14,8 @@ import { releasedSurface } from '../surface/surface.ts';
 const POLICY_COMMAND = /^muster (?:policy|block|unblock|revoke|renew|remove)\b/;
 /** ee5a96e is the oldest release with all of them, and 9c8081c the last without `/services`. */
 const BUILDS = mixedBuilds([...mixedReleases(), 'ee5a96e', '9c8081c']);
+/** The releases before the command `services`. */
+const WITHOUT_SERVICES = /^(?:deddb0c|ae4f214|ee5a96e|9c8081c|1905b57)/;
 const POLICY = 'rules: [{ when: { groups: ci }, grants: [{ role: view, period: 1h }] }]';
 
 /** Each command exits with 0 only if both agents have confirmed. */
@@ -64,6 +66,8 @@ test.for(BUILDS)('upgrade: each command of %s works with an agent of %s', async 
   expect(await run('members')).toMatch(/^eu \* +HEALTHY.*\nus +HEALTHY/m);
   expect(await run('members -o wide -l env=prod')).toContain(apiServer);
   expect(JSON.parse(await run('members -o json'))).toMatchObject([{ id: 'eu' }, { id: 'us', verified: true }]);
+  const withServices = ![ofCommands, ofAgent].some((build) => WITHOUT_SERVICES.test(build));
+  if (withServices) expect(JSON.parse(await run('services -o json'))).toEqual([]);
   expect(await run('__members')).toBe('eu\nus\n');
   expect(await run('describe us')).toContain(us.gossip);
   expect(await run('info')).toContain(eu.gossip);
@@ -99,7 +103,9 @@ test.for(BUILDS)('upgrade: each command of %s works with an agent of %s', async 
   expect(await (await eu.get('/readyz')).json()).toMatchObject({ reason: 'leaving' });
 
   const commands = releasedSurface().flatMap((line) => /^flag (.*) --http$/.exec(line)?.[1] ?? []);
-  const known = commands.filter((command) => withPolicy || !POLICY_COMMAND.test(command));
+  const known = commands
+    .filter((command) => withServices || command !== 'muster services')
+    .filter((command) => withPolicy || !POLICY_COMMAND.test(command));
   expect(known.filter((command) => !tried.some((line) => line.startsWith(command)))).toEqual([]);
 });
 
