@@ -92,7 +92,7 @@ const RENDERERS = {
   },
   'the post-renderer'(names: readonly string[]) {
     writeFileSync(join(folder, 'kustomization.yaml'), stringify({ kind: 'Component', ...using(names) }));
-    return objectsOf(execFileSync('deploy/sidecar/helm/run', [folder], { input: CHART }));
+    return objectsOf(execFileSync(join(process.cwd(), 'deploy/sidecar/helm/run'), [folder], { input: CHART }));
   },
 };
 
