@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../helpers/eventually.ts';
+import { START_MS } from '../helpers/patience.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { exitOf, startMuster } from '../helpers/program.ts';
 
@@ -49,12 +50,12 @@ test('README: the commands of muster create a mesh, and list its cluster with th
   onTestFinished(() => void agent.kill('SIGKILL'));
   await eventually({
     what: 'the agent is ready',
-    deadlineMs: 50_000,
+    deadlineMs: START_MS,
     read: async () => (await fetch(`${env.MUSTER_HTTP}/readyz`)).status,
     until: (status) => status === 200,
   });
   expect((await shell(members)).stdout).toMatch(new RegExp(`^prod-eu .* ${env.MUSTER_HTTP} +env=prod `, 'm'));
-  await shell('npx muster wait --for service=prod-eu --timeout 50s');
+  await shell(`npx muster wait --for service=prod-eu --timeout ${START_MS}ms`);
   expect((await shell(services)).stdout).toMatch(/^prod-eu +https:\/\/shop\.eu\.example\.com +env=prod$/m);
 });
 
@@ -89,7 +90,7 @@ test('README: the demo shows five agents, with the memberlist that the README sh
   });
   await eventually({
     what: 'the clusters of the demo see each other',
-    deadlineMs: 50_000,
+    deadlineMs: START_MS,
     read: () => stdout,
     until: (text) => text.includes('all 5 clusters see 5 HEALTHY'),
   });
@@ -97,9 +98,10 @@ test('README: the demo shows five agents, with the memberlist that the README sh
   const [, shown = ''] = /^```json\n([^]*?)^```/m.exec(await readFile('README.md', 'utf8')) ?? [];
   const list = async () => (await fetch(CURL.replace('curl ', '').replace('PORT', port))).text();
   await eventually({
-    what: 'all API servers are checked',
+    what: 'all servers are ready',
+    deadlineMs: START_MS,
     read: list,
-    until: (text) => !text.includes('UNKNOWN'),
+    until: (text) => !/UNKNOWN|UNREACHABLE|DEAD/.test(text),
   });
   expect(withoutPorts(await list()).slice(0, 2)).toMatchObject(withoutPorts(shown));
 
@@ -113,7 +115,7 @@ test('README: the demo shows five agents, with the memberlist that the README sh
   const prints = async (ids: readonly string[]) =>
     eventually({
       what: `the program prints ${ids.join(' ')}`,
-      deadlineMs: 50_000,
+      deadlineMs: START_MS,
       read: () => printed,
       until(text) {
         const last = text.trim().split('\n').at(-1)?.split(' ') ?? [];
