@@ -10,7 +10,7 @@ import { demoSvg, type Frame } from './demo-svg.ts';
 
 const FILE = 'docs/images/demo.svg';
 const COLUMNS = 104;
-const ROWS = 22;
+const ROWS = 23;
 const LOOK_MS = 100;
 const PATIENCE_MS = 60_000;
 
@@ -35,14 +35,17 @@ try {
   await delay(2_500);
   press('3');
   await delay(1_200);
+  press('s');
+  await seen(/service of prod-ap-tokyo is NOT_READY everywhere/);
+  await delay(2_500);
+  press('s');
+  await seen(/service of prod-ap-tokyo is READY everywhere/);
+  await delay(2_500);
   press('k');
   await seen(/tokyo is DEAD everywhere/);
   await delay(2_500);
   press('r');
   await seen(/all 5 clusters see 5 HEALTHY again/);
-  await delay(2_500);
-  press('l');
-  await seen(/tokyo has tier=edge everywhere/);
   await delay(4_000);
   look();
   const duration = performance.now() - beganAt;

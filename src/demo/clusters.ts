@@ -1,7 +1,3 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-
 /** The metadata of a fictitious cluster. */
 export interface DemoCluster {
   readonly name: string;
@@ -55,26 +51,15 @@ export function demoClusters(wanted: number, endpointOf = fictitiousEndpoint): r
       const name = round === 0 ? baseName : `${baseName}-${round + 1}`;
       const labels = { env, region, provider, tier };
       const apiEndpoint = endpointOf(name);
-      return { name, apiEndpoint, serviceUrl: `${apiEndpoint}/shop`, apiPort, labels, outbound: name === OUTBOUND };
+      return { name, apiEndpoint, serviceUrl: `${apiEndpoint}/login`, apiPort, labels, outbound: name === OUTBOUND };
     }),
   )
     .flat()
     .slice(0, wanted);
 }
 
-/** Stands in for the API servers and services of the demo, each at a path of its own, so that the agents find them ready and learn a version. */
-export async function startApiServers(): Promise<{ readonly url: string; close(): void }> {
-  const server = createServer(({ url = '' }, response) => {
-    const baseName = /^\/(.+?)(?:-\d+)?\/version$/.exec(url)?.[1];
-    const provider = FLEET.find(([name]) => name === baseName)?.[3];
-    response.end(provider === undefined ? 'ok' : JSON.stringify({ gitVersion: KUBERNETES_VERSIONS[provider] }));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    close() {
-      server.close();
-      server.closeAllConnections();
-    },
-  };
+/** Undefined for a name that no demo has. */
+export function kubernetesVersionOf(cluster: string): string | undefined {
+  const provider = FLEET.find(([name]) => name === cluster.replace(/-\d$/, ''))?.[3];
+  return provider && KUBERNETES_VERSIONS[provider];
 }

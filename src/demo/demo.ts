@@ -5,7 +5,7 @@ import { failed, misused } from '../terminal/complain.ts';
 import { endSignal, pause } from '../terminal/poll.ts';
 import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
 import { asLines, counted } from '../terminal/text.ts';
-import { demoClusters, startApiServers } from './clusters.ts';
+import { demoClusters } from './clusters.ts';
 import { type DemoDisplay, linesDisplay } from './display.ts';
 import { type DemoFlags, type DemoRequest, parseDemoFlags } from './flags.ts';
 import { Fleet } from './fleet.ts';
@@ -14,6 +14,7 @@ import { readKeys } from './keys.ts';
 import { DemoNetwork } from './network.ts';
 import { type DemoNode, StartFailed } from './node.ts';
 import { DemoScreen } from './screen.ts';
+import { type DemoServers, startServers } from './servers.ts';
 import { DemoShow } from './show.ts';
 import { allSeeAll } from './view.ts';
 
@@ -40,12 +41,14 @@ export async function runDemo(flags: DemoFlags, program: string): Promise<ExitCo
   const hasKeys = output.terminal && process.stdin.isTTY && process.env['TERM'] !== 'dumb';
   const network = hasKeys && request.nodes <= MOST_WITH_NETWORK ? new DemoNetwork() : undefined;
   const fleet = new Fleet(program, network);
-  const apiServers = await startApiServers();
-  const clusters = demoClusters(request.nodes, (name) => `${apiServers.url}/${name}`);
+  const servers = await startServers();
+  const clusters = demoClusters(request.nodes, (name) => `${servers.url}/${name}`);
   try {
     output.write(`Starting ${counted(request.nodes, 'agent')} …\n`);
     const nodes = await Promise.race([fleet.start(clusters), aborted(ended)]);
-    return nodes === undefined ? ExitCode.ok : await present({ fleet, nodes, hasKeys, request, output, ended });
+    return nodes === undefined
+      ? ExitCode.ok
+      : await present({ fleet, servers, nodes, hasKeys, request, output, ended });
   } catch (error) {
     if (!(error instanceof StartFailed)) throw error;
     const code = failed(COMMAND, error.message);
@@ -55,12 +58,13 @@ export async function runDemo(flags: DemoFlags, program: string): Promise<ExitCo
     output.write(`Ending ${counted(request.nodes, 'agent')} …\n`);
     await fleet.stop();
     network?.close();
-    apiServers.close();
+    servers.close();
   }
 }
 
 interface DemoRun {
   readonly fleet: Fleet;
+  readonly servers: DemoServers;
   readonly nodes: readonly DemoNode[];
   readonly hasKeys: boolean;
   readonly request: DemoRequest;
@@ -69,7 +73,7 @@ interface DemoRun {
 }
 
 /** Shows the fleet until the demo ends. */
-async function present({ fleet, nodes, hasKeys, request, output, ended }: DemoRun): Promise<ExitCode> {
+async function present({ fleet, servers, nodes, hasKeys, request, output, ended }: DemoRun): Promise<ExitCode> {
   const { runFor } = request;
   const readyAt = performance.now();
   const screen = hasKeys ? new DemoScreen(output, nodes) : undefined;
@@ -80,7 +84,7 @@ async function present({ fleet, nodes, hasKeys, request, output, ended }: DemoRu
   let closeKeys: (() => void) | undefined;
   try {
     if (screen !== undefined) {
-      const show = new DemoShow(fleet, screen, () => finish.abort());
+      const show = new DemoShow(fleet, servers, screen, () => finish.abort());
       closeKeys = readKeys((command) => show.take(command));
     }
     const isNoneLeft = (): boolean => !hasKeys && nodes.every((node) => node.process === 'ended');
@@ -138,7 +142,11 @@ function introduction(nodes: readonly DemoNode[]): string {
     ({ cluster, addresses, pid }) => `  ${cluster.name.padEnd(widest)}  ${addresses.http.href}  pid ${pid}`,
   );
   const hint = nodes.length > 1 ? ` To watch a crash being detected: kill -9 ${nodes.at(-1)?.pid}` : '';
-  return asLines(['', 'Each cluster serves a page:', '', ...pages, '', `Press Ctrl-C to stop them.${hint}`, '']);
+  const usage = [
+    `Press Ctrl-C to stop them.${hint}`,
+    `To fail a login server while its agent lives, and to mend it: curl -X POST ${nodes.at(-1)?.cluster.serviceUrl}`,
+  ];
+  return asLines(['', 'Each cluster serves a page:', '', ...pages, '', ...usage, '']);
 }
 
 async function aborted(signal: AbortSignal): Promise<undefined> {

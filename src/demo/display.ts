@@ -1,7 +1,7 @@
 import type { StandardOutput } from '../terminal/standard-output.ts';
 import { visible } from '../terminal/text.ts';
 import { timeOfDay } from '../terminal/time.ts';
-import { relaysText, type View, viewText } from './view.ts';
+import { memberIn, observers, orderText, relaysText, type View, viewText } from './view.ts';
 
 /** The output of a demo. */
 export interface DemoDisplay {
@@ -12,24 +12,28 @@ export interface DemoDisplay {
   close(): void;
 }
 
-/** For a file or a pipe: prints a line whenever the memberlist of an agent or the relays of the outbound cluster change. */
+/** For a file or a pipe: prints a line whenever a memberlist, a service, their order or the relays change. */
 export function linesDisplay(output: StandardOutput): DemoDisplay {
   const told = new Map<string, string>();
-  let toldRelays: string | undefined;
   const say = (line: string): void => output.write(`${stamped(line)}\n`);
+  const tell = (topic: string, line: string | undefined): void => {
+    if (line === undefined || told.get(topic) === line) return;
+    told.set(topic, line);
+    say(line);
+  };
   return {
     say,
     update(views) {
+      const all = observers(views);
       for (const view of views) {
-        const text = viewText(view);
-        if (view.condition === 'asked' || told.get(view.cluster.name) === text) continue;
-        told.set(view.cluster.name, text);
+        const { name } = view.cluster;
         // The end of an agent is reported elsewhere, with its reason.
-        if (view.condition !== 'ended') say(`${view.cluster.name} ${text}`);
+        if (view.condition !== 'asked' && view.condition !== 'ended') tell(name, `${name} ${viewText(view)}`);
+        const status = memberIn(all, name)?.service?.status;
+        tell(`service of ${name}`, status && `the service of ${name} is ${status}`);
       }
-      const relays = relaysText(views);
-      if (relays !== undefined && relays !== toldRelays) say(relays);
-      toldRelays = relays ?? toldRelays;
+      tell('relays', relaysText(views));
+      tell('order', orderText(views));
     },
     close: () => undefined,
   };

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { fetchMemberlist, type ListedMember } from '../remote/agent/agent-api.ts';
+import { fetchMemberlist, fetchServices } from '../remote/agent/agent-api.ts';
 import { pause } from '../terminal/poll.ts';
 import type { DemoNode } from './node.ts';
 import type { View } from './view.ts';
@@ -10,7 +10,7 @@ const RESPONSE_MS = 2_000;
 const POLL_MS = 250;
 const POLL_MS_PER_AGENT = 20;
 
-type PollResult = Pick<View, 'condition' | 'members'>;
+type PollResult = Pick<View, 'condition' | 'members' | 'services'>;
 
 const NO_RESPONSE: PollResult = { condition: 'asked', members: [] };
 
@@ -29,7 +29,9 @@ export function followFleet(
   const polled = nodes.map((node): { node: DemoNode; result: PollResult } => ({ node, result: NO_RESPONSE }));
   const interval = Math.max(POLL_MS, nodes.length * POLL_MS_PER_AGENT);
   for (const one of polled) {
-    void follow(one.node, signal, interval, (change) => {
+    // The demo shows the services of only one agent.
+    const isReader = (): boolean => one.node === nodes.find(({ process, isCut }) => process === 'running' && !isCut);
+    void follow(one.node, isReader, signal, interval, (change) => {
       if (signal.aborted) return;
       one.result = { ...one.result, ...change };
       changed(polled.map(({ node, result }) => viewOf(node, result)));
@@ -43,6 +45,7 @@ function viewOf({ cluster, process, isCut }: DemoNode, result: PollResult): View
 
 async function follow(
   node: DemoNode,
+  isReader: () => boolean,
   signal: AbortSignal,
   interval: number,
   set: (result: Partial<PollResult>) => void,
@@ -51,13 +54,13 @@ async function follow(
   while (!signal.aborted) {
     const asked = node.pid;
     // A paused agent is not polled: the pending connection would delay its shutdown after it continues.
-    const result = node.process === 'running' ? await ask(node, signal) : undefined;
+    const result = node.process === 'running' ? await ask(node, isReader(), signal) : undefined;
     if (node.process === 'ended' || node.process === 'starting' || node.pid !== asked) {
       failures = 0;
       set({ condition: node.process === 'ended' ? 'ended' : 'asked' });
     } else if (result !== undefined) {
       failures = 0;
-      set({ condition: 'answers', members: result });
+      set(result);
     } else {
       failures += node.process === 'paused' ? 2 : 1;
       // A single failure may mean that the agent has ended, which the demo notices shortly after.
@@ -67,7 +70,12 @@ async function follow(
   }
 }
 
-async function ask(node: DemoNode, signal: AbortSignal): Promise<readonly ListedMember[] | undefined> {
-  const fetched = await fetchMemberlist({ url: node.addresses.http }, {}, { timeout: RESPONSE_MS, signal });
-  return fetched.ok ? fetched.value.members : undefined;
+async function ask(node: DemoNode, isReader: boolean, signal: AbortSignal): Promise<PollResult | undefined> {
+  const request = [{ url: node.addresses.http }, {}, { timeout: RESPONSE_MS, signal }] as const;
+  const [list, usable] = await Promise.all([
+    fetchMemberlist(...request),
+    isReader ? fetchServices(...request) : undefined,
+  ]);
+  const services = usable?.ok === true ? usable.value.value.map(({ id }) => id) : undefined;
+  return list.ok ? { condition: 'answers', members: list.value.members, services } : undefined;
 }

@@ -1,7 +1,7 @@
 import type { ShownState } from '../fleet/member-state.ts';
 import { stateStyle, styled, truncated } from '../terminal/table.ts';
 import { counted, visible } from '../terminal/text.ts';
-import { demoTable, OUTBOUND_MARK, relaysText, type View } from './view.ts';
+import { demoTable, OUTBOUND_MARK, orderText, relaysText, type View } from './view.ts';
 
 /** The content of the demo's screen. */
 export interface Scene {
@@ -25,14 +25,15 @@ export interface Canvas {
   readonly color: boolean;
 }
 
-const MOST_EVENTS = 6;
+const MOST_EVENTS = 7;
 const FEWEST_EVENTS = 2;
 const FEWEST_ROWS = 3;
-/** Title, table heading, details, keys, four blank lines, and the line of the cursor. */
-const FIXED_LINES = 9;
+/** Title, table heading, services, details, keys, four blank lines, and the line of the cursor. */
+const FIXED_LINES = 10;
 
-const KEYS = ['↑↓ choose', 'k kill', 'p pause', 'c cut off', 'r restart', 'l relabel', '? help', 'q quit'];
+const KEYS = ['↑↓ choose', 's server', 'k kill', 'p pause', 'c cut off', 'r restart', 'l relabel', '? help', 'q quit'];
 const HELP = [
+  's server   fails the login server beside the agent; again: mends it',
   'k kill     kills the process (SIGKILL)',
   'p pause    pauses the process (SIGSTOP); again: resumes it (SIGCONT)',
   "c cut off  the demo's proxy drops all its packets; again: reconnects it",
@@ -60,6 +61,7 @@ export function frameLines({ views, events, keys }: Scene, { columns, rows, colo
     ...windowOf(table, keys.chosen, tableRows, columns),
     ...footnotes.map((line) => styled(fit(line), 'faint', color)),
     '',
+    fit(visible(orderText(views) ?? '')),
     styled(fit(keys.details), 'faint', color),
     '',
     ...Array.from({ length: eventRows }, (_, at) => inColours(fit(said[at] ?? ''), color)),
@@ -83,7 +85,7 @@ function inColours(line: string, color: boolean): string {
 /** As many keys as fit. The last two, help and quit, are always shown. */
 function keysLine(columns: number): string {
   for (let kept = KEYS.length - 2; kept >= 0; kept -= 1) {
-    const line = [...KEYS.slice(0, kept), ...KEYS.slice(-2)].join('   ');
+    const line = [...KEYS.slice(0, kept), ...KEYS.slice(-2)].join('  ');
     if (line.length <= columns) return line;
   }
   return truncated('? help', columns);

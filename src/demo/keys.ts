@@ -7,9 +7,10 @@ export type DemoCommand =
   | { readonly do: DemoAction | 'help' | 'quit' };
 
 /** An action on the selected cluster. */
-export type DemoAction = 'kill' | 'pause' | 'cut' | 'restart' | 'relabel';
+export type DemoAction = 'server' | 'kill' | 'pause' | 'cut' | 'restart' | 'relabel';
 
 const LETTERS: ReadonlyMap<string, DemoCommand['do'] & (DemoAction | 'help' | 'quit')> = new Map([
+  ['s', 'server'],
   ['k', 'kill'],
   ['p', 'pause'],
   ['c', 'cut'],

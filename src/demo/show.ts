@@ -3,12 +3,14 @@ import type { Fleet } from './fleet.ts';
 import type { DemoAction, DemoCommand } from './keys.ts';
 import { type DemoNode, StartFailed } from './node.ts';
 import type { DemoScreen } from './screen.ts';
+import type { DemoServers } from './servers.ts';
 
 const TIERS = ['core', 'edge', 'batch'];
 
 /** Executes the commands of the keys. Each action is reported at once, before the changes that other agents notice. */
 export class DemoShow {
   readonly #fleet: Fleet;
+  readonly #servers: DemoServers;
   readonly #screen: DemoScreen;
   readonly #quit: () => void;
   /** Nodes with an action in progress. */
@@ -16,11 +18,12 @@ export class DemoShow {
   readonly #tiers = new Map<DemoNode, string>();
 
   /** @param quit called when the user quits */
-  constructor(fleet: Fleet, screen: DemoScreen, quit: () => void) {
+  constructor(fleet: Fleet, servers: DemoServers, screen: DemoScreen, quit: () => void) {
     this.#fleet = fleet;
+    this.#servers = servers;
     this.#screen = screen;
     this.#quit = quit;
-    screen.say('press k to kill the agent marked ▸, and see how soon the others notice');
+    screen.say('press s to fail the login server marked ▸, or k to kill its agent');
   }
 
   /** Handles a command. Longer actions continue in the background. */
@@ -64,6 +67,10 @@ export class DemoShow {
   }
 
   readonly #actions: Readonly<Record<DemoAction, (node: DemoNode, name: string) => void | Promise<void>>> = {
+    server: (_node, name) => {
+      if (!this.#servers.toggle(name)) return this.#report(name, 'repair', `mended the server of ${name}`);
+      this.#report(name, 'failure', `the server of ${name} fails; its agent tolerates that for 10 s`);
+    },
     kill: (node, name) => {
       if (node.process === 'ended') return this.#screen.say(`${name} has ended already; press r to restart it`);
       const { pid } = node;

@@ -1,13 +1,17 @@
+import type { ListedMember } from '../remote/agent/agent-api.ts';
 import { observers, stateIn, type View } from './view.ts';
 
-type Property = 'state' | 'tier';
+type Property = 'state' | 'tier' | 'service';
 type Say = (cluster: string, property: Property, at: number, text: string) => void;
 
-/** The properties that an action changes, by its name. All others change only the state. A new process has its first tier again. */
+/** The properties that an action changes, by its name. The default is state and service. */
 const CHANGED: ReadonlyMap<string, readonly Property[]> = new Map([
   ['relabel', ['tier']],
-  ['start', ['state', 'tier']],
-  ['restart', ['state', 'tier']],
+  ['failure', ['service']],
+  ['repair', ['service']],
+  // A new process has its first tier again.
+  ['start', ['state', 'tier', 'service']],
+  ['restart', ['state', 'tier', 'service']],
 ]);
 
 const UNLISTED = 'no longer listed';
@@ -70,9 +74,10 @@ class ObservedProperty {
 /** Describes how the agents notice an action on a member: which one notices it first, when all have, and how long that took. */
 export class DemoStory {
   /** The last action that can have changed a property, by cluster. */
-  readonly #actions = { state: new Map<string, Action>(), tier: new Map<string, Action>() };
+  readonly #actions: Record<Property, Map<string, Action>> = { state: new Map(), tier: new Map(), service: new Map() };
   readonly #states = new Map<string, ObservedProperty>();
   readonly #tiers = new Map<string, ObservedProperty>();
+  readonly #services = new Map<string, ObservedProperty>();
   /** Observers that were unable to follow the others for a while. They are excluded until their memberlists match the others again. */
   readonly #away = new Set<string>();
 
@@ -83,7 +88,7 @@ export class DemoStory {
    * @param at monotonic time in milliseconds
    */
   did(cluster: string, name: string, at: number): void {
-    for (const property of CHANGED.get(name) ?? (['state'] as const))
+    for (const property of CHANGED.get(name) ?? (['state', 'service'] as const))
       this.#actions[property].set(cluster, { name, at });
   }
 
@@ -110,10 +115,15 @@ export class DemoStory {
     const state = propertyOf(this.#states, name).hear(states, now);
     if (state?.first !== undefined) say(name, 'state', state.at, `${state.first} says that ${name} is ${state.value}`);
     else if (state !== undefined) say(name, 'state', state.at, `${name} is ${state.value} ${all}`);
-    const tier = propertyOf(this.#tiers, name).hear(tiersOf(name, others), now);
+    const tiers = valuesOf(name, others, (member) => member.state.labels['tier']);
+    const tier = propertyOf(this.#tiers, name).hear(tiers, now);
     if (tier?.first !== undefined)
       say(name, 'tier', tier.at, `${tier.first} knows that ${name} has tier=${tier.value}`);
     else if (tier !== undefined) say(name, 'tier', tier.at, `${name} has tier=${tier.value} ${all}`);
+    const statuses = valuesOf(name, others, (member) => member.service?.status);
+    const service = propertyOf(this.#services, name).hear(statuses, now);
+    if (service !== undefined && service.first === undefined && this.#actions.service.has(name))
+      say(name, 'service', service.at, `the service of ${name} is ${service.value} ${all}`);
   }
 
   /** Includes an observer again when its memberlist matches the others. */
@@ -139,12 +149,17 @@ function propertyOf(properties: Map<string, ObservedProperty>, name: string): Ob
   return property;
 }
 
-/** The tier of a cluster according to each observer that lists it. */
-function tiersOf(name: string, others: readonly View[]): ReadonlyMap<string, string> {
+/** A property of a cluster according to each observer that lists it. */
+function valuesOf(
+  name: string,
+  others: readonly View[],
+  read: (member: ListedMember) => string | undefined,
+): ReadonlyMap<string, string> {
   return new Map(
     others.flatMap(({ cluster, members }): [string, string][] => {
-      const tier = members.find(({ id }) => id === name)?.state.labels['tier'];
-      return tier === undefined ? [] : [[cluster.name, tier]];
+      const member = members.find(({ id }) => id === name);
+      const value = member && read(member);
+      return value === undefined ? [] : [[cluster.name, value]];
     }),
   );
 }

@@ -13,6 +13,8 @@ export interface View {
   readonly condition: 'asked' | 'answers' | 'silent' | 'ended';
   /** The latest memberlist; empty before the first response. */
   readonly members: readonly ListedMember[];
+  /** The ids in its `/services`, if it was asked for them. */
+  readonly services?: readonly string[] | undefined;
 }
 
 /** From best to worst. */
@@ -60,21 +62,36 @@ export function relaysText(views: readonly View[]): string | undefined {
   return `${name} only dials out, ${relays.length === 0 ? 'and has no relay' : `reached via ${relays.toSorted().join(' and ')}`}`;
 }
 
+/** The order of `/services` at the first agent that has one. */
+export function orderText(views: readonly View[]): string | undefined {
+  const view = observers(views).find(({ services }) => services !== undefined);
+  return view?.services && `/services at ${view.cluster.name}: ${view.services.join(' ') || 'none'}`;
+}
+
+/** A cluster according to the first of these agents that lists it. */
+export function memberIn(views: readonly View[], name: string): ListedMember | undefined {
+  for (const { members } of views) {
+    const member = members.find(({ id }) => id === name);
+    if (member !== undefined) return member;
+  }
+  return undefined;
+}
+
 /** Follows the name of the outbound cluster in the table, and precedes the line about its relays. */
 export const OUTBOUND_MARK = '*';
 
 const COLUMNS: readonly Column[] = [
   { title: '    CLUSTER', least: 16 },
-  { title: 'REGION', least: 8 },
   { title: 'TIER', least: 4 },
-  { title: 'PROCESS' },
+  { title: 'SERVICE'.padEnd('NOT_READY'.length) },
+  { title: 'AGENT' },
   // As wide as the longest state, so that the columns do not move when a member becomes suspect.
   { title: 'OTHERS SAY'.padEnd('SUSPECTED_DEAD'.length), least: 14 },
   { title: 'ITS PAGE SHOWS', least: 16 },
 ];
 
 /**
- * The fleet as a table: the process of each cluster, its state according to the others, and a summary of its own memberlist.
+ * The fleet as a table: each cluster's service and agent, its state at the others, and a summary of its memberlist.
  *
  * @param chosen index of the selected cluster
  */
@@ -86,15 +103,16 @@ export function demoTable(
   const digits = String(views.length).length;
   const rows = views.map((view, at): Cell[] => {
     const { name } = view.cluster;
-    const labels = labelsOf(view, all);
+    const member = memberIn(all, name);
+    const labels = member?.state.labels ?? view.cluster.labels;
     const isChosen = at === options.chosen;
     return [
       {
         text: `${isChosen ? '▸' : ' '} ${String(at + 1).padStart(digits)} ${name}${view.cluster.outbound ? OUTBOUND_MARK : ''}`,
         ...(isChosen ? { style: 'title' } : {}),
       },
-      { text: labels['region'] ?? '' },
       { text: labels['tier'] ?? '' },
+      serviceCell(member),
       processCell(view),
       stateCell(
         name,
@@ -106,13 +124,10 @@ export function demoTable(
   return renderTable(COLUMNS, rows, options);
 }
 
-/** The labels of a cluster according to the first agent that lists it, or else those it was started with. */
-function labelsOf({ cluster }: View, all: readonly View[]): Readonly<Record<string, string>> {
-  for (const { members } of all) {
-    const member = members.find(({ id }) => id === cluster.name);
-    if (member !== undefined) return member.state.labels;
-  }
-  return cluster.labels;
+function serviceCell(member: ListedMember | undefined): Cell {
+  const text = member?.service?.status ?? 'UNKNOWN';
+  if (text === 'UNKNOWN') return { text, style: 'faint' };
+  return { text, style: text === 'READY' ? 'good' : 'bad' };
 }
 
 function processCell({ process, isCut }: View): Cell {

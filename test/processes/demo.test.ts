@@ -92,7 +92,20 @@ describe('muster demo', () => {
     await demo.leavesNothing();
   });
 
-  // These two mostly wait.
+  // These three mostly wait.
+  test.concurrent('fails and mends a server by the request that it names, and shows the services', async (context) => {
+    const demo = new Demo(context, '--nodes', '2');
+    await demo.waitForOutput(/\/services at prod-eu-west: prod-eu-west prod-us-east$/m);
+    const [, url = ''] = /curl -X POST (\S+\/login)$/m.exec(demo.stdout) ?? [];
+    await fetch(url, { method: 'POST' });
+    await demo.waitForOutput(/the service of prod-us-east is NOT_READY$/m);
+    await demo.waitForOutput(/prod-eu-west prod-us-east$[^]*\/services at prod-eu-west: prod-eu-west$/m);
+    const members = await (await fetch(`${demo.pages[0]}api/v1alpha1/memberlist`)).json();
+    expect(members).toMatchObject([{}, { peerState: 'HEALTHY', service: { status: 'NOT_READY' } }]);
+    await fetch(url, { method: 'POST' });
+    await demo.waitForOutput(/NOT_READY$[^]*\/services at prod-eu-west: prod-eu-west prod-us-east$/m);
+  });
+
   test.concurrent('reports that an agent has died, and continues', async (context) => {
     const demo = new Demo(context, '--nodes', '3');
     await demo.waitForOutput(/all 3 clusters see 3 HEALTHY/);

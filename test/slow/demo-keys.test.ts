@@ -76,6 +76,18 @@ describe.concurrent('muster demo on a terminal', () => {
     expect([...pids, Number(pid)].filter(isRunning)).toEqual([]);
   });
 
+  test('fails and mends a server, whose agent stays healthy', async (context) => {
+    const { terminal } = await startDemo(context);
+    const all = /\/services at prod-eu-west: prod-eu-west prod-\S+ prod-/;
+    await terminal.shows(all, HANG_MS);
+    await press(terminal, 's', /\/services at prod-eu-west: prod-eu-west prod-us-east(?! prod-)/);
+    await terminal.shows(/s after the failure: the service of prod-ap-tokyo is NOT_READY/, START_MS);
+    await terminal.shows(/prod-ap-tokyo .* NOT_READY +running +HEALTHY/, HANG_MS);
+    await press(terminal, 's', all);
+    terminal.press('q');
+    await expectRestored(terminal);
+  });
+
   test('cuts the network of a cluster in both directions, and restores it', async (context) => {
     const { terminal, pids } = await startDemo(context);
     await press(terminal, 'c', /cut off prod-ap-tokyo/);

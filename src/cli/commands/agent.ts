@@ -155,8 +155,8 @@ export function registerDemo(program: Command): void {
     .addHelpText(
       'after',
       `
-On a terminal, keys select a cluster (arrows or a number), kill it, pause it, cut its network, restart it or
-change its labels. Press ? for a list. The fourth cluster is outbound: it only dials out.
+On a terminal, keys select a cluster (arrows or a number), fail its login server, kill, pause or restart its agent,
+cut its network or change its labels. Press ? for a list. The fourth cluster is outbound: it only dials out.
 
 Examples:
   muster demo

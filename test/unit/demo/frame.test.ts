@@ -15,7 +15,7 @@ describe('the screen of the demo', () => {
   it('marks the chosen cluster and shows the newest events', () => {
     const lines = plain({ keys: { ...KEYS, chosen: 2 } });
     expect(lines.find((line) => line.startsWith('▸'))).toMatch(
-      /^▸ 3 prod-ap-tokyo +asia-northeast1 +core +running +HEALTHY +5 HEALTHY$/,
+      /^▸ 3 prod-ap-tokyo +core +UNKNOWN +running +HEALTHY +5 HEALTHY$/,
     );
     expect(lines.filter((line) => /^ {2}[ \d]/.test(line))).toHaveLength(5);
     expect(lines.findIndex((line) => line.includes('event 8'))).toBeGreaterThan(
@@ -26,7 +26,8 @@ describe('the screen of the demo', () => {
 
   it('shows the help for the keys in place of the events', () => {
     const text = plain({ keys: { ...KEYS, help: true } }).join('\n');
-    for (const key of ['k kill', 'p pause', 'c cut off', 'r restart', 'l relabel']) expect(text).toContain(`\n${key}`);
+    for (const key of ['s server', 'k kill', 'p pause', 'c cut off', 'r restart', 'l relabel'])
+      expect(text).toContain(`\n${key}`);
     expect(text).not.toContain('event 8');
   });
 
@@ -71,9 +72,18 @@ describe('the screen of the demo', () => {
 
   it('shows the labels of a cluster as the other agents have them', () => {
     const relabelled = showing(fleetViews(3), [0, 1], 'prod-ap-tokyo', {
-      state: { labels: { region: 'mars', tier: 'edge' } },
+      state: { labels: { tier: 'edge' } },
     });
-    expect(plain({ views: relabelled })[5]).toMatch(/prod-ap-tokyo +mars +edge /);
+    expect(plain({ views: relabelled })[5]).toMatch(/prod-ap-tokyo +edge /);
+  });
+
+  it('shows a failed server beside its healthy agent, and the services of an agent that is not cut off', () => {
+    const failed = showing(fleetViews(3), [0, 1, 2], 'prod-ap-tokyo', { service: { status: 'NOT_READY' } });
+    const cut = changed(failed, 0, { isCut: true, services: ['prod-eu-west'] });
+    const lines = plain({ views: changed(cut, 1, { services: ['prod-us-east', 'prod-eu-west'] }) }, 80, 24);
+    expect(lines[5]).toMatch(/prod-ap-tokyo .* NOT_READY +running +HEALTHY +3 HEALTHY$/);
+    expect(lines).toContain('/services at prod-us-east: prod-us-east prod-eu-west');
+    expect(plain({ views: changed(failed, 0, { services: [] }) })).toContain('/services at prod-eu-west: none');
   });
 
   it('marks the outbound cluster, and names its relays in a line that stays when its agent ends', () => {
