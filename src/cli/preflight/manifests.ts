@@ -13,6 +13,9 @@ const CORE = ['ConfigMap', 'List', 'Secret', 'Service', 'ServiceAccount'];
 const PARSED_KINDS = new Set([...WORKLOAD_KINDS, ...CORE, 'HelmRelease', 'HorizontalPodAutoscaler', 'NetworkPolicy']);
 /** Helm prints these lines before a chart from a registry. */
 const HELM_PREAMBLE = new Set(['Pulled', 'Digest']);
+/** The components keep an empty field as `null`, which Kustomize 5.0 quotes after two further merges. */
+export const QUOTED_NULL =
+  'is the text "null", which an old kubectl can make of an empty field: remove that field, or upgrade kubectl';
 
 /** The input cannot be used. The message quotes none of its values. */
 export class InvalidManifests extends ExplainedError {}
@@ -109,11 +112,22 @@ function objectsIn(content: unknown, line: number): readonly Manifest[] {
 
 /** @throws {InvalidManifests} if the object has another shape */
 export function fieldsOf<Value>(shape: z.ZodType<Value>, { kind, line, content }: Manifest): Value {
-  const parsed = shape.safeParse(content);
+  const parsed = shape.safeParse(content, { reportInput: true });
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
-  const cause = issue?.code === 'invalid_type' ? `must be of the type ${issue.expected}` : 'is invalid';
+  const mismatch = issue?.code === 'invalid_type' ? `must be of the type ${issue.expected}` : 'is invalid';
+  const cause = issue?.input === 'null' ? QUOTED_NULL : mismatch;
   throw new InvalidManifests(`in the ${kind} at line ${line}, ${short(issue?.path.join('.') ?? '')} ${cause}`);
+}
+
+/** The path of the first field whose value is the text "null". */
+export function findQuotedNull(value: unknown): string | undefined {
+  for (const [key, field] of typeof value === 'object' ? Object.entries(value ?? {}) : []) {
+    if (field === 'null' && !Array.isArray(value)) return key;
+    const path = findQuotedNull(field);
+    if (path !== undefined) return `${key}.${path}`;
+  }
+  return undefined;
 }
 
 const INIT_CONTAINERS = z.object({ initContainers: z.array(z.object({ name: z.unknown().optional() })) });

@@ -13,7 +13,7 @@ import { standardOutput } from '../../terminal/standard-output.ts';
 import { type Finding, formatFinding, notChecked, problem, warning } from '../doctor/finding.ts';
 import { checkAdmission } from './admission.ts';
 import type { Surroundings } from './agent-input.ts';
-import { fieldsOf, findSidecars, InvalidManifests, parseManifests } from './manifests.ts';
+import { fieldsOf, findQuotedNull, findSidecars, InvalidManifests, parseManifests, QUOTED_NULL } from './manifests.ts';
 import { LiveNamespace, refusalText, unchecked } from './namespace.ts';
 import { agentFlows, checkIstio, checkPolicies } from './network.ts';
 import { AUTOSCALER, agentIn, NETWORK_POLICY, OBJECT, SIDECAR_LABEL, type Sidecar, WORKLOAD } from './objects.ts';
@@ -102,6 +102,9 @@ export async function checkManifests(text: string, { namespace: flag, cluster }:
     return [...findings, notChecked('pod', `only Flux renders the pod of a HelmRelease: ${remedy}`)];
   }
   findings.push(...checkPod(sidecar, settings));
+  const rendered = manifests.find(({ kind, name }) => kind === workload.kind && name === workload.metadata.name);
+  const quoted = findQuotedNull(rendered?.content);
+  if (quoted !== undefined) findings.push(warning('workload', `${short(quoted)} ${QUOTED_NULL}`));
   const own = manifests.filter(({ kind }) => kind === 'HorizontalPodAutoscaler').map(({ content }) => content);
   const stored = (await live?.list(AUTOSCALER, 'HorizontalPodAutoscaler')) ?? ok([]);
   findings.push(...checkAutoscaler(workload, [...own, ...(stored.ok ? stored.value : [])]));

@@ -78,6 +78,11 @@ test.each<[string, object[], RegExp]>([
   ['no agent', [web({ agent: { name: 'other' } })], /^problem +workload +none/],
   ['a HelmRelease without the agent', [{ ...RELEASE, spec: {} }], /^problem +workload +none/],
   ['two agents', [web(), RELEASE], /^problem +workload +2 .*Deployment web, the HelmRelease web/],
+  [
+    'a quoted null',
+    [web({ server: { args: ['null'], env: [{ name: 'A', value: 'null' }] } })],
+    /^warning +workload +spec.template.spec.containers.0.env.0.value is the text "null".*upgrade kubectl/,
+  ],
   ['a taken port', [web({ server: ON_7980 })], /^problem +port .*web declares 7980/],
   ['a check of the memberlist', [web(), checking('http://127.0.0.1:7980/readyz')], /^problem +port .*7980.*itself/],
   [
@@ -338,4 +343,12 @@ test.each([
     'traffic.sidecar.istio.io/excludeOutboundPorts': '7946',
   };
   expect(await alarms(web({ marks: { labels, annotations } }))).toEqual(expected);
+});
+
+test('names the cause of a quoted null in place of an object', async () => {
+  await expect(alarms(web({ server: { resources: 'null' } }))).rejects.toThrow('0.resources is the text "null"');
+});
+
+test('refuses a workload that contains itself', async () => {
+  await expect(report(`${yaml(web())}status: &a { again: *a }\n`)).rejects.toThrow(/at line \d+/);
 });
