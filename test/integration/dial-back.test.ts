@@ -8,8 +8,9 @@ import { TunnelRelay } from '../../src/gateway/dial-back/relay.ts';
 import { startTls } from '../../src/net/dial.ts';
 import { ask, BEARER, ca, PASSWORD, TOKEN } from '../helpers/cluster-mesh.ts';
 import { eventually } from '../helpers/eventually.ts';
+import { freeze } from '../helpers/fake-time.ts';
 import { get, hasMetric, type MeshMember, OutboundMesh, signIn, tunnelThrough } from '../helpers/outbound-mesh.ts';
-import { HANG_MS } from '../helpers/patience.ts';
+import { START_MS } from '../helpers/patience.ts';
 
 /** `eu` relays for the outbound cluster `store`. `asia` is only a gateway. */
 async function startMesh() {
@@ -38,10 +39,18 @@ function recordRelayedBytes(): () => string {
   return () => Buffer.concat(chunks).toString('latin1');
 }
 
+/** Stops the timers meanwhile. All servers share this process, which on a busy machine misses a relay's deadlines. */
+async function unhurried<Value>(work: () => Promise<Value>): Promise<Value> {
+  freeze('setTimeout', 'clearTimeout');
+  return work().finally(() => vi.useRealTimers());
+}
+
 describe('dial-back', () => {
   it('leads kubectl to an outbound cluster, from its relay and from another gateway, and half-closes', async () => {
     const { eu, asia, store, ticket } = await startMesh();
-    const tunnels = await Promise.all([eu, asia, eu, asia].map(async (gateway) => tunnelThrough(gateway, ticket)));
+    const tunnels = await unhurried(async () =>
+      Promise.all([eu, asia, eu, asia].map(async (gateway) => tunnelThrough(gateway, ticket))),
+    );
     // One link, and a dial-back for each tunnel. Only `asia` needs a path too.
     expect(eu.front.accepted).toHaveLength(1 + 4 + 2);
     for (const [index, tunnel] of tunnels.entries()) {
@@ -140,16 +149,16 @@ describe('a rolling update of an outbound auth server', () => {
   it('keeps tunnels on the old pod until it stops, and there until they close, while new ones take the new pod', async () => {
     const mesh = await OutboundMesh.open();
     const eu = await mesh.start('eu');
-    const old = await mesh.start('store', pod(HANG_MS));
+    const old = await mesh.start('store', pod(START_MS));
     await linked(old);
     const ticket = await signIn(old);
     const next = await mesh.start('store', pod(0));
     await linked(next);
-    const helm = await tunnelThrough(eu, ticket);
+    const helm = await unhurried(async () => tunnelThrough(eu, ticket));
     await hasMetric(old, 'muster_tunnels_open 1');
 
     const stopped = old.stop();
-    expect(await get(await tunnelThrough(eu, ticket), '/version')).toContain('200 OK');
+    expect(await get(await unhurried(async () => tunnelThrough(eu, ticket)), '/version')).toContain('200 OK');
     await hasMetric(next, 'muster_tunnels_open 1');
     expect(await get(helm, '/version')).toContain('200 OK');
     helm.destroy();

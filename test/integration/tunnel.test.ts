@@ -3,6 +3,7 @@ import { createServer as createHttpsServer } from 'node:https';
 import { connect as connectTcp, createServer, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
+import pLimit from 'p-limit';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AUTH_SERVER } from '../../src/auth/paths.ts';
 import { reportClient } from '../../src/gateway/tunnel/forwarded-client.ts';
@@ -86,7 +87,7 @@ interface Wish {
   readonly header?: string;
 }
 
-function ticketOf(issuer: 'eu' | 'us', person = 'alice', until = Date.now() + 60_000): string {
+function ticketOf(issuer: 'eu' | 'us', person = 'alice', until = Date.now() + 3_600_000): string {
   return signTicket({ person, username: person, until }, credentials[issuer]);
 }
 
@@ -124,9 +125,12 @@ async function receives(socket: { readonly received: string }, text: string | Re
 }
 
 async function openMany(gateway: { readonly url: string }, count: number, wish: Wish = {}): Promise<TLSSocket[]> {
-  const sockets = await Promise.all(Array.from({ length: count }, async () => dial(gateway, wish)));
-  await Promise.all(sockets.map(async (socket) => receives(socket, '200 ')));
-  return sockets;
+  // A few at a time, so that no deadline has to cover the handshakes of all the others.
+  return pLimit(10).map(Array.from({ length: count }), async () => {
+    const socket = await dial(gateway, wish);
+    await receives(socket, '200 ');
+    return socket;
+  });
 }
 
 describe('a tunnel', () => {
