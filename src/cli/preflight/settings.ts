@@ -60,6 +60,12 @@ export async function checkSettings(
   const { cluster } =
     overrides.status === 'found' ? withOverrides(known, overridesIn(overrides.text, known).overrides) : known;
   findings.push(...checkOverrides(known, overrides), ...checkServicePort(cluster.serviceCheckUrl, settings, sidecar));
+  const readersDir = settings.find('http.readersDir');
+  // A token may have any name, so only a Secret that is missing as a whole counts.
+  const tokens = await mountedFile(sidecar, readersDir && `${readersDir}/token`, surroundings);
+  if (tokens.status === 'missing') {
+    findings.push(aboutAbsence('readers', tokens, "the readers' port stays closed: create it with a token"));
+  }
   return { settings, url: cluster.serviceUrl, findings };
 }
 
