@@ -36,10 +36,10 @@ try {
   press('3');
   await delay(1_200);
   press('s');
-  await seen(/service of prod-ap-tokyo is NOT_READY everywhere/);
+  await seen(/service of prod-ap-tokyo is UNKNOWN/);
   await delay(2_500);
   press('s');
-  await seen(/service of prod-ap-tokyo is READY everywhere/);
+  await seen(/service of prod-ap-tokyo is READY/);
   await delay(2_500);
   press('k');
   await seen(/tokyo is DEAD everywhere/);

@@ -61,7 +61,7 @@ export function frameLines({ views, events, keys }: Scene, { columns, rows, colo
     ...windowOf(table, keys.chosen, tableRows, columns),
     ...footnotes.map((line) => styled(fit(line), 'faint', color)),
     '',
-    fit(visible(orderText(views) ?? '')),
+    fit(visible(orderText(views, columns) ?? '')),
     styled(fit(keys.details), 'faint', color),
     '',
     ...Array.from({ length: eventRows }, (_, at) => inColours(fit(said[at] ?? ''), color)),

@@ -69,7 +69,7 @@ export class DemoShow {
   readonly #actions: Readonly<Record<DemoAction, (node: DemoNode, name: string) => void | Promise<void>>> = {
     server: (_node, name) => {
       if (!this.#servers.toggle(name)) return this.#report(name, 'repair', `mended the server of ${name}`);
-      this.#report(name, 'failure', `the server of ${name} fails; its agent tolerates that for 10 s`);
+      this.#report(name, 'failure', `${name}'s server fails: UNKNOWN in 10 s, NOT_READY in 32 s`);
     },
     kill: (node, name) => {
       if (node.process === 'ended') return this.#screen.say(`${name} has ended already; press r to restart it`);

@@ -123,7 +123,7 @@ export class DemoStory {
     const statuses = valuesOf(name, others, (member) => member.service?.status);
     const service = propertyOf(this.#services, name).hear(statuses, now);
     if (service !== undefined && service.first === undefined && this.#actions.service.has(name))
-      say(name, 'service', service.at, `the service of ${name} is ${service.value} ${all}`);
+      say(name, 'service', service.at, `the service of ${name} is ${service.value}`);
   }
 
   /** Includes an observer again when its memberlist matches the others. */

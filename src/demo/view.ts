@@ -62,10 +62,13 @@ export function relaysText(views: readonly View[]): string | undefined {
   return `${name} only dials out, ${relays.length === 0 ? 'and has no relay' : `reached via ${relays.toSorted().join(' and ')}`}`;
 }
 
-/** The order of `/services` at the first agent that has one. */
-export function orderText(views: readonly View[]): string | undefined {
+/** The order of `/services` at the first agent that has one. The line names that agent if it has room. */
+export function orderText(views: readonly View[], columns = Number.POSITIVE_INFINITY): string | undefined {
   const view = observers(views).find(({ services }) => services !== undefined);
-  return view?.services && `/services at ${view.cluster.name}: ${view.services.join(' ') || 'none'}`;
+  if (view?.services === undefined) return undefined;
+  const order = view.services.join(' ') || 'none';
+  const line = `/services at ${view.cluster.name}: ${order}`;
+  return line.length <= columns ? line : `/services: ${order}`;
 }
 
 /** A cluster according to the first of these agents that lists it. */

@@ -86,6 +86,11 @@ describe('the screen of the demo', () => {
     expect(plain({ views: changed(failed, 0, { services: [] }) })).toContain('/services at prod-eu-west: none');
   });
 
+  it('shows all five services in 80 columns', () => {
+    const services = fleetViews(5).map(({ cluster }) => cluster.name);
+    expect(plain({ views: changed(fleetViews(5), 0, { services }) }, 80)).toContain(`/services: ${services.join(' ')}`);
+  });
+
   it('marks the outbound cluster, and names its relays in a line that stays when its agent ends', () => {
     const views = showing(fleetViews(5), [3], 'prod-sa-paulo', { state: { relays: ['staging-eu', 'prod-eu-west'] } });
     const lines = plain({ views });
