@@ -1,11 +1,11 @@
 // Keeps haproxy's backend `listed` equal to the usable services. It runs in the folder that it shares with haproxy.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 
 const HOST_NAME = /^(?=.{1,253}$)[a-z\d][a-z\d-]{0,62}(?:\.[a-z\d-]{1,63})*$/;
-/** Without a list after so many attempts, the pod becomes ready with its fixed sites. */
+/** Without a list after so many attempts, the fixed sites are enough for the pod to become ready. */
 const ATTEMPTS_AT_START = 10;
 
 const { SERVICES_URL, TOKEN_FILE, DOMAIN } = process.env;
@@ -53,6 +53,20 @@ async function apply(backend) {
   process.stdout.write(backend);
 }
 
+/** Makes the pod ready once a site has passed its check, so that a wrong setting never replaces pods that work. */
+async function reportStart() {
+  // The 4 selects the servers. The result is CSV.
+  const [titles, ...rows] = (await askHaproxy('@1 show stat -1 4 -1'))
+    .trim()
+    .split('\n')
+    .map((row) => row.split(','));
+  const results = rows.map((row) =>
+    ['svname', 'status', 'check_status', 'check_code'].map((title) => row[titles.indexOf(title)]).join(' '),
+  );
+  if (!results.some((result) => / UP .*L7OK/.test(result))) throw new Error([...new Set(results)].join(', '));
+  writeFileSync('started', '');
+}
+
 let applied;
 for (let attempt = 1; ; attempt += 1) {
   try {
@@ -62,11 +76,12 @@ for (let attempt = 1; ; attempt += 1) {
       applied = undefined;
       await apply(backend);
       applied = backend;
-      writeFileSync('started', '');
     }
   } catch (error) {
     process.stderr.write(`haproxy keeps its list: ${error.cause?.message || error.message}\n`);
-    if (attempt === ATTEMPTS_AT_START) writeFileSync('started', '');
+  }
+  if ((applied !== undefined || attempt >= ATTEMPTS_AT_START) && !existsSync('started')) {
+    await reportStart().catch((error) => process.stderr.write(`No site has passed its check yet: ${error.message}\n`));
   }
   await delay(1000);
 }

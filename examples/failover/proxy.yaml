@@ -32,8 +32,9 @@ spec:
           command: [node, /etc/failover/follow.mjs]
           envFrom: [{ configMapRef: { name: muster-failover } }]
           env: [{ name: TOKEN_FILE, value: /etc/muster-readers/failover }]
-          # A new pod first tries to get the list, because a fixed site may be in maintenance.
-          startupProbe: { exec: { command: [test, -e, started] }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 90 }
+          # A new pod first tries to get the list, because a fixed site may be in maintenance. It then waits for a
+          # site that works, for up to a day, since a restart would not help.
+          startupProbe: { exec: { command: [test, -e, started] }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 43200 }
           resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 256Mi } }
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:

@@ -73,7 +73,7 @@ step('readers: without a token the server rolls out, and doctor names the closed
   web.edit('Add the agent');
   web.edit(READ);
   web.edit('Order the sites', FAILOVER_PAGE);
-  await web.follow('Add the agent', 'preflight');
+  expect(await web.follow('Add the agent', 'preflight')).toMatch(/^warning +readers .*muster-readers does not exist/m);
   await web.apply();
   node.assignLoadBalancer('portal', 'muster-agent', LOAD_BALANCER);
   expect(await web.kubectl('exec deployment/web -c muster -- muster doctor || true')).toMatch(/readers.*no token/);
@@ -94,6 +94,11 @@ step('readers: the Ingress leads to the page, which takes the printed token', as
   expect(await admin.until(`${WGET} ${headers} ${await backendOf('muster-readers')}`)).toMatch(/<html[^]*prod-eu/);
 });
 
+step("failover: the site's Ingress leads to the server", async () => {
+  await web.follow('Publish each site', '', FAILOVER_PAGE);
+  expect(await admin.until(`${WGET} -S ${await backendOf('site')}/healthz 2>&1`)).toContain('200 OK');
+});
+
 step('failover: the Deployment meets the standard restricted, and serves requests from the primary', async () => {
   await web.follow('Run the proxy', 'cp -R', FAILOVER_PAGE);
   web.edit('Run the proxy', FAILOVER_PAGE);
@@ -106,6 +111,15 @@ step('failover: the Deployment meets the standard restricted, and serves request
   await admin.until(web.documented('Run the proxy', 'logs', FAILOVER_PAGE), /server portal\.ap.*\n.*server portal\.eu/);
   await web.follow('Publish the address', '', FAILOVER_PAGE);
   await proxyLeadsTo(PRIMARY);
+});
+
+step('failover: a pod that reaches no site says why, and replaces none that works', async () => {
+  await web.kubectl('set env deployment/muster-failover --containers haproxy CA_FILE=@system-ca');
+  await admin.until(web.documented('Run the proxy', 'logs', FAILOVER_PAGE), /(?:No site has passed.*L6RSP[^]*){8}/);
+  expect(await web.kubectl('get pods --selector app=muster-failover')).toMatch(/ 1\/2 +Running/);
+  await proxyLeadsTo(PRIMARY);
+  await web.kubectl('rollout undo deployment/muster-failover');
+  await web.kubectl('rollout status deployment/muster-failover');
 });
 
 step('readers: through a rollout the second pod goes on reading, and every list has both sites', async () => {

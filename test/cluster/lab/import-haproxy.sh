@@ -8,6 +8,8 @@ trap 'rm -rf "$work"' EXIT
 storage() { buildah --root "$work/storage" --runroot "$work/runroot" --storage-driver vfs "$@"; }
 install -D /usr/sbin/haproxy "$work/root/bin/haproxy"
 ldd /usr/sbin/haproxy | grep -o '/[^ ]*' | xargs cp --dereference --parents --target-directory "$work/root"
+# Like the real image, it has the system's CAs.
+install -D /etc/ssl/certs/ca-certificates.crt "$work/root/usr/lib/ssl/certs/ca-certificates.crt"
 container=$(storage from --quiet "docker-archive:$LAB/images/busybox.tar")
 storage copy --quiet "$container" "$work/root" /
 storage config --stop-signal SIGUSR1 "$container"
