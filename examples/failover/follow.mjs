@@ -65,6 +65,7 @@ async function reportStart() {
   );
   if (!results.some((result) => / UP .*L7OK/.test(result))) throw new Error([...new Set(results)].join(', '));
   writeFileSync('started', '');
+  process.stdout.write('A site has passed its check, so this pod is ready.\n');
 }
 
 let applied;
