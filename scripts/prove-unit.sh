@@ -15,6 +15,8 @@ if [[ ${1:-} == boot ]]; then
   mount -t cgroup2 cgroup2 sys/fs/cgroup
   mount --rbind /dev dev
   mount -t tmpfs tmpfs run
+  # systemd empties this folder at boot, which would take as long as the machine has files there.
+  mount -t tmpfs tmpfs tmp
   ip link set lo up
   printf '[Unit]\nDescription=Nothing but the agent\n' >etc/systemd/system/proof.target
   mkdir run/old
