@@ -324,6 +324,8 @@ test("the printed NetworkPolicy opens what the cluster's policies block, and a l
   };
   await open(/\(deny\) block port 7946 from other clusters/);
   await app.run(String.raw`sed -i 's|\[muster\]|[muster, muster/siblings, muster/readers]|' kustomization.yaml`);
+  expect(await app.preflight()).toMatchObject(saying(/^warning +readers .*muster-readers does not exist/m));
+  await app.apply({ kind: 'Secret', metadata: { name: 'muster-readers' }, stringData: { apps: 'a'.repeat(32) } });
   await open(/block port 7981 from readers\./);
   expect(await app.preflight()).toMatchObject(CLEAN);
 });
