@@ -5,9 +5,7 @@ const LOOKS = 40;
 
 /** The result of a check: the condition is true, is not true yet, or can no longer be evaluated. */
 export type Finding =
-  | { readonly is: 'so' }
-  | { readonly is: 'not yet'; readonly seen: string }
-  | { readonly is: 'void' };
+  { readonly is: 'so' } | { readonly is: 'not yet'; readonly seen: string } | { readonly is: 'void' };
 
 export const SO: Finding = { is: 'so' };
 export const VOID: Finding = { is: 'void' };

@@ -19,12 +19,7 @@ import type { UnprovenRecord } from './signing/record-verifier.ts';
  * - `unproven_probe`: the peer claims to reach a member, and has no signature of that member.
  */
 export type RuntimeRefusal =
-  | WireErrorCode
-  | ConnectionRefusal
-  | PeerRefusal
-  | CallRefusal
-  | 'unproven_probe'
-  | 'handler_failed';
+  WireErrorCode | ConnectionRefusal | PeerRefusal | CallRefusal | 'unproven_probe' | 'handler_failed';
 
 /**
  * Counts and logs messages, records and directives that are refused before they reach the core, with at most one line a minute for each peer and

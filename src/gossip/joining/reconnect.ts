@@ -10,8 +10,7 @@ const RECENT = millis(300_000);
 
 /** A dead member, a tombstone or a bootstrap address that may be reachable again. */
 export type Candidate =
-  | { readonly kind: 'member'; readonly id: NodeId }
-  | { readonly kind: 'target'; readonly name: string };
+  { readonly kind: 'member'; readonly id: NodeId } | { readonly kind: 'target'; readonly name: string };
 
 /**
  * Chooses what to try again in this cycle: a dead member or tombstone that did not leave by itself, or a bootstrap address that is due.
