@@ -50,9 +50,9 @@ describe('a recording as SVG', () => {
 describe('the recording in the documentation', () => {
   const svg = readFileSync('docs/images/demo.svg', 'utf8');
 
-  it('shows a member that dies and returns, in less than 300 kB', () => {
+  it('shows a server that fails and a member that dies and returns, in less than 300 kB', () => {
     expect(svg.length).toBeLessThan(300_000);
-    for (const what of ['SUSPECTED_DEAD', 'DEAD', 'HEALTHY', 'killed prod-ap-tokyo', 'tier=edge'])
+    for (const what of ['SUSPECTED_DEAD', 'DEAD', 'HEALTHY', 'killed prod-ap-tokyo', 'server fails', '/services at'])
       expect(svg).toContain(what);
   });
 
