@@ -37,10 +37,10 @@ async function startDemo(context: TestContext): Promise<{ terminal: Terminal; pi
 }
 
 /** Presses a key and waits for the output. */
-async function press(terminal: Terminal, key: string, what: RegExp): Promise<RegExpExecArray> {
+async function press(terminal: Terminal, key: string, what: RegExp, limitMs = HANG_MS): Promise<RegExpExecArray> {
   const from = terminal.text.length;
   terminal.press(key);
-  return terminal.shows(what, HANG_MS, from);
+  return terminal.shows(what, limitMs, from);
 }
 
 /** Checks with the output of `stty` that the terminal and its cursor are restored. */
@@ -80,7 +80,7 @@ describe.concurrent('muster demo on a terminal', () => {
     const { terminal } = await startDemo(context);
     const all = /\/services at prod-eu-west: prod-eu-west prod-\S+ prod-/;
     await terminal.shows(all, HANG_MS);
-    await press(terminal, 's', /\/services at prod-eu-west: prod-eu-west prod-us-east(?! prod-)/);
+    await press(terminal, 's', /\/services at prod-eu-west: prod-eu-west prod-us-east(?! prod-)/, START_MS);
     await terminal.shows(/s after the failure: the service of prod-ap-tokyo is NOT_READY/, START_MS);
     await terminal.shows(/prod-ap-tokyo .* NOT_READY +running +HEALTHY/, HANG_MS);
     await press(terminal, 's', all);
