@@ -40,13 +40,14 @@ test('the benchmark of upkeep brings its versions to the reader, and gives ratio
 test('the benchmark of services sets each setup against Consul', async () => {
   const { stdout: tools } = await run('bash', ['scripts/install-consul.sh']);
   const env = { ...process.env, PATH: `${tools.trim()}:${process.env['PATH']}` };
-  const short = ['--runs', '1', '--nodes', '3', '--failures', '2', '--settle', '1', '--idle', '6'];
+  // Two datacenters of Consul can be silent for 10 s, and without its traffic there is no ratio.
+  const short = ['--runs', '1', '--nodes', '3', '--failures', '2', '--settle', '1', '--idle', '12'];
   const { stdout } = await run(process.execPath, [...BENCH, 'service', ...short, '--losses', '1'], { env });
   for (const row of ['dropped, mean', 'long failure, mean', 'lost site is dropped', 'idle traffic of a site']) {
-    expect(stdout.match(new RegExp(`${row}: \\D+(?:0s)? +[0.]*[1-9].* Consul v\\d`, 'g')), row).toHaveLength(4);
+    expect(stdout.match(new RegExp(`${row}: \\D+(?:0s)? +[0.]*[1-9].* Consul v\\d`, 'g')), stdout).toHaveLength(4);
   }
   for (const row of ['the standby leads, mean', 'idle traffic of one of two sites']) {
-    expect(stdout.match(new RegExp(`${row}: \\D+ +[1-9].* Consul v\\d`, 'g')), row).toHaveLength(2);
+    expect(stdout.match(new RegExp(`${row}: \\D+ +[1-9].* Consul v\\d`, 'g')), stdout).toHaveLength(2);
   }
   expect(stdout).toMatch(/for one failure: two pods +[1-9]/);
   expect(stdout).toMatch(/for one failure: one agent +0\.00 /);
