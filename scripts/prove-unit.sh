@@ -51,7 +51,7 @@ for ((tries = 0; ; tries++)); do
 done
 npm pack --silent --ignore-scripts --pack-destination "/proc/$(pgrep -P "$machine")/root/run" >/dev/null
 
-# As docs/getting-started/install.md says.
+# As docs/install/host.md says.
 inside '
   trap "status=\$?; ((status == 0)) || journalctl --no-pager -o cat -u muster; exit \$status" EXIT
   logs() { timeout 30 grep -qm1 "$1" < <(journalctl -f -n all -o cat -u muster); }

@@ -56,8 +56,8 @@ function writeJson(file: string, value: object): void {
 
 fill('docs/reference/configuration.md', 'settings', settingsTables());
 fill('docs/reference/configuration.md', 'mistakes', problemsTable());
-fillOutputs('docs/getting-started/walkthrough.md');
-fill('docs/reference/monitoring.md', 'metrics', await metricsTable());
+fillOutputs('docs/internals/simulator.md');
+fill('docs/reference/logs-and-metrics.md', 'metrics', await metricsTable());
 fillValuesSchema('deploy/helm/muster/values.schema.json');
 writeJson(OPENAPI_COPY, await openApiCopy());
 writeFileSync('man/muster.1', execFileSync(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'manual']));

@@ -1,5 +1,5 @@
 # Runs the simulator with random faults every night, with seeds that no earlier run has used. A job that fails prints the shrunk case and
-# the command that replays it (docs/simulation.md).
+# the command that replays it (docs/internals/simulator.md).
 name: Fuzz
 
 on:

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { startHaproxy } from '../../test/helpers/haproxy.ts';
 import type { Place } from './agent.ts';
 
-const GUIDE = new URL('../../docs/guides/load-balancers.md', import.meta.url);
+const GUIDE = new URL('../../docs/install/networking.md', import.meta.url);
 
 /** The agents that the guide's configuration routes. */
 const BACKENDS = ['eu', 'us', 'ap'].map((id, at) => ({ name: `${id}.example.com`, ip: `10.0.${at + 1}.7` }));

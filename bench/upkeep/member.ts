@@ -13,7 +13,7 @@ import { type Issued, parsed } from '../../test/helpers/certificates.ts';
 export const MESH = 'default';
 const READY: ApiServerHealth = { status: 'READY', since: unixMillis(Date.now()), message: '' };
 
-/** Why a replicated member publishes a version (docs/protocol/replicas.md). A `start` changes no metadata. */
+/** Why a replicated member publishes a version (docs/internals/replicas.md). A `start` changes no metadata. */
 export type Change = 'start' | 'settings' | 'question' | 'answer' | 'failure' | 'recovery';
 
 /** The identity and the signed record of a stand-in. */

@@ -1,4 +1,4 @@
-# What the agent of patch.yaml needs in its namespace, beside the Secret with its configuration (docs/guides/sidecar.md).
+# What the agent of patch.yaml needs in its namespace, beside the Secret with its configuration (docs/install/sidecar.md).
 apiVersion: v1
 kind: Service
 metadata:

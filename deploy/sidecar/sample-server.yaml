@@ -1,4 +1,4 @@
-# A plain HTTP server with which to try the sidecar (docs/guides/sidecar.md). The component finds it by its label.
+# A plain HTTP server with which to try the sidecar (docs/install/sidecar.md). The component finds it by its label.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# Lets the agent of patch.yaml keep its state in a Secret (docs/reference/state.md). You need the right to create Roles and RoleBindings.
+# Lets the agent of patch.yaml keep its state in a Secret (docs/install/sidecar-options.md). You need the right to create Roles and RoleBindings.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,4 +1,4 @@
-# A proxy that follows the memberlist. docs/guides/failover.md adds your settings as the ConfigMap muster-failover.
+# A proxy that follows the memberlist. docs/use/failover-proxy.md adds your settings as the ConfigMap muster-failover.
 resources: [proxy.yaml]
 configMapGenerator:
   - name: muster-failover-files

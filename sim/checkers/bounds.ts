@@ -79,7 +79,7 @@ export const bounds: CheckerFactory = (world) => {
     }
   }
 
-  /** The contacts of the cycles, and one for each reported death (docs/protocol/failure-detection.md, "Refused connections"). */
+  /** The contacts of the cycles, and one for each reported death (docs/internals/failure-detection.md, "Refused connections"). */
   function allowedContacts(life: NodeProcess): number {
     const reported = reports.get(life);
     for (const [id, at] of reported ?? []) {

@@ -1,6 +1,6 @@
 import type { Step, World } from '../engine/world.ts';
 
-/** The names of the invariants (docs/protocol.md, "Invariants"). */
+/** The names of the invariants (docs/internals/gossip.md, "Invariants"). */
 export type Invariant =
   | 'agreement'
   | 'completeness'

@@ -17,7 +17,7 @@ import { readyReturns, serviceLasts } from './service.ts';
 import { serviceEnds } from './service-ends.ts';
 import { becomesWhole, wholeList } from './whole-list.ts';
 
-/** One checker per invariant (docs/protocol.md, "Invariants"). */
+/** One checker per invariant (docs/internals/gossip.md, "Invariants"). */
 export const CHECKER_OF: Readonly<Record<Invariant, CheckerFactory>> = {
   agreement,
   completeness,

@@ -10,7 +10,7 @@ import { changesOf } from './changes.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
 
 /**
- * Gossip stops at the relay (docs/protocol/outbound.md):
+ * Gossip stops at the relay (docs/internals/outbound.md):
  *
  * - Only a relay calls an outbound member, and only while its link is open. Only outbound members open links.
  * - An outbound member accuses nobody, and only the relays that it names accuse it. So the verdict on an orphan is never gossiped.

@@ -191,7 +191,7 @@ class ServiceEnds implements Checker {
     return peers.length > 0 && pods.every(({ since, role }) => role !== 'outbound' && world.now - since > detection);
   }
 
-  /** Whether a new node may have got a lost member from an outbound one that could not know of the loss (docs/reliability.md, "Limits"). */
+  /** Whether a new node may have got a lost member from an outbound one that could not know of the loss (docs/limits.md, "Limits"). */
   #wasMisled(observer: Host, id: NodeId): boolean {
     const world = this.#world;
     const [pods, knownFor] = [world.hostsOf(id), this.#knownFor(observer, id)];

@@ -11,7 +11,7 @@ const RETURNS_WITHIN = 14;
 export const RECOVERS_WITHIN = 30;
 /** Cycles in which all readers get a working server: a check that hangs, three passes, and a correction of a sibling. */
 const LISTED_WITHIN = 20;
-/** Cycles in which a pod that yields gets its settings into the record (docs/protocol/replicas.md, "Precedence"). */
+/** Cycles in which a pod that yields gets its settings into the record (docs/internals/replicas.md, "Precedence"). */
 const ROLLS_BACK_WITHIN = 65;
 /** The timeout of a check, ms. */
 const HANGS_FOR = 5_000;
@@ -80,7 +80,7 @@ export const readyReturns: CheckerFactory = (world) => {
   };
 };
 
-/** A site that fails may know nothing of an idle second one, and withdraw `READY` once (docs/protocol/siblings.md, "Limits"). */
+/** A site that fails may know nothing of an idle second one, and withdraw `READY` once (docs/internals/replicas.md, "Limits"). */
 function mayMissSite(world: World, history: History, id: NodeId): boolean {
   const time = history.halvedFor(id) - timeOf(world, LISTED_WITHIN);
   return world.hostsOf(id).some(({ callsSiblings, tolerance }) => callsSiblings && time < tolerance);

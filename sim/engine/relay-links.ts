@@ -28,7 +28,7 @@ export interface RelayLinksSetup {
   readonly failCalls: (end: LinkEnd) => void;
 }
 
-/** The links that outbound members open to relays (docs/protocol/outbound.md). Each end learns by itself that a link has ended. */
+/** The links that outbound members open to relays (docs/internals/outbound.md). Each end learns by itself that a link has ended. */
 export class RelayLinks {
   readonly #setup: RelayLinksSetup;
 

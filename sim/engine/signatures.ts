@@ -13,7 +13,7 @@ export const VALIDITY = { from: unixMillis(EPOCH - DAY_MS), to: unixMillis(EPOCH
 const NO_BYTES = { certificate: new Uint8Array(), signature: new Uint8Array() };
 
 /**
- * Stands for the certificates of a mesh: what a member has not signed is dropped, as by the runtime (docs/protocol/signatures.md). A set of all
+ * Stands for the certificates of a mesh: what a member has not signed is dropped, as by the runtime (docs/internals/trust.md). A set of all
  * signed contents replaces the cryptography.
  */
 export class Signatures {

@@ -9,7 +9,7 @@ import type { Disk, NodeProcess } from './host.ts';
 /** The least time between two writes of members, by all replicas together, ms. */
 const MEMBERS_GAP = 60_000;
 
-/** The Secret that the pods of a member share (docs/reference/state.md). Its records may be a minute old. */
+/** The Secret that the pods of a member share (docs/install/sidecar-options.md). Its records may be a minute old. */
 export class StateSecret {
   readonly #records = new Map<NodeId, MemberRecord>();
   readonly #localDeaths = new Map<NodeId, UnixMillis>();

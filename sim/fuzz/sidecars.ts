@@ -58,7 +58,7 @@ const drillPlans = fc.array(
 
 const membersFor = (pods: number): number => Math.max(FOUNDERS, Math.ceil(pods / MAX_PODS));
 
-/** Meshes as in docs/guides/sidecar.md, with about `least` to `most` pods: signed members with one to three pods behind one address. */
+/** Meshes as in docs/install/sidecar.md, with about `least` to `most` pods: signed members with one to three pods behind one address. */
 export function sidecarCases(least: number, most: number): fc.Arbitrary<FuzzCase> {
   const [fewest, all] = [membersFor(least), membersFor(most)];
   return fc.oneof(

@@ -8,7 +8,7 @@ import type { Step } from '../engine/world.ts';
 /** Records that a line names. */
 const NAMED = 3;
 
-/** The names of the columns (docs/getting-started/walkthrough.md explains them). */
+/** The names of the columns (docs/internals/simulator.md explains them). */
 export const COLUMNS = row('seconds', 'node', 'event', 'peer', 'contents');
 
 /** Describes what nodes do: a line for each message that they send, each event that they report and each request of an operator. */

@@ -34,7 +34,7 @@ export interface RunOptions {
   readonly seed: number;
   /** Whether all messages are encoded and decoded by the production codec. Default: up to 200 nodes. */
   readonly wire?: boolean;
-  /** The invariants to check. Default: all (docs/protocol.md, "Invariants"). */
+  /** The invariants to check. Default: all (docs/internals/gossip.md, "Invariants"). */
   readonly checkers?: readonly CheckerFactory[];
   /**
    * Whether the mesh is already formed at the start: all nodes start at once, know each other, and have no bootstrap addresses. Default:

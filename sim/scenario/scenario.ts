@@ -22,7 +22,7 @@ export interface Step {
   readonly deed: ScenarioAction;
 }
 
-/** A mesh, the actions on it, and the expected results. `docs/simulation.md` describes the text form. */
+/** A mesh, the actions on it, and the expected results. `docs/internals/simulator.md` describes the text form. */
 export interface Scenario {
   /** The description: the comment lines before the first statement, without `#`. */
   readonly about: readonly string[];

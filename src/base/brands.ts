@@ -9,7 +9,7 @@ type Brand<Base, Name extends string> = Base & { readonly [brand]: Name };
 export type NodeId = Brand<string, 'NodeId'>;
 
 /**
- * The version of a record: a safe, non-negative integer that only the member itself raises (docs/protocol/records.md, "Records and
+ * The version of a record: a safe, non-negative integer that only the member itself raises (docs/internals/gossip.md, "Records and
  * versions").
  */
 export type Version = Brand<number, 'Version'>;

@@ -3,7 +3,7 @@ import type { Member } from './member.ts';
 type AnyOf<Value> = Value | readonly Value[] | undefined;
 type Field<Key extends keyof Member> = NonNullable<Member[Key]>;
 
-/** The filters of the memberlist (docs/reference/http.md#filters). A member must match all of them, and one value of each list. */
+/** The filters of the memberlist (docs/reference/http-api.md#filters). A member must match all of them, and one value of each list. */
 export interface MemberFilter {
   /** In Kubernetes syntax, such as `env=prod,tier!=edge`. */
   readonly labelSelector?: string | undefined;

@@ -1,4 +1,4 @@
-/** The routes for directives, which agent and auth server both serve (docs/reference/http.md). */
+/** The routes for directives, which agent and auth server both serve (docs/reference/http-api.md). */
 import * as z from 'zod';
 import type { Directive } from '../store/directive.ts';
 import { DIRECTIVE_JSON } from './json.ts';

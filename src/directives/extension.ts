@@ -1,4 +1,4 @@
-/** Extensions of certificates, which `muster renew` issues (docs/protocol/extensions.md). */
+/** Extensions of certificates, which `muster renew` issues (docs/internals/trust.md). */
 import { X509Certificate } from 'node:crypto';
 import * as z from 'zod';
 import { type UnixMillis, unixMillis } from '../base/brands.ts';

@@ -95,7 +95,7 @@ export class Intake {
     return this.#replica !== undefined && source === this.#context.self;
   }
 
-  /** A higher version of this node counts only as a signed record, which the peer sends next (docs/protocol/signatures.md, "Own versions"). */
+  /** A higher version of this node counts only as a signed record, which the peer sends next (docs/internals/trust.md, "Own versions"). */
   #isUnproven({ version }: Claim): boolean {
     return this.#context.config.signed === true && version > this.#own.record.version;
   }

@@ -1,6 +1,6 @@
 /**
  * The table of what a member publishes about its cluster. The JSON's shape and schema, the filters, the sort orders, the pages and the
- * commands are derived from it (docs/code-tour.md, "Add a field of a member"). Every command loads this file, so it must not import Zod.
+ * commands are derived from it (docs/internals/architecture.md, "Add a field of a member"). Every command loads this file, so it must not import Zod.
  */
 import type { NodeMetadata } from '../base/metadata.ts';
 import { type Filter, versionFilter } from './filter.ts';

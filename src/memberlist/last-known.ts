@@ -10,7 +10,7 @@ const REVIEW_CYCLES = 0.25;
 
 /**
  * When an agent loses its network, all other members look dead to it, although their servers may work. This class finds the members that
- * may seem down only for that reason, so that their services stay listed (docs/reference/http.md, "An agent that reaches nobody").
+ * may seem down only for that reason, so that their services stay listed (docs/reference/http-api.md, "An agent that reaches nobody").
  */
 export class LastKnown {
   readonly #source: MemberSource;

@@ -20,7 +20,7 @@ interface Checked {
 }
 
 /**
- * Requests the URLs of services that the agent only remembers (docs/reference/http.md, "An agent that reaches nobody").
+ * Requests the URLs of services that the agent only remembers (docs/reference/http-api.md, "An agent that reaches nobody").
  * It has no timer, so that the simulator can run it.
  */
 export class UrlChecks {

@@ -27,7 +27,7 @@ export interface ServiceQuery {
   readonly prefer: readonly Preference[];
 }
 
-/** The usable and last known services that a query selects, in the order that it prefers (docs/reference/http.md, "Services"). */
+/** The usable and last known services that a query selects, in the order that it prefers (docs/reference/http-api.md, "Services"). */
 export function preferredServices(
   members: readonly ShownMember[],
   ownId: string,

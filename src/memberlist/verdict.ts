@@ -3,7 +3,7 @@ import type { ServerFacts } from './api-server.ts';
 import type { Traffic } from './relays.ts';
 import type { ServiceFacts, ServiceNote } from './service.ts';
 
-/** The categories of members, the worst first (docs/reference/http.md, "Health and problems"). Each member is in one. */
+/** The categories of members, the worst first (docs/reference/memberlist.md, "Health and problems"). Each member is in one. */
 export const HEALTHS = ['FAILED', 'DEGRADED', 'SUSPECTED', 'WARNING', 'STOPPED', 'HEALTHY'] as const;
 export type Health = (typeof HEALTHS)[number];
 

@@ -23,7 +23,7 @@ export type RuntimeRefusal =
 
 /**
  * Counts and logs messages, records and directives that are refused before they reach the core, with at most one line a minute for each peer and
- * reason (docs/protocol/wire.md, "Limits").
+ * reason (docs/internals/wire.md, "Limits").
  */
 export interface RefusalReport {
   readonly message: (reason: RuntimeRefusal, remote: string, detail: string) => void;

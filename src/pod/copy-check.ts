@@ -23,7 +23,7 @@ const SILENT_POD_MS = 5_000;
  */
 export type PodRole = 'starting' | 'undecided' | 'copy' | 'member';
 
-/** Finds out whether this pod runs in a copy of its cluster (docs/protocol/siblings.md, "Copies"). */
+/** Finds out whether this pod runs in a copy of its cluster (docs/internals/replicas.md, "Copies"). */
 export class CopyCheck {
   readonly #siblings: Siblings;
   readonly #timers: Timers;

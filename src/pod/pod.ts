@@ -21,7 +21,7 @@ interface Reliance {
 }
 
 /**
- * What an agent decides from the checks of its server and the calls to its siblings (docs/protocol/siblings.md). Like
+ * What an agent decides from the checks of its server and the calls to its siblings (docs/internals/replicas.md). Like
  * the core it has no clock or I/O of its own, so the simulator runs it too.
  */
 export class Pod {

@@ -12,7 +12,7 @@ const ADVERTISED_MS = 400;
 
 type Decided = (verdict: SiblingVerdict) => void;
 
-/** Asks the siblings whether any server still works (docs/protocol/siblings.md, "A failing server"). */
+/** Asks the siblings whether any server still works (docs/internals/replicas.md, "A failing server"). */
 export class ServicePoll {
   readonly #siblings: Siblings;
   readonly #checks: ServerChecks;

@@ -53,9 +53,9 @@ export class DeltaBuilder {
  * The records that the sender of a digest lacks: those that are greater in this store, and members that the digest does not list. The most
  * outdated come first.
  *
- * Tombstones go only to a peer whose digest lists the member (docs/protocol/membership.md, "Dead members and tombstones").
+ * Tombstones go only to a peer whose digest lists the member (docs/internals/gossip.md, "Dead members and tombstones").
  *
- * @param isWithheld members that no message may contain (docs/protocol/failure-detection.md, "Isolation")
+ * @param isWithheld members that no message may contain (docs/internals/failure-detection.md, "Isolation")
  * @param scope the buckets that the digest covers; members of other buckets are not lacking
  * @param latest the highest version that the local clock allows. A higher one in the digest comes from a wrong clock and counts as older
  *   than any valid version.

@@ -5,7 +5,7 @@ import type { RecordStore } from './record-store.ts';
 
 /**
  * The digest for a peer: all records except tombstones. What this node holds of the peer itself is always included, even a tombstone, so
- * that the peer can refute it (docs/protocol/records.md, "Refutation").
+ * that the peer can refute it (docs/internals/gossip.md, "Refutation").
  *
  * @param peer the receiver; undefined if it is not known which node will answer
  * @param isWithheld members that no message may contain

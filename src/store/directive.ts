@@ -5,7 +5,7 @@ import { bytesToHex, concatBytes, utf8ToBytes } from '@noble/hashes/utils.js';
 export const MAX_DIRECTIVE_BYTES = 256 * 1024;
 export const MAX_DIRECTIVES = 10_000;
 
-/** A signed order to all clusters (docs/protocol/directives.md). Nodes also pass on kinds that they do not know. */
+/** A signed order to all clusters (docs/internals/trust.md). Nodes also pass on kinds that they do not know. */
 export interface Directive {
   /** `policy`, `block` or `revocation`. */
   readonly kind: string;

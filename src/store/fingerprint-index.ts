@@ -2,7 +2,7 @@ import { BUCKETS, Fingerprint, inScope, type Scope } from './fingerprint.ts';
 import type { MemberRecord } from './record.ts';
 
 /**
- * The fingerprints of a set of records and of each of its buckets (docs/protocol/dissemination.md, "Anti-entropy"). An update costs the
+ * The fingerprints of a set of records and of each of its buckets (docs/internals/gossip.md, "Anti-entropy"). An update costs the
  * same for 3 records and for 1,000.
  */
 export class FingerprintIndex {

@@ -63,7 +63,7 @@ export class DigestEntry implements HashedClaim {
   }
 }
 
-/** The digest entries of a set of members (docs/protocol/dissemination.md, "Anti-entropy"). */
+/** The digest entries of a set of members (docs/internals/gossip.md, "Anti-entropy"). */
 export type Digest = ReadonlyMap<NodeId, DigestEntry>;
 
 /**
@@ -202,7 +202,7 @@ export function severity(claim: Claim): number {
 
 /**
  * Compares two claims about one member by version, severity, time of death (the earlier one is greater), address and metadata hash
- * (docs/protocol/records.md, "Records and versions"). Addresses are ASCII, so comparing UTF-16 units equals comparing bytes.
+ * (docs/internals/gossip.md, "Records and versions"). Addresses are ASCII, so comparing UTF-16 units equals comparing bytes.
  *
  * @returns negative if `a` is smaller, positive if it is greater, 0 if their digest entries are equal. A missing hash equals any other
  */

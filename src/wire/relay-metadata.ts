@@ -2,7 +2,7 @@ import type { RelayRules } from '../gossip/members/routes.ts';
 import { encodeMetadata, validMetadataOf } from './metadata.ts';
 import { notesOf } from './replica-notes.ts';
 
-/** How the core reads and writes the keys about relays (docs/protocol/outbound.md, "Records"). */
+/** How the core reads and writes the keys about relays (docs/internals/outbound.md, "Records"). */
 export const RELAY_RULES: RelayRules = {
   relaysOf: (bytes) => validMetadataOf(bytes)?.relays ?? [],
   relaysGossip: (bytes) => validMetadataOf(bytes)?.relaysGossip === true,

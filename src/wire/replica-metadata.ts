@@ -13,7 +13,7 @@ const PATHS = ['relays', 'tunnelRelays', 'authServer'] as const;
 /** A replica knows these of itself, so their absence is a finding too. */
 const ALWAYS_KNOWN = ['restartProblem', 'keepsState', 'lacksServiceCheck', 'overridesRefused'] as const;
 
-/** All that the core knows of metadata: the relays, and how replicas compare and combine theirs (docs/protocol/replicas.md). */
+/** All that the core knows of metadata: the relays, and how replicas compare and combine theirs (docs/internals/replicas.md). */
 export const METADATA_RULES: MetadataRules & RelayRules = {
   ...RELAY_RULES,
   precedence: PRECEDENCE_RULES,

@@ -16,7 +16,7 @@ const ROLLED_OUT = SETTINGS.filter((name) => name !== 'policy');
 /** The flags come from the replica whose service the record has. Otherwise each question and answer would flip them. */
 const OF_SERVICE = ['service', 'lacksServiceCheck', 'overridesRefused'] as const;
 
-/** Whose settings and whose service the record of replicas has (docs/protocol/replicas.md, "Precedence"). */
+/** Whose settings and whose service the record of replicas has (docs/internals/replicas.md, "Precedence"). */
 export const PRECEDENCE_RULES: PrecedenceRules = {
   differing(topic, ownBytes, heldBytes) {
     const [own, held] = [validMetadataOf(ownBytes), validMetadataOf(heldBytes)];

@@ -6,7 +6,7 @@ import { makeCa, makeCertificate } from '../helpers/certificates.ts';
 import { startIdentityProvider } from '../helpers/identity-provider.ts';
 import { procedure } from '../helpers/procedure.ts';
 import { hasPolicy, mixedReleases } from '../helpers/release.ts';
-import { INSTALL_PAGE, Installation } from './lab/installation.ts';
+import { INSTALL_PAGE, Installation, SIGN_IN_PAGE } from './lab/installation.ts';
 import { codeBlock, codeBlocks } from './lab/manual.ts';
 import { addToDns, LAPTOP_ADDRESS, Node } from './lab/node.ts';
 import { testStreams, WEB_POD } from './lab/streams.ts';
@@ -50,7 +50,7 @@ afterAll(() => provider.stop());
 
 const isHealthy = ({ peerState, apiServer }: MemberJson) => peerState === 'HEALTHY' && apiServer.status === 'READY';
 const hasAuthServer = (member: MemberJson) => isHealthy(member) && 'authUrl' in member.state;
-const signInValues = () => codeBlocks(INSTALL_PAGE, 'Let people sign in', 'yaml');
+const signInValues = () => codeBlocks(SIGN_IN_PAGE, 'Let people sign in', 'yaml');
 const platformValues = () => [
   us.documented('Let others in the cluster read the memberlist', 'yaml'),
   ...signInValues(),
@@ -66,7 +66,7 @@ async function prepareSignIn(cluster: Installation): Promise<void> {
   await cluster.admin.run(`openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=login.example.com \\
     -addext subjectAltName=DNS:login.example.com -keyout public.key -out public-${cluster.node.name}.crt`);
   await cluster.kubectl(`create secret tls muster-public --key public.key --cert public-${cluster.node.name}.crt`);
-  const allowGrants = codeBlock('guides/grants.md', 'Allow a namespace', 'sh');
+  const allowGrants = codeBlock('sign-in/grants.md', 'Allow a namespace', 'sh');
   await cluster.admin.run(`
     kubectl create namespace store
     ${allowGrants.replace('shop', 'store').replace('=muster:', `=${cluster.namespace}:`)}`);
@@ -74,7 +74,7 @@ async function prepareSignIn(cluster: Installation): Promise<void> {
 }
 
 async function signIn(): Promise<string> {
-  const [login = ''] = codeBlock('guides/use-kubectl.md', 'Sign in to your clusters', 'sh').split('\n');
+  const [login = ''] = codeBlock('sign-in/use-kubectl.md', 'Sign in to your clusters', 'sh').split('\n');
   return alice.run(`${login} --ca ${admin.folder}/acme/ca.crt`);
 }
 

@@ -12,7 +12,7 @@ import { WebServer } from './lab/web-server.ts';
 // A primary and a standby with two pods each. The primary moves to another node, is lost with it, and is restored.
 const step = procedure();
 
-const RESTORE_PAGE = 'guides/restore.md';
+const RESTORE_PAGE = 'operate/backup.md';
 const POLLING = { timeout: DEADLINE_MS, interval: 500 };
 /** Each cluster has one name and one load balancer for both gossip and its server. */
 const PRIMARY_HOST = 'primary.ap.example.com';

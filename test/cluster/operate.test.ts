@@ -22,10 +22,10 @@ import {
 } from './lab/sync.ts';
 import { type Command, DEADLINE_MS, Terminal } from './lab/terminal.ts';
 
-// The steps follow docs/guides/operate-a-fleet.md. The renewal comes first, so that all later pods start with certificates that have expired.
+// The steps follow docs/sign-in/operate.md. The renewal comes first, so that all later pods start with certificates that have expired.
 const step = procedure();
 
-const PAGE = 'guides/operate-a-fleet.md';
+const PAGE = 'sign-in/operate.md';
 const PREPARE = 'Prepare for upgrades through Muster';
 const UPGRADE = 'Upgrade a cluster';
 /** Of the first certificates. The fleet must be installed, renewed and upgraded in this time; a slow machine begins again with the next. */
@@ -138,7 +138,7 @@ async function installFleet(lifetimeMs: number): Promise<void> {
   await laptop.run('muster init acme --user alice');
   const folder = join(laptop.folder, 'acme');
   appendFileSync(join(folder, 'policy.yaml'), codeBlock(PAGE, PREPARE, 'yaml', 'reasonRequired'));
-  editSettings(laptop, 'getting-started/quick-start.md', 'Set up three clusters');
+  editSettings(laptop, 'sign-in/quick-start.md', 'Set up three clusters');
   editSettings(laptop, PAGE, PREPARE);
   const chartOfRelease = await storeNode.importRelease('ae4f214');
 

@@ -10,10 +10,10 @@ import { LAPTOP_ADDRESS, Node } from './lab/node.ts';
 import { DEADLINE_MS, Terminal } from './lab/terminal.ts';
 import { REFERENCE, SIDECAR_PAGE, WebServer } from './lab/web-server.ts';
 
-// The steps follow docs/guides/sidecar-with-helm.md, beside the real oauth2-proxy. test/kubernetes also runs Helm 3.
+// The steps follow docs/install/helm-flux-argo.md, beside the real oauth2-proxy. test/kubernetes also runs Helm 3.
 const step = procedure();
 
-const PAGE = 'guides/sidecar-with-helm.md';
+const PAGE = 'install/helm-flux-argo.md';
 const ID = 'prod-sa';
 const FOLDER = `apps/web/${ID}`;
 const HOST = 'muster.sa.example.com';

@@ -10,11 +10,11 @@ import { editSettings } from './lab/settings.ts';
 import { testStreams, WEB_POD } from './lab/streams.ts';
 import { Terminal } from './lab/terminal.ts';
 
-// The steps follow docs/getting-started/quick-start.md, and then the guides that continue it.
+// The steps follow docs/sign-in/quick-start.md, and then the guides that continue it.
 // A cluster can have only one auth server, so they have nodes of their own.
 const step = procedure();
 
-const PAGE = 'getting-started/quick-start.md';
+const PAGE = 'sign-in/quick-start.md';
 const LOAD_BALANCER = '10.77.0.131';
 const KUBECTL = 'kubectl --context store-17 --namespace shop';
 
@@ -132,7 +132,7 @@ step(
 );
 
 step('muster doctor and helm test pass in an outbound cluster', async () => {
-  const check = codeBlock('getting-started/install-kubernetes.md', 'See all clusters', 'sh', 'doctor');
+  const check = codeBlock('install/chart.md', 'See all clusters', 'sh', 'doctor');
   expect(await follow('If Helm times out')).toMatch(/^muster-\S+ +2\/2 +Running[^]*^ok /m);
   expect(await adminOf(store17).run(check)).toMatch(/^hq [^]*^store-18 [^]*Phase: +Succeeded/m);
 });
@@ -195,7 +195,7 @@ testUpgrades(step, fleet);
 step(
   'Headlamp: after the commands of its guide, alice gets the frontend and the pods of an outbound cluster',
   async () => {
-    const guide = 'guides/headlamp.md';
+    const guide = 'sign-in/browser.md';
     await adminOf(hq).run('kubectl label namespace muster pod-security.kubernetes.io/enforce=restricted');
     for (const command of commandsBelow('Choose how people log in', guide)) await type(command);
     editSettings(laptop, guide, 'Turn it on with the chart');

@@ -9,10 +9,11 @@ import { LAB, Node } from './lab/node.ts';
 import { DEADLINE_MS, Terminal } from './lab/terminal.ts';
 import { REFERENCE, WebServer } from './lab/web-server.ts';
 
-// The steps follow the end of docs/guides/sidecar.md, and docs/guides/failover.md. The standby's agent is a process.
+// The steps follow the end of docs/install/sidecar.md, and docs/use/failover-proxy.md. The standby's agent is a process.
 const step = procedure();
 
-const FAILOVER_PAGE = 'guides/failover.md';
+const FAILOVER_PAGE = 'use/failover-proxy.md';
+const READ_PAGE = 'use/find-a-server.md';
 const READ = 'Read it from another pod';
 const [LOAD_BALANCER, PRIMARY_ADDRESS, STANDBY_ADDRESS] = ['10.77.0.231', '10.77.0.232', '10.77.0.233'] as const;
 const STANDBY_URL = 'https://portal.eu.example.com';
@@ -74,9 +75,9 @@ async function proxyLeadsTo(status: number): Promise<void> {
 }
 
 step('readers: without a token the server rolls out, and doctor names the closed port', async () => {
-  await web.follow('Add the agent', 'create secret');
+  await web.follow('Add the agent', 'create secret', READ_PAGE);
   web.edit('Add the agent');
-  web.edit(READ);
+  web.edit(READ, READ_PAGE);
   web.edit('Order the sites', FAILOVER_PAGE);
   expect(await web.follow('Add the agent', 'preflight')).toMatch(/^warning +readers .*muster-readers does not exist/m);
   await web.apply();
@@ -86,15 +87,15 @@ step('readers: without a token the server rolls out, and doctor names the closed
 });
 
 step('readers: a second pod reads the list with the token', async () => {
-  await web.follow(READ, 'create secret');
+  await web.follow(READ, 'create secret', READ_PAGE);
   await admin.run("sed -i 's|image: busybox.*|image: registry.example.com/busybox:1|' reader.yaml");
-  await web.follow(READ, 'reader.yaml');
+  await web.follow(READ, 'reader.yaml', READ_PAGE);
   await readerShows(/prod-ap.*prod-eu/);
   await admin.until(`${WGET} http://muster-readers:7981/api/v1alpha1/services 2>&1 || true`, / 401 /);
 });
 
 step('readers: the Ingress leads to the page, which takes the printed token', async () => {
-  const token = (await web.follow('Open the page')).trim().split('\n').at(-1);
+  const token = (await web.follow('Open the page', '', 'use/page.md')).trim().split('\n').at(-1);
   const headers = `--header Accept:text/html --header Host:clusters.example.com --header 'Authorization: Bearer ${token}'`;
   expect(await admin.until(`${WGET} ${headers} ${await backendOf('muster-readers')}`)).toMatch(/<html[^]*prod-eu/);
 });

@@ -15,8 +15,9 @@ import { OPERATE_PAGE, WebServer } from './lab/web-server.ts';
 // Sidecars that find each other through CoreDNS. The cluster begins with 0.4.0, whose agents make no calls.
 const step = procedure();
 
-const RESTORE_PAGE = 'guides/restore.md';
-const UPGRADE_PAGE = 'guides/upgrading.md';
+const RESTORE_PAGE = 'operate/backup.md';
+const TUNING_PAGE = 'operate/tuning.md';
+const UPGRADE_PAGE = 'operate/upgrade.md';
 const RELEASE = '1905b57';
 const RELEASE_0_3 = '9c8081c';
 const ID = 'prod-sa';
@@ -142,7 +143,7 @@ step('upgrade: the component of 0.4.0 is replaced without a gap or a failed requ
 
 step('rollout: settled pods with a tolerance of 2 s are replaced without a gap, and no new pod is a copy', async () => {
   await expectNoGap(async () => {
-    web.edit('Fail over faster', OPERATE_PAGE);
+    web.edit('Fail over faster', TUNING_PAGE);
     await reload();
     await web.siblingsSettledAt(2);
     // The step on the public URL needs this variable.
@@ -176,7 +177,7 @@ step('failover: when the last server fails, the cluster leaves without a questio
 
 step('public URL: a check there fails on 503, a wrong certificate and a refusal, and doctor warns', async () => {
   await admin.run(`cp ${OVERRIDES} local-check.yaml`);
-  web.edit('Check the public URL', OPERATE_PAGE);
+  web.edit('Check the public URL', TUNING_PAGE);
   await expectNoGap(reload);
   await expectWithdrawalWithoutQuestion(() => {
     ingress.status = 503;

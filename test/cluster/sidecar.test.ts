@@ -14,7 +14,7 @@ import { scrapeSidecars } from './lab/prometheus.ts';
 import { DEADLINE_MS, Terminal } from './lab/terminal.ts';
 import { OPERATE_PAGE, SIDECAR_PAGE as PAGE, REFERENCE, WebServer } from './lab/web-server.ts';
 
-// The steps follow docs/guides/sidecar.md. Those before the tag `full` are in the gate of CI, so keep them short.
+// The steps follow docs/install/sidecar.md. Those before the tag `full` are in the gate of CI, so keep them short.
 const step = procedure();
 
 const LOAD_BALANCER = '10.77.0.121';

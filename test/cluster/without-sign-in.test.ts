@@ -10,7 +10,7 @@ import { Node } from './lab/node.ts';
 import { DEADLINE_MS, Terminal } from './lab/terminal.ts';
 import { OPERATE_PAGE, REFERENCE, WebServer } from './lab/web-server.ts';
 
-// The steps follow docs/guides/operate-without-sign-in.md. hq has the chart, and is the relay. store-17 is an outbound sidecar in a StatefulSet
+// The steps follow docs/operate/everyday.md. hq has the chart, and is the relay. store-17 is an outbound sidecar in a StatefulSet
 // that runs as root. The other clusters are processes that store nothing.
 const step = procedure();
 
@@ -155,7 +155,7 @@ step(
 
 step('page: a colleague opens it with the roles of the guide, and cannot read the keys', async () => {
   const colleague = '--as colleague --as-group platform';
-  await store.follow('Let colleagues open the page', '', OPERATE_PAGE);
+  await store.follow('Let colleagues open the page', '', 'use/page.md');
   await forwardPort(colleague);
   expect(await admin.run('curl --fail --location --header "Accept: text/html" http://127.0.0.1:7980')).toContain(
     'data-member="hq"',

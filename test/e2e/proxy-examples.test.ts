@@ -19,7 +19,7 @@ import { Network } from './lab/network.ts';
 import { failoverContainers, haproxyVersions, pathWithHaproxy } from './lab/proxy-example.ts';
 
 // Both examples with haproxy get their lists from the test here. failover.test.ts has real agents.
-const FAILOVER_VERSIONS = haproxyVersions('docs/guides/failover.md');
+const FAILOVER_VERSIONS = haproxyVersions('docs/use/failover-proxy.md');
 const SETUPS = [
   ...FAILOVER_VERSIONS.map((version) => ['failover', version] as const),
   ...haproxyVersions('examples/README.md').map((version) => ['haproxy', version] as const),

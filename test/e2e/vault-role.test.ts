@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { agentsOf } from '../helpers/agents.ts';
 import { START_MS } from '../helpers/patience.ts';
 
-const [, ROLE] = /`(vault write .*?)`/.exec(readFileSync('docs/guides/certificates.md', 'utf8')) ?? [];
+const [, ROLE] = /`(vault write .*?)`/.exec(readFileSync('docs/operate/certificates.md', 'utf8')) ?? [];
 /** OpenSSL plays cert-manager, whose request for the guide's Certificate has a P-256 key, a URI and no subject. */
 const SCRIPT = `
   ip link set lo up

@@ -71,7 +71,7 @@ const HEALING = 60_000;
 const LEARNING = 30_000;
 
 /**
- * Runs a mesh through a schedule of faults, ends all faults, and returns all violated invariants (docs/protocol.md, "Invariants"). It
+ * Runs a mesh through a schedule of faults, ends all faults, and returns all violated invariants (docs/internals/gossip.md, "Invariants"). It
  * observes nodes only from outside: their memberlists, and the digests and deltas that they send.
  */
 export function violationsOf(schedule: Schedule): readonly string[] {

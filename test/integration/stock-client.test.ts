@@ -15,7 +15,7 @@ import { type Issued, makeCa, makeNodeCertificate } from '../helpers/certificate
 import { localNode } from '../helpers/local-node.ts';
 import { closedAddress } from '../helpers/ports.ts';
 
-// The client uses only proto/gossip.proto, docs/protocol and public libraries.
+// The client uses only proto/gossip.proto, docs/internals and public libraries.
 
 const MESH = 'acme';
 const METADATA = Buffer.from(encode({ apiEndpoint: 'https://api.example.com', apiPort: 443, labels: { env: 'prod' } }));
@@ -49,7 +49,7 @@ function clientOf({ address }: MusterNode, channel: ChannelCredentials) {
     promisify((done: (error: Error | null, response: unknown) => void) => void client[method]?.(request, done))();
 }
 
-/** The certificate and the signature of a record (docs/protocol/signatures.md). */
+/** The certificate and the signature of a record (docs/internals/trust.md). */
 function proofOf({ cert, key }: Issued, version: number, address: string) {
   const parts = ['muster-record-v1', MESH, 'stock', String(version), '0', address, METADATA].flatMap((part) => {
     const length = Buffer.alloc(4);

@@ -26,7 +26,7 @@ import { PageClient } from './page-client.ts';
 
 const BLOCKED = 'An administrator has blocked you';
 const PODS = 'kubectl --context store get pods --namespace shop';
-const documented = (heading: string): string => codeBlock('guides/offboarding.md', heading, 'sh');
+const documented = (heading: string): string => codeBlock('sign-in/offboarding.md', heading, 'sh');
 
 /** Who is at the provider. */
 const account = {

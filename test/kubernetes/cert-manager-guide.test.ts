@@ -54,7 +54,7 @@ const sidecar: Recipe = async (folder, id) => {
   const server = readFileSync('deploy/sidecar/sample-server.yaml', 'utf8');
   writeFileSync(join(folder, 'server.yaml'), `${server}      volumes: [{ name: cache, emptyDir: {} }]`);
   for (const name of ['certificate.yaml', 'muster.yaml', 'kustomization.yaml']) {
-    const text = codeBlock('guides/certificates.md', 'Use cert-manager or Vault', 'yaml', `# ${name}`);
+    const text = codeBlock('operate/certificates.md', 'Use cert-manager or Vault', 'yaml', `# ${name}`);
     writeFileSync(join(folder, name), text.replaceAll('prod-eu', id));
   }
   writeFileSync(join(folder, 'kustomization.yaml'), 'components: [muster, muster/siblings]', { flag: 'a' });
@@ -63,7 +63,7 @@ const sidecar: Recipe = async (folder, id) => {
 
 const chart: Recipe = async (folder, id) => {
   const values = join(folder, 'values.yaml');
-  writeFileSync(values, codeBlock('reference/chart.md', 'Use cert-manager', 'yaml').replaceAll('prod-eu', id));
+  writeFileSync(values, codeBlock('install/chart.md', 'Use cert-manager', 'yaml').replaceAll('prod-eu', id));
   const ca = `--set-file=kubernetes.certificate.ca=${join(folder, 'ca.crt')}`;
   return run('helm', ['template', 'muster', 'deploy/helm/muster', '--values', values, ca]);
 };

@@ -8,10 +8,9 @@ import type { ClusterFile } from './guide-cluster.ts';
 import { GuideMesh } from './guide-mesh.ts';
 import { GuidePage } from './guide-page.ts';
 
-const page = new GuidePage('certificates.md');
-const reference = new GuidePage('../reference/certificates.md');
-const fleet = new GuidePage('operate-a-fleet.md');
-const outbound = new GuidePage('outbound.md');
+const page = new GuidePage('operate/certificates.md');
+const fleet = new GuidePage('sign-in/operate.md');
+const outbound = new GuidePage('install/networking.md');
 const mesh = GuideMesh.forAllTests();
 const step = procedure();
 const KEEP_KEYS = "Change a cluster's file and keep its keys";
@@ -60,7 +59,7 @@ step(
     const renewedUntil = await endOf('prod-us');
     expect(renewedUntil).toBeGreaterThan(invitedUntil);
 
-    const piped = await mesh.run(reference.block(heading, 'CA_KEY'), 'admin', {
+    const piped = await mesh.run(page.block(heading, 'CA_KEY'), 'admin', {
       CA_KEY: await mesh.read('acme/ca.key'),
     });
     expect(piped.stdout).toContain('Renewed in 1 of 1 cluster.');
@@ -147,7 +146,7 @@ step('certificates.md, "Recover from a lost folder": keeps the policy, the block
 
 /** A certificate with the URI that a section of the page asks for. */
 async function issueAsDocumented(heading: string, id: string, issuer: Issued): Promise<Issued> {
-  const uri = reference.inline(heading, 'spiffe://MESH').replace('MESH', 'acme').replace('NODE-ID', id);
+  const uri = page.inline(heading, 'spiffe://MESH').replace('MESH', 'acme').replace('NODE-ID', id);
   const names = [
     { type: 6, value: uri },
     { type: 7, ip: '127.0.0.1' },
@@ -198,7 +197,7 @@ step('certificates.md, "Secure a mesh of three clusters": makes a mesh that obey
   await mesh.expectIntact();
 });
 
-step('outbound.md, "Invite an outbound cluster": it joins, and follows each row of the table', async () => {
+step('networking.md, "Invite an outbound cluster": it joins, and follows each row of the table', async () => {
   const [invite = '', start = ''] = outbound.block('Invite an outbound cluster', 'muster up').split(/(?<=\n)/);
   await mesh.run(invite);
   await up(start);
@@ -265,7 +264,7 @@ step(
       'acme/clusters.yaml',
       stringify({ ...list, clusters: list.clusters.filter(({ id }) => id !== store.id) }),
     );
-    await mesh.run(reference.inline(heading, 'muster forget').replace('ID', store.id));
+    await mesh.run(page.inline(heading, 'muster forget').replace('ID', store.id));
     expect(await memberIds()).toEqual(['prod-eu', 'prod-us']);
     await mesh.run('muster policy status --wait 60s');
     await mesh.expectIntact();
@@ -273,5 +272,5 @@ step(
 );
 
 step('certificates.md has no shell block that these tests do not run', () => {
-  expect([...page.untested(), ...reference.untested()]).toEqual([]);
+  expect(page.untested()).toEqual([]);
 });

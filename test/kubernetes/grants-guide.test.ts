@@ -12,9 +12,9 @@ import { procedure } from '../helpers/procedure.ts';
 import { ApiServer } from './api-server.ts';
 import { prepareForAuthServer } from './documented.ts';
 
-// Follows docs/guides/grants.md from top to bottom, so the tests depend on each other.
+// Follows docs/sign-in/grants.md from top to bottom, so the tests depend on each other.
 
-const PAGE = 'guides/grants.md';
+const PAGE = 'sign-in/grants.md';
 const TOKEN = 'b0b'.repeat(12);
 const PATIENCE = { timeout: 60_000 };
 const PROGRAM = resolve(process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js');

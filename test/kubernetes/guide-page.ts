@@ -8,7 +8,7 @@ interface Block {
   readonly code: string;
 }
 
-/** The commands of a page in docs/guides, by heading. A section ends at the next heading of any level. */
+/** The commands of a page in docs/, by heading. A section ends at the next heading of any level. */
 export class GuidePage {
   readonly #path: string;
   /** The text of each section, without its code blocks. */
@@ -17,7 +17,7 @@ export class GuidePage {
   readonly #taken = new Set<Block>();
 
   constructor(name: string) {
-    this.#path = `docs/guides/${name}`;
+    this.#path = `docs/${name}`;
     const parts = new RegExp(`${FENCED.source}|^#+ ([^\n]*)$|^[^\n]+$`, FENCED.flags);
     let heading = '';
     for (const [line, indent, language = '', code, title] of readFileSync(this.#path, 'utf8').matchAll(parts)) {

@@ -211,7 +211,7 @@ describe.each([
         .slice(refusal.lastIndexOf('Error:'))
         .match(/(?<=")(?:kubectl|muster) [^"]+/g)
         ?.join('\n') ?? '';
-    expect(commands).toBe(codeBlock('reference/chart.md', 'After an upgrade with the wrong file', 'sh').trim());
+    expect(commands).toBe(codeBlock('install/chart.md', 'After an upgrade with the wrong file', 'sh').trim());
     await alice(commands);
     expect(await history()).toEqual(['superseded', 'deployed']);
     expect(await keyOfOther()).not.toBe(exposed);
@@ -302,7 +302,7 @@ describe.each([
     const isValid = async () =>
       admin(`kubectl create --filename - --output jsonpath={.status.authenticated} <<< '${JSON.stringify(review)}'`);
     expect(await isValid()).toBe('true');
-    await alice(codeBlock('reference/chart.md', 'Retire an outbound cluster through Muster', 'sh'));
+    await alice(codeBlock('sign-in/operate.md', 'Retire an outbound cluster through Muster', 'sh'));
     // Nothing may depend on the pod.
     store?.kill('SIGKILL');
     const deadlineMs = DEADLINE_MS;

@@ -12,7 +12,7 @@ import { ApiServer } from './api-server.ts';
 
 const CHART = 'deploy/helm/muster';
 const EVERY_OPTION = `--values=${CHART}/ci/every-option-values.yaml`;
-const PAGE = 'reference/chart.md';
+const PAGE = 'install/chart.md';
 /** Not that of the kubeconfig, so that an object without a namespace is noticed. */
 const NAMESPACE = '1000';
 const SMALL = { nodeId: 'eu', gossip: { advertise: 'eu.example.com:7946', insecure: true } };

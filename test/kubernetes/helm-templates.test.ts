@@ -125,7 +125,7 @@ describe('the Helm chart', () => {
   });
 
   it('gives the auth server the socket of tailscaled, with the values and commands of tailscale.md', async () => {
-    const [page, heading] = ['guides/tailscale.md', 'Add tailscaled to the pod'];
+    const [page, heading] = ['sign-in/tailscale.md', 'Add tailscaled to the pod'];
     const cwd = await mkdtemp(join(folder, 'tailscale-'));
     const path = (name: string): string => join(cwd, name);
     await writeFile(path('tailscale.yaml'), codeBlock(page, heading, 'yaml'));
@@ -688,7 +688,7 @@ describe('Headlamp in the Helm chart', () => {
   });
 
   it('is copied from the image that the guide names', async () => {
-    const guide = await readFile('docs/guides/headlamp.md', 'utf8');
+    const guide = await readFile('docs/sign-in/browser.md', 'utf8');
     const pod = podOf(await render(invited, ...set(SIGN_IN, HEADLAMP)));
     const [tag, ...others] = new Set(guide.match(/\bv\d+\.\d+\.\d+/g));
     expect(others).toEqual([]);

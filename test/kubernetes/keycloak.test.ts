@@ -19,7 +19,7 @@ import { prepareForAuthServer } from './documented.ts';
 import { Keycloak } from './keycloak.ts';
 import { applyManifest } from './manifest.ts';
 
-const GUIDE = 'docs/guides/providers/keycloak.md';
+const GUIDE = 'docs/sign-in/providers.md';
 const PASSWORD = 'correct horse';
 /** With these the id token exceeds the 16 KiB that Node.js allows for all headers by default. */
 const PROJECTS = Array.from({ length: 297 }, (_, index) => `engineering-europe-project-${index}-contributors`);
@@ -69,7 +69,8 @@ afterAll(async () => {
 
 /** The code blocks of the guide, with the addresses and paths of this test. */
 async function blocksOfGuide(): Promise<readonly string[]> {
-  const guide = (await readFile(GUIDE, 'utf8'))
+  const sections = (await readFile(GUIDE, 'utf8')).split(/^## /m);
+  const guide = (sections.find((text) => text.startsWith('Keycloak\n')) ?? '')
     .replaceAll(/\b1?8250\b/g, (port) => String(port === '8250' ? ports.first : ports.second))
     .replaceAll('https://muster.eu.example.com:8443', pageUrl())
     .replaceAll('https://login.example.com', keycloak.url)

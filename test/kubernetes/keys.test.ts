@@ -27,7 +27,7 @@ import { Laptop } from './laptop.ts';
 
 // The tests share a laptop and its login, so each begins where the one before has ended.
 
-const GUIDE = await readFile('docs/guides/keys.md', 'utf8');
+const GUIDE = await readFile('docs/sign-in/keys.md', 'utf8');
 const blocks = (language: string): readonly string[] =>
   Array.from(GUIDE.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms')), ([, text = '']) => text);
 const [[CREATE = '', SIGN_IN = '', STAY = '', HOURLY = ''], [USERS = ''], [CI_JOB = '']] = [
@@ -269,7 +269,7 @@ step('sync cluster-profiles keeps tokens that reach the clusters of the profiles
   await withoutRights.prints('cannot list resource "secrets"');
   expect(await withoutRights.exit).toMatchObject({ code: 1 });
 
-  await hub.run('bash', '-ec', codeBlock('guides/integrations.md', 'ClusterProfiles', 'sh', 'create role'));
+  await hub.run('bash', '-ec', codeBlock('sign-in/deploy.md', 'ClusterProfiles', 'sh', 'create role'));
   const first = sync();
   for (const id of ['prod-eu', 'prod-us']) {
     await first.prints(`secret/${id}`);

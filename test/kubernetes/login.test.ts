@@ -93,7 +93,7 @@ const kubectl = async (...args: readonly string[]) => run('ip', onLaptop('kubect
 /** The arguments of `ip` that run a command on the laptop. */
 const onLaptop = (...command: readonly string[]) => [...laptop.inside.slice(1), ...command];
 
-/** Starts a cluster with an agent and an auth server, as docs/guides/set-up-sign-in.md says. */
+/** Starts a cluster with an agent and an auth server, as docs/sign-in/without-helm.md says. */
 async function startCluster(id: string, auth: number): Promise<Cluster> {
   const api = await ApiServer.start(laptop.server);
   await api.startControllers();
@@ -432,7 +432,7 @@ describe('clusters that only dial out, on a laptop that reaches only the gateway
   });
 
   test('exec through kubectl proxy fails as the troubleshooting guide says, and works with its command', async () => {
-    const guide = await readFile('docs/guides/troubleshoot-sign-in.md', 'utf8');
+    const guide = await readFile('docs/sign-in/troubleshooting.md', 'utf8');
     const [, remedy = ''] = /`error dialing backend`.*?`muster (proxy [^`]+)`/.exec(guide) ?? [];
     // Otherwise kubectl would wait 30 s for the API server.
     await run('ip', onLaptop('nft', 'add rule ip laptop reach meta l4proto tcp reject with tcp reset'));

@@ -8,7 +8,7 @@ import { parseAllDocuments, stringify } from 'yaml';
 import { isRecord } from '../../src/base/json.ts';
 import { SEED } from '../helpers/seed.ts';
 
-// docs/reference/sidecar.md names what these pods lack: unquoted dates, and repeated entries in init containers.
+// docs/install/sidecar-options.md names what these pods lack: unquoted dates, and repeated entries in init containers.
 
 const some = <Value>(...values: Value[]) => fc.constantFrom(...values);
 const list = <Item>(item: fc.Arbitrary<Item>) => fc.option(fc.array(item, { maxLength: 4 }));

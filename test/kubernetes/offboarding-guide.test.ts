@@ -6,7 +6,7 @@ import { GuideMesh } from './guide-mesh.ts';
 import { GuidePage } from './guide-page.ts';
 
 const ALICE = 'alice@example.com';
-const page = new GuidePage('offboarding.md');
+const page = new GuidePage('sign-in/offboarding.md');
 const mesh = GuideMesh.forAllTests([ALICE]);
 const step = procedure();
 
@@ -40,7 +40,7 @@ step('offboarding.md, "Auditors": the rule lets a user list sessions without the
     rules: object[];
   };
   policy.users.find(({ name }) => name === ALICE)?.groups.push('security');
-  policy.rules.push(...(parse(codeBlock('guides/offboarding.md', 'Auditors', 'yaml')) as typeof policy).rules);
+  policy.rules.push(...(parse(codeBlock('sign-in/offboarding.md', 'Auditors', 'yaml')) as typeof policy).rules);
   await mesh.write('policy.yaml', stringify(policy));
   await mesh.run('muster policy apply policy.yaml');
   await mesh.expectAdmitted(ALICE);

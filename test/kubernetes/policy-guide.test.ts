@@ -9,7 +9,7 @@ import { GuideMesh } from './guide-mesh.ts';
 import { GuidePage } from './guide-page.ts';
 
 const ROTATE = 'Rotate the key';
-const page = new GuidePage('policy.md');
+const page = new GuidePage('sign-in/policy.md');
 const mesh = GuideMesh.forAllTests(['dave']);
 const step = procedure();
 
@@ -47,7 +47,7 @@ step('policy.md, "Give the clusters a policy key": never replaces the key of a m
 step('policy.md, "Apply the first policy": the user of the example signs in', async () => {
   const heading = 'Apply the first policy';
   const created = await mesh.run(`${page.inline(heading, 'muster key new')}; mv deploy.key key`, 'deploy-bot');
-  const example = parse(codeBlock('guides/policy.md', heading, 'yaml')) as PolicyFile;
+  const example = parse(codeBlock('sign-in/policy.md', heading, 'yaml')) as PolicyFile;
   const { users, rules } = parse(await mesh.read('policy.yaml')) as PolicyFile;
   users.push({ ...example.users[0], ...(parse(created.stdout) as object) });
   await mesh.write('policy.yaml', stringify({ users, rules: [...rules, ...example.rules] }));
@@ -155,7 +155,7 @@ const inviteAll = async (command: string) => {
 
 // These tests share the mesh above, which takes long to start.
 describe('work-as-a-team.md', () => {
-  const team = new GuidePage('work-as-a-team.md');
+  const team = new GuidePage('sign-in/team.md');
   const [ADD, GIT, CI, REMOVE] = [
     'Add an administrator',
     'Put the folder into Git',

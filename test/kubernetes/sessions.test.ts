@@ -64,7 +64,7 @@ beforeAll(async () => {
     ApiServer.start(
       '127.0.0.1',
       {},
-      { audit: parse(codeBlock('guides/audit.md', 'What the API server must log', 'yaml')) as object },
+      { audit: parse(codeBlock('sign-in/audit.md', 'What the API server must log', 'yaml')) as object },
     ),
     startIdentityProvider('muster'),
   ]);
@@ -455,7 +455,7 @@ step(
 step(
   'audit.md: the logs name who deleted a ConfigMap through a tunnel, after the session and its auth server are gone',
   async () => {
-    const [page, zoe] = [new GuidePage('audit.md'), laptop('zoe')];
+    const [page, zoe] = [new GuidePage('sign-in/audit.md'), laptop('zoe')];
     await admin('create', 'configmap', 'cart', '--namespace=shop');
     await admin('delete', 'configmap', 'cart', '--namespace=shop');
     await admin('create', 'configmap', 'cart', '--namespace=shop');

@@ -11,10 +11,10 @@ import { REPEATING_POD } from './repeating-pod.ts';
 
 // The variants of deploy/sidecar, from the text of the docs. test/cluster runs the sidecar in real pods.
 
-const PAGE = 'guides/sidecar.md';
-const HELM_PAGE = 'guides/sidecar-with-helm.md';
-const OPERATE_PAGE = 'guides/operate-without-sign-in.md';
-const REFERENCE = 'reference/sidecar.md';
+const PAGE = 'install/sidecar.md';
+const HELM_PAGE = 'install/helm-flux-argo.md';
+const OPERATE_PAGE = 'operate/everyday.md';
+const REFERENCE = 'install/sidecar-options.md';
 const PREPARE = 'Prepare the image, the mesh and a server';
 const CLUSTER = 'apps/web/prod-ap';
 const BUILD = `kubectl kustomize ${CLUSTER}`;
@@ -137,10 +137,10 @@ test('component: it takes over from kubectl patch, with the names of objects def
 
 test.each([
   ['Change labels and other settings', OPERATE_PAGE],
-  ['Roll a sidecar back to 0.3.0', 'guides/upgrading.md'],
+  ['Roll a sidecar back to 0.3.0', 'operate/upgrade.md'],
   ['Patch the agent', REFERENCE],
   ['Select the workload', REFERENCE],
-  ["Use the pod's token for the state", 'reference/preflight.md'],
+  ["Use the pod's token for the state", 'install/sidecar-options.md'],
 ])('the patch under "%s" keeps the repeated entries of the server', async (heading, page) => {
   await repeatEntries();
   await run(`mkdir ${CLUSTER}/server; cp ${CLUSTER}/server.yaml ${CLUSTER}/server`);
@@ -246,7 +246,7 @@ test('component: it changes nothing in a workload that already has the agent', a
 });
 
 test('load balancer: the patch for AWS is valid, and reaches only the load balancer', async () => {
-  edit("The sidecar's load balancer", 'guides/load-balancers.md');
+  edit("The sidecar's load balancer", 'install/networking.md');
   const classes = await run(`${BUILD} | kubectl create --dry-run=server -f - -o jsonpath={.spec.loadBalancerClass}`);
   expect(classes).toBe('service.k8s.aws/nlb');
 });

@@ -11,7 +11,7 @@ import { GuideMesh } from './guide-mesh.ts';
 import { GuidePage } from './guide-page.ts';
 
 const POLICY_KEY = 'The policy key';
-const page = new GuidePage('stolen-key.md');
+const page = new GuidePage('sign-in/stolen-key.md');
 const mesh = GuideMesh.forAllTests(['deploy-bot']);
 const step = procedure();
 

@@ -105,7 +105,7 @@ test('policy: a key user and an OIDC user sign in by it alone, and lose their se
 });
 
 test('policy check and explain: work offline on the example of the reference, and name the line of a mistake', async () => {
-  const [, example = ''] = /```yaml\n(.*?)```/s.exec(await readFile('docs/reference/policy.md', 'utf8')) ?? [];
+  const [, example = ''] = /```yaml\n(.*?)```/s.exec(await readFile('docs/sign-in/reference/policy.md', 'utf8')) ?? [];
   await writeFile(path('example.yaml'), example);
   await writeFile(path('mistake.yaml'), example.replace('clusters:', 'cluster:'));
   await writeFile(path('odd.yaml'), example.replace('namespaces: [shop], ', ''));

@@ -13,7 +13,7 @@ import { FakeCluster } from '../helpers/fake-cluster.ts';
 import { InvitedMesh } from '../helpers/invited-mesh.ts';
 import { closedAddress, reservePorts } from '../helpers/ports.ts';
 
-const GUIDE = 'guides/policy.md';
+const GUIDE = 'sign-in/policy.md';
 const PUBLIC_KEY = /MCowBQYDK2VwAyEA\S+/g;
 
 /** A mesh whose folder has no policy key yet, and a shell beside that folder. */

@@ -68,7 +68,7 @@ it('work-as-a-team.md: the conflict of a renewal with an invitation is resolved 
   const stderr = expect.stringContaining('so this command uses the clusters of both sides');
   expect(await muster('sessions', '--cluster=eu')).toMatchObject({ code: 0, stderr });
 
-  sh(`${new GuidePage('work-as-a-team.md').inline('Resolve a merge conflict', 'git checkout')}; git commit --no-edit`);
+  sh(`${new GuidePage('sign-in/team.md').inline('Resolve a merge conflict', 'git checkout')}; git commit --no-edit`);
   await renew(['eu', '--days', '90', '--yes']);
   expect((await readClusterList(folder, () => undefined)).clusters).toMatchObject([
     { id: 'eu', renewedAt: expect.any(String) },

@@ -108,7 +108,7 @@ function usesOf(from: Cluster, { url }: Cluster, ca: string) {
 
 /** The arguments of each command in a block of the guide. */
 function documented(containing: string): string[][] {
-  const block = codeBlock('guides/stolen-key.md', 'The key of a cluster', 'sh', containing);
+  const block = codeBlock('sign-in/stolen-key.md', 'The key of a cluster', 'sh', containing);
   return block
     .trim()
     .split('\n')

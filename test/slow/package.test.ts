@@ -51,7 +51,7 @@ describe('the npm package', () => {
   });
 
   test('has a client library for Node.js and browsers, and its types fit the examples of its page', async () => {
-    const examples = [...readFileSync('docs/reference/client.md', 'utf8').matchAll(/^```ts\n(.*?)^```/gms)];
+    const examples = [...readFileSync('docs/reference/cli-and-client.md', 'utf8').matchAll(/^```ts\n(.*?)^```/gms)];
     expect(examples).toHaveLength(6);
     const files = examples.map(([, code = ''], index) => {
       const file = join(folder, `lib/example-${index}.mts`);

@@ -11,6 +11,6 @@ test.for(['eb0c813', ...upgradedReleases()])(
     const { stdout: help } = await runMuster(['--help'], options);
     const has = (command: string): string => (help.includes(`\n  ${command} `) ? 'yes' : 'no');
     const row = `| \`${release}\` | ${version} | ${has('login')} | ${has('policy')} |`;
-    expect(readFileSync('docs/reference/compatibility.md', 'utf8')).toContain(row);
+    expect(readFileSync('docs/operate/upgrade.md', 'utf8')).toContain(row);
   },
 );

@@ -19,7 +19,7 @@ let released: ProgramOptions;
 beforeAll(async () => {
   released = programIn(await buildRelease('deddb0c'));
   ports = await reservePorts(IDS.length + 1);
-  const guide = await readFile('docs/guides/load-balancers.md', 'utf8');
+  const guide = await readFile('docs/install/networking.md', 'utf8');
   const [, configuration = ''] = /```haproxy\n(.*?)```/s.exec(guide) ?? [];
   router = await startHaproxy(
     {},

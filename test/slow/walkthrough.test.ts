@@ -7,7 +7,7 @@ const run = promisify(execFile);
 
 /** The commands of the walkthrough, each with the output below it. `npm run docs` updates them. */
 const WALKTHROUGH = [
-  ...readFileSync('docs/getting-started/walkthrough.md', 'utf8').matchAll(/^```console\n\$ (.*)\n([^]*?)^```/gm),
+  ...readFileSync('docs/internals/simulator.md', 'utf8').matchAll(/^```console\n\$ (.*)\n([^]*?)^```/gm),
 ].map(([, command = '', output = '']) => ({ command, output }));
 
 test.for(WALKTHROUGH)('the walkthrough shows the output of $command', async ({ command, output }) => {

@@ -1,4 +1,4 @@
-# Opens a second port, at which every client needs a token and can only read (docs/reference/sidecar.md).
+# Opens a second port, at which every client needs a token and can only read (docs/install/sidecar-options.md).
 # The Kustomize component has copies that `npm run docs` makes of this file.
 spec:
   template:

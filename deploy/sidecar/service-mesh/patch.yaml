@@ -1,5 +1,5 @@
 # Replaces the agent's probes, which a service mesh may send to a proxy that starts only after they have passed
-# (docs/reference/sidecar.md). The Kustomize component has copies that `npm run docs` makes of this file.
+# (docs/install/sidecar-options.md). The Kustomize component has copies that `npm run docs` makes of this file.
 spec:
   template:
     spec:

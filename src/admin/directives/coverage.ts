@@ -138,5 +138,5 @@ export function coverageNotes(
 export function storageWarning(members: readonly ListedMember[], what: string): string | undefined {
   if (members.some((member) => member.state.keepsState === true || authServerPresence(member) !== 'none'))
     return undefined;
-  return `warning: no cluster has an auth server or a working state Secret. Unless an agent has a lasting dataDir, the ${what} is lost when all agents stop at once. To keep it, give the agents a state Secret: see docs/reference/state.md`;
+  return `warning: no cluster has an auth server or a working state Secret. Unless an agent has a lasting dataDir, the ${what} is lost when all agents stop at once. To keep it, give the agents a state Secret: see docs/install/sidecar-options.md`;
 }

@@ -206,7 +206,7 @@ function asOnlyReachable(
   if (!clusters.flatMap(addressOf).some(({ id }) => id === excluding)) return undefined;
   const others = clusters.map(({ id }) => id).filter((id) => !refused.has(id));
   const loss = others.length === 0 ? '' : `, and without it ${namesOf(others)} would be cut off`;
-  const remedy = `First add another with "muster invite ID --host HOST", and start it with an auth server; see "The only reachable cluster" in docs/guides/stolen-key.md`;
+  const remedy = `First add another with "muster invite ID --host HOST", and start it with an auth server; see "The only reachable cluster" in docs/sign-in/stolen-key.md`;
   return `${excluding} is the only reachable cluster: no other can take this change${loss}. Nothing was sent. ${remedy}`;
 }
 

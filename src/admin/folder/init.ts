@@ -30,7 +30,7 @@ export async function initMesh(
 /** The files of `muster init --user` by name: a key of this user, and a policy that lets them view all clusters. */
 export function firstUserFiles(name: string): Result<Readonly<Record<string, string>>, string> {
   const key = newUserKey();
-  const policy = `# Who may sign in where (docs/reference/policy.md). This file has no secrets, so it may go into git.
+  const policy = `# Who may sign in where (docs/sign-in/reference/policy.md). This file has no secrets, so it may go into git.
 # After each change, run: muster policy apply FILE
 users:
   - name: ${JSON.stringify(name)}

@@ -22,7 +22,7 @@ const IDENTITIES = { agent: STANDARD_IDENTITY, authServer: AUTH_IDENTITY } as co
 const HOLDERS = { agent: 'agent', authServer: 'auth server' } as const;
 const NEW_KEYS = `For new keys, invite it with ${CA_KEY} and without --keep-keys`;
 const FAILED_REVISION =
-  'After a refused upgrade, that prints the refused values: add --revision with the one that "helm history muster --namespace muster" shows as deployed, and follow "After an upgrade with the wrong file" in docs/reference/chart.md';
+  'After a refused upgrade, that prints the refused values: add --revision with the one that "helm history muster --namespace muster" shows as deployed, and follow "After an upgrade with the wrong file" in docs/install/chart.md';
 
 interface Keeping extends KeyRequest {
   readonly former: InvitedCluster;

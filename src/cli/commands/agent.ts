@@ -109,7 +109,7 @@ export function registerAuthServer(program: Command): void {
       'after',
       `
 Reads the same file as muster agent. The cluster needs deploy/auth-server.yaml
-(docs/guides/set-up-sign-in.md). With --auth-grantable-roles or --auth-impersonate
+(docs/sign-in/without-helm.md). With --auth-grantable-roles or --auth-impersonate
 it needs the output of --print-manifest instead.
 
 Examples:

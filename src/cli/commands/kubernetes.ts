@@ -90,7 +90,7 @@ Examples:
       `
 In a pod the default credentials and namespace are those of its service account.
 Use a namespace for each mesh. The command changes and deletes only objects that
-it has created. docs/guides/integrations.md has the permissions that it needs.
+it has created. docs/use/integrations.md has the permissions that it needs.
 
 With an address, --ca and --key it also keeps the token Secrets that the plugin
 secretreader reads. --selector and --cluster limit the tokens, not the profiles.
@@ -124,7 +124,7 @@ function registerSecretSync(sync: Command, kind: 'argocd' | 'flux', description:
       `
 Signs in to each cluster that grants the user a role, and replaces the credentials
 before they end. Whoever can read the Secrets has these roles. In a pod the default
-credentials and namespace are those of its service account. docs/reference/sync.md
+credentials and namespace are those of its service account. docs/sign-in/reference/sync.md
 describes the Secrets, and when one is deleted.
 
 Retries after failures. Exits with 1 if the mesh or the API server refuses the

@@ -22,7 +22,7 @@ export function registerSim(program: Command): void {
     .option('--seed <number>', 'seed of the first run; the same seed gives the same run; default 1')
     .option('--runs <count>', 'number of runs, each with the next seed; default 1')
     .option('--wire <on|off>', 'whether messages go through the production codec; default: up to 200 nodes')
-    .option('--trace', 'print a line for each message and event (docs/getting-started/walkthrough.md)')
+    .option('--trace', 'print a line for each message and event (docs/internals/simulator.md)')
     .option('--report <folder>', 'write a report with data and charts to this folder')
     .addHelpText(
       'after',

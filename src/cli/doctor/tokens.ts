@@ -28,7 +28,7 @@ async function checkStateToken({ stateSecret: name, stateTokenFile: tokenFile }:
   if (entry.ok) return [];
   if (entry.error.status === 401) return [{ ...problem(what, REFUSED), snippet: [command] }];
   if (entry.error.status !== 403 || !dirname(tokenFile).endsWith(SERVICE_ACCOUNT.replace('/var', ''))) return [];
-  const page = 'docs/reference/preflight.md#use-the-pods-token-for-the-state';
+  const page = 'docs/install/sidecar-options.md#use-the-pods-token-for-the-state';
   return [problem(what, `is not that of the pod, which the sidecar's manifest hides from the agent. See ${page}`)];
 }
 

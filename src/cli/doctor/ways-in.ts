@@ -40,7 +40,7 @@ export function checkState(
   return [
     warning(
       'state',
-      `is not kept, so ${loss}: the token for the Secret ${stateSecret} is missing. See docs/reference/state.md`,
+      `is not kept, so ${loss}: the token for the Secret ${stateSecret} is missing. See docs/install/sidecar-options.md`,
     ),
   ];
 }

@@ -114,7 +114,7 @@ function serverFact(name: string, { status, message }: NodeInfo['apiServer']): F
   return [name, message === undefined ? status : `${status}: ${message}`, style[status]];
 }
 
-/** Conditions that need attention, with untrusted text. docs/guides/troubleshooting.md says what to do about each. */
+/** Conditions that need attention, with untrusted text. docs/operate/troubleshooting.md says what to do about each. */
 export function troubles({ readiness }: NodeInfo): readonly (readonly [string, string, Style])[] {
   const {
     isolated = false,

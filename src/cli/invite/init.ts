@@ -44,7 +44,7 @@ ${signInAdvice(dir, user)}
 
 function signInAdvice(dir: string, user: string | undefined): string {
   if (user === undefined) {
-    return `Optional, only for Muster's own sign-in: write who may sign in where (docs/guides/policy.md), and send it:
+    return `Optional, only for Muster's own sign-in: write who may sign in where (docs/sign-in/policy.md), and send it:
   muster policy apply policy.yaml`;
   }
   const path = (name: string): string => printable(shellWord(join(dir, name)));

@@ -25,7 +25,7 @@ const WARNING_MS = 30_000;
 const VOLATILE: ReadonlySet<string> = new Set(['lastSeen', 'lastError', 'version', 'brokenLinks']);
 
 /**
- * The handler of `--exec` (docs/reference/command-line.md, "Run a command after each change"). The returned function takes each polled list,
+ * The handler of `--exec` (docs/reference/cli-and-client.md, "Run a command after each change"). The returned function takes each polled list,
  * and resolves when the command has ended or need not run. Polling waits for it, so the next run gets a new list.
  */
 export function listHandler(

@@ -29,7 +29,7 @@ const PORTION = MAX_DELTA_RECORDS;
 const NOTHING: Digest = new Map();
 
 /**
- * Builds the messages of the handshake, as short as possible (docs/protocol/dissemination.md, "Anti-entropy"): the fingerprint while
+ * Builds the messages of the handshake, as short as possible (docs/internals/gossip.md, "Anti-entropy"): the fingerprint while
  * nothing has changed, else the digest, or in a large mesh the fingerprints of the buckets.
  */
 export class MessageBuilder {

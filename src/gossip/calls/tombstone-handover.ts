@@ -23,7 +23,7 @@ interface Pending {
 }
 
 /**
- * Gives the tombstones to a peer that has just started (docs/protocol/membership.md, "Dead members and tombstones"). Anti-entropy omits them, so they would be
+ * Gives the tombstones to a peer that has just started (docs/internals/gossip.md, "Dead members and tombstones"). Anti-entropy omits them, so they would be
  * lost once every node was replaced.
  */
 export class TombstoneHandover {

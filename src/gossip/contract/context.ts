@@ -25,7 +25,7 @@ export class Context {
   readonly agenda = new Heap<Task>();
   now: Now;
   cycle = 0;
-  /** Set while this node makes no calls (docs/protocol/siblings.md, "Copies"). */
+  /** Set while this node makes no calls (docs/internals/replicas.md, "Copies"). */
   silence: { isCalled: boolean } | undefined;
   /** How late the latest cycles have started on average, in ms. */
   #lateness = 0;
@@ -39,7 +39,7 @@ export class Context {
     this.now = now;
   }
 
-  /** The highest version that the local clock allows (docs/protocol/records.md, "Wrong clocks"). */
+  /** The highest version that the local clock allows (docs/internals/gossip.md, "Wrong clocks"). */
   get latestVersion(): number {
     return this.now.wall + this.config.maxVersionLead;
   }
@@ -49,7 +49,7 @@ export class Context {
     return { source: this.self, mesh: this.config.mesh };
   }
 
-  /** True if this node gets too little CPU time (docs/protocol/failure-detection.md, "Overload"). */
+  /** True if this node gets too little CPU time (docs/internals/failure-detection.md, "Overload"). */
   get isOverloaded(): boolean {
     return this.#lateness > OVERLOADED_FROM;
   }

@@ -9,7 +9,7 @@ export interface MemberView {
   readonly id: NodeId;
   readonly address: string;
   /**
-   * When the member last gave this node a sign of life (docs/protocol/failure-detection.md, "Failed handshakes"). For the node itself: now.
+   * When the member last gave this node a sign of life (docs/internals/failure-detection.md, "Failed handshakes"). For the node itself: now.
    */
   readonly lastSeen: UnixMillis;
   /** When `state` last changed, as far as this node knows. */
@@ -59,7 +59,7 @@ export interface ClockDifference {
 export interface NodeStatus {
   /** The first round of bootstrap addresses has ended, or the node has a peer. */
   readonly firstRoundTried: boolean;
-  /** The node has just started, and its memberlist may lack members (docs/protocol/membership.md, "A whole list"). */
+  /** The node has just started, and its memberlist may lack members (docs/internals/gossip.md, "A whole list"). */
   readonly incomplete?: true;
   readonly leaving: boolean;
   /** Only this process is leaving. Its member stays in the mesh. */

@@ -14,7 +14,7 @@ const RELAY_OVERDUE = 2.5;
 const RELAY_EVERY = 10;
 
 /**
- * Chooses the peers that a node contacts in a cycle (docs/protocol/dissemination.md, "Peer selection").
+ * Chooses the peers that a node contacts in a cycle (docs/internals/gossip.md, "Peer selection").
  *
  * Broadcasts spread the news, and a crashed process is noticed when its connections end. So in a healthy mesh a node contacts only:
  *
@@ -94,7 +94,7 @@ export class Contacts {
   }
 
   /**
-   * An overloaded node contacts others as in a healthy mesh (docs/protocol/failure-detection.md, "Overload"), and in every cycle:
+   * An overloaded node contacts others as in a healthy mesh (docs/internals/failure-detection.md, "Overload"), and in every cycle:
    *
    * - One failing peer, and those that refuse connections. That costs hardly any CPU time.
    * - The next node in the ring, if a peer refuses connections: its host may have crashed with others.
@@ -128,7 +128,7 @@ export class Contacts {
   }
 
   /**
-   * Further peers to contact while any peer is failing (docs/decisions.md).
+   * Further peers to contact while any peer is failing (docs/internals/decisions.md).
    *
    * - The peer with the latest sign of life, to test this node's own network. Without it, the survivors of a crash of most of the mesh
    *   would contact each other only by chance, and each would blame its own network.

@@ -11,7 +11,7 @@ const MOST_CHECKERS = 200;
 
 /**
  * Collects the failures that indirect probes confirm, by which a node in good health reaches verdicts before the thresholds
- * (docs/protocol/failure-detection.md, "Early verdicts").
+ * (docs/internals/failure-detection.md, "Early verdicts").
  */
 export class EarlyVerdicts {
   readonly #context: Context;

@@ -14,12 +14,12 @@ import { SyncProgress } from './sync-progress.ts';
 const OVERLOADED_WEIGHT = 1 / 8;
 
 /**
- * Detects crashed members by counting cycles with failed handshakes (docs/protocol/failure-detection.md).
+ * Detects crashed members by counting cycles with failed handshakes (docs/internals/failure-detection.md).
  *
  * A failed handshake may be the fault of either end. So a failure counts towards a report only if this node heard from another peer in the
  * same cycle, which shows that its own network works. Failures of silent cycles count only for what this node shows, and are forgotten with
  * the first contact. So a node whose cable was cut or whose process was stopped does not report its peers. The price: on links so bad that
- * whole cycles are silent, detection takes a cycle or two longer (docs/decisions.md).
+ * whole cycles are silent, detection takes a cycle or two longer (docs/internals/decisions.md).
  */
 export class FailureDetector {
   readonly roundTrips: RoundTrips;
@@ -129,7 +129,7 @@ export class FailureDetector {
   }
 
   /**
-   * A member has given a sign of life (docs/protocol/failure-detection.md, "Failed handshakes").
+   * A member has given a sign of life (docs/internals/failure-detection.md, "Failed handshakes").
    *
    * @param peer undefined if the sender is not a known member
    */
@@ -159,7 +159,7 @@ export class FailureDetector {
   }
 
   /**
-   * Lists the members that the node knew before its restart and has not heard of since (docs/protocol/membership.md, "Joining"). It contacts
+   * Lists the members that the node knew before its restart and has not heard of since (docs/internals/gossip.md, "Joining"). It contacts
    * them in every cycle, until they answer, a peer lists them as alive, or they fail.
    */
   recall(records: readonly MemberRecord[], deaths: LocalDeaths): void {
@@ -282,7 +282,7 @@ export class FailureDetector {
   }
 
   /**
-   * Handles the first contact after silent cycles (docs/protocol/failure-detection.md, "Isolation"). Failures of silent cycles no longer
+   * Handles the first contact after silent cycles (docs/internals/failure-detection.md, "Isolation"). Failures of silent cycles no longer
    * count; after `stalenessThreshold` silent cycles no failure does. Members with a local verdict are shown as SUSPECTED_DEAD and contacted
    * in every cycle until they answer, a peer lists them as alive, or they fail again. So a member that crashed meanwhile is not shown
    * HEALTHY. A member that has already left the memberlist returns only with a sign of life or when a peer lists it as alive.

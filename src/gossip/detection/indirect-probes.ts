@@ -31,7 +31,7 @@ interface Parts {
 }
 
 /**
- * Indirect probes (docs/protocol/failure-detection.md, "Failed handshakes"; SWIM, section 3.1). Before a failed handshake counts, the node
+ * Indirect probes (docs/internals/failure-detection.md, "Failed handshakes"; SWIM, section 3.1). Before a failed handshake counts, the node
  * asks peers whether they reach the member. If one does, the link is at fault and not the member. If the member has failed before, the
  * probes start with the handshake, so that they do not delay detection.
  */

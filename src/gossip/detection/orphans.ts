@@ -27,7 +27,7 @@ interface Doubt {
 }
 
 /**
- * Local verdicts on members whose failure this node does not detect itself (docs/protocol/outbound.md, "Orphans"). No peer would report
+ * Local verdicts on members whose failure this node does not detect itself (docs/internals/outbound.md, "Orphans"). No peer would report
  * the crash of an outbound member whose relays are down, and no report would reach an outbound node that is isolated.
  */
 export class Orphans {

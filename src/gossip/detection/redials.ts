@@ -8,7 +8,7 @@ const CONNECTIONS = 4;
 
 /**
  * Tries new connections to the failing members among the contacts of a cycle, if they stand behind a balancer
- * (docs/protocol/failure-detection.md, "Members behind a balancer"). The pooled connection may lead to a lost pod. Failures do not count,
+ * (docs/internals/failure-detection.md, "Members behind a balancer"). The pooled connection may lead to a lost pod. Failures do not count,
  * so a member whose pods are all gone is found as soon as without them.
  */
 export function redial(contacts: Iterable<NodeId>, context: Context, table: MemberTable, exchanges: Exchanges): void {

@@ -17,7 +17,7 @@ const ABSENCE = 2;
 const MAX_ASKED = 6;
 
 /**
- * Detects the failure of the outbound members that name this relay (docs/protocol/outbound.md, "Failure detection").
+ * Detects the failure of the outbound members that name this relay (docs/internals/outbound.md, "Failure detection").
  *
  * Hundreds may lose their links at once. So failures count at once, and only the report waits for the probe of the other relay: a probe
  * that has to queue delays a report, and causes none.

@@ -13,7 +13,7 @@ const MAX_RELAYED_OF_SYNC = 16;
 /** Cycles between two handshakes of an outbound node with a member that has keys which its relays lack. */
 const DETOUR_EVERY = 10;
 
-/** Connects directives to the handshakes (docs/protocol/directives.md). A node without policy keys sends nothing about them. */
+/** Connects directives to the handshakes (docs/internals/trust.md). A node without policy keys sends nothing about them. */
 export class DirectiveGossip {
   readonly #parts: DirectiveParts;
   readonly #syncs: DirectiveSyncs;

@@ -7,7 +7,7 @@ import type { MemberTable } from '../members/member-table.ts';
 
 /**
  * The backoff doubles with each round without an answer, from 250 ms after the first one to {@link MAX_BACKOFF}. Half of it is random
- * (docs/protocol/membership.md, "Joining").
+ * (docs/internals/gossip.md, "Joining").
  */
 const BASE_BACKOFF = millis(125);
 const MAX_BACKOFF = millis(4_000);
@@ -38,7 +38,7 @@ class Target {
 }
 
 /**
- * Finds the mesh by its bootstrap addresses (docs/protocol/membership.md, "Joining").
+ * Finds the mesh by its bootstrap addresses (docs/internals/gossip.md, "Joining").
  *
  * A node without peers tries them in rounds until a peer answers, least recently tried ones first. The first round has `gossipFactor`
  * addresses, each further one twice as many. A round starts only when the previous one has ended and a backoff has passed. So 50 nodes that

@@ -59,7 +59,7 @@ interface Parts {
   readonly replica: Replica | undefined;
 }
 
-/** Chooses the relays of an outbound node, keeps a link to each, and publishes them (docs/protocol/outbound.md, "Choosing relays"). */
+/** Chooses the relays of an outbound node, keeps a link to each, and publishes them (docs/internals/outbound.md, "Choosing relays"). */
 export class RelayLinks {
   readonly #parts: Parts;
   readonly #attempts = new Map<NodeId, Attempts>();

@@ -14,7 +14,7 @@ interface Snapshot {
   readonly localDeaths?: LocalDeaths;
 }
 
-/** The members that a node knew before its restart (docs/protocol/membership.md, "Joining"). */
+/** The members that a node knew before its restart (docs/internals/gossip.md, "Joining"). */
 export class Remembered {
   readonly #context: Context;
   readonly #membership: Membership;

@@ -67,7 +67,7 @@ export class BroadcastQueue {
   }
 
   /**
-   * Time until the next broadcast is allowed, ms. The gap doubles with every unanswered message (docs/protocol/failure-detection.md,
+   * Time until the next broadcast is allowed, ms. The gap doubles with every unanswered message (docs/internals/failure-detection.md,
    * "Overload").
    */
   get #waitMs(): number {

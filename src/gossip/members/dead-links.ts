@@ -15,7 +15,7 @@ interface DeadLink {
 }
 
 /**
- * Live members that this node does not reach, as one spoke of a hub does not reach another (docs/protocol/failure-detection.md, "Dead
+ * Live members that this node does not reach, as one spoke of a hub does not reach another (docs/internals/failure-detection.md, "Dead
  * links"). A link is tried again after half the time for which it has been dead.
  */
 export class DeadLinks {

@@ -2,7 +2,7 @@ import { type Millis, millis, type NodeId } from '../../base/brands.ts';
 import type { Claim } from '../../store/record.ts';
 import type { DuplicateId } from '../contract/view.ts';
 
-/** This many signs within {@link WINDOW} prove a duplicate (docs/protocol/records.md, "Duplicate node ids"). */
+/** This many signs within {@link WINDOW} prove a duplicate (docs/internals/gossip.md, "Duplicate node ids"). */
 const SIGNS = 3;
 const WINDOW = millis(60_000);
 /** How long two nodes with one id may run without a report, as the old and the new agent of a cluster do in a rolling update. */

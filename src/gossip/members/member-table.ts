@@ -24,7 +24,7 @@ const MOST_WRONG_PEERS = 10;
 /** How long {@link MemberTable.hasRecentDeath} is true after a death. */
 const RECENT_DEATH = millis(60_000);
 
-/** Times of death by local verdicts (docs/protocol/failure-detection.md, "Isolation"). */
+/** Times of death by local verdicts (docs/internals/failure-detection.md, "Isolation"). */
 export type LocalDeaths = ReadonlyMap<NodeId, UnixMillis>;
 
 /**

@@ -32,7 +32,7 @@ import {
 /** What {@link Membership.learn} did with a record. `alive`: the record was merged and is a sign of life of its member. */
 export type Learned = 'ignored' | 'merged' | 'alive';
 
-/** The rules by which members join, change state and are removed (docs/protocol.md, "Life of a member"). */
+/** The rules by which members join, change state and are removed (docs/internals/gossip.md, "Life of a member"). */
 export class Membership {
   readonly table: MemberTable;
   readonly recoveries: Recoveries;
@@ -62,7 +62,7 @@ export class Membership {
 
   /**
    * Merges a record of another member that `source` has sent. The greater record wins, with one exception: a death that a peer reports is a
-   * suspicion until the suspicion timeout has passed (docs/protocol/failure-detection.md, "Suspicion and death"). A graceful leave counts
+   * suspicion until the suspicion timeout has passed (docs/internals/failure-detection.md, "Suspicion and death"). A graceful leave counts
    * at once.
    *
    * Any valid record replaces one that was accepted while this node's clock was wrong and is now too far ahead.
@@ -307,7 +307,7 @@ export class Membership {
     return !this.table.isFull && !this.table.revoked.has(id);
   }
 
-  /** Why a record must not add its member to the memberlist (docs/protocol/membership.md, "Dead members and tombstones"). */
+  /** Why a record must not add its member to the memberlist (docs/internals/gossip.md, "Dead members and tombstones"). */
   #entryProblem(record: MemberRecord, source: NodeId): RecordRefusal | 'ignored' | undefined {
     if (this.#isBuried(record)) return 'ignored';
     // Only the member itself can prove that it is alive.
@@ -378,7 +378,7 @@ export class Membership {
 
   /**
    * True if a peer reports a version so soon that no honest node can have found it failing for `stalenessThreshold` cycles. Otherwise one peer
-   * could report a live member again after each refutation (docs/protocol/failure-detection.md, "Suspicion and death").
+   * could report a live member again after each refutation (docs/internals/failure-detection.md, "Suspicion and death").
    */
   #isPremature({ id, version, state, left }: MemberRecord): boolean {
     const held = this.table.store.live.get(id);

@@ -29,7 +29,7 @@ export const RENEW_AFTER = 6 * 3_600_000;
 
 /**
  * This node's own record. Only the node itself raises its version, always to `max(held + 1, now)`, so that a restarted node has a higher
- * version than before even without a disk (docs/protocol/records.md, "Records and versions").
+ * version than before even without a disk (docs/internals/gossip.md, "Records and versions").
  */
 export class OwnRecord {
   readonly #context: Context;
@@ -64,7 +64,7 @@ export class OwnRecord {
 
   /**
    * Publishes a new version at the start of a cycle if one is due although nothing has changed: a peer's claim was not refuted yet, or the
-   * version is old. Peers refuse records that are much older, because their members may have died long ago (docs/protocol/membership.md,
+   * version is old. Peers refuse records that are much older, because their members may have died long ago (docs/internals/gossip.md,
    * "Dead members and tombstones").
    */
   renew(): MemberRecord | undefined {
@@ -132,7 +132,7 @@ export class OwnRecord {
   }
 
   /**
-   * Refutes what a peer holds of this node if that has a higher version, or the same version with other content (docs/protocol/records.md,
+   * Refutes what a peer holds of this node if that has a higher version, or the same version with other content (docs/internals/gossip.md,
    * "Refutation").
    *
    * It refutes at most one claim in each cycle, because each new version makes every node broadcast. The next one follows with {@link renew}.
@@ -166,7 +166,7 @@ export class OwnRecord {
 
   /**
    * A peer has refused this node's version as too far ahead of its clock. If it is also too far ahead of the local clock, the node starts
-   * again with the current time (docs/protocol/records.md, "Wrong clocks"). The peers hold an older version and accept it. If it is not, the
+   * again with the current time (docs/internals/gossip.md, "Wrong clocks"). The peers hold an older version and accept it. If it is not, the
    * clocks of the two nodes differ, which {@link clockDifference} reports.
    *
    * @returns the new own record; undefined if the version is not too far ahead

@@ -4,7 +4,7 @@ import { ALIVE, type Liveness } from './liveness.ts';
 
 /**
  * A suspicion or death that this node shows but does not gossip, because it heard from no peer meanwhile and the fault may be its own
- * (docs/protocol/failure-detection.md, "Isolation"). While it stands, the member is in no message of this node.
+ * (docs/internals/failure-detection.md, "Isolation"). While it stands, the member is in no message of this node.
  */
 export interface LocalVerdict {
   readonly state: 'SUSPECTED_DEAD' | 'DEAD';

@@ -7,7 +7,7 @@ import type { Diff, Heartbeat } from '../contract/messages.ts';
 import type { Peer } from './peer.ts';
 
 /**
- * The revoked ids, and what peers still list of them (docs/protocol/directives.md, "Revoked members"). A peer that does not obey a
+ * The revoked ids, and what peers still list of them (docs/internals/trust.md, "Revoked members"). A peer that does not obey a
  * revocation never has this node's fingerprint, so each handshake with it would need digests.
  */
 export class RevokedMembers {

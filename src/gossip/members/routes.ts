@@ -23,7 +23,7 @@ export const NO_RELAYS: RelayRules = {
   withRelays: (metadata) => metadata,
 };
 
-/** Which members this node may call, and for which it detects failures (docs/protocol/outbound.md, "Who calls whom"). */
+/** Which members this node may call, and for which it detects failures (docs/internals/outbound.md, "Who calls whom"). */
 export class Routes {
   /** This node only dials out. */
   readonly isOutbound: boolean;

@@ -4,7 +4,7 @@ import type { Millis, NodeId } from '../../base/brands.ts';
 const AT_ONCE = 10;
 
 /**
- * Limits how often each member may change its record, because every node broadcasts each change (docs/protocol/records.md, "Records and
+ * Limits how often each member may change its record, because every node broadcasts each change (docs/internals/gossip.md, "Records and
  * versions"). The limit outlives the member's place in the memberlist: a member could otherwise leave and join again all the time.
  */
 export class UpdateRate {

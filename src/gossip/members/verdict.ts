@@ -117,7 +117,7 @@ interface Facts {
 type OccasionOf<Kind> = Extract<Occasion, { kind: Kind }>;
 type Suspicion = Extract<Liveness, { state: 'suspect' }>;
 
-/** Decides on the suspicion and death of a listed member (docs/protocol/failure-detection.md). It changes nothing: `Membership` applies the result. */
+/** Decides on the suspicion and death of a listed member (docs/internals/failure-detection.md). It changes nothing: `Membership` applies the result. */
 export function judge(occasion: Occasion, member: Subject, observer: Observer, protocol: Protocol): Verdict {
   const facts = { member, observer, config: protocol.config };
   const suspicion = member.liveness.state === 'suspect' ? member.liveness : undefined;

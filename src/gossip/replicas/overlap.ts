@@ -9,7 +9,7 @@ const TOLERATED = millis(120_000);
 const REPORT_EVERY = millis(60_000);
 
 /**
- * Finds out how long the agents of a rolling update run side by side (docs/protocol/replicas.md, "Rolling updates"). Each answers a version
+ * Finds out how long the agents of a rolling update run side by side (docs/internals/replicas.md, "Rolling updates"). Each answers a version
  * of the other with one of its own, so versions keep coming until one of them has stopped.
  */
 export class Overlap {

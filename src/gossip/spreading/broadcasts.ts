@@ -21,10 +21,10 @@ interface Choice {
 }
 
 /**
- * Broadcasts changes without waiting for the next cycle (docs/protocol/dissemination.md, "Broadcast").
+ * Broadcasts changes without waiting for the next cycle (docs/internals/gossip.md, "Broadcast").
  *
  * One recipient is the successor in the ring of ids, the others are random. Random recipients alone miss about 5 % of the nodes; with the
- * ring a broadcast reaches every node unless a message is lost (docs/decisions.md).
+ * ring a broadcast reaches every node unless a message is lost (docs/internals/decisions.md).
  *
  * When many nodes crash at once, most recipients may be among them. So failing peers are chosen last, and each recipient that does not
  * answer is replaced by another one.

@@ -7,7 +7,7 @@ import type { Diff } from '../contract/messages.ts';
 import type { MemberTable } from '../members/member-table.ts';
 
 // In a small, healthy mesh the first node that has a change sends it to all peers, and none of them relays it. That takes one hop and a third
-// of the messages (docs/protocol/dissemination.md, "Direct broadcast").
+// of the messages (docs/internals/gossip.md, "Direct broadcast").
 
 /** The runtime writes all messages of a broadcast in one turn of the event loop. */
 export const MAX_DIRECT_PEERS = 64;

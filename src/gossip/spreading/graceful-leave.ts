@@ -7,7 +7,7 @@ import type { OwnRecord } from '../members/own-record.ts';
 import { directRecipients } from './direct-broadcast.ts';
 
 /**
- * The graceful leave (docs/protocol/membership.md, "Graceful leave"): sends the node's own DEAD record to `gossipFactor` live peers, and to
+ * The graceful leave (docs/internals/gossip.md, "Graceful leave"): sends the node's own DEAD record to `gossipFactor` live peers, and to
  * another one for each that fails or is leaving too. It ends when that many have acknowledged it, no peer is left, or `leaveTimeout` has
  * passed. If the mesh allows a direct broadcast, it first sends the record to all peers and waits for all of them. A relay also
  * sends it to all its linked members, since it may be their only one.

@@ -29,7 +29,7 @@ interface Batch {
 }
 
 /**
- * Pushes each change from a relay to all its linked members (docs/protocol/outbound.md, "Broadcast"). A member has one unanswered message
+ * Pushes each change from a relay to all its linked members (docs/internals/outbound.md, "Broadcast"). A member has one unanswered message
  * at most, and then gets what has changed meanwhile. So a slow one delays no other, and costs one number of memory.
  */
 export class LinkBroadcasts {

@@ -100,7 +100,7 @@ export function registerChannels(app: FastifyInstance, options: ChannelOptions):
   });
 }
 
-/** A WebSocket with channels. Each message of the server is JSON in an envelope (docs/reference/http.md, "WebSocket"). */
+/** A WebSocket with channels. Each message of the server is JSON in an envelope (docs/reference/http-api.md, "WebSocket"). */
 export class ChannelSocket {
   readonly #id = randomUUID();
   readonly #socket: WebSocket;

@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import * as z from 'zod';
 
-/** Stable codes of all errors, with their status (docs/reference/http.md, "Errors"; docs/reference/auth-server.md, "Errors"). */
+/** Stable codes of all errors, with their status (docs/reference/http-api.md, "Errors"; docs/sign-in/reference/http-api.md, "Errors"). */
 export const HTTP_ERRORS = {
   NOT_FOUND: 404,
   METHOD_NOT_ALLOWED: 405,

@@ -1,5 +1,5 @@
 /**
- * The exchange of extensions on the gossip port (docs/protocol/extensions.md). It is the only use of an expired certificate, and has an ALPN
+ * The exchange of extensions on the gossip port (docs/internals/trust.md). It is the only use of an expired certificate, and has an ALPN
  * protocol of its own, so such a certificate never reaches gRPC. A message is one certificate in DER, or a refusal.
  */
 import type { X509Certificate } from 'node:crypto';

@@ -1,7 +1,7 @@
 import { distanceAllowance } from '../../gossip/contract/config.ts';
 
 /**
- * The deadlines of one connection, which grow with the distance of the peer (docs/protocol/failure-detection.md, "Far members"). No deadline
+ * The deadlines of one connection, which grow with the distance of the peer (docs/internals/failure-detection.md, "Far members"). No deadline
  * ends within three round trips of its start, or of the latest step in opening the connection. On a near network that changes nothing.
  */
 export class Deadlines {

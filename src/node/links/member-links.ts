@@ -51,7 +51,7 @@ interface Member {
 
 /**
  * The links that a relay has accepted. A link belongs to the id in its certificate, and the newest one of a member wins. The links of
- * replicas replace none (docs/protocol/replicas.md, "Outbound replicas").
+ * replicas replace none (docs/internals/replicas.md, "Outbound replicas").
  */
 export class MemberLinks {
   readonly #options: MemberLinksOptions;

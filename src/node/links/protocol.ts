@@ -1,6 +1,6 @@
 /**
  * A link is a TLS connection that an outbound member opens to the gossip port of a relay, and on which the relay is the HTTP/2 client
- * (docs/protocol/outbound.md).
+ * (docs/internals/outbound.md).
  */
 import type { Socket } from 'node:net';
 import type { Millis } from '../../base/brands.ts';

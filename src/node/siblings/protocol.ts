@@ -1,4 +1,4 @@
-/** A call between replicas (docs/protocol/siblings.md): a TLS connection on which each side sends one line of JSON. */
+/** A call between replicas (docs/internals/replicas.md): a TLS connection on which each side sends one line of JSON. */
 import { isIP, type Socket } from 'node:net';
 import * as z from 'zod';
 import { err, ok, type Result } from '../../base/result.ts';

@@ -25,7 +25,7 @@ export interface ProvenProbe {
 }
 
 /**
- * Proves that a member is alive: it signs a random number of the node that asks (docs/protocol/signatures.md, "Indirect probes"). Otherwise a
+ * Proves that a member is alive: it signs a random number of the node that asks (docs/internals/trust.md, "Indirect probes"). Otherwise a
  * single peer could hide a death by answering every indirect probe with "reached".
  */
 export class ProbeProofs {

@@ -71,7 +71,7 @@ interface KnownCertificate {
 }
 
 /**
- * Drops records that their members have not signed before they reach the core (docs/protocol/signatures.md). A record with the content that
+ * Drops records that their members have not signed before they reach the core (docs/internals/trust.md). A record with the content that
  * this node holds needs no check, so a quiet mesh pays nothing.
  */
 export class RecordVerifier {

@@ -8,7 +8,7 @@ import { ProbeProofs } from './probe-proofs.ts';
 import { signRecord } from './record-signature.ts';
 import { RecordVerifier } from './record-verifier.ts';
 
-/** What a node with certificates signs and verifies (docs/protocol/signatures.md). */
+/** What a node with certificates signs and verifies (docs/internals/trust.md). */
 export interface Signing {
   readonly signer: RecordSigner;
   readonly verifier: RecordVerifier;

@@ -1,4 +1,4 @@
-/** How two states merge, when a write is due, and what yields if the Secret is full (docs/reference/state.md). */
+/** How two states merge, when a write is due, and what yields if the Secret is full (docs/install/sidecar-options.md). */
 import type { NodeId, UnixMillis } from '../../base/brands.ts';
 import { DAY_MS } from '../../base/duration.ts';
 import { REVOCATION } from '../../directives/revocation.ts';

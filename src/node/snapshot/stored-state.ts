@@ -1,4 +1,4 @@
-/** The content of the state Secret (docs/reference/state.md, "Format"). */
+/** The content of the state Secret (docs/internals/wire.md, "Format"). */
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';

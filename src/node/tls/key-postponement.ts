@@ -15,7 +15,7 @@ interface KeyPostponementOptions {
 
 /**
  * Lets a replica with a working server be the first to use a new key. Peers refuse the previous key from then on, so a replica that still has
- * it can no longer answer for the service (docs/protocol/replicas.md, "New keys").
+ * it can no longer answer for the service (docs/internals/replicas.md, "New keys").
  */
 export class KeyPostponement {
   readonly #options: KeyPostponementOptions;

@@ -1,6 +1,6 @@
 /**
  * A direct connection in place of one through a proxy that was probably not meant for this program: admission webhooks and service managers
- * give `HTTPS_PROXY` to every server, and kubectl ignores `ALL_PROXY` (docs/reference/proxies.md).
+ * give `HTTPS_PROXY` to every server, and kubectl ignores `ALL_PROXY` (docs/install/networking.md).
  */
 import { err, ok } from '../../base/result.ts';
 import { formatHostPort, type HostPort } from './address.ts';

@@ -48,7 +48,7 @@ export interface RequestError {
   readonly respondent?: 'server' | 'gateway' | undefined;
   /** The HTTP status of the respondent. */
   readonly status?: number | undefined;
-  /** The respondent's code of the error, such as `BLOCKED` (docs/reference/auth-server.md, "Errors"). */
+  /** The respondent's code of the error, such as `BLOCKED` (docs/sign-in/reference/http-api.md, "Errors"). */
   readonly code?: string | undefined;
   /** The `error` parameter of `WWW-Authenticate`, which tells apart some causes of `UNAUTHENTICATED`. */
   readonly challengeError?: string | undefined;

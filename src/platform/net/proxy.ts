@@ -5,7 +5,7 @@ import ipaddr from 'ipaddr.js';
 import { err, ok, type Result } from '../../base/result.ts';
 import { addressOf, formatHostPort, type HostPort, isLoopback, isUnspecified, parseHostPort } from './address.ts';
 
-/** Which proxy leads to a server (docs/reference/proxies.md). */
+/** Which proxy leads to a server (docs/install/networking.md). */
 
 /** An HTTP proxy, which is asked with `CONNECT`, or a SOCKS5 proxy. Either resolves the name of the server. */
 export interface HttpProxy {

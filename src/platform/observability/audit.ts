@@ -1,4 +1,4 @@
-/** Audit records: the log lines of an auth server that have the field `audit` (docs/reference/monitoring.md, "Audit records"). */
+/** Audit records: the log lines of an auth server that have the field `audit` (docs/sign-in/reference/logs-and-metrics.md, "Audit records"). */
 import type { Logger } from 'pino';
 import { LineLimiter } from './line-limiter.ts';
 

@@ -12,7 +12,7 @@ const MEMBERLIST_PATH = `${API}/memberlist`;
 /**
  * Gets the memberlist of the agent.
  *
- * @param query selects members (docs/reference/http.md, "Memberlist"). Default: all
+ * @param query selects members (docs/reference/memberlist.md, "Memberlist"). Default: all
  * @throws {HttpError} AGENT_UNAVAILABLE
  */
 export type FetchMemberlist = (query?: string) => Promise<unknown>;
@@ -44,7 +44,7 @@ export function agentClient(config: AuthConfig['agent'], ended: AbortSignal, tim
 }
 
 /**
- * The header with which the agent accepts requests: the first token in its token file (docs/reference/http.md). Read again for each request, because the
+ * The header with which the agent accepts requests: the first token in its token file (docs/reference/http-api.md). Read again for each request, because the
  * file may change.
  */
 export async function agentCredentials({ tokenFile }: AuthConfig['agent']): Promise<Record<string, string>> {

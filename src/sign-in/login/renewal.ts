@@ -1,4 +1,4 @@
-/** Renews the sessions of `muster login --stay-signed-in`, without asking anybody. docs/reference/login.md, "Renewals", has the rules. */
+/** Renews the sessions of `muster login --stay-signed-in`, without asking anybody. docs/sign-in/reference/login.md, "Renewals", has the rules. */
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../../base/json.ts';

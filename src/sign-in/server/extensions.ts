@@ -34,7 +34,7 @@ type Options = Pick<ServerContext, 'config' | 'held' | 'api' | 'logger' | 'ended
 
 /**
  * Gives an auth server the extension of its certificate, and keeps those of both servers in the cluster, where no directive can take them
- * away (docs/protocol/extensions.md). Only the agent can tell what extends its certificate, so its response decides what is kept for it.
+ * away (docs/internals/trust.md). Only the agent can tell what extends its certificate, so its response decides what is kept for it.
  */
 export class ClusterExtensions {
   readonly #options: Options;

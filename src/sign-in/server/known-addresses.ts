@@ -52,7 +52,7 @@ export function keepAddresses(context: ServerContext): void {
 
 /**
  * Keeps the gossip addresses of some reachable members in the cluster, so that a new pod finds the mesh while its bootstrap nodes are down
- * (docs/protocol/membership.md, "Known addresses").
+ * (docs/internals/gossip.md, "Known addresses").
  */
 export class KnownAddresses {
   readonly #options: KnownAddressesOptions;

@@ -51,7 +51,7 @@ export function secretPath(): string {
   return `/${randomBytes(16).toString('hex')}`;
 }
 
-/** Creates the server of `muster ui` (docs/reference/pages.md, "muster ui"). All its pages and scripts are local files. */
+/** Creates the server of `muster ui` (docs/sign-in/browser.md, "muster ui"). All its pages and scripts are local files. */
 export function createUiApp({ base, login, fleet, servers, frontend }: UiAppOptions): FastifyInstance {
   const logger = createLogger({ level: 'error', format: 'pretty' }, process.stderr);
 

@@ -12,9 +12,9 @@ import { DEADLINE_MS, type Terminal } from './terminal.ts';
 // What two administrators do to the fleet of quick-start.test.ts, by the commands of the guides, and the mistakes that they make on the way.
 // None of these may cut store-17 off.
 
-const QUICK_START = 'getting-started/quick-start.md';
-const TEAM = 'guides/work-as-a-team.md';
-const OPERATE = 'guides/operate-a-fleet.md';
+const QUICK_START = 'sign-in/quick-start.md';
+const TEAM = 'sign-in/team.md';
+const OPERATE = 'sign-in/operate.md';
 const PREPARE = 'Prepare for upgrades through Muster';
 const ROLLBACK = 'helm rollback muster --kube-context store-17-admin --namespace muster --wait';
 
@@ -91,7 +91,7 @@ export function testLabels(step: Step, fleet: Fleet): void {
   });
 
   step('mistake: the invitation of the sidecar guide says that it displaces the keys of the chart', async () => {
-    const [invite = ''] = documented('reference/sidecar.md', 'Add it to a cluster that only dials out');
+    const [invite = ''] = documented('install/sidecar-options.md', 'Add it to a cluster that only dials out');
     expect(await alice.run(`${invite} 2>&1`)).toMatch(/replaced the keys of store-17[^]*sidecar/);
     await expectNewPodIsReached(fleet);
   });
@@ -225,7 +225,7 @@ export function testRetirement(step: Step, fleet: Fleet): void {
     const uses = tokens.map((token) => `kubectl ${server} --token ${token} get secrets --namespace kube-system`);
     for (const use of uses) await inStore.run(use);
 
-    await alice.run(codeBlock('reference/chart.md', 'Retire an outbound cluster through Muster', 'sh'));
+    await alice.run(codeBlock('sign-in/operate.md', 'Retire an outbound cluster through Muster', 'sh'));
 
     // The API server remembers a valid token for some seconds.
     for (const use of uses) await inStore.until(`${use} 2>&1 || true`, /Unauthorized/);

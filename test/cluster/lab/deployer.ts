@@ -6,7 +6,7 @@ import type { Node } from './node.ts';
 import { editSettings } from './settings.ts';
 import { DEADLINE_MS, type Terminal } from './terminal.ts';
 
-const PAGE = 'guides/deploy-to-all-clusters.md';
+const PAGE = 'sign-in/deploy.md';
 const USER = 'Give the controller a user';
 /** The shortest period of a grant is ten minutes. */
 const SHORT_RENEWALS = "--set 'kubernetes.sync.extraArgs={--renew-after=45s}'";
@@ -20,7 +20,7 @@ export const hostOf = (id: string): string => `muster.${id}.example.${id === 'hq
 /** The values with which a target allows the role of the guide. */
 export const targetValues = (): string => codeBlock(PAGE, USER, 'yaml', 'grantableRoles');
 
-/** Follows docs/guides/deploy-to-all-clusters.md in the cluster hq, and plays the part of Flux for the outbound cluster store-17. */
+/** Follows docs/sign-in/deploy.md in the cluster hq, and plays the part of Flux for the outbound cluster store-17. */
 export class Deployer {
   readonly #laptop: Terminal;
   /** The same folder with the context `hq-admin`. */

@@ -6,13 +6,14 @@ import { codeBlock } from './manual.ts';
 import type { Node } from './node.ts';
 import { DEADLINE_MS, type Terminal } from './terminal.ts';
 
-export const INSTALL_PAGE = 'getting-started/install-kubernetes.md';
+export const INSTALL_PAGE = 'install/chart.md';
+export const SIGN_IN_PAGE = 'sign-in/set-up.md';
 const CHART = 'deploy/helm/muster';
 /** Prints the memberlist in the agent's container, whether or not it demands a token. */
 const MEMBERS = `token=$(cut -d" " -f2 /etc/muster-tokens/tokens 2>/dev/null)
   wget -qO- \${token:+--header "Authorization: Bearer $token"} http://127.0.0.1:8080/api/v1alpha1/memberlist`;
 
-/** The chart on one node. It adapts the commands of docs/getting-started/install-kubernetes.md, which are for prod-eu in the namespace muster. */
+/** The chart on one node. It adapts the commands of docs/install/chart.md, which are for prod-eu in the namespace muster. */
 export class Installation {
   readonly node: Node;
   readonly namespace: string;
@@ -33,7 +34,7 @@ export class Installation {
 
   /** A code block of the page, for this cluster. */
   documented(heading: string, language: 'sh' | 'yaml', containing = ''): string {
-    return codeBlock(INSTALL_PAGE, heading, language, containing)
+    return codeBlock(heading === 'Let people sign in' ? SIGN_IN_PAGE : INSTALL_PAGE, heading, language, containing)
       .replaceAll(/(?<=prod-|muster\.)eu/g, this.node.name)
       .replaceAll(/(?<=namespace )muster/g, this.namespace);
   }

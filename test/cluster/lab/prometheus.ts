@@ -3,7 +3,6 @@ import { reservePorts } from '../../helpers/ports.ts';
 import { codeBlock } from './manual.ts';
 import type { Node } from './node.ts';
 import type { Terminal } from './terminal.ts';
-import { OPERATE_PAGE } from './web-server.ts';
 
 const PROMETHEUS = `${process.env['LAB_TOOLS']}/conda/bin/prometheus`;
 
@@ -16,7 +15,7 @@ export async function scrapeSidecars(
   terminal: Terminal,
   node: Node,
 ): Promise<(query: string, count: number) => Promise<void>> {
-  const job = codeBlock(OPERATE_PAGE, 'Scrape the metrics', 'yaml', 'scrape_configs');
+  const job = codeBlock('operate/monitoring.md', 'Scrape the metrics', 'yaml', 'scrape_configs');
   const intervals = 'global: { scrape_interval: 3s, evaluation_interval: 3s }';
   terminal.write(
     'prometheus.yaml',

@@ -4,7 +4,7 @@ import type { Step } from '../../helpers/procedure.ts';
 import { type Deployer, hostOf } from './deployer.ts';
 import { DEADLINE_MS } from './terminal.ts';
 
-// The steps of docs/guides/deploy-to-all-clusters.md. operate.test.ts puts them between its own, so that the renewals pass meanwhile.
+// The steps of docs/sign-in/deploy.md. operate.test.ts puts them between its own, so that the renewals pass meanwhile.
 
 interface Cluster {
   readonly id: string;

@@ -6,9 +6,9 @@ import { codeBlock } from './manual.ts';
 import { editSettings } from './settings.ts';
 import type { Terminal } from './terminal.ts';
 
-export const SIDECAR_PAGE = 'guides/sidecar.md';
-export const OPERATE_PAGE = 'guides/operate-without-sign-in.md';
-export const REFERENCE = 'reference/sidecar.md';
+export const SIDECAR_PAGE = 'install/sidecar.md';
+export const OPERATE_PAGE = 'operate/everyday.md';
+export const REFERENCE = 'install/sidecar-options.md';
 const PREPARE = 'Prepare the image, the mesh and a server';
 const DOCUMENTED = { id: 'prod-ap', namespace: 'shop', workload: 'deployment/web' };
 

@@ -82,7 +82,7 @@ export class CompanyNetwork {
 
 /** The haproxy configuration of the guide, with these hosts in place of its backends. */
 async function routesTo(hosts: readonly Host[]): Promise<string> {
-  const guide = await readFile('docs/guides/load-balancers.md', 'utf8');
+  const guide = await readFile('docs/install/networking.md', 'utf8');
   const [, frontend] = /```haproxy\n(.*?) {2}use_backend/s.exec(guide) ?? [];
   if (frontend === undefined) throw new Error('the guide has no haproxy configuration');
   const routes = hosts.flatMap(({ name, address, gossip }) => [

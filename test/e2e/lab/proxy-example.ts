@@ -28,7 +28,7 @@ export async function pathWithHaproxy(version: string): Promise<string> {
 
 /** The containers of examples/failover, each with its own variables and the settings of the guide. */
 export function failoverContainers() {
-  const block = codeBlock('guides/failover.md', 'Run the proxy', 'yaml').replace('muster-readers', '127.0.0.1');
+  const block = codeBlock('use/failover-proxy.md', 'Run the proxy', 'yaml').replace('muster-readers', '127.0.0.1');
   const settings = [...block.matchAll(/- (\w+)=(.*)/g)].map(([, name = '', value = '']) => ({ name, value }));
   const example = resolve('examples/failover');
   const manifest = readFileSync(join(example, 'proxy.yaml'), 'utf8').replaceAll('/etc/failover', example);

@@ -165,7 +165,7 @@ test.each(['printed', 'documented'])("the %s patch gives the agent the pod's tok
   app.append(`  - ${JSON.stringify({ target: { kind: 'Deployment' }, patch })}`);
   const report = await app.preflight();
   expect(report).toMatchObject({ code: 3, alarms: ['problem state'] });
-  const text = codeBlock('reference/preflight.md', "Use the pod's token for the state", 'yaml');
+  const text = codeBlock('install/sidecar-options.md', "Use the pod's token for the state", 'yaml');
   app.mend(source === 'printed' ? report : { ...report, text });
   expect(await app.preflight()).toMatchObject({ code: 0, alarms: ['warning token'] });
   const [pod] = await app.install(2);
@@ -180,7 +180,7 @@ test('a proxy that starts after the agent is found, and the component service-me
   const proxy = { name: 'istio-proxy', image: 'proxy' };
   webhook.review = () => [rewrite, add('initContainers/0', { ...proxy, restartPolicy: 'Always' })];
   expect(await app.preflight()).toMatchObject({ alarms: ['warning service mesh'], ...saying(/STRICT/) });
-  const annotations: unknown = parse(codeBlock('reference/sidecar.md', 'Istio and Linkerd', 'yaml', 'excludeInbound'));
+  const annotations: unknown = parse(codeBlock('install/sidecar-options.md', 'Istio and Linkerd', 'yaml', 'excludeInbound'));
   const patch = stringify([
     add('template/metadata/annotations', { 'muster.internal/state-secret': 'state', ...(annotations as object) }),
   ]);

@@ -28,7 +28,7 @@ describe('the Prometheus rules and the Grafana dashboard', () => {
     const own = all.filter(({ name }) => name.startsWith('muster_sync_'));
     const named = readFileSync('deploy/prometheus/muster-sync.rules.yaml', 'utf8').match(/\bmuster_\w+/g);
     expect(new Set(named)).toEqual(new Set(own.map(({ name }) => name)));
-    const reference = readFileSync('docs/reference/monitoring.md', 'utf8');
+    const reference = readFileSync('docs/sign-in/reference/sync.md', 'utf8');
     for (const { help } of own) expect(reference).toContain(`| ${help} |`);
   });
 

@@ -1,28 +1,30 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { loadAuthConfig } from '../../../src/platform/config/auth.ts';
 import { parseAccess } from '../../../src/sign-in/auth/identity/parse-access.ts';
 import { inputOf } from '../platform/config/inputs.ts';
 
-const GUIDES = ['providers.md', ...readdirSync('docs/guides/providers').map((name) => `providers/${name}`)];
+const sections = readFileSync('docs/sign-in/providers.md', 'utf8').split(/^## /m);
+const HEADINGS = sections.map((text) => text.split('\n', 1)[0] ?? '');
+const PROVIDERS = ['Auth0', 'Amazon Cognito', 'Dex', 'Microsoft Entra ID', 'GitLab', 'Google', 'Keycloak', 'Okta'];
 
-/** The YAML block of a guide that begins with this key. */
-function blockOf(guide: string, key: string): string {
-  const text = readFileSync(`docs/guides/${guide}`, 'utf8');
+/** The YAML block below a heading that begins with this key. */
+function blockOf(heading: string, key: string): string {
+  const text = sections[HEADINGS.indexOf(heading)] ?? '';
   return new RegExp(`^\`\`\`yaml\n(${key}:.*?)^\`\`\`$`, 'ms').exec(text)?.[1] ?? '';
 }
 
-describe.each(GUIDES)('the guide %s', (guide) => {
+describe.each(['Settings', ...PROVIDERS])('the section %s', (heading) => {
   it('has settings that an auth server takes unchanged', () => {
-    const file = blockOf(guide, 'auth');
+    const file = blockOf(heading, 'auth');
     const { auth } = parse(file) as { readonly auth: { readonly oidc: object } };
     expect(loadAuthConfig(inputOf({ file }))).toMatchObject({ ok: true, value: { oidc: auth.oidc } });
   });
 });
 
-it.each(GUIDES.filter((guide) => blockOf(guide, 'rules') !== ''))('the guide %s has valid rules', (guide) => {
-  const parsing = parseAccess(blockOf(guide, 'rules'));
+it.each(HEADINGS.filter((heading) => blockOf(heading, 'rules') !== ''))('the section %s has valid rules', (heading) => {
+  const parsing = parseAccess(blockOf(heading, 'rules'));
   let step = parsing.next();
   while (step.done !== true) step = parsing.next();
   expect(step.value).toMatchObject({ ok: true });

@@ -1,4 +1,4 @@
-# What a cluster needs for `muster auth-server` (docs/guides/set-up-sign-in.md): the definitions of its objects, an account with few rights, and the
+# What a cluster needs for `muster auth-server` (docs/sign-in/without-helm.md): the definitions of its objects, an account with few rights, and the
 # admission policy that protects that account and the sessions.
 #
 # `muster auth-server --print-manifest` and the Helm chart adapt it to the settings: they replace the value of each line that ends with the
@@ -338,7 +338,7 @@ spec:
       valueExpression: >-
         variables.isSignIn && request.?subResource.orValue('') == '' && has(object.spec.reason) ?
         string(object.spec.username) + ': ' + string(object.spec.reason) : ''
-    # The name of an account has only a part of the user's name. These say exactly whose account it is (docs/guides/audit.md).
+    # The name of an account has only a part of the user's name. These say exactly whose account it is (docs/sign-in/audit.md).
     - key: account
       valueExpression: "variables.writesStatus ? string(object.status.serviceAccount) : ''"
     - key: username

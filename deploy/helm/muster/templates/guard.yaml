@@ -1,5 +1,5 @@
 {{- /*
-Keeps Muster's own sessions from cutting off an outbound cluster (docs/reference/chart.md). A template cannot know who runs Helm, but an
+Keeps Muster's own sessions from cutting off an outbound cluster (docs/install/chart.md). A template cannot know who runs Helm, but an
 admission policy can. So each revision has hooks that show its values to the policy of the installed revision, before Helm changes an object.
 */}}
 {{- /* `lookup` finds nothing in `helm template`, whose output kubectl would apply with the hooks. */}}
@@ -32,7 +32,7 @@ metadata: {{- include "muster.metadata" (list $ (printf "muster-guard-%s" .)) | 
 
 {{- if $isGuarded }}
 {{- $secrets := list $values.name .Values.kubernetes.existingSecret .Values.kubernetes.authServer.usersSecret | compact }}
-{{- $retire := "To retire the cluster, follow \"Remove a cluster\" in docs/guides/operate-a-fleet.md" }}
+{{- $retire := "To retire the cluster, follow \"Remove a cluster\" in docs/sign-in/operate.md" }}
 ---
 # Shows the next upgrade that it needs the hooks, whatever its values are. It is a Secret, because every user of Helm may read those.
 apiVersion: v1

@@ -1,4 +1,4 @@
-/** What the controllers read in the Secret of a cluster (docs/reference/sync.md). */
+/** What the controllers read in the Secret of a cluster (docs/sign-in/reference/sync.md). */
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';

@@ -48,7 +48,7 @@ interface Trouble {
   readonly line: string;
 }
 
-/** Keeps a Secret with credentials for each selected cluster. docs/reference/sync.md has the rules. */
+/** Keeps a Secret with credentials for each selected cluster. docs/sign-in/reference/sync.md has the rules. */
 export class SecretSync<Member extends SecretMember> extends ObjectSync<Member, StoredSecret> {
   readonly #source: CredentialSource<Member>;
   readonly #store: SecretStore;

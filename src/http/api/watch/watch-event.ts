@@ -13,7 +13,7 @@ const FRAME_BYTES = 512;
 /** The change from the watcher's point of view: a member that begins to match the query is ADDED, one that ceases to match is DELETED. */
 export type ChangeType = 'ADDED' | 'MODIFIED' | 'DELETED';
 
-/** Why a watch has ended (docs/reference/http.md, "Watching"). */
+/** Why a watch has ended (docs/reference/http-api.md, "Watching"). */
 export type EndReason = 'shutdown' | 'slow_reader' | 'resume_impossible' | 'too_many_watchers';
 
 export type WatchEvent =

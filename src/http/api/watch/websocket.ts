@@ -20,7 +20,7 @@ import { type EncodeEvent, type EndReason, eventJson, SharedFrames } from './wat
 const BUFFER_BYTES = 16 << 10;
 
 const WEBSOCKET_SCHEMA: FastifySchema = {
-  summary: 'Opens a WebSocket for up to 64 watches; docs/reference/http.md describes its messages',
+  summary: 'Opens a WebSocket for up to 64 watches; docs/reference/http-api.md describes its messages',
   tags: ['members'],
   response: {
     101: { type: 'null', description: 'The connection is now a WebSocket.' },

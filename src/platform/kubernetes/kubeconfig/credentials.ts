@@ -18,7 +18,7 @@ import {
 const CONTEXT = z.object({ cluster: z.string(), user: TEXT, namespace: TEXT, extensions: EXTENSIONS });
 
 /**
- * The API server and the credentials of a context, as kubectl finds them (docs/reference/kubeconfig.md).
+ * The API server and the credentials of a context, as kubectl finds them (docs/sign-in/reference/login.md).
  *
  * @param paths one kubeconfig, or those of `KUBECONFIG`
  * @param name of the context; default: the current one

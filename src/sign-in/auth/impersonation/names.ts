@@ -1,4 +1,4 @@
-/** What Kubernetes calls people. docs/reference/identity.md, "Names in Kubernetes", has the rules. */
+/** What Kubernetes calls people. docs/sign-in/reference/identity.md, "Names in Kubernetes", has the rules. */
 import { quote } from '../../../base/text.ts';
 import type { Identity, Person } from '../identity/identity.ts';
 

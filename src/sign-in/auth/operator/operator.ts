@@ -44,7 +44,7 @@ export interface Enforcement {
 /**
  * Makes the service accounts and bindings in the cluster those of the present sessions. Each pass compares all of them and depends on
  * nothing that an earlier one has done, so it does not matter where the auth server was killed, what it missed, or how many replicas there
- * are. docs/reference/sessions.md, "What happens when parts fail", lists the cases.
+ * are. docs/sign-in/reference/sessions.md, "What happens when parts fail", lists the cases.
  */
 export class Operator {
   readonly #listeners = new Listeners();

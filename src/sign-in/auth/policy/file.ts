@@ -63,7 +63,7 @@ const FILE = z.strictObject({
   rules: writtenList(POLICY_RULE, MOST.rules),
 });
 
-/** Who may sign in where (docs/reference/policy.md). Users, rules and grants have the `line` on which they begin. */
+/** Who may sign in where (docs/sign-in/reference/policy.md). Users, rules and grants have the `line` on which they begin. */
 export type Policy = Readonly<z.output<typeof FILE>> & {
   /** A lone `!`, which YAML has dropped. Commands refuse such a file. A signed one stays in force, since ae4f214 accepted it. */
   readonly negation?: { readonly line: number; readonly problem: string };

@@ -25,7 +25,7 @@ interface TicketHolder {
   readonly person: string;
 }
 
-/** The blocks that an auth server enforces (docs/guides/offboarding.md). */
+/** The blocks that an auth server enforces (docs/sign-in/offboarding.md). */
 export class Blocks {
   readonly #listeners = new Listeners();
   /** Calls a listener after each change of the directives, when this object has it. */

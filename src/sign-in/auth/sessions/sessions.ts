@@ -34,7 +34,7 @@ interface Slot {
   readonly hasEnded: boolean;
 }
 
-/** What users do with their sessions. docs/reference/sessions.md has the rules. */
+/** What users do with their sessions. docs/sign-in/reference/sessions.md has the rules. */
 export class Sessions {
   readonly #store: SessionStore;
   readonly #changed: () => void;

@@ -43,7 +43,7 @@ export interface ClustersOptions {
   readonly logger: Logger;
 }
 
-/** Serves the API servers of all clusters below `/clusters/{id}/`. docs/reference/browser-api.md has the rules. */
+/** Serves the API servers of all clusters below `/clusters/{id}/`. docs/sign-in/reference/http-api.md has the rules. */
 export function registerClusters(app: FastifyInstance, options: ClustersOptions): void {
   const { config, client, login, sources, signIns, basePath, hasHeadlamp, logger } = options;
   const open = new RequestsInProgress();

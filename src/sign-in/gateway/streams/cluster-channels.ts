@@ -53,7 +53,7 @@ interface SignIn {
   readonly opening: LimitFunction;
 }
 
-/** The watches, logs and terminals of all clusters on one WebSocket (docs/reference/browser-api.md, "Live streams"). */
+/** The watches, logs and terminals of all clusters on one WebSocket (docs/sign-in/reference/http-api.md, "Live streams"). */
 export class ClusterChannels implements ChannelSource {
   readonly #options: ClusterChannelsOptions;
   /** By cluster. */

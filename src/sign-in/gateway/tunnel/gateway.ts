@@ -92,7 +92,7 @@ interface Passenger extends Ticket, Tunnelled, Omit<QueuedTunnel, 'person'> {
 
 /**
  * Answers `CONNECT`: relays bytes to the API server of this cluster, or passes the request on to the auth server of another one. TLS ends
- * behind the tunnel, so no gateway sees a token. docs/reference/tunnels.md, "Reach a cluster through another one", has the rules.
+ * behind the tunnel, so no gateway sees a token. docs/sign-in/reference/tunnels.md, "Reach a cluster through another one", has the rules.
  */
 export class Gateway {
   readonly #server: Server;

@@ -136,7 +136,7 @@ describe('size limits', () => {
       manifests: 'manifests for `muster preflight`',
       inspected: 'file for `muster cert inspect`',
     };
-    const table = readFileSync('docs/reference/files.md', 'utf8').matchAll(/^\| ([^|]+) \| (\d+ MiB) \|/gm);
+    const table = readFileSync('docs/reference/configuration.md', 'utf8').matchAll(/^\| ([^|]+) \| (\d+ MiB) \|/gm);
     expect(Object.fromEntries([...table].map(([, file, limit]) => [file, limit]))).toEqual(
       Object.fromEntries(
         Object.entries(rows).map(([kind, file]) => [file, formatLimit(MAX_BYTES[kind as keyof typeof rows])]),

@@ -20,7 +20,7 @@ function policyOf(text: string): Policy {
 
 describe('policy file', () => {
   it('reads the example of the reference, without a warning', () => {
-    const [, example = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/reference/policy.md', 'utf8')) ?? [];
+    const [, example = ''] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/sign-in/reference/policy.md', 'utf8')) ?? [];
     const policy = policyOf(example);
     expect(policy).toMatchObject({
       oidc: { issuer: 'https://login.example.com', clientId: 'muster' },

@@ -48,6 +48,6 @@ it('the operator checks the manifest again when the cluster refuses a listed rol
 });
 
 it.each(['grants', 'impersonation'])('%s.md applies the manifest only with all settings', (page) => {
-  const commands = readFileSync(`docs/guides/${page}.md`, 'utf8').match(/^muster .*--print-manifest.*/gm);
+  const commands = readFileSync(`docs/sign-in/${page}.md`, 'utf8').match(/^muster .*--print-manifest.*/gm);
   expect(commands).toEqual([expect.stringContaining('--config')]);
 });
