@@ -11,14 +11,16 @@ import { exitOf, runMuster, startMuster } from '../helpers/program.ts';
 
 const CURL = 'curl http://127.0.0.1:PORT/api/v1alpha1/memberlist';
 const FOLLOW = 'MUSTER_HTTP=http://127.0.0.1:PORT node follow.mjs';
+const TRY_IT = 'docs/try-it.md';
+const FIND_A_SERVER = 'docs/use/find-a-server.md';
 const run = promisify(execFile);
 const MUSTER = `npx() { shift; '${process.execPath}' '${resolve('dist/src/cli/main.js')}' "$@"; }`;
 
 const withoutPorts = (json: string) => JSON.parse(json.replaceAll(/(?<=127\.0\.0\.1:)\d+/g, ''));
 
-/** The commands in the shell blocks of the README. */
-async function commands(): Promise<readonly string[]> {
-  const blocks = (await readFile('README.md', 'utf8')).matchAll(/^```sh\n([^]*?)^```/gm);
+/** The commands in the shell blocks of a page. */
+async function commands(page = TRY_IT): Promise<readonly string[]> {
+  const blocks = (await readFile(page, 'utf8')).matchAll(/^```sh\n([^]*?)^```/gm);
   return [...blocks].flatMap(([, block = '']) => block.trim().split(/(?<!\\)\n/));
 }
 
@@ -34,13 +36,14 @@ test('README: the two agents, which are also in the help, list each other until 
   const agents = lines.map((line) => startMuster(moved(line).split(' ').slice(2), { bound: true, env }));
   for (const agent of agents) onTestFinished(() => void agent.kill('SIGKILL'));
   const list = async () => (await fetch(moved(CURL.replace('curl ', '').replace('PORT', '8080')))).json();
+  const [, shown = ''] = /^```json\n([^]*?)^```/m.exec(await readFile('README.md', 'utf8')) ?? [];
   const eu = { id: 'eu', peerState: 'HEALTHY' };
-  await expect.poll(list, { timeout: START_MS }).toMatchObject([eu, { id: 'us', peerState: 'HEALTHY' }]);
+  await expect.poll(list, { timeout: START_MS }).toMatchObject(JSON.parse(moved(shown)));
   agents[1]?.kill('SIGINT');
   await expect.poll(list, { timeout: START_MS }).toMatchObject([eu, { id: 'us', peerState: 'DEAD' }]);
 });
 
-test('README: the commands of muster create a mesh, and list its cluster with the overrides', async () => {
+test('try-it.md: the commands of muster create a mesh, and list its cluster with the overrides', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'muster-readme-'));
   onTestFinished(async () => rm(folder, { recursive: true }));
   const [gossip, web] = await reservePorts(2);
@@ -53,7 +56,7 @@ test('README: the commands of muster create a mesh, and list its cluster with th
   await shell(init);
   // The agent checks its endpoint, so that must be on loopback.
   await shell(invite.replace(/(?<=--api-endpoint )\S+/, env.MUSTER_HTTP));
-  const [overrides = ''] = /^# overrides\.yaml\n[^`]*/m.exec(await readFile('README.md', 'utf8')) ?? [];
+  const [overrides = ''] = /^# overrides\.yaml\n[^`]*/m.exec(await readFile(TRY_IT, 'utf8')) ?? [];
   // The agent plays the server too.
   await writeFile(join(folder, 'overrides.yaml'), overrides.replace(':8080', `:${web}`));
 
@@ -78,14 +81,14 @@ test('README: the commands of muster create a mesh, and list its cluster with th
 });
 
 test('README: CI runs all other commands, those of Docker and kubectl with Kubernetes', async () => {
-  const others = (await commands()).filter((command) => !command.startsWith('npx '));
+  const tried = await commands();
+  expect((await commands('README.md')).filter((command) => !tried.includes(command))).toEqual(['npm ci && npm test']);
+  const others = tried.filter((command) => !command.startsWith('npx '));
   expect(others.map((command) => command.split(' --')[0])).toEqual([
     'npm ci && npm run demo',
-    'npm ci && npm test',
+    CURL,
     'npm ci && npm run build',
     CURL.replace('PORT', '8080'),
-    CURL,
-    FOLLOW,
     'npm ci && npm run build',
     'docker build',
     'kubectl create namespace shop',
@@ -100,7 +103,7 @@ test('README: CI runs all other commands, those of Docker and kubectl with Kuber
     expect(ci).toMatch(new RegExp(`^ +'${step} +\\d+ `, 'm'));
 });
 
-test('README: the demo shows five agents, with the memberlist that the README shows and its program follows', async () => {
+test('try-it.md: the demo has the memberlist that the page shows, and follow.mjs follows it', async () => {
   const demo = startMuster(['demo'], { bound: true });
   onTestFinished(() => void demo.kill('SIGTERM'));
   const exit = exitOf(demo);
@@ -115,7 +118,7 @@ test('README: the demo shows five agents, with the memberlist that the README sh
     until: (text) => text.includes('all 5 clusters see 5 HEALTHY'),
   });
   const [, port = ''] = /127\.0\.0\.1:(\d+)/.exec(stdout) ?? [];
-  const [, shown = ''] = /^```json\n([^]*?)^```/m.exec(await readFile('README.md', 'utf8')) ?? [];
+  const [, shown = ''] = /^```json\n([^]*?)^```/m.exec(await readFile(TRY_IT, 'utf8')) ?? [];
   const list = async () => (await fetch(CURL.replace('curl ', '').replace('PORT', port))).text();
   await eventually({
     what: 'all servers are ready',
@@ -125,7 +128,8 @@ test('README: the demo shows five agents, with the memberlist that the README sh
   });
   expect(withoutPorts(await list()).slice(0, 2)).toMatchObject(withoutPorts(shown));
 
-  const [, program = ''] = /^```js\n([^]*?)^```/m.exec(await readFile('README.md', 'utf8')) ?? [];
+  const [, program = ''] = /^```js\n([^]*?)^```/m.exec(await readFile(FIND_A_SERVER, 'utf8')) ?? [];
+  expect(await commands(FIND_A_SERVER)).toContain(FOLLOW);
   const env = { MUSTER_HTTP: `http://127.0.0.1:${port}` };
   const follower = spawn(process.execPath, ['--input-type=module', '--eval', program], { env });
   onTestFinished(() => void follower.kill('SIGKILL'));

@@ -378,8 +378,8 @@ test('patch.yaml works in a kustomization once it has a kind and a name', async 
   expect(await withAgent('kubectl kustomize')).toMatchObject([web()]);
 });
 
-test('README: its files and commands give the sample server an agent with the built image, its Secret and its overrides', async () => {
-  const readme = readFileSync('README.md', 'utf8').replaceAll(/(?<=namespace:? )shop/g, 'readme');
+test('try-it.md: its files and commands give the sample server an agent with the built image, its Secret and its overrides', async () => {
+  const readme = readFileSync('docs/try-it.md', 'utf8').replaceAll(/(?<=namespace:? )shop/g, 'readme');
   for (const [content, name = ''] of readme.matchAll(/^# (\w+\.yaml)\n[^`]*/gm)) write(name, content);
   await run(`export HOME=$PWD\n${readme.match(/^npx muster (?:init|invite) .*/gm)?.join('\n')}`);
   // Kustomize follows no link to a file outside its folder.

@@ -146,7 +146,7 @@ describe('links between the documents', () => {
   });
 
   it('every page is linked from the README, the index or the page of its topic', () => {
-    const lists = ['README.md', 'sign-in/providers.md'];
+    const lists = ['README.md', 'sign-in/README.md'];
     const listed = new Set(
       ['README.md', ...lists.map((name) => `docs/${name}`)].flatMap(linksOf).map(({ file }) => file),
     );
