@@ -50,9 +50,12 @@ describe('the npm package', () => {
     expect(readFileSync(join(folder, 'share/man/man1/muster.1'), 'utf8')).toContain('.SH NAME');
   });
 
-  test('has a client library for Node.js and browsers, and its types fit the examples of its page', async () => {
-    const examples = [...readFileSync('docs/reference/cli-and-client.md', 'utf8').matchAll(/^```ts\n(.*?)^```/gms)];
-    expect(examples).toHaveLength(6);
+  test('has a client library for Node.js and browsers, and its types fit the examples of its pages', async () => {
+    const examples = ['docs/reference/cli-and-client.md', 'docs/sign-in/reference/http-api.md'].flatMap((page) => {
+      const blocks = [...readFileSync(page, 'utf8').matchAll(/^```ts\n(.*?)^```/gms)];
+      expect(blocks, page).not.toHaveLength(0);
+      return blocks;
+    });
     const files = examples.map(([, code = ''], index) => {
       const file = join(folder, `lib/example-${index}.mts`);
       writeFileSync(file, code);
