@@ -73,7 +73,7 @@ describe('the documentation matches the code', () => {
   });
 
   it('lists every code of an HTTP error with its status', () => {
-    const pages = ['reference/http-api.md', 'reference/auth-server.md'].map(page);
+    const pages = ['reference/http-api.md', 'sign-in/reference/http-api.md'].map(page);
     expect(pages.flatMap((text) => namesUnder(text, 'Errors')).toSorted()).toEqual(Object.keys(HTTP_ERRORS).toSorted());
     for (const [code, status] of Object.entries(HTTP_ERRORS)) {
       expect(pages.join('')).toMatch(new RegExp(`^\\| [^|]*\`${code}\`[^|]* \\| ${status} \\|`, 'm'));

@@ -1,6 +1,6 @@
 /**
  * A Secret belongs to the key that has written it. A sync with another key cannot see whether it replaces the first sync or runs beside it,
- * so it asks: it adds a claim to the Secret, which a running owner removes. docs/sign-in/reference/sync.md, "Two syncs in one namespace", has the rules.
+ * so it asks: it adds a claim to the Secret, which a running owner removes. See docs/sign-in/reference/sync.md, "Two syncs in one namespace".
  */
 
 import { RECEIPT, RENEW_AT } from './secret-changes.ts';

@@ -30,7 +30,7 @@ interface Waiter<Tunnel> {
 
 /**
  * Paces the tunnels of a gateway. With a proxy, client-go opens a connection for each object, and Helm opens hundreds at once. Users take
- * turns, one tunnel each. docs/sign-in/reference/tunnels.md, "Limits", has the rules.
+ * turns, one tunnel each. docs/sign-in/reference/tunnels.md, "Limits", is the overview.
  */
 export class TunnelQueue<Tunnel extends QueuedTunnel> {
   readonly #gateway: string;

@@ -41,7 +41,7 @@ interface User<Tunnel> {
   nextAt: number;
 }
 
-/** The open tunnels of a gateway, and who may have another, and when. docs/sign-in/reference/tunnels.md, "Limits", has the rules. */
+/** The open tunnels of a gateway, and who may have another, and when. docs/sign-in/reference/tunnels.md, "Limits", is the overview. */
 export class TunnelQuota<Tunnel extends { readonly person: string }> {
   readonly #gateway: string;
   readonly #capacity: number;

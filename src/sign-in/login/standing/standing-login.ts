@@ -44,7 +44,7 @@ interface ListedMesh {
 
 /**
  * Keeps a program signed in with a key to the selected clusters of a mesh. It writes no file: the program stores the credentials with their
- * receipts. docs/sign-in/reference/sessions.md, "Sessions of a sync", has the rules. No method rejects.
+ * receipts. docs/sign-in/reference/sync.md, "Sessions of a sync", is the overview. No method rejects.
  */
 export class StandingLogin {
   readonly key: ProgramKey;
