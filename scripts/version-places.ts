@@ -4,7 +4,7 @@ export const VERSION_PLACES: Readonly<Record<string, RegExp>> = {
   Dockerfile: /(?<=^ARG VERSION=).+/gm,
   'deploy/helm/muster/Chart.yaml': /(?<=^(?:appV|v)ersion: ).+/gm,
   'deploy/sidecar/patch.yaml': /(?<=\/muster:)\d[\w.-]*/g,
-  'docs/reference/http-api.md': /(?<="musterVersion": ")[^"]+/g,
+  'docs/reference/memberlist.md': /(?<="musterVersion": ")[^"]+/g,
   'docs/install/chart.md': /(?<=\/muster:)\d[\w.-]*/g,
   'docs/install/host.md': /(?<=muster-mesh-)\d[\w.-]*(?=\.tgz)/g,
   'docs/install/sidecar.md': /(?<=\/muster:)\d[\w.-]*/g,

@@ -4,6 +4,7 @@ import { CONFIG_PROBLEMS } from '../src/platform/config/problem.ts';
 import { settingsSchema } from '../src/platform/config/schema.ts';
 import { createMetrics } from '../src/platform/observability/metrics.ts';
 import { version } from '../src/platform/process/version.ts';
+import { FIELDS_PAGE, fieldsTables, memberFields } from './fields-table.ts';
 import { OPENAPI_COPY, openApiCopy } from './openapi-copy.ts';
 import { settingsTables } from './settings-tables.ts';
 import { sidecarComponents } from './sidecar-components.ts';
@@ -59,7 +60,9 @@ fill('docs/reference/configuration.md', 'mistakes', problemsTable());
 fillOutputs('docs/internals/simulator.md');
 fill('docs/reference/logs-and-metrics.md', 'metrics', await metricsTable());
 fillValuesSchema('deploy/helm/muster/values.schema.json');
-writeJson(OPENAPI_COPY, await openApiCopy());
+const openApi = await openApiCopy();
+writeJson(OPENAPI_COPY, openApi);
+fill(FIELDS_PAGE, 'fields', fieldsTables(memberFields(openApi)));
 writeFileSync('man/muster.1', execFileSync(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'manual']));
 for (const [file, place] of Object.entries(VERSION_PLACES)) {
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll(place, version));

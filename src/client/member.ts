@@ -14,7 +14,7 @@ interface MemberService extends Server<ServerStatus> {
 }
 
 /**
- * A member in `/api/v1alpha1/memberlist` (docs/reference/http-api.md). Times are in ISO 8601. Agents up to deddb0c lack the fields from
+ * A member in `/api/v1alpha1/memberlist` (docs/reference/memberlist.md). Times are in ISO 8601. Agents up to deddb0c lack the fields from
  * `certificateIssuedAt` on. Every agent sends `address`, `version` and `state.apiPort`; they are optional so that a program may build a
  * member without them.
  */

@@ -39,13 +39,13 @@ const FIELD_TYPES = {
     .refine((labels) => Object.keys(labels).length <= MAX_LABELS, { error: `more than ${MAX_LABELS} labels` }),
   annotations: z.record(text, z.string().max(MAX_ANNOTATION_BYTES)),
   policy: z.object({
-    keys: texts.describe('8 characters of each of its policy.keys, from the 17th on.'),
-    held: text.describe('The checksum of the directives that its agent holds.'),
+    keys: texts.describe("Identifies each key in the member's policy.keys by its characters 17 to 24."),
+    held: text.describe("A checksum of the policy, blocks and revocations that the member's agent holds."),
     enforced: text
-      .describe('The checksum of those that its auth server has in force and has stored; absent while it reports none.')
+      .describe('The same checksum for what the sign-in server enforces and has stored, if it reports that.')
       .optional(),
-    problem: text.describe('What its auth server can not do.').optional(),
-    matchesAliases: z.boolean().describe('True if its auth server also matches blocks by keys and claims.').optional(),
+    problem: text.describe('What the sign-in server is unable to enforce or store.').optional(),
+    matchesAliases: z.boolean().describe('True if blocks there also match people by keys and claims.').optional(),
   }),
 };
 
@@ -61,7 +61,7 @@ const REQUIRED: Record<keyof ClusterSettings, true> = { apiEndpoint: true, apiPo
 export const CLUSTER = z.object(
   Object.fromEntries(
     Object.entries(FIELDS).map(([key, { type, description }]) => {
-      const shape = description === undefined ? FIELD_TYPES[type] : FIELD_TYPES[type].describe(description);
+      const shape = FIELD_TYPES[type].describe(description);
       return [key, key in REQUIRED ? shape : shape.optional()];
     }),
   ) as ClusterShape,
@@ -71,55 +71,51 @@ const API_SERVER = z
   .object({
     status: z
       .enum(API_STATUSES)
-      .describe(
-        'UNKNOWN if the member is DEAD, has no address to check or has not checked it yet, or if the API server refuses the check.',
-      ),
-    since: time.describe('When the status last changed, in UTC; absent for UNKNOWN.').optional(),
+      .describe('The result. UNKNOWN if the agent is dead or has not checked, or if its check is refused.'),
+    since: time.describe('When the status last changed. Absent while it is UNKNOWN.').optional(),
     message: text
-      .describe('Why it is not READY. UNKNOWN has one only if the check is refused, READY if its CA is not published.')
+      .describe('Why the check fails or is refused. With READY, a warning that the CA could not be published.')
       .optional(),
   })
-  .describe("The cluster's API server, as its own agent has found it in the last 20 s.");
+  .describe("The health of the Kubernetes API server, as checked by the member's own agent.");
 
 const AUTH_SERVER = z
   .object({
     status: z
       .enum(AUTH_STATUSES)
-      .describe('NONE if the cluster has no auth server. UNKNOWN if the member is DEAD, or does not check it.'),
-    since: time.describe('When the status last changed, in UTC.').optional(),
-    message: text.describe('Why it is not READY. With READY it is a warning.').optional(),
+      .describe('READY if people can sign in, NONE without sign-in, UNKNOWN if the agent is dead or has no result.'),
+    since: time.describe('When the status last changed.').optional(),
+    message: text.describe('Why nobody can sign in. With READY, a warning.').optional(),
   })
-  .describe('Whether people can sign in to the cluster, as its own agent has found it.');
+  .describe("The health of Muster's optional sign-in server. Your own auth server, such as Dex, is in `service`.");
 
-const MAINTENANCE = text.describe('Why its operator has taken the service out of use. The service is then UNKNOWN.');
+const MAINTENANCE = text.describe('The reason for maintenance, while an operator has taken the service out of use.');
 
 const LAST_KNOWN = {
-  lastKnown: z.boolean().describe('True if the agent has lost contact, and only remembers it as READY.').optional(),
+  lastKnown: z.boolean().describe('True if this agent has lost contact, but remembers the service as READY.').optional(),
   responds: z
     .boolean()
-    .describe('Whether the URL of a last known service responds to the agent. Absent until that is known.')
+    .describe('Whether the URL of a last known service responds to this agent. Absent until that is known.')
     .optional(),
 };
 
 const SERVICE = z
   .object({
-    url: FIELD_TYPES.url.describe('Where other clusters reach it; absent without --service-url.').optional(),
+    url: FIELD_TYPES.url.describe('Where other clusters reach the server: the setting `serviceUrl`.').optional(),
     status: z
       .enum(API_STATUSES)
-      .describe('UNKNOWN if the member is DEAD or has no check, or while the server may be starting or stopping.'),
-    since: time.describe('When it began to pass or to fail, in UTC; absent for UNKNOWN.').optional(),
+      .describe('The result of the health check. UNKNOWN while there is none, as in maintenance or with a dead agent.'),
+    since: time.describe('When the check began to pass or to fail. Absent while the status is UNKNOWN.').optional(),
     message: text
-      .describe('Why it is NOT_READY or UNREACHABLE. At its own agent, UNKNOWN has the last failure.')
+      .describe("Why the check fails. While the status is UNKNOWN, only the member's own agent shows this.")
       .optional(),
-    unconfirmed: z.boolean().describe('True if it is UNKNOWN because its record may be from a snapshot.').optional(),
+    unconfirmed: z.boolean().describe('True if this agent has no current result yet, as after a restart.').optional(),
     ...LAST_KNOWN,
   })
-  .describe(
-    "The cluster's own server beside its agent; absent if the member publishes neither an address nor a result.",
-  );
+  .describe('Your server, which runs beside the agent. Absent if the member publishes no URL and no result.');
 
 const certificateExpiresAt = time
-  .describe('When its certificate for gossip expires, or its CA if that is earlier. Absent without certificates.')
+  .describe("When the member's certificate expires, or the mesh's CA if that expires first.")
   .optional();
 
 /** What the responding node concludes about a member. */
@@ -127,80 +123,79 @@ const VERDICT = z.object({
   authServer: AUTH_SERVER,
   policy: z
     .object({
-      status: z.enum(POLICY_STATUSES).describe('NONE without policy.keys or directives. UNKNOWN if it is DEAD.'),
-      checksum: text.describe('Of the directives that it enforces.').optional(),
+      status: z.enum(POLICY_STATUSES).describe('NONE if there is nothing to enforce, UNKNOWN without a report.'),
+      checksum: text.describe('Identifies what the member enforces, as in `muster policy status -o json`.').optional(),
       message: text.describe('Why the policy is not in force.').optional(),
     })
-    .describe('Whether the member enforces the directives that the responding node holds.'),
+    .describe('Whether the member enforces the same revocations, blocks and sign-in policy that this agent holds.'),
   path: z
-    .object({ kind: z.enum(PATH_KINDS), via: ids.describe('The members in between, as far as known.').optional() })
-    .describe('How gossip gets from the responding node to the member.'),
-  health: z.enum(HEALTHS).describe('The state of the whole cluster. HEALTHY if it has no problems.'),
+    .object({
+      kind: z.enum(PATH_KINDS).describe('The route. `indirect` means that only other agents reach the member.'),
+      via: ids.describe('The members in between, as far as they are known.').optional(),
+    })
+    .describe('How gossip travels from this agent to the member.'),
+  health: z.enum(HEALTHS).describe('Sums up the agent, the servers and all problems of the member.'),
   problems: z
     .array(
       z.object({
-        kind: z.enum(PROBLEM_KINDS),
-        severity: z.enum(['error', 'warning']),
-        summary: text.describe('A few words, for people to read.'),
-        message: z.string().describe('A sentence, for people to read.'),
-        since: time.optional(),
+        kind: z.enum(PROBLEM_KINDS).describe('What the problem is about.'),
+        severity: z.enum(['error', 'warning']).describe('How serious the problem is.'),
+        summary: text.describe('The problem in a few words. The wording may change.'),
+        message: z.string().describe('The problem in a sentence. The wording may change.'),
+        since: time.describe('When the problem began, if that is known.').optional(),
       }),
     )
-    .describe('The worst first.'),
+    .describe('What is wrong with the member, worst first. Empty if `health` is HEALTHY.'),
   brokenLinks: z
     .array(
       z.object({
-        from: id,
-        to: id.describe('Absent if a link to any relay would do.').optional(),
-        traffic: z.enum(TRAFFICS),
+        from: id.describe('The member that tries to connect.'),
+        to: id.describe('The member that cannot be reached. Absent if any relay would do.').optional(),
+        traffic: z.enum(TRAFFICS).describe('What the connection carries. Only sign-in uses tunnels.'),
         via: ids.describe('The members through which the traffic goes instead.'),
-        reason: text.optional(),
-        severity: z.enum(['error', 'warning', 'info']).describe('info is no problem: others carry the traffic.'),
+        reason: text.describe('Why the connection fails.').optional(),
+        severity: z.enum(['error', 'warning', 'info']).describe('`info` is harmless: others carry the traffic.'),
       }),
     )
-    .describe('From the responding node to the member, or from an outbound member to relays. Absent if there are none.')
+    .describe('The connections that fail from this agent to the member, or from an outbound cluster to its relays.')
     .optional(),
 });
 
 /** A member in the memberlist. */
 export const MEMBER = z.object({
-  id: id.describe('Unique in the mesh.'),
-  address: text.describe('Address of its gossip server, host:port. That of an outbound member is a placeholder.'),
-  lastSeen: time.describe('When the member was last known to be alive, in UTC.'),
-  version: count.describe('Increases with every change that the member makes to its record.'),
-  state: CLUSTER,
-  peerState: z.enum(STATES),
-  since: time.describe('When `peerState` last changed, as far as the answering node knows, in UTC.'),
+  id: id.describe("The member's name, which is unique in the mesh."),
+  address: text.describe('Where the agent accepts gossip, as host:port. For an outbound cluster, only a placeholder.'),
+  lastSeen: time.describe("The member's last sign of life, or that of its relays if this agent only hears from them."),
+  version: count.describe('Increases whenever the member publishes a change. This is not a software version.'),
+  state: CLUSTER.describe('What the member publishes about its cluster. For its health, see `peerState` and `health`.'),
+  peerState: z.enum(STATES).describe("Whether the member's agent is running. This says nothing about your server."),
+  since: time.describe('When `peerState` last changed, as far as this agent knows. A death may be dated 10 s early.'),
   apiServer: API_SERVER,
   service: SERVICE.optional(),
   serviceMaintenance: MAINTENANCE.optional(),
-  isLocal: z.boolean().describe('True for the node that answers.'),
-  isCopy: z.boolean().describe('True if the responding agent is only a copy of this member.').optional(),
+  isLocal: z.boolean().describe("True for this agent's own member."),
+  isCopy: z.boolean().describe('True if this agent runs in a copy of the member, such as a restored backup.').optional(),
   reachability: z
     .enum(['direct', 'indirect'])
-    .describe('Whether the node that answers reaches it by its own handshakes, or knows of it through others only.')
+    .describe('Whether this agent reaches the member itself. Prefer `path`, which covers relays and dead members too.')
     .optional(),
   lastError: text
-    .describe(
-      'Why the node that answers does not reach it, for people to read. Only if it is indirect, suspected or dead.',
-    )
+    .describe("Why this agent's calls to the member fail. Set only if the member is indirect, suspected or dead.")
     .optional(),
   refusedCertificate: text
-    .describe(
-      'certificate_replaced or certificate_revoked while the responding node keeps refusing an agent with this id, or is itself refused.',
-    )
+    .describe('`certificate_replaced` or `certificate_revoked`, while an agent of this member is being refused.')
     .optional(),
   verified: z
     .boolean()
-    .describe('True if the member has signed its record. Always false in a mesh without certificates.')
+    .describe('True if the member has signed what it publishes. Always false in a mesh without certificates.')
     .optional(),
-  left: z.boolean().describe('True if the member has left gracefully.').optional(),
-  outbound: z.boolean().describe('True if the member only dials out, and is reached through its relays.').optional(),
+  left: z.boolean().describe('True if the agent announced its stop. It is then DEAD, and `health` STOPPED.').optional(),
+  outbound: z.boolean().describe('True if the member accepts no connections, and gossips through relays.').optional(),
   orphaned: z
     .boolean()
     .describe('True if the member is not HEALTHY only because no relay leads to it. It may still be running.')
     .optional(),
-  certificateIssuedAt: time.describe('When its certificate for gossip became valid.').optional(),
+  certificateIssuedAt: time.describe("When the member's certificate became valid.").optional(),
   certificateExpiresAt,
   ...VERDICT.shape,
 });
@@ -213,18 +208,18 @@ export const READINESS = z.object({
   reason: text.describe('Why it is not ready.').optional(),
   isolated: z
     .boolean()
-    .describe('An isolated node stays ready: its last known state is still the best that it can serve.')
+    .describe('True if this agent reaches no other. It stays ready, and serves what it last knew.')
     .optional(),
-  stalled: z.boolean().describe('The node hears from others, but cannot sync with any. It stays ready.').optional(),
-  outdatedIds: texts.describe('Members whose newer record does not reach this node.').optional(),
+  stalled: z.boolean().describe('True if this agent hears from others, but cannot sync with any.').optional(),
+  outdatedIds: texts.describe('Members whose latest changes do not reach this agent.').optional(),
   waitingFor: texts.describe('Bootstrap targets that have not answered yet.').optional(),
   duplicateIds: z
     .array(z.object({ id: z.string(), addresses: texts }))
-    .describe('Ids that two live nodes use.')
+    .describe('Ids that two live agents use.')
     .optional(),
   duplicateAddresses: texts
     .meta({
-      description: 'Addresses of other live nodes with the id of this node. Use duplicateIds.',
+      description: 'Addresses of other live agents with the id of this agent. Use duplicateIds.',
       deprecated: true,
     })
     .optional(),
@@ -242,9 +237,9 @@ export const INFO = z.object({
   httpAddress: text.describe('Bound address of the HTTP server, host:port.').optional(),
   replica: z
     .boolean()
-    .describe('True if the node is a replica, which refuses changes of metadata and the leave.')
+    .describe('True if the agent may be one of several pods. It then refuses to change metadata or to leave.')
     .optional(),
-  version: count.describe('Version of the record of this node.'),
+  version: count.describe("The `version` of this agent's own member."),
   state: CLUSTER,
   apiServer: API_SERVER,
   authServer: AUTH_SERVER,
@@ -255,7 +250,7 @@ export const INFO = z.object({
   incomplete: z.boolean().describe('True while the memberlist may lack members.'),
   passesServiceCheck: z
     .boolean()
-    .describe('Whether the server beside this agent passes its check, whatever other replicas find.')
+    .describe('Whether the server beside this agent passes its check, whatever other pods find.')
     .optional(),
   checksLastKnown: z.boolean().describe('The setting cluster.checkLastKnown.').optional(),
   warningsByCode: z
@@ -264,12 +259,12 @@ export const INFO = z.object({
     .describe('Those of readiness.warnings that have a code for programs.')
     .optional(),
   members: z.object({
-    total: count.describe('All members in the memberlist, including this node.'),
+    total: count.describe("All members in the memberlist, including this agent's own."),
     healthy: count,
     suspected: count,
     dead: count.describe('Without members that left gracefully.'),
     left: count,
-    indirect: count.describe('Live members that other nodes reach and this node does not, without outbound members.'),
+    indirect: count.describe('Live members that only other agents reach, not counting outbound clusters.'),
   }),
   startedAt: time.describe('When the process started, in UTC.'),
   software: z.object({ muster: text, node: text }).describe('The versions of Muster and Node.js.'),
@@ -280,7 +275,7 @@ const value = z.string().max(4_096).optional();
 /** A change that a node noticed. */
 export const EVENT = z.object({
   seq: z.int().min(1).describe('Sequence number, from 1 in each process.'),
-  at: time.describe('When this node noticed the change, in UTC.'),
+  at: time.describe('When this agent noticed the change, in UTC.'),
   kind: text,
   id,
   from: z.enum(STATES).describe('State before the change; absent for a new member.').optional(),
@@ -289,7 +284,7 @@ export const EVENT = z.object({
     .boolean()
     .describe('True if the member is suspected or dead only because no relay leads to it.')
     .optional(),
-  version: count.describe('Version of the record; absent if the change is about this node itself.').optional(),
+  version: count.describe("The member's version. Absent if the change is about this agent itself.").optional(),
   changes: z
     .array(z.object({ field: text, key: value, from: value, to: value }))
     .describe('Changes of the address and the metadata.'),

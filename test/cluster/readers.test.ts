@@ -75,7 +75,7 @@ async function proxyLeadsTo(status: number): Promise<void> {
 }
 
 step('readers: without a token the server rolls out, and doctor names the closed port', async () => {
-  await web.follow('Add the agent', 'create secret', READ_PAGE);
+  await web.follow('Add the agent', 'create secret');
   web.edit('Add the agent');
   web.edit(READ, READ_PAGE);
   web.edit('Order the sites', FAILOVER_PAGE);

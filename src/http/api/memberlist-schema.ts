@@ -59,7 +59,7 @@ const WATCH_EVENT = {
     incomplete: {
       type: 'boolean',
       description:
-        'With SYNCED and BOOKMARK: true while the list may lack members. Another SYNCED follows when it is whole.',
+        'With SYNCED and BOOKMARK: true while the list may lack members. Another SYNCED follows when it is complete.',
     },
     warning: { type: 'string', description: 'With SYNCED and BOOKMARK: why the list may be incomplete or outdated.' },
     reason: { enum: Object.keys(END_REASONS), description: 'With ENDED: why the watch has ended.' },

@@ -109,7 +109,7 @@ export const ERROR_SCHEMA = z
     statusCode: z.int().meta({ minimum: undefined, maximum: undefined }),
     error: z.string().describe('The name of the status.'),
     message: z.string().describe('Describes the error for people.'),
-    requestId: z.string().describe('The same id as in X-Request-ID and in the log of the node.'),
+    requestId: z.string().describe('The same id as in X-Request-ID and in the log of the agent.'),
     code: z.enum(Object.keys(HTTP_ERRORS) as HttpErrorCode[]).describe('Identifies the error for programs.'),
   })
   .describe('An error');

@@ -89,7 +89,7 @@ export interface ServerOptions extends Omit<ErrorAnswerOptions, 'convert'> {
 
 /**
  * Creates a Fastify server with the middleware that all our servers have. A request passes it in the order in which it is registered here,
- * and then that of the caller; docs/reference/http-api.md has the table.
+ * and then that of the caller. An error response carries the headers of the earlier steps.
  */
 export function createServer(options: ServerOptions): FastifyInstance {
   const { certificate, metrics, logger, trustedProxies = [], basePath = '', corsOrigins = [] } = options;

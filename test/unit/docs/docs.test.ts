@@ -72,10 +72,11 @@ describe('the documentation matches the code', () => {
     expect(listed.filter((code) => !codes.has(code))).toEqual([]);
   });
 
-  it('lists every code of an HTTP error with its status', () => {
+  it('lists every HTTP error that is sent, with its status', () => {
     const pages = ['reference/http-api.md', 'sign-in/reference/http-api.md'].map(page);
-    expect(pages.flatMap((text) => namesUnder(text, 'Errors')).toSorted()).toEqual(Object.keys(HTTP_ERRORS).toSorted());
-    for (const [code, status] of Object.entries(HTTP_ERRORS)) {
+    const { LENGTH_REQUIRED: _neverSent, ...sent } = HTTP_ERRORS;
+    expect(new Set(pages.flatMap((text) => namesUnder(text, 'Errors')))).toEqual(new Set(Object.keys(sent)));
+    for (const [code, status] of Object.entries(sent)) {
       expect(pages.join('')).toMatch(new RegExp(`^\\| [^|]*\`${code}\`[^|]* \\| ${status} \\|`, 'm'));
     }
   });

@@ -29,7 +29,7 @@ const ruled = (problem: (text: string) => Problem, ifMissing?: string) =>
 const endpoint = ruled(endpointProblem, 'is missing; PUT replaces all fields, PATCH changes some').meta({
   description: "URL of the cluster's API server, http or https and without credentials; may be empty.",
 });
-const port = z.int().min(1).max(65_535).meta({ description: "Port of the cluster's auth server." });
+const port = z.int().min(1).max(65_535).meta({ description: "The port of Muster's sign-in server." });
 const labelValue = ruled(labelValueProblem).meta({ pattern: LABEL_VALUE_PATTERN });
 /** The pattern is for the OpenAPI document; {@link labels} checks the keys. */
 const labelKey = z.string().meta({ pattern: LABEL_KEY_PATTERN });

@@ -114,28 +114,28 @@ const tags = ['control'];
 
 const SCHEMAS = {
   read: {
-    summary: 'Returns the metadata of this node',
+    summary: 'Returns the metadata of this agent',
     tags,
     response: { 200: CLUSTER },
   },
   replace: {
-    summary: 'Replaces the metadata of this node',
+    summary: 'Replaces the metadata of this agent',
     tags,
     body: metadataBody,
     response: { 200: MEMBER },
   },
   patch: {
-    summary: 'Changes the metadata of this node by a JSON merge patch',
+    summary: 'Changes the metadata of this agent by a JSON merge patch',
     tags,
     consumes: [MERGE_PATCH, 'application/json'],
     body: metadataPatch,
     response: { 200: MEMBER },
   },
   join: {
-    summary: 'Adds bootstrap targets until the node stops',
+    summary: 'Adds bootstrap targets until the agent stops',
     tags,
     body: joinBody,
-    response: { 202: z.strictObject({ targets: z.array(z.string()) }).describe('The node is contacting the targets.') },
+    response: { 202: z.strictObject({ targets: z.array(z.string()) }).describe('The agent is contacting them.') },
   },
   leave: {
     summary: 'Leaves the mesh gracefully',
@@ -145,7 +145,7 @@ const SCHEMAS = {
         acknowledged: z
           .int()
           .min(0)
-          .meta({ description: 'Peers that have acknowledged the leave.', maximum: undefined }),
+          .meta({ description: 'How many agents have acknowledged the leave.', maximum: undefined }),
       }),
     },
   },

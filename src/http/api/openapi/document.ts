@@ -37,7 +37,7 @@ interface OpenApiDocument {
 }
 
 const DESCRIPTION =
-  'The memberlist of a mesh, as one of its nodes sees it. Later releases may add fields to responses, and values to those that x-extensible-enum lists.';
+  'The memberlist of a mesh, as one of its agents sees it. Later releases may add fields to responses, and values to those that x-extensible-enum lists.';
 
 const WARNING = {
   description:

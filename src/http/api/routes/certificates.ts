@@ -4,7 +4,7 @@ import { MEMBER_CERTIFICATES } from '../../../memberlist/response-shapes.ts';
 import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 const SCHEMA: FastifySchema = {
-  summary: 'Lists the certificates with which the members have signed their records',
+  summary: 'Lists the certificates with which the members sign what they publish',
   tags: ['members'],
   response: { 200: MEMBER_CERTIFICATES },
 };

@@ -36,7 +36,7 @@ function eventJson({ at, ...entry }: JournalEntry) {
 }
 
 const EVENTS_SCHEMA: FastifySchema = {
-  summary: 'Lists the latest membership changes that this node noticed, oldest first',
+  summary: 'Lists the latest membership changes that this agent noticed, oldest first',
   tags: ['members'],
   response: {
     200: {

@@ -7,7 +7,7 @@ import { INFO } from '../../../memberlist/response-shapes.ts';
 import { formatHostPort } from '../../../platform/net/address.ts';
 import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
-/** Serves the status of this node and a summary of the memberlist. */
+/** Serves the status of this agent and a summary of the memberlist. */
 export function registerInfo(app: FastifyInstance, { port, now, version, responses }: RouteContext): void {
   const startedAt = new Date(now()).toISOString();
   app.get(LOCAL_INFO_PATH, { config: { access: 'read' }, schema: SCHEMA }, async (request, reply) => {
@@ -61,7 +61,7 @@ function boundAddress(app: FastifyInstance): { readonly httpAddress?: string } {
 }
 
 const SCHEMA: FastifySchema = {
-  summary: 'Returns the status of this node and the number of members in each state',
+  summary: 'Returns the status of this agent and the number of members in each state',
   tags: ['local'],
   response: { 200: INFO },
 };
