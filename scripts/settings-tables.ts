@@ -7,7 +7,7 @@ const HEADINGS: Readonly<Record<string, string>> = {
   http: 'HTTP and metrics',
   metrics: 'HTTP and metrics',
   cluster: 'Cluster',
-  auth: 'Auth server',
+  auth: 'Sign-in server',
 };
 
 /** Formats that several settings share. The rows have the name, and the page explains it once. */
@@ -22,7 +22,7 @@ const FORMATS: Readonly<Record<string, string>> = {
 };
 
 const code = (text: string): string => `\`${text}\``;
-const headingOf = ({ key }: Setting): string => HEADINGS[key.split('.')[0] ?? ''] ?? 'Node';
+const headingOf = ({ key }: Setting): string => HEADINGS[key.split('.')[0] ?? ''] ?? 'Agent';
 
 function formatOf({ kind: { expects } }: Setting): string {
   const shared = Object.entries(FORMATS).find(([, text]) => expects.startsWith(text));
@@ -44,13 +44,13 @@ function row(setting: Setting): string {
 
 /** All settings of the agent and the auth server, as sections of docs/reference/configuration.md. */
 export function settingsTables(): string {
-  const tables = ['Node', ...new Set(Object.values(HEADINGS))].map((heading) => {
+  const tables = ['Agent', ...new Set(Object.values(HEADINGS))].map((heading) => {
     const rows = ALL_SETTING_LIST.filter((setting) => headingOf(setting) === heading).map(row);
     return `## ${heading}\n\n| Flag, variable, key | Default | Format | Meaning |\n| --- | --- | --- | --- |\n${rows.join('')}`;
   });
   const shared = AUTH_SETTING_LIST.filter(({ key }) => !key.startsWith('auth.')).map(({ flag }) => code(flag));
   const formats = Object.entries(FORMATS).map(([name, text]) => `- **${name}:** ${text}\n`);
-  return [...tables, `The auth server also reads ${shared.join(', ')}.\n`, `## Formats\n\n${formats.join('')}`].join(
+  return [...tables, `The sign-in server also reads ${shared.join(', ')}.\n`, `## Formats\n\n${formats.join('')}`].join(
     '\n',
   );
 }

@@ -39,6 +39,6 @@ export function offersSignIn(member: AuthServerSigns): boolean {
 /** Why an outbound member names no relay for tunnels, as a part of a sentence. */
 export function whyNoTunnels(member: AuthServerSigns): string {
   const presence = authServerPresence(member);
-  if (presence === 'none') return 'it has no auth server';
-  return `${presence === 'unknown' ? 'it has no auth server, or that has' : 'its auth server has'} no control link`;
+  if (presence === 'none') return 'it has no sign-in server';
+  return `${presence === 'unknown' ? 'it has no sign-in server, or that has' : 'its sign-in server has'} no control link`;
 }

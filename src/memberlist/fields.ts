@@ -50,19 +50,19 @@ export const FIELDS = {
   apiPort: { type: 'port', name: 'auth port', listing: 'unlisted', description: "Port of the cluster's auth server." },
   authUrl: {
     type: 'url',
-    name: 'auth server',
+    name: 'sign-in server',
     listing: 'unlisted',
     description: "URL of the cluster's auth server; absent if none is configured.",
   },
   authPublicUrl: {
     type: 'url',
-    name: 'public address of the auth server',
+    name: 'public address of the sign-in server',
     listing: 'unlisted',
     description: 'URL at which the auth server has a public certificate, for browsers; absent if there is none.',
   },
   hasAuthServer: {
     type: 'flag',
-    name: 'has an auth server',
+    name: 'has a sign-in server',
     listing: 'unlisted',
     description: 'Only of an outbound member, which has no authUrl: whether it is configured with an auth server.',
   },

@@ -65,7 +65,7 @@ export class Fleet {
     const gossip = isLinked || (outbound === true && orphaned === true) ? missingLinks(member, relays, 'gossip') : [];
     const needsTunnels = presence === 'announced' || presence === 'unannounced';
     const tunnels = isLinked && needsTunnels ? missingLinks(member, relays, 'tunnels') : [];
-    const indirect = path.kind === 'indirect' ? [indirectLink(member, local?.id ?? 'this node', path)] : [];
+    const indirect = path.kind === 'indirect' ? [indirectLink(member, local?.id ?? 'this agent', path)] : [];
 
     const signIn = signInProblem(authServer);
     const found = [

@@ -38,9 +38,9 @@ export const FILTERS = {
     matches: (value, { verdict }) => verdict.problems.some(({ kind }) => value === 'any' || kind === value),
   }),
   authServer: choiceFilter<Subject>({
-    title: 'Auth server',
+    title: 'Sign-in server',
     description: 'Only members where sign-in works or is down, or whose auth server has one of these statuses.',
-    help: 'only members where sign-in works or is down, or whose auth server has this status',
+    help: 'only members where sign-in works or is down, or whose sign-in server has this status',
     choices: ['works', 'down', ...AUTH_STATUSES],
     synonyms: { ok: 'works' },
     matches: (value, { verdict }) => value === signInWord(verdict) || value === verdict.authServer.status,

@@ -18,16 +18,17 @@ export function policyStatusOf(state: MemberFacts['state']): PolicyStatus | unde
   const { policy } = state;
   if (policy === undefined) return undefined;
   const { keys, held, enforced, problem } = policy;
-  const facts = `${isEmptyChecksum(held) ? 'no directives' : `directives ${held}`}, ${keys.length === 1 ? 'key' : 'keys'} ${keys.join(' ')}`;
+  const facts = `${isEmptyChecksum(held) ? 'nothing published' : `checksum ${held}`}, ${keys.length === 1 ? 'key' : 'keys'} ${keys.join(' ')}`;
   const status = (words: string, isLagging: boolean): PolicyStatus => ({ text: `${words} (${facts})`, isLagging });
-  if (problem !== undefined) return status(`its auth server reports: ${problem}`, true);
+  if (problem !== undefined) return status(`its sign-in server reports: ${problem}`, true);
   if (enforced === held) return status('enforced', false);
-  if (enforced !== undefined) return status('its auth server enforces other directives than its agent holds', true);
+  if (enforced !== undefined) return status(OTHER_ENFORCED, true);
   if (authServerPresence({ state }) === 'none') return status('held by its agent', false);
-  return status('not enforced: its auth server does not report', true);
+  return status('not enforced: its sign-in server does not report', true);
 }
 
-const NO_REPORT = 'its auth server does not report which policy it enforces';
+const NO_REPORT = 'its sign-in server does not report which policy it enforces';
+const OTHER_ENFORCED = 'its sign-in server enforces other policies, blocks or revocations than its agent holds';
 
 /**
  * Whether a member enforces the directives that the local one holds. Checksums have no order, so the local member may be the one that lags.
@@ -49,15 +50,16 @@ export function policyVerdict(
   const inForce = hasAuthServer ? enforced : held;
   const checksum = inForce === undefined || isEmptyChecksum(inForce) ? undefined : inForce;
   const behind = (message: string): PolicyVerdict => ({ status: 'BEHIND', checksum, message });
-  if (problem !== undefined) return behind(`its auth server reports: ${problem}`);
+  if (problem !== undefined) return behind(`its sign-in server reports: ${problem}`);
   if (wanted !== undefined && held !== wanted.held) {
     const sharesKey = keys.some((key) => wanted.keys.includes(key));
-    return behind(`it ${sharesKey ? 'holds other directives' : 'obeys other policy keys'} than ${local?.id}`);
+    const difference = sharesKey ? 'holds other policies, blocks or revocations' : 'obeys other policy keys';
+    return behind(`it ${difference} than ${local?.id}`);
   }
   if (isEmptyChecksum(held) && checksum === undefined) return { status: 'NONE' };
   if (inForce === held) return { status: 'IN_FORCE', checksum };
   if (inForce === undefined) return { status: 'UNKNOWN', message: NO_REPORT };
-  return behind('its auth server enforces other directives than its agent holds');
+  return behind(OTHER_ENFORCED);
 }
 
 export function policyProblem({ status, message }: PolicyVerdict, auth: Verdict['authServer']): Problem | undefined {

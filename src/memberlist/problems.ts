@@ -65,9 +65,9 @@ export function signInProblem({ status, since, message }: Verdict['authServer'])
   if (status === 'NONE' || status === 'UNKNOWN') return undefined;
   if (status === 'READY') {
     if (message === undefined) return undefined;
-    return { kind, severity: 'warning', summary: 'auth server warns', message: `its auth server warns: ${message}` };
+    return { kind, severity: 'warning', summary: 'auth server warns', message: `its sign-in server warns: ${message}` };
   }
-  const text = withCause(`its auth server is ${status === 'NOT_READY' ? 'not ready' : 'unreachable'}`, message);
+  const text = withCause(`its sign-in server is ${status === 'NOT_READY' ? 'not ready' : 'unreachable'}`, message);
   return { kind, severity: 'error', summary: 'sign-in down', message: text, since };
 }
 
@@ -105,7 +105,7 @@ export function refusalProblem({ refusedCertificate, peerState, isLocal }: Membe
   const what = isRevoked ? 'was revoked' : 'a later invitation has replaced';
   const text = isGone
     ? `its agent is refused for a certificate that ${what}: install the file of its latest invitation`
-    : `one of its agents is refused for a certificate that ${what}: keep one agent, with the file of the latest invitation, or give that file to all replicas`;
+    : `one of its agents is refused for a certificate that ${what}: keep one agent, with the file of the latest invitation, or give that file to all pods`;
   const message = isRevoked ? text : `${text}. With your own CA, all its pods must share one certificate`;
   return { kind: 'certificate', severity: isGone ? 'error' : 'warning', summary: 'certificate refused', message };
 }

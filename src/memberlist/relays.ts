@@ -125,7 +125,7 @@ export class Relays {
     if (member?.orphaned !== true) return undefined;
     const local = this.#local;
     const isCutOff = local?.outbound === true && (member.outbound !== true || this.working(local.id).length === 0);
-    if (isCutOff) return 'this node reaches none of its own relays';
+    if (isCutOff) return 'this agent reaches none of its own relays';
     return this.namedBy(id).length === 0 ? 'it has no relay' : 'its relays are down';
   }
 }

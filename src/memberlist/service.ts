@@ -88,7 +88,7 @@ export function serviceNoteOf({ service, peerState, state }: ServiceOwner): Serv
       state.overridesRefused === true ? 'correct serviceCheckUrl' : 'set serviceCheckUrl or --service-check-url';
     return unusable('no check', `nothing checks it; ${remedy}`);
   }
-  if (service.unconfirmed === true) return unusable('not confirmed', 'this node has no current result of its check');
+  if (service.unconfirmed === true) return unusable('not confirmed', 'this agent has no current result of its check');
   // Only the member's own agent knows the failure until it is published.
   const cause = message === undefined ? '; its own agent logs the cause' : ` (${message})`;
   return unusable('check not passed', `it does not pass its check${cause}`);

@@ -154,7 +154,7 @@ test.for([
   );
   await page.getByRole('link').click();
   await tab.live();
-  expect(await page.locator('h1').textContent()).toBe('eu this node');
+  expect(await page.locator('h1').textContent()).toBe('eu this agent');
   await page.getByRole('button', { name: 'Log out' }).click();
   await page.getByRole('heading', { name: 'Log in' }).waitFor();
 });

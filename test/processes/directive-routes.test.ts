@@ -161,7 +161,7 @@ describe('an auth server and its agent', () => {
   it('show that nothing is enforced once the auth server has stopped', async () => {
     const { agent, auth } = await startCluster();
     const shown = async (...args: readonly string[]) => (await runInProcess(args, { MUSTER_HTTP: agent.url })).stdout;
-    await soon(async () => shown('info')).toMatch(/^policy +enforced \(no directives, key /m);
+    await soon(async () => shown('info')).toMatch(/^policy +enforced \(nothing published, key /m);
     expect(await shown('describe', CLUSTER)).toMatch(/^Policy: +enforced/m);
     const page = await fetch(`${agent.url}/members/${CLUSTER}`, { headers: { accept: 'text/html' } });
     expect(await page.text()).toMatch(/<dt>Policy<\/dt><dd><bdi[^>]*>none<.*<dt>Policy keys/s);

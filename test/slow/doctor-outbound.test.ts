@@ -83,7 +83,7 @@ test('muster doctor follows the ways of an outbound cluster through its proxy, b
   await cutOff.exited;
   expect(misled).toMatch(/^warning +agent +has no link, .* other settings, such as MUSTER_GOSSIP_PROXY/m);
   expect(misled).toMatch(/^warning +auth server +this cluster announces no auth server/m);
-  expect(misled).toMatch(/^problem +policy +not enforced: its auth server does not report/m);
+  expect(misled).toMatch(/^problem +policy +not enforced: its sign-in server does not report/m);
   expect(misled).toMatch(/^problem +agent +This outbound member has no link/m);
   expect(misled).toMatch(/^problem +agent +is waiting for 127.* to answer$/m);
 

@@ -22,9 +22,9 @@ const FIRST_FLAGS = [
 /** Any other flag goes under the first heading that matches its name, so a new setting rarely needs an entry. */
 const TOPICS: Readonly<Record<string, RegExp>> = {
   'Your service:': /^--(?:service-|annotation$|check-last-known$)/,
-  'API server and auth server:': /^--(?:api|auth|has-auth)-/,
+  'API server and sign-in server:': /^--(?:api|auth|has-auth)-/,
   'Certificates and keys:': /^--(?:gossip-tls-|gossip-insecure|policy-)/,
-  'Replicas and outbound clusters:': /^--(?:replicated|siblings|rolling-update|outbound|(?:no-)?relay|gossip-proxy)$/,
+  'Pods and outbound clusters:': /^--(?:replicated|siblings|rolling-update|outbound|(?:no-)?relay|gossip-proxy)$/,
   'State and overrides:': /^--(?:data|state|overrides)-/,
   'Gossip and failure detection:': /^--(?:gossip|rpc)-|-(?:threshold|retention)$/,
   'HTTP server:': /^--http-/,

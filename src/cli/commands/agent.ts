@@ -76,7 +76,7 @@ export function registerUp(program: Command): void {
       `
 Runs muster agent. It also runs muster auth-server if the configuration has a
 policy key and access to Kubernetes, or an identity source such as a users file.
-Both end with this command; if the auth server ends by itself, it is started
+Both end with this command; if the sign-in server ends by itself, it is started
 again. Set further settings by their environment variables. An outbound cluster
 needs no port but that of MUSTER_HTTP_BIND, on loopback.
 
@@ -101,7 +101,7 @@ async function startTracing(): Promise<Tracing | undefined> {
 export function registerAuthServer(program: Command): void {
   const command = program
     .command('auth-server')
-    .description('let people sign in to this Kubernetes cluster, until SIGTERM or SIGINT')
+    .description('run the sign-in server, which lets people sign in to this Kubernetes cluster')
     .option('--print-manifest', 'print the Kubernetes objects that it needs with these settings, and exit');
   addSettings(command, AUTH_SETTING_LIST);
   command
@@ -123,13 +123,13 @@ Examples:
 export function registerDoctor(program: Command): void {
   program
     .command('doctor')
-    .description('check the agent on this host, its certificate, its servers and the way to its peers')
+    .description('check the agent on this host, its certificate, its servers and its connections to other agents')
     .option('--config <file>', 'the configuration file of the agent; its environment variables count too')
     .option('--http <url>', "URL or HOST:PORT of the agent's HTTP server; default: that of its settings [MUSTER_HTTP]")
     .addHelpText(
       'after',
       `
-Asks each peer whether it reaches this agent, so it also finds ports that are
+Asks each agent whether it reaches this one, so it also finds ports that are
 closed on the way back. Exits with 3 if it finds a problem. If the agent
 requires a token, set MUSTER_TOKEN. The id, mesh and address are those of the
 running agent.

@@ -49,7 +49,7 @@ Examples:
     .option('-o, --output <table|wide|json|yaml>', 'output format; default table')
     .option('--dir <folder>', 'the folder with ca.crt and clusters.yaml; default: the only one here')
     .option('--key <file>', 'the policy key, or - for standard input; default: policy.key in the folder')
-    .option('--server <server>', 'id, URL or HOST:PORT of the auth server to use; default: any of clusters.yaml')
+    .option('--server <server>', 'id, URL or HOST:PORT of the sign-in server to use; default: any of clusters.yaml')
     .option('--ca <file>', CA_HELP)
     .option('--mesh <name>', 'use your login to this mesh, not a policy key')
     .addHelpText(

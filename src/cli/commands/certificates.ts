@@ -37,9 +37,9 @@ Examples:
     .option('--dir <folder>', 'the folder that `muster init` created; default: the only one here')
     .option('--gossip-port <port>', 'port of the agent for other clusters; default 7946')
     .option('--gossip-bind-port <port>', 'port on which the agent listens; default: that of --gossip-port')
-    .option('--auth-host <host>', "DNS name or IP address of the cluster's auth server; default: that of --host")
-    .option('--auth-port <port>', "port of the cluster's auth server; default 8443")
-    .option('--auth-bind-port <port>', 'port on which the auth server listens; default: that of --auth-port')
+    .option('--auth-host <host>', "DNS name or IP address of the cluster's sign-in server; default: that of --host")
+    .option('--auth-port <port>', "port of the cluster's sign-in server; default 8443")
+    .option('--auth-bind-port <port>', 'port on which the sign-in server listens; default: that of --auth-port')
     .option('-o, --output <file>', 'write to this file, which only you can read; default: standard output')
     .option('--days <count>', 'how long the certificates are valid, 1 to 3649; default 825')
     .option(
@@ -56,7 +56,7 @@ Examples:
     .addHelpText(
       'after',
       `
-The file contains certificates for the agent and the auth server, their private
+The file holds certificates for the agent and the sign-in server, their private
 keys, the addresses of the clusters invited so far, and the public half of the
 policy keys in the folder. Only its owner gets access to it, also if standard
 output is redirected to it.
@@ -69,10 +69,10 @@ relays. Invite those first.
 
 "muster renew" extends the certificates, and needs no new file.
 
-To change labels, policy keys, peers or relays, invite the cluster again with
---keep-keys. That needs no ca.key, only the cluster's current file, which
+To change labels, policy keys, bootstrap addresses or relays, invite the cluster
+again with --keep-keys. That needs no ca.key, only its current file, which
 "helm get values muster --namespace muster --output yaml" prints. If the keys
-are in a Secret, it needs no file. If the first cluster has neither an auth
+are in a Secret, it needs no file. If the first cluster has neither a sign-in
 server nor a state Secret, do this after you have invited the other reachable
 ones: until then it knows only its own address.
 

@@ -9,13 +9,13 @@ export function registerControl(program: Command): void {
   withNode(program.command('join').description('add bootstrap addresses to a running agent'))
     .argument(
       '<address...>',
-      'HOST (port 7946), HOST:PORT, dns://NAME:PORT or dns+srv://_SERVICE._PROTO.NAME of other nodes',
+      'HOST (port 7946), HOST:PORT, dns://NAME:PORT or dns+srv://_SERVICE._PROTO.NAME of other agents',
     )
     .addHelpText(
       'after',
       `
 The agent keeps the addresses until it stops. To keep them longer, add them to
-its configuration. The command does not wait until a peer answers.
+its configuration. The command does not wait until another agent responds.
 ${RIGHTS_HELP}
 
 Examples:
@@ -31,7 +31,7 @@ Examples:
       `
 Its cluster disappears from the memberlists of the others. To keep it there as
 LEFT, stop the agent with SIGTERM instead. The agent keeps running, but it is
-not ready and its own memberlist no longer changes. A replica cannot leave.
+not ready and its own memberlist no longer changes. It fails with --replicated.
 ${RIGHTS_HELP}
 
 ${WHICH_REMOVAL_HELP}
@@ -60,7 +60,7 @@ Examples:
 
 const LASTING_HELP = `Changes last until the agent stops; with --data-dir until the labels in its
 configuration change. Without authentication the agent needs
---http-allow-writes. A replica takes labels only from its configuration.
+--http-allow-writes. With --replicated, labels come only from the configuration.
 ${TOKEN_HELP}`;
 
 /** Registers `muster label` with its subcommands. */

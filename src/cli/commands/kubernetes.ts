@@ -35,7 +35,7 @@ Examples:
   muster kubeconfig > muster.kubeconfig
   muster kubeconfig -l env=prod --merge
   muster kubeconfig --prune
-  muster kubeconfig --merge --file ./fleet.kubeconfig --yes
+  muster kubeconfig --merge --file ./mesh.kubeconfig --yes
   kubectl config set-context prod-eu --user=me`,
     )
     .action(lazily(async () => (await import('../kubeconfig/run.ts')).runKubeconfig));
@@ -74,14 +74,14 @@ export function registerSync(program: Command): void {
       `
 Examples:
   muster sync argocd https://muster.example.com:8443 --ca ca.crt --key argo.key
-  muster sync cluster-profiles --namespace fleet`,
+  muster sync cluster-profiles --namespace clusters`,
     );
   registerSecretSync(sync, 'argocd', 'keep a cluster Secret of Argo CD for each cluster, until Ctrl-C', 'argocd');
   registerSecretSync(sync, 'flux', 'keep a Secret with a kubeconfig for each cluster, until Ctrl-C', 'flux-system');
   const profiles = sync
     .command('cluster-profiles')
     .description('keep a ClusterProfile for each member, until Ctrl-C')
-    .argument('[url]', 'address of any auth server of the mesh, to keep tokens too')
+    .argument('[url]', 'address of any sign-in server of the mesh, to keep tokens too')
     .option('--ca <file>', 'CA of the mesh, in PEM')
     .option('--key <file>', 'sign in with the private key of "muster key new"');
   withHub(withNode(withSignIn(profiles)))
@@ -101,10 +101,10 @@ first requests, and with 2 for invalid usage.
 ${TOKEN_HELP}
 
 Examples:
-  muster sync cluster-profiles --namespace fleet
+  muster sync cluster-profiles --namespace clusters
   muster sync cluster-profiles --context hub --http http://10.0.3.7:8080
   muster sync cluster-profiles https://muster.example.com:8443 --ca ca.crt \\
-    --key fleet.key --namespace fleet`,
+    --key sync.key --namespace clusters`,
     )
     .action(lazily(async () => (await import('../sync/run.ts')).runSync));
 }
@@ -114,7 +114,7 @@ function registerSecretSync(sync: Command, kind: 'argocd' | 'flux', description:
   const command = sync
     .command(kind)
     .description(description)
-    .argument('<url>', 'address of any auth server of the mesh')
+    .argument('<url>', 'address of any sign-in server of the mesh')
     .requiredOption('--ca <file>', 'CA of the mesh, in PEM')
     .requiredOption('--key <file>', 'sign in with the private key of "muster key new"');
   withHub(withSignIn(command))

@@ -7,7 +7,7 @@ export function registerLogin(program: Command): void {
   program
     .command('login')
     .description('sign in to your clusters, and add them to your kubeconfig')
-    .argument('[url]', 'address of any auth server of the mesh; default: that of the last sign-in')
+    .argument('[url]', 'address of any sign-in server of the mesh; default: that of the last sign-in')
     .option('-l, --selector <selector>', 'only clusters whose labels match, as in kubectl')
     .option('--role <role>', 'a role that you need; repeatable; default: all your ordinary grants', collect)
     .option('--for <duration>', 'how long you need it, from 10m; default: as long as you may')

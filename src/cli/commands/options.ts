@@ -47,9 +47,9 @@ export function withPolicyKey(command: Command): Command {
   return command
     .option('--dir <folder>', 'the folder with ca.crt and clusters.yaml; default: the only one here')
     .option('--key <file>', 'the policy key, or - for standard input; default: policy.key in the folder')
-    .option('--server <server>', 'id, URL or HOST:PORT of the auth server to use; default: any of clusters.yaml')
+    .option('--server <server>', 'id, URL or HOST:PORT of the sign-in server to use; default: any of clusters.yaml')
     .option('--ca <file>', CA_HELP)
-    .option('--http <url>', "URL or HOST:PORT of an agent's HTTP server, in a mesh without auth servers");
+    .option('--http <url>', "URL or HOST:PORT of an agent's HTTP server, in a mesh without sign-in servers");
 }
 
 /** Adds the flags of the commands that sign and send a directive. */

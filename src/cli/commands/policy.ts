@@ -85,7 +85,7 @@ Examples:
       'after',
       `
 Checks the file, shows the difference from the policy in force, and sends it to
-any auth server. That needs no login. Blocks and revocations stay as they are.
+any sign-in server, without a login. Blocks and revocations stay as they are.
 Fails if somebody else applies another policy at the same time.
 
 ${PUBLISHING_HELP}
@@ -135,10 +135,10 @@ The new key is that of --key, or else policy.next.key. Give its public key to th
 clusters first, and remove the old one only after this command has succeeded: a
 cluster discards all that a removed key has signed.
 
-It reads the directives of all clusters that it reaches, verifies them, and shows
-them before it signs. It retires the old key: servers refuse what that signs
-later. When all clusters have them, policy.next.key becomes policy.key.
-Otherwise it exits with 3: run it again when they are back.
+It reads the policy, blocks and revocations of all clusters that it reaches, and
+verifies and shows them before it signs. Servers refuse what the old key signs
+later. When all clusters have the new signatures, policy.next.key becomes
+policy.key. Otherwise it exits with 3: run it again when they are back.
 
 In a team, --from NAME signs again with your own key what that administrator has
 signed, and removes them from admins.json. What the others have signed stays.

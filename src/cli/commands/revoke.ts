@@ -42,13 +42,13 @@ clusters.yaml and the reports, and the next login removes its context.
 "muster invite" can use the name again.
 
 The command changes nothing inside the cluster. If that was only switched off,
-its sessions keep their roles, and its auth server signs people in when it starts.
+its sessions keep their roles, and its sign-in server admits people on a restart.
 
 A revoked cluster stays revoked. A cluster whose certificates are not from
 "muster invite" is revoked too, because its issuer could renew them.
 
-Each removed name keeps one of the 10,000 directives that a mesh can hold, so
-give short-lived clusters names that you use again.
+A mesh holds up to 10,000 blocks and revocations. Each removed name keeps one,
+so give short-lived clusters names that you use again.
 
 ${PUBLISHING_HELP}
 

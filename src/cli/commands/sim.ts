@@ -18,10 +18,10 @@ export function registerSim(program: Command): void {
     .command('run')
     .description('run a scenario and check it; exit with 1 if a check fails')
     .argument('<scenario>', 'a name from `muster sim list`, or the path of a file')
-    .option('--nodes <count>', 'number of nodes; default: as in the scenario')
+    .option('--nodes <count>', 'number of agents; default: as in the scenario')
     .option('--seed <number>', 'seed of the first run; the same seed gives the same run; default 1')
     .option('--runs <count>', 'number of runs, each with the next seed; default 1')
-    .option('--wire <on|off>', 'whether messages go through the production codec; default: up to 200 nodes')
+    .option('--wire <on|off>', 'whether messages go through the production codec; default: up to 200 agents')
     .option('--trace', 'print a line for each message and event (docs/internals/simulator.md)')
     .option('--report <folder>', 'write a report with data and charts to this folder')
     .addHelpText(
@@ -45,9 +45,9 @@ Examples:
   sim
     .command('size')
     .description('predict a mesh of this size: time to spread changes and to detect crashes, and traffic')
-    .requiredOption('--nodes <count>', 'number of nodes')
+    .requiredOption('--nodes <count>', 'number of agents')
     .option('--interval <duration>', 'the gossip interval; default 1s')
-    .option('--factor <count>', 'peers that a node contacts per cycle; default 3')
+    .option('--factor <count>', 'agents to which an agent forwards each change; default 3')
     .option('--loss <share>', 'share of lost packets, such as 2%; default 0%')
     .option('--network <lan|wan|world>', 'delays of the network; default lan')
     .option('--runs <count>', 'number of runs, each with the next seed; default 10')
@@ -66,7 +66,7 @@ Examples:
     .description('run random faults until an invariant is violated, and shrink the failure')
     .option('--runs <count>', 'number of runs; default 200')
     .option('--seed <number>', 'seed of the random faults; default 1')
-    .option('--nodes <range>', 'number of nodes; default 3..14')
+    .option('--nodes <range>', 'number of agents; default 3..14')
     .option('--wire', 'send messages through the production codec')
     .option('--case <case>', 'run only this case, as printed by a failure')
     .option('--jobs <count>', 'deprecated, has no effect')
@@ -89,7 +89,7 @@ Examples:
       'after',
       `
 Examples:
-  muster sim replay node-a.rec`,
+  muster sim replay prod-eu.rec`,
     )
     .action(async (file: string) => {
       const { runReplay } = await import('../../../sim/replay/cli.ts');

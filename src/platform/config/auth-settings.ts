@@ -24,8 +24,8 @@ const OWN_SETTINGS = {
     flag: '--auth-bind',
     kind: BIND,
     defaultWords: '0.0.0.0:8443 with a certificate, else 127.0.0.1:8443; with --outbound 127.0.0.1:0',
-    summary: 'Address that the auth server listens on. Port 0 means any free port.',
-    advice: 'Another address than loopback needs a certificate.',
+    summary: 'Address that the sign-in server listens on. Port 0 means any free port.',
+    advice: 'An address other than loopback needs a certificate.',
   },
   'auth.tls.cert': {
     flag: '--auth-tls-cert',
@@ -64,7 +64,7 @@ const OWN_SETTINGS = {
     kind: WEB_URL,
     defaultWords: 'the port of --http-bind on 127.0.0.1, by HTTPS if the agent has --http-tls-cert',
     summary: "HTTP address of this cluster's agent.",
-    advice: 'The auth server uses the first token of --http-token-file.',
+    advice: 'The sign-in server uses the first token of --http-token-file.',
   },
   'auth.kubeconfig': {
     flag: '--auth-kubeconfig',
@@ -87,7 +87,7 @@ const OWN_SETTINGS = {
     flag: '--auth-oidc-client-id',
     placeholder: 'id',
     kind: WORD,
-    summary: 'Id of the client that the provider has for muster login, the same for all clusters.',
+    summary: 'Client id that you registered at the provider for muster login, the same for all clusters.',
   },
   'auth.oidc.clientSecret': {
     flag: '--auth-oidc-client-secret',
@@ -113,9 +113,8 @@ const OWN_SETTINGS = {
     flag: '--auth-oidc-page-client-id',
     placeholder: 'id',
     kind: WORD,
-    summary:
-      'Id of the client that the provider has for the page in a browser. Without it people log in there with a token.',
-    advice: 'Must not be that of muster login: any auth server could then sign in as its visitors at other clusters.',
+    summary: 'Client id that you registered at the provider for the web page. Without it, the page asks for a token.',
+    advice: 'Do not reuse the client of muster login, or any sign-in server could act as its visitors elsewhere.',
   },
   'auth.oidc.pageClientSecretFile': {
     flag: '--auth-oidc-page-client-secret-file',
@@ -133,14 +132,14 @@ const OWN_SETTINGS = {
     kind: CERTIFICATES,
     defaultWords: 'the public authorities',
     summary: "Certificate authority of the provider's HTTPS certificate, in PEM. Read for each connection.",
-    advice: 'muster login gets it from the auth server, and uses it for this provider only.',
+    advice: 'muster login gets it from the sign-in server, and uses it for this provider only.',
   },
   'auth.oidc.subjectClaim': {
     flag: '--auth-oidc-subject-claim',
     placeholder: 'claim',
     kind: WORD,
     defaultWords: 'sub',
-    summary: 'Claim that identifies a user for good, such as oid at Entra ID.',
+    summary: 'Claim that identifies a user permanently, such as oid at Entra ID.',
     advice: 'Users must not be able to change it. Set the same in all clusters.',
   },
   'auth.oidc.nameClaim': {
@@ -170,7 +169,7 @@ const OWN_SETTINGS = {
     flag: '--auth-tailscale-socket',
     placeholder: 'file',
     kind: PATH,
-    summary: 'Socket of tailscaled, mostly /var/run/tailscale/tailscaled.sock. People of the tailnet can then sign in.',
+    summary: 'Socket of tailscaled, usually /var/run/tailscale/tailscaled.sock. Users of the tailnet can then sign in.',
   },
   'auth.tailscale.capability': {
     flag: '--auth-tailscale-capability',
@@ -181,7 +180,7 @@ const OWN_SETTINGS = {
   'auth.grantableRoles': {
     flag: '--auth-grantable-roles',
     kind: ROLES,
-    defaultWords: 'the roles that the auth server may bind; edit, admin and cluster-admin only in namespaces',
+    defaultWords: 'the roles that the sign-in server may bind; edit, admin and cluster-admin only in namespaces',
     summary: 'The only ClusterRoles that this cluster grants, comma-separated.',
     advice: 'A listed role can be granted in all namespaces, also edit, admin and cluster-admin.',
   },
@@ -190,7 +189,7 @@ const OWN_SETTINGS = {
     kind: YES_NO,
     defaultText: 'false',
     summary: 'Whether Kubernetes sees the name and the groups of a user, so that its RBAC and audit log apply to them.',
-    advice: 'The auth server then holds the rights of every name with the prefix.',
+    advice: 'The sign-in server then holds the rights of every name with the prefix.',
   },
   'auth.impersonationPrefix': {
     flag: '--auth-impersonation-prefix',
@@ -210,8 +209,8 @@ const OWN_SETTINGS = {
     placeholder: 'id',
     kind: NODE_IDS,
     defaultText: '',
-    summary: 'Clusters whose auth servers may pass on requests of browsers to this cluster, comma-separated.',
-    advice: 'They see the tokens of the users, and say who has signed in.',
+    summary: "Clusters whose sign-in servers may forward browsers' requests to this cluster, comma-separated.",
+    advice: "They see the users' tokens, and this cluster trusts them to say who has signed in.",
     reloadable: ['authServer'],
   },
 } satisfies SettingTable;

@@ -11,7 +11,7 @@ export const CLUSTER_SETTINGS = {
     kind: ENDPOINT,
     defaultText: '',
     summary: "URL of the cluster's API server, published to all members.",
-    advice: 'Without it, the node publishes an empty endpoint and logs a warning. An outbound cluster needs none.',
+    advice: 'Without it, the agent publishes an empty endpoint and logs a warning. An outbound cluster needs none.',
     reloadable: ['agent', 'authServer'],
   },
   'cluster.apiCaFile': {
@@ -20,7 +20,7 @@ export const CLUSTER_SETTINGS = {
     defaultWords: "in a pod that of its service account, else the system's",
     summary: "Certificate authority of the cluster's API server, in PEM. Reloaded when it changes.",
     advice:
-      'It is published to all members if the API endpoint needs it; of a bundle above 4 KiB, only what verifies the endpoint.',
+      'It is published to all members if they need it to verify the API endpoint. A bundle above 4 KiB is reduced to the part that they need.',
     reloadable: ['authServer'],
   },
   'cluster.apiTlsServerName': {
@@ -37,7 +37,7 @@ export const CLUSTER_SETTINGS = {
     kind: PUBLIC_URL,
     summary: 'A second URL at which the agent checks the API server, as seen from inside the cluster.',
     advice:
-      'Such as https://kubernetes.default.svc/readyz. It shows whether the API server or the way to it fails. Without --api-endpoint, it is checked alone.',
+      'For example, https://kubernetes.default.svc/readyz. It tells a broken API server from a broken load balancer. Without --api-endpoint, it is the only check.',
   },
   'cluster.apiTokenFile': {
     flag: '--api-token-file',
@@ -50,21 +50,21 @@ export const CLUSTER_SETTINGS = {
     placeholder: 'port',
     kind: wholeNumber(1, 65_535),
     defaultText: '8443',
-    summary: "Port at which others reach the cluster's auth server, published to all members.",
+    summary: "Port at which others reach the cluster's sign-in server, published to all members.",
     reloadable: ['agent', 'authServer'],
   },
   'cluster.hasAuthServer': {
     flag: '--has-auth-server',
     kind: YES_NO,
-    defaultWords: 'true with an identity source; with only --policy-key, true once an auth server has reported',
-    summary: 'Whether an auth server runs beside this agent. The agent then announces it, and muster up starts it.',
+    defaultWords: 'true with an identity source; with only --policy-key, true once a sign-in server has reported',
+    summary: "Whether Muster's sign-in server runs beside this agent. The agent announces it, and muster up starts it.",
     advice: 'With only --policy-key, muster up starts it if it finds a kubeconfig or a service account.',
   },
   'cluster.authUrl': {
     flag: '--auth-url',
     kind: PUBLIC_URL,
-    defaultWords: 'the gossip host with --api-port, if the cluster has an auth server with a certificate',
-    summary: "HTTPS address of this cluster's auth server, with the mesh's certificate; published to all members.",
+    defaultWords: 'the gossip host with --api-port, if the cluster has a sign-in server with a certificate',
+    summary: "HTTPS address of this cluster's sign-in server, with the mesh's certificate; published to all members.",
     advice:
       'Its host and port may differ from those of gossip and --auth-bind. A load balancer must pass TLS through. For a server of your own, use --service-url.',
     reloadable: ['authServer'],
@@ -72,7 +72,7 @@ export const CLUSTER_SETTINGS = {
   'cluster.authPublicUrl': {
     flag: '--auth-public-url',
     kind: orNone(HTTPS_ORIGIN),
-    summary: 'A second address of the auth server, with a public certificate; published to all members.',
+    summary: 'A second address of the sign-in server, with a public certificate; published to all members.',
     advice:
       'Pages link to it, and muster login accepts it. The certificate is that of --auth-public-tls-cert, or of an ingress.',
   },
@@ -96,7 +96,7 @@ export const CLUSTER_SETTINGS = {
     flag: '--service-check-host',
     kind: orNone(HOST_HEADER),
     defaultWords: 'the host of --service-check-url',
-    summary: 'Host header and TLS server name in the check of your own server, if that refuses other names.',
+    summary: 'Host header and TLS server name for the check, if your server responds only to its public name.',
     reloadable: ['agent'],
   },
   'cluster.serviceCheckVerify': {
@@ -112,7 +112,7 @@ export const CLUSTER_SETTINGS = {
     kind: duration(millis(0), millis(120_000)),
     defaultText: '10s',
     summary: 'How long the checks of your own server may fail before it is no longer READY.',
-    advice: 'With 0s, one failed check is enough. Replicas need --siblings for less than 10s.',
+    advice: 'With 0s, one failed check is enough. With --replicated, a value below 10s needs --siblings.',
     reloadable: ['agent'],
   },
   'cluster.serviceMaintenance': {
@@ -126,8 +126,8 @@ export const CLUSTER_SETTINGS = {
     flag: '--check-last-known',
     kind: YES_NO,
     defaultText: 'true',
-    summary: 'Whether an agent that reaches no peer requests the service URLs that it remembers.',
-    advice: "A service that does not respond goes last. Turn it off if this agent may not reach other clusters' URLs.",
+    summary: 'Whether an agent that is cut off from all other agents checks the service URLs that it last knew.',
+    advice: 'Services that do not respond are listed last. Turn it off if the agent must not call those URLs.',
   },
   'cluster.labels': {
     flag: '--label',

@@ -24,22 +24,22 @@ export const GOSSIP_SETTINGS = {
     flag: '--gossip-advertise',
     kind: ADVERTISED,
     defaultWords: 'the bind address; with 0.0.0.0 or [::] the first routable address of the host',
-    summary: 'Address at which peers reach this node. Port 0 means the port that the gossip server listens on.',
+    summary: 'Address at which other agents reach this agent. Port 0 means the port that it listens on.',
     advice: 'Set it behind NAT, or when the host has several networks.',
     reloadable: ['authServer'],
   },
   'gossip.proxy': {
     flag: '--gossip-proxy',
     kind: orNone(PROXY),
-    summary: 'Proxy for all calls to peers: HTTP with CONNECT, or SOCKS5. It resolves their names.',
+    summary: 'Proxy for all calls to other agents: HTTP with CONNECT, or SOCKS5. The proxy resolves their names.',
     advice:
-      'Give a URL with a password by the variable or the file. Variables such as http_proxy are ignored. With --outbound the auth server uses it too.',
+      'If the URL contains a password, use the variable or the file. Variables such as http_proxy are ignored. With --outbound, the sign-in server uses this proxy too.',
   },
   'gossip.tls.cert': {
     flag: '--gossip-tls-cert',
     kind: CERTIFICATES,
     defaultWords: 'none (plaintext)',
-    summary: 'Certificate of this node for gossip, in PEM. Reloaded when it changes.',
+    summary: 'Certificate of this agent for gossip, in PEM. Reloaded when it changes.',
     advice: 'Its only URI must be that of --gossip-tls-identity. `muster invite` issues it.',
     reloadable: ['agent'],
     issuedFor: ['nodeId', 'mesh'],
@@ -67,8 +67,8 @@ export const GOSSIP_SETTINGS = {
       (given) => given.length <= MAX_IDENTITY && isIdentityTemplate(given),
     ),
     defaultText: STANDARD_IDENTITY,
-    summary: 'URI in the certificate of each node, with {id} for its name and {mesh} for that of the mesh.',
-    advice: 'For certificates of your own CA. All nodes of a mesh need the same value.',
+    summary: "URI in each agent's certificate, where {id} stands for its name and {mesh} for its mesh.",
+    advice: 'Set it if your own CA issues the certificates. All agents of a mesh need the same value.',
   },
   'gossip.insecure': {
     flag: '--gossip-insecure',
@@ -84,8 +84,7 @@ export const GOSSIP_SETTINGS = {
     defaultText: '',
     summary:
       'Bootstrap addresses: host (port 7946), host:port, dns://name:port or dns+srv://_service._proto.name, comma-separated.',
-    advice:
-      'Three nodes that rarely fail together are enough. They need not run yet, and this node may be one of them.',
+    advice: 'List three agents that rarely fail together. They need not be running yet, and may include this agent.',
     reloadable: ['agent'],
   },
   'gossip.schedule': {
@@ -93,49 +92,49 @@ export const GOSSIP_SETTINGS = {
     placeholder: 'schedule',
     kind: choice(['adaptive', 'fixed']),
     defaultText: 'adaptive',
-    summary:
-      'With fixed, the agent contacts --gossip-factor random peers in every cycle, and waits for the thresholds.',
-    advice: 'The adaptive schedule sends less and finds failures sooner. Agents of both can share a mesh.',
+    summary: 'How the agent chooses whom to call. Agents with different schedules can share a mesh.',
+    advice:
+      'With fixed, it calls --gossip-factor random agents in every interval and always waits for the thresholds. With adaptive, it sends less and detects failures sooner.',
   },
   'gossip.factor': {
     flag: '--gossip-factor',
     kind: wholeNumber(1, 100),
     defaultText: String(GOSSIP.gossipFactor),
-    summary: 'Peers to which each change is relayed, and random peers contacted per cycle while a member is failing.',
-    advice: 'Sensible: 2 to 6. With more, changes spread faster and cost more traffic.',
+    summary: 'Number of agents to which this agent forwards each change, and which it asks to try a failing member.',
+    advice: 'A higher factor spreads changes faster in a large mesh, and costs more traffic. Typical: 2 to 6.',
   },
   'gossip.interval': {
     flag: '--gossip-interval',
     kind: duration(millis(50), millis(5 * MINUTE)),
     defaultText: formatDuration(GOSSIP.gossipInterval),
-    summary: 'Length of a cycle.',
-    advice: 'Sensible: 200ms to 10s. A longer cycle delays failure detection and reduces traffic, both in proportion.',
+    summary: 'How often the agent calls another agent to compare memberlists. Changes are sent without waiting for it.',
+    advice:
+      'A longer interval saves traffic and delays failure detection. Below 1s, the thresholds are reached sooner, but early detection (see --dead-threshold) gets no faster. Typical: 200ms to 10s.',
   },
   'gossip.rpcTimeout': {
     flag: '--rpc-timeout',
     kind: duration(millis(10), millis(5 * MINUTE)),
     defaultWords: 'nine tenths of the gossip interval',
-    summary: 'How long a call to a peer may take before it counts as failed.',
+    summary: 'How long a call to another agent may take before it counts as failed.',
     advice:
-      'Sensible: above the longest round trip, up to the gossip interval. A far peer that has accepted the connection gets three of its round trips, up to 2.7s. A longer timeout tolerates slower links. Near or above the interval, a failure is known only after the next cycle has started, which delays failure detection.',
+      'Keep it above the longest round trip and below the gossip interval. A distant agent that has accepted the connection gets three round trips, up to 2.7s.',
   },
   'gossip.stalenessThreshold': {
     flag: '--staleness-threshold',
     placeholder: 'cycles',
     kind: wholeNumber(1, 9_999),
     defaultText: String(GOSSIP.stalenessThreshold),
-    summary: 'Consecutive cycles without an answer until a peer is suspected.',
-    advice:
-      'Sensible: 3 to 20. Each further cycle tolerates worse links and delays detection by one interval. With the adaptive schedule and up to the default, 3 cycles suffice if other peers confirm each failure.',
+    summary: 'Gossip intervals in a row without a response before a member becomes SUSPECTED_DEAD.',
+    advice: 'With the defaults, about 3 are enough if other agents confirm the failure. Typical: 3 to 20.',
   },
   'gossip.deadThreshold': {
     flag: '--dead-threshold',
     placeholder: 'cycles',
     kind: wholeNumber(2, 10_000),
     defaultText: String(GOSSIP.deadThreshold),
-    summary: 'Consecutive cycles without an answer until a peer is dead. Must be greater than the staleness threshold.',
+    summary: 'Gossip intervals in a row without a response before a member becomes DEAD.',
     advice:
-      'Sensible: twice the staleness threshold. The difference between the two, in intervals, is the suspicion timeout. With the adaptive schedule, if other peers confirm each failure, about 5.5 cycles suffice, but at least 5.4 s. Raise a threshold or the difference above its default to turn that off and tolerate longer pauses.',
+      'Must exceed --staleness-threshold, and is typically twice as high. By default the thresholds rarely decide, because a failure that other agents confirm is detected early: after about 5.5 intervals, but at least 5.4s. To turn that off and tolerate longer outages, raise a threshold, or the gap between them, above its default.',
   },
   'gossip.deadRetention': {
     flag: '--dead-retention',
@@ -149,7 +148,7 @@ export const GOSSIP_SETTINGS = {
     kind: duration(millis(0), millis(365 * DAY)),
     defaultText: formatDuration(GOSSIP.leftRetention),
     summary: 'How long a member whose agent was shut down stays in the memberlist.',
-    advice: '`muster leave` removes the cluster of an agent at once.',
+    advice: '`muster leave` removes the member at once.',
   },
   'gossip.reflection': {
     flag: '--gossip-reflection',

@@ -89,7 +89,7 @@ export const HTTP_SETTINGS = {
     kind: ORIGINS,
     defaultText: '',
     summary: 'Origins whose pages may call the API from a browser: scheme://host[:port], comma-separated.',
-    advice: "Include the node's own origin if browsers reach it directly, by a DNS name and without authentication.",
+    advice: "Include the agent's own origin if browsers reach it directly, by a DNS name and without authentication.",
   },
   'http.trustedProxies': {
     flag: '--http-trusted-proxy',
@@ -106,8 +106,8 @@ export const HTTP_SETTINGS = {
     placeholder: 'path',
     kind: BASE_PATH,
     defaultText: '',
-    summary: 'Path below which a reverse proxy serves this node, such as /muster.',
-    advice: 'The proxy may remove it from the requests or not.',
+    summary: 'Path below which a reverse proxy serves this agent, such as /muster.',
+    advice: 'It works whether or not the proxy strips the path from requests.',
   },
   'http.rate': {
     flag: '--http-rate',
@@ -145,7 +145,7 @@ export const HTTP_SETTINGS = {
     flag: '--metrics-members',
     kind: wholeNumber(0, 10_000),
     defaultText: '1000',
-    summary: 'Maximum number of members for which /metrics has series of their own.',
-    advice: 'In a larger mesh only the number of members in each state is left, and alerts cannot name a cluster.',
+    summary: 'Largest mesh for which /metrics reports each member separately.',
+    advice: 'In a larger mesh it only counts the members in each state, so alerts cannot name a cluster.',
   },
 } satisfies SettingTable;

@@ -9,7 +9,7 @@ export const CONFIG_PROBLEMS = Object.freeze({
   MUSTER_CONFIG_CONFLICT: 'Two settings, each valid by itself, contradict each other.',
   MUSTER_CONFIG_METADATA_SIZE: 'The endpoint and the labels together are too long to be gossiped.',
   MUSTER_CONFIG_NO_ROUTABLE_ADDRESS:
-    'The node listens on all addresses, and the host has no routable address to advertise.',
+    'The agent listens on all addresses, and the host has no routable address to advertise.',
   MUSTER_CONFIG_GOSSIP_OPEN:
     'The gossip server would be open to other machines without certificates, and `--gossip-insecure` is not set.',
   MUSTER_CONFIG_HTTP_OPEN:

@@ -30,8 +30,8 @@ export const SETTINGS = {
     ),
     defaultText: (host) => ({ at: 'host name', text: host.hostname }),
     defaultWords: 'the host name',
-    summary: 'Name of this node, unique in its mesh.',
-    advice: 'Keep it the same across restarts, so that the node replaces its old entry in the memberlist.',
+    summary: 'Name of this member, unique in its mesh.',
+    advice: 'Keep it the same across restarts, or the memberlist gains a second entry.',
   },
   mesh: {
     flag: '--mesh',
@@ -40,30 +40,29 @@ export const SETTINGS = {
       (given) => given.length <= MAX_MESH_BYTES && PLAIN_NAME.test(given),
     ),
     defaultText: GOSSIP.mesh,
-    summary: 'Name of the mesh. Nodes of different meshes refuse each other.',
+    summary: 'Name of the mesh. Agents of different meshes refuse each other.',
   },
   replicated: {
     flag: '--replicated',
     kind: YES_NO,
     defaultText: 'false',
-    summary: 'Whether several agents with this id and advertised address run at once, as one member.',
-    advice: 'For the pods of a Deployment. A replica announces no leave when it stops.',
+    summary: 'Whether several pods run an agent with this id and advertised address, and count as one member.',
+    advice: 'Use it in a Deployment. The member does not leave the mesh when a pod stops.',
   },
   siblings: {
     flag: '--siblings',
     placeholder: 'name',
     kind: orNone(SIBLINGS_NAME),
-    summary: 'DNS name with the addresses of all replicas, such as that of a headless Service.',
+    summary: 'DNS name that resolves to all pods of this member, such as a headless Service.',
     advice:
-      'The replicas then call each other on the port of --gossip-bind, also outbound ones. Needs --replicated and certificates.',
+      'Their agents then call each other on the port of --gossip-bind, even in an outbound cluster. Needs --replicated and certificates.',
   },
   rollingUpdate: {
     flag: '--rolling-update',
     kind: YES_NO,
     defaultText: 'false',
-    summary: 'Whether the agent of an outbound cluster may overlap with its successor, as in a rolling update.',
-    advice:
-      'It is a replica, but reports a lasting overlap as a duplicate id, unless --replicated is set. Needs --outbound.',
+    summary: 'Whether the old and the new pod of an outbound cluster may overlap during a rolling update.',
+    advice: 'A lasting overlap is reported as a duplicate id, unless --replicated is set. Needs --outbound.',
   },
   outbound: {
     flag: '--outbound',
@@ -87,7 +86,7 @@ export const SETTINGS = {
     kind: YES_NO,
     defaultText: 'false',
     summary: 'Whether this cluster refuses to relay for outbound clusters.',
-    advice: 'A cluster without certificates, an outbound one and a replicated one never relay.',
+    advice: 'An agent never relays without certificates, or with --outbound or --replicated.',
   },
   ...GOSSIP_SETTINGS,
   ...HTTP_SETTINGS,
@@ -106,8 +105,8 @@ export const SETTINGS = {
     placeholder: 'directory',
     kind: PATH,
     defaultWords: 'none (memory only)',
-    summary: 'Directory for the snapshot, with which a restarted node can rejoin its mesh without a bootstrap node.',
-    advice: 'It also keeps labels, endpoint and port that were changed over HTTP.',
+    summary: 'Directory where the agent saves its memberlist, so that it can rejoin without a bootstrap address.',
+    advice: 'It also keeps the labels, endpoint and port that were changed over HTTP.',
   },
   stateSecret: {
     flag: '--state-secret',
@@ -116,9 +115,8 @@ export const SETTINGS = {
       "the name of a Secret: up to 253 lower-case letters, digits, '-' or '.'",
       (given) => given.length <= 253 && DNS_SUBDOMAIN.test(given),
     ),
-    summary:
-      'Kubernetes Secret in which the agent keeps revocations, renewals and members, so that they outlast its pods.',
-    advice: 'It must exist, and the replicas of a member share it. Needs --state-token-file.',
+    summary: 'Kubernetes Secret in which revocations, renewals and the list of members outlast the pods.',
+    advice: 'It must exist, and all pods of a member share it. Needs --state-token-file.',
   },
   stateTokenFile: {
     flag: '--state-token-file',
@@ -140,14 +138,14 @@ export const SETTINGS = {
     defaultText: '25s',
     summary: 'How long the agent may take to leave, finish requests and stop after a signal.',
     advice:
-      'The auth server of an outbound replica keeps open tunnels for as long. Keep it 5s below the time after which the process is killed: 30s in Kubernetes.',
+      'Keep it 5s below the grace period, which is 30s in Kubernetes. In an outbound cluster with several pods, a stopping sign-in server keeps its tunnels open for this long.',
   },
   'log.level': {
     flag: '--log-level',
     kind: choice(['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent']),
     defaultText: 'info',
     summary: 'Minimum severity of the messages that are logged.',
-    advice: 'With debug a failed start shows its stack trace. Audit records are written at every level but silent.',
+    advice: 'With debug, a failed start shows its stack trace. The audit log is written at every level but silent.',
     reloadable: ['agent', 'authServer'],
   },
   'log.format': {

@@ -75,7 +75,7 @@ export function createMetrics(options: MetricsOptions) {
   const server = createServerMetrics(options);
   const { counter, gauge, histogram } = declarerIn(server.registry);
 
-  const members = gauge('muster_members', 'Members in the memberlist by their state, this node included.', ['state']);
+  const members = gauge('muster_members', 'Members in the memberlist by their state, this agent included.', ['state']);
   const up = gauge(
     'muster_member_up',
     'For each member 1 while its agent is alive, 0 while it is dead or has left. No series above --metrics-members.',
@@ -90,7 +90,7 @@ export function createMetrics(options: MetricsOptions) {
   );
   const authReady = gauge(
     'muster_cluster_auth_ready',
-    "For each live member 1 if its cluster's auth server is ready, else 0. No series if it has none, or that is not known.",
+    "For each live member 1 if its cluster's sign-in server is ready, else 0. No series if it has none, or that is not known.",
     ['member'],
   );
   const serviceReady = gauge(
@@ -119,19 +119,19 @@ export function createMetrics(options: MetricsOptions) {
     'kubernetes_version',
     'muster_version',
   ]);
-  const indirect = gauge('muster_members_indirect', 'Live members that other nodes reach and this node does not.');
+  const indirect = gauge('muster_members_indirect', 'Live members that other agents reach and this agent does not.');
   const tombstones = gauge(
     'muster_tombstones',
-    'Removed members that are remembered, so that old records do not bring them back.',
+    'Removed members that are remembered, so that old gossip does not bring them back.',
   );
-  const ownVersion = gauge('muster_own_version', "The version of this node's own record.");
+  const ownVersion = gauge('muster_own_version', "The version of this agent's own entry in the memberlist.");
   const lastContact = gauge(
     'muster_last_contact_timestamp_seconds',
-    'When this node last received something from another node, in seconds since 1970; 0 before the first time.',
+    'When this agent last received something from another agent, in seconds since 1970; 0 before the first time.',
   );
   const certificateExpiry = gauge(
     'muster_gossip_certificate_expiry_timestamp_seconds',
-    'When the certificate of this node for gossip expires, in seconds since 1970; 0 without certificates.',
+    'When the certificate of this agent for gossip expires, in seconds since 1970; 0 without certificates.',
   );
   const caExpiry = gauge(
     'muster_gossip_ca_expiry_timestamp_seconds',
@@ -144,15 +144,15 @@ export function createMetrics(options: MetricsOptions) {
   );
   const lifetime = gauge(
     'muster_gossip_certificate_lifetime_seconds',
-    "The time from the start to the end of this node's certificate for gossip; 0 without certificates.",
+    "The time from the start to the end of this agent's certificate for gossip; 0 without certificates.",
   );
   const peerLifetime = gauge(
     'muster_peer_certificate_lifetime_seconds',
     'For each other live member, the time from the start to the end of its certificate for gossip.',
     ['member'],
   );
-  const isolated = gauge('muster_isolated', '1 while this node receives nothing from any other node, else 0.');
-  const stalled = gauge('muster_stalled', '1 while this node hears from others but cannot sync with any, else 0.');
+  const isolated = gauge('muster_isolated', '1 while this agent receives nothing from any other agent, else 0.');
+  const stalled = gauge('muster_stalled', '1 while this agent hears from others but cannot sync with any, else 0.');
   const renewalDue = gauge(
     'muster_gossip_certificate_renewal_due',
     '1 if the certificate for gossip or its CA has to be replaced soon, else 0.',
@@ -165,80 +165,80 @@ export function createMetrics(options: MetricsOptions) {
 
     handshakes: counter(
       'muster_handshakes_total',
-      'Handshakes that ended, by the side of this node and by result. "still_dead": a dead member did not answer.',
+      'Handshakes that ended, by the side of this agent and by result. "still_dead": a dead member did not answer.',
       ['side', 'result'],
     ),
     handshakeDuration: histogram(
       'muster_handshake_duration_seconds',
-      'Duration of the successful handshakes that this node started.',
+      'Duration of the successful handshakes that this agent started.',
       HANDSHAKE_BUCKETS,
     ),
-    handshakeFailures: counter('muster_handshake_failures_total', 'Handshakes of this node that failed, by reason.', [
+    handshakeFailures: counter('muster_handshake_failures_total', 'Handshakes of this agent that failed, by reason.', [
       'reason',
     ]),
     digestElisions: counter(
       'muster_digest_elisions_total',
-      'Handshakes without digest and delta, because both nodes had the same records, by the side of this node.',
+      'Handshakes that ended early because both agents had the same memberlist, by the side of this agent.',
       ['side'],
     ),
     deltaRecords: histogram(
       'muster_delta_records',
-      'Records in the deltas of handshakes and broadcasts, by direction. Empty deltas do not count.',
+      'Memberlist entries per handshake or broadcast message, by direction. Empty messages do not count.',
       DELTA_BUCKETS,
       ['direction'],
     ),
-    probes: counter('muster_probes_total', 'Indirect probes that this node requested from other nodes, by result.', [
+    probes: counter('muster_probes_total', 'Indirect probes that this agent requested from other agents, by result.', [
       'result',
     ]),
     probesServed: counter(
       'muster_probes_served_total',
-      'Indirect probes that this node made for other nodes, by result.',
+      'Indirect probes that this agent made for other agents, by result.',
       ['result'],
     ),
     degradedLinks: counter(
       'muster_degraded_links_total',
-      'Times this node no longer reached a member that other nodes reach.',
+      'Times this agent no longer reached a member that other agents reach.',
     ),
     broadcasts: counter('muster_broadcasts_total', 'Messages sent by broadcasts.'),
-    broadcastRecords: counter('muster_broadcast_records_total', 'Records sent by broadcasts.'),
+    broadcastRecords: counter('muster_broadcast_records_total', 'Memberlist entries sent by broadcasts.'),
     newsPushes: counter('muster_news_pushes_total', 'Deprecated: the same as muster_broadcasts_total.'),
     newsRecords: counter('muster_news_records_total', 'Deprecated: the same as muster_broadcast_records_total.'),
-    forgotten: counter('muster_forgotten_total', 'Dead members that an operator removed through this node.'),
+    forgotten: counter('muster_forgotten_total', 'Dead members that an operator removed through this agent.'),
     accusations: counter(
       'muster_accusations_total',
-      'Members that this node reported as suspected or dead, by the reported state.',
+      'Members that this agent reported as suspected or dead, by the reported state.',
       ['state'],
     ),
     refutations: counter(
       'muster_refutations_total',
-      'Times this node published a higher version to refute a record of itself.',
+      'Times this agent published a higher version to correct what others reported about it.',
     ),
     waitingCopy: gauge('muster_waiting_copy', '1 while this agent is a copy of its cluster and waits, else 0.'),
-    lateCycles: counter('muster_late_cycles_total', 'Gossip cycles that began more than half an interval late.'),
+    lateCycles: counter('muster_late_cycles_total', 'Rounds of gossip that began more than half an interval late.'),
     eventLoopDelay: histogram(
       'muster_event_loop_delay_seconds',
       'How late the timers of the protocol fired: the delay of the event loop.',
       DELAY_BUCKETS,
     ),
-    recordsRefused: counter('muster_records_refused_total', 'Records of peers that were dropped, by reason.', [
+    recordsRefused: counter('muster_records_refused_total', 'Received entries that were dropped, by reason.', [
       'reason',
     ]),
-    directives: gauge('muster_directives', 'The policy, blocks and revocations that this node holds.'),
+    directives: gauge('muster_directives', 'The policy, blocks and revocations that this agent holds.'),
     policyLagging: gauge(
       'muster_policy_lagging',
-      '1 while the auth server of this cluster does not enforce the directives of this node, or reports a problem; else 0.',
+      '1 while the sign-in server of this cluster does not enforce the policy, blocks and revocations of this agent, or reports a problem; else 0.',
     ),
-    directivesRefused: counter('muster_directives_refused_total', 'Directives of peers that were dropped, by reason.', [
+    directivesRefused: counter('muster_directives_refused_total', 'Refused policies, blocks and revocations.', [
       'reason',
     ]),
-    messagesRefused: counter('muster_messages_refused_total', 'Messages of peers that were refused, by reason.', [
+    messagesRefused: counter('muster_messages_refused_total', 'Gossip messages that were refused, by reason.', [
       'reason',
     ]),
-    duplicateIds: counter('muster_duplicate_id_total', 'Reports that two live nodes have the same id.'),
-    joins: counter('muster_joins_total', 'Bootstrap targets at which a live node answered.'),
+    duplicateIds: counter('muster_duplicate_id_total', 'Reports that two live agents have the same id.'),
+    joins: counter('muster_joins_total', 'Bootstrap targets at which a live agent answered.'),
     joinFailures: counter(
       'muster_join_failures_total',
-      'Attempts to join through a bootstrap target at which no live node answered.',
+      'Attempts to join through a bootstrap target at which no live agent answered.',
     ),
     memberChanges: counter(
       'muster_member_changes_total',

@@ -82,7 +82,7 @@ export async function openPublicCertificate(
   if (publicTls === undefined || publicUrl === undefined) return undefined;
   const expiry = declarerIn(metrics.registry).gauge(
     'muster_public_certificate_expiry_timestamp_seconds',
-    'When the public certificate of the auth server expires, in seconds since 1970.',
+    'When the public certificate of the sign-in server expires, in seconds since 1970.',
   );
   const kind = { name: 'public certificate', what: 'public_certificate', expiry };
   const source = await CertificateSource.open(publicTls, logger, metrics, kind);

@@ -71,7 +71,7 @@ export async function expectShown({ agent }: SitePod, status: string): Promise<v
   });
   const text = await page();
   expect(text).toContain(status);
-  expect(text.match(/node is isolated|node is alone|No other cluster responds|only just started/g)).toHaveLength(1);
+  expect(text.match(/agent is isolated|agent is alone|No other cluster responds|only just started/g)).toHaveLength(1);
   const { stdout } = await runMuster(['services'], { env: { MUSTER_HTTP: `http://${agent.http}` } });
   expect(stdout).toMatch(new RegExp(`^primary .* ${status}$`, 'm'));
 }

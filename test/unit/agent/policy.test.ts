@@ -84,8 +84,8 @@ describe('state.policy', () => {
     const check = (own: PolicyState | undefined, peer = STATE, keys = [KEY]) => {
       return checkPolicy([member('own', own), member('peer', peer)], keys);
     };
-    expect(check(STATE)).toEqual([{ what: 'policy', text: 'enforced (no directives, key Gb9ECWmE)' }]);
-    expect(check({ keys: STATE.keys, held: NONE })).toMatchObject(failing('its auth server does not report'));
+    expect(check(STATE)).toEqual([{ what: 'policy', text: 'enforced (nothing published, key Gb9ECWmE)' }]);
+    expect(check({ keys: STATE.keys, held: NONE })).toMatchObject(failing('its sign-in server does not report'));
     expect(check({ ...STATE, problem: 'no rights' })).toMatchObject(failing('no rights'));
     expect(check(undefined)).toMatchObject(failing('does not obey'));
     expect(check(STATE, { ...STATE, held: OTHER })).toMatchObject([{}, { isWarning: true }]);

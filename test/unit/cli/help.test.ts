@@ -45,3 +45,10 @@ it('the help of muster agent has each flag once under a topic, with those of the
   expect(groups.at(-1)).toEqual(['--drain-timeout', '--help']);
   expect(groups.flat()).toHaveLength((agent?.options.length ?? 0) + 1);
 });
+
+it('the help of all commands uses the terms of the manual, except in released names', () => {
+  const text = manualPage(modelOf(buildProgram()), '1.2.3', []).replaceAll('\\-', '-');
+  const prose = text.replaceAll(/--[a-z-]+|Node\.js/g, '');
+  expect(prose).toContain('Run the sign-in server');
+  expect(prose.match(/\b(?:node|peer|fleet|replica|sibling|directive|auth\s+server)s?\b.*/gi)).toBeNull();
+});

@@ -30,9 +30,9 @@ describe('presence of an auth server', () => {
   });
 
   it.each([
-    [true, 'its auth server has no control link'],
-    [false, 'it has no auth server'],
-    [undefined, 'it has no auth server, or that has no control link'],
+    [true, 'its sign-in server has no control link'],
+    [false, 'it has no sign-in server'],
+    [undefined, 'it has no sign-in server, or that has no control link'],
   ])('explains why an outbound member with hasAuthServer %s has no tunnels', (hasAuthServer, text) => {
     expect(whyNoTunnels({ outbound: true, state: { hasAuthServer } })).toBe(text);
   });

@@ -48,6 +48,6 @@ async function request(url) {
     const body = await response.json();
     return response.ok ? body : { status: 'UNKNOWN', grants: [], message: String(body.message) };
   } catch {
-    return { status: 'UNKNOWN', grants: [], message: 'The auth server does not respond.' };
+    return { status: 'UNKNOWN', grants: [], message: 'The sign-in server does not respond.' };
   }
 }

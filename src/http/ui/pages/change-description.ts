@@ -20,7 +20,7 @@ const DESCRIPTIONS: Readonly<Record<JournalKind, ChangeDescription>> = {
   left: { icon: 'left', text: 'left the mesh' },
   returned: { icon: 'healthy', text: 'came back' },
   changed: { icon: 'note', text: 'changed' },
-  renewed: { icon: 'note', text: 'renewed its record' },
+  renewed: { icon: 'note', text: 'renewed its entry' },
   removed: { icon: 'note', text: 'was taken off the list' },
   isolated: { icon: 'suspected', text: 'lost contact with all others' },
   reconnected: { icon: 'healthy', text: 'is in contact again' },
@@ -39,8 +39,8 @@ const OTHER_NAMES: Readonly<Record<Exclude<FieldChange['field'], FieldKey | 'lab
   serviceMessage: 'problem of the service',
   certificateExpiresAt: 'expiry of the certificate',
   policyKeys: 'policy keys',
-  policyHeld: 'directives held',
-  policyEnforced: 'directives enforced',
+  policyHeld: 'policy held',
+  policyEnforced: 'policy enforced',
   policyProblem: 'problem of the policy',
 };
 
@@ -123,7 +123,7 @@ const SERVICE: Readonly<Record<string, string>> = {
 
 const SIGN_IN: Readonly<Record<string, string>> = {
   READY: 'Sign-in works.',
-  NOT_READY: 'Sign-in is down: its auth server is not ready.',
+  NOT_READY: 'Sign-in is down: its sign-in server is not ready.',
   UNREACHABLE: 'Sign-in is down.',
 };
 
@@ -132,7 +132,7 @@ const SENTENCES: { readonly [Field in FieldChange['field']]?: (to: string) => st
   apiServer: (to) => API_SERVER[to] ?? 'The state of its API server is unknown.',
   apiServerMessage: problem('Its API server'),
   authServer: (to) => SIGN_IN[to] ?? 'It no longer reports whether sign-in works.',
-  authServerMessage: problem('Its auth server'),
+  authServerMessage: problem('Its sign-in server'),
   service: (to) => SERVICE[to] ?? 'The state of its service is unknown.',
   serviceMaintenance: (to) =>
     to === ''
@@ -141,15 +141,15 @@ const SENTENCES: { readonly [Field in FieldChange['field']]?: (to: string) => st
   serviceMessage: problem('Its service'),
   hasAuthServer: (to) =>
     to === ''
-      ? 'It no longer reports whether it has an auth server.'
-      : `It has ${to === 'true' ? 'an' : 'no'} auth server.`,
+      ? 'It no longer reports whether it has a sign-in server.'
+      : `It has ${to === 'true' ? 'a' : 'no'} sign-in server.`,
   certificateAuthority: () => 'The CA of its API server changed.',
   certificateExpiresAt: (to) =>
     to === '' ? 'It no longer reports a certificate.' : `Its certificate now expires on ${to.slice(0, 10)}.`,
   policyHeld: (to) => (NO_POLICY.test(to) ? 'Its agent has no policy.' : `Its agent has the policy ${to.slice(0, 8)}.`),
   policyEnforced: (to) => {
-    if (to === '') return 'Its auth server no longer reports which policy it enforces.';
-    return `Its auth server enforces ${NO_POLICY.test(to) ? 'no policy' : `the policy ${to.slice(0, 8)}`}.`;
+    if (to === '') return 'Its sign-in server no longer reports which policy it enforces.';
+    return `Its sign-in server enforces ${NO_POLICY.test(to) ? 'no policy' : `the policy ${to.slice(0, 8)}`}.`;
   },
   policyProblem: problem('Its policy'),
   restartProblem: (to) => (to === '' ? 'Its files no longer prevent a restart.' : `A restart would fail: ${to}.`),

@@ -110,10 +110,10 @@ export function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefi
 }
 
 const PATH_MEANINGS = {
-  local: 'This is the node that shows the list',
-  direct: 'This node reaches it directly',
-  indirect: 'This node reaches it only through other nodes',
-  relay: 'This node reaches it through a relay',
+  local: 'This is the agent that shows the list',
+  direct: 'This agent reaches it directly',
+  indirect: 'This agent reaches it only through other agents',
+  relay: 'This agent reaches it through a relay',
 };
 
 /** How this node reaches a member. The template `relays` names the relays of an outbound one. */

@@ -34,9 +34,9 @@ interface Notice {
   readonly advice: string;
 }
 
-const RECONNECTS: Notice = { what: 'This page is reconnecting.', advice: 'The replica that served it is stopping.' };
+const RECONNECTS: Notice = { what: 'This page is reconnecting.', advice: 'The pod that served it is stopping.' };
 const STALLED: Notice = {
-  what: 'This node hears from others but cannot sync with any, so this page may be out of date.',
+  what: 'This agent hears from others but cannot sync with any, so this page may be out of date.',
   advice: 'The path may drop large packets: check its MTU.',
 };
 
@@ -49,21 +49,21 @@ function notices(port: MembershipPort): readonly Notice[] {
   // A node that has never had a peer is better served by the addresses that it waits for.
   const hasLostContact = isolated && (waitingFor.length === 0 || port.members().length > 1);
   const outdated = outdatedIds.map((id) => ({
-    what: `The record of ${plainName(id)} is outdated, so its service and labels may have changed.`,
+    what: `The entry of ${plainName(id)} is outdated, so its service and labels may have changed.`,
     advice: `Its agent responds, but ${RECORD_MISSING}.`,
   }));
   const paths =
     linkedRelays === undefined
-      ? 'the other nodes can reach its gossip port, and that it can reach theirs'
+      ? 'the other agents can reach its gossip port, and that it can reach theirs'
       : 'its relays are running, and that it can reach them';
   return [
     ...(leaving
-      ? [{ what: 'This node is leaving the mesh.', advice: 'Use the page of another cluster from now on.' }]
+      ? [{ what: 'This agent is leaving the mesh.', advice: 'Use the page of another cluster from now on.' }]
       : []),
     ...(hasLostContact
       ? [
           {
-            what: 'This node is isolated: it has no contact with any other node, so this page may be out of date.',
+            what: 'This agent is isolated: it has no contact with any other agent, so this page may be out of date.',
             advice: `The others may be down. If they are not, check that ${paths}. "muster doctor" on its host checks this and its certificate.`,
           },
         ]
@@ -71,8 +71,8 @@ function notices(port: MembershipPort): readonly Notice[] {
     ...(waitingFor.length > 0 && !hasLostContact
       ? [
           {
-            what: `This node is alone and still waiting for ${waitingFor.join(', ')}.`,
-            advice: 'Check that an agent of this mesh listens there. This node keeps trying until it gets a response.',
+            what: `This agent is alone and still waiting for ${waitingFor.join(', ')}.`,
+            advice: 'Check that an agent of this mesh listens there. This agent keeps trying until it gets a response.',
           },
         ]
       : []),
@@ -83,14 +83,14 @@ function notices(port: MembershipPort): readonly Notice[] {
     })),
     ...port.warnings().map((what) => ({
       what,
-      advice: '"muster doctor" on the host of this node shows whether the problem is solved.',
+      advice: '"muster doctor" on the host of this agent shows whether the problem is solved.',
     })),
     ...(!isJoining || leaving || hasLostContact
       ? []
       : [
           {
-            what: 'This node has only just started.',
-            advice: 'The list is complete once it has contacted the other nodes.',
+            what: 'This agent has only just started.',
+            advice: 'The list is complete once it has contacted the other agents.',
           },
         ]),
   ];

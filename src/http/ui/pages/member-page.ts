@@ -66,7 +66,7 @@ export function memberPage(
       ),
       listed: LISTED_FIELDS.map(({ key, title }) => ({ title, text: member.decoded[key] ?? 'unknown' })),
       certificate: certificateFact(member, now),
-      signIn: lacksAuthServer ? { text: 'none', note: 'It has no auth server.' } : signInFact(member),
+      signIn: lacksAuthServer ? { text: 'none', note: 'It has no sign-in server.' } : signInFact(member),
       lacksAuthServer,
       showsPort: !lacksAuthServer || !DEFAULT_PORTS.has(member.decoded.apiPort),
       path: pathFact(member),

@@ -20,7 +20,7 @@ export function headline(members: readonly JudgedMember[], status: NodeStatus, q
   const hasNotice = isolated || waitingFor.length > 0;
   return {
     sentence: sentence(healthy, members.length, (isolated || stalled) && !hasLostAll),
-    detail: hasLostAll && !hasNotice ? 'No other cluster responds. They may be down, or this node has no network.' : '',
+    detail: hasLostAll && !hasNotice ? 'No other cluster responds. They may be down, or this agent is cut off.' : '',
     tally: unhealthyCounts(members).map(({ category, name, count }) => ({
       key: category,
       kind: SHOWN_STATES[category].kind,

@@ -13,7 +13,7 @@ export const SORTS = {
   endpoint: 'API endpoint',
   ...perListedField(({ title, isVersion }) => (isVersion ? `${title}, oldest first` : title)),
   certificateExpiresAt: 'Certificate, earliest expiry first',
-  '-version': 'Record, newest first',
+  '-version': 'Entry, newest first',
 } as const;
 
 export type Sort = keyof typeof SORTS;

@@ -75,7 +75,7 @@ export class RelayLinks {
     this.#options = options;
     this.#warn = limitedWarnings(options.logger);
     const { gauge } = declarerIn(options.metrics.registry);
-    this.#linkCount = gauge('muster_tunnel_relays', 'Relays to which this outbound auth server has a control link.');
+    this.#linkCount = gauge('muster_tunnel_relays', 'Relays with a control link from this outbound sign-in server.');
   }
 
   /** For `/readyz`. */

@@ -45,7 +45,7 @@ export class TunnelRelay {
     this.#pending = new PendingDialBacks(options.config.nodeId);
     const { counter, gauge } = declarerIn(options.metrics.registry);
     this.#metrics = {
-      links: gauge('muster_tunnel_linked_members', 'Outbound auth servers with a control link to this one.'),
+      links: gauge('muster_tunnel_linked_members', 'Outbound sign-in servers with a control link to this one.'),
       pending: gauge('muster_dial_backs_pending', 'Dial-backs that this relay waits for.'),
       ended: counter('muster_dial_backs_total', 'Dial-backs that this relay has asked for, by result.', ['result']),
     };

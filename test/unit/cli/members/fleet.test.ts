@@ -47,13 +47,13 @@ describe('muster members', () => {
     `);
     expect([...detailLines(LIST.members), countLine(LIST)].map(({ text }) => text)).toMatchInlineSnapshot(`
       [
-        "ap: its auth server is unreachable: connection refused",
+        "ap: its sign-in server is unreachable: connection refused",
         "old: its agent does not respond",
         "old: its certificate expired on 2026-11-20",
         "shop has no control link to any relay",
         "lab: its agent was shut down",
         "us: its certificate expires on 2026-12-03",
-        "us: it holds other directives than eu",
+        "us: it holds other policies, blocks or revocations than eu",
         "eu reaches spoke only through us (connection refused)",
         "7 clusters: 2 healthy, 1 failed, 2 degraded, 1 with warnings, 1 stopped.",
       ]
@@ -149,9 +149,9 @@ it.each([
     'ap',
     /^Status: +DEGRADED: sign-in down\n.*\nKubernetes: +v1\.30\.2-[^]*^Auth server: +UNREACHABLE since .*refused$/m,
   ],
-  ['shop', /^Tunnels: +no relay: its auth server has no control link$/m],
+  ['shop', /^Tunnels: +no relay: its sign-in server has no control link$/m],
   ['spoke', /^Path: +via us\nBroken links: +eu reaches spoke only through us \(connection refused\)$/m],
-  ['us', /^Policy: .*, but it holds other directives than eu\n.*\nCertificate: +valid until .*, for 12d$/m],
+  ['us', /^Policy: .*, but it holds other policies.* than eu\n.*\nCertificate: +valid until .*, for 12d$/m],
 ])('muster describe shows the facts of %s', (id, pattern) => {
   const found = LIST.members.filter((member) => member.id === id);
   expect(found.flatMap((member) => descriptionLines(member, [], { ...LIST, color: false })).join('\n')).toMatch(

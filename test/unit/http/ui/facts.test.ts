@@ -28,7 +28,7 @@ describe('sign-in on the pages', () => {
   ])('%s', async (_case, shown, isAsked) => {
     const page = await visit('/members/a', [shown]);
     expect([page.includes('<muster-role'), page.includes('cluster.js')]).toEqual([isAsked, isAsked]);
-    expect(page.split('It has no auth server')).toHaveLength(isAsked ? 1 : 2);
+    expect(page.split('It has no sign-in server')).toHaveLength(isAsked ? 1 : 2);
     expect((await visit(MEMBERLIST, [shown])).includes('<muster-role')).toBe(isAsked);
   });
 
@@ -74,9 +74,9 @@ test.each([
 
 test.each<[FieldChange, string]>([
   [{ field: 'policyHeld', from: '0000000000000000', to: '34d8c79a1683e07e' }, 'Its agent has the policy 34d8c79a.'],
-  [{ field: 'policyEnforced', from: '', to: '0000000000000000' }, 'Its auth server enforces no policy.'],
+  [{ field: 'policyEnforced', from: '', to: '0000000000000000' }, 'Its sign-in server enforces no policy.'],
   [{ field: 'authServer', from: 'READY', to: 'UNREACHABLE' }, 'Sign-in is down.'],
-  [{ field: 'authServerMessage', from: '', to: '<b>' }, 'Its auth server has a problem: &lt;b&gt;.'],
+  [{ field: 'authServerMessage', from: '', to: '<b>' }, 'Its sign-in server has a problem: &lt;b&gt;.'],
   [{ field: 'relaysTunnels', from: 'true', to: 'false' }, 'It no longer relays sign-in and kubectl for outbound'],
   [{ field: 'relays', from: 'ap, eu', to: 'eu, us' }, 'relays : ap, eu → eu, us'],
   [{ field: 'label', key: 'env', from: 'dev' }, 'label env : dev → removed'],

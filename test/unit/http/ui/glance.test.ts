@@ -28,7 +28,7 @@ describe('the headline', () => {
     [[SELF, FAILED, SUSPECTED, EXPIRING], '1 of 4 clusters healthy 1 failed 1 suspected 1 with warnings'],
     [
       [SELF, FAILED, STOPPED],
-      '1 of 3 clusters healthy 1 failed 1 stopped No other cluster responds. They may be down, or this node has no network.',
+      '1 of 3 clusters healthy 1 failed 1 stopped No other cluster responds. They may be down, or this agent is cut off.',
     ],
   ] as const)('counts each cluster once, also those that a filter hides: %$', async ([members, wanted]) => {
     expect(textOf(await pageOf(members, '?q=self'), 'section', 'id="summary"')).toBe(wanted);
@@ -47,7 +47,7 @@ describe('the headline', () => {
 test('the problems come with cause and time, the worst first', async () => {
   expect(textOf(await pageOf([NO_SIGN_IN, EXPIRING, FAILED, SELF]), 'section', 'class="attention"')).toBe(
     'Needs attention failed : Failed. Its agent does not respond: no route. Since Thu 10:00 UTC ' +
-      'closed : Degraded. Its auth server is unreachable: connection refused. Since 11:00 UTC ' +
+      'closed : Degraded. Its sign-in server is unreachable: connection refused. Since 11:00 UTC ' +
       'expiring : Warning. Its certificate expires on 2026-11-26.',
   );
 });
@@ -99,7 +99,8 @@ describe('versions', () => {
     expect(textOf(page, 'dl')).toBe('Kubernetes 1.30 × 2 1.9 × 1 1.3 × 1 unknown × 1');
     expect(hrefs(page)).toContain('?kubernetesVersion=1.3#members');
     expect(names(await pageOf(members, '?kubernetesVersion=1.3'))).toEqual(['m3']);
-    expect(names(await pageOf(members, '?sort=kubernetesVersion'))).toEqual(['m3', 'm1', 'm0', 'm2', 'self this node']);
+    const byVersion = await pageOf(members, '?sort=kubernetesVersion');
+    expect(names(byVersion)).toEqual(['m3', 'm1', 'm0', 'm2', 'self this agent']);
   });
 
   test('add up although only eight are named', async () => {

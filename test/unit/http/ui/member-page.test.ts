@@ -51,7 +51,7 @@ describe('the page of a member', () => {
     expect(textOf(body, 'dl')).toBe(
       'Kubernetes unknown Muster unknown Policy none Path direct ' +
         'API endpoint https://api.a.example.com:6443 API server unknown Published port 6443 Gossip address 10.0.3.7:7946 ' +
-        'Record version 42 CA of the API server not published, so clients use the CAs of their system Metadata size 77 bytes Labels env= prod',
+        'Entry version 42 CA of the API server not published, so clients use the CAs of their system Metadata size 77 bytes Labels env= prod',
     );
     expect(body).toContain('href="/api/v1alpha1/memberlist?labelSelector=env%3Dprod"');
     expect(changes(body)).toEqual([
@@ -77,7 +77,7 @@ describe('the page of a member', () => {
     const { app, port } = setUp();
     port.list = [member('a', { version: 42, verified: true }), member('b', { version: 42 })];
     expect(textOf((await getPage(app, '/members/a')).body, 'dl')).toContain(
-      'Record version 42, signed by the member CA',
+      'Entry version 42, signed by the member CA',
     );
     expect(textOf((await getPage(app, '/members/b')).body, 'dl')).not.toContain('signed');
   });

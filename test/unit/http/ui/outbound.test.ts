@@ -103,7 +103,7 @@ describe('the page of an outbound member', () => {
     expect(body).not.toContain('Open this cluster');
   });
 
-  test('blames the relays of this node if those are down', async () => {
+  test('blames the relays of this agent if those are down', async () => {
     const self = outboundMember('self', ['eu'], { isLocal: true });
     const cutOff = { ...DEAD, orphaned: true } as const;
     const { app } = showing(
@@ -113,7 +113,7 @@ describe('the page of an outbound member', () => {
       outboundMember('shop', ['us'], cutOff),
     );
     for (const id of ['us', 'shop']) {
-      expect((await getPage(app, `/members/${id}`)).body).toContain('This node reaches none of its own relays');
+      expect((await getPage(app, `/members/${id}`)).body).toContain('This agent reaches none of its own relays');
     }
   });
 });

@@ -62,7 +62,7 @@ describe('the memberlist page', () => {
       [`test-3 ${api('test-3')}`, 'Degraded API server down', 'direct', 'no sign-in', 'none', '1 s ago'],
       [`prod-us ${api('prod-us')}`, 'Suspected', 'none', 'no sign-in', 'none', '7 s ago'],
       [`test-2 ${api('test-2')}`, 'Stopped', 'none', 'no sign-in', 'none', '26 h ago'],
-      [`prod-eu this node ${api('prod-eu')}`, 'Healthy', 'local', '', 'env= prod canary=', 'now'],
+      [`prod-eu this agent ${api('prod-eu')}`, 'Healthy', 'local', '', 'env= prod canary=', 'now'],
     ]);
     expect(body).toContain('<time datetime="2026-11-21T11:59:52.600Z" title="11:59:52 UTC">7 s ago');
   });
@@ -85,12 +85,12 @@ describe('the memberlist page', () => {
       duplicateIds: [{ id: nodeId('prod-eu'), addresses: ['10.0.0.1:1', '10.9.9.9:1'] }],
     });
     const seen = text((await getList(app)).body);
-    expect(seen).not.toContain('This node is isolated');
-    expect(seen).toContain('This node is leaving');
+    expect(seen).not.toContain('This agent is isolated');
+    expect(seen).toContain('This agent is leaving');
     expect(seen).toContain('waiting for &lt;seed&gt;. Check that an agent');
     expect(seen).toContain('Two live agents use the id prod-eu, at 10.0.0.1:1 and 10.9.9.9:1.');
     port.currentStatus = nodeStatus({ firstRoundTried: false });
-    expect(text((await getList(app)).body)).toContain('This node has only just started.');
+    expect(text((await getList(app)).body)).toContain('This agent has only just started.');
   });
 
   it('says only that it reconnects when a replica stops', async () => {
@@ -106,7 +106,7 @@ describe('the memberlist page', () => {
     const outdatedIds = [nodeId('<eu>')];
     const code = async () => (await app.inject('/api/v1alpha1/memberlist')).headers['x-warning-code'];
     port.currentStatus = nodeStatus({ outdatedIds });
-    expect(text((await getList(app)).body)).toMatch(/The record of &lt;eu&gt; is outdated.*MTU/);
+    expect(text((await getList(app)).body)).toMatch(/The entry of &lt;eu&gt; is outdated.*MTU/);
     expect(await code()).toBeUndefined();
     port.currentStatus = nodeStatus({ outdatedIds, stalled: true });
     const seen = text((await getList(app)).body);
@@ -119,7 +119,7 @@ describe('the memberlist page', () => {
     const { app, port } = setUp();
     port.problems = ['The certificate expires at <noon>: renew it.'];
     expect(text((await getList(app)).body)).toContain(
-      'The certificate expires at &lt;noon&gt;: renew it. &quot;muster doctor&quot; on the host of this node shows whether the problem is solved.',
+      'The certificate expires at &lt;noon&gt;: renew it. &quot;muster doctor&quot; on the host of this agent shows whether the problem is solved.',
     );
   });
 });
@@ -127,20 +127,20 @@ describe('the memberlist page', () => {
 describe('searching, sorting and grouping on the memberlist page', () => {
   it.each([
     ['q=B', ['b']],
-    ['q=env%3Dprod+eu', ['a', 'prod-eu this node']],
+    ['q=env%3Dprod+eu', ['a', 'prod-eu this agent']],
     ['q=api.c.example', ['c']],
     ['q=nobody', []],
-    ['q=&labelSelector=&sort=&group=', ['c', 'b', 'a', 'prod-eu this node']],
-    ['labelSelector=env%3Dprod', ['c', 'a', 'prod-eu this node']],
+    ['q=&labelSelector=&sort=&group=', ['c', 'b', 'a', 'prod-eu this agent']],
+    ['labelSelector=env%3Dprod', ['c', 'a', 'prod-eu this agent']],
     ['labelSelector=env%3Dprod&peerState=DEAD&peerState=SUSPECTED_DEAD', ['c']],
     ['health=FAILED,SUSPECTED', ['c', 'b']],
-    ['path=local', ['prod-eu this node']],
-    ['sort=name', ['a', 'b', 'c', 'prod-eu this node']],
-    ['sort=seen', ['b', 'a', 'c', 'prod-eu this node']],
-    ['sort=-seen', ['prod-eu this node', 'c', 'a', 'b']],
-    ['sort=-version', ['b', 'prod-eu this node', 'c', 'a']],
-    ['group=env', ['dev 1, 1 suspected', 'b', 'prod 3, 1 failed', 'c', 'a', 'prod-eu this node']],
-    ['group=region', ['eu 1', 'a', 'us 1', 'prod-eu this node', 'without region 2, 1 failed, 1 suspected', 'c', 'b']],
+    ['path=local', ['prod-eu this agent']],
+    ['sort=name', ['a', 'b', 'c', 'prod-eu this agent']],
+    ['sort=seen', ['b', 'a', 'c', 'prod-eu this agent']],
+    ['sort=-seen', ['prod-eu this agent', 'c', 'a', 'b']],
+    ['sort=-version', ['b', 'prod-eu this agent', 'c', 'a']],
+    ['group=env', ['dev 1, 1 suspected', 'b', 'prod 3, 1 failed', 'c', 'a', 'prod-eu this agent']],
+    ['group=region', ['eu 1', 'a', 'us 1', 'prod-eu this agent', 'without region 2, 1 failed, 1 suspected', 'c', 'b']],
   ])('%s', async (query, wanted) => {
     const { app, port } = setUp();
     fleet(port);

@@ -62,7 +62,7 @@ test('the pages mention auth servers only in a mesh that has one', async () => {
   const pages = [await getList(app), await getPage(app, '/members/a'), await getPage(app, '/members/d')];
   for (const { body } of pages) expect(body).not.toMatch(/auth (?:server|port)/i);
   port.list = [...MEMBERS, relayMember('e')];
-  expect((await getPage(app, '/members/a')).body).toContain('It has no auth server');
+  expect((await getPage(app, '/members/a')).body).toContain('It has no sign-in server');
   expect((await getPage(app, '/members/e')).body).toContain('Auth port');
 });
 
@@ -80,7 +80,7 @@ test.each([
   const { body } = await getList(app);
   expect(body).toContain('<h1>1 of 2 clusters healthy</h1>');
   expect(body).not.toContain('z: healthy');
-  expect(names(body)).toEqual(['z', 'a this node']);
+  expect(names(body)).toEqual(['z', 'a this agent']);
   expect(text(body)).toContain(cause);
   expect(text((await getPage(app, '/members/z')).body)).toContain(cause);
   expect(body).toContain(`href="?q=${word}#members"`);
@@ -92,7 +92,7 @@ test('among members with warnings, one whose service is not usable comes first',
   const { app, port } = setUp();
   const decoded = { serviceUrl, overridesRefused: true } as const;
   port.list = [member('a', { isLocal: true, decoded: { ...decoded, service } }), member('z', { decoded })];
-  expect(names((await getList(app)).body)).toEqual(['z', 'a this node']);
+  expect(names((await getList(app)).body)).toEqual(['z', 'a this agent']);
 });
 
 test.each([443, 8443])(

@@ -248,7 +248,7 @@ describe('the page of the auth server', () => {
       const alice = new Visitor();
       const page = await alice.post(`${url}/login`, { token: TOKEN });
       expect(page).toMatchObject({ status: 503, text: expect.stringMatching(/<h1>.*The agent of this cluster/s) });
-      expect(page.text).toContain('The page of any other cluster lists the whole fleet');
+      expect(page.text).toContain('The page of any other cluster lists the mesh');
       expect(page.text).not.toContain('all clusters</a>');
       const json = await alice.open(url + MEMBERLIST, { headers: { accept: 'application/json' } });
       expect(json.text).toContain('"code":"AGENT_UNAVAILABLE"');
