@@ -65,7 +65,7 @@ async function folderOf(mesh: ReleasedMesh, context: TestContext): Promise<strin
 describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
   const nextDay = at(mesh.writtenAt + DAY_MS);
 
-  test('its folder and files give each cluster a label without new keys and without ca.key', async (context) => {
+  test('its folder and files give each cluster a label without new keys and without ca.key', { tags: 'full' }, async (context) => {
     const dir = await folderOf(mesh, context);
     await rm(join(dir, 'ca.key'));
     for (const id of ['eu', 'store']) {
@@ -82,7 +82,7 @@ describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
     expect(settingsIn(values)).toMatchObject(settingsIn(mesh.text('ap.yaml')));
   });
 
-  test('its folder renews each cluster with the same settings, CA and policy keys', async (context) => {
+  test('its folder renews each cluster with the same settings, CA and policy keys', { tags: 'full' }, async (context) => {
     const dir = await folderOf(mesh, context);
     const ca = new X509Certificate(mesh.text('acme/ca.crt'));
     for (const id of ['eu', 'store']) {
@@ -163,7 +163,7 @@ describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
   });
 });
 
-describe.for(ReleasedMesh.since020)('the team and the renewal of release $release', (mesh) => {
+describe.for(ReleasedMesh.since020)('the team and the renewal of release $release', { tags: 'full' }, (mesh) => {
   const nextDay = at(mesh.writtenAt + DAY_MS);
   const certificate = (name: string): X509Certificate => new X509Certificate(mesh.text(name));
   const invited = parse(mesh.text('eu.yaml')) as Invitation;
@@ -260,7 +260,7 @@ describe.for(ReleasedMesh.since020)('the team and the renewal of release $releas
   });
 });
 
-describe.for(ReleasedMesh.since030)('values-without-keys/ of release $release', (mesh) => {
+describe.for(ReleasedMesh.since030)('values-without-keys/ of release $release', { tags: 'full' }, (mesh) => {
   async function rewrite(dir: string, id: string, name: string, ...more: readonly string[]): Promise<string> {
     const flags = ['--dir', dir, '--output', join(dir, name), '--keep-keys', '--drop-policy-keys', '--label=rack=7'];
     await outputOf(['invite', id, ...flags, ...more], at(mesh.writtenAt + DAY_MS));
