@@ -1,14 +1,16 @@
 import { ALL_SETTING_LIST, AUTH_SETTING_LIST } from '../src/platform/config/auth-settings.ts';
 import { describeDefault, isRepeatable, type Setting } from '../src/platform/config/setting.ts';
 
-/** The heading for the settings below each top-level key. All others belong to the node. */
+/** The heading for the settings below each top-level key. All others belong to the agent. */
 const HEADINGS: Readonly<Record<string, string>> = {
   gossip: 'Gossip',
   http: 'HTTP and metrics',
   metrics: 'HTTP and metrics',
   cluster: 'Cluster',
-  auth: 'Sign-in server',
 };
+
+/** The settings below `cluster` that only a cluster with sign-in needs. */
+const PUBLISHED_FOR_SIGN_IN = /^cluster\.(?:apiPort|hasAuthServer|authUrl|authPublicUrl)$/;
 
 /** Formats that several settings share. The rows have the name, and the page explains it once. */
 const FORMATS: Readonly<Record<string, string>> = {
@@ -42,15 +44,36 @@ function row(setting: Setting): string {
   return `| ${cells.map((cell) => cell.replaceAll('|', String.raw`\|`)).join(' | ')} |\n`;
 }
 
-/** All settings of the agent and the auth server, as sections of docs/reference/configuration.md. */
-export function settingsTables(): string {
+function section(heading: string, settings: readonly Setting[]): string {
+  const rows = settings.map(row).join('');
+  return `## ${heading}\n\n| Flag, variable, key | Default | Format | Meaning |\n| --- | --- | --- | --- |\n${rows}`;
+}
+
+function agentSections(): readonly string[] {
+  const settings = ALL_SETTING_LIST.filter(({ key }) => !key.startsWith('auth.') && !PUBLISHED_FOR_SIGN_IN.test(key));
   const tables = ['Agent', ...new Set(Object.values(HEADINGS))].map((heading) => {
-    const rows = ALL_SETTING_LIST.filter((setting) => headingOf(setting) === heading).map(row);
-    return `## ${heading}\n\n| Flag, variable, key | Default | Format | Meaning |\n| --- | --- | --- | --- |\n${rows.join('')}`;
+    const group = settings.filter((setting) => headingOf(setting) === heading);
+    return section(heading, group);
   });
-  const shared = AUTH_SETTING_LIST.filter(({ key }) => !key.startsWith('auth.')).map(({ flag }) => code(flag));
   const formats = Object.entries(FORMATS).map(([name, text]) => `- **${name}:** ${text}\n`);
-  return [...tables, `The sign-in server also reads ${shared.join(', ')}.\n`, `## Formats\n\n${formats.join('')}`].join(
-    '\n',
-  );
+  return [...tables, `## Formats\n\n${formats.join('')}`];
+}
+
+function signInSections(): readonly string[] {
+  const own = ALL_SETTING_LIST.filter(({ key }) => key.startsWith('auth.'));
+  const published = ALL_SETTING_LIST.filter(({ key }) => PUBLISHED_FOR_SIGN_IN.test(key));
+  const shared = AUTH_SETTING_LIST.filter(({ key }) => !key.startsWith('auth.')).map(({ flag }) => code(flag));
+  return [
+    section('Sign-in server', own),
+    `The sign-in server also reads ${shared.join(', ')}.\n`,
+    section('What the agent publishes', published),
+  ];
+}
+
+/** All settings as sections of Markdown, by the page that shows them. */
+export function settingsTables(): Readonly<Record<string, string>> {
+  return {
+    'docs/reference/configuration.md': agentSections().join('\n'),
+    'docs/sign-in/reference/settings.md': signInSections().join('\n'),
+  };
 }

@@ -1,10 +1,9 @@
 import { execFileSync, execSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { CONFIG_PROBLEMS } from '../src/platform/config/problem.ts';
 import { settingsSchema } from '../src/platform/config/schema.ts';
-import { createMetrics } from '../src/platform/observability/metrics.ts';
 import { version } from '../src/platform/process/version.ts';
 import { FIELDS_PAGE, fieldsTables, memberFields } from './fields-table.ts';
+import { metricsTables } from './metrics-tables.ts';
 import { OPENAPI_COPY, openApiCopy } from './openapi-copy.ts';
 import { settingsTables } from './settings-tables.ts';
 import { sidecarComponents } from './sidecar-components.ts';
@@ -31,17 +30,6 @@ function fillOutputs(file: string): void {
   writeFileSync(file, filled);
 }
 
-async function metricsTable(): Promise<string> {
-  const metrics = await createMetrics({ version: '0', process: false }).registry.getMetricsAsJSON();
-  const rows = metrics.map(({ name, help, type }) => `| \`${name}\` | ${String(type)} | ${help} |\n`);
-  return `| Name | Type | Meaning |\n| --- | --- | --- |\n${rows.toSorted().join('')}`;
-}
-
-function problemsTable(): string {
-  const rows = Object.entries(CONFIG_PROBLEMS).map(([code, meaning]) => `| \`${code}\` | ${meaning} |\n`);
-  return `| Code | Meaning |\n| --- | --- |\n${rows.join('')}`;
-}
-
 /** Writes the settings into the schema of the chart's values, before the keys of the chart itself. */
 function fillValuesSchema(file: string): void {
   const schema = JSON.parse(readFileSync(file, 'utf8')) as { properties: Record<string, object> };
@@ -55,10 +43,9 @@ function writeJson(file: string, value: object): void {
   execFileSync('npx', ['biome', 'format', '--write', file], { stdio: 'pipe' });
 }
 
-fill('docs/reference/configuration.md', 'settings', settingsTables());
-fill('docs/reference/configuration.md', 'mistakes', problemsTable());
+for (const [file, tables] of Object.entries(settingsTables())) fill(file, 'settings', tables);
+for (const [file, table] of Object.entries(await metricsTables())) fill(file, 'metrics', table);
 fillOutputs('docs/internals/simulator.md');
-fill('docs/reference/logs-and-metrics.md', 'metrics', await metricsTable());
 fillValuesSchema('deploy/helm/muster/values.schema.json');
 const openApi = await openApiCopy();
 writeJson(OPENAPI_COPY, openApi);

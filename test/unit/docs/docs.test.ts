@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { metricsTables } from '../../../scripts/metrics-tables.ts';
 import { settingsTables } from '../../../scripts/settings-tables.ts';
 import { VERSION_PLACES } from '../../../scripts/version-places.ts';
 import { parseDuration } from '../../../src/base/duration.ts';
@@ -26,33 +27,34 @@ function namesUnder(text: string, heading: string): string[] {
 }
 
 describe('the documentation matches the code', () => {
+  const settings = Object.values(settingsTables()).join('');
+
   it('lists every setting with its description', () => {
-    const configuration = page('reference/configuration.md');
-    expect(configuration).toContain(settingsTables());
-    for (const { variable, key } of ALL_SETTING_LIST) expect(configuration).toContain(`\`${variable}\`, \`${key}\` |`);
+    for (const [file, tables] of Object.entries(settingsTables())) expect(readFileSync(file, 'utf8')).toContain(tables);
+    for (const { variable, key } of ALL_SETTING_LIST) expect(settings).toContain(`\`${variable}\`, \`${key}\` |`);
+    expect(page('reference/configuration.md')).not.toContain('MUSTER_AUTH_');
   });
 
   it('gives each setting its default and its format, in a row of four cells', () => {
-    const rows = settingsTables()
-      .split('\n')
-      .filter((line) => line.startsWith('| `'));
+    const rows = settings.split('\n').filter((line) => line.startsWith('| `'));
     expect(new Set(rows.map((row) => row.split(/(?<!\\)\|/).length - 2))).toEqual(new Set([4]));
-    expect(settingsTables()).toContain('`gossip.deadThreshold` | `10` | 2 to 10000 |');
-    expect(settingsTables()).toContain('`auth.usersFile` | none | path |');
+    expect(settings).toContain('`gossip.deadThreshold` | `10` | 2 to 10000 |');
+    expect(settings).toContain('`auth.usersFile` | none | path |');
   });
 
-  it('lists every code of a configuration error', () => {
-    expect(namesUnder(page('reference/configuration.md'), 'Mistakes').toSorted()).toEqual(
-      Object.keys(CONFIG_PROBLEMS).toSorted(),
-    );
-  });
-
-  it('lists every metric with its help text', async () => {
-    const monitoring = page('reference/logs-and-metrics.md');
+  it('lists every metric of the agent with its help text', async () => {
+    const tables = await metricsTables();
     const metrics = await createMetrics({ version: '0', process: false }).registry.getMetricsAsJSON();
 
-    for (const { help } of metrics) expect(monitoring).toContain(`| ${help} |`);
-    expect(namesUnder(monitoring, 'Metrics').toSorted()).toEqual(metrics.map(({ name }) => name).toSorted());
+    for (const [file, table] of Object.entries(tables)) expect(readFileSync(file, 'utf8')).toContain(table);
+    const listed = Object.keys(tables).flatMap((file) => namesUnder(readFileSync(file, 'utf8'), 'Metrics'));
+    expect(listed.toSorted()).toEqual(metrics.map(({ name }) => name).toSorted());
+  });
+
+  it('lists every metric that the sign-in server adds', () => {
+    const declared = sourceFiles('src/sign-in').flatMap(({ text }) => text.match(/(?<=')muster_[a-z_]+(?=')/g) ?? []);
+    const listed = namesUnder(page('sign-in/reference/logs-and-metrics.md'), 'Metrics of the sign-in server');
+    expect(new Set(listed)).toEqual(new Set(declared));
   });
 
   it('lists only log codes that exist', () => {
@@ -63,12 +65,14 @@ describe('the documentation matches the code', () => {
     const codes = new Set([
       ...logged,
       ...Object.values(GOSSIP_LOG_CODES),
+      ...Object.keys(CONFIG_PROBLEMS),
       'MESSAGE_REFUSED',
       'RECORD_REFUSED',
       'DIRECTIVE_REFUSED',
     ]);
-    const listed = namesUnder(page('reference/logs-and-metrics.md'), 'Log');
-    expect(listed).toContain('AGENT_DOWN');
+    const pages = ['reference/logs-and-metrics.md', 'sign-in/reference/logs-and-metrics.md'].map(page);
+    const listed = pages.flatMap((text) => namesUnder(text, 'Log'));
+    expect(listed).toEqual(expect.arrayContaining(['AGENT_DOWN', 'POLICY_UNUSABLE']));
     expect(listed.filter((code) => !codes.has(code))).toEqual([]);
   });
 

@@ -136,7 +136,9 @@ describe('size limits', () => {
       manifests: 'manifests for `muster preflight`',
       inspected: 'file for `muster cert inspect`',
     };
-    const table = readFileSync('docs/reference/configuration.md', 'utf8').matchAll(/^\| ([^|]+) \| (\d+ MiB) \|/gm);
+    const pages = ['docs/reference/configuration.md', 'docs/sign-in/reference/settings.md'];
+    const manual = pages.map((page) => readFileSync(page, 'utf8')).join('');
+    const table = manual.matchAll(/^\| ([^|]+) \| (\d+ MiB) \|/gm);
     expect(Object.fromEntries([...table].map(([, file, limit]) => [file, limit]))).toEqual(
       Object.fromEntries(
         Object.entries(rows).map(([kind, file]) => [file, formatLimit(MAX_BYTES[kind as keyof typeof rows])]),
