@@ -12,7 +12,7 @@ interface RestartCheckOptions {
 
 /**
  * A running agent keeps the last usable content of its files, but its successor has only the files. This publishes why the successor would
- * fail or be refused (docs/reference/health.md, "Problems of a restart").
+ * fail or be refused (docs/operate/troubleshooting.md, "A restart would fail").
  *
  * @returns a function that stops it
  */

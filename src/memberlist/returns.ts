@@ -21,7 +21,7 @@ interface Absence {
 }
 
 /**
- * Hides the outdated `READY` of a cluster that returns (docs/reference/health.md, "A cluster that returns").
+ * Hides the outdated `READY` of a cluster that returns. After a crash, that `READY` still shows until the question below arrives.
  *
  * A new pod takes over the last record of its member. It keeps the `READY` in that record, which may be a sibling's, and asks whether any
  * server still works. If the whole cluster was down, no sibling will respond, but only the other agents know of the outage. So they hide the
