@@ -185,7 +185,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} hears from other nodes but cannot sync with any"
-          description: Its list may offer a failed server. The path may drop large packets, so check its MTU with `muster doctor`.
+          description: Its list may offer a failed server. The path may drop large packets, so check its MTU. See "An agent cannot sync" in docs/operate/troubleshooting.md.
 
       - alert: MusterMembersSuspected
         expr: muster_members{state="SUSPECTED_DEAD"} > 0
