@@ -103,7 +103,7 @@ async function untilStopped(context: PolicyContext, id: string): Promise<readonl
     const left = deadline - performance.now();
     if (left <= 0 || context.ended.aborted) {
       throw new ExplainedError(
-        `${id} still runs, and its auth server would miss later blocks; nothing was sent. Stop it first, as with "helm uninstall", and run this again. If you can not stop it, run "muster revoke ${id}". If you reach it only through Muster, see "Retire an outbound cluster through Muster" in docs/install/chart.md`,
+        `${id} still runs, and its auth server would miss later blocks; nothing was sent. Stop it first, as with "helm uninstall", and run this again. If you can not stop it, run "muster revoke ${id}". If you reach it only through Muster, see "Retire an outbound cluster through Muster" in docs/sign-in/operate.md`,
       );
     }
     await pause(context, Math.min(POLL_MS, left));
