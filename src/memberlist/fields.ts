@@ -35,7 +35,7 @@ interface Field<Value> {
   /** The words for it in the description of a change. */
   readonly name: string;
   /** The description in the OpenAPI document. */
-  readonly description: string | undefined;
+  readonly description: string;
   readonly listing: 'unlisted' | ([Value] extends [string] ? Listing : never);
 }
 
@@ -45,39 +45,39 @@ export const FIELDS = {
     type: 'url',
     name: 'API endpoint',
     listing: 'unlisted',
-    description: "URL of the cluster's API server; empty if none is configured.",
+    description: 'The URL of the Kubernetes API server. Empty if none is configured.',
   },
-  apiPort: { type: 'port', name: 'auth port', listing: 'unlisted', description: "Port of the cluster's auth server." },
+  apiPort: { type: 'port', name: 'auth port', listing: 'unlisted', description: "The sign-in server's port." },
   authUrl: {
     type: 'url',
     name: 'sign-in server',
     listing: 'unlisted',
-    description: "URL of the cluster's auth server; absent if none is configured.",
+    description: 'The URL of the sign-in server. Absent if the member has none that others can reach.',
   },
   authPublicUrl: {
     type: 'url',
     name: 'public address of the sign-in server',
     listing: 'unlisted',
-    description: 'URL at which the auth server has a public certificate, for browsers; absent if there is none.',
+    description: 'The URL at which the sign-in server presents a public certificate, for browsers.',
   },
   hasAuthServer: {
     type: 'flag',
     name: 'has a sign-in server',
     listing: 'unlisted',
-    description: 'Only of an outbound member, which has no authUrl: whether it is configured with an auth server.',
+    description: 'Whether an outbound cluster, which has no `authUrl`, runs a sign-in server.',
   },
-  labels: { type: 'labels', name: 'labels', listing: 'unlisted', description: undefined },
+  labels: { type: 'labels', name: 'labels', listing: 'unlisted', description: 'The labels that you gave the member.' },
   annotations: {
     type: 'annotations',
     name: 'annotations',
     listing: 'unlisted',
-    description: 'Links and notes from its configuration, each one line of any text; absent if there are none.',
+    description: "Links and notes from the member's settings, each one line of free text.",
   },
   certificateAuthority: {
     type: 'certificates',
     name: 'certificate authority',
     listing: 'unlisted',
-    description: 'Certificates in PEM that clients need to verify the API server; absent if they need none.',
+    description: 'The CA certificates, in PEM, that clients need to verify the API server.',
   },
   hasDuplicate: {
     type: 'flag',
@@ -89,26 +89,25 @@ export const FIELDS = {
     type: 'text',
     name: 'problem of a restart',
     listing: 'unlisted',
-    description: 'Why its agent would fail or be refused if it started with its files as they are now.',
+    description: 'Why the agent would fail or be refused if it restarted with its current files.',
   },
   lacksServiceCheck: {
     type: 'flag',
     name: 'lacks a check of its service',
     listing: 'unlisted',
-    description: 'True if it has --service-url without --service-check-url, so that its service is never usable.',
+    description: 'True if `serviceUrl` is set without `serviceCheckUrl`, so the service is never usable.',
   },
   overridesRefused: {
     type: 'flag',
     name: 'has invalid overrides',
     listing: 'unlisted',
-    description: 'True while its agent refuses the file of --overrides-file.',
+    description: "True while the member's overrides file is invalid.",
   },
   keepsState: {
     type: 'flag',
     name: 'keeps its state',
     listing: 'unlisted',
-    description:
-      'True while its agent keeps revocations, renewals and members in a Secret, where they outlast its pods.',
+    description: 'True while the agent saves revocations, renewals and members in a Secret, which outlasts its pods.',
   },
   musterVersion: {
     type: 'text',
@@ -132,44 +131,43 @@ export const FIELDS = {
       isProminent: true,
       isVersion: true,
     },
-    description: 'gitVersion of its API server, such as v1.31.1; the last known one while that is down.',
+    description: 'The version of the API server, such as v1.31.1. It stays listed while that server is down.',
   },
   tlsServerName: {
     type: 'text',
     name: 'TLS name of the API server',
     listing: 'unlisted',
-    description: 'The name in the certificate of the API server; absent if it is the host of apiEndpoint.',
+    description: "The name in the API server's certificate, if it differs from the host of `apiEndpoint`.",
   },
   relaysGossip: {
     type: 'flag',
     name: 'relays gossip',
     listing: 'unlisted',
-    description:
-      'Whether the member relays gossip for outbound members; absent if it is outbound, has no certificate or is too old.',
+    description: 'Whether the member acts as a relay for outbound clusters.',
   },
   relaysTunnels: {
     type: 'flag',
     name: 'relays tunnels',
     listing: 'unlisted',
-    description: 'True if its auth server relays tunnels to outbound members.',
+    description: 'True if the sign-in server relays tunnels to outbound clusters.',
   },
   relays: {
     type: 'ids',
     name: 'relays',
     listing: 'unlisted',
-    description: 'The relays that gossip with this outbound member and detect its failure.',
+    description: 'The relays that gossip with this outbound cluster and detect its failure.',
   },
   tunnelRelays: {
     type: 'ids',
     name: 'relays for tunnels',
     listing: 'unlisted',
-    description: 'The relays to which the auth server of this outbound member has a control link.',
+    description: 'The relays to which the sign-in server of this outbound cluster is connected.',
   },
   policy: {
     type: 'policy',
     name: 'policy',
     listing: 'unlisted',
-    description: 'Which directives the member holds and enforces; absent if it has no policy.keys.',
+    description: "The member's own report, from which `policy` is derived. Absent without the setting `policy.keys`.",
   },
 } as const satisfies { readonly [Key in keyof Required<ClusterState>]: Field<NonNullable<ClusterState[Key]>> };
 

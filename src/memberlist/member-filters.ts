@@ -39,7 +39,7 @@ export const FILTERS = {
   }),
   authServer: choiceFilter<Subject>({
     title: 'Sign-in server',
-    description: 'Only members where sign-in works or is down, or whose auth server has one of these statuses.',
+    description: 'Only members where sign-in works or is down, or whose sign-in server has one of these statuses.',
     help: 'only members where sign-in works or is down, or whose sign-in server has this status',
     choices: ['works', 'down', ...AUTH_STATUSES],
     synonyms: { ok: 'works' },
@@ -61,7 +61,7 @@ export const FILTERS = {
   }),
   path: choiceFilter<Subject>({
     title: 'Path',
-    description: 'Only members that the responding node reaches in these ways.',
+    description: 'Only members that this agent reaches in these ways.',
     help: 'only members that the agent reaches in this way',
     choices: PATH_KINDS,
     synonyms: { via: 'indirect' },

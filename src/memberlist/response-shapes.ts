@@ -92,7 +92,7 @@ const AUTH_SERVER = z
 const MAINTENANCE = text.describe('The reason for maintenance, while an operator has taken the service out of use.');
 
 const LAST_KNOWN = {
-  lastKnown: z.boolean().describe('True if this agent has lost contact, but remembers the service as READY.').optional(),
+  lastKnown: z.boolean().describe('True if this agent is cut off, but remembers the service as READY.').optional(),
   responds: z
     .boolean()
     .describe('Whether the URL of a last known service responds to this agent. Absent until that is known.')
@@ -174,7 +174,7 @@ export const MEMBER = z.object({
   service: SERVICE.optional(),
   serviceMaintenance: MAINTENANCE.optional(),
   isLocal: z.boolean().describe("True for this agent's own member."),
-  isCopy: z.boolean().describe('True if this agent runs in a copy of the member, such as a restored backup.').optional(),
+  isCopy: z.boolean().describe('True if this agent is a copy of the member, such as a restored backup.').optional(),
   reachability: z
     .enum(['direct', 'indirect'])
     .describe('Whether this agent reaches the member itself. Prefer `path`, which covers relays and dead members too.')
