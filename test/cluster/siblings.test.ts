@@ -10,7 +10,7 @@ import { procedure } from '../helpers/procedure.ts';
 import { Ingress } from './lab/ingress.ts';
 import { LAPTOP_ADDRESS, Node } from './lab/node.ts';
 import { DEADLINE_MS, Terminal } from './lab/terminal.ts';
-import { OPERATE_PAGE, WebServer } from './lab/web-server.ts';
+import { WebServer } from './lab/web-server.ts';
 
 // Sidecars that find each other through CoreDNS. The cluster begins with 0.4.0, whose agents make no calls.
 const step = procedure();
@@ -133,7 +133,7 @@ step('upgrade: the component of 0.4.0 is replaced without a gap or a failed requ
   expect((await member())?.state.musterVersion).toMatch(/^0\.4\.0/);
   await expectNoGap(async () => {
     web.edit('Turn on calls between pods', UPGRADE_PAGE);
-    await web.follow('Upgrade', '', OPERATE_PAGE);
+    await web.follow('Upgrade a sidecar', '', UPGRADE_PAGE);
     await web.settledAt(2);
     await web.follow('Check the agent');
     await expect.poll(async () => (await member())?.state.musterVersion, POLLING).not.toMatch(/^0\.4\.0/);

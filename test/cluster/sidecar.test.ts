@@ -234,7 +234,7 @@ step('maintenance: it begins without a restart, outlasts the pods, and ends', as
 
 step('sidecar: the commands of an upgrade roll out a variable of the kustomization', async () => {
   web.edit('Change labels and other settings', OPERATE_PAGE);
-  await web.follow('Upgrade', '', OPERATE_PAGE);
+  await web.follow('Upgrade a sidecar', '', 'operate/upgrade.md');
   await web.settledAt(2);
   expect(await web.kubectl('exec deployment/web --container muster -- sh -c set')).toMatch(/DEAD_RETENTION='?90d/);
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');

@@ -4,7 +4,7 @@ import { runMuster } from '../helpers/program.ts';
 import { programOf, upgradedReleases } from '../helpers/release.ts';
 
 test.for(['eb0c813', ...upgradedReleases()])(
-  'compatibility.md: the table of releases describes %s',
+  'docs/operate/upgrade.md: the table of releases describes %s',
   async (release) => {
     const options = await programOf(release);
     const version = (await runMuster(['version'], options)).stdout.split(' ')[1];
