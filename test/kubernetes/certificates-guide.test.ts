@@ -9,11 +9,15 @@ import { GuideMesh } from './guide-mesh.ts';
 import { GuidePage } from './guide-page.ts';
 
 const page = new GuidePage('operate/certificates.md');
+const signIn = new GuidePage('sign-in/certificates.md');
 const fleet = new GuidePage('sign-in/operate.md');
 const outbound = new GuidePage('install/networking.md');
 const mesh = GuideMesh.forAllTests();
 const step = procedure();
 const KEEP_KEYS = "Change a cluster's file and keep its keys";
+
+/** This mesh has sign-in, whose page says to leave the flag out. */
+const withoutHttp = (command: string): string => command.replace(/ --http \S+/, '');
 
 /** Runs a command that the page gives for `prod-eu` for each running cluster, and replaces their files one after the other. */
 async function forEveryCluster(command = page.block('Replace the keys of a cluster')): Promise<void> {
@@ -22,7 +26,7 @@ async function forEveryCluster(command = page.block('Replace the keys of a clust
 }
 
 async function giveOutCa(heading: string): Promise<void> {
-  const login = page.inline(heading, 'muster login URL').replace('URL', mesh.cluster('prod-eu').authUrl);
+  const login = signIn.inline(heading, 'muster login URL').replace('URL', mesh.cluster('prod-eu').authUrl);
   await mesh.untilWhole();
   const { stderr } = await mesh.run(`cp ${mesh.path('acme/ca.crt')} .; ${login} --key key`, 'carol');
   expect(stderr).not.toContain('--ca FILE');
@@ -59,7 +63,7 @@ step(
     const renewedUntil = await endOf('prod-us');
     expect(renewedUntil).toBeGreaterThan(invitedUntil);
 
-    const piped = await mesh.run(page.block(heading, 'CA_KEY'), 'admin', {
+    const piped = await mesh.run(withoutHttp(page.block(heading, 'CA_KEY')), 'admin', {
       CA_KEY: await mesh.read('acme/ca.key'),
     });
     expect(piped.stdout).toContain('Renewed in 1 of 1 cluster.');
@@ -131,12 +135,12 @@ step('certificates.md, "Recover from a lost folder": keeps the policy, the block
 
   await mesh.run(page.block(heading, 'muster init'), 'admin', variables);
   await mesh.install('prod-eu');
-  expect((await mesh.run(page.inline(heading, 'muster policy status'))).stdout).toContain('name: carol');
+  expect((await mesh.run(signIn.inline(heading, 'muster policy status'))).stdout).toContain('name: carol');
   await mesh.install();
   await giveOutCa(heading);
   await mesh.expectIntact();
 
-  await mesh.run(page.block(heading, 'rotate'), 'admin', variables);
+  await mesh.run(withoutHttp(page.block(heading, 'rotate')), 'admin', variables);
   await forEveryCluster(page.block(heading, '--drop-policy-keys'));
   expect(mesh.running.flatMap(({ file }) => file.policy?.keys)).not.toContain(variables.OLD_KEY);
   await expectOnlyCaOfFolder(previous);
@@ -144,9 +148,9 @@ step('certificates.md, "Recover from a lost folder": keeps the policy, the block
   await mesh.expectIntact();
 });
 
-/** A certificate with the URI that a section of the page asks for. */
-async function issueAsDocumented(heading: string, id: string, issuer: Issued): Promise<Issued> {
-  const uri = page.inline(heading, 'spiffe://MESH').replace('MESH', 'acme').replace('NODE-ID', id);
+/** A certificate with the URI that the manual asks for. */
+async function issueAsDocumented(template: string, id: string, issuer: Issued): Promise<Issued> {
+  const uri = template.replace('MESH', 'acme').replace('NODE-ID', id);
   const names = [
     { type: 6, value: uri },
     { type: 7, ip: '127.0.0.1' },
@@ -159,11 +163,13 @@ step('certificates.md, "Use your own CA": add it, renew all certificates, and re
   // An intermediate CA, whose root nobody lists.
   const to = new Date(Date.now() + 365 * 86_400_000);
   const own = await makeCertificate({ issuer: await makeCa(), isCa: true, names: [], to });
+  const agentUri = page.inline('Use your own CA', 'spiffe://MESH');
+  const serverUri = signIn.inline('Certificate of the sign-in server', 'spiffe://MESH');
   const replaceFiles = async (ca: string, issuer?: Issued): Promise<void> => {
     for (const cluster of mesh.running) {
       const { id, file } = cluster;
-      const gossip = issuer ? await issueAsDocumented('Use your own CA', id, issuer) : file.gossip.tls;
-      const auth = issuer ? await issueAsDocumented('Certificate of the auth server', id, issuer) : file.auth.tls;
+      const gossip = issuer ? await issueAsDocumented(agentUri, id, issuer) : file.gossip.tls;
+      const auth = issuer ? await issueAsDocumented(serverUri, id, issuer) : file.auth.tls;
       await cluster.install(
         stringify({ ...file, gossip: { ...file.gossip, tls: { ...gossip, ca } }, auth: { ...file.auth, tls: auth } }),
       );
@@ -272,5 +278,5 @@ step(
 );
 
 step('certificates.md has no shell block that these tests do not run', () => {
-  expect(page.untested()).toEqual([]);
+  expect([...page.untested(), ...signIn.untested()]).toEqual([]);
 });
