@@ -104,7 +104,7 @@ const SERVICE = z
     url: FIELD_TYPES.url.describe('Where other clusters reach the server: the setting `serviceUrl`.').optional(),
     status: z
       .enum(API_STATUSES)
-      .describe('The result of the health check. UNKNOWN while there is none, as in maintenance or with a dead agent.'),
+      .describe('The result of the check. UNKNOWN while the server starts, stops or is in maintenance, or if unchecked.'),
     since: time.describe('When the check began to pass or to fail. Absent while the status is UNKNOWN.').optional(),
     message: text
       .describe("Why the check fails. While the status is UNKNOWN, only the member's own agent shows this.")
