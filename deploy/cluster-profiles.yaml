@@ -1,4 +1,4 @@
-# Keeps ClusterProfiles in the namespace "fleet" of this cluster (docs/use/integrations.md). The image is that of the Dockerfile.
+# Keeps ClusterProfiles in the namespace "fleet" of this cluster (docs/sign-in/deploy.md). The image is that of the Dockerfile.
 # With a key the command also keeps token Secrets, and needs get, list, create, patch and delete on Secrets: see "Keep the tokens" there.
 apiVersion: v1
 kind: ServiceAccount

@@ -42,7 +42,7 @@ const FIELD_TYPES = {
     keys: texts.describe("Identifies each key in the member's policy.keys by its characters 17 to 24."),
     held: text.describe("A checksum of the policy, blocks and revocations that the member's agent holds."),
     enforced: text
-      .describe('The same checksum for what the sign-in server enforces and has stored, if it reports that.')
+      .describe('A checksum of the policy that the sign-in server enforces and has stored, if it reports that.')
       .optional(),
     problem: text.describe('What the sign-in server is unable to enforce or store.').optional(),
     matchesAliases: z.boolean().describe('True if blocks there also match people by keys and claims.').optional(),
@@ -104,7 +104,7 @@ const SERVICE = z
     url: FIELD_TYPES.url.describe('Where other clusters reach the server: the setting `serviceUrl`.').optional(),
     status: z
       .enum(API_STATUSES)
-      .describe('The result of the check. UNKNOWN while the server starts, stops or is in maintenance, or if unchecked.'),
+      .describe('The result. UNKNOWN while the server starts, stops or is in maintenance, or if unchecked.'),
     since: time.describe('When the check began to pass or to fail. Absent while the status is UNKNOWN.').optional(),
     message: text
       .describe("Why the check fails. While the status is UNKNOWN, only the member's own agent shows this.")

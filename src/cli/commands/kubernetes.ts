@@ -90,7 +90,7 @@ Examples:
       `
 In a pod the default credentials and namespace are those of its service account.
 Use a namespace for each mesh. The command changes and deletes only objects that
-it has created. docs/use/integrations.md has the permissions that it needs.
+it has created. docs/sign-in/deploy.md has the permissions that it needs.
 
 With an address, --ca and --key it also keeps the token Secrets that the plugin
 secretreader reads. --selector and --cluster limit the tokens, not the profiles.
