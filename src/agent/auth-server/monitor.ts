@@ -20,7 +20,7 @@ interface AuthMonitorOptions extends ReportTrust {
 }
 
 /**
- * Publishes whether people can sign in to this cluster (docs/sign-in/troubleshooting.md, "Health of auth servers"). The auth server reports that.
+ * Publishes whether people can sign in to this cluster (docs/sign-in/troubleshooting.md, "Is sign-in working?"). The auth server reports that.
  * Without a report the agent asks `/readyz`, because an auth server of deddb0c runs without reporting.
  */
 export class AuthServerMonitor {
