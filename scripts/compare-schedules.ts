@@ -3,7 +3,7 @@ import { runScenario } from '../sim/run/run.ts';
 import { parseScenario } from '../sim/scenario/parse.ts';
 import { invariant } from '../src/base/invariant.ts';
 
-// Prints the figures of docs/internals/gossip.md, "Schedules".
+// Compares the idle traffic and the detection times of the two schedules (docs/internals/gossip.md, "Schedules").
 
 const RUNS = 11;
 /** The seconds of a run in which the mesh is idle. */

@@ -5,7 +5,7 @@ import { History, isSteady } from './history.ts';
 
 /**
  * A node marks its list as incomplete until it has each live member that its stored state or the first process to respond knew. The
- * excuses are the limits in docs/internals/gossip.md, "A whole list".
+ * excuses are the limits in docs/internals/gossip.md, "A complete list".
  */
 export const wholeList: CheckerFactory = (world) => {
   const { deadRetention, deadThreshold, gossipInterval } = world.config;

@@ -45,7 +45,7 @@ export interface AuthServerHealth {
   readonly message: string;
 }
 
-/** Which directives a member holds and enforces (docs/internals/wire.md). */
+/** Which directives a member holds and enforces (docs/internals/trust.md, "What a member publishes"). */
 export interface PolicyState {
   /** The {@link shortKey} of each of its `policy.keys`. */
   readonly keys: readonly string[];
@@ -122,7 +122,7 @@ export interface ClusterObservations {
   readonly policy?: PolicyState;
 }
 
-/** What a member publishes about its cluster (docs/internals/wire.md, "Wire format"). */
+/** What a member publishes about its cluster (docs/internals/wire.md, "Metadata"). */
 export interface NodeMetadata extends ClusterSettings, ClusterObservations {}
 
 export const MAX_ENDPOINT_BYTES = 2048;

@@ -63,7 +63,7 @@ export class DigestEntry implements HashedClaim {
   }
 }
 
-/** The digest entries of a set of members (docs/internals/gossip.md, "Anti-entropy"). */
+/** The digest entries of a set of members (docs/internals/gossip.md, "The gossip handshake"). */
 export type Digest = ReadonlyMap<NodeId, DigestEntry>;
 
 /**

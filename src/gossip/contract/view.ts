@@ -59,7 +59,7 @@ export interface ClockDifference {
 export interface NodeStatus {
   /** The first round of bootstrap addresses has ended, or the node has a peer. */
   readonly firstRoundTried: boolean;
-  /** The node has just started, and its memberlist may lack members (docs/internals/gossip.md, "A whole list"). */
+  /** The node has just started, and its memberlist may lack members (docs/internals/gossip.md, "A complete list"). */
   readonly incomplete?: true;
   readonly leaving: boolean;
   /** Only this process is leaving. Its member stays in the mesh. */

@@ -40,7 +40,7 @@ interface Broadcast {
   retriesLeft: number;
 }
 
-/** Broadcasts new directives by the rules for records (docs/internals/trust.md, "Broadcast"). Syncs deliver what it leaves out. */
+/** Broadcasts new directives by the rules for records (docs/internals/trust.md, "How directives spread"). Syncs deliver what it leaves out. */
 export class DirectiveBroadcasts {
   readonly #parts: DirectiveParts;
   readonly #isTuned: boolean;

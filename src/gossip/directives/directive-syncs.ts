@@ -45,7 +45,7 @@ export interface DirectiveParts {
   readonly peerKeys: PeerKeys;
 }
 
-/** Anti-entropy for directives (docs/internals/trust.md, "Sync"). Only the node that starts a sync keeps state for it. */
+/** Anti-entropy for directives (docs/internals/trust.md, "How directives spread"). Only the node that starts a sync keeps state for it. */
 export class DirectiveSyncs {
   readonly #parts: DirectiveParts;
   readonly #open = new Set<NodeId>();

@@ -16,7 +16,7 @@ interface Parts {
 }
 
 /**
- * Decides when a node that has started knows all members (docs/internals/gossip.md, "A whole list"). It only observes: nothing in the
+ * Decides when a node that has started knows all members (docs/internals/gossip.md, "A complete list"). It only observes: nothing in the
  * protocol depends on its result.
  */
 export class Completeness {

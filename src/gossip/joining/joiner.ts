@@ -6,8 +6,8 @@ import type { BootstrapTarget } from '../contract/input.ts';
 import type { MemberTable } from '../members/member-table.ts';
 
 /**
- * The backoff doubles with each round without an answer, from 250 ms after the first one to {@link MAX_BACKOFF}. Half of it is random
- * (docs/internals/gossip.md, "Joining").
+ * The backoff doubles with each round without an answer, from 250 ms after the first one to {@link MAX_BACKOFF}. Half of it is random,
+ * so that nodes which start together do not retry in step.
  */
 const BASE_BACKOFF = millis(125);
 const MAX_BACKOFF = millis(4_000);

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../base/brands.ts';
 import type { Context } from '../contract/context.ts';
 
-/** The longest wait before a dead link is tried again, in cycles. */
+/** The longest wait before a dead link is tried again, in cycles. A repaired link can show as `indirect` for this long. */
 const MAX_WAIT = 900;
 
 interface DeadLink {

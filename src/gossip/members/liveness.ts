@@ -3,7 +3,7 @@ import { compareClaims, DEATH_RESOLUTION, type Digest, type MemberRecord } from 
 import { DEFAULT_GOSSIP_CONFIG, type GossipConfig } from '../contract/config.ts';
 import type { Context } from '../contract/context.ts';
 
-/** The failed cycles for which one counts in which the machine of the member refused the connection. */
+/** A refused connection shows that nothing listens, so it counts as this many failed cycles: suspicion takes 2 cycles, and death 4. */
 export const REFUSED_WEIGHT = 2.5;
 
 /**

@@ -32,7 +32,7 @@ import {
 /** What {@link Membership.learn} did with a record. `alive`: the record was merged and is a sign of life of its member. */
 export type Learned = 'ignored' | 'merged' | 'alive';
 
-/** The rules by which members join, change state and are removed (docs/internals/gossip.md, "Life of a member"). */
+/** The rules by which members join, change state and are removed (docs/internals/gossip.md, "The three states"). */
 export class Membership {
   readonly table: MemberTable;
   readonly recoveries: Recoveries;

@@ -24,7 +24,7 @@ const CLOCK_MEMORY_MS = 120_000;
 /** An answer may come late, and be about the version before. */
 const LATE_MS = 5_000;
 
-/** Maximum age of the version of a live node. */
+/** Maximum age of the version of a live node. It lets peers refuse a much older record, whose tombstone may have expired. */
 export const RENEW_AFTER = 6 * 3_600_000;
 
 /**

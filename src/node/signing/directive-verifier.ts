@@ -35,7 +35,7 @@ export interface DirectiveVerifierOptions {
 }
 
 /**
- * Drops directives that no policy key has signed before they reach the core (docs/internals/wire.md). Under load it also drops valid
+ * Drops directives that no policy key has signed before they reach the core (docs/internals/trust.md). Under load it also drops valid
  * ones, which a later sync brings again.
  */
 export class DirectiveVerifier {

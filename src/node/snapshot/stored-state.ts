@@ -1,4 +1,4 @@
-/** The content of the state Secret (docs/internals/wire.md, "Format"). */
+/** The content of the state Secret (docs/internals/wire.md, "The state Secret"). */
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';

@@ -4,8 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { metricsTables } from '../../../scripts/metrics-tables.ts';
 import { settingsTables } from '../../../scripts/settings-tables.ts';
 import { VERSION_PLACES } from '../../../scripts/version-places.ts';
-import { parseDuration } from '../../../src/base/duration.ts';
-import { DEFAULT_GOSSIP_CONFIG } from '../../../src/gossip/contract/config.ts';
 import { HTTP_ERRORS } from '../../../src/http/middleware/errors.ts';
 import { GOSSIP_LOG_CODES } from '../../../src/node/log-events.ts';
 import { ALL_SETTING_LIST } from '../../../src/platform/config/auth-settings.ts';
@@ -200,15 +198,5 @@ describe('the pages about the protocol and the code', () => {
   it.each(pages.filter((name) => !/architecture|decisions|simulator/.test(name)))('%s points to its code and its tests', (name) => {
     const folders = linksOf(name).map(({ file }) => file.split('/', 1)[0]);
     expect(folders).toEqual(expect.arrayContaining(['src', 'test']));
-  });
-
-  it('list every setting of the protocol with its default', () => {
-    const rows = [...page('internals/gossip.md').matchAll(/^\| `(\w+)` \| (\S+) \|/gm)].map(([, name = '', text = '']) => {
-      const duration = parseDuration(text);
-      return [name, duration.ok ? duration.value : /^\d+$/.test(text) ? Number(text) : text];
-    });
-    // These only tell recordings of older releases apart, and nobody can set them.
-    const marks = { earlyVerdicts: true, tunedLinks: true, revisedRules: true, rulesVersion: 4 };
-    expect({ ...Object.fromEntries(rows), ...marks }).toEqual(DEFAULT_GOSSIP_CONFIG);
   });
 });

@@ -25,7 +25,7 @@ interface TunnelRelayOptions {
 
 /**
  * Holds the control links of outbound auth servers, and gets a dial-back from them for each gateway that asks. It opens no connection
- * itself, and TLS runs end to end inside a dial-back. docs/internals/outbound.md has the rules.
+ * itself, and TLS runs end to end inside a dial-back (docs/internals/outbound.md, "Dial-back").
  */
 export class TunnelRelay {
   readonly #options: TunnelRelayOptions;
