@@ -45,7 +45,7 @@ const FIELD_TYPES = {
       .describe('A checksum of the policy that the sign-in server enforces and has stored, if it reports that.')
       .optional(),
     problem: text.describe('What the sign-in server is unable to enforce or store.').optional(),
-    matchesAliases: z.boolean().describe('True if blocks there also match people by keys and claims.').optional(),
+    matchesAliases: z.boolean().describe('True if the sign-in server also blocks by keys and claims.').optional(),
   }),
 };
 
@@ -71,7 +71,7 @@ const API_SERVER = z
   .object({
     status: z
       .enum(API_STATUSES)
-      .describe('The result. UNKNOWN if the agent is dead or has not checked, or if its check is refused.'),
+      .describe('UNKNOWN if the agent is dead or has not checked, or if the API server refuses the check.'),
     since: time.describe('When the status last changed. Absent while it is UNKNOWN.').optional(),
     message: text
       .describe('Why the check fails or is refused. With READY, a warning that the CA could not be published.')
@@ -104,7 +104,7 @@ const SERVICE = z
     url: FIELD_TYPES.url.describe('Where other clusters reach the server: the setting `serviceUrl`.').optional(),
     status: z
       .enum(API_STATUSES)
-      .describe('The result. UNKNOWN while the server starts, stops or is in maintenance, or if unchecked.'),
+      .describe('UNKNOWN if the server may be starting or stopping, is in maintenance, or no live agent checks it.'),
     since: time.describe('When the check began to pass or to fail. Absent while the status is UNKNOWN.').optional(),
     message: text
       .describe("Why the check fails. While the status is UNKNOWN, only the member's own agent shows this.")
@@ -123,7 +123,7 @@ const VERDICT = z.object({
   authServer: AUTH_SERVER,
   policy: z
     .object({
-      status: z.enum(POLICY_STATUSES).describe('NONE if there is nothing to enforce, UNKNOWN without a report.'),
+      status: z.enum(POLICY_STATUSES).describe('NONE without keys or anything to enforce. UNKNOWN without a report.'),
       checksum: text.describe('Identifies what the member enforces, as in `muster policy status -o json`.').optional(),
       message: text.describe('Why the policy is not in force.').optional(),
     })
@@ -165,7 +165,7 @@ const VERDICT = z.object({
 export const MEMBER = z.object({
   id: id.describe("The member's name, which is unique in the mesh."),
   address: text.describe('Where the agent accepts gossip, as host:port. For an outbound cluster, only a placeholder.'),
-  lastSeen: time.describe("The member's last sign of life, or that of its relays if this agent only hears from them."),
+  lastSeen: time.describe("The member's last sign of life. If only relays lead to it, their last sign of life."),
   version: count.describe('Increases whenever the member publishes a change. This is not a software version.'),
   state: CLUSTER.describe('What the member publishes about its cluster. For its health, see `peerState` and `health`.'),
   peerState: z.enum(STATES).describe("Whether the member's agent is running. This says nothing about your server."),
@@ -177,7 +177,7 @@ export const MEMBER = z.object({
   isCopy: z.boolean().describe('True if this agent is a copy of the member, such as a restored backup.').optional(),
   reachability: z
     .enum(['direct', 'indirect'])
-    .describe('Whether this agent reaches the member itself. Prefer `path`, which covers relays and dead members too.')
+    .describe('Whether this agent reaches the member itself. For relayed or dead members, only `path` is accurate.')
     .optional(),
   lastError: text
     .describe("Why this agent's calls to the member fail. Set only if the member is indirect, suspected or dead.")
@@ -189,7 +189,7 @@ export const MEMBER = z.object({
     .boolean()
     .describe('True if the member has signed what it publishes. Always false in a mesh without certificates.')
     .optional(),
-  left: z.boolean().describe('True if the agent announced its stop. It is then DEAD, and `health` STOPPED.').optional(),
+  left: z.boolean().describe('True if the agent announced its stop. Its `peerState` is then DEAD.').optional(),
   outbound: z.boolean().describe('True if the member accepts no connections, and gossips through relays.').optional(),
   orphaned: z
     .boolean()

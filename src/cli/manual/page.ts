@@ -115,7 +115,7 @@ export const MANUAL_SECTIONS: readonly ManualSection[] = [
         'failure, such as an address in use, an agent that does not answer, or a failed simulation',
       ],
       [String(ExitCode.usage), 'invalid usage or configuration; standard error has one line for each problem'],
-      [String(ExitCode.unmet), 'the answer is no: no member matches, or the condition was not met in time'],
+      [String(ExitCode.unmet), 'no match, a failed check or wait, or some clusters did not confirm or respond'],
     ],
   },
   {
