@@ -227,7 +227,7 @@ policy:
   # The public keys whose policy, blocks and revocations this cluster obeys. `muster invite` writes them. Default: none.
   keys: [MCowBQYDK2VwAyEAGb9ECWmEzf6FQbrBZ9w7lshQhqowtrbLDFw4rXAxZuE=]
 
-# Only `muster auth-server` reads this section. docs/reference/configuration.md has all of its settings.
+# Only `muster auth-server` reads this section. docs/sign-in/reference/settings.md has all of its settings.
 auth:
   # The users, and the rules for those of the provider. Default: none.
   usersFile: /etc/muster/users.yaml

@@ -93,7 +93,8 @@ describe('the version', () => {
 
 describe('the guides', () => {
   it.each(['install/sidecar', 'operate/everyday', 'operate/troubleshooting'])('%s.md assumes no sign-in', (name) => {
-    expect(page(`${name}.md`)).not.toMatch(/(?<!your )auth[\s-]server|muster login/);
+    // A page may quote the term to explain what the logs mean by it.
+    expect(page(`${name}.md`)).not.toMatch(/(?<!your |")auth[\s-]server|muster login/);
   });
 
   it('name a context wherever muster proxy runs a program', () => {
