@@ -16,8 +16,9 @@ const mesh = GuideMesh.forAllTests();
 const step = procedure();
 const KEEP_KEYS = "Change a cluster's file and keep its keys";
 
-/** This mesh has sign-in, whose page says to leave the flag out. */
-const withoutHttp = (command: string): string => command.replace(/ --http \S+/, '');
+/** Replaces the page's forwarded port with the address of an agent in this mesh. */
+const throughAgent = (command: string): string =>
+  command.replace(/--http \S+/, `--http ${mesh.cluster('prod-eu').agentUrl}`);
 
 /** Runs a command that the page gives for `prod-eu` for each running cluster, and replaces their files one after the other. */
 async function forEveryCluster(command = page.block('Replace the keys of a cluster')): Promise<void> {
@@ -63,7 +64,7 @@ step(
     const renewedUntil = await endOf('prod-us');
     expect(renewedUntil).toBeGreaterThan(invitedUntil);
 
-    const piped = await mesh.run(withoutHttp(page.block(heading, 'CA_KEY')), 'admin', {
+    const piped = await mesh.run(throughAgent(page.block(heading, 'CA_KEY')), 'admin', {
       CA_KEY: await mesh.read('acme/ca.key'),
     });
     expect(piped.stdout).toContain('Renewed in 1 of 1 cluster.');
@@ -140,7 +141,7 @@ step('certificates.md, "Recover from a lost folder": keeps the policy, the block
   await giveOutCa(heading);
   await mesh.expectIntact();
 
-  await mesh.run(withoutHttp(page.block(heading, 'rotate')), 'admin', variables);
+  await mesh.run(throughAgent(page.block(heading, 'rotate')), 'admin', variables);
   await forEveryCluster(page.block(heading, '--drop-policy-keys'));
   expect(mesh.running.flatMap(({ file }) => file.policy?.keys)).not.toContain(variables.OLD_KEY);
   await expectOnlyCaOfFolder(previous);
