@@ -1,5 +1,5 @@
 {{- /*
-Keeps Muster's own sessions from cutting off an outbound cluster (docs/install/chart.md). A template cannot know who runs Helm, but an
+Keeps Muster's own sessions from cutting off an outbound cluster (docs/sign-in/operate.md). A template cannot know who runs Helm, but an
 admission policy can. So each revision has hooks that show its values to the policy of the installed revision, before Helm changes an object.
 */}}
 {{- /* `lookup` finds nothing in `helm template`, whose output kubectl would apply with the hooks. */}}
