@@ -7,7 +7,7 @@ export const MAX_DIRECTIVES = 10_000;
 
 /** A signed order to all clusters (docs/internals/trust.md). Nodes also pass on kinds that they do not know. */
 export interface Directive {
-  /** `policy`, `block` or `revocation`. */
+  /** For example `policy`, `block` or `revocation`. */
   readonly kind: string;
   /** Of the user or cluster; empty for the policy. */
   readonly name: string;

@@ -26,7 +26,7 @@ export class Fingerprint {
   }
 
   /**
-   * The fingerprint of one digest entry: two MurmurHash3 sums (Appleby, x86_32, of 32-bit words).
+   * The fingerprint of one digest entry: two MurmurHash3 sums (Appleby, x86_32, of 32-bit words), without the length in the final mix.
    *
    * @param version a safe integer
    * @param severity of the state, see `severity` in `record.ts`

@@ -49,7 +49,7 @@ function clientOf({ address }: MusterNode, channel: ChannelCredentials) {
     promisify((done: (error: Error | null, response: unknown) => void) => void client[method]?.(request, done))();
 }
 
-/** The certificate and the signature of a record (docs/internals/trust.md). */
+/** The certificate and the signature of a record (docs/internals/wire.md). */
 function proofOf({ cert, key }: Issued, version: number, address: string) {
   const parts = ['muster-record-v1', MESH, 'stock', String(version), '0', address, METADATA].flatMap((part) => {
     const length = Buffer.alloc(4);
