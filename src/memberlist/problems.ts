@@ -65,7 +65,7 @@ export function signInProblem({ status, since, message }: Verdict['authServer'])
   if (status === 'NONE' || status === 'UNKNOWN') return undefined;
   if (status === 'READY') {
     if (message === undefined) return undefined;
-    return { kind, severity: 'warning', summary: 'auth server warns', message: `its sign-in server warns: ${message}` };
+    return { kind, severity: 'warning', summary: 'sign-in warning', message: `its sign-in server warns: ${message}` };
   }
   const text = withCause(`its sign-in server is ${status === 'NOT_READY' ? 'not ready' : 'unreachable'}`, message);
   return { kind, severity: 'error', summary: 'sign-in down', message: text, since };

@@ -154,7 +154,7 @@ const inviteAll = async (command: string) => {
 };
 
 // These tests share the mesh above, which takes long to start.
-describe('work-as-a-team.md', () => {
+describe('team.md', () => {
   const team = new GuidePage('sign-in/team.md');
   const [ADD, GIT, CI, REMOVE] = [
     'Add an administrator',

@@ -47,7 +47,7 @@ it('muster renew: learns the certificates that the folder lacks, and every port 
   expect(await renew(['--ca-key', key, '--dry-run'])).toMatchObject({ code: 0, stderr: '' });
 });
 
-it('work-as-a-team.md: the conflict of a renewal with an invitation is resolved without a loss', async () => {
+it('team.md: the conflict of a renewal with an invitation is resolved without a loss', async () => {
   const { mesh, folder, renew } = await startFleet(Date.now() + DAY_MS);
   const env = { ...process.env, GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_NOSYSTEM: '1' };
   const sh = (script: string) =>

@@ -97,6 +97,13 @@ describe('the guides', () => {
     expect(page(`${name}.md`)).not.toMatch(/(?<!your |")auth[\s-]server|muster login/);
   });
 
+  it('name earlier releases only on the page about upgrades', () => {
+    const versions = headingsOf(readFileSync('CHANGELOG.md', 'utf8')).flatMap((text) => /^[\d.]+/.exec(text) ?? []);
+    const earlier = new RegExp(`(?<![\\d.])(?:${versions.slice(1).join('|').replaceAll('.', '\\.')})\\b`);
+    const naming = DOCUMENTS.filter((name) => name.startsWith('docs/') && earlier.test(readFileSync(name, 'utf8')));
+    expect(naming).toEqual(['docs/operate/upgrade.md']);
+  });
+
   it('name a context wherever muster proxy runs a program', () => {
     const guides = DOCUMENTS.filter((name) => /^docs\/sign-in\/(?!reference)/.test(name));
     expect(guides.filter((name) => /muster proxy\s+--\s/.test(readFileSync(name, 'utf8')))).toEqual([]);
