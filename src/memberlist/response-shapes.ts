@@ -165,7 +165,7 @@ const VERDICT = z.object({
 export const MEMBER = z.object({
   id: id.describe("The member's name, which is unique in the mesh."),
   address: text.describe('Where the agent accepts gossip, as host:port. For an outbound cluster, only a placeholder.'),
-  lastSeen: time.describe("The member's last sign of life. If only relays lead to it, their last sign of life."),
+  lastSeen: time.describe("The member's last sign of life. For a member behind relays, that of the relays."),
   version: count.describe('Increases whenever the member publishes a change. This is not a software version.'),
   state: CLUSTER.describe('What the member publishes about its cluster. For its health, see `peerState` and `health`.'),
   peerState: z.enum(STATES).describe("Whether the member's agent is running. This says nothing about your server."),
