@@ -167,7 +167,7 @@ export const FIELDS = {
     type: 'policy',
     name: 'policy',
     listing: 'unlisted',
-    description: "The revocations and policies that the member reports. Absent without the setting `policy.keys`.",
+    description: 'The revocations and policies that the member reports. Absent without the setting `policy.keys`.',
   },
 } as const satisfies { readonly [Key in keyof Required<ClusterState>]: Field<NonNullable<ClusterState[Key]>> };
 

@@ -65,7 +65,9 @@ async function folderOf(mesh: ReleasedMesh, context: TestContext): Promise<strin
 describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
   const nextDay = at(mesh.writtenAt + DAY_MS);
 
-  test('its folder and files give each cluster a label without new keys and without ca.key', { tags: 'full' }, async (context) => {
+  test('its folder and files give each cluster a label without new keys and without ca.key', {
+    tags: 'full',
+  }, async (context) => {
     const dir = await folderOf(mesh, context);
     await rm(join(dir, 'ca.key'));
     for (const id of ['eu', 'store']) {
@@ -82,7 +84,9 @@ describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
     expect(settingsIn(values)).toMatchObject(settingsIn(mesh.text('ap.yaml')));
   });
 
-  test('its folder renews each cluster with the same settings, CA and policy keys', { tags: 'full' }, async (context) => {
+  test('its folder renews each cluster with the same settings, CA and policy keys', {
+    tags: 'full',
+  }, async (context) => {
     const dir = await folderOf(mesh, context);
     const ca = new X509Certificate(mesh.text('acme/ca.crt'));
     for (const id of ['eu', 'store']) {

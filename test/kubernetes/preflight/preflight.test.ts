@@ -180,7 +180,9 @@ test('a proxy that starts after the agent is found, and the component service-me
   const proxy = { name: 'istio-proxy', image: 'proxy' };
   webhook.review = () => [rewrite, add('initContainers/0', { ...proxy, restartPolicy: 'Always' })];
   expect(await app.preflight()).toMatchObject({ alarms: ['warning service mesh'], ...saying(/STRICT/) });
-  const annotations: unknown = parse(codeBlock('install/sidecar-options.md', 'Istio and Linkerd', 'yaml', 'excludeInbound'));
+  const annotations: unknown = parse(
+    codeBlock('install/sidecar-options.md', 'Istio and Linkerd', 'yaml', 'excludeInbound'),
+  );
   const patch = stringify([
     add('template/metadata/annotations', { 'muster.internal/state-secret': 'state', ...(annotations as object) }),
   ]);

@@ -203,8 +203,11 @@ describe('the pages about the protocol and the code', () => {
     }
   });
 
-  it.each(pages.filter((name) => !/architecture|decisions|simulator/.test(name)))('%s points to its code and its tests', (name) => {
-    const folders = linksOf(name).map(({ file }) => file.split('/', 1)[0]);
-    expect(folders).toEqual(expect.arrayContaining(['src', 'test']));
-  });
+  it.each(pages.filter((name) => !/architecture|decisions|simulator/.test(name)))(
+    '%s points to its code and its tests',
+    (name) => {
+      const folders = linksOf(name).map(({ file }) => file.split('/', 1)[0]);
+      expect(folders).toEqual(expect.arrayContaining(['src', 'test']));
+    },
+  );
 });
