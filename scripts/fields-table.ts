@@ -41,7 +41,7 @@ export function memberFields(document: object): readonly MemberField[] {
       const reference = (part.items ?? part)['$ref'];
       if (typeof reference !== 'string') return [field];
       const separator = part.items === undefined ? '.' : '[].';
-      return [field, ...fieldsOf(reference.replace('#/components/schemas/', ''), field.path + separator)];
+      return [field].concat(fieldsOf(reference.replace('#/components/schemas/', ''), field.path + separator));
     });
   }
 

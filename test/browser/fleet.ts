@@ -1,5 +1,6 @@
 import { nodeId, unixMillis } from '../../src/base/brands.ts';
 import type { ShownMember } from '../../src/memberlist/port.ts';
+import { version } from '../../src/platform/process/version.ts';
 import { member, NOON, outboundMember } from '../unit/http/fixture.ts';
 
 const MINUTE = 60_000;
@@ -63,7 +64,7 @@ export function sidecarFleet(): ShownMember[] {
     const service = { serviceUrl: `https://login-${index + 1}.example.com`, service: authServer };
     const maintenance = each.id === 'identity-prod-eu-central-1' ? { serviceMaintenance: 'database upgrade' } : {};
     return Object.assign(each, {
-      decoded: { ...decoded, ...service, ...maintenance, hasAuthServer: false, musterVersion: '0.4.0' },
+      decoded: { ...decoded, ...service, ...maintenance, hasAuthServer: false, musterVersion: version },
     });
   });
 }

@@ -229,7 +229,7 @@ test('muster block ends a tunnelled exec, a watch, and the login of a browser wi
   const refusal = { code: 1, stderr: expect.stringContaining(BLOCKED) };
   const [refused, whoami] = await Promise.all([shell('alice', PODS), shell('alice', 'muster whoami')]);
   expect([refused, whoami]).toMatchObject([refusal, refusal]);
-  expect(refused.stderr + whoami.stderr).not.toMatch(/no gateway|reached|no auth server/);
+  expect(refused.stderr + whoami.stderr).not.toMatch(/no gateway|reached|no (?:auth|sign-in) server/);
   await untilStoreHasNoSessionOf('#alice');
   await eventually({
     what: 'the API server refuses the token',

@@ -52,7 +52,7 @@ describe('the npm package', () => {
 
   test('has a client library for Node.js and browsers, and its types fit the examples of its pages', async () => {
     const examples = ['docs/reference/cli-and-client.md', 'docs/sign-in/reference/http-api.md'].flatMap((page) => {
-      const blocks = [...readFileSync(page, 'utf8').matchAll(/^```ts\n(.*?)^```/gms)];
+      const blocks = Array.from(readFileSync(page, 'utf8').matchAll(/^```ts\n(.*?)^```/gms));
       expect(blocks, page).not.toHaveLength(0);
       return blocks;
     });

@@ -205,7 +205,7 @@ function refuseUnreviewed(held: Directives, own: string, { trusted, colleagues }
     }
     if (retirementOf(held, signer)?.isStolen === true) {
       throw new ExplainedError(
-        `the key ${shortKey(signer)} was retired as stolen, so its directives may be the thief's; nothing was sent. Use --reviewed, as in docs/sign-in/stolen-key.md`,
+        `the key ${shortKey(signer)} was retired as stolen, so its directives may be the thief's; nothing was sent. Use --reviewed, as in docs/operate/certificates.md`,
       );
     }
   }

@@ -55,7 +55,7 @@ export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
       say(`Then run: muster policy apply policy.yaml --server URL --ca ca.crt --key ${printable(shellWord(path))}`);
     else if (!isNext) say('Then run: muster policy apply policy.yaml');
     else if (hasFormer)
-      say('If the old key was stolen, follow docs/sign-in/stolen-key.md. Otherwise run: muster policy rotate');
+      say('If the old key was stolen, follow docs/operate/certificates.md. Otherwise run: muster policy rotate');
     else say('Keep the former key in that list. Then run: muster policy rotate --from FORMER_PUBLIC_KEY');
     return ExitCode.ok;
   });

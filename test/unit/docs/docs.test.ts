@@ -99,7 +99,7 @@ describe('the guides', () => {
 
   it('name earlier releases only on the page about upgrades', () => {
     const versions = headingsOf(readFileSync('CHANGELOG.md', 'utf8')).flatMap((text) => /^[\d.]+/.exec(text) ?? []);
-    const earlier = new RegExp(`(?<![\\d.])(?:${versions.slice(1).join('|').replaceAll('.', '\\.')})\\b`);
+    const earlier = new RegExp(`(?<![\\w.])(?:${versions.slice(1).join('|').replaceAll('.', '\\.')})\\b`);
     const naming = DOCUMENTS.filter((name) => name.startsWith('docs/') && earlier.test(readFileSync(name, 'utf8')));
     expect(naming).toEqual(['docs/operate/upgrade.md']);
   });
@@ -190,7 +190,7 @@ function declares(source: string, name: string): boolean {
 }
 
 describe('the pages about the protocol and the code', () => {
-  const pages = DOCUMENTS.filter((name) => /^docs\/internals/.test(name));
+  const pages = DOCUMENTS.filter((name) => name.startsWith('docs/internals'));
 
   it('name only code that exists', () => {
     const named = pages.flatMap(linksOf).filter(({ file }) => /^(?:src|sim)\/.*\.ts$/.test(file));

@@ -28,7 +28,7 @@ describe('sign-in on the pages', () => {
   ])('%s', async (_case, shown, isAsked) => {
     const page = await visit('/members/a', [shown]);
     expect([page.includes('<muster-role'), page.includes('cluster.js')]).toEqual([isAsked, isAsked]);
-    expect(page.split('It has no sign-in server')).toHaveLength(isAsked ? 1 : 2);
+    expect(text(page).split('It has no sign-in server')).toHaveLength(isAsked ? 1 : 2);
     expect((await visit(MEMBERLIST, [shown])).includes('<muster-role')).toBe(isAsked);
   });
 

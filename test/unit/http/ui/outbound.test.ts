@@ -93,7 +93,7 @@ describe('the page of an outbound member', () => {
     expect(words(text(body))).toContain('Gossip via eu (down), us Sign-in and kubectl via eu (down), us');
     expect(text(body)).toMatch(/muster login &#39;https:\/\/muster.us.example.com:8443&#39;.*kubectl --context shop/);
     expect(hrefs(body)).toContain('https://muster.us.example.com:8443/members/shop');
-    expect(body).not.toMatch(/\.invalid|set-cluster|Auth port/);
+    expect(body).not.toMatch(/\.invalid|set-cluster|Sign-in port/);
   });
 
   test('reads the cluster through the auth server that serves it', async () => {

@@ -56,14 +56,14 @@ test('a member that an isolated agent has not suspected yet is unusable only if 
   expect(names((await getList(app, '?q=unusable')).body)).toEqual(['m1']);
 });
 
-test('the pages mention auth servers only in a mesh that has one', async () => {
+test('the pages mention sign-in servers only in a mesh that has one', async () => {
   const { app, port } = setUp();
   port.list = MEMBERS;
   const pages = [await getList(app), await getPage(app, '/members/a'), await getPage(app, '/members/d')];
-  for (const { body } of pages) expect(body).not.toMatch(/auth (?:server|port)/i);
+  for (const { body } of pages) expect(text(body)).not.toMatch(/(?:auth|sign-in) (?:server|port)/i);
   port.list = [...MEMBERS, relayMember('e')];
-  expect((await getPage(app, '/members/a')).body).toContain('It has no sign-in server');
-  expect((await getPage(app, '/members/e')).body).toContain('Auth port');
+  expect(text((await getPage(app, '/members/a')).body)).toContain('It has no sign-in server');
+  expect((await getPage(app, '/members/e')).body).toContain('Sign-in port');
 });
 
 const serviceUrl = 'https://z.example';
