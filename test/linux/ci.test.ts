@@ -60,7 +60,7 @@ test('the full run has every test file in one project, also a file in a new fold
 });
 
 test('the gate fails if a file that it names is missing', () => {
-  const missing = 'test/processes/revoke.test.ts';
+  const missing = 'test/processes/service.test.ts';
   expect(ci(checkoutWith(TEST_FILES.filter((name) => name !== missing)))).toMatchObject({
     status: 1,
     stderr: expect.stringContaining(`The gate names ${missing}, which does not exist`),
