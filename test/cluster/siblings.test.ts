@@ -4,9 +4,11 @@ import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import * as z from 'zod';
 import { EVENTS_PATH, SERVICES_PATH } from '../../src/memberlist/paths.ts';
 import { EVENT } from '../../src/memberlist/response-shapes.ts';
+import { version as currentVersion } from '../../src/platform/process/version.ts';
 import { AgentProcess } from '../helpers/agent-process.ts';
 import { eventually } from '../helpers/eventually.ts';
 import { procedure } from '../helpers/procedure.ts';
+import { lastRelease } from '../helpers/release.ts';
 import { Ingress } from './lab/ingress.ts';
 import { LAPTOP_ADDRESS, Node } from './lab/node.ts';
 import { DEADLINE_MS, Terminal } from './lab/terminal.ts';
@@ -90,10 +92,14 @@ async function expectWithdrawalWithoutQuestion(fail: () => Promise<void> | void)
   expect([...readyVersions]).toHaveLength(1);
 }
 
-/** Follows the guide, except that the lab's images have their commit as the tag. */
-async function rollBack(version: string, commit: string): Promise<void> {
-  copy.edit(`Roll a sidecar back to ${version}`, UPGRADE_PAGE);
-  await admin.run(`sed -i 's/newTag: ${version}/newTag: ${commit}/' apps/web/copy/kustomization.yaml`);
+/**
+ * Follows the guide, except that the lab's images have their commit as the tag.
+ *
+ * @param example the version whose section of the guide applies
+ */
+async function rollBack(version: string, commit: string, example = version): Promise<void> {
+  copy.edit(`Roll a sidecar back to ${example}`, UPGRADE_PAGE);
+  await admin.run(`sed -i 's/newTag: ${example}/newTag: ${commit}/' apps/web/copy/kustomization.yaml`);
   await copy.follow('Roll a sidecar back to 0.4.0', '', UPGRADE_PAGE);
   await copy.settledAt(2);
   await copy.responds(/^HTTP\S+ 200 [^]*"peer"/);
@@ -271,6 +277,19 @@ step('failover: a scale-down has no gap, and the only pod then withdraws without
   await expectWithdrawalWithoutQuestion(async () => setServers('failing', pods, copy));
   await setServers('working', pods, copy);
   await peerLists(COPY_URL);
+});
+
+step('rollback: the last release takes over without a gap, and hands back once newTag is removed', async () => {
+  const commit = lastRelease().slice(0, 7);
+  const version = await admin.run(`git -C ${resolve('.')} show ${commit}:package.json | jq -er .version`);
+  await node.importRelease(commit);
+  await expectNoGap(async () => {
+    await rollBack(version.trim(), commit, '0.4.0');
+    await admin.run('sed -i /newTag/d apps/web/copy/kustomization.yaml');
+    await copy.apply();
+    await copy.settledAt(2);
+    await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(currentVersion);
+  });
 });
 
 step('rollback: the image of 0.4.0 runs with the new component, and takes over without a gap', async () => {
