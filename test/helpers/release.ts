@@ -19,7 +19,9 @@ export function lastRelease(): string {
 
 /** The releases whose names, charts and logins today's build must take over, oldest first. eb0c813 has no certificates, and tests of its own. */
 export function upgradedReleases(): readonly string[] {
-  return [...new Set(['deddb0c', 'ae4f214', 'ee5a96e', '9c8081c', '1905b57', '87b8278', '191cf2e', lastRelease()])];
+  return [
+    ...new Set(['deddb0c', 'ae4f214', 'ee5a96e', '9c8081c', '1905b57', '87b8278', '191cf2e', '8a8eaa4', lastRelease()]),
+  ];
 }
 
 /** Whether a build knows `policy.keys`. Without it, it refuses a configuration with that key. */
