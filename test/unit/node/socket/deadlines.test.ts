@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { Deadlines } from '../../../../src/node/grpc/deadlines.ts';
+import { Deadlines } from '../../../../src/node/socket/deadlines.ts';
 import { freeze } from '../../../helpers/fake-time.ts';
 
 const TIMEOUT_MS = 900;

@@ -1,6 +1,6 @@
 import { Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { FairHandshakes } from '../../../../src/node/tls/fair-handshakes.ts';
+import { FairHandshakes } from '../../../../src/node/port/fair-handshakes.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

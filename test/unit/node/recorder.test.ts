@@ -3,12 +3,12 @@ import { createWriteStream, mkdtempSync, readFileSync, rmSync, statSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { millis, nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import { DEFAULT_GOSSIP_CONFIG } from '../../../../src/gossip/contract/config.ts';
-import type { Effect } from '../../../../src/gossip/contract/effect.ts';
-import { Recorder } from '../../../../src/node/snapshot/recorder.ts';
-import { createLogger } from '../../../../src/platform/observability/logger.ts';
-import { readHeader, readInput } from '../../../../src/wire/recording.ts';
+import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { DEFAULT_GOSSIP_CONFIG } from '../../../src/gossip/contract/config.ts';
+import type { Effect } from '../../../src/gossip/contract/effect.ts';
+import { Recorder } from '../../../src/node/recorder.ts';
+import { createLogger } from '../../../src/platform/observability/logger.ts';
+import { readHeader, readInput } from '../../../src/wire/recording.ts';
 
 const now = { monotonic: millis(0.5), wall: unixMillis(1_790_000_000_000) };
 const setup = {

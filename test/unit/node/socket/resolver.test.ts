@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parsePeerAddress } from '../../../src/node/peer-address.ts';
-import { type Dns, resolveTarget } from '../../../src/node/resolver.ts';
+import { parsePeerAddress } from '../../../../src/node/socket/peer-address.ts';
+import { type Dns, resolveTarget } from '../../../../src/node/socket/resolver.ts';
 
 const HOSTS: Readonly<Record<string, readonly string[]>> = {
   'eu.test': ['192.0.2.1'],

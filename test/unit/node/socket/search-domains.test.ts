@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { searchDomains } from '../../../src/node/search-domains.ts';
+import { searchDomains } from '../../../../src/node/socket/search-domains.ts';
 
 const NAME = '_gossip._tcp.muster';
 const [IN_A, IN_B] = [`${NAME}.a.test`, `${NAME}.b.test`];
