@@ -122,7 +122,7 @@ export class MessageBuilder {
   /** A broadcast: these records without a digest. */
   push(records: readonly MemberRecord[], directPeers: number | undefined): Diff {
     const delta =
-      this.#replica?.withholdsRecord === true ? records.filter(({ id }) => id !== this.#context.self) : records;
+      this.#replica?.start.withholdsRecord === true ? records.filter(({ id }) => id !== this.#context.self) : records;
     return { ...this.#empty(), delta, pushOnly: true, ...(directPeers === undefined ? {} : { directPeers }) };
   }
 
@@ -130,8 +130,8 @@ export class MessageBuilder {
     const { self, config, rules, latestVersion } = this.#context;
     // Version 0 is that of a sibling that starts too.
     const withholdsOwn =
-      this.#replica?.withholdsRecord === true &&
-      (this.#replica.isFollowing || this.#replica.awaitsWholeList || (theirs.get(self)?.version ?? 0) > 0);
+      this.#replica?.start.withholdsRecord === true &&
+      (this.#replica.isFollowing || this.#replica.start.awaitsWholeList || (theirs.get(self)?.version ?? 0) > 0);
     // A new sibling would count the failures from zero, so a lost member could stay HEALTHY through a whole rollout.
     const isFailing = (id: NodeId): boolean => this.#table.shown(id) === 'HEALTHY' && !this.#table.isResponding(id);
     const isForSibling = rules.doubtsSiblings && this.#replica !== undefined && peer === self;
@@ -233,7 +233,7 @@ export class MessageBuilder {
   #askingForOwn(digest: Digest): Digest {
     const { self } = this.#context;
     const own = digest.get(self);
-    if (this.#replica?.isStarting !== true || own === undefined) return digest;
+    if (this.#replica?.start.isPending !== true || own === undefined) return digest;
     const { state, left, address, metadataHash } = own;
     return new Map(digest).set(self, new DigestEntry({ version: 0 as Version, state, left, address }, metadataHash));
   }
@@ -243,6 +243,6 @@ export class MessageBuilder {
     const listsAll = this.#context.rules.admitsWithheld && this.#replica !== undefined && peer === this.#context.self;
     const digest = digestFor(this.#table.store, peer, listsAll ? () => false : this.#table.isWithheld, scope);
     // A replica whose own calls fail must get the member's record from a peer that calls it.
-    return this.#replica?.isStartLate === true ? this.#askingForOwn(digest) : digest;
+    return this.#replica?.start.isLate === true ? this.#askingForOwn(digest) : digest;
   }
 }

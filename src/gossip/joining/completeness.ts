@@ -16,8 +16,8 @@ interface Parts {
 }
 
 /**
- * Decides when a node that has started knows all members (docs/internals/gossip.md, "A complete list"). It only observes: nothing in the
- * protocol depends on its result.
+ * Decides when a node that has started knows all members (docs/internals/gossip.md, "A complete list"). Readers wait for that. The result also goes
+ * into each response to a heartbeat, because a replica that starts withholds its first record from a peer whose list may lack members.
  */
 export class Completeness {
   readonly #parts: Parts;

@@ -123,7 +123,7 @@ export class RelayLinks {
   /** Runs once per cycle. */
   turn(): void {
     const { context, table, exchanges, replica } = this.#parts;
-    if (this.hasLink && this.#namesOnlyLostRelays) replica?.dropSiblingPaths();
+    if (this.hasLink && this.#namesOnlyLostRelays) replica?.outbound.dropPaths();
     this.#publish();
     for (const [relay, { isOpening }] of this.#attempts) {
       if (isOpening || this.#linked.has(relay)) continue;
