@@ -1,12 +1,16 @@
 // The runs that write-fault-recordings.ts records. They need the simulator of 0.5.0 or later.
 import type { FuzzCase } from '../sim/fuzz/case.ts';
+import type { Input } from '../src/gossip/contract/input.ts';
 
 export const SEED = 1;
 
 export interface RecordedScenario {
   /** The name of the recording for each host. A recorded host must not restart. */
   readonly recorded: Readonly<Record<string, string>>;
-  readonly text: string;
+  /** The text of a scenario, or a case of the fuzzer with the seed {@link SEED}. */
+  readonly run: string | FuzzCase;
+  /** Inputs that the scenario language cannot describe. The time is in milliseconds. */
+  readonly inputs?: readonly { readonly at: number; readonly host: string; readonly input: Input }[];
 }
 
 const FAULTS = `
@@ -90,16 +94,6 @@ at 281s service app3 failing
 at 330s join new1 as relay
 `;
 
-export const RECORDED_SCENARIOS: readonly RecordedScenario[] = [
-  { text: FAULTS, recorded: { n0: 'relay', n4: 'outbound', app1: 'replica' } },
-  {
-    text: REPLICAS,
-    recorded: { app1: 'working-pod', app2: 'failing-pod', app3: 'late-pod', app4: 'new-pod', shop2: 'outbound-pod' },
-  },
-  { text: MESH_OF_TWO, recorded: { n0: 'only-peer', app2: 'only-pod' } },
-  { text: `set fixedSchedule${FAULTS}`, recorded: { n0: 'fixed-schedule' } },
-];
-
 type Actions = FuzzCase['actions'];
 
 function servers(second: number, state: 'ready' | 'failing', ...hosts: readonly string[]): Actions {
@@ -115,7 +109,7 @@ function pod(second: number, host: string, revision: number, site?: 'copy'): Act
 }
 
 /** Pods that call each other. Only a case of the fuzzer can describe them. */
-export const SIBLINGS_CASE: FuzzCase = {
+const SIBLINGS_CASE: FuzzCase = {
   seed: SEED,
   latency: 'wan',
   nodes: 3,
@@ -142,4 +136,14 @@ export const SIBLINGS_CASE: FuzzCase = {
     ...servers(300, 'failing', 'app4'),
   ],
 };
-export const RECORDED_SIBLINGS: RecordedScenario['recorded'] = { app1: 'sibling', app4: 'copy' };
+
+export const RECORDED_SCENARIOS: readonly RecordedScenario[] = [
+  { run: FAULTS, recorded: { n0: 'relay', n4: 'outbound', app1: 'replica' } },
+  {
+    run: REPLICAS,
+    recorded: { app1: 'working-pod', app2: 'failing-pod', app3: 'late-pod', app4: 'new-pod', shop2: 'outbound-pod' },
+  },
+  { run: MESH_OF_TWO, recorded: { n0: 'only-peer', app2: 'only-pod' } },
+  { run: `set fixedSchedule${FAULTS}`, recorded: { n0: 'fixed-schedule' } },
+  { run: SIBLINGS_CASE, recorded: { app1: 'sibling', app4: 'copy' } },
+];

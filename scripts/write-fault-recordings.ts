@@ -1,6 +1,7 @@
 // Records nodes of meshes with faults, by the core and the simulator of a release (test/released/README.md).
 //
 //   npx tsx scripts/write-fault-recordings.ts COMMIT
+//   npx tsx scripts/write-fault-recordings.ts COMMIT rules   (test/released/faults/rules/README.md)
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
@@ -13,16 +14,14 @@ import type * as Run from '../sim/run/run.ts';
 import type * as Parse from '../sim/scenario/parse.ts';
 import type * as Recording from '../src/wire/recording.ts';
 import { buildRelease } from '../test/helpers/release.ts';
-import {
-  RECORDED_SCENARIOS,
-  RECORDED_SIBLINGS,
-  type RecordedScenario,
-  SEED,
-  SIBLINGS_CASE,
-} from './recorded-scenarios.ts';
+import { RECORDED_SCENARIOS, type RecordedScenario, SEED } from './recorded-scenarios.ts';
+import { RULE_SCENARIOS } from './rule-scenarios.ts';
 
-const [commit] = process.argv.slice(2);
-if (commit === undefined) throw new Error('usage: write-fault-recordings.ts COMMIT');
+const [commit, mode] = process.argv.slice(2);
+if (commit === undefined || (mode !== undefined && mode !== 'rules'))
+  throw new Error('usage: write-fault-recordings.ts COMMIT [rules]');
+const scenarios = mode === 'rules' ? RULE_SCENARIOS[commit] : RECORDED_SCENARIOS;
+if (scenarios === undefined) throw new Error(`scripts/rule-scenarios.ts has no scenarios for ${commit}`);
 const release = await buildRelease(commit);
 const load = async <Module>(path: string): Promise<Module> => import(join(release, path)) as Promise<Module>;
 const { identityOf } = await load<typeof Identity>('sim/engine/identity.ts');
@@ -54,7 +53,7 @@ function record(world: World, recorded: RecordedScenario['recorded']): void {
           ...(host.isReplica && { replicated: true }),
           ...(host.callsSiblings && { startsFollowing: true }),
         },
-        identity: { ...identityOf(host), signable: world.signatures && VALIDITY },
+        identity: { ...identityOf(host), signable: world.config.signed && VALIDITY },
         bootstrap: host.join.map((target) => ({ target, origin: 'configured' })),
         policyKeys: host.policyKeys,
         now,
@@ -66,20 +65,26 @@ function record(world: World, recorded: RecordedScenario['recorded']): void {
 }
 
 /** Only a checker gets the world. */
-function recorder(recorded: RecordedScenario['recorded']): CheckerFactory {
+function recorder(recorded: RecordedScenario['recorded'], inputs: RecordedScenario['inputs'] = []): CheckerFactory {
   return (world) => {
     record(world, recorded);
+    for (const { at, host, input } of inputs) world.at(at, () => world.send(host, input));
     return { invariant: 'bounds', demands: 0 };
   };
 }
 
-for (const { text, recorded } of RECORDED_SCENARIOS) {
-  const scenario = parseScenario(text, 'faults');
-  if (!scenario.ok) throw new Error(scenario.error.join('\n'));
-  runScenario(scenario.value, { seed: SEED, settles: false, checkers: [recorder(recorded)] });
+for (const { run, recorded, inputs } of scenarios) {
+  const checkers = [recorder(recorded, inputs)];
+  if (typeof run === 'string') {
+    const scenario = parseScenario(run, 'faults');
+    if (!scenario.ok) throw new Error(scenario.error.join('\n'));
+    runScenario(scenario.value, { seed: SEED, settles: false, checkers });
+  } else {
+    const { failure } = runCase(run, { checkers });
+    if (failure !== undefined) throw failure;
+  }
 }
-const { failure } = runCase(SIBLINGS_CASE, { checkers: [recorder(RECORDED_SIBLINGS)] });
-if (failure !== undefined) throw failure;
-mkdirSync('test/released/faults', { recursive: true });
+const folder = join('test/released/faults', mode ?? '');
+mkdirSync(folder, { recursive: true });
 for (const [name, lines] of recordings)
-  writeFileSync(`test/released/faults/${commit}-${name}.br`, brotliCompressSync(lines.join('')));
+  writeFileSync(`${folder}/${commit}-${name}.br`, brotliCompressSync(lines.join('')));

@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict';
 import { stripVTControlCharacters } from 'node:util';
 import { seededRandom } from '../../src/base/random.ts';
-import { rulesOf } from '../../src/gossip/contract/rules.ts';
+import { type Rules, rulesOf } from '../../src/gossip/contract/rules.ts';
 import { GossipCore } from '../../src/gossip/core.ts';
 import { type RecordedInput, type RecordingHeader, readHeader, readInput, stepLine } from '../../src/wire/recording.ts';
 import { METADATA_RULES } from '../../src/wire/replica-metadata.ts';
@@ -18,8 +18,12 @@ export interface ReplayOutcome {
   readonly text: string;
 }
 
-/** Feeds the lines of a recording to a new core, and compares the effects with the recorded ones up to the first difference. */
-export function replay(lines: Iterable<string>): ReplayOutcome {
+/**
+ * Feeds the lines of a recording to a new core, and compares the effects with the recorded ones up to the first difference.
+ *
+ * @param forced rules that replace those of the release that wrote the recording
+ */
+export function replay(lines: Iterable<string>, forced: Partial<Rules> = {}): ReplayOutcome {
   let run: { readonly header: RecordingHeader; readonly core: GossipCore } | undefined;
   let inputs = 0;
   let seconds = 0;
@@ -27,7 +31,7 @@ export function replay(lines: Iterable<string>): ReplayOutcome {
     const line = run === undefined ? 1 : inputs + 2;
     try {
       if (run === undefined) {
-        run = begin(text);
+        run = begin(text, forced);
         continue;
       }
       const step = readInput(text);
@@ -55,11 +59,12 @@ function noteOn({ isFormat1, config }: RecordingHeader): string {
   return Object.values(rulesOf(config)).includes(false) ? `\n${OTHER_RULES}` : '';
 }
 
-function begin(text: string): { readonly header: RecordingHeader; readonly core: GossipCore } {
+function begin(text: string, forced: Partial<Rules>): { readonly header: RecordingHeader; readonly core: GossipCore } {
   const header = readHeader(text);
+  const rules = { ...rulesOf(header.config), ...forced };
   return {
     header,
-    core: new GossipCore({ ...header, random: seededRandom(header.seed), metadataRules: METADATA_RULES }),
+    core: new GossipCore({ ...header, rules, random: seededRandom(header.seed), metadataRules: METADATA_RULES }),
   };
 }
 

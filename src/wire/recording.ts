@@ -12,7 +12,7 @@ const FORMAT = 'muster-recording/2';
 const FORMAT_1 = 'muster-recording/1';
 
 /** The origin of a recording and the complete setup of its core. The seed reproduces the randomness. */
-export interface RecordingHeader extends Omit<CoreSetup, 'random' | 'metadataRules'> {
+export interface RecordingHeader extends Omit<CoreSetup, 'random' | 'metadataRules' | 'rules'> {
   readonly musterVersion: string;
   /** The value of `process.version`. */
   readonly nodeVersion: string;
