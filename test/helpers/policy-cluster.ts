@@ -1,6 +1,6 @@
 import { onTestFinished } from 'vitest';
-import { controlPort, judgedListOf } from '../../src/agent/membership-port.ts';
-import { AgentPolicy } from '../../src/agent/policy.ts';
+import { controlPort, directivesPort, judgedListOf } from '../../src/agent/membership-port.ts';
+import { AgentPolicy } from '../../src/agent/sign-in/policy.ts';
 import { HttpServer } from '../../src/http/server.ts';
 import { systemClock } from '../../src/node/clock.ts';
 import { MusterNode } from '../../src/node/muster-node.ts';
@@ -54,7 +54,7 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
     port: list.port,
     services: list,
     control: controlPort(node, config),
-    directives: policy.port,
+    directives: { ...directivesPort(node, () => config), ...policy.port },
     reports: [policy.reports],
     version: 'test',
   });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { probeAuthServer } from '../../src/agent/auth-server/probe.ts';
+import { probeAuthServer } from '../../src/agent/sign-in/auth-server/probe.ts';
 import { JsonClient } from '../../src/platform/net/json-client.ts';
 import { fetchInfo } from '../../src/remote/agent-api.ts';
 import { AuthApi } from '../../src/sign-in/api-client/auth-api.ts';

@@ -1,8 +1,8 @@
-import { nodeId } from '../base/brands.ts';
-import { MAX_RELAYS } from '../base/metadata.ts';
-import type { MusterNode } from '../node/muster-node.ts';
-import type { EffectiveConfig } from '../platform/config/effective.ts';
-import { TUNNEL_REPORT } from '../platform/security/reports.ts';
+import { nodeId } from '../../base/brands.ts';
+import { MAX_RELAYS } from '../../base/metadata.ts';
+import type { MusterNode } from '../../node/muster-node.ts';
+import type { EffectiveConfig } from '../../platform/config/effective.ts';
+import { TUNNEL_REPORT } from '../../platform/security/reports.ts';
 import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
 interface TunnelOptions extends ReportTrust {

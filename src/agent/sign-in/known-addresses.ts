@@ -1,5 +1,5 @@
-import type { MusterNode } from '../node/muster-node.ts';
-import { ADDRESS_REPORT } from '../platform/security/reports.ts';
+import type { MusterNode } from '../../node/muster-node.ts';
+import { ADDRESS_REPORT } from '../../platform/security/reports.ts';
 import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
 interface KnownAddressOptions extends ReportTrust {

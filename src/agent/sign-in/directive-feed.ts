@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import type * as z from 'zod';
-import { portionsOf } from '../directives/api.ts';
-import { type FEED_PAGE, FEED_WAIT_MS } from '../directives/feed.ts';
-import { directiveJson } from '../directives/json.ts';
-import { type Directive, slotOf } from '../store/directive.ts';
-import type { Directives } from '../store/directive-set.ts';
+import { portionsOf } from '../../directives/api.ts';
+import { type FEED_PAGE, FEED_WAIT_MS } from '../../directives/feed.ts';
+import { directiveJson } from '../../directives/json.ts';
+import { type Directive, slotOf } from '../../store/directive.ts';
+import type { Directives } from '../../store/directive-set.ts';
 
-/** Requests that wait for a change. With one more, the oldest gets its response. */
+/** At most this many requests wait for a change. If one more arrives, the oldest is answered at once. */
 const MAX_WAITING = 64;
 
 /** The directives of an agent in the order of their arrival, so that its auth server reads only the new ones. */

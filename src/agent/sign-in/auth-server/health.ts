@@ -1,5 +1,5 @@
-import type { UnixMillis } from '../../base/brands.ts';
-import type { AuthServerHealth } from '../../base/metadata.ts';
+import type { UnixMillis } from '../../../base/brands.ts';
+import type { AuthServerHealth } from '../../../base/metadata.ts';
 import type { AuthFinding } from './probe.ts';
 
 /** After the start of the agent, the time that the auth server has to start too. */

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
-import { type AuthServerHealth, toApiMessage } from '../../base/metadata.ts';
-import type { MusterNode } from '../../node/muster-node.ts';
-import type { EffectiveConfig } from '../../platform/config/effective.ts';
-import { readPem } from '../../platform/files/read.ts';
-import { SIGN_IN_REPORT } from '../../platform/security/reports.ts';
+import { type AuthServerHealth, toApiMessage } from '../../../base/metadata.ts';
+import type { MusterNode } from '../../../node/muster-node.ts';
+import type { EffectiveConfig } from '../../../platform/config/effective.ts';
+import { readPem } from '../../../platform/files/read.ts';
+import { SIGN_IN_REPORT } from '../../../platform/security/reports.ts';
 import { ReportLeases, type ReportTrust } from '../report-leases.ts';
 import { SteadyAuthHealth } from './health.ts';
 import { type AuthFinding, probeAuthServer } from './probe.ts';

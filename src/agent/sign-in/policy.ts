@@ -1,39 +1,37 @@
 import type { Logger } from 'pino';
-import { type PolicyState, shortKey } from '../base/metadata.ts';
-import type { AuthServerPort } from '../http/api/control/auth-server-routes.ts';
-import type { DirectivesPort } from '../http/middleware/directive-routes.ts';
-import { HttpError } from '../http/middleware/errors.ts';
-import type { MusterNode } from '../node/muster-node.ts';
-import type { EffectiveConfig } from '../platform/config/effective.ts';
-import { given } from '../platform/config/read.ts';
-import { logDirectives } from '../platform/observability/log-directives.ts';
-import type { Metrics } from '../platform/observability/metrics.ts';
-import { type AddressReport, POLICY_REPORT } from '../platform/security/reports.ts';
+import { type PolicyState, shortKey } from '../../base/metadata.ts';
+import type { AuthServerPort } from '../../http/api/control/auth-server-routes.ts';
+import type { MusterNode } from '../../node/muster-node.ts';
+import type { EffectiveConfig } from '../../platform/config/effective.ts';
+import { given } from '../../platform/config/read.ts';
+import { logDirectives } from '../../platform/observability/log-directives.ts';
+import type { Metrics } from '../../platform/observability/metrics.ts';
+import { type AddressReport, POLICY_REPORT } from '../../platform/security/reports.ts';
 import { DirectiveFeed } from './directive-feed.ts';
 import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
 /**
- * Each directive changes the records of all members. After this time it has spread, and the auth server has stored it, so mostly one version
- * of each record says both.
+ * Each directive changes the records of all members. The agent waits this long for its auth server to store the directive, so that one
+ * version of its record usually shows it as both held and enforced.
  */
 const PUBLISH_MS = 250;
-/** The time that an agent needs after its first round to get the directives of its peers. */
+/** An agent needs this long after its first round to get the directives of its peers. */
 const SYNC_MS = 2_000;
 
-interface AgentPolicyOptions extends ReportTrust {
+export interface AgentPolicyOptions extends ReportTrust {
   readonly node: MusterNode;
   readonly config: EffectiveConfig;
   /** Returns the configuration after the last reload. */
-  readonly current: () => Pick<EffectiveConfig, 'cluster' | 'policy'>;
-  /** The reports on known addresses. */
+  readonly current: () => Pick<EffectiveConfig, 'cluster' | 'gossip' | 'policy'>;
+  /** The auth server reports here which addresses of members it knows. */
   readonly known?: { readonly current: readonly AddressReport[] };
   readonly metrics: Pick<Metrics, 'directives' | 'policyLagging'>;
   readonly logger: Logger;
 }
 
-/** The part of an agent in the policy: it serves its directives, and publishes what it holds and what its auth server enforces. */
+/** Feeds the agent's directives to its auth server, and publishes what the agent holds and what the server enforces. */
 export class AgentPolicy {
-  readonly port: DirectivesPort & AuthServerPort;
+  readonly port: AuthServerPort;
   readonly reports;
   readonly #options: AgentPolicyOptions;
   readonly #feed: DirectiveFeed;
@@ -41,19 +39,11 @@ export class AgentPolicy {
   #isStopped = false;
 
   constructor(options: AgentPolicyOptions) {
-    const { node, config, current } = options;
+    const { node, current } = options;
     this.#options = options;
     this.reports = new ReportLeases(POLICY_REPORT, options, () => this.#publishSoon());
     this.#feed = new DirectiveFeed(this.#keys);
     this.port = {
-      cluster: config.nodeId,
-      trust: () => ({ mesh: config.mesh, keys: this.#keys }),
-      held: () => node.directives,
-      add: async (directives) => {
-        if (node.status().leaving) throw new HttpError('LEAVING', 'This node is leaving its mesh, or has left it.');
-        return node.addDirectives(directives);
-      },
-      checksum: () => node.directives.checksum,
       feed: this.#feed,
       extend: (offered) => node.extendCertificate(offered),
       state: () => ({

@@ -2,14 +2,14 @@ import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { pino } from 'pino';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { AuthServerMonitor } from '../../../src/agent/auth-server/monitor.ts';
-import { type AuthFinding, probeAuthServer } from '../../../src/agent/auth-server/probe.ts';
-import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
-import type { ClusterObservations } from '../../../src/base/metadata.ts';
-import { OwnMetadata } from '../../../src/node/own-metadata.ts';
-import { listen } from '../../helpers/api-monitor.ts';
-import { makeCa, makeCertificate } from '../../helpers/certificates.ts';
-import { freeze } from '../../helpers/fake-time.ts';
+import { AuthServerMonitor } from '../../../../src/agent/sign-in/auth-server/monitor.ts';
+import { type AuthFinding, probeAuthServer } from '../../../../src/agent/sign-in/auth-server/probe.ts';
+import { millis, nodeId, unixMillis } from '../../../../src/base/brands.ts';
+import type { ClusterObservations } from '../../../../src/base/metadata.ts';
+import { OwnMetadata } from '../../../../src/node/own-metadata.ts';
+import { listen } from '../../../helpers/api-monitor.ts';
+import { makeCa, makeCertificate } from '../../../helpers/certificates.ts';
+import { freeze } from '../../../helpers/fake-time.ts';
 
 const CLUSTER = {
   apiEndpoint: '',

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { type AuthServerHealth, toApiMessage } from '../../base/metadata.ts';
-import { signInErrorOf } from '../../memberlist/earlier-sentences.ts';
-import { Overdue, type TlsOptions } from '../../platform/net/dial.ts';
-import { timeoutReason } from '../../platform/net/dial-step.ts';
-import { REASONS, UNKNOWN_AUTHORITY } from '../../platform/net/failure-reason.ts';
-import { type HttpResponse, sendRequest } from '../../platform/net/http-client.ts';
-import { jsonIn } from '../../platform/net/json-client.ts';
+import { type AuthServerHealth, toApiMessage } from '../../../base/metadata.ts';
+import { signInErrorOf } from '../../../memberlist/earlier-sentences.ts';
+import { Overdue, type TlsOptions } from '../../../platform/net/dial.ts';
+import { timeoutReason } from '../../../platform/net/dial-step.ts';
+import { REASONS, UNKNOWN_AUTHORITY } from '../../../platform/net/failure-reason.ts';
+import { type HttpResponse, sendRequest } from '../../../platform/net/http-client.ts';
+import { jsonIn } from '../../../platform/net/json-client.ts';
 
 const TIMEOUT_MS = 4_000;
 const MAX_BYTES = 16 << 10;

@@ -1,9 +1,9 @@
-import type { UnixMillis } from '../base/brands.ts';
-import { err, ok, type Result } from '../base/result.ts';
-import type { EffectiveConfig } from '../platform/config/effective.ts';
-import { readPem } from '../platform/files/read.ts';
-import { jsonIn } from '../platform/net/json-client.ts';
-import { LEASE_MS, type Report, type ReportKind } from '../platform/security/reports.ts';
+import type { UnixMillis } from '../../base/brands.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { EffectiveConfig } from '../../platform/config/effective.ts';
+import { readPem } from '../../platform/files/read.ts';
+import { jsonIn } from '../../platform/net/json-client.ts';
+import { LEASE_MS, type Report, type ReportKind } from '../../platform/security/reports.ts';
 
 /** The most processes of the auth server whose last report is remembered. */
 const MAX_PROCESSES = 16;

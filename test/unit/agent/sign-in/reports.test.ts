@@ -1,29 +1,29 @@
 import { pino } from 'pino';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import * as z from 'zod';
-import { ReportLeases } from '../../../src/agent/report-leases.ts';
-import { publishTunnels } from '../../../src/agent/tunnels.ts';
-import { nodeId, unixMillis } from '../../../src/base/brands.ts';
-import type { ClusterObservations } from '../../../src/base/metadata.ts';
-import { OwnMetadata } from '../../../src/node/own-metadata.ts';
-import type { AuthConfig } from '../../../src/platform/config/auth.ts';
+import { ReportLeases } from '../../../../src/agent/sign-in/report-leases.ts';
+import { publishTunnels } from '../../../../src/agent/sign-in/tunnels.ts';
+import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
+import type { ClusterObservations } from '../../../../src/base/metadata.ts';
+import { OwnMetadata } from '../../../../src/node/own-metadata.ts';
+import type { AuthConfig } from '../../../../src/platform/config/auth.ts';
 import {
   LEASE_MS,
   POLICY_REPORT,
   type ReportKind,
   SIGN_IN_REPORT,
   TUNNEL_REPORT,
-} from '../../../src/platform/security/reports.ts';
-import { statementKind } from '../../../src/platform/security/statement.ts';
-import { signTicket } from '../../../src/sign-in/gateway/tunnel/ticket.ts';
-import { ReportSender } from '../../../src/sign-in/server/report-sender.ts';
-import { type AuthCertificates, issueAuthCertificates } from '../../helpers/auth-servers.ts';
-import { makeNodeCertificate, selfSigned } from '../../helpers/certificates.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { freeze } from '../../helpers/fake-time.ts';
-import { fileWith } from '../../helpers/saved-as.ts';
-import { setUp } from '../http/fixture.ts';
-import { READ_TOKEN, setUpSecured } from '../http/secured.ts';
+} from '../../../../src/platform/security/reports.ts';
+import { statementKind } from '../../../../src/platform/security/statement.ts';
+import { signTicket } from '../../../../src/sign-in/gateway/tunnel/ticket.ts';
+import { ReportSender } from '../../../../src/sign-in/server/report-sender.ts';
+import { type AuthCertificates, issueAuthCertificates } from '../../../helpers/auth-servers.ts';
+import { makeNodeCertificate, selfSigned } from '../../../helpers/certificates.ts';
+import { eventually } from '../../../helpers/eventually.ts';
+import { freeze } from '../../../helpers/fake-time.ts';
+import { fileWith } from '../../../helpers/saved-as.ts';
+import { setUp } from '../../http/fixture.ts';
+import { READ_TOKEN, setUpSecured } from '../../http/secured.ts';
 
 const PATH = '/api/v1alpha1/local/tunnels';
 
