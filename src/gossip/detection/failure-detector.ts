@@ -193,7 +193,7 @@ export class FailureDetector {
     }
     this.#heardFromPeer = false;
     this.#noticeIsolation();
-    this.progress.settle(this.#expectsSomebody());
+    this.progress.settle(this.#expectsSomebody(), this.#silentCycles);
   }
 
   /** Drops the failures of a cycle that ended late (stopped process, blocked event loop), and restarts all suspicion timeouts. */

@@ -5,6 +5,8 @@ import type { MemberTable } from '../members/member-table.ts';
 
 /** Cycles without a sync after which readers are told. A healthy node syncs in about every second cycle. */
 const STALLED_CYCLES = 15;
+/** A longer silence is an outage. If it counted, a node would seem stalled between the first message afterwards and the first sync. */
+const MAX_SILENT_CYCLES = 5;
 
 /**
  * Notices that records no longer arrive. On a path that drops large packets the small heartbeats still pass, so all members stay HEALTHY
@@ -45,8 +47,9 @@ export class SyncProgress {
   }
 
   /** Counts a cycle that has ended on time. */
-  settle(expectsSomebody: boolean): void {
-    this.#cyclesBehind = expectsSomebody ? this.#cyclesBehind + 1 : 0;
+  settle(expectsSomebody: boolean, silentCycles: number): void {
+    if (!expectsSomebody) this.#cyclesBehind = 0;
+    else if (silentCycles <= MAX_SILENT_CYCLES) this.#cyclesBehind += 1;
     for (const [id, { version }] of this.#awaited) if (!this.#lacks(id, version)) this.#awaited.delete(id);
   }
 

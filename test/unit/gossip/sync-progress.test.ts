@@ -83,6 +83,38 @@ describe.each([1, 2, 3])('stalled nodes and outdated records, seed %i', (seed) =
     expect(mesh.status('n0').isolated).toBe(true);
   });
 
+  it.each([
+    ['a cut', {}],
+    ['a restart', {}],
+    ['a cut', { stalenessThreshold: 20, deadThreshold: 40 }],
+  ])('a node whose only peer returns 25 s after %s is never stalled, with %j', (fault, config) => {
+    const mesh = formedMesh(2, seed, config);
+    const seen = new Set<string>();
+    mesh.watch = () => {
+      for (const report of reports(mesh)) seen.add(report);
+    };
+    vanish(mesh, 'n1');
+    if (fault === 'a restart') mesh.kill('n1');
+    mesh.run(25_000);
+    vanish(mesh);
+    if (fault === 'a restart') mesh.start('n1', { join: ['n0:1'] });
+    mesh.run(30_000);
+    expect([mesh.agreed(), ...seen]).toEqual([true]);
+  });
+
+  it('a stall shows although spells of isolation interrupt it', () => {
+    const mesh = formedMesh(2, seed);
+    dropLarge(mesh, 'n0');
+    mesh.relabel('n1', LARGE);
+    for (let spell = 0; spell < 2; spell += 1) {
+      vanish(mesh, 'n1');
+      mesh.run(8_000);
+      vanish(mesh);
+      mesh.run(5_000);
+    }
+    expect(reports(mesh)).toContain('n0 is stalled');
+  });
+
   it('a node whose only peer has left is not stalled', () => {
     const mesh = formedMesh(2, seed);
     mesh.leave('n1');
