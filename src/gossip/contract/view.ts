@@ -22,6 +22,8 @@ export interface MemberView {
   readonly reachability: Reachability;
   /** Only of an indirect member: the peer whose indirect probe has reached it last. */
   readonly via?: NodeId | undefined;
+  /** The member calls this node, but neither this node nor the peers that it asks can call it. Only the runtime sets this field. */
+  readonly unreachable?: true;
   /** The member only dials out. Its metadata name its relays. */
   readonly outbound?: true;
   /** It is not shown HEALTHY only because no relay leads to it: its own are down, or those of this outbound node. */
