@@ -209,7 +209,7 @@ cluster:
   # A reason, such as "database upgrade", takes that server out of use without an alert. Default: none.
   serviceMaintenance: ""
 
-  # Whether an agent that reaches no peer requests the service URLs that it remembers. Default: true.
+  # Whether the agent tests the URL of a service whose status is in doubt or only last known. Default: true.
   checkLastKnown: true
 
   # At most 64 labels with the syntax of Kubernetes. Default: none.

@@ -27,19 +27,19 @@ export class Ingress {
   }
 
   /** What a request from a host would get now. A site without a working server responds with 503 while it has machines. */
-  outcome(from: Host, url: string): 'response' | 'error' | 'silence' {
+  outcome(from: Host, url: string): 'response' | 'gatewayError' | 'timeout' {
     const pods = [...(this.#pods.get(url) ?? [])].filter(({ name }) => this.#setup.network.routes(from.name, name));
     if (pods.some(({ life, serves }) => life !== undefined && serves)) return 'response';
     const isSilent = pods.length === 0 || pods.some(({ vanished, server }) => vanished || server.state === 'hanging');
-    return isSilent ? 'silence' : 'error';
+    return isSilent ? 'timeout' : 'gatewayError';
   }
 
   /** A URL without a simulated server gets no verdict. */
   probeOf(host: Host, life: NodeProcess): UrlProbe {
     return (url, done) => {
       const outcome = this.outcome(host, url);
-      const responds = this.#pods.has(url) ? outcome === 'response' : undefined;
-      this.#setup.within(host, life, outcome === 'silence' ? TIMEOUT_MS : REQUEST_MS, () => done(responds));
+      const found = this.#pods.has(url) ? outcome : 'unknown';
+      this.#setup.within(host, life, outcome === 'timeout' ? TIMEOUT_MS : REQUEST_MS, () => done(found));
     };
   }
 }

@@ -13,7 +13,7 @@ export interface Service {
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** True if the agent has lost contact with the cluster, and only remembers its server as ready. */
   readonly lastKnown?: boolean | undefined;
-  /** Whether the URL of a last known service responds to the agent. Absent until that is known. */
+  /** False if the agent has tested the URL and it failed, which puts the service last. True only for a last known service. */
   readonly responds?: boolean | undefined;
 }
 

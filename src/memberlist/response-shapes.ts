@@ -95,7 +95,7 @@ const LAST_KNOWN = {
   lastKnown: z.boolean().describe('True if this agent is cut off, but remembers the service as READY.').optional(),
   responds: z
     .boolean()
-    .describe('Whether the URL of a last known service responds to this agent. Absent until that is known.')
+    .describe('False if this agent has tested the URL and it failed. True only for a last known service.')
     .optional(),
 };
 

@@ -15,22 +15,26 @@ export interface ServiceFacts extends ServerFacts {
 
 /**
  * Undefined if the member publishes nothing about a service. Nobody checks the service of a dead agent, so it is `UNKNOWN`, as is
- * a status that may come from a snapshot. So `READY` alone means that the service is usable.
+ * a status that may come from a snapshot. So `READY` alone means that the service is listed.
  */
-export function serviceOf({
-  state,
-  unconfirmed,
-  lastKnown,
-  lastCheckFailure,
-  decoded,
-}: ShownMember): ServiceFacts | undefined {
+export function serviceOf(member: ShownMember): ServiceFacts | undefined {
+  const { state, unconfirmed, lastCheckFailure, decoded } = member;
   const { serviceUrl: url, service, serviceMaintenance: maintenance } = decoded;
   if (maintenance !== undefined) return { url, status: 'UNKNOWN', maintenance };
   if (url === undefined && service === undefined) return undefined;
-  const unknown = { url, status: 'UNKNOWN', ...(lastKnown && { lastKnown: true, ...lastKnown }) } as const;
+  const unknown = { url, status: 'UNKNOWN', ...marksOf(member) } as const;
   if (state === 'DEAD') return unknown;
   if (unconfirmed === true) return { ...unknown, unconfirmed };
   return { ...unknown, ...(service ?? { message: lastCheckFailure }) };
+}
+
+/** What this agent adds to a member's own word about its service. */
+export function marksOf({ lastKnown, failsUrlTest }: ShownMember): {
+  lastKnown?: true;
+  responds?: boolean | undefined;
+} {
+  if (lastKnown !== undefined) return { lastKnown: true, ...lastKnown };
+  return failsUrlTest === true ? { responds: false } : {};
 }
 
 /** Whether a service is ready, and a client can parse its URL. */
@@ -50,13 +54,13 @@ export function lastUsableUrl(member: ShownMember): string | undefined {
   return usableUrl(member.isQuestioned === true ? member : { ...others, state: 'HEALTHY' });
 }
 
-/** What pages and commands say of a service that is only last known. */
-export function lastKnownText({ responds }: Pick<ServiceFacts, 'responds'>): string {
-  if (responds === undefined) return 'last known';
-  return responds ? 'last known, responds' : 'last known, does not respond';
+/** What pages and commands say of a service that is only last known, or whose URL has failed. It is undefined for any other. */
+export function marksText({ lastKnown, responds }: Pick<ServiceFacts, 'lastKnown' | 'responds'>): string | undefined {
+  const result = responds === undefined ? [] : [responds ? 'responds' : 'does not respond'];
+  return [...(lastKnown === true ? ['last known'] : []), ...result].join(', ') || undefined;
 }
 
-/** Why `/services` leaves a service out or only remembers it, where no problem says so. It leaves `health` alone. */
+/** Why `/services` leaves a service out, has it last or only remembers it, where no problem says so. It leaves `health` alone. */
 export interface ServiceNote {
   readonly kind: 'unusable' | 'maintenance' | 'lastKnown';
   /** The rest of a sentence that begins "The service is", such as "in maintenance: database upgrade". */
@@ -76,9 +80,10 @@ export function serviceNoteOf({ service, peerState, state }: ServiceOwner): Serv
   if (service === undefined) return undefined;
   const { status, url, maintenance, message } = service;
   if (maintenance !== undefined) return note('maintenance', 'maintenance', `in maintenance: ${maintenance}`);
-  if (service.lastKnown === true) {
-    const summary = lastKnownText(service);
-    return note('lastKnown', summary, `still listed here (${summary})`);
+  const marks = marksText(service);
+  if (marks !== undefined) {
+    if (service.lastKnown === true) return note('lastKnown', marks, `still listed here (${marks})`);
+    return note('unusable', marks, 'listed last, because its URL does not respond to this agent');
   }
   if (peerState === 'DEAD' || !isServing(status) || isUsable(service)) return undefined;
   if (url === undefined) return unusable('no service URL', 'it has no address; set serviceUrl or --service-url');

@@ -1,4 +1,5 @@
-import type { Now } from '../base/brands.ts';
+import type { NodeId, Now } from '../base/brands.ts';
+import type { UrlOutcome } from '../platform/net/url-probe.ts';
 
 /** The pause between two requests to one URL. */
 const PAUSE_MS = 2_000;
@@ -6,11 +7,39 @@ const PAUSE_MS = 2_000;
 const CONFIRM_MS = 1_000;
 /** An agent that is cut off from hundreds of clusters requests only a few at a time. */
 const MAX_OPEN = 4;
+/** A URL that fails stays last for this many cycles after its doubt has ended. When a site boots, its agent calls before its server works. */
+const PROBATION_CYCLES = 5;
+/** Each member has this much credit for requests, and regains it in real time. A new doubt or a new URL does not renew it. */
+const BUDGET_MS = 120_000;
 
-/** Says whether a server responds at a URL, or undefined if it cannot tell. It calls `done` once, and later. */
-export type UrlProbe = (url: string, done: (responds: boolean | undefined) => void) => void;
+/**
+ * For each reason to test a URL, this table says which outcomes count as a failure, and how much of the member's budget a request takes.
+ * While gossip works, a timeout or a refusal may come from this agent's own firewall or MTU, and must not demote a working server.
+ * A question is expensive because every agent reacts to it, and one bad pod may repeat it for days.
+ */
+const RULES = {
+  none: { failsOn: [], costMs: 10_000 },
+  question: { failsOn: ['gatewayError'], costMs: 10_000 },
+  stall: { failsOn: ['gatewayError'], costMs: PAUSE_MS },
+  silence: { failsOn: ['gatewayError', 'timeout'], costMs: PAUSE_MS },
+  lostContact: { failsOn: ['gatewayError', 'timeout', 'noConnection'], costMs: 0 },
+} satisfies Record<string, { failsOn: UrlOutcome[]; costMs: number }>;
+
+export type Doubt = keyof typeof RULES;
+
+/** Requests a URL. It calls `done` once, and later. */
+export type UrlProbe = (url: string, done: (outcome: UrlOutcome) => void) => void;
+
+interface Target {
+  readonly id: NodeId;
+  readonly url: string;
+  readonly doubt: Doubt;
+}
 
 interface Checked {
+  target: Target;
+  /** When the probation ends. Only a new failure that counts cancels it, so that repeated questions cannot keep an old verdict alive. */
+  keptUntil?: number | undefined;
   responds?: boolean;
   /** The last result contradicts the verdict. It takes a second one to move readers. */
   isChanging: boolean;
@@ -20,19 +49,23 @@ interface Checked {
 }
 
 /**
- * Requests the URLs of services that the agent only remembers (docs/reference/http-api.md, "An agent that reaches nobody").
+ * Requests the URLs of services whose `READY` is in doubt or only remembered (docs/reference/http-api.md, "When an entry moves last").
  * It has no timer, so that the simulator can run it.
  */
 export class UrlChecks {
   readonly #probe: UrlProbe;
   readonly #clock: () => Now;
+  readonly #cycleMs: number;
   readonly #onVerdict: () => void;
+  /** Says for each member when its budget will be full again. */
+  readonly #spentUntil = new Map<NodeId, number>();
   #checked: ReadonlyMap<string, Checked> = new Map();
   #open = 0;
 
-  constructor(probe: UrlProbe, clock: () => Now, onVerdict: () => void) {
+  constructor(probe: UrlProbe, clock: () => Now, cycleMs: number, onVerdict: () => void) {
     this.#probe = probe;
     this.#clock = clock;
+    this.#cycleMs = cycleMs;
     this.#onVerdict = onVerdict;
   }
 
@@ -40,10 +73,25 @@ export class UrlChecks {
     return this.#checked.get(url)?.responds;
   }
 
-  /** Checks these URLs from now on, and forgets all others. */
-  follow(urls: readonly string[]): void {
-    const unchecked = (): Checked => ({ isChanging: false, isUrgent: false, dueAt: this.#clock().monotonic });
-    this.#checked = new Map(urls.map((url) => [url, this.#checked.get(url) ?? unchecked()]));
+  /** Checks the URLs that are in doubt or on probation from now on, and forgets all others. */
+  follow(targets: readonly Target[]): void {
+    const now = this.#clock().monotonic;
+    for (const [id, until] of this.#spentUntil) if (until <= now) this.#spentUntil.delete(id);
+    const next = new Map<string, Checked>();
+    // If members share a URL, the gravest doubt decides.
+    for (const target of targets.toSorted((a, b) => RULES[b.doubt].failsOn.length - RULES[a.doubt].failsOn.length)) {
+      if (next.has(target.url)) continue;
+      const checked = this.#checked.get(target.url) ?? { target, isChanging: false, isUrgent: false, dueAt: now };
+      if (target.doubt === 'none') {
+        checked.keptUntil ??= now + PROBATION_CYCLES * this.#cycleMs;
+        if (checked.responds !== false || now > checked.keptUntil) continue;
+      }
+      // From now on a refusal counts, so the pause after one that did not count is skipped.
+      const isNewlyLost = target.doubt === 'lostContact' && checked.target.doubt !== 'lostContact';
+      if (isNewlyLost && !checked.isChanging && Number.isFinite(checked.dueAt)) checked.dueAt = now;
+      next.set(target.url, Object.assign(checked, { target }));
+    }
+    this.#checked = next;
   }
 
   /** Takes URLs in the order that a reader prefers. Those that lead, or would if they responded, are checked first. */
@@ -59,19 +107,29 @@ export class UrlChecks {
   run(): void {
     if (this.#checked.size === 0 || this.#open === MAX_OPEN) return;
     const now = this.#clock().monotonic;
-    const due = [...this.#checked].filter(([, { dueAt }]) => dueAt <= now).toSorted(([, a], [, b]) => byUrgency(a, b));
-    for (const [url, checked] of due.slice(0, MAX_OPEN - this.#open)) {
+    const due = [...this.#checked.values()].filter((each) => each.dueAt <= now && this.#isAffordable(each, now));
+    for (const checked of due.toSorted(byUrgency).slice(0, MAX_OPEN - this.#open)) {
+      const { id, url, doubt } = checked.target;
+      this.#spentUntil.set(id, Math.max(now, this.#spentUntil.get(id) ?? now) + RULES[doubt].costMs);
       this.#open += 1;
       checked.dueAt = Number.POSITIVE_INFINITY;
-      this.#probe(url, (responds) => {
+      this.#probe(url, (outcome) => {
         this.#open -= 1;
-        this.#take(checked, responds, now);
+        // The doubt may have changed during the request. A failure must count under both.
+        const hasFailed = [doubt, checked.target.doubt].every((each) => RULES[each].failsOn.some((x) => x === outcome));
+        this.#take(checked, hasFailed || outcome === 'response' ? !hasFailed : undefined, now);
         this.run();
       });
     }
   }
 
+  /** A first request leaves enough credit for the one that confirms it. */
+  #isAffordable({ target: { id, doubt }, isChanging }: Checked, now: number): boolean {
+    return (this.#spentUntil.get(id) ?? now) - now + RULES[doubt].costMs * (isChanging ? 1 : 2) <= BUDGET_MS;
+  }
+
   #take(checked: Checked, responds: boolean | undefined, startedAt: number): void {
+    if (responds === false) checked.keptUntil = undefined;
     checked.isChanging = !checked.isChanging && responds !== undefined && responds !== (checked.responds ?? true);
     checked.dueAt = checked.isChanging ? startedAt + CONFIRM_MS : this.#clock().monotonic + PAUSE_MS;
     if (checked.isChanging) return;

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { type LabelSelector, selects } from '../base/label-selector.ts';
 import { textOrder } from './order.ts';
 import type { ShownMember } from './port.ts';
-import { lastUsableUrl, usableUrl } from './service.ts';
+import { lastUsableUrl, marksOf, usableUrl } from './service.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -40,9 +40,7 @@ export function preferredServices(
       const url = lastKnown === undefined ? usableUrl(member) : lastUsableUrl(member);
       if (url === undefined || !selects(selector, decoded.labels)) return [];
       const { labels, annotations } = decoded;
-      return [
-        { id, url, labels, ...(annotations && { annotations }), ...(lastKnown && { lastKnown: true, ...lastKnown }) },
-      ];
+      return [{ id, url, labels, ...(annotations && { annotations }), ...marksOf(member) }];
     })
     .map((service) => ({ service, rank: rankOf(service, own, prefer) }))
     .toSorted((a, b) => textOrder(a.rank, b.rank))

@@ -8,8 +8,8 @@ import { listen } from '../helpers/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../helpers/certificates.ts';
 import { useProxyVariables } from '../helpers/proxy-variables.ts';
 
-const responds = async (url: string, ownAddress = '127.0.0.1:7946') => (await probeUrl(url, ownAddress)).responds;
-const peerResponds = async () => responds('https://peer.test', 'eu.test:7946');
+const outcomeOf = async (url: string, ownAddress = '127.0.0.1:7946') => (await probeUrl(url, ownAddress)).outcome;
+const peerOutcome = async () => outcomeOf('https://peer.test', 'eu.test:7946');
 const resolveTo = (address: string) => vi.spyOn(dns.promises, 'lookup').mockResolvedValue([{ address }] as never);
 
 afterEach(() => void vi.restoreAllMocks());
@@ -22,18 +22,19 @@ test('URL check: only 502, 503, 504 and no response fail; it sends no credential
       if (path !== '/silent') response.writeHead(Number(path.slice(1)), { location: '/503' }).end();
     }),
   );
-  for (const path of [200, 302, 401, 405, 500]) expect(await responds(`${url}/${path}`)).toBe(true);
-  for (const path of [502, 503, 504, 'silent']) expect(await responds(`${url}/${path}`)).toBe(false);
-  await responds(`${url.replace('//', '//user:secret@')}/200`);
+  for (const path of [200, 302, 401, 405, 500]) expect(await outcomeOf(`${url}/${path}`)).toBe('response');
+  for (const path of [502, 503, 504]) expect(await outcomeOf(`${url}/${path}`)).toBe('gatewayError');
+  expect(await outcomeOf(`${url}/silent`)).toBe('timeout');
+  await outcomeOf(`${url.replace('//', '//user:secret@')}/200`);
   expect([...seen]).toEqual(['HEAD undefined']);
   stop();
-  expect(await responds(url)).toBe(false);
+  expect(await outcomeOf(url)).toBe('noConnection');
 });
 
 test.each([{}, { requestCert: true }])('URL check: a server of an unknown authority responds: %j', async (options) => {
   const certificate = await makeNodeCertificate('acme', 'shop', await makeCa());
   const server = createTlsServer({ ...certificate, ...options }, (_, response) => response.end());
-  expect(await responds((await listen(server, 'https')).url)).toBe(true);
+  expect(await outcomeOf((await listen(server, 'https')).url)).toBe('response');
 });
 
 test('URL check: no socket connects to a local address, whether it is in the URL or comes from DNS', async () => {
@@ -44,12 +45,12 @@ test('URL check: no socket connects to a local address, whether it is in the URL
   for (const address of ['127.0.0.1', '::1', '::ffff:7f00:1', '0.0.0.0', '::', '169.254.7.7', 'fe80::1']) {
     resolveTo(address);
     for (const host of [address.includes(':') ? `[${address}]` : address, 'peer.test', 'localhost', '2130706433'])
-      expect(await responds(`http://${host}`, 'eu.test:7946'), `${address} ${host}`).toBeUndefined();
+      expect(await outcomeOf(`http://${host}`, 'eu.test:7946'), `${address} ${host}`).toBe('unknown');
   }
-  expect(await responds('http://169.254.7.7')).toBeUndefined();
+  expect(await outcomeOf('http://169.254.7.7')).toBe('unknown');
   expect(connect).not.toHaveBeenCalled();
   resolveTo('192.0.2.1');
-  expect(await responds('http://peer.test', 'eu.test:7946')).toBe(false);
+  expect(await outcomeOf('http://peer.test', 'eu.test:7946')).toBe('noConnection');
   expect(connect).toHaveBeenCalledOnce();
 });
 
@@ -62,9 +63,9 @@ test('URL check: a proxy that is down or forbids the request gives no verdict, b
   );
   resolveTo('127.0.0.1');
   useProxyVariables({ HTTPS_PROXY: url.replace('127.0.0.1', 'proxy.test') });
-  expect(await peerResponds()).toBe(false);
+  expect(await peerOutcome()).toBe('noConnection');
   status = 403;
-  expect(await peerResponds()).toBeUndefined();
+  expect(await peerOutcome()).toBe('unknown');
   stop();
-  expect(await peerResponds()).toBeUndefined();
+  expect(await peerOutcome()).toBe('unknown');
 });

@@ -6,6 +6,7 @@ import { ChangeFeed } from '../../src/http/api/watch/change-feed.ts';
 import { JudgedMemberlist } from '../../src/memberlist/judged-list.ts';
 import { memberJson } from '../../src/memberlist/memberlist-json.ts';
 import type { LocalFindings, ShownMember } from '../../src/memberlist/port.ts';
+import type { UrlOutcome } from '../../src/platform/net/url-probe.ts';
 import { member, NOON, nodeStatus } from '../unit/http/fixture.ts';
 
 const OWN = nodeId('own');
@@ -29,7 +30,7 @@ class Agent {
   reads = 0;
   readonly members = new Map<NodeId, ShownMember>();
   readonly findings = new Map<NodeId, LocalFindings>();
-  readonly requests = new Map<string, (responds: boolean | undefined) => void>();
+  readonly requests = new Map<string, (outcome: UrlOutcome) => void>();
   readonly heard = new Map<NodeId, ShownMember | undefined>();
   readonly waitingTurns: (() => void)[] = [];
   readonly list: JudgedMemberlist;
@@ -112,7 +113,12 @@ const event = fc.oneof(
     findings: fc.record({ isCopy: fc.boolean(), lastCheckFailure: fc.constantFrom('refused', 'timeout', undefined) }),
   }),
   fc.record({ id: peer, findings: fc.constantFrom({ refusedCertificate: 'certificate_replaced' }, undefined) }),
-  { weight: 3, arbitrary: fc.record({ responds: fc.constantFrom(true, false, false, undefined) }) },
+  {
+    weight: 3,
+    arbitrary: fc.record({
+      outcome: fc.constantFrom('response', 'gatewayError', 'gatewayError', 'timeout', 'unknown'),
+    }),
+  },
   { weight: 3, arbitrary: fc.record({ ms: fc.constantFrom(100, 1_000, 3_000, 31_000), isStep: fc.boolean() }) },
 );
 type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never;
@@ -121,11 +127,11 @@ const RUNS = { seed: Number(process.env['FUZZ_SEED'] ?? 1), numRuns: 150 };
 
 function apply(agent: Agent, next: Event): void {
   if ('state' in next) agent.put(next.id, next.state, next.isReady);
-  else if ('responds' in next) {
+  else if ('outcome' in next) {
     for (const url of [...agent.requests.keys()].toSorted()) {
       const done = agent.requests.get(url);
       agent.requests.delete(url);
-      done?.(next.responds);
+      done?.(next.outcome);
     }
   } else if ('ms' in next) {
     agent.now += next.ms;

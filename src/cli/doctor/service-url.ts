@@ -39,10 +39,10 @@ export async function checkPeerUrls(members: readonly ListedMember[]): Promise<r
     .filter((url) => URL.canParse(url));
   const check = async (url: string): Promise<Finding> => {
     const what = 'failover';
-    const { responds, cause } = await probeUrl(url, ownAddress);
-    if (responds === true) return { what, text: `${url} responds from here` };
+    const { outcome, cause } = await probeUrl(url, ownAddress);
+    if (outcome === 'response') return { what, text: `${url} responds from here` };
     const effect =
-      responds === false
+      outcome !== 'unknown'
         ? 'If only gossip is cut, this agent takes that site for lost, and lists it last'
         : 'If that site is lost and no other peer is left, it keeps its place in the list';
     const remedy = 'Let this agent reach the URL, or turn off cluster.checkLastKnown (MUSTER_CHECK_LAST_KNOWN=false)';

@@ -1,5 +1,5 @@
 import { ok } from '../../base/result.ts';
-import { lastKnownText } from '../../memberlist/service.ts';
+import { marksText } from '../../memberlist/service.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
 import { fetchServices, type ServicesQuery } from '../../remote/agent-api.ts';
 import { labelsText } from '../members/table.ts';
@@ -24,9 +24,11 @@ export async function runServices(flags: OutputFlags & ServicesQuery): Promise<E
     if (form !== 'table') return ok(documentText(raw, form));
     if (services.length === 0) warn(COMMAND, 'found no usable service; "muster members" shows the status of each');
     // The column comes last and only when needed, so that scripts find the others in their places.
-    const columns = services.some(({ lastKnown }) => lastKnown) ? [...COLUMNS, { title: 'STATUS' }] : COLUMNS;
+    const columns = services.some((each) => marksText(each) !== undefined)
+      ? [...COLUMNS, { title: 'STATUS' }]
+      : COLUMNS;
     const rows = services.map(({ id, url, labels, lastKnown, responds }) =>
-      [id, url, labelsText(labels) || '-', lastKnown === true ? lastKnownText({ responds }) : 'ready']
+      [id, url, labelsText(labels) || '-', marksText({ lastKnown, responds }) ?? 'ready']
         .slice(0, columns.length)
         .map((text) => ({ text })),
     );

@@ -98,7 +98,7 @@ function servicesCondition(text: string, isMet: (services: ListedServices) => bo
   };
 }
 
-/** An agent that reaches nobody keeps a service in its list, as a last resort, even if its URL does not respond. */
+/** An agent keeps a service whose URL has failed its test in the list, but only as a last resort. */
 function mayRespond({ responds }: ListedServices[number]): boolean {
   return responds !== false;
 }

@@ -126,7 +126,7 @@ export const CLUSTER_SETTINGS = {
     flag: '--check-last-known',
     kind: YES_NO,
     defaultText: 'true',
-    summary: 'Whether an agent that is cut off from all other agents checks the service URLs that it last knew.',
+    summary: 'Whether the agent tests the URL of a service whose status is in doubt or only last known.',
     advice: 'Services that do not respond are listed last. Turn it off if the agent must not call those URLs.',
   },
   'cluster.labels': {

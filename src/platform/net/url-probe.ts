@@ -31,9 +31,14 @@ const METADATA_ADDRESSES: ReadonlySet<string> = new Set([
 
 const lookUp = sharedLookups(async (name) => dns.promises.lookup(name, { all: true }), MAX_LOOKUPS);
 
+/**
+ * A `gatewayError` is a 502, 503 or 504 from the URL itself. `noConnection` covers refusals, failed lookups and a proxy that reaches no
+ * server. With `unknown`, the request says nothing about the server.
+ */
+export type UrlOutcome = 'response' | 'gatewayError' | 'timeout' | 'noConnection' | 'unknown';
+
 export interface UrlResult {
-  /** Undefined if the request says nothing about the server. */
-  readonly responds: boolean | undefined;
+  readonly outcome: UrlOutcome;
   readonly cause: string;
 }
 
@@ -62,9 +67,9 @@ export async function probeUrl(text: string, ownAddress: string): Promise<UrlRes
   try {
     refuseLocal(host);
     const { status } = await sendRequest(url, REQUEST, { tls: { rejectUnauthorized: false }, lookup });
-    return { responds: !GATEWAY_ERRORS.has(status), cause: `it responds with ${status}` };
+    return { outcome: GATEWAY_ERRORS.has(status) ? 'gatewayError' : 'response', cause: `it responds with ${status}` };
   } catch (error) {
-    return { responds: respondsDespite(error, url), cause: failureReason(error, '') };
+    return { outcome: outcomeOf(error, url), cause: failureReason(error, '') };
   }
 }
 
@@ -74,16 +79,18 @@ export function isLocalTarget(address: string, ownAddress: string): boolean {
   return ip?.range() === 'linkLocal' || ip?.range() === 'unspecified' || METADATA_ADDRESSES.has(ip?.toString() ?? '');
 }
 
-function respondsDespite(error: unknown, { protocol }: URL): boolean | undefined {
+function outcomeOf(error: unknown, { protocol }: URL): UrlOutcome {
   if (error instanceof ProxyRefusal) {
     // tinyproxy says 500 if it reaches no server. Without a tunnel, that may be the server's own response.
-    return GATEWAY_ERRORS.has(error.status) || (error.status === 500 && protocol === 'https:') ? false : undefined;
+    const isUnreached = GATEWAY_ERRORS.has(error.status) || (error.status === 500 && protocol === 'https:');
+    return isUnreached ? 'noConnection' : 'unknown';
   }
-  if (error instanceof TargetUnreachable) return false;
-  if (error instanceof ProxyError || error instanceof LocalAddress || error instanceof TooManyLookups) return undefined;
+  if (error instanceof TargetUnreachable) return 'noConnection';
+  if (error instanceof ProxyError || error instanceof LocalAddress || error instanceof TooManyLookups) return 'unknown';
   const step = error instanceof Overdue ? error.step : undefined;
-  if (step?.hop === 'proxy' && step.kind !== 'tunnel' && step.kind !== 'response') return undefined;
+  if (step?.hop === 'proxy' && step.kind !== 'tunnel' && step.kind !== 'response') return 'unknown';
   // A server that wants HTTP/2 or a client certificate has responded too.
   const { code }: { readonly code?: unknown } = Object(error);
-  return connectionFailure(error, false) === 'not_http' || /^ERR_SSL_.*_ALERT_/.test(String(code));
+  if (connectionFailure(error, false) === 'not_http' || /^ERR_SSL_.*_ALERT_/.test(String(code))) return 'response';
+  return error instanceof Overdue || code === 'ETIMEDOUT' ? 'timeout' : 'noConnection';
 }

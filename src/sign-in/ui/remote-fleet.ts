@@ -198,6 +198,7 @@ export function shownMember(member: ListedMember): ShownMember {
     ...(saysCopy(member) && { isCopy: true }),
     ...(member.service?.unconfirmed === true && { unconfirmed: true }),
     ...(member.service?.lastKnown === true && { lastKnown: { responds: member.service.responds } }),
+    failsUrlTest: member.service?.responds === false,
     ...(member.service?.status === 'UNKNOWN' && { lastCheckFailure: member.service.message }),
     lastError: member.lastError,
     refusedCertificate: member.refusedCertificate,

@@ -2,7 +2,7 @@ import type { UnixMillis } from '../../../base/brands.ts';
 import { LISTED_FIELDS } from '../../../memberlist/fields.ts';
 import type { JudgedMember } from '../../../memberlist/fleet.ts';
 import { timeLeftText } from '../../../memberlist/problems.ts';
-import { lastKnownText } from '../../../memberlist/service.ts';
+import { marksText } from '../../../memberlist/service.ts';
 import { signInWord } from '../../../memberlist/verdict.ts';
 import type { Sort } from './page-query.ts';
 
@@ -71,11 +71,11 @@ export const SERVICE_WORDS = {
   NONE: 'none',
 };
 
-export function serviceFact({ verdict: { service }, lastKnown }: JudgedMember): Fact {
+export function serviceFact({ verdict: { service } }: JudgedMember): Fact {
   if (service === undefined) return NONE;
   const { status, message, url, maintenance } = service;
-  if (lastKnown !== undefined)
-    return { text: lastKnownText(lastKnown), title: url, tone: lastKnown.responds === false ? 'failing' : 'lacking' };
+  const marks = marksText(service);
+  if (marks !== undefined) return { text: marks, title: url, tone: service.responds === false ? 'failing' : 'lacking' };
   if (maintenance !== undefined) return { text: `maintenance: ${maintenance}`, title: maintenance };
   if (status === 'READY' && url !== undefined && !URL.canParse(url))
     return { text: 'invalid URL', title: url, tone: 'lacking' };

@@ -5,7 +5,7 @@ import { type Category, categoryOf, unhealthyCounts } from '../../../memberlist/
 import type { JudgedMember } from '../../../memberlist/fleet.ts';
 import { linkSentences } from '../../../memberlist/links.ts';
 import { valueOrder } from '../../../memberlist/order.ts';
-import { isUsable } from '../../../memberlist/service.ts';
+import { isUsable, marksText } from '../../../memberlist/service.ts';
 import { memberHref } from './frame.ts';
 import { byHealth, causesOf, SHOWN_STATES, shownState, stateSince } from './member-state.ts';
 import { filterLink, type PageQuery, pageHref, UNFILTERED } from './page-query.ts';
@@ -45,11 +45,12 @@ export function serviceSummary(members: readonly JudgedMember[]): string | undef
   const services = members.flatMap(({ verdict }) => verdict.service ?? []);
   if (services.length === 0) return undefined;
   const remembered = services.filter(({ lastKnown }) => lastKnown);
-  const usable = services.filter((service) => service.lastKnown !== true && isUsable(service)).length;
+  const usable = services.filter((service) => marksText(service) === undefined && isUsable(service)).length;
   const others = {
     'last known and responding': remembered.filter(({ responds }) => responds === true),
     'last known': remembered.filter(({ responds }) => responds === undefined),
     'last known and not responding': remembered.filter(({ responds }) => responds === false),
+    'not responding': services.filter(({ lastKnown, responds }) => lastKnown !== true && responds === false),
     'in maintenance': services.filter(({ maintenance }) => maintenance !== undefined),
   };
   const counts = Object.entries(others).flatMap(([name, { length }]) => (length === 0 ? [] : `${length} ${name}`));

@@ -56,6 +56,15 @@ test('a member that an isolated agent has not suspected yet is unusable only if 
   expect(names((await getList(app, '?q=unusable')).body)).toEqual(['m1']);
 });
 
+test('the pages show a READY service whose URL has failed as not responding, and not as last known', async () => {
+  const { app, port } = setUp();
+  port.list = [member('m', { decoded: { service, serviceUrl: 'https://m.example' }, failsUrlTest: true })];
+  const { body } = await getList(app, '?q=unusable');
+  expect(body).toContain('0 of 1 service usable, 1 not responding');
+  expect(rows(body)[0]?.[2]).toBe('does not respond https://m.example');
+  expect(text((await getPage(app, '/members/m')).body)).toContain('listed last, because its URL does not respond');
+});
+
 test('the pages mention sign-in servers only in a mesh that has one', async () => {
   const { app, port } = setUp();
   port.list = MEMBERS;

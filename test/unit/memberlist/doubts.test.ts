@@ -1,0 +1,137 @@
+import { describe, expect, it } from 'vitest';
+import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { JudgedMemberlist } from '../../../src/memberlist/judged-list.ts';
+import { memberJson } from '../../../src/memberlist/memberlist-json.ts';
+import type { UrlOutcome } from '../../../src/platform/net/url-probe.ts';
+import { member, NOON, nodeStatus } from '../http/fixture.ts';
+import { READY } from './reader-stage.ts';
+
+/** The agent of the standby `us`. The test decides what it hears of the primary `eu`, and what that URL does. */
+function standby(stalenessThreshold = 5) {
+  const calm = { question: false, stall: false, silence: false, isolation: false };
+  const state = { ...calm, outcome: 'response' as UrlOutcome, url: 'https://eu.example', clockStep: 0 };
+  const open = new Set<{ at: number; end: () => void }>();
+  const requests: string[] = [];
+  let [now, heardAt] = [0, unixMillis(NOON)];
+  const clock = () => ({ monotonic: millis(now), wall: unixMillis(NOON + now + state.clockStep) });
+  const members = () => [
+    member('eu', {
+      isQuestioned: state.question,
+      decoded: { service: READY, serviceUrl: state.url, labels: { role: 'primary' } },
+    }),
+    member('us', { isLocal: true, decoded: { service: READY, serviceUrl: 'https://us.example' } }),
+  ];
+  const list = new JudgedMemberlist(
+    {
+      nodeId: 'us',
+      mesh: 'default',
+      stalenessThreshold,
+      members,
+      member: (id) => members().find((each) => each.id === id),
+      findings: () => new Map(),
+      revision: () => 0,
+      status: () => nodeStatus({ isolated: state.isolation, ...(state.stall && { stalled: true }) }),
+      lastContact: () => heardAt,
+      history: () => [],
+      listening: () => true,
+      warnings: () => [],
+      isRevoked: () => false,
+    },
+    {
+      clock,
+      probe: (url, done) => {
+        const { outcome } = state;
+        requests.push(url);
+        open.add({ at: now + (outcome === 'timeout' ? 2_000 : 1), end: () => done(outcome) });
+      },
+    },
+  );
+  const read = () => list.services({ selector: [], prefer: [{ key: 'role', value: 'primary' }] });
+  /** Applies a change, lets time pass, and returns the sites that have led one after the other. */
+  const run = (seconds: number, change: Partial<typeof state> = {}) => {
+    Object.assign(state, change);
+    if ('question' in change || 'url' in change) list.memberChanged(nodeId('eu'));
+    const leaders: unknown[] = [];
+    for (const end = now + seconds * 1_000; now < end; now += 250) {
+      if (!state.silence) heardAt = clock().wall;
+      list.update();
+      for (const request of open) if (request.at <= now && open.delete(request)) request.end();
+      const leader = read().services[0]?.id;
+      if (leaders.at(-1) !== leader) leaders.push(leader);
+    }
+    return leaders.join(' ');
+  };
+  return { run, read, requests, list };
+}
+
+describe('doubted services', () => {
+  it.each([
+    ['question', ['gatewayError']],
+    ['stall', ['gatewayError']],
+    ['silence', ['gatewayError', 'timeout']],
+    ['isolation', ['gatewayError', 'timeout', 'noConnection']],
+  ])('during %s, only %j moves an entry last', (doubt, moving) => {
+    const outcomes = ['response', 'gatewayError', 'timeout', 'noConnection', 'unknown'] as const;
+    expect(outcomes.filter((outcome) => standby().run(20, { [doubt]: true, outcome }) !== 'eu')).toEqual(moving);
+  });
+
+  it('a timeout does not count while a stalled agent also hears nobody', () => {
+    expect(standby().run(20, { stall: true, silence: true, outcome: 'timeout' })).toBe('eu');
+  });
+
+  it('a failed entry gets responds: false alone, keeps its status, and returns when its URL works', () => {
+    const { run, read, list } = standby();
+    expect(run(1.5, { question: true, outcome: 'gatewayError' })).toBe('eu us');
+    const last = { id: 'eu', url: 'https://eu.example', labels: { role: 'primary' }, responds: false };
+    expect(read()).toEqual({ services: [expect.anything(), last] });
+    expect(list.port.members().map(memberJson)[0]?.service).toMatchObject({ status: 'READY', responds: false });
+    expect(run(4, { outcome: 'response' })).toBe('us eu');
+    expect(read().services[0]).not.toHaveProperty('responds');
+  });
+
+  it('an entry that is already last stays there while its URL fails in any way and the doubt lasts', () => {
+    const { run } = standby();
+    run(2, { question: true, outcome: 'gatewayError' });
+    expect(run(30, { outcome: 'noConnection' })).toBe('us');
+    expect(run(6, { question: false })).toBe('us eu');
+  });
+
+  it('the questions of one bad pod do not keep a firewalled primary last after a partition', () => {
+    const { run } = standby();
+    run(10, { isolation: true, outcome: 'noConnection' });
+    run(3, { isolation: false });
+    run(1, { question: true });
+    expect(run(3, { question: false })).toBe('us eu');
+  });
+
+  it('a refusal counts at once when silence turns into isolation', () => {
+    const { run } = standby();
+    run(3.25, { silence: true, outcome: 'noConnection' });
+    expect(run(1.5, { isolation: true })).toBe('eu us');
+  });
+
+  it.each([
+    [2, 2.5],
+    [5, 2.5],
+    [20, 10],
+  ])(
+    'with stalenessThreshold %i, silence starts the tests after %d s, even if the clock jumps',
+    (threshold, seconds) => {
+      const { run, requests } = standby(threshold);
+      run(60);
+      run(seconds, { silence: true, clockStep: 3_600_000 });
+      expect(requests).toEqual([]);
+      run(0.5);
+      expect(requests).toEqual(['https://eu.example']);
+    },
+  );
+
+  it.each(['question', 'URL'])('a member that toggles its %s gets a burst, and then a request in 10 s', (toggled) => {
+    const { run, requests } = standby();
+    for (let at = 0; at < 600; at += 1)
+      run(0.5, toggled === 'URL' ? { question: true, url: `https://eu.example/${at}` } : { question: at % 2 === 0 });
+    expect(requests).toHaveLength(40);
+    // An empty budget does not delay the failover from a site that vanishes.
+    expect(run(7, { question: false, silence: true, outcome: 'timeout' })).toBe('eu us');
+  });
+});
