@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { AgentProcess } from '../test/helpers/agent-process.ts';
 import { Agents } from '../test/helpers/agents.ts';
+import { RELEASED_ANNOTATION_FLAGS } from '../test/helpers/annotations.ts';
 import { HANG_MS } from '../test/helpers/patience.ts';
 import { closedAddress } from '../test/helpers/ports.ts';
 import type { ProgramOptions } from '../test/helpers/program.ts';
@@ -32,6 +33,7 @@ export async function writeReleasedReplica(program: ProgramOptions, target: stri
       `--config=${config}`,
       `--join=${node.gossip}`,
       `--gossip-bind=${await closedAddress()}`,
+      ...RELEASED_ANNOTATION_FLAGS,
       '--service-url=https://app.example.com',
       `--service-check-url=http://127.0.0.1:${(service.address() as AddressInfo).port}`,
     ];

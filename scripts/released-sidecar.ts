@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { brotliCompressSync, gunzipSync } from 'node:zlib';
 import { AgentProcess, type MemberJson } from '../test/helpers/agent-process.ts';
 import { Agents } from '../test/helpers/agents.ts';
+import { RELEASED_ANNOTATIONS } from '../test/helpers/annotations.ts';
 import { Balancer } from '../test/helpers/balancer.ts';
 import { eventually } from '../test/helpers/eventually.ts';
 import { reservePorts } from '../test/helpers/ports.ts';
@@ -21,7 +22,7 @@ const PATIENCE_MS = 180_000;
 
 const isReady = ({ service }: MemberJson): boolean => service?.status === 'READY';
 
-/** @param release the folder of its build, which is of 0.5.0 or later */
+/** @param release the folder of its build, which is of 0.7.0 or later */
 export async function writeReleasedSidecar(release: string, target: string): Promise<void> {
   installKubernetes();
   const [agents, program, api] = [new Agents(), programIn(release), await ApiServer.start()];
@@ -44,6 +45,7 @@ export async function writeReleasedSidecar(release: string, target: string): Pro
   const override = (pod: string, revision: number, more = ''): void => {
     const text = `cluster:
   labels: { env: prod, revision: "${revision}" }
+  annotations: ${JSON.stringify(RELEASED_ANNOTATIONS)}
   serviceUrl: https://shop.${pod.slice(0, 2)}.example.com
   serviceCheckUrl: http://127.0.0.1:${(server.address() as AddressInfo).port}/${pod}
   serviceCheckHost: shop.example.com

@@ -3,6 +3,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentProcess, allHealthy } from '../test/helpers/agent-process.ts';
+import { RELEASED_ANNOTATION_FLAGS } from '../test/helpers/annotations.ts';
 import { HANG_MS } from '../test/helpers/patience.ts';
 import { runMuster } from '../test/helpers/program.ts';
 import { buildRelease, programIn } from '../test/helpers/release.ts';
@@ -20,7 +21,7 @@ const work = mkdtempSync(join(tmpdir(), 'muster-released-'));
 const agents: AgentProcess[] = [];
 
 async function start(id: string, ...flags: readonly string[]): Promise<AgentProcess> {
-  const agent = new AgentProcess(id, ['--mesh', 'acme', ...flags], program);
+  const agent = new AgentProcess(id, ['--mesh', 'acme', ...RELEASED_ANNOTATION_FLAGS, ...flags], program);
   agents.push(agent);
   return agent.ready();
 }
@@ -40,7 +41,10 @@ try {
   copyFileSync(join(work, 'snapshot.json'), join(folder, 'snapshot.txt'));
   copyFileSync(join(work, 'recording'), join(folder, 'recording.txt'));
   copyFileSync(join(release, 'examples/muster.yaml'), join(folder, 'example.yaml'));
-  const printed = await runMuster(['agent', '--node-id', 'node', '--print-config'], program);
+  const printed = await runMuster(
+    ['agent', '--node-id', 'node', ...RELEASED_ANNOTATION_FLAGS, '--print-config'],
+    program,
+  );
   writeFileSync(join(folder, 'printed-config.yaml'), printed.stdout);
   const scenarios = join(release, 'sim/scenarios');
   const texts = readdirSync(scenarios).map((name) => readFileSync(join(scenarios, name), 'utf8'));

@@ -30,3 +30,14 @@ export function numbered(count: number, value = 'x'): Record<string, string> {
 export function asPairs(entries: Readonly<Record<string, string>>): string[] {
   return Object.entries(entries).map(([key, value]) => `${key}=${value}`);
 }
+
+/** The files in test/released have these annotations since 0.7.0, so they must not change. */
+export const RELEASED_ANNOTATIONS: Readonly<Record<string, string>> = {
+  dashboard: 'https://grafana.example.com/d/shop?a=1,2&b=3#top',
+  owner: 'Platform team: Zürich, 東京',
+  release: '1.10',
+};
+
+export const RELEASED_ANNOTATION_FLAGS: readonly string[] = asPairs(RELEASED_ANNOTATIONS).map(
+  (pair) => `--annotation=${pair}`,
+);

@@ -28,6 +28,11 @@ export class ReleasedSidecar {
     ({ release }) => release !== '1905b57',
   );
 
+  /** These releases stored annotations. */
+  static readonly since070: readonly ReleasedSidecar[] = ReleasedSidecar.since050.filter(
+    ({ release }) => !['87b8278', '191cf2e'].includes(release),
+  );
+
   readonly release: string;
 
   private constructor(release: string) {

@@ -9,6 +9,7 @@ import { parse, stringify } from 'yaml';
 import { Profiles } from '../../src/sign-in/login/profile/profile.ts';
 import { AgentProcess, allHealthy } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
+import { RELEASED_ANNOTATIONS } from '../helpers/annotations.ts';
 import { listen } from '../helpers/auth-servers.ts';
 import { makeCertificate, tlsSettings } from '../helpers/certificates.ts';
 import { eventually } from '../helpers/eventually.ts';
@@ -296,11 +297,13 @@ describe.for(ReleasedMesh.since030)('values-without-keys/ of release $release', 
 describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) => {
   const { writtenAt, records, directives, extension } = sidecar.state;
   const nextDay = at(writtenAt + DAY_MS);
+  const annotated = ReleasedSidecar.since070.includes(sidecar) && { annotations: RELEASED_ANNOTATIONS };
 
   test('its overrides.yaml keeps every value', async () => {
     const files = ['--config', sidecar.path('eu.yaml'), '--overrides-file', sidecar.path('overrides.yaml')];
     const printed = await outputOf(['agent', ...files, '--print-config'], nextDay);
     expect(parse(printed)).toMatchObject(parse(sidecar.text('overrides.yaml')) as object);
+    expect(parse(printed)).toMatchObject({ cluster: { ...annotated } });
   });
 
   test.for(['state Secret', 'snapshot'])(
@@ -334,7 +337,7 @@ describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) =
           { id: 'ap', verified: true, service: { url: 'https://shop.ap.example.com', status: 'UNKNOWN' } },
           { id: 'eu' },
           { id: 'sa', peerState: 'DEAD' },
-          { id: 'us', state: { labels: { env: 'prod' } }, serviceMaintenance: 'Umzug nach Zürich: #7' },
+          { id: 'us', state: { labels: { env: 'prod' }, ...annotated }, serviceMaintenance: 'Umzug nach Zürich: #7' },
         ]);
       await expect.poll(() => dialled, patiently).toContain(records.find(({ id }) => id === 'ap')?.address);
       await expect

@@ -16,11 +16,13 @@ import { renderEffectiveConfig } from '../../../src/platform/config/render.ts';
 import { encodeMetadata, validMetadataOf } from '../../../src/wire/metadata.ts';
 import { readHeader, readInput } from '../../../src/wire/recording.ts';
 import { PRECEDENCE_RULES } from '../../../src/wire/replica-precedence.ts';
+import { RELEASED_ANNOTATIONS } from '../../helpers/annotations.ts';
 import { configOf } from '../platform/config/inputs.ts';
 
 const FOLDER = 'test/released';
 const RELEASES = readdirSync(FOLDER).filter((name) => name !== 'README.md' && name !== 'faults');
 const BEFORE_030 = new Set(['eb0c813', 'deddb0c', 'ae4f214', 'ee5a96e']);
+const BEFORE_070 = new Set([...BEFORE_030, '9c8081c', '1905b57', '87b8278', '191cf2e']);
 const NODE = nodeId('node');
 
 const textOf = (release: string, name: string): string => readFileSync(join(FOLDER, release, name), 'utf8');
@@ -125,6 +127,20 @@ describe.each(RELEASES.filter((name) => !BEFORE_030.has(name)))('the record of r
       all.map(({ metadata }) => Buffer.from(metadata)),
     );
     expect(replayed).toEqual(stored);
+  });
+});
+
+describe.each(RELEASES.filter((name) => !BEFORE_070.has(name)))('the annotations of release %s', (release) => {
+  it('are read from the printed configuration', () => {
+    const { cluster } = configOf({ file: textOf(release, 'printed-config.yaml') });
+    expect(cluster.annotations).toEqual(RELEASED_ANNOTATIONS);
+  });
+
+  it.each(['snapshot.txt', 'replica-snapshot.txt'])('stay in %s when it is written again', async (name) => {
+    const directory = dataOf(release, name);
+    await writeSnapshot(directory, await snapshotIn(directory));
+    const { records } = await snapshotIn(directory);
+    expect(records.map(({ metadata }) => validMetadataOf(metadata)?.annotations)).toEqual([RELEASED_ANNOTATIONS]);
   });
 });
 
