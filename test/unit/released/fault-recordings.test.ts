@@ -10,11 +10,15 @@ describe('a long recording of a release, with faults,', () => {
     expect(replay(lines).text).toContain('all effects the same');
   });
 
-  it('of 0.6.0 depends on the rules of its rulesVersion 3', () => {
-    const pods = faultRecordings().filter((file) => /^191cf2e-.*pod/.test(file));
+  it.each([
+    ['191cf2e', 3],
+    ['8a8eaa4', 4],
+  ])('of %s depends on the rules of its rulesVersion %i', (release, version) => {
+    const pods = faultRecordings().filter((file) => file.startsWith(release) && file.includes('pod'));
     const differsUnderEarlierRules = pods.some((file) => {
       const [header = '', ...steps] = recordedLines(file);
-      return replay([header.replace('"rulesVersion":3', '"rulesVersion":2'), ...steps]).kind === 'different';
+      const earlier = header.replace(`"rulesVersion":${version}`, `"rulesVersion":${version - 1}`);
+      return replay([earlier, ...steps]).kind === 'different';
     });
     expect(differsUnderEarlierRules).toBe(true);
   });
