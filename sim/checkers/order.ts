@@ -68,6 +68,9 @@ export const order: CheckerFactory = (world) => {
 
   world.listenNetwork(sampleAll);
   world.listenServers(sampleAll);
+  world.ingress.listen(({ life, url, wasLost }) => {
+    if (wasLost) timesOf.get(life)?.failed.set(url, world.now);
+  });
   return {
     invariant: 'order',
     demands: 0,

@@ -1,19 +1,35 @@
 import type { UrlProbe } from '../../src/memberlist/url-checks.ts';
+import type { UrlOutcome } from '../../src/platform/net/url-probe.ts';
 import type { Host, NodeProcess } from './host.ts';
 import { serviceUrlOf } from './identity.ts';
+import { RECONNECT_AFTER, RESEND_AFTER } from './network.ts';
 import type { PodNetworkSetup } from './pod-network.ts';
 
 /** The agent's time limit for a request to a service's URL. */
 const TIMEOUT_MS = 2_000;
 /** A request with its TCP and TLS handshakes. */
 const REQUEST_MS = 250;
+/** The first retransmission timeout of each packet of a request: two for TCP, four for TLS and two for HTTP. */
+const PACKETS = [RECONNECT_AFTER, RECONNECT_AFTER, ...Array.from({ length: 6 }, () => RESEND_AFTER)];
 
-/** The public URLs of the simulated servers. Partitions block them too, but all other faults of the network hit only gossip. */
+type IngressSetup = Pick<PodNetworkSetup, 'network' | 'within' | 'random'>;
+
+interface UrlRequest {
+  readonly life: NodeProcess;
+  readonly url: string;
+  /** Packet loss makes this request miss its time limit. */
+  readonly wasLost: boolean;
+}
+
+/** The public URLs of the simulated servers. Partitions and packet loss hit them too, but cuts, refusals and delays hit only gossip. */
 export class Ingress {
-  readonly #setup: Pick<PodNetworkSetup, 'network' | 'within'>;
+  /** What a firewall does with all requests of agents. Gossip passes it. */
+  firewall: 'passes' | 'drops' | 'rejects' = 'passes';
+  readonly #setup: IngressSetup;
   readonly #pods = new Map<string, Set<Host>>();
+  readonly #listeners: ((request: UrlRequest) => void)[] = [];
 
-  constructor(setup: Pick<PodNetworkSetup, 'network' | 'within'>) {
+  constructor(setup: IngressSetup) {
     this.#setup = setup;
   }
 
@@ -26,8 +42,14 @@ export class Ingress {
     this.#pods.set(url, (this.#pods.get(url) ?? new Set<Host>()).add(pod));
   }
 
-  /** What a request from a host would get now. A site without a working server responds with 503 while it has machines. */
-  outcome(from: Host, url: string): 'response' | 'gatewayError' | 'timeout' {
+  /** Registers a listener that is called at the start of every request. */
+  listen(listener: (request: UrlRequest) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** What a request from a host would get now, without packet loss. A site without a working server responds with 503 while it has machines. */
+  outcome(from: Host, url: string): UrlOutcome {
+    if (this.firewall !== 'passes') return this.firewall === 'drops' ? 'timeout' : 'noConnection';
     const pods = [...(this.#pods.get(url) ?? [])].filter(({ name }) => this.#setup.network.routes(from.name, name));
     if (pods.some(({ life, serves }) => life !== undefined && serves)) return 'response';
     const isSilent = pods.length === 0 || pods.some(({ vanished, server }) => vanished || server.state === 'hanging');
@@ -37,9 +59,25 @@ export class Ingress {
   /** A URL without a simulated server gets no verdict. */
   probeOf(host: Host, life: NodeProcess): UrlProbe {
     return (url, done) => {
-      const outcome = this.outcome(host, url);
+      const took = this.#duration(host, url);
+      const wasLost = took >= TIMEOUT_MS;
+      const outcome = wasLost ? 'timeout' : this.outcome(host, url);
       const found = this.#pods.has(url) ? outcome : 'unknown';
-      this.#setup.within(host, life, outcome === 'timeout' ? TIMEOUT_MS : REQUEST_MS, () => done(found));
+      for (const listener of this.#listeners) listener({ life, url, wasLost });
+      this.#setup.within(host, life, outcome === 'timeout' ? TIMEOUT_MS : took, () => done(found));
     };
+  }
+
+  /** Draws the time of a request with its retransmissions, ms. It takes the worst path to a running pod. */
+  #duration(from: Host, url: string): number {
+    const { network, random } = this.#setup;
+    const pods = [...(this.#pods.get(url) ?? [])].filter(({ life }) => life !== undefined);
+    const loss = Math.max(0, ...pods.map(({ name }) => network.lossBetween(from.name, name)));
+    let took = REQUEST_MS;
+    // A rejection is the response to the first packet.
+    for (const first of this.firewall === 'rejects' ? PACKETS.slice(0, 2) : PACKETS) {
+      for (let wait = first; took < TIMEOUT_MS && random.fraction() < loss; wait *= 2) took += wait;
+    }
+    return took;
   }
 }

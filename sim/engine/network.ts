@@ -4,9 +4,9 @@ import { draw, type LatencyModel } from './latency.ts';
 /** Payload of a packet (Ethernet without the headers of IPv6 and TCP). */
 const PACKET_BYTES = 1_428;
 /** TCP's first retransmission timeout, which doubles with each retry (the smallest RTO of Linux; RFC 6298, section 5). */
-const RESEND_AFTER = 200;
+export const RESEND_AFTER = 200;
 /** The same for the first packet of a connection (RFC 6298, section 2.1). */
-const RECONNECT_AFTER = 1_000;
+export const RECONNECT_AFTER = 1_000;
 /** A message whose packet was lost more often than this is never delivered. Its caller's deadline has long passed by then. */
 const MAX_RESENDS = 7;
 

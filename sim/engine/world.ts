@@ -139,7 +139,7 @@ export class World {
       hostsOf: (id) => this.hostsOf(id),
       behind: (address) => this.#balancers.get(address)?.pick(this.#now),
     });
-    this.ingress = new Ingress(shared);
+    this.ingress = new Ingress({ ...shared, random: seededRandom(options.seed ^ 0x1265) });
   }
 
   /** Virtual time since the start of the run, ms. */
