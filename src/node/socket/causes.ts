@@ -42,3 +42,8 @@ export function httpStatusCause(status: number): string {
   if (status >= 502 && status <= 504) return `${answered}: the agent is down, or it cannot reach it; ${PASS_THROUGH}`;
   return `${answered}; ${PASS_THROUGH}`;
 }
+
+/** Whether the cause says that a load balancer, an ingress or another server has accepted the connection and kept it from the agent. */
+export function isOfOtherServer(cause: string): boolean {
+  return cause === CAUSES.closed || cause === CAUSES.proxyProtocol || cause.endsWith(PASS_THROUGH);
+}
