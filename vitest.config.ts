@@ -21,6 +21,7 @@ const thorough = [
   'test/unit/platform/config/{laws,yaml-size}.test.ts',
   'test/unit/gossip/{direct-broadcast,hub,maintenance,outbound,outbound-replicas,overload,replica-precedence,replicas}.test.ts',
   'test/unit/http/api/openapi.test.ts',
+  'test/unit/node/one-way-links.test.ts',
   'test/unit/platform/kubernetes/kubeconfig/as-typed.test.ts',
   'test/unit/sim/{engine,fuzz,measure,report,run}/*.test.ts',
 ];

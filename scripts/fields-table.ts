@@ -17,7 +17,7 @@ const GROUPS: readonly (readonly [title: string, paths: RegExp])[] = [
   ['The member and its agent', /^/],
   ['Your server and the API server', /^(?:service|apiServer)/],
   ['What the cluster publishes', /^state/],
-  ['Problems and connections', /^(?:problems|path|brokenLinks|reachability|lastError)/],
+  ['Problems and connections', /^(?:problems|path|brokenLinks|reachability|unreachable|lastError)/],
   ['Certificates and revocations', /^(?:certificate|refusedCertificate|verified|policy|state\.policy)/],
   ['Fields for sign-in', /^authServer|^state\.(?:apiPort|auth|hasAuth|policy\.(?:enforced|problem|matches))|tunnel/i],
 ];

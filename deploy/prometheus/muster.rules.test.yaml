@@ -480,3 +480,38 @@ tests:
           - { labels: '{member="11h-of-72h"}', value: 1 }
           - { labels: '{member="8d-of-825d"}', value: 1 }
           - { labels: '{member="6d-of-825d"}', value: 1 }
+
+  - name: a member that nobody reaches is named, and its callers are not blamed
+    interval: 1m
+    input_series:
+      - { series: 'muster_member_unreachable{job="muster",instance="a",member="closed"}', values: 1x10 0x10 }
+      - { series: 'muster_member_unreachable{job="muster",instance="b",member="closed"}', values: 0 1x9 0x10 }
+      - { series: 'muster_handshakes_total{job="muster",instance="a",side="client",result="failed"}', values: 0+56x10 560x10 }
+      - { series: 'muster_handshakes_total{job="muster",instance="a",side="client",result="ok"}', values: 0+44x20 }
+    promql_expr_test:
+      - expr: count by (alertname, member) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="ClusterUnreachable",member="closed"}', value: 1 }]
+    alert_rule_test:
+      - { alertname: ClusterUnreachable, eval_time: 5m45s, exp_alerts: [] }
+      - alertname: ClusterUnreachable
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: muster, member: closed }
+            exp_annotations:
+              summary: closed calls other agents, but no scraped agent can connect to it
+              description: "`muster describe closed` at another agent says why. Check its advertised address, its gossip port and the firewalls at both ends."
+      - { alertname: ClusterUnreachable, eval_time: 11m, exp_alerts: [] }
+
+  - name: a late DNS record, rollouts and one pod that cannot call out make no member unreachable
+    interval: 1m
+    input_series:
+      - { series: 'muster_member_unreachable{job="muster",instance="a",member="late-dns"}', values: 1 1 0x18 }
+      - { series: 'muster_member_unreachable{job="muster",instance="a",member="rollouts"}', values: 1 1 0 1 1 0 1 1 0x12 }
+      - { series: 'muster_member_unreachable{job="muster",instance="a",member="us"}', values: 0x20 }
+      - { series: 'muster_member_unreachable{job="muster",instance="bad-pod",member="us"}', values: 1x20 }
+      - { series: 'muster_handshakes_total{job="muster",instance="bad-pod",side="client",result="failed"}', values: 0+60x20 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="MusterHandshakesFail",instance="bad-pod"}', value: 1 }]

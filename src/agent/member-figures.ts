@@ -19,6 +19,8 @@ export function memberFigures(member: ShownMember): MemberFigures {
     id,
     isLocal,
     isUp,
+    isOutbound: member.outbound === true,
+    isUnreachable: isUp && !isLocal && member.outbound !== true ? member.unreachable === true : undefined,
     hasLeft: left,
     isApiReady,
     isAuthReady,

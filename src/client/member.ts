@@ -31,6 +31,8 @@ export interface Member {
   readonly isLocal: boolean;
   readonly isCopy?: boolean | undefined;
   readonly reachability?: 'direct' | 'indirect' | undefined;
+  /** The member calls the agent, but the agent cannot connect to it, not even through others. */
+  readonly unreachable?: boolean | undefined;
   readonly lastError?: string | undefined;
   readonly refusedCertificate?: string | undefined;
   readonly verified?: boolean | undefined;

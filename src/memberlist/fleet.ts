@@ -1,6 +1,6 @@
 import { authServerPresence } from './auth-server.ts';
 import type { Judged } from './category.ts';
-import { indirectLink, linkProblem, missingLinks, pathOf } from './links.ts';
+import { linkProblem, missingLinks, ownLinks, pathOf } from './links.ts';
 import { factsOf, type MemberFacts } from './member-facts.ts';
 import { policyProblem, policyVerdict } from './policy.ts';
 import type { ShownMember } from './port.ts';
@@ -65,7 +65,6 @@ export class Fleet {
     const gossip = isLinked || (outbound === true && orphaned === true) ? missingLinks(member, relays, 'gossip') : [];
     const needsTunnels = presence === 'announced' || presence === 'unannounced';
     const tunnels = isLinked && needsTunnels ? missingLinks(member, relays, 'tunnels') : [];
-    const indirect = path.kind === 'indirect' ? [indirectLink(member, local?.id ?? 'this agent', path)] : [];
 
     const signIn = signInProblem(authServer);
     const found = [
@@ -91,7 +90,7 @@ export class Fleet {
       serviceNote: serviceNoteOf(member),
       policy,
       path,
-      brokenLinks: [...gossip, ...tunnels, ...indirect],
+      brokenLinks: [...gossip, ...tunnels, ...ownLinks(member, local?.id ?? 'this agent', path)],
       certificateLeftMs: expiry === undefined ? undefined : expiry - now,
     };
   }

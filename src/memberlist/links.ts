@@ -19,7 +19,7 @@ const TROUBLES: Readonly<Record<NonNullable<NamedRelay['trouble']>, string>> = {
 export function pathOf(member: MemberFacts, local: MemberFacts | undefined, relays: Relays): Path {
   const { id, isLocal, peerState, outbound, orphaned, reachability, via } = member;
   if (isLocal) return { kind: 'local' };
-  if (peerState === 'DEAD' || orphaned === true) return { kind: 'none' };
+  if (peerState === 'DEAD' || orphaned === true || member.unreachable === true) return { kind: 'none' };
   if (outbound === true) return { kind: 'relay', via: relays.working(id) };
   if (local !== undefined && relays.isBeyondOwnRelays(id)) return { kind: 'relay', via: relays.working(local.id) };
   if (reachability !== 'indirect') return { kind: peerState === 'HEALTHY' ? 'direct' : 'none' };
@@ -31,9 +31,16 @@ export function pathText({ kind, via = [] }: Path): string {
   return via.length === 0 ? kind : `${kind === 'relay' ? 'relay' : 'via'} ${via.join(', ')}`;
 }
 
-/** A broken link from the local member, which other members bridge. Links between two other members are not gossiped, so they are unknown. */
-export function indirectLink({ id, lastError }: MemberFacts, from: string, { via = [] }: Path): BrokenLink {
-  return { from, to: id, traffic: 'gossip', via, reason: lastError, severity: 'info' };
+/** The link from the local member, if it is broken. Links between two other members are not gossiped, so they are unknown. */
+export function ownLinks(member: MemberFacts, from: string, { kind, via = [] }: Path): readonly BrokenLink[] {
+  if (kind !== 'indirect' && member.unreachable !== true) return [];
+  const severity = kind === 'indirect' ? 'info' : 'warning';
+  return [{ from, to: member.id, traffic: 'gossip', via, reason: member.lastError, severity }];
+}
+
+/** Tells {@link ownLinks}, which are no problem of a member, from {@link missingLinks}, which are errors if they have no detour. */
+export function isOwnLink({ severity, via }: BrokenLink): boolean {
+  return severity === 'info' || (severity === 'warning' && via.length === 0);
 }
 
 /** The links to relays that an outbound member lacks. */
@@ -77,9 +84,9 @@ export function linkSentences(links: readonly BrokenLink[]): readonly LinkSenten
   for (const link of links) {
     const { from, to = '', traffic, via, severity, reason } = link;
     // The error of a call may name the address, which would give each member a sentence.
-    const key = JSON.stringify(severity === 'info' ? [from, via] : [to, traffic, via, reason]);
+    const key = JSON.stringify(isOwnLink(link) ? [from, via, severity] : [to, traffic, via, reason]);
     const group = groups.get(key) ?? { link, members: [], reasons: new Set() };
-    group.members.push(severity === 'info' ? to : from);
+    group.members.push(isOwnLink(link) ? to : from);
     if (reason !== undefined) group.reasons.add(reason);
     groups.set(key, group);
   }
@@ -95,13 +102,11 @@ export function causeText([cause, other]: ReadonlySet<string>): string {
   return cause === undefined ? '' : ` (${other === undefined ? '' : 'for example: '}${cause})`;
 }
 
-function sentenceOf(
-  { from, to, traffic, via, severity }: BrokenLink,
-  members: readonly string[],
-  cause: string,
-): string {
+function sentenceOf(link: BrokenLink, members: readonly string[], cause: string): string {
+  const { from, to, traffic, via, severity } = link;
   const names = firstOf(members, MAX_NAMED);
   if (severity === 'info') return `${from} reaches ${names} only through ${via.join(', ') || 'others'}${cause}`;
+  if (isOwnLink(link)) return `${from} hears from ${names}, but cannot connect there${cause}`;
   const subject = `${names} ${members.length === 1 ? 'has' : 'have'} no ${LINK_NAMES[traffic]}`;
   if (via.length === 0) return `${subject} to ${to ?? 'any relay'}${cause}`;
   return `${subject} to ${to ?? 'a second relay'}${cause}, only to ${via.join(', ')}`;

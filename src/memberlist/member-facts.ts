@@ -28,6 +28,7 @@ export interface MemberFacts extends RelayFacts {
     };
   readonly since?: number | undefined;
   readonly reachability?: ShownMember['reachability'] | undefined;
+  readonly unreachable?: boolean | undefined;
   readonly via?: string | undefined;
   readonly lastError?: string | undefined;
   readonly refusedCertificate?: string | undefined;
@@ -51,6 +52,7 @@ export function factsOf(member: ShownMember): MemberFacts {
     state: member.decoded,
     since: member.since,
     reachability: member.reachability,
+    unreachable: member.unreachable,
     via: member.via,
     lastError: member.lastError,
     refusedCertificate: member.refusedCertificate,

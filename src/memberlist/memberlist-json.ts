@@ -42,6 +42,7 @@ export function memberJson(member: ShownMember) {
     verified: member.verified,
     ...(member.left ? { left: true } : {}),
     ...(member.outbound === true ? { outbound: true } : {}),
+    ...(member.unreachable === true ? { unreachable: true } : {}),
     ...(member.orphaned === true ? { orphaned: true } : {}),
   };
 }

@@ -177,10 +177,18 @@ export const MEMBER = z.object({
   isCopy: z.boolean().describe('True if this agent is a copy of the member, such as a restored backup.').optional(),
   reachability: z
     .enum(['direct', 'indirect'])
-    .describe('Whether this agent reaches the member itself. For relayed or dead members, only `path` is accurate.')
+    .describe(
+      'Whether this agent reaches the member itself. For relayed, unreachable or dead members, only `path` is accurate.',
+    )
+    .optional(),
+  unreachable: z
+    .boolean()
+    .describe('True if the member calls, but this agent cannot reach it, even through others. `health` is unaffected.')
     .optional(),
   lastError: text
-    .describe("Why this agent's calls to the member fail. Set only if the member is indirect, suspected or dead.")
+    .describe(
+      "Why this agent's calls to the member fail. Set only if the member is indirect, unreachable, suspected or dead.",
+    )
     .optional(),
   refusedCertificate: text
     .describe('`certificate_replaced` or `certificate_revoked`, while an agent of this member is being refused.')

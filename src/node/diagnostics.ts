@@ -1,5 +1,4 @@
-import type { UnixMillis } from '../base/brands.ts';
-import type { ClockDifference, NodeStatus, WrongPeer } from '../gossip/contract/view.ts';
+import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../gossip/contract/view.ts';
 import type { GossipCore } from '../gossip/core.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
 import { given } from '../platform/config/read.ts';
@@ -11,14 +10,13 @@ import type { MeshTls } from './tls/mesh-tls.ts';
 /** What the metrics show of a node. */
 export function figuresOf(
   core: GossipCore,
-  now: UnixMillis,
+  views: readonly MemberView[],
   config: Pick<EffectiveConfig, 'metrics' | 'relays'>,
   tls: MeshTls | undefined,
   eachMember: () => readonly MemberFigures[],
 ): NodeFigures {
   const members = { HEALTHY: 0, SUSPECTED_DEAD: 0, DEAD: 0, LEFT: 0 };
   let indirect = 0;
-  const views = core.members(now);
   for (const { state, left, reachability, outbound } of views) {
     members[left ? 'LEFT' : state] += 1;
     if (state !== 'DEAD' && reachability === 'indirect' && outbound !== true) indirect += 1;

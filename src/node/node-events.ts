@@ -55,7 +55,11 @@ export class NodeEvents {
     const { kind } = event;
     this.inTurn(() => this.#report(event));
     if (kind !== 'memberChanged' && kind !== 'reachabilityChanged' && kind !== 'proofChanged') return;
-    this.#memberListeners.notify(event.id);
+    this.memberChanged(event.id);
+  }
+
+  memberChanged(id: NodeId): void {
+    this.#memberListeners.notify(id);
   }
 
   /** Runs a job after the reports of all earlier events. On a busy node that is in a later turn of the event loop. */

@@ -42,6 +42,8 @@ export interface OutgoingCallsOptions {
   readonly timeout: Millis;
   /** Creates a span for each handshake. */
   readonly tracing?: Tracing | undefined;
+  /** Sees each valid response first, with the address that was called. */
+  readonly responded?: (message: Envelope, address: string) => void;
   /** Receives the result of each request. It has reached the core at once, or when the promise resolves. */
   readonly input: (input: Input) => Promise<void> | undefined;
 }
@@ -150,13 +152,14 @@ export class OutgoingCalls {
   }
 
   /** Passes a valid answer to the core. Returns false if it is invalid. */
-  async #take<Answered>(
+  async #take<Answered extends Envelope>(
     answer: Incoming<Answered>,
     address: string,
     toInput: (message: Answered) => Input | Promise<Input>,
   ): Promise<boolean> {
-    const { input, report } = this.#options;
+    const { input, report, responded } = this.#options;
     if (answer.ok) {
+      responded?.(answer.value.message, address);
       report.records(answer.value.refusals, address);
       await input(await toInput(answer.value.message));
     } else {

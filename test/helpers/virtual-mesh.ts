@@ -1,4 +1,4 @@
-import { millis, type Now, nodeId, unixMillis, type Version } from '../../src/base/brands.ts';
+import { millis, type NodeId, type Now, nodeId, unixMillis, type Version } from '../../src/base/brands.ts';
 import { Heap } from '../../src/base/heap.ts';
 import { seededRandom } from '../../src/base/random.ts';
 import { DEFAULT_GOSSIP_CONFIG, type GossipConfig } from '../../src/gossip/contract/config.ts';
@@ -94,6 +94,8 @@ export class VirtualMesh {
   carries: (from: string, to: string, records: readonly MemberRecord[]) => boolean = () => true;
   /** Whether connections from one address to another are refused. */
   refuses: (from: string, to: string) => boolean = () => false;
+  /** Whether a firewall drops the calls from one address to another. Responses to calls in the other direction pass. */
+  dropsCalls: (from: string, to: string) => boolean = () => false;
   /**
    * Chooses the node that a new connection reaches, among those with one address. Default: the first one. Later calls use the same connection
    * until its node has ended.
@@ -101,6 +103,8 @@ export class VirtualMesh {
   balance: ((names: readonly string[], caller: string) => string | undefined) | undefined;
   /** Called with the name of the node for every effect, before it is applied. */
   watch: (name: string, effect: Effect) => void = () => {};
+  /** Called with the name of the node for every response to its calls, and with the address that it has called. */
+  watchResponse: (name: string, source: NodeId, address: string) => void = () => {};
   /** How late the timers of all nodes fire, ms, as on an overloaded machine. */
   timerDelay = 0;
   readonly links = new VirtualLinks({
@@ -371,9 +375,11 @@ export class VirtualMesh {
     const answered = (input: Input): void => {
       if (isOver && input.kind === 'probeAnswered') return;
       isOver = true;
+      if ('message' in input) this.watchResponse(id, input.message.source, address);
       this.#input(id, node, input);
     };
     this.#later(RPC_TIMEOUT, () => fail('timeout'));
+    if (this.dropsCalls(from, address)) return;
     if (!this.reaches(from, address) || !this.carries(from, address, recordsIn(effect))) return;
     this.#later(LATENCY, () => {
       const found = this.#listening(id, node, effect);

@@ -199,10 +199,11 @@ function statusOf(member: JudgedListedMember, relays: Relays, asOf: number): Sta
   return { text: `API server ${problem}${at('since', since)}${why}`, style: 'bad' };
 }
 
-function reachabilityOf({ id, isLocal, peerState, reachability, outbound }: ListedMember, relays: Relays): string {
+function reachabilityOf(member: ListedMember, relays: Relays): string {
+  const { id, isLocal, peerState, reachability, outbound, unreachable } = member;
   if (outbound === true) return 'outbound: it only dials out';
   if (isLocal) return 'direct';
-  if (peerState === 'DEAD') return 'none';
+  if (peerState === 'DEAD' || unreachable === true) return 'none';
   if (relays.isBeyondOwnRelays(id)) return 'through the relays of this agent';
   return reachability === 'indirect' ? 'indirect: only other members reach it' : (reachability ?? 'unknown');
 }

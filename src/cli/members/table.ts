@@ -152,10 +152,11 @@ function serviceCell({ verdict: { service, serviceNote } }: JudgedListedMember):
 }
 
 /** Whether the node reaches a member directly. Empty for the node itself and for dead members. */
-function reachCell({ id, isLocal, peerState, reachability, outbound }: ListedMember, relays: Relays): Cell {
+function reachCell(member: ListedMember, relays: Relays): Cell {
+  const { id, isLocal, peerState, reachability, outbound, unreachable } = member;
   if (isLocal || peerState === 'DEAD' || reachability === undefined) return { text: '-' };
   if (outbound === true || relays.isBeyondOwnRelays(id)) return { text: 'relayed' };
-  return { text: reachability };
+  return { text: unreachable === true ? 'none' : reachability };
 }
 
 /** Labels in the syntax of a selector: `env=prod,tier=edge`. */

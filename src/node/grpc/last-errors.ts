@@ -23,9 +23,11 @@ export class LastErrors {
   }
 
   /** Safe to print. A member that is well has none: it may have called this node since, and is not called again for minutes. */
-  of(member: Pick<MemberView, 'address' | 'state' | 'left' | 'reachability'> | undefined): string | undefined {
+  of(
+    member: Pick<MemberView, 'address' | 'state' | 'left' | 'reachability' | 'unreachable'> | undefined,
+  ): string | undefined {
     if (member === undefined || member.left) return undefined;
-    const isWell = member.state === 'HEALTHY' && member.reachability === 'direct';
+    const isWell = member.state === 'HEALTHY' && member.reachability === 'direct' && member.unreachable !== true;
     return isWell ? undefined : this.#errors.peek(member.address);
   }
 }

@@ -9,6 +9,9 @@ export interface MemberFigures {
   readonly isLocal?: boolean;
   /** Whether its agent is shown as alive, also while it is suspected. */
   readonly isUp: boolean;
+  readonly isOutbound?: boolean;
+  /** See {@link MemberView.unreachable}. It is undefined for the local member, and for dead and outbound ones. */
+  readonly isUnreachable?: boolean | undefined;
   /** Whether it has left gracefully. */
   readonly hasLeft: boolean;
   /** Whether its API server is ready; undefined if nobody knows. */
@@ -83,6 +86,11 @@ export function createMetrics(options: MetricsOptions) {
   );
   const left = gauge('muster_member_left', 'For each member 1 if it has left gracefully, else 0.', ['member']);
   const local = gauge('muster_member_local', '1 for the member that this agent belongs to.', ['member']);
+  const unreachable = gauge(
+    'muster_member_unreachable',
+    'For each other live member 1 if it is unreachable, else 0. No series from or for outbound members.',
+    ['member'],
+  );
   const apiReady = gauge(
     'muster_cluster_api_ready',
     "For each live member 1 if its cluster's API server is ready, else 0. No series if that is not known.",
@@ -282,6 +290,8 @@ export function createMetrics(options: MetricsOptions) {
     showEach(up, (member) => member.isUp);
     showEach(left, (member) => member.hasLeft);
     showEach(local, (member) => member.isLocal === true || undefined);
+    const callsOnlyRelays = now.each.some(({ isLocal, isOutbound }) => isLocal === true && isOutbound === true);
+    showEach(unreachable, (member) => (callsOnlyRelays ? undefined : member.isUnreachable));
     showEach(apiReady, (member) => member.isApiReady);
     showEach(authReady, (member) => member.isAuthReady);
     showEach(serviceReady, (member) => member.isServiceReady);

@@ -191,6 +191,7 @@ export function shownMember(member: ListedMember): ShownMember {
     reachability: member.reachability ?? 'direct',
     via: via === undefined ? undefined : nodeId(via),
     ...(member.outbound === true ? { outbound: true } : {}),
+    ...(member.unreachable === true ? { unreachable: true } : {}),
     ...(member.orphaned === true ? { orphaned: true } : {}),
     verified: member.verified === true,
     metadata: Uint8Array.of(),

@@ -54,6 +54,16 @@ groups:
           summary: The agent of {{ $labels.member }} was shut down and has not come back
           description: If it is gone for good, run `muster remove {{ $labels.member }} --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
 
+      # The member's own pods and outbound agents have no series, so they do not outvote the agents that call it.
+      - alert: ClusterUnreachable
+        expr: min by (job, member) (muster_member_unreachable) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.member }} calls other agents, but no scraped agent can connect to it"
+          description: "`muster describe {{ $labels.member }}` at another agent says why. Check its advertised address, its gossip port and the firewalls at both ends."
+
       - alert: ClusterApiDown
         expr: max by (job, member) (muster_cluster_api_ready unless on (job, instance) muster_relay_links == 0) == 0
         for: 30s
@@ -222,10 +232,12 @@ groups:
           summary: "{{ $labels.instance }} is a copy of its cluster, and publishes nothing"
           description: After a drill, delete it. For a move, point the advertised address at it. While nobody responds there, a restart of its pods promotes it.
 
+      # A member that nobody reaches makes the handshakes of all others fail, and ClusterUnreachable names it.
       - alert: MusterHandshakesFail
         expr: |
           sum by (job, instance) (rate(muster_handshakes_total{side="client",result="failed"}[5m]))
             / sum by (job, instance) (rate(muster_handshakes_total{side="client"}[5m])) > 0.2
+            unless on (job, instance) (muster_member_unreachable and on (job, member) min by (job, member) (muster_member_unreachable) == 1)
         for: 5m
         labels:
           severity: warning

@@ -1,6 +1,7 @@
 import type { NodeId, UnixMillis } from '../../../base/brands.ts';
 import { HOUR_MS } from '../../../base/duration.ts';
 import { Fleet, type JudgedMember } from '../../../memberlist/fleet.ts';
+import { isOwnLink } from '../../../memberlist/links.ts';
 import { factsOf } from '../../../memberlist/member-facts.ts';
 import type { MembershipPort, ShownMember } from '../../../memberlist/port.ts';
 import { type ListState, listState } from '../../../memberlist/readiness.ts';
@@ -263,6 +264,7 @@ function isSame(a: ShownMember | undefined, b: ShownMember | undefined): boolean
     a.left === b.left &&
     a.orphaned === b.orphaned &&
     a.address === b.address &&
+    a.unreachable === b.unreachable &&
     a.reachability === b.reachability &&
     a.certificateExpiresAt === b.certificateExpiresAt &&
     a.verified === b.verified &&
@@ -276,7 +278,7 @@ function isSame(a: ShownMember | undefined, b: ShownMember | undefined): boolean
 function shownOf(verdict: Verdict | undefined): string {
   if (verdict === undefined) return '';
   const { problems, serviceNote, policy, path, brokenLinks } = verdict;
-  const links = brokenLinks.filter(({ severity }) => severity !== 'info');
+  const links = brokenLinks.filter((link) => !isOwnLink(link));
   return JSON.stringify([problems, serviceNote, policy, path, links]);
 }
 

@@ -3,7 +3,7 @@ import { isWebUrl } from '../../../base/metadata.ts';
 import { offersSignIn, whyNoTunnels } from '../../../memberlist/auth-server.ts';
 import { LISTED_FIELDS } from '../../../memberlist/fields.ts';
 import { type JudgedMember, judged } from '../../../memberlist/fleet.ts';
-import { linkSentences } from '../../../memberlist/links.ts';
+import { isOwnLink, linkSentences } from '../../../memberlist/links.ts';
 import { factsOf } from '../../../memberlist/member-facts.ts';
 import { memberJson } from '../../../memberlist/memberlist-json.ts';
 import type { MembershipPort, ShownMember } from '../../../memberlist/port.ts';
@@ -61,9 +61,7 @@ export function memberPage(
       state: shownState(member),
       since: since === undefined ? undefined : sinceText(since, now),
       problems: causesOf(member),
-      otherLinks: linkSentences(member.verdict.brokenLinks.filter(({ severity }) => severity === 'info')).map(
-        ({ text }) => text,
-      ),
+      otherLinks: linkSentences(member.verdict.brokenLinks.filter(isOwnLink)).map(({ text }) => text),
       listed: LISTED_FIELDS.map(({ key, title }) => ({ title, text: member.decoded[key] ?? 'unknown' })),
       certificate: certificateFact(member, now),
       signIn: lacksAuthServer ? { text: 'none', note: 'It has no sign-in server.' } : signInFact(member),

@@ -3,7 +3,7 @@ import { counted } from '../../../base/text.ts';
 import type { NodeStatus } from '../../../gossip/contract/view.ts';
 import { type Category, categoryOf, unhealthyCounts } from '../../../memberlist/category.ts';
 import type { JudgedMember } from '../../../memberlist/fleet.ts';
-import { linkSentences } from '../../../memberlist/links.ts';
+import { isOwnLink, linkSentences } from '../../../memberlist/links.ts';
 import { valueOrder } from '../../../memberlist/order.ts';
 import { isUsable, marksText } from '../../../memberlist/service.ts';
 import { memberHref } from './frame.ts';
@@ -73,9 +73,7 @@ export function attention(members: readonly JudgedMember[], query: PageQuery, no
   const troubled = members.filter((member) => categoryOf(member) !== 'HEALTHY').toSorted(byHealth);
   const listed = new Set(troubled.slice(0, MAX_LISTED));
   const links = linkSentences(
-    members.flatMap((member) =>
-      member.verdict.brokenLinks.filter(({ severity }) => severity === 'info' || !listed.has(member)),
-    ),
+    members.flatMap((member) => member.verdict.brokenLinks.filter((link) => isOwnLink(link) || !listed.has(member))),
   );
   return {
     items: [...listed].map((member) => {

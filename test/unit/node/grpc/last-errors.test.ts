@@ -6,6 +6,7 @@ const DEAD = { address: 'a.test:7946', state: 'DEAD', left: false, reachability:
 it.each([
   ['a dead member has one', DEAD, 'refused'],
   ['an indirect member has one', { ...DEAD, state: 'HEALTHY', reachability: 'indirect' }, 'refused'],
+  ['an unreachable member has one', { ...DEAD, state: 'HEALTHY', unreachable: true }, 'refused'],
   ['a member that is well has none', { ...DEAD, state: 'HEALTHY' }, undefined],
   ['a member that has left has none', { ...DEAD, left: true }, undefined],
   ['a member that has moved has none', { ...DEAD, address: 'b.test:7946' }, undefined],
