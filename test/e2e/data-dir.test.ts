@@ -55,6 +55,10 @@ test.for([
     expect(agent.logged('SNAPSHOT_NOT_WRITTEN')).toMatchObject([
       { level: 'error', problem: expect.stringContaining(problem) },
     ]);
+    expect(await (await agent.get('/readyz')).json()).toMatchObject({
+      status: 'ready',
+      warnings: [expect.stringContaining(problem)],
+    });
 
     agent.kill('SIGKILL');
     await agent.exited;
@@ -68,6 +72,7 @@ test.for([
       until: (lines) => lines === 1,
     });
     expect(reborn.logged('SNAPSHOT_NOT_WRITTEN')).toHaveLength(1);
+    expect(await (await reborn.get('/readyz')).json()).not.toHaveProperty('warnings');
   },
 );
 

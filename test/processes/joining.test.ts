@@ -1,4 +1,4 @@
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { millis, nodeId, type Version } from '../../src/base/brands.ts';
@@ -14,6 +14,7 @@ import { judgedPortOf } from '../helpers/judged-port.ts';
 import { localNode } from '../helpers/local-node.ts';
 import { HANG_MS, PATIENT } from '../helpers/patience.ts';
 import { closedAddress, reservePorts } from '../helpers/ports.ts';
+import { runMuster } from '../helpers/program.ts';
 
 const SNAPSHOT = 'snapshot.json';
 
@@ -137,6 +138,25 @@ describe.concurrent('joining', () => {
     ]);
     expect(agent.other).toStrictEqual([]);
     expect(await readFile(file, 'utf8')).toBe('something else');
+  });
+
+  test('warns in /readyz and doctor until the data directory can be written again', {
+    tags: 'full',
+  }, async (context) => {
+    const agents = agentsOf(context);
+    const path = join(await agents.directory(), 'occupied');
+    await writeFile(path, '');
+    const agent = await agents.start('node', '--data-dir', path);
+    const warning = `cannot write to ${path}: EEXIST`;
+    const read = async () => (await agent.get('/readyz')).text();
+    const doctor = async () => (await runMuster(['doctor'], { env: { MUSTER_HTTP_BIND: agent.http } })).stdout;
+    await eventually({ what: 'the warning', read, until: (body) => body.includes(warning) });
+    expect((await agent.get('/readyz')).status).toBe(200);
+    expect(await doctor()).toContain(warning);
+    await rm(path);
+    await eventually({ what: 'the end of the warning', read, until: (body) => !body.includes(warning) });
+    expect(await readdir(path)).toContain(SNAPSHOT);
+    expect(await doctor()).not.toContain(warning);
   });
 });
 

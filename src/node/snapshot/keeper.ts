@@ -22,7 +22,8 @@ export class SnapshotKeeper {
   #writing: Promise<void> = Promise.resolve();
   /** A write waits for the running one. It will have all changes until it begins. */
   #isQueued = false;
-  #failing = false;
+  /** Why the last write has failed, if it has. */
+  #problem: string | undefined;
   #closed = false;
 
   /** @param read returns the snapshot; called at the time of each write */
@@ -31,6 +32,13 @@ export class SnapshotKeeper {
     this.#read = read;
     this.#logger = logger;
     this.#metrics = metrics;
+  }
+
+  get warnings(): readonly string[] {
+    if (this.#problem === undefined) return [];
+    return [
+      `A restart may lose what this agent knows, because it cannot write to ${this.#directory}: ${this.#problem}.`,
+    ];
   }
 
   /** Schedules a write: within a second if a restart needs the change, and else within a minute. */
@@ -78,16 +86,17 @@ export class SnapshotKeeper {
       await writeSnapshot(this.#directory, this.#read());
     } catch (error) {
       this.#metrics.snapshotWrites.inc({ result: 'failed' });
-      if (!this.#failing) {
-        const problem = rawMessageOf(error);
+      const problem = rawMessageOf(error);
+      if (this.#problem === undefined) {
         this.#logger.error({ code: 'SNAPSHOT_NOT_WRITTEN', problem }, 'the snapshot can not be written');
       }
-      this.#failing = true;
+      this.#problem = problem;
       this.#writeIn(RETRY_MS);
       return;
     }
     this.#metrics.snapshotWrites.inc({ result: 'ok' });
-    if (this.#failing) this.#logger.info({ code: 'SNAPSHOT_WRITTEN' }, 'the snapshot can be written again');
-    this.#failing = false;
+    if (this.#problem !== undefined)
+      this.#logger.info({ code: 'SNAPSHOT_WRITTEN' }, 'the snapshot can be written again');
+    this.#problem = undefined;
   }
 }

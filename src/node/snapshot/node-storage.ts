@@ -57,7 +57,7 @@ export class NodeStorage {
   }
 
   get warnings(): readonly string[] {
-    return this.#secret?.warnings ?? [];
+    return [...(this.#file?.warnings ?? []), ...(this.#secret?.warnings ?? [])];
   }
 
   /** Reads what the node knew before. The certificates must be open. */
