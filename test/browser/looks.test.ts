@@ -91,10 +91,11 @@ describe('the memberlist page', () => {
     const fetched: string[] = [];
     page.page.on('request', (request) => fetched.push(new URL(request.url()).pathname));
     const answer = await page.page.goto(stage.url(LIST));
-    const document = (await answer?.body())?.length ?? 0;
+    // This server runs from the sources, so the inline script is counted below, with its built size.
+    const document = ((await answer?.body())?.length ?? 0) - statSync('src/http/ui/assets/recover.js').size;
     const assets = fetched.filter((path) => path.startsWith('/assets/')).map((path) => basename(path));
     // The built program serves the assets without comments.
-    const sizes = [...assets, 'mark.svg'].map((name) => statSync(`dist/src/http/ui/assets/${name}`).size);
+    const sizes = [...assets, 'mark.svg', 'recover.js'].map((name) => statSync(`dist/src/http/ui/assets/${name}`).size);
     expect(assets.length).toBeGreaterThan(6);
     expect(document + sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(70_000);
   });

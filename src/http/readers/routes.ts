@@ -1,7 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { EVENTS_PATH, LOCAL_INFO_PATH, MEMBERLIST_PATH, MEMBERS_PATH, SERVICES_PATH } from '../../memberlist/paths.ts';
 import { HttpError } from '../middleware/errors.ts';
-import { ASSETS_PATH } from '../ui/asset-routes.ts';
 
 const GET = new Set([
   MEMBERLIST_PATH,
@@ -23,7 +22,7 @@ const POST = new Set(['/login', '/logout', '/api/v1/getparams.execute']);
 
 function isListed(method: string, url: string): boolean {
   if (method === 'POST') return POST.has(url);
-  return (method === 'GET' || method === 'HEAD') && (GET.has(url) || url.startsWith(`${ASSETS_PATH}/`));
+  return (method === 'GET' || method === 'HEAD') && (GET.has(url) || url.startsWith('/assets/'));
 }
 
 /** Refuses every route that is not listed here, and leaves it out of the OpenAPI document. */

@@ -11,7 +11,7 @@ import { secureBehindProxy } from '../middleware/cookie-sessions.ts';
 import type { ErrorBody } from '../middleware/errors.ts';
 import { askedPage } from '../middleware/return-page.ts';
 import { policyOfPage } from '../middleware/security-headers.ts';
-import { ASSETS_PATH } from './asset-routes.ts';
+import { ASSETS_PATH, RECOVERY_SCRIPT } from './asset-routes.ts';
 
 /** Next to this file both in the sources and in the build. */
 const VIEWS = fileURLToPath(new URL('./views', import.meta.url));
@@ -62,7 +62,7 @@ function withIncludes(template: string): string {
  */
 export async function makePage(app: FastifyInstance, template: Template, data: object): Promise<SharedResponse> {
   const { nonces, policy } = policyOfPage();
-  const html = await app.view(`${template}.eta`, { ...data, nonces });
+  const html = await app.view(`${template}.eta`, { ...data, nonces, recoveryScript: RECOVERY_SCRIPT });
   return {
     headers: { 'content-type': 'text/html; charset=utf-8', ...policy },
     body: new CompressibleBody(Buffer.from(html)),

@@ -40,7 +40,6 @@ function update(isStreaming = hasStream) {
   if (document.visibilityState === 'visible') refresh({ byPerson: false });
 }
 
-document.documentElement.classList.add('scripted');
 addCopyButtons(document);
 followCopyButtons();
 followGridKeys();
@@ -53,5 +52,10 @@ if (everySeconds > 0) {
   // A new `lastSeen` alone sends no event, and a stream that a proxy buffers neither opens nor fails.
   setInterval(update, everySeconds * 1_000);
 }
+// This comes after all that can fail, because `recover.js` takes it as proof that the page stays current.
+document.documentElement.classList.add('scripted');
 // Only an auth server knows who the visitor is.
-if (document.getElementById('person') !== null) void import('./person.js');
+if (document.getElementById('person') !== null) {
+  // A failed import fires no event of its own for `recover.js`.
+  import('./person.js').catch(() => document.querySelector('script[nonce]')?.dispatchEvent(new Event('error')));
+}

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
+import { ASSETS_PATH } from '../../../../src/http/ui/asset-routes.ts';
 import { type FakePort, MEMBERLIST, member, NOON, nodeStatus, setUp } from '../fixture.ts';
 import { getList, getPage, hrefs, names, rows, text, textOf } from '../html.ts';
 
@@ -240,7 +241,7 @@ describe('pages with text from a hostile peer', () => {
       events: '/api/v1alpha1/events',
     };
     const { body } = await getPage(app, urls[which as keyof typeof urls]);
-    expect(body.match(/<script/g)).toHaveLength(1);
+    expect(body.match(/<script/g)).toHaveLength(2);
     expect(body).not.toContain('alert(&#39;x&#39;)</');
     expect(body).toContain('&quot;&gt;&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt;&amp;amp;');
   });
@@ -311,8 +312,10 @@ describe('the content security policy of a page', () => {
       "frame-ancestors 'none'",
     ]);
     const [scripts, styles] = [body.match(/<script[^>]*>/g) ?? [], body.match(/<link rel="stylesheet"[^>]*>/g) ?? []];
-    expect(scripts).toHaveLength(1);
-    for (const tag of scripts) expect(tag).toContain(`nonce="${nonces[0]}" src="/assets/`);
+    expect(scripts).toStrictEqual([
+      `<script nonce="${nonces[0]}">`,
+      expect.stringContaining(`nonce="${nonces[0]}" src="/assets/`),
+    ]);
     for (const tag of styles) expect(tag).toContain(`nonce="${nonces[1]}" href="/assets/`);
     expect(body).not.toMatch(/<style|<img|\sstyle=|\son\w+=|http-equiv/i);
     expect(headers).toMatchObject({ 'x-content-type-options': 'nosniff', 'referrer-policy': 'same-origin' });
@@ -328,5 +331,17 @@ describe('the content security policy of a page', () => {
     });
     expect(again.statusCode).toBe(304);
     expect(again.headers).not.toHaveProperty('content-security-policy');
+  });
+});
+
+describe('the assets', () => {
+  it('may be cached only under the fingerprint of this release', async () => {
+    const { app } = setUp();
+    const own = await app.inject(`${ASSETS_PATH}/page.js`);
+    const other = await app.inject('/assets/0123456789ab/page.js');
+    expect(own.headers['cache-control']).toContain('immutable');
+    expect(other.headers['cache-control']).toBe('no-store');
+    expect(other.body).toBe(own.body);
+    expect((await app.inject('/assets/0123456789ab/unknown.js')).statusCode).toBe(404);
   });
 });
