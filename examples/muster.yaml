@@ -200,6 +200,10 @@ cluster:
   # Host header of that check. Default: the host of its URL.
   serviceCheckHost: shop.prod-eu.example.com
 
+  # Further headers of that check, which are not published. Default: none.
+  serviceCheckHeaders:
+    X-Forwarded-Proto: https
+
   # Whether that check verifies the server's certificate. Default: false.
   serviceCheckVerify: false
 

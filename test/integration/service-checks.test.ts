@@ -117,13 +117,13 @@ test.each([
     seen.push(headers[':authority'] ?? headers.host, (socket as TLSSocket).servername);
     response.end();
   });
-  await probeService((await listen(server, scheme)).url, HANG_MS, host);
+  await probeService((await listen(server, scheme)).url, HANG_MS, { host });
   expect(seen).toEqual([host, name]);
 });
 
 test.each(['https', 'grpcs'])('a %s:// check that verifies refuses an unknown authority', async (scheme) => {
   const { url } = await listen(createSecureServer({ ...(await certificate()), allowHTTP1: true }), scheme);
-  expect(await probeService(url, HANG_MS, undefined, true)).toEqual({
+  expect(await probeService(url, HANG_MS, { verifies: true })).toEqual({
     status: 'UNREACHABLE',
     message: expect.stringMatching(/unknown authority: see NODE_EXTRA_CA_CERTS$/),
   });

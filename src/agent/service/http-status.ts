@@ -9,6 +9,7 @@ const MAX_BODY_MS = 1_000;
 
 interface StatusOptions {
   readonly host: string;
+  readonly extraHeaders?: Readonly<Record<string, string>> | undefined;
   /** Used only for `https:`. */
   readonly tls: TlsOptions;
   readonly signal: AbortSignal;
@@ -19,10 +20,10 @@ interface StatusOptions {
  *
  * @throws {Error} as `dial` does, also if the connection breaks or the response is not HTTP
  */
-export async function askHttpStatus(url: URL, { host, tls, signal }: StatusOptions): Promise<number> {
+export async function askHttpStatus(url: URL, { host, extraHeaders, tls, signal }: StatusOptions): Promise<number> {
   const socket = await dialUrl(url, { isDirect: true, tls, signal });
   try {
-    const headers = { host, 'user-agent': 'muster', accept: '*/*' };
+    const headers = { host, 'user-agent': 'muster', accept: '*/*', ...extraHeaders };
     const asked = rawRequest(socket, { path: url.pathname + url.search, headers }).end();
     const response = await namingStalls(
       signal,

@@ -1,4 +1,5 @@
 import { millis } from '../../base/brands.ts';
+import { CHECK_HEADERS } from './check-headers.ts';
 import { duration, orNone, wholeNumber, YES_NO } from './kind.ts';
 import { ANNOTATIONS, ENDPOINT, HTTPS_ORIGIN, LABELS, PUBLIC_URL, SECRET_FILE, SERVER_NAME } from './kinds.ts';
 import { CHECK_URL, HOST_HEADER, REASON } from './service-kinds.ts';
@@ -81,7 +82,7 @@ export const CLUSTER_SETTINGS = {
     kind: PUBLIC_URL,
     summary: 'URL at which other clusters reach your own server beside this agent, published to all members.',
     advice:
-      'Other agents request it while they are cut off from gossip. Without --service-check-url, the status of the service is UNKNOWN.',
+      'Other agents request it while they doubt its status. Without --service-check-url, the status of the service is UNKNOWN.',
     reloadable: ['agent'],
   },
   'cluster.serviceCheckUrl': {
@@ -89,7 +90,7 @@ export const CLUSTER_SETTINGS = {
     kind: orNone(CHECK_URL),
     summary: 'URL at which the agent checks your own server every 2s. The URL is not published.',
     advice:
-      'Such as http://127.0.0.1:5556/healthz, tcp://127.0.0.1:389 or grpc://127.0.0.1:5557. The check sends no token, follows no redirect and uses no proxy.',
+      'Such as http://127.0.0.1:5556/healthz, tcp://127.0.0.1:389 or grpc://127.0.0.1:5557. The check follows no redirect and uses no proxy.',
     reloadable: ['agent'],
   },
   'cluster.serviceCheckHost': {
@@ -97,6 +98,14 @@ export const CLUSTER_SETTINGS = {
     kind: orNone(HOST_HEADER),
     defaultWords: 'the host of --service-check-url',
     summary: 'Host header and TLS server name for the check, if your server responds only to its public name.',
+    reloadable: ['agent'],
+  },
+  'cluster.serviceCheckHeaders': {
+    flag: '--service-check-header',
+    variable: 'MUSTER_SERVICE_CHECK_HEADERS',
+    kind: CHECK_HEADERS,
+    summary: 'Headers for an HTTP check, such as Authorization. They are not published.',
+    advice: 'The variable takes a JSON object. Keep secrets out of the flag, which other processes can read.',
     reloadable: ['agent'],
   },
   'cluster.serviceCheckVerify': {

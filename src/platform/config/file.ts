@@ -129,7 +129,8 @@ class FileReader {
 
   /** The text of each item of a value. Items of a wrong type are reported and skipped. */
   #texts({ key, kind }: Setting, value: unknown, line: number): GivenText[] {
-    const wrong = (at: number, message: string) => this.#complain('MUSTER_CONFIG_TYPE', at, key, message);
+    const wrong = (at: number, message: string) =>
+      this.#complain('MUSTER_CONFIG_TYPE', at, key, kind.isSecret ? `must be ${kind.expects}` : message);
     switch (kind.shape) {
       case 'list': {
         // Without brackets or dashes it is read like the flag.

@@ -15,6 +15,17 @@ export interface GivenText {
   readonly name?: string;
 }
 
+export interface MapEntry {
+  readonly key: string;
+  readonly value: string;
+}
+
+export function splitEntry({ name, text: given }: GivenText): MapEntry | undefined {
+  if (name !== undefined) return { key: name, value: given };
+  const equals = given.indexOf('=');
+  return equals < 0 ? undefined : { key: given.slice(0, equals), value: given.slice(equals + 1) };
+}
+
 /** A value as written to the file. */
 export type Shown = string | number | boolean | null | readonly string[] | Readonly<Record<string, string>>;
 
@@ -46,6 +57,8 @@ export interface Kind<Value> {
   readonly hasNumbers?: boolean;
   /** Whether the values of a map may contain commas. Its flag then takes one entry, and its variable a JSON object. */
   readonly hasFreeText?: boolean;
+  /** Whether a message about a wrong type must leave out what the file has. */
+  readonly isSecret?: boolean;
   /** The allowed values, in words that continue "must be". */
   readonly expects: string;
   /** Parses the given texts. Lists and maps take any number of them, other kinds use only the last one. */

@@ -24,7 +24,7 @@ import { type HttpProxy, parseProxyUrl, proxyName } from '../net/proxy.ts';
 import { parsePublicKey } from '../security/user-key.ts';
 import { type Advertised, advertisedAddress } from './advertise.ts';
 import { parseJoinTarget } from './join-target.ts';
-import { type GivenText, type Kind, listOf, orNone, orVariable, type Quote, single, text } from './kind.ts';
+import { type Kind, listOf, type MapEntry, orNone, orVariable, type Quote, single, splitEntry, text } from './kind.ts';
 import type { ConfigProblem, ConfigProblemCode } from './problem.ts';
 
 const MAX_PATH = 4_096;
@@ -246,7 +246,7 @@ function mapOf(
   mostBytes: number,
   valueProblem: (value: string, quote: Quote) => string | undefined,
 ): Omit<TextMap, 'expects'> {
-  const entryProblem = ({ key, value }: Label, quote: Quote): string | undefined => {
+  const entryProblem = ({ key, value }: MapEntry, quote: Quote): string | undefined => {
     const [ofKey, ofValue] = [labelKeyProblem(key), valueProblem(value, quote)];
     if (ofKey !== undefined) return `the key of ${noun === 'label' ? 'a' : 'an'} ${noun} ${ofKey}, got ${quote(key)}`;
     return ofValue && `the value of ${noun} ${quote(key)} ${ofValue}`;
@@ -257,7 +257,7 @@ function mapOf(
     const complain = (message: string, one = given[0], code: ConfigProblemCode = 'MUSTER_CONFIG_VALUE') =>
       problems.push({ code, source: one?.at ?? '', message });
     for (const one of given) {
-      const entry = split(one);
+      const entry = splitEntry(one);
       const problem = entry && entryProblem(entry, quote);
       if (entry === undefined) complain(`must be KEY=VALUE, got ${quote(one.text)}`, one);
       else if (problem !== undefined) complain(problem, one);
@@ -271,17 +271,6 @@ function mapOf(
     return problems.length > 0 ? err(problems) : ok(Object.fromEntries(entries));
   };
   return { shape: 'map', read, show: (entries) => entries };
-}
-
-interface Label {
-  readonly key: string;
-  readonly value: string;
-}
-
-function split({ name, text: given }: GivenText): Label | undefined {
-  if (name !== undefined) return { key: name, value: given };
-  const equals = given.indexOf('=');
-  return equals < 0 ? undefined : { key: given.slice(0, equals), value: given.slice(equals + 1) };
 }
 
 /** This length is enough for a bundle of ten CAs. */

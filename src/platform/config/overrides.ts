@@ -1,5 +1,7 @@
 /** The file of `--overrides-file` (docs/reference/configuration.md, "Overrides"). */
+import { isIP } from 'node:net';
 import { quote, rawMessageOf, shortMessage } from '../../base/text.ts';
+import { isLoopback } from '../net/address.ts';
 import { metadataSizeProblem } from './conflicts.ts';
 import { Draft, type Settled, settle } from './draft.ts';
 import { deepFreeze, type EffectiveConfig } from './effective.ts';
@@ -7,6 +9,7 @@ import { readFileLayer } from './file.ts';
 import type { Layer } from './layer.ts';
 import { type ConfigProblem, describeSource, problemSource } from './problem.ts';
 import type { ConfigInput } from './read.ts';
+import { checkedAddress } from './self-check.ts';
 import { SETTING_LIST } from './settings.ts';
 
 const KEYS = [
@@ -19,6 +22,7 @@ const KEYS = [
   'cluster.serviceTolerance',
   'cluster.annotations',
 ] as const;
+type Cluster = EffectiveConfig['cluster'];
 type OverrideKey = (typeof KEYS)[number];
 export const OVERRIDABLE = SETTING_LIST.filter(({ key }) => KEYS.some((each) => each === key));
 
@@ -111,11 +115,32 @@ export function withOverrides(config: EffectiveConfig, overrides: Overrides): Ef
   const keys = KEYS.filter((key) => overrides.has(key) && !isFixed(config, key));
   const values = Object.fromEntries(keys.map((key) => [key.replace('cluster.', ''), draft.find(key)]));
   const sources = Object.fromEntries(keys.map((key) => [key, draft.source(key)]));
-  return deepFreeze({
-    ...config,
-    cluster: { ...config.cluster, ...values },
-    sources: { ...config.sources, ...sources },
-  });
+  const cluster = { ...config.cluster, ...values };
+  if (divertingKey(config.cluster, cluster) !== undefined) delete cluster.serviceCheckHeaders;
+  return deepFreeze({ ...config, cluster, sources: { ...config.sources, ...sources } });
+}
+
+/**
+ * The check's headers may come from a Secret that the editor of the overrides cannot read. Returns the override that could send them to
+ * another server. A new `Host` is enough for that at a shared ingress.
+ */
+function divertingKey(main: Cluster, overridden: Cluster): OverrideKey | undefined {
+  const { host = '' } = checkedAddress(overridden.serviceCheckUrl) ?? {};
+  // A name such as `x.localhost` may be resolved by DNS.
+  if (host === 'localhost' || (isIP(host) !== 0 && isLoopback(host))) return undefined;
+  if (overridden.serviceCheckUrl !== main.serviceCheckUrl) return 'cluster.serviceCheckUrl';
+  if (overridden.serviceCheckHost !== main.serviceCheckHost) return 'cluster.serviceCheckHost';
+  return main.serviceCheckVerify && !overridden.serviceCheckVerify ? 'cluster.serviceCheckVerify' : undefined;
+}
+
+function headerWarnings({ cluster: main }: EffectiveConfig, effective: EffectiveConfig): readonly ConfigProblem[] {
+  const { serviceCheckUrl: url } = effective.cluster;
+  if (url === undefined || Object.keys(main.serviceCheckHeaders ?? {}).length === 0) return [];
+  const effect = 'so cluster.serviceCheckHeaders is not sent';
+  if (!/^http/i.test(url)) return [misread(effective, 'cluster.serviceCheckUrl', `is not an HTTP check, ${effect}`)];
+  const key = divertingKey(main, effective.cluster);
+  const message = `is in the overrides and the check does not go to 127.0.0.1, ${effect}; move it to a variable or the main file`;
+  return key === undefined ? [] : [misread(effective, key, message)];
 }
 
 /** A sentence for each override that has no effect. */
@@ -129,7 +154,7 @@ export function hiddenOverrides(config: EffectiveConfig, overrides: Overrides): 
 export function overridesWarnings(config: EffectiveConfig, overrides: Overrides): readonly ConfigProblem[] {
   const effective = withOverrides(config, overrides);
   const misplaced = [...indentWarnings(effective, 'label'), ...indentWarnings(effective, 'annotation')];
-  return [...(overrides.slips ?? []), ...urlWarnings(effective), ...misplaced];
+  return [...(overrides.slips ?? []), ...urlWarnings(effective), ...headerWarnings(config, effective), ...misplaced];
 }
 
 function commentSlips({ slips }: Layer, path: string, text: string): readonly ConfigProblem[] {

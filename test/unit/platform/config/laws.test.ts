@@ -90,6 +90,7 @@ const TEXTS: Readonly<Record<Exclude<SettingKey, 'relays'>, fc.Arbitrary<string>
   'cluster.serviceUrl': webHost.map((text) => `https://${text}/shop`),
   'cluster.serviceCheckUrl': webHost.map((text) => `http://${text}/healthz`),
   'cluster.checkLastKnown': fc.constantFrom('true', 'false'),
+  'cluster.serviceCheckHeaders': fc.constantFrom('X-Forwarded-Proto=https', 'Authorization=Bearer a'),
   'cluster.serviceCheckVerify': fc.constantFrom('true', 'false'),
   'cluster.serviceTolerance': fc.constantFrom('0s', '2s', '2m'),
   'cluster.serviceCheckHost': fc.constantFrom('login.example.com', '[::1]:8443'),
@@ -207,12 +208,15 @@ describe('the schema of the values', () => {
   });
 });
 
+const withoutSecrets = (texts: Texts): Texts =>
+  Object.fromEntries(Object.entries(texts).filter(([key]) => key !== 'cluster.serviceCheckHeaders'));
+
 describe('the printed configuration', () => {
   it('gives the same configuration when it is loaded on another host', () => {
     const elsewhere = { hostname: 'elsewhere', interfaces: {}, terminal: true };
     fc.assert(
       fc.property(someTexts, someTexts, (flags, file) => {
-        const config = configOf({ flags: asFlags(flags), file: asFile(file) });
+        const config = configOf({ flags: asFlags(withoutSecrets(flags)), file: asFile(withoutSecrets(file)) });
         const again = configOf({ ...elsewhere, file: renderEffectiveConfig(config) });
         expect(valuesOf(again)).toEqual(valuesOf(config));
       }),

@@ -91,6 +91,7 @@ describe.each<[string, ConfigReader<object>, readonly string[]]>([
       'cluster.serviceUrl',
       'cluster.serviceCheckUrl',
       'cluster.serviceCheckHost',
+      'cluster.serviceCheckHeaders',
       'cluster.serviceCheckVerify',
       'cluster.serviceTolerance',
       'cluster.serviceMaintenance',
