@@ -80,7 +80,7 @@ async function report(folder: string, data: Runs): Promise<boolean> {
     return true;
   } catch (error) {
     if (!(error instanceof Error) || !('code' in error)) throw error;
-    process.stderr.write(`--report: can not be written: ${printable(error.message)}\n`);
+    process.stderr.write(`--report: cannot be written: ${printable(error.message)}\n`);
     return false;
   }
 }

@@ -16,7 +16,7 @@ export function runReplay({ file }: { readonly file: string }): number {
     outcome = replay(linesOf(file));
   } catch (error) {
     const problem = error instanceof Error ? error.message : String(error);
-    process.stderr.write(`muster sim replay: ${quote(file)} can not be read: ${problem}\n`);
+    process.stderr.write(`muster sim replay: ${quote(file)} cannot be read: ${problem}\n`);
     return 2;
   }
   const { kind, text } = outcome;

@@ -46,7 +46,7 @@ export function replay(lines: Iterable<string>, forced: Partial<Rules> = {}): Re
       }
       inputs += 1;
     } catch (error) {
-      return { kind: 'damaged', inputs, text: `line ${line} can not be replayed: ${messageOf(error)}` };
+      return { kind: 'damaged', inputs, text: `line ${line} cannot be replayed: ${messageOf(error)}` };
     }
   }
   if (run === undefined) return { kind: 'damaged', inputs, text: 'it has no complete line' };

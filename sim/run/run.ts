@@ -141,7 +141,7 @@ function rolesOf({ join, outbound = [], noRelay = [] }: Scenario, { nodes, rando
   for (const name of resolveHosts(noRelay, nodes, random)) roles.set(name, 'no-relay');
   for (const name of resolveHosts(outbound, nodes, random)) roles.set(name, 'outbound');
   const hidden = resolveHosts(join, nodes, random).find((name) => roles.get(name) === 'outbound');
-  if (hidden !== undefined) throw new UnplayableError(`${hidden} is outbound, so it can not be a bootstrap node`);
+  if (hidden !== undefined) throw new UnplayableError(`${hidden} is outbound, so it cannot be a bootstrap node`);
   return roles;
 }
 

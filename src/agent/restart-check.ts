@@ -34,7 +34,7 @@ function restartProblemOf({ node, running, refusedFiles }: RestartCheckOptions):
     return 'its certificate file is older than the certificate in use, so peers would refuse it: install the file of its latest invitation, and do not restart it before that';
   }
   if (node.certificateFileProblem === 'unusable') {
-    return 'its changed certificate for gossip can not be used: see GOSSIP_CERTIFICATE_UNUSABLE in its log';
+    return 'its changed certificate for gossip cannot be used: see GOSSIP_CERTIFICATE_UNUSABLE in its log';
   }
   const [refused] = refusedFiles();
   return refused && toApiMessage(refused.charAt(0).toLowerCase() + refused.slice(1).replace(/\.$/, ''));

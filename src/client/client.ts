@@ -102,7 +102,7 @@ export interface Client {
 export function createClient({ server, token: serverToken, onReload }: ClientOptions = {}): Client {
   const { location } = globalThis as { readonly location?: { readonly href: string; readonly origin: string } };
   if (server === undefined && location === undefined) {
-    throw new TypeError('createClient needs the URL of an auth server or an agent: createClient({ server })');
+    throw new TypeError('createClient needs the URL of a sign-in server or an agent: createClient({ server })');
   }
   if (location === undefined && !/^\s*https?:/i.test(String(server))) {
     throw new TypeError('createClient needs a server that begins with http:// or https://');
@@ -136,7 +136,7 @@ export function createClient({ server, token: serverToken, onReload }: ClientOpt
       response = await fetch(request, { signal: init.signal ?? null, referrer, referrerPolicy });
     } catch (cause) {
       if (init.signal?.aborted === true) throw cause;
-      throw new ClusterError(`${root} can not be reached.`, { status: 502, cluster, cause });
+      throw new ClusterError(`${root} cannot be reached.`, { status: 502, cluster, cause });
     }
     if (response.headers.get('x-reload')?.includes('reload') === true) onReload?.();
     if (!response.ok) throw await errorOf(response, cluster);
@@ -195,7 +195,7 @@ export function createClient({ server, token: serverToken, onReload }: ClientOpt
   const logout: Client['logout'] = async (cluster) => setToken(cluster, null);
 
   const signIn: Client['signIn'] = async (cluster, { signal = null } = {}) => {
-    if (!hasCookies) throw new TypeError('Only a page of the auth server can sign in. Elsewhere use setToken.');
+    if (!hasCookies) throw new TypeError('Only a page of the sign-in server can sign in. Elsewhere use setToken.');
     sessions.set(cluster, { token: null });
     for (let tries = 0; tries < MAX_SIGN_IN_TRIES; tries += 1) {
       const options = { cluster, signal, method: 'POST', isJSON: false, autoLogoutOnAuthError: false } as const;

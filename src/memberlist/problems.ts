@@ -53,7 +53,7 @@ export function apiServerProblem({ apiServer: { status, since, message } }: Memb
     return { kind, severity: 'warning', summary: 'CA not published', message: text };
   }
   if (status === 'UNKNOWN') {
-    const text = withCause('its agent can not check the API server', message);
+    const text = withCause('its agent cannot check the API server', message);
     return { kind, severity: 'warning', summary: 'API server unchecked', message: text };
   }
   const text = withCause(`its API server is ${status === 'NOT_READY' ? 'not ready' : 'unreachable'}`, message);

@@ -88,7 +88,7 @@ export function toJson(value: unknown): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64');
   if (value instanceof Map) return [...value].map((pair) => toJson(pair));
   if (Array.isArray(value)) return value.map((item) => toJson(item));
-  invariant(typeof value === 'object', `a ${typeof value} can not be recorded`);
+  invariant(typeof value === 'object', `a ${typeof value} cannot be recorded`);
   const fields = Object.entries(value).filter(([, inner]) => inner !== undefined);
   return Object.fromEntries(fields.map(([field, inner]) => [field, toJson(inner)]));
 }

@@ -39,7 +39,7 @@ describe('muster doctor tries the published addresses of the auth server', () =>
 
   it.for([
     ['this cluster', publicCa, 'eu', HERE, /^ok its address \S+ leads to it/],
-    ['another cluster', publicCa, 'us', HERE, /^problem .* is the auth server of us/],
+    ['another cluster', publicCa, 'us', HERE, /^problem .* is the sign-in server of us/],
     ['another host name', publicCa, 'eu', ELSEWHERE, /^problem .*not for 127.0.0.1: give --auth-public-tls-cert/],
     ['a CA that this host lacks', unknownCa, 'eu', HERE, /^warning .*from here: its certificate is from an unknown/],
   ] as const)('--auth-public-url leads to %s', async ([, issuer, id, ip, expected]) => {

@@ -113,8 +113,8 @@ describe('a request of a browser for the API server of a cluster', () => {
     ['for no cluster', '..', {}, 404, 'eu knows no such cluster'],
     ['for a cluster whose record is not signed', 'forged', {}, 404, 'eu knows no cluster forged'],
     ['for a dead cluster', 'dead', {}, 503, 'the cluster dead is dead'],
-    ['for a cluster at whose address another one answers', 'impostor', {}, 502, 'impostor can not be reached'],
-    ['for a cluster that does not answer', 'closed', {}, 502, 'closed can not be reached: connection refused'],
+    ['for a cluster at whose address another one answers', 'impostor', {}, 502, 'impostor cannot be reached'],
+    ['for a cluster that does not answer', 'closed', {}, 502, 'closed cannot be reached: connection refused'],
   ])('is refused %s', async (_case, id, sent, code, message) => {
     const { eu, seen } = await startMesh();
     const { status, text: body } = await ask(eu, `/clusters/${id}/api`, sent);

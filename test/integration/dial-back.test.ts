@@ -128,13 +128,13 @@ describe('dial-back', () => {
     expect(await refusal(eu)).toBe('502 no relay leads to store: asia relays no tunnels');
     store.record.state.tunnelRelays = ['eu'];
     eu.front.server.close();
-    expect(await refusal()).toBe('502 no relay leads to store: eu can not be reached: connection refused');
+    expect(await refusal()).toBe('502 no relay leads to store: eu cannot be reached: connection refused');
     eu.record.peerState = 'DEAD';
     expect(await refusal()).toBe('502 no relay leads to store: eu is down');
     store.record.state.tunnelRelays = [];
-    expect(await refusal()).toBe('502 no relay leads to store: no relay with an auth server is up');
+    expect(await refusal()).toBe('502 no relay leads to store: no relay with a sign-in server is up');
     eu.record.peerState = 'HEALTHY';
-    expect(await refusal()).toBe('502 no relay leads to store: its auth server has no link');
+    expect(await refusal()).toBe('502 no relay leads to store: its sign-in server has no link');
     Object.assign(store.record, { peerState: 'DEAD', orphaned: true });
     expect(await refusal()).toBe('503 the relays of store are down');
   });

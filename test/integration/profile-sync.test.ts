@@ -313,7 +313,7 @@ describe('the token of a ClusterProfile', () => {
   test('is not taken from another mesh than that of the agent', async () => {
     const { gateway, both, secrets } = await setUpTokens(signed('a'));
     gateway.name = 'other';
-    const problems = ['the auth server is of the mesh other, but the agent is of acme'];
+    const problems = ['the sign-in server is of the mesh other, but the agent is of acme'];
     expect(await both.pass()).toMatchObject({ problems, isRefused: true });
     expect(secrets.size).toBe(0);
   });
@@ -332,7 +332,7 @@ describe('an API server with problems', () => {
   test.each([
     [429, 'answers 429: reason 429'],
     [503, 'answers 503: reason 503'],
-    ['cut', 'can not be reached: the connection was reset'],
+    ['cut', 'cannot be reached: the connection was reset'],
   ] as const)('that answers %s gets the rest of the requests later', async (trouble, message) => {
     const members = Array.from({ length: 20 }, (_, index) => listed(`c${index}`));
     const { hub, sync, names } = await setUp(...members);
@@ -351,7 +351,7 @@ describe('an API server with problems', () => {
     const { hub, sync } = await setUpWith({ timeout: 200 }, members);
     hub.trouble = () => 'silent';
     expect((await sync.pass()).problems).toEqual([
-      expect.stringContaining(`${hub.url} can not be reached: no answer within 0.2 s: `),
+      expect.stringContaining(`${hub.url} cannot be reached: no answer within 0.2 s: `),
     ]);
     expect(hub.requests.length).toBeLessThan(2);
   });

@@ -158,7 +158,7 @@ test('try-it.md: the demo has the memberlist that the page shows, and follow.mjs
   await eventually({
     what: 'the program says that its agent is gone',
     read: () => printed,
-    until: (text) => text.includes(`${port} can not be reached`),
+    until: (text) => text.includes(`${port} cannot be reached`),
   });
 });
 

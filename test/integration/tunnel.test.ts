@@ -314,8 +314,8 @@ describe('a tunnel', () => {
     ['to a cluster whose record is not signed', { cluster: 'forged' }, '404 eu knows no cluster forged'],
     ['to a cluster that has left', { cluster: 'lab' }, '503 the cluster lab has stopped'],
     ['to a dead cluster', { cluster: 'dead' }, '503 the cluster dead is dead'],
-    ['to a cluster at whose address another one answers', { cluster: 'impostor' }, '502 impostor can not be reached'],
-    ['to a cluster that does not answer', { cluster: 'closed' }, '502 closed can not be reached: connection refused'],
+    ['to a cluster at whose address another one answers', { cluster: 'impostor' }, '502 impostor cannot be reached'],
+    ['to a cluster that does not answer', { cluster: 'closed' }, '502 closed cannot be reached: connection refused'],
     ['that was passed on before', { header: 'Via: 1.1 us' }, '502 eu is not us'],
   ])('is refused %s', async (_case, wish, expected) => {
     const { eu } = await startMesh();
@@ -364,7 +364,7 @@ describe('a tunnel', () => {
     // Only `us` is full, so this shows that `eu` passes on the time that is left.
     await receives(
       await dial(eu, { header: 'Prefer: wait=1' }),
-      '429 You have 100 open tunnels, which is your share: run the command with "muster proxy --", or raise the memory limit of the auth server of us (kubernetes.authServer.resources.limits.memory)\r\n',
+      '429 You have 100 open tunnels, which is your share: run the command with "muster proxy --", or raise the memory limit of the sign-in server of us (kubernetes.authServer.resources.limits.memory)\r\n',
     );
     gone.destroy();
     await receives(await dial(eu, { ticket: ticketOf('us', 'bob') }), '200 ');
@@ -382,7 +382,7 @@ describe('a tunnel', () => {
         .on('connect', (_request, socket) => socket.end(`HTTP/1.1 429 ${phrase}\r\n\r\n`));
       await receives(
         await dial(eu),
-        '429 The auth server of us is too old for more than 100 tunnels (0.2.0 or earlier): upgrade it, or',
+        '429 The sign-in server of us is too old for more than 100 tunnels (0.2.0 or earlier): upgrade it, or',
       );
     },
   );

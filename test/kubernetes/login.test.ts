@@ -538,7 +538,7 @@ describe('clusters that only dial out, on a laptop that reaches only the gateway
     expect((await kubectl('--context=store', ...PODS)).stdout).toContain('pod/till');
 
     const { stderr } = await muster('logout');
-    expect(stderr).toMatch(/kiosk \(through https:\S+\) can not be reached: .*relay/);
+    expect(stderr).toMatch(/kiosk \(through https:\S+\) cannot be reached: .*relay/);
     expect(stderr).toMatch(/your sessions go on at (?:kiosk, us|us, kiosk)$/m);
     expect(stderr).not.toContain('.invalid');
     await expect(kubectl('--context=store', ...PODS)).rejects.toThrow('not signed in to store');

@@ -423,7 +423,9 @@ describe('with cluster-admin grantable, and another prefix', () => {
   });
 
   it('start-up check: warns if the cluster allows more than the settings', async () => {
-    expect((await check({ grantableRoles: ['view'] })).warnings).toContain('the auth server may grant cluster-admin');
+    expect((await check({ grantableRoles: ['view'] })).warnings).toContain(
+      'the sign-in server may grant cluster-admin',
+    );
   });
 
   it('start-up check: allows no impersonation with the definition and policy of the last release', async () => {

@@ -79,7 +79,7 @@ describe('an API server without anonymous access', () => {
     const tokenFile = await fileWith(context);
     await mkdir(tokenFile);
     const becomes = monitor((await serve(needsToken)).url, { authority, tokenFile });
-    expect(await unknownMessage(becomes)).toContain('--api-token-file can not be read');
+    expect(await unknownMessage(becomes)).toContain('--api-token-file cannot be read');
   });
 
   test('is UNKNOWN if the account of the token may not read /readyz', async (context) => {

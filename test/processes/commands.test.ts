@@ -296,7 +296,7 @@ describe('the commands when no node is running', () => {
     const ends = FAILING.map(async (command) => runMuster([...command, '--http', http]));
     for (const [at, { code, stdout, stderr }] of (await Promise.all(ends)).entries()) {
       expect({ code, stdout }, FAILING[at]?.join(' ')).toEqual({ code: 1, stdout: '' });
-      expect(stderr).toMatch(/^muster [a-z ]+: http:\S+ can not be reached: connection refused\n$/);
+      expect(stderr).toMatch(/^muster [a-z ]+: http:\S+ cannot be reached: connection refused\n$/);
     }
   });
 

@@ -175,7 +175,7 @@ describe('an auth server and its agent', () => {
     const cluster = new FakeCluster();
     cluster.isDown = true;
     const auth = await startAuthServer(KEYS, cluster, (await startAgent(KEYS)).url);
-    const warnings = [expect.stringContaining('the stored directives can not be read')];
+    const warnings = [expect.stringContaining('the stored directives cannot be read')];
     await soon(async () => readiness(auth)).toMatchObject({ status: 'not_ready', warnings });
     expect((await proven(auth, DIRECTIVES_PATH)).status).toBe(503);
     cluster.isDown = false;
@@ -198,7 +198,7 @@ describe('an auth server and its agent', () => {
   it('report a label that only the agent has as a problem', async () => {
     const agent = await startAgent(KEYS, { label: ['env=prod'] });
     const auth = await startAuthServer(KEYS, new FakeCluster(), agent.url);
-    const problem = expect.stringMatching(/^agent and auth server have different labels: .*see env/);
+    const problem = expect.stringMatching(/^agent and sign-in server have different labels: .*see env/);
     await soon(() => agent.node.observations.policy).toMatchObject({ problem });
     expect(await readiness(auth)).toEqual({ status: 'ready', warnings: [problem] });
     await auth.stop();

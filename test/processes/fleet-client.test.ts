@@ -89,7 +89,7 @@ test('after a login, the commands know the whole fleet, also what has changed si
   expect(await muster('kubectl', '-l', 'id!=closed', '--', '-n', 'shop', 'get', 'pods')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/^(?:(eu|us): .*--context=\1.*\n){2}$/),
-    stderr: 'muster kubectl: bare is left out: it has no auth server\n',
+    stderr: 'muster kubectl: bare is left out: it has no sign-in server\n',
   });
   const apply = `echo 'kind: Quota' | node dist/src/cli/main.js kubectl -l 'id in (eu,us)' --yes -- apply -f -`;
   const applied = await promisify(execFile)('sh', ['-c', apply], { env });

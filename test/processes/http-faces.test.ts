@@ -25,7 +25,7 @@ describe.concurrent('the HTTP listeners of an agent', () => {
     const files = ['--http-tls-cert', 'package.json', '--http-tls-key', 'package.json'];
     const wrong = await runMuster(['agent', ...LOCAL, ...files]);
     expect(wrong.code).toBe(1);
-    expect(wrong.stderr.trim().split('\n')).toEqual([expect.stringContaining('can not be used with the key')]);
+    expect(wrong.stderr.trim().split('\n')).toEqual([expect.stringContaining('cannot be used with the key')]);
   });
 
   test('include a separate one for metrics with --metrics-bind', async (context) => {

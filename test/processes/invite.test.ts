@@ -154,9 +154,9 @@ test('muster doctor: names what is wrong before an agent runs, and finds no faul
   const before = await doctor();
   expect(before).toMatchObject({ code: 3, stderr: '' });
   expect(before.stdout).toContain('ok       certificate   valid until 20');
-  expect(before.stdout).toContain(`problem  agent         ${endpoint} can not be reached: connection refused`);
+  expect(before.stdout).toContain(`problem  agent         ${endpoint} cannot be reached: connection refused`);
   expect(before.stdout).toMatch(
-    /problem  peer +127.0.0.1:\d+ can not be reached from here: .*\(a bootstrap address in the configuration; its cluster may not be started yet/,
+    /problem  peer +127.0.0.1:\d+ cannot be reached from here: .*\(a bootstrap address in the configuration; its cluster may not be started yet/,
   );
 
   const peer = startMuster(['up', files[0]], { env: { MUSTER_HTTP_BIND: '127.0.0.1:0' } });
@@ -184,7 +184,7 @@ test('muster doctor: names what is wrong before an agent runs, and finds no faul
   const refused = await runMuster(['doctor', '--config', join(parent, 'c.yaml')], {
     env: { ...env, MUSTER_JOIN: `127.0.0.1:${other}` },
   });
-  expect(refused.stdout).toMatch(/can not be reached from here: .*CA/);
+  expect(refused.stdout).toMatch(/cannot be reached from here: .*CA/);
   expect(refused.stdout).not.toContain('may not be started yet');
 
   const agent = startMuster(['up', files[1]], {
@@ -208,7 +208,7 @@ test('muster doctor: names what is wrong before an agent runs, and finds no faul
     read: async () => (await fetch(`${endpoint}${MEMBERLIST}`)).json() as Promise<readonly MemberJson[]>,
     until: (members) => members.some(({ id, peerState }) => id === 'c0' && peerState === 'DEAD'),
   });
-  expect((await doctor()).stdout).toContain(`problem  peer          c0 at 127.0.0.1:${other} can not be reached`);
+  expect((await doctor()).stdout).toContain(`problem  peer          c0 at 127.0.0.1:${other} cannot be reached`);
 });
 
 test('muster doctor: still checks the peers when a valid certificate has to be renewed soon', async () => {
@@ -224,7 +224,7 @@ test('muster doctor: still checks the peers when a valid certificate has to be r
   const env = { MUSTER_HTTP_BIND: `127.0.0.1:${web}`, MUSTER_API_ENDPOINT: `http://127.0.0.1:${web}` };
   const { stdout } = await runMuster(['doctor', '--config', file], { env });
   expect(stdout).toContain('renew it, such as with "muster renew"');
-  expect(stdout).toContain(`problem  peer          127.0.0.1:${other} can not be reached from here`);
+  expect(stdout).toContain(`problem  peer          127.0.0.1:${other} cannot be reached from here`);
 });
 
 test('muster invite: warns on a terminal that the file contains a private key', async (context) => {

@@ -123,7 +123,7 @@ describe.concurrent('muster login', () => {
     await muster('login', eu.url, '--ca', ca);
     expect(await muster('login')).toMatchObject({ code: 0, stderr: '' });
     us.state = 'down';
-    const stderr = expect.stringContaining('no other auth server has reported whether eu is revoked');
+    const stderr = expect.stringContaining('no other sign-in server has reported whether eu is revoked');
     expect(await muster('login')).toMatchObject({ code: 0, stderr });
 
     Object.assign(us, { state: 'up', delayMs: 1_500, revoked: [{ id: 'eu', version: 1 }] });
@@ -142,7 +142,7 @@ describe.concurrent('muster login', () => {
     const login = async () => muster('login', '--token-file', join(home, 'token'));
     eu.state = 'down';
     expect(await muster('login')).toMatchObject({ code: 0 });
-    expect(await login()).toMatchObject({ code: 1, stderr: expect.stringContaining(`${eu.url} can not be reached`) });
+    expect(await login()).toMatchObject({ code: 1, stderr: expect.stringContaining(`${eu.url} cannot be reached`) });
     Object.assign(eu, { state: 'up', replacement: us });
     expect(await login()).toMatchObject({ code: 1, stderr: expect.stringContaining('the token was not sent') });
     expect(us.credentials).toEqual([]);

@@ -93,9 +93,9 @@ describe('muster login with a token', () => {
     auth.kill('SIGKILL');
     await auth.exited;
     expect(await credential()).toEqual(issued);
-    expect((await muster('whoami')).stderr).toContain('no auth server says whether your sessions go on');
+    expect((await muster('whoami')).stderr).toContain('no sign-in server says whether your sessions go on');
     expect(await muster('logout')).toMatchObject({ code: 1, stderr: expect.stringContaining('go on at prod-eu') });
-    expect(await credential()).toMatchObject({ code: 1, stderr: expect.stringContaining('can not be reached') });
+    expect(await credential()).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot be reached') });
   });
 
   it('asks for a new token if the same program comes back, because the API server has refused the last one', async () => {
@@ -183,7 +183,7 @@ describe('muster login with a token', () => {
     const args = ['login', `http://${auth.address}`, '--token-file', join(home, 'token')];
     const outcome = await runMuster(args, { env: { HOME: home, KUBECONFIG: kube }, inside });
     expect(await readFile(kube, 'utf8')).toBe(theirs);
-    expect(outcome).toMatchObject({ code: 1, stderr: expect.stringContaining('kubeconfig can not be written: EFBIG') });
+    expect(outcome).toMatchObject({ code: 1, stderr: expect.stringContaining('kubeconfig cannot be written: EFBIG') });
     expect((await readdir(home)).filter((name) => name.startsWith('kubeconfig'))).toEqual(['kubeconfig']);
     expect(signedIn()).toEqual([]);
     expect(await readdir(join(home, '.config', 'muster'))).toEqual([]);
@@ -242,11 +242,13 @@ describe('muster login with a token', () => {
 
   it('reports a role that the cluster does not let the auth server grant', async () => {
     cluster.refused = 'clusterrolebindings';
-    expect((await login()).stderr).toMatch(/prod-eu is left out: .* does not let the auth server grant the role view/);
+    expect((await login()).stderr).toMatch(
+      /prod-eu is left out: .* does not let the sign-in server grant the role view/,
+    );
   });
 
   it('says what is wrong with the address, the token or the sign-in', async () => {
-    expect((await muster('login')).stderr).toContain('give the address of an auth server');
+    expect((await muster('login')).stderr).toContain('give the address of a sign-in server');
     expect((await muster('login', 'http://muster.example.com')).stderr).toContain('must begin with https://');
     expect((await muster('login', `http://${auth.address}`)).stderr).toContain('--token-file');
     await writeFile(join(home, 'token'), 'eve-0123456789abcdef');

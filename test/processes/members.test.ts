@@ -140,7 +140,7 @@ describe('muster members without an answer', () => {
     const [port] = await reservePorts(1);
     const { code, stdout, stderr } = await runMuster(['members', '--http', `http://127.0.0.1:${port}`]);
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
-    expect(stderr).toBe(`muster members: http://127.0.0.1:${port} can not be reached: connection refused\n`);
+    expect(stderr).toBe(`muster members: http://127.0.0.1:${port} cannot be reached: connection refused\n`);
   });
 
   test('exits 2 with one line for each error', async () => {
@@ -190,7 +190,7 @@ describe('muster members --watch in a pipe', () => {
       await waitForOutput(
         'it is away',
         () => stderr,
-        /^\d\d:\d\d:\d\d http.* can not be reached: connection refused\n$/,
+        /^\d\d:\d\d:\d\d http.* cannot be reached: connection refused\n$/,
       );
       const first = new AgentProcess('first', bind);
       agents.push(first);
@@ -204,10 +204,10 @@ describe('muster members --watch in a pipe', () => {
       second.kill('SIGTERM');
       await waitForOutput('it leaves', () => stdout, /\n\S+ second HEALTHY -> LEFT\n$/);
       first.kill('SIGKILL');
-      await waitForOutput('it is away again', () => stderr, /is back\n.*can not be reached.*\n$/);
+      await waitForOutput('it is away again', () => stderr, /is back\n.*cannot be reached.*\n$/);
       watch.kill('SIGINT');
       expect(await ended).toEqual({ code: 0, signal: null });
-      expect(stderr.match(/can not be reached/g)).toHaveLength(2);
+      expect(stderr.match(/cannot be reached/g)).toHaveLength(2);
     } finally {
       watch.kill('SIGKILL');
       for (const agent of agents) agent.kill('SIGKILL');

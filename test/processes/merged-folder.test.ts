@@ -132,7 +132,7 @@ test.for(['merge', 'diff3'])(
     const { invite, merge, clusters } = await createRepository();
     const inviting = (id: string) => async () => invite(id, { host: `${id}.example.com` });
     await merge(inviting('a'), inviting('b'), style);
-    const conflict = /clusters.yaml can not be read: line \d has an unresolved merge conflict/;
+    const conflict = /clusters.yaml cannot be read: line \d has an unresolved merge conflict/;
     await expect(clusters()).rejects.toThrow(conflict);
     await expect(inviting('c')()).rejects.toThrow(conflict);
     expect((await clusters(true)).map(({ address }) => address?.split(':')[0])).toEqual([

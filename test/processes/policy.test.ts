@@ -159,7 +159,7 @@ test('access as code: the commands of the guide, from the first policy to a new 
     code: 3,
     stdout: expect.stringContaining('ap, eu, store, us: does not obey this key'),
   });
-  expect(explained.stdout).toMatch(/^ap .*nothing: no auth server.*\neu +view/m);
+  expect(explained.stdout).toMatch(/^ap .*nothing: no sign-in server.*\neu +view/m);
   await configure([oldKey, newKey]);
   const obeyed = async () => sh(documented('Rotate the key', 'status --key'));
   await eventually({ what: 'all obey the new key', read: obeyed, until: ({ code }) => code === 0 });

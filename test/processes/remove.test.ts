@@ -117,7 +117,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect(await muster('renew', 'kiosk', '--yes', '--dir', 'stale/acme')).toMatchObject({
     code: 3,
     stdout: expect.stringMatching(
-      /^Can not renew kiosk: has a later invitation.*\nNothing was extended\. Up to date in 0 of 1/,
+      /^Cannot renew kiosk: has a later invitation.*\nNothing was extended\. Up to date in 0 of 1/,
     ),
   });
   expect(await muster('renew', 'kiosk', '--dry-run', '--dir', 'stale/acme')).toMatchObject({ code: 3 });

@@ -27,12 +27,12 @@ describe('the program prints no secret', () => {
       MUSTER_GOSSIP_TLS_CA: ca.cert,
       MUSTER_GOSSIP_TLS_KEY: hidden,
     };
-    const cause = /the private key can not be read: .*it is PEM in base64: decode it/;
+    const cause = /the private key cannot be read: .*it is PEM in base64: decode it/;
     for (const [args, said] of [
       [['agent'], cause],
       [['doctor'], cause],
       [['agent', '--print-config'], /key: \(not shown\) # environment MUSTER_GOSSIP_TLS_KEY/],
-      [['cert', 'inspect', hidden], /cert inspect: \(not shown\) (does not exist|can not be read)/],
+      [['cert', 'inspect', hidden], /cert inspect: \(not shown\) (does not exist|cannot be read)/],
     ] as const) {
       const { stdout, stderr } = await runMuster(args, { env });
       expect(stdout + stderr).toMatch(said);

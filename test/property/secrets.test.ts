@@ -225,7 +225,7 @@ describe('messages keep their place and cause', () => {
   });
 
   it.each([
-    'https://6F1C0B1E8A3D4E579B2A0C7D5E4F3A21.gr7.eu-west-1.eks.amazonaws.com can not be reached',
+    'https://6F1C0B1E8A3D4E579B2A0C7D5E4F3A21.gr7.eu-west-1.eks.amazonaws.com cannot be reached',
     'serviceaccounts "muster-6f1c0b1e8a3d4e579b2a" is forbidden: User "oidc:ana@example.com" cannot create it',
     'set MUSTER_HTTP=localhost:8080, or NODE_EXTRA_CA_CERTS=FILE',
   ])('the message "%s" is not changed', (message) => {

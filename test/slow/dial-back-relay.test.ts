@@ -122,7 +122,7 @@ describe('a relay of tunnels', () => {
     const store = await linkOf('store', eu);
     const failing = reasonOf(askAs('asia', eu, PATH));
     store.socket.write(`failed ${await store.token()}\n`);
-    expect(await failing).toBe('store can not dial back to eu');
+    expect(await failing).toBe('store cannot dial back to eu');
 
     const gateway = await connectTo(eu);
     void reasonOf(send(gateway, signRelayRequest(PATH, gateway, await certificateOf('asia'))));

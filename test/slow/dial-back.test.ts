@@ -60,7 +60,7 @@ describe('the control links of an outbound auth server', () => {
     const store = await mesh.start('store', { ...OUTBOUND, relays: [nodeId('us')] });
     const readiness = async (): Promise<unknown> => JSON.parse((await ask(store, '/readyz')).text);
     const warning = expect.stringMatching(
-      /^no link to a relay, .*: no live member of us has an auth server that relays$/,
+      /^no link to a relay, .*: no live member of us has a sign-in server that relays$/,
     );
     await vi.waitFor(
       async () => expect(await readiness()).toEqual({ status: 'ready', warnings: [warning], signInError: warning }),

@@ -70,8 +70,8 @@ test('muster doctor follows the ways of an outbound cluster through its proxy, b
   const stopped = await shop.doctor();
   expect(stopped).toMatch(/^ok +relay +eu at .*: its gossip port is reached$/m);
   expect(stopped).toMatch(/^ok +relay +us at .*: its gossip port is reached$/m);
-  expect(stopped).toMatch(/^ok +relay +the auth server of eu at .* is reached$/m);
-  expect(stopped).toMatch(/^problem +relay +the auth server of us .* answers 403 .*allow this host and port/m);
+  expect(stopped).toMatch(/^ok +relay +the sign-in server of eu at .* is reached$/m);
+  expect(stopped).toMatch(/^problem +relay +the sign-in server of us .* answers 403 .*allow this host and port/m);
   expect(await relay.memberlist()).toHaveLength(2);
 
   expect(stopped).toMatch(/^warning +auth server +has users but no OpenID Connect provider.*set auth.oidc.issuer/m);
@@ -82,7 +82,7 @@ test('muster doctor follows the ways of an outbound cluster through its proxy, b
   cutOff.kill('SIGKILL');
   await cutOff.exited;
   expect(misled).toMatch(/^warning +agent +has no link, .* other settings, such as MUSTER_GOSSIP_PROXY/m);
-  expect(misled).toMatch(/^warning +auth server +this cluster announces no auth server/m);
+  expect(misled).toMatch(/^warning +auth server +this cluster announces no sign-in server/m);
   expect(misled).toMatch(/^problem +policy +not enforced: its sign-in server does not report/m);
   expect(misled).toMatch(/^problem +agent +This outbound member has no link/m);
   expect(misled).toMatch(/^problem +agent +is waiting for 127.* to answer$/m);
@@ -93,7 +93,7 @@ test('muster doctor follows the ways of an outbound cluster through its proxy, b
   const [running, atRelay] = await Promise.all([shop.doctor(), eu.doctor()]);
   expect(running).toMatch(/^ok +relay +eu at .*: both directions work$/m);
   expect(running).toMatch(/^warning +auth server +is reached via eu only: the second relay is missing$/m);
-  expect(running.match(/^problem.*/gm)).toEqual([expect.stringContaining('the auth server of us')]);
+  expect(running.match(/^problem.*/gm)).toEqual([expect.stringContaining('the sign-in server of us')]);
   expect(running).not.toContain('other settings');
   expect(atRelay).not.toContain('OpenID Connect');
   expect(atRelay).toMatch(/^ok +outbound +shop: via (eu, us|us, eu)$/m);

@@ -67,7 +67,7 @@ describe('the npm package', () => {
     const run = promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], {
       cwd: join(folder, 'lib'),
     });
-    await expect(run).rejects.toThrow('createClient needs the URL of an auth server');
+    await expect(run).rejects.toThrow('createClient needs the URL of a sign-in server');
   });
 
   test('runs an agent that exports traces', async (context) => {

@@ -31,8 +31,8 @@ it('muster renew and muster remove warn in a mesh without an auth server', async
   const flags = ['--yes', '--dir', mesh.path('acme'), '--http', (await mesh.start('eu', {})).http];
   const [removed, renewed] = [await runMuster(['remove', 'ci', ...flags]), await runMuster(['renew', ...flags])];
   expect([removed, renewed]).toMatchObject([
-    { code: 0, stderr: expect.stringMatching(/no cluster has an auth server.*dataDir, the removal is lost/) },
-    { code: 0, stderr: expect.stringMatching(/no cluster has an auth server.*dataDir, the renewal is lost/) },
+    { code: 0, stderr: expect.stringMatching(/no cluster has a sign-in server.*dataDir, the removal is lost/) },
+    { code: 0, stderr: expect.stringMatching(/no cluster has a sign-in server.*dataDir, the renewal is lost/) },
   ]);
 });
 

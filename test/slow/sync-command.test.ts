@@ -78,7 +78,7 @@ describe('muster sync cluster-profiles', () => {
     async (flags) => {
       const child = startMuster(['sync', 'cluster-profiles', ...flags.split(' ')]);
       const [output, exit] = await Promise.all([readText(child.stderr), exitOf(child)]);
-      expect(output).toContain('to keep tokens, give the address of an auth server, --ca and --key');
+      expect(output).toContain('to keep tokens, give the address of a sign-in server, --ca and --key');
       expect(exit.code).toBe(2);
     },
   );

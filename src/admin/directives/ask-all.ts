@@ -45,7 +45,7 @@ export async function askAll<Value>(
     const url = authUrlOf(member);
     if (authServer === undefined) return err('with --http, only that agent is asked');
     if (peerState === 'DEAD') return err('it is down or cut off');
-    if (!URL.canParse(url)) return err('the address of its auth server is invalid');
+    if (!URL.canParse(url)) return err('the address of its sign-in server is invalid');
     const by = async (proxy?: string) =>
       ask(PolicyServer.ofAuthServer({ url, mesh, id, ca: authServer.ca, proxy }, key, ended, context.directives), id);
     const tunnelled = ticket === undefined ? undefined : await by(proxyTo(id, authServer.url, ticket));

@@ -91,7 +91,7 @@ function judge(
     policy.enforced === undefined ? authServerPresence(member) === 'none' : checksums.has(policy.enforced);
   return isEnforced
     ? { state: 'current' }
-    : { state: 'lagging', cause: 'its agent is up to date, but its auth server lags behind or is down' };
+    : { state: 'lagging', cause: 'its agent is up to date, but its sign-in server lags behind or is down' };
 }
 
 export function isComplete(clusters: readonly ClusterCoverage[]): boolean {
@@ -124,7 +124,7 @@ export function coverageNotes(
     const hasSignIn =
       members.some((member) => authServerPresence(member) !== 'none') ||
       [...directives.values()].some(({ kind }) => kind === POLICY_SLOT.kind || kind === BLOCK_KIND);
-    const advice = hasSignIn ? ' They get no later policy or block, so stop their auth servers.' : '';
+    const advice = hasSignIn ? ' They get no later policy or block, so stop their sign-in servers.' : '';
     notes.push(`Revoked, and not counted: ${namesOf(revoked)}.${advice}`);
   }
   return notes;
@@ -138,5 +138,5 @@ export function coverageNotes(
 export function storageWarning(members: readonly ListedMember[], what: string): string | undefined {
   if (members.some((member) => member.state.keepsState === true || authServerPresence(member) !== 'none'))
     return undefined;
-  return `warning: no cluster has an auth server or a working state Secret. Unless an agent has a lasting dataDir, the ${what} is lost when all agents stop at once. To keep it, give the agents a state Secret: see docs/install/sidecar-options.md`;
+  return `warning: no cluster has a sign-in server or a working state Secret. Unless an agent has a lasting dataDir, the ${what} is lost when all agents stop at once. To keep it, give the agents a state Secret: see docs/install/sidecar-options.md`;
 }

@@ -74,7 +74,7 @@ export async function openAgent(
 ): Promise<Opened> {
   const opened = await openWithAnyKey(() => PolicyServer.ofAgent(agent, run.ended), { mesh }, requirements);
   if (opened.ok && (await hasValidSignatures(opened.value, run))) return { ...opened.value, authServer: undefined };
-  throw new ExplainedError(`the agent of --http can not be used: ${opened.ok ? INVALID_SIGNATURE : opened.error}`);
+  throw new ExplainedError(`the agent of --http cannot be used: ${opened.ok ? INVALID_SIGNATURE : opened.error}`);
 }
 
 interface ServerSources {
@@ -99,7 +99,7 @@ export async function openAuthServer(
   const chosen = named === undefined ? undefined : await namedServer(named, list, ca, ended);
   const mesh = chosen?.mesh ?? list?.mesh ?? '';
   const candidates = chosen ? [chosen] : listed.filter(({ id }) => !requirements.refused.has(id)).flatMap(addressOf);
-  const advice = 'name an auth server with --server, or an agent with --http';
+  const advice = 'name a sign-in server with --server, or an agent with --http';
   if (candidates.length === 0) {
     throw new ExplainedError(
       asOnlyReachable(listed, requirements) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`,
@@ -131,14 +131,14 @@ export async function openAuthServer(
   const isKeyRefused = causes.some(([, cause]) => cause === NOT_OBEYED);
   if (requirements.isNamed === true && isKeyRefused) {
     throw new ExplainedError(
-      `no auth server can be used: ${ADMINS} has this key, but a cluster obeys it only after you invite it again with --keep-keys and install the cluster's new file. If the key was removed meanwhile, "git pull" shows that`,
+      `no sign-in server can be used: ${ADMINS} has this key, but a cluster obeys it only after you invite it again with --keep-keys and install the cluster's new file. If the key was removed meanwhile, "git pull" shows that`,
     );
   }
   const remedy = isKeyRefused
     ? 'a cluster must have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key'
     : `this machine must reach a running one that ${caName} verifies, and that has policy.keys`;
-  const another = named === undefined ? '. Or name an auth server with --server' : '';
-  throw new ExplainedError(`no auth server can be used: ${remedy}${another}${isKeyRefused ? '' : `. ${USE_AGENT}`}`);
+  const another = named === undefined ? '. Or name a sign-in server with --server' : '';
+  throw new ExplainedError(`no sign-in server can be used: ${remedy}${another}${isKeyRefused ? '' : `. ${USE_AGENT}`}`);
 }
 
 interface SearchOutcome {
@@ -171,7 +171,7 @@ async function search(
   };
   const signal = AbortSignal.any([run.ended, enough.signal]);
   const { winner, failures } = await run.withProgress(
-    () => 'Looking for an auth server',
+    () => 'Looking for a sign-in server',
     async () => staggered(candidates, attempt, { ...SERVER_SEARCH, signal }),
   );
   const usable = winner === undefined ? cutOff.toSorted((a, b) => reachOf(b) - reachOf(a)) : [winner.value];
@@ -206,7 +206,7 @@ function asOnlyReachable(
   if (!clusters.flatMap(addressOf).some(({ id }) => id === excluding)) return undefined;
   const others = clusters.map(({ id }) => id).filter((id) => !refused.has(id));
   const loss = others.length === 0 ? '' : `, and without it ${namesOf(others)} would be cut off`;
-  const remedy = `First add another with "muster invite ID --host HOST", and start it with an auth server; see "The only reachable cluster" in docs/sign-in/stolen-key.md`;
+  const remedy = `First add another with "muster invite ID --host HOST", and start it with a sign-in server; see "The only reachable cluster" in docs/sign-in/stolen-key.md`;
   return `${excluding} is the only reachable cluster: no other can take this change${loss}. Nothing was sent. ${remedy}`;
 }
 
@@ -246,7 +246,7 @@ async function namedServer(
   if (list !== undefined && listed !== undefined) {
     const [candidate] = addressOf(listed);
     if (candidate !== undefined) return { ...candidate, mesh: list.mesh };
-    throw new ExplainedError(`--server: ${named} is outbound; forward the port of its auth server, and give that`);
+    throw new ExplainedError(`--server: ${named} is outbound; forward the port of its sign-in server, and give that`);
   }
   const url = originOf(/^[^/]+:\d+$/.test(named) ? `https://${named}` : named);
   if (url?.startsWith('https:') !== true) {
@@ -257,7 +257,7 @@ async function namedServer(
   if (!info.ok) throw new ExplainedError(`--server: ${info.error.message}. ${USE_AGENT}`);
   const { mesh } = list ?? info.value;
   if (isAuthServerOf(mesh, info.value)) return { id: info.value.cluster, url, mesh };
-  throw new ExplainedError(`--server: ${url} has no certificate of an auth server of the mesh ${mesh}`);
+  throw new ExplainedError(`--server: ${url} has no certificate of a sign-in server of the mesh ${mesh}`);
 }
 
 async function openWithAnyKey(

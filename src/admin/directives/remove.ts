@@ -85,7 +85,7 @@ async function remove(opened: CaughtUp, id: string, reason: string | undefined):
 /** No record shows whether Muster was uninstalled: a shutdown announces a leave too, and an uninstalled replica announces none. */
 function leftoverNotice(member: ListedMember | undefined, id: string): string | undefined {
   if (member !== undefined && authServerPresence(member) === 'none') return undefined;
-  return `if ${id} was only switched off, its sessions keep their roles there until their tokens expire, and once it starts, its auth server signs people in by its last policy, without later blocks. To end that, run "helm uninstall" there with your own access, or erase the cluster`;
+  return `if ${id} was only switched off, its sessions keep their roles there until their tokens expire, and once it starts, its sign-in server signs people in by its last policy, without later blocks. To end that, run "helm uninstall" there with your own access, or erase the cluster`;
 }
 
 /**
@@ -103,7 +103,7 @@ async function untilStopped(context: PolicyContext, id: string): Promise<readonl
     const left = deadline - performance.now();
     if (left <= 0 || context.ended.aborted) {
       throw new ExplainedError(
-        `${id} still runs, and its auth server would miss later blocks; nothing was sent. Stop it first, as with "helm uninstall", and run this again. If you can not stop it, run "muster revoke ${id}". If you reach it only through Muster, see "Retire an outbound cluster through Muster" in docs/sign-in/operate.md`,
+        `${id} still runs, and its sign-in server would miss later blocks; nothing was sent. Stop it first, as with "helm uninstall", and run this again. If you cannot stop it, run "muster revoke ${id}". If you reach it only through Muster, see "Retire an outbound cluster through Muster" in docs/sign-in/operate.md`,
       );
     }
     await pause(context, Math.min(POLL_MS, left));
@@ -111,7 +111,7 @@ async function untilStopped(context: PolicyContext, id: string): Promise<readonl
     if (listed.ok && listed.value.whyIncomplete === undefined) members = listed.value.members;
   }
   if (members.some((each) => each.id === id && each.orphaned === true && each.left !== true)) {
-    context.warn(`the relays of ${id} are down, so it may still run: make sure that its auth server is stopped`);
+    context.warn(`the relays of ${id} are down, so it may still run: make sure that its sign-in server is stopped`);
   }
   return members;
 }

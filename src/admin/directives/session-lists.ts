@@ -79,7 +79,7 @@ export async function listWithLogin(
       return err('your token is only for the cluster of your login');
     if (id !== gateway.id && (member.peerState === 'DEAD' || member.left === true)) return err('it is down or cut off');
     const url = id === gateway.id ? gateway.url : (signedIn?.url ?? authUrlOf(member));
-    if (!URL.canParse(url)) return err('the address of its auth server is invalid');
+    if (!URL.canParse(url)) return err('the address of its sign-in server is invalid');
     const target = serverBehind({ ...gateway, login: signedIn?.login }, { id, url });
     if (outbound && id !== gateway.id && target.proxy === undefined) return err(`${gateway.id} opens no tunnel to it`);
     const { server, before } = await contact(target, user, outbound, ended);
@@ -115,7 +115,7 @@ async function findGateway(profile: Profile, ended: AbortSignal) {
   const { winner, failures } = await staggered(servers, open, { ...SERVER_SEARCH, signal: ended });
   if (winner !== undefined) return winner.value;
   const [problem = 'none responds in time'] = failures.values();
-  throw new ExplainedError(`no auth server of your login lists the clusters: ${problem}`);
+  throw new ExplainedError(`no sign-in server of your login lists the clusters: ${problem}`);
 }
 
 /** A server's refusal comes without its address, so that clusters with the same cause share a line. */

@@ -34,7 +34,7 @@ export async function readCa(folder: string, keyFile = join(folder, CA_KEY)): Pr
   const subject = `the key of the CA ${printable(shownPath(keyFile))}`;
   // age and GnuPG write binary files.
   if (!key.ok)
-    throw new ExplainedError(`${subject} ${key.error.includes('UTF-8') ? NO_KEY : `can not be read: ${key.error}`}`);
+    throw new ExplainedError(`${subject} ${key.error.includes('UTF-8') ? NO_KEY : `cannot be read: ${key.error}`}`);
   const certificate = await readSmallFile(join(folder, CA_CERTIFICATE), 'certificate authority');
   const authority = await readAuthority({ certificate, key: key.value });
   const caKey = privateKeyIn(key.value);

@@ -87,5 +87,5 @@ export async function ignoreSecrets(folder: string): Promise<void> {
 }
 
 function notCreated(path: string, error: unknown): string {
-  return `${printable(path)} can not be created: ${short(rawMessageOf(error))}`;
+  return `${printable(path)} cannot be created: ${short(rawMessageOf(error))}`;
 }

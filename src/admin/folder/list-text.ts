@@ -46,7 +46,7 @@ export function editClusterList(text: string, wanted: ClusterList, changed?: str
     if (isDeepStrictEqual(parseClusterList(edited), ok(wanted))) return edited;
   }
   throw new ExplainedError(
-    `${CLUSTER_LIST} can not be changed without losing a part of it: write each cluster as a plain map`,
+    `${CLUSTER_LIST} cannot be changed without losing a part of it: write each cluster as a plain map`,
   );
 }
 

@@ -39,7 +39,7 @@ export async function createPolicyKey(
     const previous = folder === undefined ? [] : await keysInFolder(folder);
     const { pem, publicKey } = newUserKey();
     await createKeyFile(path, pem).catch((error: unknown) => {
-      if (codeOf(error) !== 'EEXIST') throw new ExplainedError(`${path} can not be written: ${fileErrorReason(error)}`);
+      if (codeOf(error) !== 'EEXIST') throw new ExplainedError(`${path} cannot be written: ${fileErrorReason(error)}`);
       const replacing = folder === undefined ? 'name another file' : 'to replace it, begin with --next';
       const next = isNext ? '"muster policy rotate" puts it to use' : replacing;
       throw new ExplainedError(

@@ -35,7 +35,7 @@ export async function recordCertificates(
     }
     return undefined;
   } catch (error) {
-    return `${printable(join(folder, CERTIFICATES_FOLDER))} can not be written: ${short(rawMessageOf(error))}`;
+    return `${printable(join(folder, CERTIFICATES_FOLDER))} cannot be written: ${short(rawMessageOf(error))}`;
   }
 }
 

@@ -24,11 +24,11 @@ export function bootstrapNotice(
   const [first, second] = before.clusters.filter(({ outbound }) => !outbound);
   if (second !== undefined) return undefined;
   if (first === undefined || first.id === id) {
-    return `${id} is the first cluster, so its only bootstrap peer is itself. Its state Secret or Muster's auth server stores the addresses of later ones. If it has neither, invite it again after them, with --keep-keys`;
+    return `${id} is the first cluster, so its only bootstrap peer is itself. Its state Secret or Muster's sign-in server stores the addresses of later ones. If it has neither, invite it again after them, with --keep-keys`;
   }
   const command = updateCommand(first.id, dir);
   return printable(
-    `${first.id} has only itself as a bootstrap peer. Its state Secret or Muster's auth server stores the address of ${id}. If it has neither, update its file: ${command}`,
+    `${first.id} has only itself as a bootstrap peer. Its state Secret or Muster's sign-in server stores the address of ${id}. If it has neither, update its file: ${command}`,
   );
 }
 

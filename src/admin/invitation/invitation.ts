@@ -86,11 +86,11 @@ export function portNotices(addresses: Addresses): readonly string[] {
     notices.push(`${server} will listen on port ${port}, which may need root. Behind a load balancer, add ${remedy}`);
   };
   privileged('the agent', gossipBindPort, '--gossip-bind-port 7946');
-  privileged('the auth server', authBindPort, '--auth-bind-port 8443');
+  privileged('the sign-in server', authBindPort, '--auth-bind-port 8443');
   if (host === authHost && gossipPort === authPort) {
-    notices.push('the agent and the auth server have the same address; give another --auth-host or --auth-port');
+    notices.push('the agent and the sign-in server have the same address; give another --auth-host or --auth-port');
   } else if (gossipBindPort === authBindPort) {
-    notices.push(`the agent and the auth server can not both listen on port ${authBindPort}; give --auth-bind-port`);
+    notices.push(`the agent and the sign-in server cannot both listen on port ${authBindPort}; give --auth-bind-port`);
   }
   return notices;
 }

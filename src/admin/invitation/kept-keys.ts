@@ -19,7 +19,7 @@ import { authHostsOf, type InvitationKeys, type KeyRequest } from './cluster-key
 import { type KeyFile, readKeyFile } from './key-file.ts';
 
 const IDENTITIES = { agent: STANDARD_IDENTITY, authServer: AUTH_IDENTITY } as const;
-const HOLDERS = { agent: 'agent', authServer: 'auth server' } as const;
+const HOLDERS = { agent: 'agent', authServer: 'sign-in server' } as const;
 const NEW_KEYS = `For new keys, invite it with ${CA_KEY} and without --keep-keys`;
 const FAILED_REVISION =
   'After a refused upgrade, that prints the refused values: add --revision with the one that "helm history muster --namespace muster" shows as deployed, and follow "After an upgrade with the wrong file" in docs/install/chart.md';
@@ -194,7 +194,7 @@ function lackingHostProblem(certificate: X509Certificate, { invitation }: Keepin
 }
 
 function hostMessage(id: string, hosts: readonly string[]): string {
-  return `the auth server of ${id} needs a new certificate for ${printable(hosts.join(' and '))}. Invite it with ${CA_KEY} and without --keep-keys`;
+  return `the sign-in server of ${id} needs a new certificate for ${printable(hosts.join(' and '))}. Invite it with ${CA_KEY} and without --keep-keys`;
 }
 
 /**

@@ -5,7 +5,7 @@ import type { Addresses, Invitation, SecretTarget } from './arguments.ts';
 import type { ClusterKeys } from './cluster-keys.ts';
 import type { Labels } from './labels.ts';
 
-const AUTH_START = `# The auth server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.
+const AUTH_START = `# The sign-in server, which lets people sign in. "muster up" starts it if it has users, or policy keys and access to Kubernetes.
 auth:
   # usersFile: /etc/muster/users.yaml`;
 
@@ -140,7 +140,7 @@ function reachableSettings(
   const authUrl = JSON.stringify(`https://${formatHostPort({ host: authHost, port: authPort })}`);
   return `${noRelay ? '\n# This cluster does not relay for outbound clusters.\nnoRelay: true\n' : ''}
 cluster:
-${endpoint || ENDPOINT_EXAMPLE}  # Port at which the cluster's auth server is reached.
+${endpoint || ENDPOINT_EXAMPLE}  # Port at which the cluster's sign-in server is reached.
   apiPort: ${authPort}
 ${authHost === host ? '' : `  authUrl: ${authUrl}\n`}${labelMap}
 gossip:

@@ -100,7 +100,7 @@ function secondPeerNotices(before: ClusterList, after: ClusterList, id: string):
   const waiting = outboundOf(after, id).map((cluster) => cluster.id);
   if (first === undefined || second !== undefined || reachableOf(after).length < 2 || waiting.length === 0) return [];
   return [
-    `${first.id} is the only bootstrap peer of ${names(waiting)}. An auth server there stores the address of ${id}; invite those that run none again, with --keep-keys`,
+    `${first.id} is the only bootstrap peer of ${names(waiting)}. A sign-in server there stores the address of ${id}; invite those that run none again, with --keep-keys`,
   ];
 }
 

@@ -46,7 +46,7 @@ export async function askMesh(folder: string, invocation: AdminInvocation): Prom
   ended.abort();
   for (const text of passedOver) invocation.warn(text);
   if (mesh !== undefined) return { mesh };
-  const cause = key ? 'no auth server can be asked' : `the folder has no ${POLICY_KEY} with which to ask the mesh`;
+  const cause = key ? 'no sign-in server can be asked' : `the folder has no ${POLICY_KEY} with which to ask the mesh`;
   invocation.warn(
     `warning: ${cause}, so this folder may be outdated. If "git pull" changes it, invite again before you install the file`,
   );

@@ -60,9 +60,10 @@ export async function confirmations(
       .map(({ renewal }) => renewal.cluster);
     const presented = await certificatesOfAuthServers({ ...context, members: view.members, ended }, asked, isWanted);
     for (const [id, result] of presented) {
-      if (!result.ok) authServers.set(id, `its agent is renewed, but its auth server is not reached: ${result.error}`);
+      if (!result.ok)
+        authServers.set(id, `its agent is renewed, but its sign-in server is not reached: ${result.error}`);
       else if (isWanted(id, result.value)) authServers.set(id, undefined);
-      else authServers.set(id, `its agent is renewed, but its auth server presents another certificate; ${UPGRADE}`);
+      else authServers.set(id, `its agent is renewed, but its sign-in server presents another certificate; ${UPGRADE}`);
     }
     judged = agents.map(({ id, agent, renewal: { lack } }): Judgement => {
       if (agent !== undefined) return agent;

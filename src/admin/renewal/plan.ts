@@ -112,7 +112,7 @@ function otherInvitation({ cluster, member }: Candidate, renewing: Renewing): st
 }
 
 function whyUnknown({ cluster, found }: Candidate, user: CertificateUser, renewing: Renewing): string {
-  const subject = `the certificate of its ${user === 'agent' ? 'agent' : 'auth server'}`;
+  const subject = `the certificate of its ${user === 'agent' ? 'agent' : 'sign-in server'}`;
   const starts = found[user].filter((each) => isIssued(each, cluster.id, user, renewing)).map(validityOf);
   if (starts.length > 0) return starts.some(({ from }) => from > startOf(cluster)) ? OUTDATED_LIST : EARLIER_FILE;
   if (found[user].length > 0) return `ca.key has not issued ${subject}; invite it again, or renew that at its own CA`;

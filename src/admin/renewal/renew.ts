@@ -152,7 +152,7 @@ function planLines(
   );
   return [
     ...Array.from(groups, ([lead, ids]) => `${lead}: ${namesOf(ids)}`).toSorted(),
-    ...byCause(causes).map(({ names, cause }) => `Can not renew ${names}: ${cause}`),
+    ...byCause(causes).map(({ names, cause }) => `Cannot renew ${names}: ${cause}`),
   ];
 }
 

@@ -73,16 +73,16 @@ export class ReportLeases<Content> {
     const source = meshCa();
     if (source === undefined) {
       const plain = unsigned === 'never' ? undefined : shape.safeParse(jsonIn(text)).data;
-      return plain === undefined ? err('This agent has no certificates, so it can not verify a report.') : ok(plain);
+      return plain === undefined ? err('This agent has no certificates, so it cannot verify a report.') : ok(plain);
     }
     const ca = await readPem(source, 'certificate authority').catch(() => undefined);
-    if (ca === undefined) return err('This agent can not read --gossip-tls-ca, so it can not verify a report.');
+    if (ca === undefined) return err('This agent cannot read --gossip-tls-ca, so it cannot verify a report.');
     const report = await read(text, { ca, mesh: config.mesh, at: now(), mayHaveExpired: mayHaveExpired?.() });
     if (report.ok && report.value.issuer === config.nodeId) return ok(report.value);
     if (!report.ok && report.error === 'expired') {
-      return err('The report has expired: compare the clocks of agent and auth server.');
+      return err('The report has expired: compare the clocks of agent and sign-in server.');
     }
-    return err(`The report is not signed with the certificate of the auth server of ${config.nodeId}.`);
+    return err(`The report is not signed with the certificate of the sign-in server of ${config.nodeId}.`);
   }
 
   #renew(report: Report<Content>): void {

@@ -88,7 +88,7 @@ export function inspect({ cert, ca: authorities }: Certificates, owner: Owner, n
   const isKeyInline = id !== undefined && (key === '' || isPem(key));
   if (checked.ok && isKeyInline && privateKeyOf(certificate, key) === undefined) {
     return {
-      lines: [...lines, 'Agents can not use the certificate: the file does not contain its private key.'],
+      lines: [...lines, 'Agents cannot use the certificate: the file does not contain its private key.'],
       isRefused: true,
     };
   }

@@ -79,7 +79,7 @@ export class DemoShow {
     },
     pause: (node, name) => {
       if (node.process === 'ended') return this.#screen.say(`${name} has ended; press r to restart it`);
-      if (process.platform === 'win32') return this.#screen.say('Windows can not pause a process');
+      if (process.platform === 'win32') return this.#screen.say('Windows cannot pause a process');
       if (node.process === 'paused') {
         node.resume();
         this.#report(name, 'resume', `${name} goes on: SIGCONT to pid ${node.pid}`);

@@ -61,7 +61,7 @@ export function descriptionLines(
     ['API endpoint', [state.apiEndpoint || 'none']],
     ...ifPresent('TLS server name', state.tlsServerName),
     ['CA of API server', certificateTexts(state.certificateAuthority)],
-    ['Auth server', [authServerText(member, asOf)]],
+    ['Sign-in server', [authServerText(member, asOf)]],
     ...(member.outbound === true ? [] : authFacts(member)),
     ...serviceFacts(member, asOf),
     ['Labels', labels.length > 0 ? labels : ['none']],
@@ -104,7 +104,7 @@ function authFacts({ state }: ListedMember): readonly Fact[] {
 function roleText(id: string, { names, roles }: Person): string {
   const [name, role] = [names.get(id), roles.get(id)];
   if (role === undefined) return 'none: you are not signed in to this cluster';
-  return name === undefined ? 'unknown: its auth server does not respond' : `${role}, as ${name}`;
+  return name === undefined ? 'unknown: its sign-in server does not respond' : `${role}, as ${name}`;
 }
 
 function authServerText({ peerState, verdict }: JudgedListedMember, asOf: number): string {

@@ -65,11 +65,11 @@ async function checkPublicUrl(url: URL, { mesh, id }: Published): Promise<Findin
     return notReached(url, respondent === 'server' ? message : detail);
   }
   const who = names.value;
-  if (who === undefined) return warning(WHAT, `${url.origin} does not answer here as an auth server: ${ROUTE}`);
+  if (who === undefined) return warning(WHAT, `${url.origin} does not answer here as a sign-in server: ${ROUTE}`);
   if (who.mesh === mesh && who.cluster === (id ?? who.cluster)) return reached(url);
   return problem(
     WHAT,
-    `${url.origin} is the auth server of ${short(who.cluster)} in the mesh ${short(who.mesh)}: ${ROUTE}`,
+    `${url.origin} is the sign-in server of ${short(who.cluster)} in the mesh ${short(who.mesh)}: ${ROUTE}`,
   );
 }
 

@@ -23,15 +23,15 @@ export async function checkOutboundSignIn(
   if (hasAuthServer && (hasDirectives || !hasIdentitySource(draft))) return [];
   if (!hasAuthServer && (hasPolicyKeys(draft) || hasIdentitySource(draft))) {
     const remedy = 'for kubectl, run one, and see cluster.hasAuthServer';
-    return [warning(what, `this cluster announces no auth server, so nobody can sign in: ${remedy}`)];
+    return [warning(what, `this cluster announces no sign-in server, so nobody can sign in: ${remedy}`)];
   }
   if (!hasAuthServer) {
-    const cause = 'this cluster knows no users, so it runs no auth server, and nobody can sign in';
+    const cause = 'this cluster knows no users, so it runs no sign-in server, and nobody can sign in';
     return [warning(what, `${cause}: for kubectl, set auth.usersFile, auth.oidc.issuer and auth.oidc.clientId`)];
   }
   if (draft.source('auth.oidc.issuer')?.kind !== 'default' || (await hasKeys(draft))) return [];
   const cause =
-    'has users but no OpenID Connect provider. Only users of a provider or with a key reach it through a gateway, because a static token works only at its own auth server';
+    'has users but no OpenID Connect provider. Only users of a provider or with a key reach it through a gateway, because a static token works only at its own sign-in server';
   return [warning(what, `${cause}: set auth.oidc.issuer and auth.oidc.clientId, or give users a publicKey`)];
 }
 

@@ -73,7 +73,7 @@ async function checkGateways(profile: Profile, ended: AbortSignal): Promise<read
     Array.from(idsByGateway, async ([url, ids]): Promise<Finding> => {
       const name = `${url}, for ${ids.toSorted().join(', ')},`;
       return (await routes.identify(url, ended)) === undefined
-        ? problem('gateway', `${name} does not respond as an auth server of ${mesh}; run ${loginCommand(profile)}`)
+        ? problem('gateway', `${name} does not respond as a sign-in server of ${mesh}; run ${loginCommand(profile)}`)
         : { what: 'gateway', text: `${name} responds` };
     }),
   );

@@ -70,7 +70,7 @@ async function askForMembers(pool: ClientPool, config: EffectiveConfig) {
     const outcome = await pool.examine(SERVICE.sendHeartbeat, address, request);
     if (outcome.ok && outcome.answer.ok) return { delta: outcome.answer.value.message.delta };
     const failure = outcome.ok ? { detail: 'it does not answer as an agent' } : outcome;
-    return { failure: `${address} (a bootstrap address) can not be reached: ${withGossipRemedy(failure, config)}` };
+    return { failure: `${address} (a bootstrap address) cannot be reached: ${withGossipRemedy(failure, config)}` };
   });
   const records = asked.find(({ delta }) => delta !== undefined)?.delta;
   const members = (records ?? []).flatMap(({ id, address, state, left, metadata }): readonly KnownMember[] => {
@@ -126,7 +126,7 @@ async function tryGossip(
   const name = `${id} at ${address}`;
   const request = { source: config.nodeId, mesh: config.mesh, target: config.nodeId };
   const outcome = await pool.examine(SERVICE.probe, address, request);
-  if (!outcome.ok) return problem(WHAT, `${name} can not be reached: ${withGossipRemedy(outcome, config)}`);
+  if (!outcome.ok) return problem(WHAT, `${name} cannot be reached: ${withGossipRemedy(outcome, config)}`);
   if (!outcome.answer.ok) return problem(WHAT, `${name} does not answer as an agent: ${outcome.answer.error.detail}`);
   const { source, reached } = outcome.answer.value.message;
   if (source !== id) return problem(WHAT, `${name} answers as ${source}: correct its DNS entry or load balancer`);
@@ -163,7 +163,7 @@ async function tryAuthServer(
   allowsLocal: boolean,
 ): Promise<Finding> {
   const origin = authUrlOf(relay);
-  const name = `the auth server of ${relay.id} at ${origin}`;
+  const name = `the sign-in server of ${relay.id} at ${origin}`;
   const config = {
     mesh,
     nodeId: own,
@@ -178,6 +178,6 @@ async function tryAuthServer(
     const remedy = 'Check that it runs, and that firewall, proxy and load balancer pass TLS through to this port';
     const stalledIn = error instanceof Error && error.cause instanceof Overdue ? error.cause.step : undefined;
     const failure = { detail: failureReason(error, origin, true), stalledIn };
-    return problem(WHAT, `${name} can not be reached: ${withRemedy(failure, remedy)}`);
+    return problem(WHAT, `${name} cannot be reached: ${withRemedy(failure, remedy)}`);
   }
 }

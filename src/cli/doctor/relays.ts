@@ -132,7 +132,7 @@ function aboutTunnels(outbound: readonly KnownMember[], relays: Relays, host: Ho
   const isOwn = host.outbound && host.hasAuthServer;
   if (relays.offering('tunnels').length === 0) {
     const text =
-      'no member relays them, so nobody can sign in to an outbound cluster: give a relay users, so that it runs an auth server';
+      'no member relays them, so nobody can sign in to an outbound cluster: give a relay users, so that it runs a sign-in server';
     return host.hasAuthServer ? [(isOwn ? problem : warning)(what, text)] : [];
   }
   const living = outbound.filter(
@@ -143,8 +143,8 @@ function aboutTunnels(outbound: readonly KnownMember[], relays: Relays, host: Ho
   const own = isOwn && host.isRunning ? outbound.filter(({ isLocal }) => isLocal) : [];
   const broken = unlinked.filter((member) => authServerPresence({ ...member, outbound: true }) === 'announced');
   const unclear = unlinked.filter((member) => !broken.includes(member));
-  const lostLink = `its auth server has no control link to a relay, so no sign-in and no kubectl; ${ASK_THERE}`;
-  const noLink = `no auth server with a control link to a relay, so no sign-in and no kubectl; if it has one, ${ASK_THERE}`;
+  const lostLink = `its sign-in server has no control link to a relay, so no sign-in and no kubectl; ${ASK_THERE}`;
+  const noLink = `no sign-in server with a control link to a relay, so no sign-in and no kubectl; if it has one, ${ASK_THERE}`;
   return [
     ...own.map(({ id }) => aboutOwnTunnels(id, relays, host)),
     ...(broken.length === 0 ? [] : [warning(what, `${namesOf(broken)}: ${lostLink}`)]),

@@ -105,7 +105,7 @@ function readinessFact({ readiness: { status, reason = '' } }: NodeInfo): readon
 
 function authServerFacts(authServer: NodeInfo['authServer']): readonly Fact[] {
   if (authServer === undefined || authServer.status === 'NONE') return [];
-  return [serverFact('auth server', { ...authServer, status: authServer.status })];
+  return [serverFact('sign-in server', { ...authServer, status: authServer.status })];
 }
 
 function serverFact(name: string, { status, message }: NodeInfo['apiServer']): Fact {

@@ -49,7 +49,7 @@ export async function runIn(
     return { exitCode, stdout, stderr, ...(signal === null ? {} : { problem: `kubectl was ended by ${signal}` }) };
   } catch (error) {
     child.kill();
-    const problem = error instanceof ExplainedError ? error.message : `kubectl can not be run: ${errorMessage(error)}`;
+    const problem = error instanceof ExplainedError ? error.message : `kubectl cannot be run: ${errorMessage(error)}`;
     return { exitCode: null, stdout: '', stderr: '', problem };
   }
 }

@@ -71,7 +71,7 @@ export async function selectClusters(profiles: readonly Profile[], selector: Lab
 
 function leftOutOf(member: ListedMember, profile: Profile): LeftOut {
   const { refusedBy = [], user, request } = profile;
-  if (!offersSignIn(member)) return { why: 'it has no auth server', isFailure: false };
+  if (!offersSignIn(member)) return { why: 'it has no sign-in server', isFailure: false };
   if (!isForAllClusters(user)) {
     const why = 'a token signs in to one cluster only; a key reaches all (see "muster key new --help")';
     return { why, isFailure: false };

@@ -16,7 +16,7 @@ export async function runKeyNew(path: string): Promise<ExitCode> {
       throw new ExplainedError(
         codeOf(error) === 'EEXIST'
           ? `${path} exists, and is never overwritten; "muster key show" prints the line of an existing key`
-          : `${path} can not be written: ${fileErrorReason(error)}`,
+          : `${path} cannot be written: ${fileErrorReason(error)}`,
       );
     });
     process.stderr.write(

@@ -68,7 +68,7 @@ export function parseMembersFlags(
         ? err(`--watch: works with --output table or wide, not with ${flags.output}`)
         : ok(watch),
     exec: execOf(flags),
-    exitCode: watch && exitCode ? err('--exit-code: can not be combined with --watch') : ok(exitCode),
+    exitCode: watch && exitCode ? err('--exit-code: cannot be combined with --watch') : ok(exitCode),
     states: parseStates(flags.state),
     filters: filtersOf(flags),
     sort: sort.ok ? sort : err(`--sort: ${sort.error}`),
@@ -81,7 +81,7 @@ function execOf({ exec, watch, output = 'json' }: MembersFlags): Result<string |
   if (exec === undefined) return ok(undefined);
   if (exec.trim() === '') return err('--exec: must not be empty');
   if (watch !== true) return err('--exec: works only with --watch; for one run, pipe --output json into the command');
-  return output === 'json' ? ok(exec) : err('--exec: the command gets JSON, so --output can not be another format');
+  return output === 'json' ? ok(exec) : err('--exec: the command gets JSON, so --output cannot be another format');
 }
 
 function filtersOf({ signIn, ...given }: MembersFlags): Result<Filters, readonly string[]> {

@@ -88,7 +88,7 @@ async function run(command: string, input: string, ended: AbortSignal): Promise<
     if (code === 0) return undefined;
     return code === null ? `was ended by ${signal}` : `has failed with exit code ${code}`;
   } catch (error) {
-    return `can not be started: ${errorMessage(error)}`;
+    return `cannot be started: ${errorMessage(error)}`;
   } finally {
     clearInterval(warnings);
     await stopping;

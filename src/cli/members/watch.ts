@@ -164,7 +164,7 @@ function facts(member: JudgedListedMember): [string, string][] {
     ['address ', shownAddress(member.address)],
     ['relays ', relays.join(',')],
     ...LISTED_FIELDS.map(({ key, title }): [string, string] => [`${title} `, member.state[key] ?? '']),
-    ['auth server ', authServer.status],
+    ['sign-in server ', authServer.status],
     ['service ', member.service?.status ?? ''],
     ['service URL ', member.service?.url ?? ''],
     ['maintenance ', member.serviceMaintenance ?? ''],

@@ -42,7 +42,7 @@ export async function readPolicyFile(
 ): Promise<{ readonly policy: Policy; readonly text: string; readonly name: string }> {
   const name = path === '-' ? 'the policy' : printable(shownPath(path));
   const read = await readInput(path, MAX_FILE_BYTES);
-  if (!read.ok) throw new ExplainedError(`${name} can not be read: ${read.error}`);
+  if (!read.ok) throw new ExplainedError(`${name} cannot be read: ${read.error}`);
   const text = read.value.replaceAll('\r\n', '\n');
   const tooLarge = policySizeProblem(text);
   if (tooLarge !== undefined) {

@@ -45,7 +45,7 @@ export async function readPerson({ user, claims: path, claim = [] }: PersonFlags
 
 async function readClaims(path: string): Promise<Readonly<Record<string, unknown>>> {
   const text = await readInput(path, MAX_BYTES.credentials);
-  if (!text.ok) throw new ExplainedError(`the file of --claims can not be read: ${text.error}`);
+  if (!text.ok) throw new ExplainedError(`the file of --claims cannot be read: ${text.error}`);
   const claims = jsonIn(text.value);
   if (isRecord(claims)) return claims;
   throw new ExplainedError('the file of --claims must have one JSON object, as "muster whoami --claims" prints it');

@@ -79,7 +79,7 @@ function policyInForce({ directives }: MeshSnapshot): Policy {
   if (directive === undefined) throw new ExplainedError('the mesh has no policy yet: name a file');
   const policy = parseSignedPolicy(directive);
   if (policy.ok) return policy.value;
-  throw new ExplainedError(`this release can not read the latest policy: ${visible(policy.error)}`);
+  throw new ExplainedError(`this release cannot read the latest policy: ${visible(policy.error)}`);
 }
 
 function membersOf({ members }: MeshSnapshot, only: string | undefined): readonly Cluster[] {
@@ -95,7 +95,7 @@ function membersOf({ members }: MeshSnapshot, only: string | undefined): readonl
 
 function whyNoSignInAt(member: ListedMember): string | undefined {
   const { policy } = member.state;
-  if (authServerPresence(member) === 'none') return 'no auth server';
+  if (authServerPresence(member) === 'none') return 'no sign-in server';
   return (policy?.keys.length ?? 0) === 0 ? 'it obeys no policy key' : undefined;
 }
 
@@ -128,7 +128,7 @@ function show(
       ...renderTable(COLUMNS, cells, { color: false }),
       '',
       ...[...keyNotes, ...notesOn(explanations), ...notesOnPerson(policy, person, first)].map(visible),
-      `This command can not see ${unknown.join(', nor ')}.`,
+      `This command cannot see ${unknown.join(', nor ')}.`,
     ]),
   );
   const problems = clusters.flatMap(({ id, problem }) =>
@@ -186,7 +186,7 @@ function* notesOnPerson(
 ): Generator<string> {
   if ('user' in person) {
     if (users.some(({ name, keys }) => name === person.user && keys.length === 0)) {
-      yield 'The user has no publicKey, and so can not sign in.';
+      yield 'The user has no publicKey, and so cannot sign in.';
     }
     return;
   }

@@ -91,7 +91,8 @@ function show(
   { user, cluster: ids = [] }: SessionsFlags,
   form: (typeof FORMS)[number],
 ): ExitCode {
-  if (lists.size === 0 && ids.length === 0) throw new ExplainedError('no cluster with these labels has an auth server');
+  if (lists.size === 0 && ids.length === 0)
+    throw new ExplainedError('no cluster with these labels has a sign-in server');
   const isOfUser = (session: ListedSession): boolean =>
     user === undefined || namesOfUser(session).includes(comparableName(user));
   const rowsOf = (cluster: string, listed: readonly ListedSession[]): Row[] =>
@@ -102,7 +103,7 @@ function show(
   const missing = [...new Set([...lists.keys(), ...ids])].toSorted().flatMap((cluster) => {
     const list =
       lists.get(cluster) ??
-      err(revoked.includes(cluster) ? 'it is revoked' : 'no selected cluster with an auth server has this id');
+      err(revoked.includes(cluster) ? 'it is revoked' : 'no selected cluster with a sign-in server has this id');
     const cause = list.ok ? list.value.problem && shortMessage(list.value.problem) : list.error;
     return cause === undefined ? [] : [{ cluster, cause }];
   });

@@ -74,7 +74,7 @@ export async function mountedFile(
     return { status: 'unusable', reason: `${holder} has no key ${short(key)}: store the file under that name` };
   }
   const text = decodeText(Buffer.from(value, plain === undefined ? 'base64' : 'utf8'));
-  if (!text.ok) return { status: 'unusable', reason: `${short(key)} in ${holder} can not be read: ${text.error}` };
+  if (!text.ok) return { status: 'unusable', reason: `${short(key)} in ${holder} cannot be read: ${text.error}` };
   return { status: 'found', holder, text: text.value };
 }
 

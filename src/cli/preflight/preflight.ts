@@ -52,7 +52,7 @@ export async function runPreflight(file: string, flags: PreflightFlags): Promise
     return misused(['--kubeconfig and --context need --cluster']);
   }
   const unusable = (reason: string): ExitCode =>
-    misused([`${file === '-' ? 'standard input' : printable(shownPath(file))} can not be used: ${reason}`]);
+    misused([`${file === '-' ? 'standard input' : printable(shownPath(file))} cannot be used: ${reason}`]);
   const text = await readInput(file, MAX_BYTES.manifests);
   if (!text.ok) {
     const entry = await stat(file).catch(() => undefined);

@@ -30,6 +30,6 @@ export async function runProgram(
   } catch (error) {
     const reason = codeOf(error) === 'ENOENT' ? 'no such program' : codeOf(error);
     const remedy = process.platform === 'win32' ? '; put "cmd /c" before a script such as npm' : '';
-    throw new ExplainedError(`${short(command)} can not be run: ${reason}${remedy}`, { cause: error });
+    throw new ExplainedError(`${short(command)} cannot be run: ${reason}${remedy}`, { cause: error });
   }
 }

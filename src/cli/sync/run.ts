@@ -42,7 +42,7 @@ function parseOptionalSignIn(url: string | undefined, flags: SyncFlags) {
     return parseSignIn(SECRET_READER, url, { ...flags, ca, key });
   const isAsked = [url, ca, key, selector, cluster, role, flags.for, renewAfter].some((each) => each !== undefined);
   return isAsked
-    ? err(`${COMMAND}: to keep tokens, give the address of an auth server, --ca and --key`)
+    ? err(`${COMMAND}: to keep tokens, give the address of a sign-in server, --ca and --key`)
     : ok(undefined);
 }
 

@@ -35,7 +35,7 @@ export interface UiFlags {
 
 /** Nothing tells this process whether the browser could read the file of {@link launch}. */
 const BROWSER_HINT =
-  'If no page opens, or the browser can not read a file (as in a snap or under WSL), paste the address into it.';
+  'If no page opens, or the browser cannot read a file (as in a snap or under WSL), paste the address into it.';
 
 /** `muster ui`: serves the pages on loopback with the person's login, until Ctrl-C. */
 export async function runUi(flags: UiFlags): Promise<ExitCode> {
@@ -58,7 +58,7 @@ async function serve(flags: UiFlags, invocation: Invocation): Promise<void> {
   const app = createUiApp({ base, login, fleet: new RemoteFleet(mesh, login), servers, frontend });
   const port = Number(flags.port ?? 0);
   const bound = await listen(app, { host: LOOPBACK, port }).catch((error: unknown) => {
-    const problem = codeOf(error) === 'EADDRINUSE' ? 'is in use' : `can not be used (${codeOf(error)})`;
+    const problem = codeOf(error) === 'EADDRINUSE' ? 'is in use' : `cannot be used (${codeOf(error)})`;
     throw new ExplainedError(`port ${port} ${problem}; give another --port, or none`, { cause: error });
   });
   const address = `http://${bound}${base}/`;

@@ -24,7 +24,7 @@ export async function runUp(file: string, program: string, tracing: Tracing | un
   const { draft } = readSettings(input, []);
   const reason = await whyNoAuthServer(draft);
   if (reason !== undefined) {
-    const message = `the auth server is not started, because ${reason}`;
+    const message = `the sign-in server is not started, because ${reason}`;
     if (config.ok) createLogger(config.value.log).info({ code: 'NO_AUTH_SERVER' }, message);
     return runAgent(flags, tracing);
   }

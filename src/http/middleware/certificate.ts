@@ -104,7 +104,7 @@ async function readCertificate(sources: Certificate): Promise<Certificate> {
     const [certName, keyName] = [sources.cert, sources.key].map((each) =>
       isPem(each) ? 'in the configuration' : each,
     );
-    throw new Error(`the certificate ${certName} can not be used with the key ${keyName}: ${reason}`, {
+    throw new Error(`the certificate ${certName} cannot be used with the key ${keyName}: ${reason}`, {
       cause: error,
     });
   }

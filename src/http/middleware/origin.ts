@@ -72,7 +72,7 @@ const OWN_SITES = new Set(['same-origin', 'none']);
 export function refuseEmbedding(app: FastifyInstance, corsOrigins: readonly string[]): void {
   const allowed = new Set<unknown>(corsOrigins);
   app.addHook('onRequest', (request, _reply, done) => {
-    if (isEmbedded(request, allowed)) throw new HttpError('CROSS_ORIGIN', 'Pages of other origins can not embed this.');
+    if (isEmbedded(request, allowed)) throw new HttpError('CROSS_ORIGIN', 'Pages of other origins cannot embed this.');
     done();
   });
 }

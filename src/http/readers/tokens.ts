@@ -45,7 +45,7 @@ export async function readReaderTokens(folder: string): Promise<ReaderTokens> {
   const hints: string[] = [];
   const secrets = new Map<string, string>();
   const entries = await readdir(folder).catch((error: unknown) => {
-    problems.push(`the folder can not be read: ${fileErrorReason(error)}`);
+    problems.push(`the folder cannot be read: ${fileErrorReason(error)}`);
     return [];
   });
   const names = entries.filter((name) => !SKIPPED.test(name)).toSorted();

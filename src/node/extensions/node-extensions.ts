@@ -202,7 +202,7 @@ export class NodeExtensions {
       .catch((error: unknown) =>
         logger.warn(
           { code: 'EXTENSION_NOT_STORED', problem: rawMessageOf(error) },
-          'the extension of the certificate can not be written to the data directory',
+          'the extension of the certificate cannot be written to the data directory',
         ),
       );
   }

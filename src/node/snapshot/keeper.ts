@@ -88,7 +88,7 @@ export class SnapshotKeeper {
       this.#metrics.snapshotWrites.inc({ result: 'failed' });
       const problem = rawMessageOf(error);
       if (this.#problem === undefined) {
-        this.#logger.error({ code: 'SNAPSHOT_NOT_WRITTEN', problem }, 'the snapshot can not be written');
+        this.#logger.error({ code: 'SNAPSHOT_NOT_WRITTEN', problem }, 'the snapshot cannot be written');
       }
       this.#problem = problem;
       this.#writeIn(RETRY_MS);

@@ -164,7 +164,7 @@ export class MeshTls {
   /** What has to be replaced soon, and why new files are not used, each in a sentence. */
   get warnings(): readonly string[] {
     const problem = this.#files?.problem;
-    const refused = `The new certificate for gossip can not be used, and the former one stays in use: ${problem}.`;
+    const refused = `The new certificate for gossip cannot be used, and the former one stays in use: ${problem}.`;
     const revocation = this.isOwnCertificateRevoked ? [this.#revocationWarning] : [];
     return [...(problem === undefined ? [] : [refused]), ...revocation, ...this.#renewals.warnings()];
   }

@@ -12,7 +12,7 @@ import type { ConfigProblem } from './problem.ts';
 const OUTBOUND = ALL_SETTINGS.outbound.flag;
 const INVITE = `create them with "muster invite ID ${OUTBOUND}"`;
 const NOT_DIALLED = 'nobody dials an outbound cluster';
-const THROUGH_GATEWAY = 'people reach an outbound cluster through the auth server of a reachable one';
+const THROUGH_GATEWAY = 'people reach an outbound cluster through the sign-in server of a reachable one';
 
 /** The address that an outbound member advertises. */
 export function placeholderOf(id: NodeId): HostPort {

@@ -73,7 +73,7 @@ export function readOverrides(config: EffectiveConfig, input: ConfigInput): Over
     // An editor or a shell empties a file before it writes it.
     if (text.trim() === '') throw new Error('it is empty; write "cluster: {}" to override nothing');
   } catch (error) {
-    const message = `can not be read: ${shortMessage(rawMessageOf(error))}`;
+    const message = `cannot be read: ${shortMessage(rawMessageOf(error))}`;
     return { overrides: new Map(), problems: [{ code: 'MUSTER_CONFIG_FILE_UNREADABLE', source: path, message }] };
   }
   const layer = readFileLayer(OVERRIDABLE, path, text);

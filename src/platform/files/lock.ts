@@ -48,7 +48,7 @@ async function take(path: string, lock: string, waitMs: number) {
       await new Promise((resolve) => setTimeout(resolve, ATTEMPT_EVERY_MS));
     }
   } catch (error) {
-    return err(`${printable(path)} can not be written: ${short(fileErrorReason(error))}`);
+    return err(`${printable(path)} cannot be written: ${short(fileErrorReason(error))}`);
   }
   return err(`${printable(path)} is being changed by another program; if none runs, remove ${printable(lock)}`);
 }

@@ -33,13 +33,13 @@ export async function readSmallFile(
   if (code !== undefined) {
     const message =
       shownPath(written) === NOT_SHOWN
-        ? `the ${name} can not be read: ${code}; its path is not shown, because ${mistakeIn(written)}`
-        : `the ${name} ${path} can not be read: ${code}${accessRemedy(code)}`;
+        ? `the ${name} cannot be read: ${code}; its path is not shown, because ${mistakeIn(written)}`
+        : `the ${name} ${path} cannot be read: ${code}${accessRemedy(code)}`;
     throw Object.assign(new Error(message), { code });
   }
   if (bytes === undefined) throw new Error(`the ${name} ${path} is no file of up to ${formatLimit(maxBytes)}`);
   const text = textOf(bytes, maxBytes);
-  if (!text.ok) throw new Error(`the ${name} ${path} can not be read: ${text.error}`);
+  if (!text.ok) throw new Error(`the ${name} ${path} cannot be read: ${text.error}`);
   return text.value.replaceAll('\r\n', '\n');
 }
 
@@ -66,7 +66,7 @@ export async function readIfExists(
     if (codeOf(error) === 'ENOENT') return ok(undefined);
     text = err(shortMessage(fileErrorReason(error)));
   }
-  return text.ok ? text : err(`${printable(shownPath(path))} can not be read: ${text.error}`);
+  return text.ok ? text : err(`${printable(shownPath(path))} cannot be read: ${text.error}`);
 }
 
 /**

@@ -144,7 +144,7 @@ export class Reloaded<Value> {
       if (!this.#isClosed) this.#stopRetries = everySecond(() => this.retry());
       if (problem === reported) return;
       this.#metrics.httpReloads.inc({ what, result: 'failed' });
-      this.#logger.error({ ...unusable, problem }, `the ${name} can not be used; its former content stays in use`);
+      this.#logger.error({ ...unusable, problem }, `the ${name} cannot be used; its former content stays in use`);
     }
   }
 }

@@ -139,5 +139,5 @@ function encodeLike(start: string, text: string): Buffer {
 }
 
 function notWritten(path: string, error: unknown): string {
-  return `${printable(path)} can not be written: ${short(rawMessageOf(error))}`;
+  return `${printable(path)} cannot be written: ${short(rawMessageOf(error))}`;
 }

@@ -33,7 +33,7 @@ export const REASONS: ReadonlyMap<unknown, string> = new Map([
   ['EHOSTUNREACH', 'no route to the host'],
   ['ENETUNREACH', 'no route to the network'],
   ['ENOTFOUND', 'no such host'],
-  ['EAI_AGAIN', 'the name can not be resolved now'],
+  ['EAI_AGAIN', 'the name cannot be resolved now'],
   [
     'DEPTH_ZERO_SELF_SIGNED_CERT',
     'its certificate is self-signed; to trust it, set NODE_EXTRA_CA_CERTS=FILE with this certificate',

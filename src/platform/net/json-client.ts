@@ -236,7 +236,7 @@ export class JsonClient {
  */
 export function unreachable(error: unknown, { origin }: URL, hasCa: boolean, name = short(origin)): RequestError {
   const detail = failureReason(error, origin, hasCa);
-  const message = `${name} can not be reached: ${detail}`;
+  const message = `${name} cannot be reached: ${detail}`;
   return error instanceof ProxyRefusal && error.isFromGateway
     ? { message, detail, respondent: 'gateway', status: error.status, code: errorIn(jsonIn(error.body)).code }
     : { message, detail, failure: connectionFailure(error, hasCa) };

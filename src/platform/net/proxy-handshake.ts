@@ -46,7 +46,7 @@ export function proxyFailure(error: unknown, proxy: HttpProxy, server: HostPort,
   if (error instanceof ProxyError || proxy.target !== undefined) return error;
   const reason = failureReason(error, '', proxy.tls?.ca !== undefined);
   const remedy = hasConnected ? 'check that it is a proxy of this scheme' : 'check its address and that it runs';
-  const failure = `the proxy ${proxyName(proxy)} can not be used for ${formatHostPort(server)}: ${reason}`;
+  const failure = `the proxy ${proxyName(proxy)} cannot be used for ${formatHostPort(server)}: ${reason}`;
   return new ProxyError(`${failure}; ${remedy}${orBypass(proxy, server)}`);
 }
 

@@ -12,7 +12,7 @@ interface Logged {
   readonly signer: string;
 }
 
-type Holder = 'agent' | 'auth server';
+type Holder = 'agent' | 'sign-in server';
 
 /** Logs directives that are new to a process. `muster up` writes the lines of both processes to one log. */
 export function logDirectives(

@@ -50,7 +50,7 @@ interface ServiceOptions<Config extends ServiceConfig> {
 
 const RESTART_NEEDED = {
   agent: 'some changed settings need a restart',
-  authServer: 'some changed settings of the auth server need a restart',
+  authServer: 'some changed settings of the sign-in server need a restart',
 };
 
 /** Reports a configuration with which a process can not start. A misspelt variable may be the cause. */

@@ -34,7 +34,7 @@ export class ProviderUnusable extends ExplainedError {
 
   /** @param reason safe to print */
   constructor(issuer: string, reason: string, isUntrusted = false) {
-    super(`the identity provider ${shortMessage(issuer)} can not be used: ${reason}`);
+    super(`the identity provider ${shortMessage(issuer)} cannot be used: ${reason}`);
     this.isUntrusted = isUntrusted;
   }
 }

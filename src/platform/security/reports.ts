@@ -55,7 +55,7 @@ export const TUNNEL_REPORT = reportKind({
   }),
   unsigned: 'never',
   subject: 'tunnels',
-  consequence: 'no tunnel to an outbound cluster uses this auth server',
+  consequence: 'no tunnel to an outbound cluster uses this sign-in server',
 });
 
 /** The agent publishes it as `authServer`. */

@@ -127,13 +127,13 @@ export async function fetchSignInInfo(
   if (response.ok) {
     const info = SIGN_IN_INFO.safeParse(response.value.body);
     if (info.success) return ok({ ...info.data, certificate, clockOffset: offsetOf(client) });
-    const message = `${url} is not the address of a Muster auth server`;
+    const message = `${url} is not the address of a Muster sign-in server`;
     return err({ message, respondent: 'server', failure: 'invalid_response' });
   }
   const { status, failure, message } = response.error;
   if (status !== NOT_FOUND && failure !== 'not_http') return response;
   const port = status === NOT_FOUND ? 'the HTTP port of an agent' : 'the gossip port';
-  const hint = `this may be ${port}, and ${subject} needs the address of the auth server`;
+  const hint = `this may be ${port}, and ${subject} needs the address of the sign-in server`;
   return err({ ...response.error, message: `${message.replace(/\.$/, '')}; ${hint}` });
 }
 
@@ -141,7 +141,7 @@ export async function fetchSignInInfo(
 export function withPortHint(url: string, { detail = '', message }: RequestError): string {
   const isClosed = detail === 'connection refused' || detail.includes('connecting stalled');
   if (!isClosed || new URL(url).port !== '') return message;
-  return `${message}; if you left out the port, add it: auth servers usually listen on 8443`;
+  return `${message}; if you left out the port, add it: sign-in servers usually listen on 8443`;
 }
 
 /** The message of an error. If the mesh may have replaced its CA since the last sign-in, it also says what to do. */

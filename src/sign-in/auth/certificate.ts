@@ -25,5 +25,5 @@ export function authCertificateProblem(
   // People reach it through a tunnel, in which only its identity counts.
   if (outbound) return undefined;
   const hasHost = /(?:^|, )(?:DNS|IP Address):/.test(certificate.subjectAltName ?? '');
-  return hasHost ? undefined : 'has no DNS name or IP address: add that at which people reach the auth server';
+  return hasHost ? undefined : 'has no DNS name or IP address: add that at which people reach the sign-in server';
 }

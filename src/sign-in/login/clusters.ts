@@ -176,7 +176,7 @@ async function list(server: KnownAuthServer, user: User, ended: AbortSignal): Re
   const client = new AuthApi(server, credentialsOf(user), ended);
   const members = await client.memberlist();
   if (!members.ok) {
-    const message = `${server.id} has a memberlist that this version of muster can not read`;
+    const message = `${server.id} has a memberlist that this version of muster cannot read`;
     return members.error.failure === 'invalid_response' ? err({ message }) : members;
   }
   const ticket = await client.ticket();

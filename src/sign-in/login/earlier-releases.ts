@@ -14,7 +14,7 @@ export function whyAccessIsUnknown(access: RequestedAccess, error: RequestError)
     ...(access.reason === undefined ? [] : ['--reason']),
   ];
   if (flags.length === 0) return undefined;
-  return `its auth server is of an earlier release, which does not take ${flags.join(' or ')}; have it upgraded, or log in without that`;
+  return `its sign-in server is of an earlier release, which does not take ${flags.join(' or ')}; have it upgraded, or log in without that`;
 }
 
 /**
@@ -23,5 +23,5 @@ export function whyAccessIsUnknown(access: RequestedAccess, error: RequestError)
  */
 export function whyOwnSessionGoesOn(response: Result<unknown, RequestError>): string | undefined {
   if (response.ok ? response.value !== undefined : response.error.status !== NOT_FOUND) return undefined;
-  return 'its auth server is of an earlier release, which cannot end the sessions of single logins. An administrator can, with "kubectl delete signin"';
+  return 'its sign-in server is of an earlier release, which cannot end the sessions of single logins. An administrator can, with "kubectl delete signin"';
 }

@@ -44,7 +44,7 @@ import { checkGateway, checkHost } from './trust/trust.ts';
 /** Claims that describe the id token, not the person. */
 const TOKEN_CLAIMS = new Set(['at_hash', 'auth_time', 'c_hash', 'exp', 'iat', 'jti', 'nbf', 'nonce', 'sid']);
 
-const NOT_REPEATABLE = 'your last login can not be repeated; run "muster login"';
+const NOT_REPEATABLE = 'your last login cannot be repeated; run "muster login"';
 
 export interface LoginFlags extends CredentialFlags, AccessFlags {
   readonly ca?: string;
@@ -285,7 +285,7 @@ async function checkOutcomes(
   if (signedIn.length > 0) return;
   if (leftOut.length === 0)
     throw new ExplainedError(
-      `no cluster of ${mesh} with these labels is up and has an auth server; try again later, or change -l`,
+      `no cluster of ${mesh} with these labels is up and has a sign-in server; try again later, or change -l`,
     );
   // The rules of the clusters go by the claims. A refused login is not stored, so `muster whoami --claims` can not show them.
   const isRefused = leftOut.some(({ kind }) => kind === 'refused');

@@ -116,7 +116,7 @@ export async function renewSessions(
     const ids = new Set([...wanted, ...due, ...ended].filter(mayTry).map(({ id }) => id));
     const attempt = { at: Date.now(), ids: [...ids] };
     // Before the login, so that it also counts if this process is killed.
-    if (!writeNote(file, JSON.stringify([...recent, attempt]))) return err(`${printable(file)} can not be written`);
+    if (!writeNote(file, JSON.stringify([...recent, attempt]))) return err(`${printable(file)} cannot be written`);
     try {
       // Its code is large, and kubectl mostly needs none of it.
       await (await import('./login.ts')).renewLogin(profile, ids, unattended(caller));

@@ -54,7 +54,7 @@ export async function listSessions(
   for (const line of results.flatMap(({ problems, clock = [] }) => problems.concat(clock))) invocation.warn(line);
   const unknown = results.flatMap(({ silent }) => silent.map(({ id }) => id)).toSorted();
   if (sessions.length > 0) return { sessions, unknown };
-  if (unknown.length > 0) throw new ExplainedError('no auth server says whether your sessions go on');
+  if (unknown.length > 0) throw new ExplainedError('no sign-in server says whether your sessions go on');
   if (profiles.some(({ request }) => request?.staySignedIn === true))
     throw new ExplainedError('all your sessions have ended; the next kubectl command tries to renew them');
   throw new ExplainedError(`all your sessions have ended; run ${loginCommand(profiles[0] ?? {})}`);

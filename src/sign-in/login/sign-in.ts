@@ -161,7 +161,7 @@ export async function beginSession(
   if (!response.ok) {
     const { respondent, status, failure, message, detail = message } = response.error;
     if (respondent !== 'server') return leftOut('unreached', message, response.error);
-    if (failure === 'invalid_response') return leftOut('failed', 'its answer is not that of an auth server');
+    if (failure === 'invalid_response') return leftOut('failed', 'its answer is not that of a sign-in server');
     if (status === FORBIDDEN) return leftOut('refused', detail, response.error);
     if (DECLINED.has(status)) return leftOut('declined', whyAccessIsUnknown(access, response.error) ?? detail);
     return leftOut(

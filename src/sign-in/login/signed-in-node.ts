@@ -66,7 +66,7 @@ export class SignedInNode implements NodeAccess {
         status: UNAUTHENTICATED,
         message: `your login to ${this.#profile.mesh} has ended; run ${loginCommand(this.#profile)}`,
       };
-    const rest = problems.length === 1 ? '' : '; nor does another auth server of your login respond';
+    const rest = problems.length === 1 ? '' : '; nor does another sign-in server of your login respond';
     return { message: other.message.replace(/\.$/, '') + rest };
   }
 }

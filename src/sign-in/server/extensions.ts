@@ -101,7 +101,10 @@ export class ClusterExtensions {
     if (ended.aborted) return;
     const { expiry } = this;
     if (expiry !== undefined && !this.#hasWarnedOfExpiry && held.isLoaded) {
-      logger.error({ code: 'AUTH_CERTIFICATE_EXPIRED' }, `nobody can sign in to this auth server, because ${expiry}`);
+      logger.error(
+        { code: 'AUTH_CERTIFICATE_EXPIRED' },
+        `nobody can sign in to this sign-in server, because ${expiry}`,
+      );
     }
     this.#hasWarnedOfExpiry = expiry !== undefined && held.isLoaded;
     const untilExpiry = expiry === undefined ? validityOf(this.#inUse).to + 1 - Date.now() : LOOK_MS;
@@ -140,7 +143,7 @@ export class ClusterExtensions {
     if (extended === current) return;
     this.#certificate.replace(extended);
     const fields = { code: 'AUTH_CERTIFICATE_EXTENDED', validTo: this.#inUse.validTo };
-    this.#options.logger.info(fields, 'the certificate of the auth server was extended');
+    this.#options.logger.info(fields, 'the certificate of the sign-in server was extended');
   }
 
   /** The same key with the longest valid extension of a certificate. A revoked certificate gets no further one. */
@@ -181,7 +184,7 @@ export class ClusterExtensions {
 
   #note(problem: string | undefined): void {
     if (problem !== undefined && problem !== this.#problem && !this.#options.ended.aborted) {
-      const message = 'the extensions of the certificates can not be stored in the cluster';
+      const message = 'the extensions of the certificates cannot be stored in the cluster';
       this.#options.logger.warn({ code: 'EXTENSION_NOT_STORED', problem }, message);
     }
     this.#problem = problem;

@@ -156,7 +156,7 @@ export class KnownAddresses {
     if (isFailing && !this.#hasWarned) {
       this.#options.logger.warn(
         { code: 'ADDRESSES_NOT_STORED', problem: this.#failure?.message },
-        'the addresses of other members can not be stored in the cluster, so a new pod knows only its bootstrap addresses',
+        'the addresses of other members cannot be stored in the cluster, so a new pod knows only its bootstrap addresses',
       );
     }
     this.#hasWarned = isFailing;

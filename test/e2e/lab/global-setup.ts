@@ -8,7 +8,7 @@ import { whatIsMissing } from './preconditions.ts';
  */
 export default function setup(): () => void {
   const missing = whatIsMissing(process.getuid?.(), namespaceName('trial'));
-  if (missing !== undefined) throw new Error(`the end-to-end suite can not run: ${missing}`);
+  if (missing !== undefined) throw new Error(`the end-to-end suite cannot run: ${missing}`);
   sweepNamespaces();
   buildOnce();
   return sweepNamespaces;

@@ -361,7 +361,7 @@ test('it reads the JSON objects that kubectl create prints in a row', async () =
 });
 
 test.each([
-  ['true | muster preflight -', /^standard input can not be used: it is empty/],
+  ['true | muster preflight -', /^standard input cannot be used: it is empty/],
   ['truncate -s 65M big.yaml; muster preflight big.yaml', /larger than 64 MiB/],
   ['muster preflight server.json --namespace ../a', /^--namespace: must be/],
   ['muster preflight server.json --context test', /need --cluster/],

@@ -99,8 +99,8 @@ const empty = async () => secret.put(undefined);
 const apply = async () => secret.apply();
 
 test.for<[string, RegExp, () => unknown, () => unknown]>([
-  ['the API server is down', /can not be reached/, setWay('down'), setWay('open')],
-  ['the API server is slow', /not responded|can not be reached/, setWay('silent'), setWay('open')],
+  ['the API server is down', /cannot be reached/, setWay('down'), setWay('open')],
+  ['the API server is slow', /not responded|cannot be reached/, setWay('silent'), setWay('open')],
   ['reading is forbidden', /403/, async () => secret.kubectl('delete', 'rolebinding', NAME), apply],
   ['writing is forbidden', /403/, withoutUpdate, apply],
   ['the Secret is of another mesh', /the mesh "other"/, async () => store({}, 'other'), empty],

@@ -152,7 +152,7 @@ describe('fetching a memberlist', () => {
     const closed = `http://${await closedAddress()}`;
     expect(await fetchMemberlist({ url: new URL(closed) })).toEqual({
       ok: false,
-      error: { detail: 'connection refused', message: `${closed} can not be reached: connection refused` },
+      error: { detail: 'connection refused', message: `${closed} cannot be reached: connection refused` },
     });
   });
 });

@@ -49,7 +49,7 @@ function findingOf({ status, body }: HttpResponse): AuthFinding {
   const cause =
     readiness.status === 'ready'
       ? signInErrorOf(readiness)
-      : (message ?? 'it can not read its sessions or directives from the API server: see its log');
+      : (message ?? 'it cannot read its sessions or directives from the API server: see its log');
   return {
     status: cause === undefined ? 'READY' : 'NOT_READY',
     message: toApiMessage(cause ?? warnings[0] ?? ''),

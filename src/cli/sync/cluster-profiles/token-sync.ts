@@ -47,7 +47,7 @@ export class ProfileTokenSync<Member extends SecretMember> {
       async fetchMesh() {
         const mesh = await login.fetchMesh();
         if (!mesh.ok || mesh.value.name === profiles.mesh) return mesh;
-        const message = `the auth server is of the mesh ${mesh.value.name}, but the agent is of ${profiles.mesh}`;
+        const message = `the sign-in server is of the mesh ${mesh.value.name}, but the agent is of ${profiles.mesh}`;
         return err({ message: printable(message), isTemporary: false });
       },
       fetchRemoved: async () => login.fetchRemoved(),

@@ -82,7 +82,7 @@ export class KubeconfigFile {
       });
     }
     return line === undefined
-      ? `has YAML that Muster can not edit; ${remedy}`
+      ? `has YAML that Muster cannot edit; ${remedy}`
       : `has YAML aliases from line ${line} on: a change of one entry would change another; ${remedy}`;
   }
 }

@@ -126,14 +126,14 @@ async function writeAll(files: readonly Opened[]): Promise<Result<readonly strin
 
 async function write({ path, former, file, text }: Opened & { readonly text: string }) {
   if (!file.isWritable) {
-    return err(`${printable(path)} can not be written: it or its folder is read-only, or it is no regular file`);
+    return err(`${printable(path)} cannot be written: it or its folder is read-only, or it is no regular file`);
   }
   // New files are never open to others.
   if (file.hasSecret && former !== undefined) {
     try {
       await chmod(path, (await stat(path)).mode & OWNER_ONLY);
     } catch {
-      return err(`${printable(path)} would get a ticket, but can not be made readable only by you`);
+      return err(`${printable(path)} would get a ticket, but cannot be made readable only by you`);
     }
   }
   const written = await replaceLocked(path, former, text);

@@ -98,7 +98,7 @@ export function commandLine(
   const file = places.flatMap((place) => extensions.map((extension) => place + extension)).find(isFound) ?? command;
   if (!isWindows || !/\.(?:bat|cmd)$/i.test(file)) return { file, args, isVerbatim: false };
   if (args.some((arg) => /["\r\n]/.test(arg))) {
-    throw new Error(`${command} is a batch file, whose arguments can not contain quotes or line breaks`);
+    throw new Error(`${command} is a batch file, whose arguments cannot contain quotes or line breaks`);
   }
   return { file: ComSpec, args: ['/d', '/s', '/c', `"${[file, ...args].map(quoted).join(' ')}"`], isVerbatim: true };
 }

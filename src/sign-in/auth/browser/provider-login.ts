@@ -64,7 +64,7 @@ export function registerProviderLogin(
   const present = (): { readonly source: OidcSource; readonly flow: CodeFlow } => {
     const provider = setting?.();
     if (provider === undefined)
-      throw new HttpError('NOT_FOUND', 'This auth server has no identity provider for its page.');
+      throw new HttpError('NOT_FOUND', 'This sign-in server has no identity provider for its page.');
     const flow = flows.get(provider.source) ?? flowOf(provider);
     flows.set(provider.source, flow);
     return { source: provider.source, flow };
@@ -134,7 +134,7 @@ export function registerProviderLogin(
 function flowOf({ source, clientId }: PageProvider): CodeFlow {
   const { issuer, scopes, caFile, pageClientSecretFile: path } = source.settings;
   const secret = path === undefined ? undefined : async () => readPageSecret(path);
-  return new CodeFlow({ issuer, clientId, scopes, caFile, secret, host: 'this auth server' });
+  return new CodeFlow({ issuer, clientId, scopes, caFile, secret, host: 'this sign-in server' });
 }
 
 /** The redirect address. The provider accepts only registered ones, so a forged `Host` leads nowhere. */

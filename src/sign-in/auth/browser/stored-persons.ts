@@ -90,7 +90,7 @@ export class StoredPersons {
   async #read(name: string): Promise<string | undefined> {
     const listed = await this.#list(`fieldSelector=${encodeURIComponent(`metadata.name=${name}`)}`);
     if (!listed.ok) {
-      const message = `Your groups can not be read now: ${listed.error.message}`;
+      const message = `Your groups cannot be read now: ${listed.error.message}`;
       throw new HttpError('API_SERVER_UNAVAILABLE', message, { 'retry-after': '5' });
     }
     const person = readAnnotation(CONTENT, listed.value.items[0]?.metadata.annotations)?.person;

@@ -53,7 +53,7 @@ export class KeySource extends ListedUsers implements IdentitySource {
       throw refused('The assertion of the key is not valid. Run "muster login --key FILE" again.');
     const { publicKey, mesh, proofKey } = assertion;
     if (mesh !== this.#options.mesh)
-      throw refused('The assertion of the key is for another mesh. Log in at an auth server of this one.');
+      throw refused('The assertion of the key is for another mesh. Log in at a sign-in server of this one.');
     const proof = await this.#proofs.read(request, token);
     if (proof.key !== proofKey) throw refused('The proof was not made with the key of this sign-in.');
     const user = this.identityWith({ publicKey });

@@ -173,14 +173,14 @@ export class OidcSource implements IdentitySource {
 function checkTimes({ kind, claims }: Extract<JwtOutcome, { claims: unknown }>, isSignIn: boolean, now: number): void {
   const { nbf = 0, iat = 0, exp = 0 } = claims;
   if (kind === 'early') {
-    const difference = clockDifference('the identity provider', nbf * 1_000 - now, 'this auth server');
+    const difference = clockDifference('the identity provider', nbf * 1_000 - now, 'this sign-in server');
     throw refused(`The id token is not valid yet: ${difference}.`);
   }
   const endedAgo = now - exp * 1_000;
   // No difference between clocks explains a token that had expired when it was issued.
   const isExpired = kind === 'expired' || (endedAgo > 0 && exp < iat);
   if (isExpired && (isSignIn || endedAgo > MOST_PERIOD)) {
-    const when = `${clockSpan(endedAgo)} ago by the clock of this auth server`;
+    const when = `${clockSpan(endedAgo)} ago by the clock of this sign-in server`;
     throw refused(
       `The id token has expired, ${when}. Sign in again; if it is new, that clock or the provider's is wrong.`,
     );

@@ -150,6 +150,6 @@ function nothingFor(roles: readonly string[], all: readonly Grant[], [refused]: 
 }
 
 export function unavailableGrant({ role, message }: RefusedGrant): HttpError {
-  const what = role === undefined ? 'Your grant has no role' : `You can not get the role ${role} here`;
+  const what = role === undefined ? 'Your grant has no role' : `You cannot get the role ${role} here`;
   return new HttpError('GRANT_UNAVAILABLE', `${what}: ${message}.`);
 }

@@ -4,7 +4,7 @@ import { HttpError } from '../../../http/middleware/errors.ts';
 import { type InvalidJwt, ISSUER_RETRY_S } from '../../../platform/security/jwt.ts';
 import { refused } from './proofs.ts';
 
-const DOCTOR = 'ask the operator to run "muster doctor" beside this auth server';
+const DOCTOR = 'ask the operator to run "muster doctor" beside this sign-in server';
 
 const MESSAGES: Readonly<Record<InvalidJwt['cause'], string>> = {
   form: 'The id token is not a signed JWT. Log in again, and have the provider send id tokens without encryption.',

@@ -79,7 +79,7 @@ function nameProblem(source: string, name: string): string | undefined {
 
 function problemOf(name: string, reserved: readonly string[]): string | undefined {
   if (Buffer.byteLength(name) > MAX_NAME_BYTES) return `has more than ${MAX_NAME_BYTES} bytes`;
-  if (UNSENDABLE.test(name)) return 'can not be sent in a header';
+  if (UNSENDABLE.test(name)) return 'cannot be sent in a header';
   const start = reserved.find((each) => name.startsWith(each));
   return start === undefined ? undefined : `begins with ${start}`;
 }

@@ -88,7 +88,7 @@ export async function checkAdmission(api: KubernetesApi, settings: SessionSettin
 /** The cause and remedy for a problem of {@link checkAdmission} that waiting does not solve. It has no addresses or accounts. */
 export function setupProblemIn({ status, message }: KubernetesProblem, settings: SessionSettings): string | undefined {
   const remedy = remedyFor(settings);
-  if (status === FORBIDDEN) return `the API server does not let the auth server create SignIns; ${remedy}`;
+  if (status === FORBIDDEN) return `the API server does not let the sign-in server create SignIns; ${remedy}`;
   return message.endsWith(remedy) ? message : undefined;
 }
 

@@ -13,7 +13,7 @@ export function causeOf(message: string, { namespace }: Pick<Binding, 'namespace
   }
   if (namespace !== undefined && message.includes('is being terminated')) return 'the namespace is being deleted';
   if (message.includes('grants no roles in this namespace')) {
-    return 'the auth server grants no roles in this namespace; name another one in the grant';
+    return 'the sign-in server grants no roles in this namespace; name another one in the grant';
   }
   // The API server may name the binding as what it has not found.
   if (/(?:clusterroles|rolebindings)\S* "[^"]+" not found/.test(message)) {

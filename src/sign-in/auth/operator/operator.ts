@@ -257,7 +257,7 @@ export class Operator {
     const message = problem?.message ?? '';
     if (message !== this.#reported && !this.#isStopped) {
       if (message === '') this.#logger.info({ code: 'SESSIONS_UPDATED' }, 'all sessions are up to date again');
-      else this.#logger.error({ code: 'SESSIONS_OUTDATED', problem: message }, 'some sessions can not be updated');
+      else this.#logger.error({ code: 'SESSIONS_OUTDATED', problem: message }, 'some sessions cannot be updated');
     }
     this.#reported = message;
     return message === '' ? LOOK_MS : RETRY_MS;

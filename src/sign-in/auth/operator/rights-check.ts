@@ -64,7 +64,7 @@ async function firstDifference(
     const response = await api.send({ method: 'POST', path: `/apis/${RBAC}/v1/${collection}?dryRun=All`, body });
     if (!response.ok && isTemporary(response.error)) return response;
     if (response.ok !== allowed.includes(attempt))
-      return ok(response.ok ? { text: `the auth server may ${what}` } : refusalOf(what, response.error.message));
+      return ok(response.ok ? { text: `the sign-in server may ${what}` } : refusalOf(what, response.error.message));
     if (!response.ok || collection !== 'clusterroles') continue;
     const aggregated = await new SessionStore(api).findAggregation(response.value);
     if (!aggregated.ok) return aggregated;
@@ -75,7 +75,7 @@ async function firstDifference(
 
 /** The API server has no codes for the rules of an admission policy, only their messages. */
 function refusalOf(what: string, message: string): Difference {
-  const text = `the auth server may not ${what}`;
+  const text = `the sign-in server may not ${what}`;
   const labels = /no labels that aggregate it: (\S+)/.exec(message)?.[1];
   if (labels !== undefined) return { text: wideningLabels(labels.split(',').toSorted()), isForeign: true };
   // The policy of ae4f214.

@@ -18,7 +18,7 @@ const LATER_MS = 10_000;
 const PATIENCE_MS = 15_000;
 
 const TOO_OLD = 'the agent is of an earlier release, which spreads no directives: upgrade it';
-const OTHER_KEYS = 'agent and auth server have different policy.keys: give both the same configuration';
+const OTHER_KEYS = 'agent and sign-in server have different policy.keys: give both the same configuration';
 const UNKNOWN_FORM = 'it responds in an unknown form';
 
 interface AgentSyncOptions {

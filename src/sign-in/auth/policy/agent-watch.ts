@@ -50,13 +50,13 @@ export class AgentWatch {
     const { labels, configuredLabels = policy.labels } = this.#state;
     const configured = differenceOf(configuredLabels, policy.labels);
     if (configured !== undefined) {
-      return `agent and auth server have different labels: give both the same cluster.labels (${configured})`;
+      return `agent and sign-in server have different labels: give both the same cluster.labels (${configured})`;
     }
     // Programs may set labels over HTTP for their own use. That is a problem only if the memberlist then misleads about the policy.
     const published = differenceOf(labels, policy.labels);
     return published === undefined || policy.selectsAlike(labels)
       ? undefined
-      : `the memberlist shows labels that the policy would select differently: put them into cluster.labels of agent and auth server (${published})`;
+      : `the memberlist shows labels that the policy would select differently: put them into cluster.labels of agent and sign-in server (${published})`;
   }
 
   /** A {@link difference} that has lasted. */
@@ -67,7 +67,7 @@ export class AgentWatch {
   /** For `/readyz`. */
   get revocation(): string | undefined {
     if (this.#state?.isRevoked !== true) return undefined;
-    const consequence = 'its auth server gets no new blocks or policy and still signs people in';
+    const consequence = 'its sign-in server gets no new blocks or policy and still signs people in';
     return `this cluster is revoked, or was removed, so ${consequence}: stop it; ${readmission(this.#options.own)}`;
   }
 

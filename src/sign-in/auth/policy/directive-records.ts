@@ -20,12 +20,12 @@ export function recordDirectives(held: HeldDirectives, logger: Logger): () => vo
   const write = (): void => {
     const added = waiting.splice(0);
     const { checksum } = held.current;
-    const areMany = logManyDirectives(logger, 'auth server', added, checksum);
+    const areMany = logManyDirectives(logger, 'sign-in server', added, checksum);
     for (const directive of added) {
       const repeated = held.wasStored(directive);
       if (repeated && areMany) continue;
       const record = { audit: eventOf(directive), ...fieldsOf(directive, checksum), repeated };
-      writeAudit(logger, record, 'the auth server has a new directive');
+      writeAudit(logger, record, 'the sign-in server has a new directive');
     }
   };
   held.onChange((added) => {

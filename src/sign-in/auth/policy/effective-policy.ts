@@ -51,7 +51,7 @@ export class PolicyInForce {
       const problem = parsed.value.negation?.problem;
       if (problem !== undefined) this.#logger.warn({ code: 'NEGATION_DROPPED', version, problem }, this.problem);
     } else {
-      this.#problem = `this release can not use the latest policy: ${parsed.error}`;
+      this.#problem = `this release cannot use the latest policy: ${parsed.error}`;
       this.#logger.error(
         { code: 'POLICY_UNUSABLE', version, problem: parsed.error },
         'the former policy stays in force',

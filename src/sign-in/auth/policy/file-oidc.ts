@@ -20,7 +20,7 @@ const CLAIM = setting(ALL_SETTINGS['auth.oidc.nameClaim']).refine(
 );
 
 const PAGE_SECRET = refusedKey(
-  "all members can read the policy: give the page's secret to each auth server as auth.oidc.pageClientSecretFile",
+  "all members can read the policy: give the page's secret to each sign-in server as auth.oidc.pageClientSecretFile",
 );
 
 /** `oidc` of a policy: the settings below `auth.oidc` that are neither confidential nor paths. */

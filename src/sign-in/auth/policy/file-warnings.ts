@@ -58,7 +58,7 @@ function* userWarnings(policy: Policy): Generator<Warning> {
     for (const warning of invisibleWarnings([name, ...groups])) yield [line, warning];
     const user = access.byName.get(name);
     if (keys.length === 0) {
-      yield [line, `the user ${quote(name)} has no publicKey and can not sign in; people of a provider need a rule`];
+      yield [line, `the user ${quote(name)} has no publicKey and cannot sign in; people of a provider need a rule`];
     } else if (user !== undefined && allGrantsOf(user, access).length === 0) {
       yield [line, `the user ${quote(name)} gets no grant`];
     }

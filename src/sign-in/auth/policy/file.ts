@@ -104,7 +104,7 @@ function sizeProblem({ text, linesBefore }: Piece): string | undefined {
   const excess = sizeExcess(text, MAX_PIECE_ENTRIES);
   if (excess === undefined) return undefined;
   const line = linesBefore + text.slice(0, excess.offset).split('\n').length;
-  return `line ${line}: ${excess.reason} that must be parsed at once, for which an auth server may lack the memory; write shorter rules, and begin each with "- "`;
+  return `line ${line}: ${excess.reason} that must be parsed at once, for which a sign-in server may lack the memory; write shorter rules, and begin each with "- "`;
 }
 
 /** Takes a fraction of the memory. Returns undefined for any slip, which {@link parseWhole} describes. */

@@ -229,7 +229,7 @@ export class DirectiveStorage {
   /** Logs a problem when it begins, changes and ends. */
   #note(failure: KubernetesProblem | undefined): void {
     const { held, logger } = this.#options;
-    const what = held.isLoaded ? 'the directives can not be stored' : 'the stored directives can not be read';
+    const what = held.isLoaded ? 'the directives cannot be stored' : 'the stored directives cannot be read';
     const problem = failure && (isRefused(failure) ? NO_RIGHTS : `${what}: ${failure.message}`);
     if (problem !== this.#problem && !this.#isStopped) {
       if (problem === undefined) logger.info({ code: 'DIRECTIVES_STORED' }, 'the directives are stored again');

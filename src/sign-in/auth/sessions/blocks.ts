@@ -94,7 +94,7 @@ export class Blocks {
   /** @throws {HttpError} API_SERVER_UNAVAILABLE */
   checkLoaded(): void {
     if (this.isLoaded) return;
-    const message = 'Try again later: this auth server has not read the policy and the blocks yet.';
+    const message = 'Try again later: this sign-in server has not read the policy and the blocks yet.';
     throw new HttpError('API_SERVER_UNAVAILABLE', message, { 'retry-after': '5' });
   }
 

@@ -14,7 +14,7 @@ const MAX_BINDINGS = 200;
 export const MAX_REFUSALS = 20;
 
 export const NOT_GRANTABLE = 'auth.grantableRoles of this cluster does not list the role';
-export const REMEDY = 'its operator must apply the manifest, as the log of its auth server says';
+export const REMEDY = 'its operator must apply the manifest, as the log of its sign-in server says';
 const TOO_MANY = `a session has at most ${MAX_GRANTS_OF_SESSION} grants and ${MAX_BINDINGS} bindings`;
 
 /** What an installation allows. The auth server's rights in its cluster depend on it. */

@@ -33,7 +33,7 @@ export function registerSessionList(app: FastifyInstance, { server, sessions }: 
     }
     const { present, leftAccounts } = found;
     const what = leftAccounts === 1 ? '1 ended session' : `${leftAccounts} ended sessions`;
-    const problem = `the tokens of ${what} may still work, because the cluster has not deleted the service accounts; see /readyz of its auth server`;
+    const problem = `the tokens of ${what} may still work, because the cluster has not deleted the service accounts; see /readyz of its sign-in server`;
     return { cluster: server.nodeId, sessions: present.map(listed), ...(leftAccounts > 0 ? { problem } : {}) };
   });
 }

@@ -37,7 +37,7 @@ export function isProvided(session: SignIn): boolean {
   const [cause = ''] = (status.conditions[0]?.message ?? '').split('\n');
   const hasNoGrant = bindingsInForce(session, causesIn(session)).length === 0;
   const what = hasNoGrant ? `grant the role ${session.spec.role}` : 'provide your session';
-  throw new HttpError('NO_GRANT', `The cluster does not let the auth server ${what} (${cause}).`);
+  throw new HttpError('NO_GRANT', `The cluster does not let the sign-in server ${what} (${cause}).`);
 }
 
 export function causesIn(session: SignIn): Causes {

@@ -115,7 +115,7 @@ function secured(id: string, relay: string, config: OwnCluster, open: Attempt): 
 
 async function withoutLink(id: string, fetchMemberlist: FetchMemberlist): Promise<HttpError> {
   const hasRelay = (await verifiedMembers(fetchMemberlist)).some(relaysTunnels);
-  const reason = hasRelay ? 'its auth server has no link' : 'no relay with an auth server is up';
+  const reason = hasRelay ? 'its sign-in server has no link' : 'no relay with a sign-in server is up';
   return new HttpError('CLUSTER_UNREACHABLE', `no relay leads to ${id}: ${reason}`);
 }
 

@@ -80,7 +80,7 @@ export class RelayLinks {
 
   /** For `/readyz`. */
   get warnings(): readonly string[] {
-    return this.#links.size > 0 ? [] : [`no link to a relay, so nobody reaches this auth server: ${this.#problem}`];
+    return this.#links.size > 0 ? [] : [`no link to a relay, so nobody reaches this sign-in server: ${this.#problem}`];
   }
 
   /** Whether a relay has ever accepted a link of this process. */
@@ -154,7 +154,7 @@ export class RelayLinks {
     const relays = rankedRelays(config.nodeId, config.relays, members, config.replica !== undefined);
     if (relays.length === 0) {
       const among = config.relays.length === 0 ? '' : ` of ${config.relays.join(', ')}`;
-      throw new Error(`no live member${among} has an auth server that relays`);
+      throw new Error(`no live member${among} has a sign-in server that relays`);
     }
     const allowsLocal = isOnOneMachine(config.nodeId, members);
     return new Map(relays.map((relay) => [relay.id, { relay, allowsLocal }]));
@@ -197,7 +197,7 @@ export class RelayLinks {
     const dialling = new Set<string>();
     const link: ControlLink = new ControlLink(socket, {
       message: (verb, token) => {
-        if (verb === 'replaced') link.close('another auth server with this id has taken its place');
+        if (verb === 'replaced') link.close('another sign-in server with this id has taken its place');
         if (verb !== 'dial' || dialling.has(token)) return;
         if (dialling.size >= MAX_DIALLING) return link.send('failed', token);
         dialling.add(token);

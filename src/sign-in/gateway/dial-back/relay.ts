@@ -131,7 +131,7 @@ export class TunnelRelay {
         this.#options.connections.used(key);
         links.receive(link, verb, token);
         if (!links.hasLastingOverlap) return;
-        const message = 'several auth servers keep using one id; tunnels go to the one that has run longest';
+        const message = 'several sign-in servers keep using one id; tunnels go to the one that has run longest';
         this.#warn('overlap', [member], { code: 'TUNNEL_LINKS_OVERLAP', member }, message);
       },
       closed: (_reason, isByRelay) => {
@@ -168,6 +168,6 @@ export class TunnelRelay {
   }
 
   #failed(member: string): HttpError {
-    return new HttpError('CLUSTER_UNREACHABLE', `${member} can not dial back to ${this.#options.config.nodeId}`);
+    return new HttpError('CLUSTER_UNREACHABLE', `${member} cannot dial back to ${this.#options.config.nodeId}`);
   }
 }

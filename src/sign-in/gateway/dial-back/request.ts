@@ -60,7 +60,7 @@ const STATEMENT = statementKind(
 
 /** Equal at the two ends of one TLS connection, and nowhere else (RFC 9266). */
 function bindingOf(socket: Socket): string {
-  invariant(socket instanceof TLSSocket, 'auth servers of a mesh use TLS');
+  invariant(socket instanceof TLSSocket, 'sign-in servers of a mesh use TLS');
   return socket.exportKeyingMaterial(32, 'EXPORTER-Channel-Binding', Buffer.of()).toString('base64url');
 }
 

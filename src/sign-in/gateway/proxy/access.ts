@@ -51,7 +51,10 @@ export function registerAccess(app: FastifyInstance, options: AccessOptions): vo
   async function there(cluster: string, identity: Identity, signal: AbortSignal): Promise<ClusterGrants> {
     const user = knownUserOf(identity);
     if (user.source === 'tailscale' || 'publicKey' in user.basis) {
-      return without('FORBIDDEN', `A gateway cannot vouch for a key or a tailnet. Ask the auth server of ${cluster}.`);
+      return without(
+        'FORBIDDEN',
+        `A gateway cannot vouch for a key or a tailnet. Ask the sign-in server of ${cluster}.`,
+      );
     }
     const request = { cluster, method: 'GET', path: '/access', headers: {}, user, signal };
     const { answer } = await client.askAuthServer(request, (identity.person ?? identity.findPerson) && 'offered');

@@ -90,7 +90,7 @@ export function registerForwarding(app: FastifyInstance, agent: AuthConfig['agen
       throw new HttpError('AGENT_UNAVAILABLE', 'The agent of this cluster does not answer.', { 'retry-after': '5' });
     });
     if (answer.statusCode === 401) {
-      throw new HttpError('AGENT_UNAVAILABLE', 'The agent of this cluster refuses the token of the auth server.');
+      throw new HttpError('AGENT_UNAVAILABLE', 'The agent of this cluster refuses the token of the sign-in server.');
     }
     if (answer.headers['content-type']?.startsWith('text/event-stream') === true) {
       // It has no end of its own.

@@ -67,7 +67,7 @@ export async function readIntroduction(
   const rules = { ca: await authoritiesOf(config), mesh, at: unixMillis(Date.now()) };
   const read = await INTRODUCTION.read(text, rules);
   if (!read.ok || read.value.target !== own) {
-    throw new HttpError('FORBIDDEN', `${own} can not tell which gateway has sent this: compare the clocks of both.`);
+    throw new HttpError('FORBIDDEN', `${own} cannot tell which gateway has sent this: compare the clocks of both.`);
   }
   const { issuer, validity, user, person, client } = read.value;
   const refusal = config.revoked?.refusal('gateway_statement', issuer, validity);

@@ -95,7 +95,7 @@ export class SignIns {
     if (status !== 200 && content !== undefined) return { status, retryAfter: headers['retry-after'], content };
     const signedIn = SIGNED_IN.safeParse(content);
     if (signedIn.success) return signedIn.data;
-    throw new HttpError('CLUSTER_UNREACHABLE', `${cluster} does not answer like an auth server`);
+    throw new HttpError('CLUSTER_UNREACHABLE', `${cluster} does not answer like a sign-in server`);
   }
 
   /**
@@ -153,5 +153,5 @@ export class SignIns {
 
 /** For a sign-in that has been aborted. If the client has left, nobody reads it. */
 export function stopping(): HttpError {
-  return new HttpError('STOPPING', 'This auth server stops.', { 'retry-after': '1' });
+  return new HttpError('STOPPING', 'This sign-in server stops.', { 'retry-after': '1' });
 }

@@ -278,7 +278,7 @@ export class Gateway {
     if (!this.#options.targets().some((url) => hostOf(url) === hostOf(`https://${target}`))) {
       throw new HttpError('FORBIDDEN', `${own} has another API server now: ${LOG_IN_OR_RESTART}`);
     }
-    if (session === null) throw badTicket('This ticket leads only to auth servers');
+    if (session === null) throw badTicket('This ticket leads only to sign-in servers');
     if (client.destroyed) return;
     const found = (signIn: SignIn): void => {
       passenger.signIn = signIn;

@@ -50,6 +50,6 @@ export async function awaitResponse(cluster: string, next: Socket, closed: Abort
   const limit = UNPACED.exec(head)?.[1];
   if (limit === undefined) return;
   next.destroy();
-  const problem = `The auth server of ${cluster} is too old for more than ${limit} tunnels (0.2.0 or earlier)`;
+  const problem = `The sign-in server of ${cluster} is too old for more than ${limit} tunnels (0.2.0 or earlier)`;
   throw new HttpError('TOO_MANY_REQUESTS', `${problem}: upgrade it, or ${PROXY_REMEDY}`);
 }

@@ -112,7 +112,7 @@ export class TunnelQueue<Tunnel extends QueuedTunnel> {
 
   #expire(waiter: Waiter<Tunnel>): void {
     if (this.#hasSlot(waiter)) return this.#start(waiter);
-    const slow = `${this.#gateway} can not open so many tunnels in time: ${PROXY_REMEDY}`;
+    const slow = `${this.#gateway} cannot open so many tunnels in time: ${PROXY_REMEDY}`;
     waiter.settle(this.#quota.refusalOf(waiter.tunnel.person) ?? new HttpError('TOO_BUSY', slow));
   }
 

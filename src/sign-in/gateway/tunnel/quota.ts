@@ -31,7 +31,7 @@ function memoryLimit(): number {
 
 /** Ends the message of a refusal for lack of memory. kubectl and Helm show only that message. */
 export function memoryRemedy(gateway: string): string {
-  return `${PROXY_REMEDY}, or raise the memory limit of the auth server of ${gateway} (kubernetes.authServer.resources.limits.memory)`;
+  return `${PROXY_REMEDY}, or raise the memory limit of the sign-in server of ${gateway} (kubernetes.authServer.resources.limits.memory)`;
 }
 
 interface User<Tunnel> {

@@ -66,7 +66,7 @@ export async function dialAuthServer(
     throw new HttpError('CLUSTER_UNREACHABLE', `the address of ${id} is one of ${own} itself`);
   };
   const unresolved = (): never => {
-    throw new HttpError('CLUSTER_UNREACHABLE', `${own} can not resolve the address of ${id}`);
+    throw new HttpError('CLUSTER_UNREACHABLE', `${own} cannot resolve the address of ${id}`);
   };
   if (isIP(host) !== 0) allowed([{ address: host, family: isIP(host) }]);
   const proxy = proxyOn({ proxy: config.meshProxy }, url);
@@ -124,6 +124,6 @@ export async function dialCluster(cluster: string, address: HostPort, options: D
     if (error instanceof HttpError) throw error;
     const code = error instanceof Overdue ? 'CLUSTER_TIMEOUT' : 'CLUSTER_UNREACHABLE';
     const reason = failureReason(error, '', true);
-    throw Object.assign(new HttpError(code, `${cluster} can not be reached: ${reason}`), { cause: error });
+    throw Object.assign(new HttpError(code, `${cluster} cannot be reached: ${reason}`), { cause: error });
   });
 }

@@ -42,8 +42,8 @@ export async function authenticate(info: SignInInfo, flags: CredentialFlags, inv
   if (info.sources.some(({ type }) => type === 'tailscale')) return { type: 'tailscale' };
   throw new ExplainedError(
     keyProblem(info) === undefined
-      ? 'this auth server has no identity provider: give your key with --key FILE, or your token with --token-file FILE. If the policy names a provider, an administrator must first run "muster policy apply"'
-      : 'this auth server needs a token: give its file with --token-file',
+      ? 'this sign-in server has no identity provider: give your key with --key FILE, or your token with --token-file FILE. If the policy names a provider, an administrator must first run "muster policy apply"'
+      : 'this sign-in server needs a token: give its file with --token-file',
   );
 }
 
@@ -60,7 +60,7 @@ export function needsFile(info: SignInInfo): boolean {
 export function flagsToRepeat(profile: Profile): CredentialFlags {
   const { user, request: { browser = true, key } = {} } = profile;
   if (user.type === 'key' && lastKeyOf(profile) === undefined)
-    throw new ExplainedError(`your key can not be read again${key === undefined ? '' : ` from ${printable(key)}`}`);
+    throw new ExplainedError(`your key cannot be read again${key === undefined ? '' : ` from ${printable(key)}`}`);
   return { browser, key, storedToken: user.type === 'token' ? user : undefined };
 }
 

@@ -70,7 +70,7 @@ export async function signInWithBrowser(
     if (isAccountRefused(error)) invocation.warn(`ask the provider's administrator for access; ${OTHER_ACCOUNT}`);
     else if (error instanceof ProviderRefusal)
       invocation.warn(
-        `log in again; if the provider still refuses, show its reason to the operator of the auth server`,
+        `log in again; if the provider still refuses, show its reason to the operator of the sign-in server`,
       );
     throw error;
   }
@@ -103,7 +103,7 @@ async function browsed(
     const hasTerminal = watchTerminal((line) => line.trim() !== '' && browser.emit('return', line.trim()), done.signal);
     inform(
       hasTerminal
-        ? 'If the browser is on another machine, its last page can not be displayed. Paste the address of that page here.'
+        ? 'If the browser is on another machine, its last page cannot be displayed. Paste the address of that page here.'
         : 'If the browser is on another machine, log in with --no-browser.',
     );
     onProvider?.();
@@ -166,7 +166,7 @@ async function pasted({ provider, flow, nonce, extras }: Attempt, { inform, open
     for (let asked = extras; ; ) {
       const { address, pending } = await flow.begin(redirect, { nonce, ...asked });
       inform(`Open this address in a browser, and sign in there:\n${address.href}`);
-      inform('The last page can not be displayed. Paste its address here.');
+      inform('The last page cannot be displayed. Paste its address here.');
       const text = (await prompt.read())?.trim();
       if (text === undefined)
         throw new ExplainedError('no address was given; log in again on a terminal, or use --key in a script');

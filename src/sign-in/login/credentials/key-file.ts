@@ -19,8 +19,8 @@ export async function readKeyFile(path: string): Promise<KeyObject> {
   if (!text.ok) {
     throw new ExplainedError(
       shown === NOT_SHOWN
-        ? `the key file can not be read: ${text.error}; its path is not shown, because it may be the key itself: pipe that to --key -`
-        : `the key file ${shown} can not be read: ${text.error}`,
+        ? `the key file cannot be read: ${text.error}; its path is not shown, because it may be the key itself: pipe that to --key -`
+        : `the key file ${shown} cannot be read: ${text.error}`,
     );
   }
   const key = parsePrivateKey(text.value);

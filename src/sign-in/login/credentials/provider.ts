@@ -13,7 +13,7 @@ import { parseCertificates } from '../../../platform/security/credentials.ts';
 import { ProviderUnusable } from '../../../platform/security/provider-metadata.ts';
 import { CodeFlow } from '../../protocol/code-flow.ts';
 
-export const ASK_OPERATOR = 'ask the operator of the auth server to run "muster doctor"';
+export const ASK_OPERATOR = 'ask the operator of the sign-in server to run "muster doctor"';
 
 const textOf = (kind: Kind<string>) => z.string().refine((text) => kind.read([{ at: '', text }], String).ok);
 
@@ -41,7 +41,7 @@ export function readProvider(source: object): Provider {
   if (provider.success) return provider.data;
   const field = String(provider.error.issues[0]?.path[0]);
   throw new ExplainedError(
-    `the auth server names an identity provider with an invalid ${short(field)}; ${ASK_OPERATOR}`,
+    `the sign-in server names an identity provider with an invalid ${short(field)}; ${ASK_OPERATOR}`,
   );
 }
 
@@ -72,6 +72,6 @@ export async function flowAt(provider: Provider): Promise<CodeFlow> {
   if (page.origin === new URL(issuer).origin && page.search === '') return flow;
   throw new ProviderUnusable(
     issuer,
-    "only the auth server vouches for its certificate, and its sign-in page is on another host or has a query; put the provider's CA into the system's store or NODE_EXTRA_CA_CERTS",
+    "only the sign-in server vouches for its certificate, and its sign-in page is on another host or has a query; put the provider's CA into the system's store or NODE_EXTRA_CA_CERTS",
   );
 }

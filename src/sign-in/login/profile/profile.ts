@@ -142,7 +142,7 @@ export class Profiles {
   async notSignedIn(mesh?: string): Promise<string> {
     const known = await this.known().catch(() => []);
     const last = known.find((each) => each.mesh === (mesh ?? each.mesh));
-    if (last === undefined) return 'you are not signed in; run "muster login" with the address of an auth server';
+    if (last === undefined) return 'you are not signed in; run "muster login" with the address of a sign-in server';
     return `you are not signed in; run ${loginCommand(last, last === known[0] ? undefined : (last.named ?? last).url)}`;
   }
 
@@ -162,7 +162,7 @@ export class Profiles {
       const present = await this.#read(mesh);
       if (present === undefined || present.mesh === mesh) return ok(await action(present));
       throw new ExplainedError(
-        `this file system can not tell the mesh ${mesh} from ${present.mesh}; run "muster logout" first`,
+        `this file system cannot tell the mesh ${mesh} from ${present.mesh}; run "muster logout" first`,
       );
     };
     const result = await whileLocked(path, locked, waitMs);

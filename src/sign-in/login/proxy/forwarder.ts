@@ -44,7 +44,7 @@ export class Forwarder {
       await once(server.listen(port, LOOPBACK), 'listening');
     } catch (error) {
       if (others.length > 0) return this.listen(name, others, connect);
-      const problem = codeOf(error) === 'EADDRINUSE' ? 'is in use' : `can not be used (${codeOf(error)})`;
+      const problem = codeOf(error) === 'EADDRINUSE' ? 'is in use' : `cannot be used (${codeOf(error)})`;
       throw new ExplainedError(`port ${port} for ${name} ${problem}; give another --port, or none`, { cause: error });
     }
     server.on('error', (error) => this.#complain(name, errorMessage(error)));

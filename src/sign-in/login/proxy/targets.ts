@@ -86,7 +86,7 @@ export async function connectTo({ server, tunnel }: Target, signal: AbortSignal)
     return await dial(address, { proxy, timeoutMs: CONNECT_MS, signal });
   } catch (error) {
     const reason = failureReason(error, first.origin, true);
-    const message = error instanceof ProxyError ? reason : `${first.origin} can not be reached: ${reason}`;
+    const message = error instanceof ProxyError ? reason : `${first.origin} cannot be reached: ${reason}`;
     throw new ExplainedError(message, { cause: error });
   }
 }

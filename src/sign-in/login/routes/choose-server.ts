@@ -72,7 +72,7 @@ export async function chooseServer(search: ServerSearch, invocation: Invocation)
   const withSameCa = sharesAuthority(previous?.ca, ca) ? previous : undefined;
   const why = whyServerRevoked(withSameCa?.revoked, found.info);
   if (why !== undefined) {
-    throw new ExplainedError(`${why}, so nothing was sent to it; give the address of another auth server`);
+    throw new ExplainedError(`${why}, so nothing was sent to it; give the address of another sign-in server`);
   }
   if (learnt !== undefined && withSameCa !== undefined && search.isRenewal !== true)
     warnIfUnconfirmed(id, learnt, invocation);
@@ -123,7 +123,7 @@ async function findGateway(
     const response = await fetchSignInInfo(meant.url, { ca }, signal);
     const hasResponded = response.ok || response.error.failure === 'other_authority';
     if (!response.ok || !isAuthServerOf(mesh, response.value)) {
-      const problem = response.ok ? `${meant.url} is not an auth server of ${mesh}` : response.error.message;
+      const problem = response.ok ? `${meant.url} is not a sign-in server of ${mesh}` : response.error.message;
       // The person may mean another mesh, which has that address now.
       return hasResponded && given !== undefined ? ok(undefined) : err({ problem, hasResponded });
     }
@@ -150,7 +150,7 @@ async function findGateway(
     const isPublicAddress = given !== undefined && originOf(given) !== meant.url;
     if (hasResponded || isPublicAddress) return undefined;
     throw new ExplainedError(
-      `${problem}; no other known auth server of ${mesh} serves either; check your network, or give the address of another one`,
+      `${problem}; no other known sign-in server of ${mesh} serves either; check your network, or give the address of another one`,
     );
   }
   const { candidate, value: found } = winner;

@@ -61,7 +61,7 @@ export function withoutMeshAuthority(authority: string, mesh: string): string {
 export function whyProxyIsNeeded(proxy: string | undefined, authority: string | undefined): string | undefined {
   if (proxy === undefined) return undefined;
   if (proxyFor(new URL(proxy)) !== undefined) return 'the gateway is behind your proxy, and kubectl takes only one';
-  if (authority === undefined) return 'kubectl can not verify both a gateway and a public certificate';
+  if (authority === undefined) return 'kubectl cannot verify both a gateway and a public certificate';
   return undefined;
 }
 

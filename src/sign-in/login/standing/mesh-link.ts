@@ -183,7 +183,7 @@ export class MeshLink {
     const { server, info } = found.value;
     const mesh = expected ?? info.mesh;
     if (!isAuthServerOf(mesh, info))
-      return err({ message: `${printable(url)} is not an auth server of the mesh ${mesh}`, isTemporary: false });
+      return err({ message: `${printable(url)} is not a sign-in server of the mesh ${mesh}`, isTemporary: false });
     const refusal = whyServerRevoked(revoked, info);
     if (refusal !== undefined) return err({ message: refusal, isTemporary: true });
     const api = new AuthApi({ ...server, revoked }, credentialsOf(await signInWithKey(info, key)), scope.signal);

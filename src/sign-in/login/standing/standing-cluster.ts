@@ -272,7 +272,7 @@ export class StandingCluster {
     const { member, receipt: stored, terms, rights, key } = situation;
     const isNew = stored === undefined && this.#held === undefined && member.id !== gateway.id;
     if (isNew && member.peerState === 'DEAD') return this.#fail({ kind: 'unknown', why: 'it is dead' });
-    if (isNew && !offersSignIn(member)) return this.#fail({ kind: 'refused', why: 'it has no auth server' });
+    if (isNew && !offersSignIn(member)) return this.#fail({ kind: 'refused', why: 'it has no sign-in server' });
 
     const login = this.#nextLogin;
     const user = await this.#userOf(login, connection.key, connection);

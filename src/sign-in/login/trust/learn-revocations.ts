@@ -47,7 +47,7 @@ export function warnIfUnconfirmed(
 ): void {
   if (reporters === undefined || reporters.some((each) => each !== id)) return;
   if (new LoginRoutes(known).alternativesTo({ id }).length === 0) return;
-  warn(`no other auth server has reported whether ${printable(id)} is revoked; continuing without that check`);
+  warn(`no other sign-in server has reported whether ${printable(id)} is revoked; continuing without that check`);
 }
 
 /**

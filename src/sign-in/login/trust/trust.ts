@@ -39,7 +39,7 @@ export async function findServer(
 ): Promise<FoundServer> {
   const text = given ?? known[0]?.named?.url ?? known[0]?.url;
   if (text === undefined)
-    throw new ExplainedError('give the address of an auth server, such as https://muster.example.com:8443');
+    throw new ExplainedError('give the address of a sign-in server, such as https://muster.example.com:8443');
   const url = originOf(text);
   if (url === undefined)
     throw new ExplainedError(`the address must begin with https:// and have no path, got ${short(text)}`);
@@ -55,7 +55,9 @@ export async function findServer(
   if (previous?.ca === undefined || isAuthServerOf(previous.mesh, found.info)) return found;
   // The CA of one mesh does not vouch for another.
   if (given !== undefined && found.server.mesh !== previous.mesh) return examine(url, { known }, invocation);
-  throw new ExplainedError(`${url} is not an auth server of the mesh ${previous.mesh}; give the address that you mean`);
+  throw new ExplainedError(
+    `${url} is not a sign-in server of the mesh ${previous.mesh}; give the address that you mean`,
+  );
 }
 
 /** The server at an address, if it proves to be an auth server of the mesh that it names, by the CA that is trusted for that mesh. */

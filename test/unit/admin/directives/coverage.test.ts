@@ -80,7 +80,7 @@ describe('coverage: a cluster counts only on its own evidence', () => {
     expect(isComplete(clusters)).toBe(true);
     expect(coverageNotes(clusters, directives, [])).toEqual(['Revoked, and not counted: lab.']);
     directives.add(policy());
-    expect(coverageNotes(clusters, directives, [])).toEqual([expect.stringContaining('stop their auth servers')]);
+    expect(coverageNotes(clusters, directives, [])).toEqual([expect.stringContaining('stop their sign-in servers')]);
   });
 
   it('has no note on an auth server of ae4f214 while nobody is blocked', () => {

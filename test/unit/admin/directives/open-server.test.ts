@@ -63,7 +63,7 @@ it.each([2, 1])('a server with an invalid signature is passed over, if all reach
     directives: [genuine],
     warnings: ['passed over eu: it has sent directives whose signature is invalid'],
   });
-  await expect(search({ eu: damaged, us: damaged }, reach)).rejects.toThrow('no auth server can be used');
+  await expect(search({ eu: damaged, us: damaged }, reach)).rejects.toThrow('no sign-in server can be used');
 });
 
 it('names --http for a mesh without sign-in', async () => {

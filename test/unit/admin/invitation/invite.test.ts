@@ -434,9 +434,9 @@ describe('a cluster behind a load balancer', () => {
   it.each([
     [{}, []],
     [{ gossipBindPort: '443' }, [/agent will listen on port 443, .* --gossip-bind-port 7946$/]],
-    [{ authBindPort: '443' }, [/auth server will listen on port 443, .* --auth-bind-port 8443$/]],
+    [{ authBindPort: '443' }, [/sign-in server will listen on port 443, .* --auth-bind-port 8443$/]],
     [{ authHost: flags.host }, [/the same address; give another --auth-host or --auth-port$/]],
-    [{ authBindPort: '7946' }, [/can not both listen on port 7946/]],
+    [{ authBindPort: '7946' }, [/cannot both listen on port 7946/]],
   ])('gets notices of ports that may not work: %o', async (change, notices) => {
     await invite('first');
     await invite('second');
@@ -456,7 +456,7 @@ describe('muster invite --output', () => {
   });
 
   it.each([
-    ['missing/eu.yaml', /eu.yaml can not be written: ENOENT/],
+    ['missing/eu.yaml', /eu.yaml cannot be written: ENOENT/],
     ['acme/ca.key', /--output .* is the ca.key of the mesh/],
     ['acme/../keys.yaml', /--secret-file .* is the file of --output/],
   ])('refuses the file %s, and writes nothing', async (file, problem) => {
@@ -519,7 +519,7 @@ describe('muster invite --secret-file', () => {
   });
 
   it.each([
-    ['missing/keys.yaml', /keys.yaml can not be written: ENOENT/],
+    ['missing/keys.yaml', /keys.yaml cannot be written: ENOENT/],
     ['acme', /acme is not a regular file$/],
     ['acme/ca.key', /is the ca.key of the mesh/],
     ['acme/ca.crt', /is the ca.crt of the mesh/],

@@ -148,7 +148,7 @@ describe('muster invite --keep-keys refuses, and changes nothing,', () => {
       output: path('other.yaml'),
     });
     await edit('store.yaml', /\nauth:.*/s, '');
-    await expectRefused('store', /lacks the certificate of the auth server.*without --keep-keys/);
+    await expectRefused('store', /lacks the certificate of the sign-in server.*without --keep-keys/);
   });
 
   it('a private key of another certificate', async () => {
@@ -230,7 +230,7 @@ describe('muster invite --keep-keys while the CA is replaced', () => {
 describe('muster invite --keep-keys with a Secret', () => {
   it('moves the keys there, and leaves them in the file if the Secret cannot be written', async () => {
     const { gossip } = await settingsOf('store');
-    await expectRefused('store', /can not be written/, { secretFile: path('missing/keys.yaml') });
+    await expectRefused('store', /cannot be written/, { secretFile: path('missing/keys.yaml') });
     await keep('store', { secretFile: secretFile() });
     expect(parse(await read('keys.yaml'))).toHaveProperty(['data', 'gossip.key'], btoa(gossip.tls.key));
     expect(await read('store.yaml')).not.toContain('PRIVATE KEY');

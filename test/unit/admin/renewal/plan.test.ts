@@ -146,7 +146,7 @@ describe('muster renew: which certificates it extends', () => {
     expect(await plan(day(320))).toEqual(refusal('not taken the file'));
     const member = memberWith(agent, { authUrl: 'https://eu.example.com' });
     const { lack } = await renew(day(320), { member, found: { agent: [agent], authServer: [] } });
-    expect(lack).toContain('the certificate of its auth server is unknown');
+    expect(lack).toContain('the certificate of its sign-in server is unknown');
     expect(extensionsOf(directives, 'eu').authServer?.raw).toEqual(wanted.authServer?.raw);
   });
 

@@ -77,7 +77,7 @@ test('tunnel report: only the auth server of the same cluster can make one', asy
     report({ tunnelRelays: ['a', 'b', 'c'] }),
     'nonsense',
   ];
-  for (const text of forged) expect(await leases.take(text)).toMatch(/not signed with .* auth server of eu/);
+  for (const text of forged) expect(await leases.take(text)).toMatch(/not signed with .* sign-in server of eu/);
   expect(await leases.take(report({ until: Date.now() - 1 }))).toMatch(/compare the clocks/);
   expect(published).toEqual([]);
 });

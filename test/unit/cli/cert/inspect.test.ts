@@ -61,7 +61,7 @@ describe('muster cert inspect', () => {
   it('says that the private key is missing, or belongs to another certificate', () => {
     for (const key of [null, ca.key]) {
       expect(reportOn(configOf('c1', { key }))).toMatch(
-        /\nAgents can not use the certificate: the file does not contain its private key\.$/,
+        /\nAgents cannot use the certificate: the file does not contain its private key\.$/,
       );
     }
     expect(reportOn(configOf('c1', { key: '/etc/muster/tls.key' }))).toMatch(

@@ -30,7 +30,7 @@ describe('the description of a member', () => {
       'Kubernetes:        unknown',
       'API endpoint:      https://api.prod-eu.example.com:6443',
       'CA of API server:  none',
-      'Auth server:       unknown: nothing is published about it',
+      'Sign-in server:    unknown: nothing is published about it',
       'Auth port:         443',
       'Auth URL:          https://auth.prod-eu.example.com',
       'Labels:            env=prod',

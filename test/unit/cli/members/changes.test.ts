@@ -45,7 +45,7 @@ describe('changes of a memberlist', () => {
     const after = judgedAlone('a', { state: { kubernetesVersion: 'v1.31.0' }, authServer: { status: 'UNREACHABLE' } });
     expect(memberChanges([judgedAlone('a')], [after])).toEqual([
       'a Kubernetes none -> v1.31.0',
-      'a auth server NONE -> UNREACHABLE',
+      'a sign-in server NONE -> UNREACHABLE',
     ]);
   });
 

@@ -147,7 +147,7 @@ describe('muster members', () => {
 it.each([
   [
     'ap',
-    /^Status: +DEGRADED: sign-in down\n.*\nKubernetes: +v1\.30\.2-[^]*^Auth server: +UNREACHABLE since .*refused$/m,
+    /^Status: +DEGRADED: sign-in down\n.*\nKubernetes: +v1\.30\.2-[^]*^Sign-in server: +UNREACHABLE since .*refused$/m,
   ],
   ['shop', /^Tunnels: +no relay: its sign-in server has no control link$/m],
   ['spoke', /^Path: +via us\nBroken links: +eu reaches spoke only through us \(connection refused\)$/m],

@@ -15,7 +15,7 @@ it('merge conflict: each reader of files names its line, and none of its text', 
   const path = join(folder, 'file');
   await writeFile(path, `# tokens\n${conflict('one\n', 'other\n')}`.replaceAll('\n', '\r\n'));
   const error = 'line 2 has an unresolved merge conflict';
-  await expect(readSmallFile(path, 'token file')).rejects.toThrow(`can not be read: ${error}`);
+  await expect(readSmallFile(path, 'token file')).rejects.toThrow(`cannot be read: ${error}`);
   expect(await readIfExists(path)).toMatchObject({ error: expect.stringContaining(error) });
   expect([await readInput(path, 100), readTextSync(path, 100)]).toMatchObject([{ error }, { error }]);
 });

@@ -62,7 +62,7 @@ describe('decoding', () => {
 
   it('names the file with invalid bytes, and shows no content', async () => {
     const path = fileWith(Buffer.from(`\n${TOKEN}ü`, 'latin1'));
-    const cause = 'can not be read: line 2 is not valid UTF-8: save the file as UTF-8';
+    const cause = 'cannot be read: line 2 is not valid UTF-8: save the file as UTF-8';
     await expect(readSmallFile(path, 'token file')).rejects.toThrow(new Error(`the token file ${path} ${cause}`));
     expect(await readIfExists(path)).toEqual(err(`${path} ${cause}`));
   });
@@ -118,7 +118,7 @@ describe('size limits', () => {
 
   it('end the reading of a device that never ends', async () => {
     expect(readTextSync('/dev/zero', 1 << 20)).toEqual(err('it is larger than 1 MiB'));
-    expect(await readIfExists('/dev/zero', 1 << 20)).toEqual(err('/dev/zero can not be read: it is larger than 1 MiB'));
+    expect(await readIfExists('/dev/zero', 1 << 20)).toEqual(err('/dev/zero cannot be read: it is larger than 1 MiB'));
     expect(() => [...readLinesSync('/dev/zero', 1 << 20)]).toThrow('line 1 is longer than 1 MiB');
   });
 

@@ -46,7 +46,7 @@ describe('a file that a command replaces', () => {
     await writeFile(path, 'old', { mode: 0o444 });
     await chmod(folder, 0o777);
     const written = await asOrdinaryUser(async () => replaceFile(path, 'old', 'new'));
-    expect(written.ok ? '' : written.error).toMatch(/ can not be written: EACCES/);
+    expect(written.ok ? '' : written.error).toMatch(/ cannot be written: EACCES/);
     expect(await readFile(path, 'utf8')).toBe('old');
   });
 
@@ -80,9 +80,9 @@ describe('a file that a command replaces', () => {
 
   it('gives the reason when it cannot be read or written', async () => {
     const read = await readIfExists(folder);
-    expect(read.ok ? '' : read.error).toMatch(/ can not be read: EISDIR/);
+    expect(read.ok ? '' : read.error).toMatch(/ cannot be read: EISDIR/);
     await writeFile(join(folder, 'file'), '');
     const written = await replaceFile(join(folder, 'file', 'config'), undefined, 'ours');
-    expect(written.ok ? '' : written.error).toMatch(/ can not be written: /);
+    expect(written.ok ? '' : written.error).toMatch(/ cannot be written: /);
   });
 });

@@ -40,7 +40,7 @@ test('JsonClient: the timeout holds for requests that wait for a connection or a
   const responses = await Promise.all(Array.from({ length: 9 }, async () => client.send({ method: 'GET', path: '/' })));
   const detail = expect.stringMatching(/^no answer within 0\.02 s/);
   const error = {
-    message: expect.stringContaining(`${server.origin} can not be reached: no answer within 0.02 s`),
+    message: expect.stringContaining(`${server.origin} cannot be reached: no answer within 0.02 s`),
     detail,
   };
   expect(responses).toEqual(Array.from({ length: 9 }, () => ({ ok: false, error })));

@@ -48,7 +48,7 @@ describe.each(['https', 'http'])('a proxy that fails for an %s URL', (scheme) =>
     const proxy = await answering(`HTTP/1.1 ${status}\r\nContent-Type: text/html\r\n\r\n`);
     useProxyVariables({ [variable]: `ana:hunter2@${proxy}` });
     expect(await problemOf(url)).toEqual({
-      message: `${url} can not be reached: the proxy http://${proxy} (${variable}) answers ${status} for eu.test:8443; ${remedy}`,
+      message: `${url} cannot be reached: the proxy http://${proxy} (${variable}) answers ${status} for eu.test:8443; ${remedy}`,
     });
   });
 
@@ -60,14 +60,14 @@ describe.each(['https', 'http'])('a proxy that fails for an %s URL', (scheme) =>
   ])('is named if it is no %s proxy and sends %j', async (kind, answer, reason) => {
     useProxyVariables({ [variable]: `${kind}://${await answering(answer)}` });
     expect((await problemOf(url))?.message).toContain(
-      `(${variable}) can not be used for eu.test:8443: ${reason}; check that it is a proxy of this scheme`,
+      `(${variable}) cannot be used for eu.test:8443: ${reason}; check that it is a proxy of this scheme`,
     );
   });
 
   it('is named if it is down', async () => {
     useProxyVariables({ [variable]: await closedAddress() });
     expect((await problemOf(url))?.message).toContain(
-      `(${variable}) can not be used for eu.test:8443: connection refused`,
+      `(${variable}) cannot be used for eu.test:8443: connection refused`,
     );
   });
 

@@ -65,7 +65,7 @@ describe('the folder with the frontend of Headlamp', () => {
   });
 
   it('is refused if it does not exist', async () => {
-    expect(await refusalOf('/nowhere')).toBe('the frontend of Headlamp /nowhere/index.html can not be read: ENOENT');
+    expect(await refusalOf('/nowhere')).toBe('the frontend of Headlamp /nowhere/index.html cannot be read: ENOENT');
   });
 
   it("gives the original page if it comes from a container in which Headlamp's server has rewritten it", async () => {

@@ -98,7 +98,7 @@ test("failover: a server with another cluster's identity, or without its host in
 });
 
 test('failover: a gateway that is up is replaced only for a cluster to which another one leads', async () => {
-  const [eu, asia] = [await startGateway('eu', { response: '502 us can not be reached' }), await startGateway('asia')];
+  const [eu, asia] = [await startGateway('eu', { response: '502 us cannot be reached' }), await startGateway('asia')];
   const { run, read, text } = await signedIn(eu.url, [asia]);
   expect(await run()).toMatchObject({ gateway: asia.url });
   expect(new Set(await read())).toEqual(new Set([moved(text, ['us'], eu.url, asia.url)]));

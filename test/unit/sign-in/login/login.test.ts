@@ -149,7 +149,7 @@ describe('the credentials of a person', () => {
     await profiles.save(profileOf('acme'));
     await rename(join(folder, 'muster', 'acme.json'), join(folder, 'muster', 'Acme.json'));
     await expect(profiles.of('Acme')).rejects.toThrow('not signed in');
-    await expect(profiles.whileLocked('Acme', async () => 0)).rejects.toThrow('can not tell the mesh Acme from acme');
+    await expect(profiles.whileLocked('Acme', async () => 0)).rejects.toThrow('cannot tell the mesh Acme from acme');
   });
 
   it('are those of one mesh, also if another one has the name of its file', async () => {
@@ -175,7 +175,7 @@ it('muster login trusts only certificates whose fingerprints it shows, not what 
   };
   expect(await find(shown.cert, hidden.cert)).toMatchObject({ server: { mesh: 'acme', id: 'eu' } });
   for (const title of ['X509 CERTIFICATE', 'TRUSTED CERTIFICATE']) {
-    await expect(find(shown.cert, hidden.cert.replaceAll('CERTIFICATE', title))).rejects.toThrow('can not be reached');
+    await expect(find(shown.cert, hidden.cert.replaceAll('CERTIFICATE', title))).rejects.toThrow('cannot be reached');
   }
 });
 

@@ -144,7 +144,7 @@ describe('muster login to an outbound cluster', () => {
 
   it('names the gateway, its reason and a remedy, not the placeholder', async () => {
     const { eu, problemOfFirst } = await startGateway([outbound('us')], '502 us has no link');
-    expect(await problemOfFirst()).toContain(`us (through ${eu.url}) can not be reached: us has no link; log in again`);
+    expect(await problemOfFirst()).toContain(`us (through ${eu.url}) cannot be reached: us has no link; log in again`);
   });
 
   it('says that the relays of an orphan are down, and names a cluster that is dead itself', async () => {
@@ -220,7 +220,7 @@ describe('muster login to an outbound cluster', () => {
     const table = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     onTestFinished(() => table.mockRestore());
     expect(await runLogin(eu.url, import.meta.filename, { ca: join(folder, 'ca.crt'), browser: false })).toBe(0);
-    expect(warnings.join('')).not.toContain('can not be reached');
+    expect(warnings.join('')).not.toContain('cannot be reached');
     expect(endedLogins).toEqual(['former']);
   });
 

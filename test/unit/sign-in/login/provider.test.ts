@@ -33,8 +33,8 @@ it("muster login takes a provider's CA from the auth server only if the browser 
     return flowAt(readProvider({ issuer, clientId: 'muster', certificateAuthority: ca.cert }));
   };
   await expect(reach((issuer) => `${issuer}/auth`)).resolves.toBeDefined();
-  await expect(reach(() => 'https://evil.test/auth')).rejects.toThrow('only the auth server vouches');
-  await expect(reach((issuer) => `${issuer}/auth?nonce=other`)).rejects.toThrow('only the auth server vouches');
+  await expect(reach(() => 'https://evil.test/auth')).rejects.toThrow('only the sign-in server vouches');
+  await expect(reach((issuer) => `${issuer}/auth?nonce=other`)).rejects.toThrow('only the sign-in server vouches');
 });
 
 it.each([

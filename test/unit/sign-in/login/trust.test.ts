@@ -98,10 +98,12 @@ it("muster login says that --ca is not for the company's CA", async () => {
 
 it('muster login says that a port that answers 404 may be the HTTP port of an agent', async () => {
   const address = await listen(createHttpServer((_request, response) => response.writeHead(404).end()));
-  await expect(find(`http://${address}`)).rejects.toThrow(/answers 404.*HTTP port of an agent.*auth server/);
+  await expect(find(`http://${address}`)).rejects.toThrow(/answers 404.*HTTP port of an agent.*sign-in server/);
 });
 
 it('muster login says that a port without HTTP may be the gossip port', async () => {
   const address = await listen(createServer((socket) => socket.once('data', () => socket.end('\0\0\0gossip'))));
-  await expect(find(`http://${address}`)).rejects.toThrow(/not valid HTTP; this may be the gossip port.*auth server/);
+  await expect(find(`http://${address}`)).rejects.toThrow(
+    /not valid HTTP; this may be the gossip port.*sign-in server/,
+  );
 });

@@ -10,7 +10,7 @@ it('a sign-in names the identity provider that can not be reached', async () => 
   const issuer = `http://127.0.0.1:${port}`;
   const flow = new CodeFlow({ issuer, clientId: 'muster' });
   await expect(flow.begin('http://127.0.0.1:2/callback')).rejects.toThrow(
-    `the identity provider ${issuer} can not be used: connection refused`,
+    `the identity provider ${issuer} cannot be used: connection refused`,
   );
 });
 

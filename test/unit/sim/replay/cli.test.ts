@@ -56,7 +56,7 @@ describe('muster sim replay', () => {
   it('exits 2 for a damaged file and names the line', () => {
     expect(runReplay({ file: fileOf(...lines.with(4, '{}\n')) })).toBe(2);
     expect(output.stdout).toBe('');
-    expect(output.stderr).toMatch(/^muster sim replay: ".*run\.ndjson": line 5 can not be replayed: /);
+    expect(output.stderr).toMatch(/^muster sim replay: ".*run\.ndjson": line 5 cannot be replayed: /);
   });
 
   it('exits 2 for a missing file and for a directory', () => {
@@ -64,8 +64,8 @@ describe('muster sim replay', () => {
     expect(runReplay({ file: directory })).toBe(2);
     expect(output.stdout).toBe('');
     expect(output.stderr.split('\n')).toEqual([
-      expect.stringMatching(/nobody" can not be read: ENOENT/),
-      expect.stringMatching(/" can not be read: EISDIR/),
+      expect.stringMatching(/nobody" cannot be read: ENOENT/),
+      expect.stringMatching(/" cannot be read: EISDIR/),
       '',
     ]);
   });

@@ -112,9 +112,9 @@ describe('a replay', () => {
 
   it.each([
     ['is empty', () => [], 'no complete line'],
-    ['has a line that is no JSON', () => lines.with(6, 'x\n'), 'line 7 can not be replayed: '],
-    ['lacks a line', () => lines.toSpliced(6, 1), 'line 7 can not be replayed: it has input 7, and input 6 is missing'],
-    ['makes no core', () => [(lines[0] ?? '').replace(/"wall":\d+/, '"wall":1e300')], 'line 1 can not be replayed: '],
+    ['has a line that is no JSON', () => lines.with(6, 'x\n'), 'line 7 cannot be replayed: '],
+    ['lacks a line', () => lines.toSpliced(6, 1), 'line 7 cannot be replayed: it has input 7, and input 6 is missing'],
+    ['makes no core', () => [(lines[0] ?? '').replace(/"wall":\d+/, '"wall":1e300')], 'line 1 cannot be replayed: '],
   ])('reports where a recording is damaged that %s', (_, recording, problem) => {
     expect(replay(recording())).toMatchObject({ kind: 'damaged', text: expect.stringContaining(problem) });
   });

@@ -42,7 +42,7 @@ describe('roles in a scenario', () => {
   });
 
   it('an outbound host is no bootstrap node', () => {
-    expect(() => run('outbound all')).toThrow('n0 is outbound, so it can not be a bootstrap node');
+    expect(() => run('outbound all')).toThrow('n0 is outbound, so it cannot be a bootstrap node');
   });
 
   it.each([

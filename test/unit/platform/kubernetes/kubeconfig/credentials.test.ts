@@ -88,7 +88,7 @@ describe('the credentials of a kubeconfig', () => {
 
   it('name the line of a tokenFile that cannot be read', async () => {
     const { credentials } = await accessOf({ tokenFile: 'token' });
-    await expect(credentials(ended)).rejects.toThrow(/tokenFile file .*token can not be read: ENOENT \(line 15\)$/);
+    await expect(credentials(ended)).rejects.toThrow(/tokenFile file .*token cannot be read: ENOENT \(line 15\)$/);
   });
 
   it('have the present client certificate of two files, once both are replaced', async () => {
@@ -211,7 +211,7 @@ describe('no field of a kubeconfig is silently ignored', () => {
     ['insecure-skip-tls-verify: must be true or false', 12, {}, { 'insecure-skip-tls-verify': 'maybe' }],
     ['certificate-authority-data is no PEM in base64', 12, {}, { 'certificate-authority-data': 'hunter2' }],
     ['has no certificate in PEM', 12, {}, { 'certificate-authority-data': base64(mine.key) }],
-    ['ca.crt can not be read: ENOENT', 12, {}, { 'certificate-authority': 'ca.crt' }],
+    ['ca.crt cannot be read: ENOENT', 12, {}, { 'certificate-authority': 'ca.crt' }],
     ['the client key belongs to another certificate', 15, { ...PAIR, 'client-key-data': base64(other.key) }, {}],
     ['the client key is no private key', 15, { ...PAIR, 'client-key-data': base64(mine.cert) }, {}],
     ['need a user in "as"', 15, { 'as-groups': ['a'] }, {}],

@@ -136,6 +136,6 @@ describe('the command of an exec plugin on Windows', () => {
   });
 
   it('is refused if cmd.exe would misread an argument', () => {
-    expect(() => commandLine({ command: 'gcloud', args: ['a"b'] }, windows)).toThrow('can not contain quotes');
+    expect(() => commandLine({ command: 'gcloud', args: ['a"b'] }, windows)).toThrow('cannot contain quotes');
   });
 });

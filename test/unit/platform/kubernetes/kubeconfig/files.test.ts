@@ -60,7 +60,7 @@ describe('with several files in KUBECONFIG', () => {
   it('an entry in a read-only file is copied to an earlier file, or else nothing is written', async () => {
     await Promise.all([create(a, THEIRS), create(b, SIGNED_IN, 0o444)]);
     const refused = await asOrdinaryUser(async () => login([b, a], MOVED, { ...EU, name: 'us' }));
-    expect(refused).toEqual({ ok: false, error: expect.stringContaining(`${b} can not be written`) });
+    expect(refused).toEqual({ ok: false, error: expect.stringContaining(`${b} cannot be written`) });
     expect(await textOf(a)).toBe(THEIRS);
     await asOrdinaryUser(async () => login([a, b], MOVED));
     const { clusters, contexts } = documentOf(await textOf(a));

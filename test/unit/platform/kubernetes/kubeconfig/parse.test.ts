@@ -74,7 +74,7 @@ describe('a kubeconfig for credentials and for a change', () => {
   });
 
   it('must exist only for credentials', async () => {
-    expect(await problems()).toEqual([`the kubeconfig ${path} can not be read: ENOENT`, '']);
+    expect(await problems()).toEqual([`the kubeconfig ${path} cannot be read: ENOENT`, '']);
   });
 
   it('may have aliases', async () => {

@@ -221,12 +221,12 @@ describe('sign-in with OpenID Connect', () => {
       serverLead: -1_200,
       expected: {
         status: 401,
-        message: expect.stringContaining('this auth server is 20m behind that of the identity provider'),
+        message: expect.stringContaining('this sign-in server is 20m behind that of the identity provider'),
       },
     },
     {
       serverLead: 370,
-      expected: { status: 401, message: expect.stringContaining('5m10s ago by the clock of this auth server') },
+      expected: { status: 401, message: expect.stringContaining('5m10s ago by the clock of this sign-in server') },
     },
   ])(
     'clocks: an id token that lasts a minute gets $expected.status from a server that is $serverLead s ahead',

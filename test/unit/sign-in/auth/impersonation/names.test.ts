@@ -31,12 +31,12 @@ describe('impersonation names', () => {
   it.each([
     ['system:masters', 'begins with system:'],
     [sessionGroup('', 'signin-1'), 'begins with session:'],
-    ['', 'can not be sent in a header'],
-    ['shop ', 'can not be sent in a header'],
-    ['\tshop', 'can not be sent in a header'],
-    ['a\r\nb', 'can not be sent in a header'],
-    ['a\u007Fb', 'can not be sent in a header'],
-    ['a\uD800', 'can not be sent in a header'],
+    ['', 'cannot be sent in a header'],
+    ['shop ', 'cannot be sent in a header'],
+    ['\tshop', 'cannot be sent in a header'],
+    ['a\r\nb', 'cannot be sent in a header'],
+    ['a\u007Fb', 'cannot be sent in a header'],
+    ['a\uD800', 'cannot be sent in a header'],
     ['ü'.repeat(127), 'has more than 253 bytes'],
   ])('leave out the name or group %j, and say why', (text, cause) => {
     expect(impersonationOf(named('oidc', text), 'muster:')).toBeUndefined();

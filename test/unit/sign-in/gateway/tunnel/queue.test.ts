@@ -108,7 +108,7 @@ describe('the queue of tunnels', () => {
     expect(queue.all).toHaveLength(100 + 2_000);
     expect([await greedy.at(-1), await crowd.at(-1)]).toEqual(times(2, () => expect.stringMatching(/^Too many/)));
     await vi.advanceTimersByTimeAsync(1_000);
-    expect(await other).toBe('eu can not open so many tunnels in time: run the command with "muster proxy --"');
+    expect(await other).toBe('eu cannot open so many tunnels in time: run the command with "muster proxy --"');
     expect(queue.all).toHaveLength(100 + 2_000 - 1);
   });
 
