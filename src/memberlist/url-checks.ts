@@ -40,6 +40,8 @@ interface Checked {
   target: Target;
   /** When the probation ends. Only a new failure that counts cancels it, so that repeated questions cannot keep an old verdict alive. */
   keptUntil?: number | undefined;
+  /** The doubt at the start of the last request. */
+  startedUnder?: Doubt;
   responds?: boolean;
   /** The last result contradicts the verdict. It takes a second one to move readers. */
   isChanging: boolean;
@@ -86,9 +88,6 @@ export class UrlChecks {
         checked.keptUntil ??= now + PROBATION_CYCLES * this.#cycleMs;
         if (checked.responds !== false || now > checked.keptUntil) continue;
       }
-      // From now on a refusal counts, so the pause after one that did not count is skipped.
-      const isNewlyLost = target.doubt === 'lostContact' && checked.target.doubt !== 'lostContact';
-      if (isNewlyLost && !checked.isChanging && Number.isFinite(checked.dueAt)) checked.dueAt = now;
       next.set(target.url, Object.assign(checked, { target }));
     }
     this.#checked = next;
@@ -107,12 +106,13 @@ export class UrlChecks {
   run(): void {
     if (this.#checked.size === 0 || this.#open === MAX_OPEN) return;
     const now = this.#clock().monotonic;
-    const due = [...this.#checked.values()].filter((each) => each.dueAt <= now && this.#isAffordable(each, now));
+    const due = [...this.#checked.values()].filter((each) => isDue(each, now) && this.#isAffordable(each, now));
     for (const checked of due.toSorted(byUrgency).slice(0, MAX_OPEN - this.#open)) {
       const { id, url, doubt } = checked.target;
       this.#spentUntil.set(id, Math.max(now, this.#spentUntil.get(id) ?? now) + RULES[doubt].costMs);
       this.#open += 1;
       checked.dueAt = Number.POSITIVE_INFINITY;
+      checked.startedUnder = doubt;
       this.#probe(url, (outcome) => {
         this.#open -= 1;
         // The doubt may have changed during the request. A failure must count under both.
@@ -138,6 +138,12 @@ export class UrlChecks {
     checked.responds = responds;
     this.#onVerdict();
   }
+}
+
+/** Once contact is lost, every failure counts. So there is no pause after an earlier request, whose failure may not have counted. */
+function isDue({ target, startedUnder, isChanging, dueAt }: Checked, now: number): boolean {
+  const isNewlyLost = target.doubt === 'lostContact' && startedUnder !== 'lostContact';
+  return dueAt <= now || (isNewlyLost && !isChanging && Number.isFinite(dueAt));
 }
 
 function byUrgency(a: Checked, b: Checked): number {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { JudgedMemberlist } from '../../../src/memberlist/judged-list.ts';
 import { memberJson } from '../../../src/memberlist/memberlist-json.ts';
+import { UrlChecks } from '../../../src/memberlist/url-checks.ts';
 import type { UrlOutcome } from '../../../src/platform/net/url-probe.ts';
 import { member, NOON, nodeStatus } from '../http/fixture.ts';
 import { READY } from './reader-stage.ts';
@@ -108,6 +109,78 @@ describe('doubted services', () => {
     const { run } = standby();
     run(3.25, { silence: true, outcome: 'noConnection' });
     expect(run(1.5, { isolation: true })).toBe('eu us');
+  });
+
+  it('a timeout that began before the isolation does not count, and no pause follows it', () => {
+    const { run } = standby();
+    run(1, { stall: true, outcome: 'timeout' });
+    expect(run(5, { isolation: true })).toBe('eu');
+    expect(run(0.25)).toBe('us');
+  });
+
+  it('a timeout does not count if the silence has ended meanwhile', () => {
+    const { run } = standby();
+    run(1);
+    run(6, { silence: true, outcome: 'timeout' });
+    expect(run(5, { silence: false, question: true })).toBe('eu');
+  });
+
+  it('one failure moves nothing, even if the isolation begins right after it', () => {
+    const { run } = standby();
+    run(0.5, { question: true, outcome: 'gatewayError' });
+    expect(run(0.5, { isolation: true })).toBe('eu');
+    expect(run(5, { outcome: 'response' })).toBe('eu');
+  });
+
+  it('the tests of a working URL end with the question', () => {
+    const { run, requests } = standby();
+    run(1, { question: true });
+    run(30, { question: false });
+    expect(requests).toHaveLength(1);
+  });
+
+  it('a failure that counts renews the probation, and a failure without a doubt does not', () => {
+    const { run } = standby();
+    run(2, { question: true, outcome: 'gatewayError' });
+    run(1, { question: false });
+    run(5, { question: true });
+    expect(run(4.5, { question: false })).toBe('us');
+    expect(run(1)).toBe('us eu');
+  });
+
+  it.each(['stall', 'silence'])('a long %s does not slow the tests, and they follow a new URL', (doubt) => {
+    const { run, requests } = standby();
+    run(120, { [doubt]: true });
+    expect(requests.length).toBeGreaterThan(50);
+    expect(run(1.5, { url: 'https://new.example', outcome: 'gatewayError' })).toBe('eu us');
+  });
+
+  it('the last credit of a budget suffices to confirm a failure', () => {
+    const { run } = standby();
+    run(59, { question: true });
+    expect(run(3, { outcome: 'gatewayError' })).toBe('eu us');
+  });
+
+  it('if two members share a URL, the graver doubt decides', () => {
+    const now = { monotonic: millis(0), wall: unixMillis(NOON) };
+    const open: ((outcome: UrlOutcome) => void)[] = [];
+    const checks = new UrlChecks(
+      (_, done) => open.push(done),
+      () => now,
+      1_000,
+      () => undefined,
+    );
+    const url = 'https://shared.example';
+    checks.follow([
+      { id: nodeId('eu'), url, doubt: 'question' },
+      { id: nodeId('us'), url, doubt: 'lostContact' },
+    ]);
+    for (const at of [0, 1_000]) {
+      now.monotonic = millis(at);
+      checks.run();
+      open.pop()?.('noConnection');
+    }
+    expect(checks.responds(url)).toBe(false);
   });
 
   it.each([
