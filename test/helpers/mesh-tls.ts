@@ -3,6 +3,7 @@ import { STANDARD_IDENTITY } from '../../src/base/node-identity.ts';
 import { MeshTls } from '../../src/node/tls/mesh-tls.ts';
 import { createLogger } from '../../src/platform/observability/logger.ts';
 import { createMetrics } from '../../src/platform/observability/metrics.ts';
+import type { Directives } from '../../src/store/directive-set.ts';
 import type { Issued } from './certificates.ts';
 
 interface MeshTlsOptions {
@@ -13,6 +14,7 @@ interface MeshTlsOptions {
   readonly mesh?: string;
   readonly now?: () => UnixMillis;
   readonly reliesOnSibling?: () => boolean;
+  readonly directives?: Directives;
 }
 
 /** The certificates of a node, without the node. */
@@ -23,6 +25,7 @@ export async function openMeshTls({
   mesh = 'acme',
   now = currentTime,
   reliesOnSibling = () => false,
+  directives,
 }: MeshTlsOptions): Promise<MeshTls> {
   const tls = new MeshTls({
     mesh,
@@ -32,6 +35,7 @@ export async function openMeshTls({
     metrics: createMetrics({ version: 'test', process: false }),
     now,
     reliesOnSibling,
+    ...(directives && { directives: () => directives }),
   });
   await tls.open();
   return tls;

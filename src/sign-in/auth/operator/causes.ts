@@ -6,6 +6,7 @@ import type { Binding } from '../sessions/bindings.ts';
 export const ROLE_REFUSED =
   'the cluster refuses this role; an administrator must list it in auth.grantableRoles, and apply --print-manifest again or upgrade the chart';
 
+/** The cause is stored in the status of a session. Pods of two releases that word it differently would keep overwriting each other. */
 export function causeOf(message: string, { namespace }: Pick<Binding, 'namespace'>): string {
   // RBAC refuses a request before the API server looks for its namespace, so these two cases look alike.
   if (namespace !== undefined && /cannot create resource|namespaces "[^"]+" not found/.test(message)) {
@@ -13,7 +14,7 @@ export function causeOf(message: string, { namespace }: Pick<Binding, 'namespace
   }
   if (namespace !== undefined && message.includes('is being terminated')) return 'the namespace is being deleted';
   if (message.includes('grants no roles in this namespace')) {
-    return 'the sign-in server grants no roles in this namespace; name another one in the grant';
+    return 'the auth server grants no roles in this namespace; name another one in the grant';
   }
   // The API server may name the binding as what it has not found.
   if (/(?:clusterroles|rolebindings)\S* "[^"]+" not found/.test(message)) {
