@@ -23,6 +23,7 @@ const thorough = [
   'test/unit/http/api/openapi.test.ts',
   'test/unit/node/one-way-links.test.ts',
   'test/unit/platform/kubernetes/kubeconfig/as-typed.test.ts',
+  'test/unit/sim/first-place.test.ts',
   'test/unit/sim/{engine,fuzz,measure,report,run}/*.test.ts',
 ];
 /** Tests that only compute or read the repository. The version of Node.js makes no difference to them, so CI runs them on one. */

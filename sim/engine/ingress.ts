@@ -58,7 +58,8 @@ export class Ingress {
 
   /** A URL without a simulated server gets no verdict. */
   probeOf(host: Host, life: NodeProcess): UrlProbe {
-    return (url, done) => {
+    return (requested, done) => {
+      const url = new URL(requested).origin;
       const took = this.#duration(host, url);
       const wasLost = took >= TIMEOUT_MS;
       const outcome = wasLost ? 'timeout' : this.outcome(host, url);

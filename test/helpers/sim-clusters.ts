@@ -1,4 +1,4 @@
-import { watch } from '../../sim/checkers/index.ts';
+import { CHECKERS, watch } from '../../sim/checkers/index.ts';
 import { balancerAddress } from '../../sim/engine/balancer.ts';
 import type { ServerState } from '../../sim/engine/host.ts';
 import { WAN } from '../../sim/engine/latency.ts';
@@ -23,18 +23,18 @@ interface Observed {
   readonly newVersions: number;
 }
 
-/** Signed clusters with sidecars on `wan`, under all checkers. The pods of other clusters read the service of `app`. */
+/** Signed clusters with sidecars on `wan`, by default under all checkers. The pods of other clusters read the service of `app`. */
 export class Clusters {
   readonly world: World;
   readonly #readers: readonly string[];
   readonly #fraction: () => number;
 
-  constructor(seed: number, readers: readonly string[] = ['web1', 'db1']) {
+  constructor(seed: number, readers: readonly string[] = ['web1', 'db1'], checkers = CHECKERS) {
     const random = seededRandom(seed);
     this.world = worldOf({ seed, latency: WAN, config: { signed: true }, hasRelays: false });
     this.#readers = readers;
     this.#fraction = () => random.fraction();
-    watch(this.world);
+    watch(this.world, checkers);
     this.start(readers);
   }
 
