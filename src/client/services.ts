@@ -54,5 +54,9 @@ export async function listServices(
 function explainNotFound(cause: unknown): never {
   if (!(cause instanceof ClusterError) || cause.status !== 404) throw cause;
   const { status, reason } = cause;
-  throw new ClusterError('The server lists no services: it is no agent of 0.4.0 or later.', { status, reason, cause });
+  throw new ClusterError('The server lists no services: it is not an agent, or is older than 0.4.0.', {
+    status,
+    reason,
+    cause,
+  });
 }

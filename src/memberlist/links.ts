@@ -106,7 +106,7 @@ function sentenceOf(link: BrokenLink, members: readonly string[], cause: string)
   const { from, to, traffic, via, severity } = link;
   const names = firstOf(members, MAX_NAMED);
   if (severity === 'info') return `${from} reaches ${names} only through ${via.join(', ') || 'others'}${cause}`;
-  if (isOwnLink(link)) return `${from} hears from ${names}, but cannot connect there${cause}`;
+  if (isOwnLink(link)) return `${from} hears from ${names}, but cannot connect back${cause}`;
   const subject = `${names} ${members.length === 1 ? 'has' : 'have'} no ${LINK_NAMES[traffic]}`;
   if (via.length === 0) return `${subject} to ${to ?? 'any relay'}${cause}`;
   return `${subject} to ${to ?? 'a second relay'}${cause}, only to ${via.join(', ')}`;

@@ -21,6 +21,11 @@ export function shownState(member: Liveness): ShownState {
   return member.left === true && member.peerState === 'DEAD' ? 'LEFT' : member.peerState;
 }
 
+/** What pages and commands show under the heading "Agent". */
+export function agentText(member: Liveness): string {
+  return shownState(member) === 'LEFT' ? 'DEAD (left)' : member.peerState;
+}
+
 /** Whether a member has one of the states of `--state`. An empty list matches all members, and `DEAD` includes `LEFT`. */
 export function isInState(member: Liveness, states: readonly ShownState[]): boolean {
   return states.length === 0 || states.includes(member.peerState) || states.includes(shownState(member));

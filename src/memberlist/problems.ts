@@ -6,6 +6,8 @@ import type { Problem, Verdict } from './verdict.ts';
 
 const CERTIFICATE_WARNING_MS = 30 * DAY_MS;
 
+export const NOT_RESPONDING = 'its agent is not responding';
+
 export function agentProblem({ id, peerState, left, since }: MemberFacts, relays: Relays): Problem | undefined {
   if (peerState === 'HEALTHY') return undefined;
   if (left === true) {
@@ -16,16 +18,15 @@ export function agentProblem({ id, peerState, left, since }: MemberFacts, relays
       ? ({ kind: 'failed', severity: 'error', summary: 'agent down' } as const)
       : ({ kind: 'suspected', severity: 'warning', summary: 'no response' } as const);
   const reason = relays.orphanReason(id);
-  if (reason === undefined) return { ...grade, message: 'its agent does not respond', since };
-  return { ...grade, summary: 'relays down', message: `${reason}; it may well be running`, since };
+  if (reason === undefined) return { ...grade, message: NOT_RESPONDING, since };
+  return { ...grade, summary: 'relays down', message: `${reason}; it may still be running`, since };
 }
 
 export const DUPLICATE_PROBLEM: Problem = Object.freeze({
   kind: 'link',
   severity: 'error',
   summary: 'duplicate id',
-  message:
-    'two live agents use its id, as after a VM was cloned, and the list shows them in turn: give one of them its own file of "muster invite"',
+  message: 'two live agents use its id, perhaps because a VM was cloned. Give one of them its own invitation',
 });
 
 export const COPY_PROBLEM: Problem = Object.freeze({
@@ -33,11 +34,8 @@ export const COPY_PROBLEM: Problem = Object.freeze({
   severity: 'error',
   summary: 'agent is a copy',
   message:
-    'this agent is a copy, because its advertised address has led to another cluster or namespace. ' +
-    'It publishes nothing until that address leads here. ' +
-    'While nobody responds there, a restart of its pods promotes it. ' +
-    'After a drill, delete it. For a move, point that address here. ' +
-    'To keep both, invite it under another name, or set MUSTER_SIBLINGS to an empty value if they are one member',
+    'this agent is a copy and publishes nothing, because its advertised address leads to another cluster or namespace. ' +
+    'To promote it or to keep both, see docs/operate/backup.md',
 });
 
 export function duplicateProblem({ peerState, state, isCopy }: MemberFacts): Problem | undefined {
@@ -104,8 +102,8 @@ export function refusalProblem({ refusedCertificate, peerState, isLocal }: Membe
   const isRevoked = refusedCertificate === 'certificate_revoked';
   const what = isRevoked ? 'was revoked' : 'a later invitation has replaced';
   const text = isGone
-    ? `its agent is refused for a certificate that ${what}: install the file of its latest invitation`
-    : `one of its agents is refused for a certificate that ${what}: keep one agent, with the file of the latest invitation, or give that file to all pods`;
+    ? `its agent is refused for a certificate that ${what}: install its latest invitation`
+    : `one of its agents is refused for a certificate that ${what}: stop that agent, or give all pods the latest invitation`;
   const message = isRevoked ? text : `${text}. With your own CA, all its pods must share one certificate`;
   return { kind: 'certificate', severity: isGone ? 'error' : 'warning', summary: 'certificate refused', message };
 }
@@ -114,7 +112,7 @@ export function refusalProblem({ refusedCertificate, peerState, isLocal }: Membe
 export function restartProblem({ peerState, refusedCertificate, state }: MemberFacts): Problem | undefined {
   const cause = state.restartProblem;
   if (cause === undefined || (peerState === 'DEAD' && refusedCertificate !== undefined)) return undefined;
-  const text = peerState === 'DEAD' ? 'its agent last reported' : 'its agent would not return after a restart';
+  const text = peerState === 'DEAD' ? 'its agent last reported' : 'its agent would not come back after a restart';
   return { kind: 'restart', severity: 'warning', summary: 'restart would fail', message: withCause(text, cause) };
 }
 

@@ -43,9 +43,9 @@ const HAS_LEFT = 'this agent has left its mesh, so its memberlist no longer chan
 export const STALLED = 'this agent cannot sync (check the path MTU), so its memberlist may be outdated';
 
 /** Why a member is among the `outdatedIds` of a node, as a part of a sentence. */
-export const RECORD_MISSING = 'its newer record does not arrive, as on a path that drops large packets (MTU)';
+export const RECORD_MISSING = 'its updates are not arriving, perhaps because the network drops large packets (MTU)';
 
-const DUPLICATE_ID = 'two live agents use one node id, so the memberlist lacks one of them: see /readyz';
+const DUPLICATE_ID = 'two live agents use the same id, so the memberlist lacks one: see /readyz';
 
 /** Decides for every reader whether the memberlist is whole and current. */
 export function listState(port: MembershipPort): ListState {
@@ -57,7 +57,7 @@ export function listState(port: MembershipPort): ListState {
   }
   if (incomplete === true) return { incomplete, warning: `this agent is still joining its mesh, ${MAY_LACK_MEMBERS}` };
   if (leaving) return { warning: HAS_LEFT };
-  if (isolated) return { warning: 'no other agent answers this one, so its memberlist may be outdated' };
+  if (isolated) return { warning: 'this agent cannot reach any other, so its memberlist may be outdated' };
   return stalled === true ? { warning: STALLED } : {};
 }
 

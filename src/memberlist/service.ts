@@ -82,21 +82,22 @@ export function serviceNoteOf({ service, peerState, state }: ServiceOwner): Serv
   if (maintenance !== undefined) return note('maintenance', 'maintenance', `in maintenance: ${maintenance}`);
   const marks = marksText(service);
   if (marks !== undefined) {
-    if (service.lastKnown === true) return note('lastKnown', marks, `still listed here (${marks})`);
+    if (service.lastKnown === true) return note('lastKnown', marks, `still listed by this agent (${marks})`);
     return note('unusable', marks, 'listed last, because its URL does not respond to this agent');
   }
   if (peerState === 'DEAD' || !isServing(status) || isUsable(service)) return undefined;
-  if (url === undefined) return unusable('no service URL', 'it has no address; set serviceUrl or --service-url');
+  if (url === undefined) return unusable('no service URL', 'it has no URL; set serviceUrl or --service-url');
   if (!URL.canParse(url)) return unusable('invalid URL', 'the host in serviceUrl is neither an IP address nor a name');
   if (state.lacksServiceCheck === true) {
     const remedy =
       state.overridesRefused === true ? 'correct serviceCheckUrl' : 'set serviceCheckUrl or --service-check-url';
-    return unusable('no check', `nothing checks it; ${remedy}`);
+    return unusable('no check', `it has no health check; ${remedy}`);
   }
-  if (service.unconfirmed === true) return unusable('not confirmed', 'this agent has no current result of its check');
+  if (service.unconfirmed === true)
+    return unusable('not confirmed', 'this agent has no current result of its health check');
   // Only the member's own agent knows the failure until it is published.
-  const cause = message === undefined ? '; its own agent logs the cause' : ` (${message})`;
-  return unusable('check not passed', `it does not pass its check${cause}`);
+  const text = `failing its health check${message === undefined ? '' : ` (${message})`}`;
+  return { kind: 'unusable', summary: 'check not passed', text, message: `its server is ${text}` };
 }
 
 function unusable(summary: string, reason: string): ServiceNote {

@@ -97,7 +97,10 @@ export async function fetchServices(
   const response = await requestJson(node, { method: 'GET', path }, SERVICES, options);
   if (response.ok || response.error.status !== 404) return response;
   // Agents up to 9c8081c lack the route.
-  return err({ ...response.error, message: `${nodeName(node)} lists no services: it is no agent of 0.4.0 or later` });
+  return err({
+    ...response.error,
+    message: `${nodeName(node)} lists no services: it is not an agent, or is older than 0.4.0`,
+  });
 }
 
 /** Fetches the latest events of a node, oldest first. */
@@ -143,7 +146,7 @@ export async function patchLabels(
   labels: Readonly<Record<string, string | null>>,
 ): Requested<Labels> {
   const request = { method: 'PATCH', path: LOCAL_METADATA_PATH, body: { labels } } as const;
-  const response = await requestJson(node, request, { shape: RECEIVED_MEMBER, name: 'the record of the agent' });
+  const response = await requestJson(node, request, { shape: RECEIVED_MEMBER, name: 'the entry of the agent' });
   return response.ok ? ok(response.value.value.state.labels) : response;
 }
 

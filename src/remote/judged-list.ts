@@ -1,5 +1,6 @@
 import { API_SERVER_STATUSES } from '../base/metadata.ts';
 import { err, ok } from '../base/result.ts';
+import { categoryOf } from '../memberlist/category.ts';
 import { saysCopy } from '../memberlist/earlier-sentences.ts';
 import { Fleet } from '../memberlist/fleet.ts';
 import type { MemberFacts } from '../memberlist/member-facts.ts';
@@ -21,6 +22,8 @@ export interface JudgedList extends Memberlist {
   readonly members: readonly JudgedListedMember[];
   readonly all: readonly JudgedListedMember[];
   readonly relays: Relays;
+  /** The members that `--problems` leaves out although their service is unusable. They pass all other filters. */
+  readonly unusable?: readonly JudgedListedMember[];
 }
 
 interface JudgedQuery extends Omit<MemberlistQuery, 'states'> {
@@ -47,14 +50,16 @@ export async function fetchJudged(
     return err({ message, respondent: 'server', failure: 'invalid_response' });
   }
   const { members, ...judged } = judgedList(list.value, whole.value.members);
-  const wanted = members.map(
-    (member) =>
-      (ids.length === 0 || ids.includes(member.id)) &&
-      isInState(member, shown) &&
-      passes(filters, member.verdict, member.state),
+  const matches = (member: JudgedListedMember, given: Filters): boolean =>
+    (ids.length === 0 || ids.includes(member.id)) &&
+    isInState(member, shown) &&
+    passes(given, member.verdict, member.state);
+  const wanted = members.map((member) => matches(member, filters));
+  const unusable = (filters.problem?.includes('any') === true ? members : []).filter(
+    (member, at) => !wanted[at] && categoryOf(member) === 'UNUSABLE' && matches(member, { ...filters, problem: [] }),
   );
   const isWanted = (_: unknown, at: number): boolean => wanted[at] === true;
-  return ok({ ...judged, members: members.filter(isWanted), raw: judged.raw.filter(isWanted) });
+  return ok({ ...judged, members: members.filter(isWanted), raw: judged.raw.filter(isWanted), unusable });
 }
 
 /** Agents up to ee5a96e show no member's service, which looks like a mesh without any. */

@@ -18,7 +18,7 @@ const MAX_RESPONSE_MIB = 16;
 const BAD_REQUEST = 400;
 const UNAUTHENTICATED = 401;
 const NAME_THE_AGENT =
-  'name an agent with --http URL or MUSTER_HTTP. "muster demo" shows the URLs of its agents, and one in a cluster needs "kubectl port-forward". After "muster login", "muster members" needs no agent';
+  'name an agent with --http URL or MUSTER_HTTP. See docs/reference/cli-and-client.md#query-an-agent';
 
 /** Error codes whose message is shown without the node's address and the HTTP status. */
 const SELF_EXPLANATORY_CODES: ReadonlySet<string | undefined> = new Set([
@@ -37,7 +37,7 @@ export interface RequestOptions {
 /** Describes a valid response. */
 interface Expected<Value> {
   readonly shape: z.ZodType<Value>;
-  /** In words that continue "does not answer with": `a memberlist`. */
+  /** In words that continue "did not return": `a memberlist`. */
   readonly name: string;
   /** What the items of a list are called in messages: `member`. */
   readonly item?: string;
@@ -63,7 +63,7 @@ export async function requestJson<Value>(
   options: RequestOptions = {},
 ): Requested<AgentResponse<Value>> {
   const invalid = (why: string): RequestError => ({
-    message: `${nodeName(node)} does not answer with ${expected.name}: ${why}`,
+    message: `${nodeName(node)} did not return ${expected.name}: ${why}`,
     respondent: 'server',
     failure: 'invalid_response',
   });
@@ -99,9 +99,9 @@ async function send(
 
 function describe(name: string, { status, statusText, code, message }: Refusal): string {
   if (message !== undefined && (status === BAD_REQUEST || SELF_EXPLANATORY_CODES.has(code))) return message;
-  const advice = status === UNAUTHENTICATED ? ' Set MUSTER_TOKEN to a valid one.' : '';
+  const advice = status === UNAUTHENTICATED ? ' Set MUSTER_TOKEN to a valid token.' : '';
   const statusLine = short(`${status} ${statusText}`.trimEnd());
-  return `${name} answers ${statusLine}${message === undefined ? '' : `: ${message}${advice}`}`;
+  return `${name} returned ${statusLine}${message === undefined ? '' : `: ${message}${advice}`}`;
 }
 
 /** The text of a header such as `Warning: 299 - "text"`. */

@@ -52,7 +52,7 @@ test('a path drops packets above 1,400 bytes: all readers are warned of a list t
   await eventually({
     what: 'describe calls the record outdated',
     read: async () => (await muster('describe', 'standby')).stdout,
-    until: (text) => /^Record: +outdated/m.test(text),
+    until: (text) => /^Warning: +this entry is outdated/m.test(text),
   });
 
   nft('delete table ip mtu\n');

@@ -20,7 +20,9 @@ test('a copy has a problem in its own list, page and commands, until it takes ov
   const access = nodeAccess({}, {}, url);
   const list = access.ok ? await fetchJudged(access.value, {}) : undefined;
   invariant(list?.ok === true, 'the agent responds');
-  expect(JSON.stringify(detailLines(list.value.members))).toMatch(/another name.*MUSTER_SIBLINGS/);
+  expect(JSON.stringify(detailLines(list.value.members))).toMatch(
+    /is a copy.*keep both, see docs\/operate\/backup\.md/,
+  );
   expect(list.value.members.map(shownMember)).toMatchObject([{ isCopy: true }]);
 
   isCopy = false;

@@ -12,7 +12,7 @@ const warned = (text: string, id = 'prod-eu') => info({ id, readiness: { status:
 test.each<[string, number, object, number, string]>([
   ['passes despite another warning', 200, warned('The clock differs'), 0, ''],
   ['fails with invalid overrides', 200, warned('The overrides are invalid, so'), 3, 'overrides are invalid'],
-  ['fails if only other pods work', 200, info({ passesServiceCheck: false }), 3, 'does not pass'],
+  ['fails if only other pods work', 200, info({ passesServiceCheck: false }), 3, 'is failing it'],
   ['fails in a copy', 200, warned('This agent is a copy and'), 3, 'is a copy'],
   ['fails in a copy with other words', 200, info({ warningsByCode: { copy: 'A twin.' } }), 3, 'A twin.'],
   ['passes in a copy of another cluster', 200, warned('This agent is a copy and', 'prod-us'), 0, ''],

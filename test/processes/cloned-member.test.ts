@@ -26,7 +26,7 @@ test('a cloned outbound member is a duplicate in the memberlist of its relay: JS
   });
   await poll(async () => runMuster(['members', '--http', `http://${hub.http}`])).toMatchObject({
     stdout: expect.stringMatching(/^store .* duplicate id$/m),
-    stderr: expect.stringMatching(/two live agents use one node id[^]*^store: two live agents use its id/m),
+    stderr: expect.stringMatching(/two live agents use the same id[^]*^store: two live agents use its id/m),
   });
   const page = async () => (await hub.get('/api/v1alpha1/memberlist', { accept: 'text/html' })).text();
   await poll(page).toContain('Two live agents use the id store');

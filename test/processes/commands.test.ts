@@ -55,7 +55,7 @@ test('services lists a primary before its standby until its server fails, and wa
   expect(await at(us, 'services', '-l', 'role')).toMatchObject({ code: 0, stdout: 'NAME   URL   LABELS\n' });
   expect(await wait('--for=service=eu', '--timeout=0s')).toMatchObject({
     code: 3,
-    stderr: expect.stringContaining('seen last: 1 usable service: us'),
+    stderr: expect.stringContaining('Last result: 1 usable service: us'),
   });
 });
 
@@ -78,7 +78,7 @@ test('wait counts a last known service only while its URL responds', async (cont
   server.kill('SIGKILL');
   await expect.poll(listed, { timeout: HANG_MS }).toMatchObject([{ lastKnown: true, responds: false }]);
   expect(await exitCodes()).toEqual([3, 3, 0]);
-  expect((await check('service=eu')).stderr).toContain('seen last: 0 usable services');
+  expect((await check('service=eu')).stderr).toContain('Last result: 0 usable services');
 });
 
 describe('the commands for a running node', () => {
@@ -102,7 +102,7 @@ describe('the commands for a running node', () => {
       at(first, 'info', '-o', 'yaml'),
     ]);
     expect(text).toMatchObject({ code: 0, stderr: '' });
-    expect(text.stdout).toMatch(/^node +prod-eu\nmesh +test-[0-9a-f-]+\nready +yes\nmembers +2: 2 alive\n/);
+    expect(text.stdout).toMatch(/^name +prod-eu\nmesh +test-[0-9a-f-]+\nready +yes\nagents +2 HEALTHY\n/);
     expect(JSON.parse(json.stdout)).toMatchObject({
       id: 'prod-eu',
       gossipAddress: first.gossip,
@@ -168,7 +168,7 @@ describe('the commands for a running node', () => {
     const unmet = await at(first, 'wait', '--for', 'members=3', '--for', 'ready', '--timeout', '300ms');
     expect(unmet).toMatchObject({ code: 3, stdout: '' });
     expect(unmet.stderr).toMatch(
-      /^muster wait: not within 300ms: members=3; seen last: 2 members: prod-eu HEALTHY.*, prod-us HEALTHY.*\n$/,
+      /^muster wait: timed out after 300ms waiting for members=3\. Last result: 2 members: prod-eu HEALTHY.*, prod-us HEALTHY.*\n$/,
     );
     const refused = await at(first, 'wait', '--for', 'members=3', '-l', 'a==(');
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/^muster wait: labelSelector: .*\n$/) });
@@ -269,11 +269,11 @@ describe('the commands for a node with authentication', () => {
     const env = { MUSTER_HTTP: `http://${http}` };
     const nobody = await runInProcess(['info'], env);
     expect(nobody).toMatchObject({ code: 1, stdout: '' });
-    expect(nobody.stderr).toMatch(/^muster info: http:\S+ answers 401 Unauthorized: .*\n$/);
+    expect(nobody.stderr).toMatch(/^muster info: http:\S+ returned 401 Unauthorized: .*\n$/);
     const reader = { ...env, MUSTER_TOKEN: '3kX0oWm9yqVfZ2bq7uG1hQ' };
     expect(await runMuster(['info'], { env: reader })).toMatchObject({ code: 0, stderr: '' });
     const forbidden = await runInProcess(['label', 'set', 'a=b'], reader);
-    expect(forbidden).toMatchObject({ code: 1, stderr: expect.stringMatching(/ answers 403 Forbidden: .*\n$/) });
+    expect(forbidden).toMatchObject({ code: 1, stderr: expect.stringMatching(/ returned 403 Forbidden: .*\n$/) });
   });
 });
 
@@ -305,7 +305,7 @@ describe('the commands when no node is running', () => {
     const http = `http://127.0.0.1:${port}`;
     const inVain = await runMuster(['wait', '--for', 'ready', '--timeout', '300ms', '--http', http]);
     expect(inVain).toMatchObject({ code: 1, stdout: '' });
-    expect(inVain.stderr).toMatch(/not within 300ms: ready; seen last: .* connection refused\n$/);
+    expect(inVain.stderr).toMatch(/timed out after 300ms waiting for ready\. Last result: .* connection refused\n$/);
 
     const child = startMuster(['events', '--follow', '--http', http], { bound: true });
     context.onTestFinished(() => void child.kill('SIGKILL'));

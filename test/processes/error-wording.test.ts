@@ -26,7 +26,7 @@ it('error wording: the commands behave the same with another wording of all erro
   // These show the sentences of the auth server and of the agent, which proves that the wording has changed.
   expect(await login('other.key')).toMatchObject(failure(`answers 401: ${WORDS}`));
   expect(await muster('forget', 'nobody', '--http', eu.agent.url.host)).toMatchObject(
-    failure(`answers 403 Forbidden: ${WORDS}`),
+    failure(`returned 403 Forbidden: ${WORDS}`),
   );
   expect(await login('bob.key', '--role', 'admin')).toMatchObject(failure(`: ${WORDS}`));
   expect(await muster('sessions', '--mesh', 'acme')).toMatchObject({

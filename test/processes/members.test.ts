@@ -105,7 +105,13 @@ describe('muster members with a running node', () => {
   test('muster describe shows a member with its latest changes, and exits 1 if it does not exist', async () => {
     const { code, stdout } = await runMuster(['describe', 'second', '--http', url]);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^Name: +second\nStatus: +healthy since .*\n[^]*\nEvents:\n {2}[\d: -]+ second joined\n/);
+    expect(stdout).toMatch(
+      /^Name: +second\nHealth: +HEALTHY\nAgent: +HEALTHY since .*\n[^]*\nEvents:\n {2}[\d: -]+ second joined\n/,
+    );
+    const json = await runInProcess(['describe', 'second', '--http', url, '-o', 'json']);
+    expect(JSON.parse(json.stdout)).toMatchObject({
+      events: expect.arrayContaining([expect.objectContaining({ id: 'second', kind: 'joined' })]),
+    });
     expect(await runInProcess(['describe', 'nobody', '--http', url])).toMatchObject({
       code: 1,
       stdout: '',

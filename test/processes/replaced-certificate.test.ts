@@ -61,7 +61,7 @@ test(
     await poll(storeAt(hub)).toMatchObject({ peerState: 'HEALTHY', health: 'WARNING' });
     expect((await members(hub, '--problem', 'restart')).stdout).toMatch(/^store .*restart would fail/m);
     const page = await hub.get('/api/v1alpha1/memberlist', { accept: 'text/html' });
-    expect(await page.text()).toContain('Its agent would not return after a restart');
+    expect(await page.text()).toContain('Its agent would not come back after a restart');
     expect(await (await hub.get('/metrics')).text()).toContain('muster_member_lockout_risk{member="store"} 1');
 
     await install(second);

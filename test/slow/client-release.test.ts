@@ -44,5 +44,5 @@ test('client library: listServices says that an agent of 0.3.0 is too old', asyn
   const old = await agentsOf(context)
     .add(new AgentProcess('a', [], await programOf('9c8081c')))
     .ready();
-  await expect(listServices(createClient({ server: `http://${old.http}` }))).rejects.toThrow('no agent of 0.4.0');
+  await expect(listServices(createClient({ server: `http://${old.http}` }))).rejects.toThrow('older than 0.4.0');
 });

@@ -39,6 +39,6 @@ test('doctor: names the failure of a server that is down, and does not blame its
   const url = `http://${await closedAddress()}`;
   const agent = await agentsOf(context).start('a', '--service-url', url, '--service-check-url', url);
   const { stdout } = await runMuster(['doctor', '--http', agent.http]);
-  expect(stdout).toContain('it does not pass its check (connection refused)');
+  expect(stdout).toContain('failing its health check (connection refused)');
   expect(stdout).not.toContain('ingress');
 });

@@ -50,7 +50,7 @@ test(`today's commands work with an agent of ${RELEASE}`, async (context) => {
   expect(await muster('members -o wide')).toMatch(/^old \* +HEALTHY .* env=prod /m);
   expect(JSON.parse(await muster('members old -o json'))).toMatchObject([{ id: 'old', state: { apiPort: 443 } }]);
   expect(await muster('info')).toMatch(/^API server +UNKNOWN$/m);
-  expect(await muster('describe old')).toMatch(/^Status: +healthy; its API server is not checked$/m);
+  expect(await muster('describe old')).toMatch(/^Health: +HEALTHY\nAgent: +HEALTHY\nAPI server: +UNKNOWN$/m);
   expect(await muster('kubeconfig')).toContain(`server: "${endpoint}"`);
   await muster('label set tier=gold');
   await muster('label unset env');
@@ -63,7 +63,7 @@ test(`today's commands work with an agent of ${RELEASE}`, async (context) => {
   expect(doctor).toContain('both directions work');
 
   expect(await commandsFor(peer)('leave --yes')).toContain('peer has left');
-  expect(await muster('describe peer')).toMatch(/^Status: +left the mesh$/m);
+  expect(await muster('describe peer')).toMatch(/^Agent: +DEAD \(left\)$/m);
   await muster('forget peer');
   expect(await muster('members -o name')).toBe('old\n');
 });

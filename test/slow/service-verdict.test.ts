@@ -17,13 +17,13 @@ import { closedAddress } from '../helpers/ports.ts';
 import { inputOf, runningConfigOf } from '../unit/platform/config/inputs.ts';
 
 const PATIENTLY = { timeout: HANG_MS, interval: 500 };
-const REFUSED = 'not usable: it does not pass its check (connection refused)';
+const REFUSED = 'failing its health check (connection refused)';
 
 /** What all readers must say of the member `shop`. */
 interface Expected {
   /** How the page and `members` count it. */
   readonly category: string;
-  /** The status in `describe`. */
+  /** The health in `describe`. */
   readonly status: string;
   /** The words of both pages, `members` and `describe`. */
   readonly cause: string;
@@ -38,13 +38,17 @@ interface Situation {
   readonly isCopy?: true;
 }
 
-const UNUSABLE = { category: 'unusable', status: 'service unusable', isListed: false };
+const UNUSABLE = { category: 'unusable', status: 'UNUSABLE', isListed: false };
 const LISTED = { isListed: true, metrics: '1 1' };
 
 test.each<[string, Situation, Expected]>([
-  ['no check', { flags: { serviceCheckUrl: undefined } }, { ...UNUSABLE, cause: 'nothing checks it', metrics: '- -' }],
+  [
+    'no check',
+    { flags: { serviceCheckUrl: undefined } },
+    { ...UNUSABLE, cause: 'it has no health check', metrics: '- -' },
+  ],
   ['starting', { server: 'absent' }, { ...UNUSABLE, cause: REFUSED, metrics: '- 0' }],
-  ['ready', {}, { ...LISTED, category: 'healthy', status: 'healthy', cause: 'ready' }],
+  ['ready', {}, { ...LISTED, category: 'healthy', status: 'HEALTHY', cause: 'ready' }],
   ['failing', { server: 'killed', flags: { drainTimeout: '2m' } }, { ...UNUSABLE, cause: REFUSED, metrics: '- 0' }],
   [
     'failed',
@@ -62,7 +66,7 @@ test.each<[string, Situation, Expected]>([
     { flags: { serviceMaintenance: 'disks' } },
     {
       category: 'in maintenance',
-      status: 'service in maintenance',
+      status: 'MAINTENANCE',
       cause: 'in maintenance: disks',
       isListed: false,
       metrics: '- -',
@@ -161,7 +165,7 @@ async function readAll(url: string) {
   const texts = [list, await page('/members/shop'), members.stdout + members.stderr, described.stdout];
   return {
     categories: [list, members.stderr].map((text) => category.exec(text)?.[1] ?? 'healthy'),
-    status: /^Status: +(.*)/m.exec(described.stdout)?.[1],
+    status: /^Health: +(.*)/m.exec(described.stdout)?.[1],
     texts: texts.map((text) => text.toLowerCase()),
     services: { code: services.code, isListed: /^shop /m.test(services.stdout) },
     metrics: ['ready', 'passing'].map(metric).join(' '),

@@ -45,7 +45,7 @@ test(
         .poll(async () => shownBy(agent), { timeout: START_MS })
         .toMatchObject({ health: 'HEALTHY', unreachable: true, path: { kind: 'none' }, brokenLinks: [link] });
     }
-    const sentence = 'a hears from closed, but cannot connect there (';
+    const sentence = 'a hears from closed, but cannot connect back (';
     expect((await runMuster(['members', '--http', `http://${first.http}`])).stderr).toContain(sentence);
     expect(await outputOf(['describe', 'closed', '--http', `http://${first.http}`])).toContain(sentence);
     for (const path of [MEMBERLIST, '/members/closed']) {

@@ -108,6 +108,7 @@ Examples:
 export function registerDescribe(program: Command): void {
   withNodeOrLogin(program.command('describe').description('show everything that an agent knows about one member'))
     .argument('<id>', 'id of the member')
+    .option('-o, --output <text|json|yaml>', 'output format; default text')
     .addHelpText(
       'after',
       `
@@ -115,7 +116,7 @@ ${LOGIN_HELP}
 
 Examples:
   muster describe prod-eu
-  muster members prod-eu -o json      # the same for programs`,
+  muster describe prod-eu -o json | jq .member.service`,
     )
     .action(lazily(async () => (await import('../describe/describe.ts')).runDescribe));
 }

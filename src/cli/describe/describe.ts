@@ -1,20 +1,23 @@
 import { err, ok } from '../../base/result.ts';
-import { quote } from '../../base/text.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
 import { fetchEvents, fetchInfo, fetchMemberlist } from '../../remote/agent-api.ts';
 import { judgedList } from '../../remote/judged-list.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
 import { fetchPerson } from '../members/roles.ts';
-import { runOnNode } from '../node-command.ts';
+import { unknownIdText } from '../members/summary.ts';
+import { type OutputFlags, runOnNode } from '../node-command.ts';
 import { warn } from '../terminal/complain.ts';
+import { documentText } from '../terminal/document.ts';
+import { parseOutput } from '../terminal/flags.ts';
 import { asLines } from '../terminal/text.ts';
 import { descriptionLines } from './text.ts';
 
 const COMMAND = 'muster describe';
 
 /** `muster describe`: prints what a node knows about a member, and its latest changes. */
-export async function runDescribe(id: string, flags: MeshFlags): Promise<ExitCode> {
-  return runOnNode(COMMAND, flags, {}, async (agent, _, { color }) => {
+export async function runDescribe(id: string, flags: MeshFlags & OutputFlags): Promise<ExitCode> {
+  const checks = { form: parseOutput(flags.output, ['text', 'json', 'yaml']) };
+  return runOnNode(COMMAND, flags, checks, async (agent, { form }, { color }) => {
     const node = await agentOrLogin(agent, flags);
     if (!node.ok) return err({ message: node.error });
     // One after the other, so that a login gets both from the same agent.
@@ -23,10 +26,14 @@ export async function runDescribe(id: string, flags: MeshFlags): Promise<ExitCod
     const events = await fetchEvents(node.value);
     if (!events.ok) return events;
     if (list.value.warning !== undefined) warn(COMMAND, list.value.warning);
-    const { members, asOf, relays } = judgedList(list.value);
+    const judged = judgedList(list.value);
+    const { members, raw, asOf, relays } = judged;
     const member = members.find((each) => each.id === id);
-    if (member === undefined) return err({ message: `no member has the id ${quote(id)}` });
-    const about = events.value.flatMap(({ event }) => (event.id === id ? [event] : []));
+    if (member === undefined) return err({ message: unknownIdText(id, judged) });
+    const own = events.value.filter(({ event }) => event.id === id);
+    if (form !== 'text')
+      return ok(documentText({ member: raw[members.indexOf(member)], events: own.map((each) => each.raw) }, form));
+    const about = own.map(({ event }) => event);
     const person = await fetchPerson(node.value, flags.mesh, [member]);
     const info = await fetchInfo(node.value);
     const isOutdated = info.ok && info.value.value.readiness.outdatedIds?.includes(id);

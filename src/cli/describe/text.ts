@@ -1,9 +1,11 @@
 import { X509Certificate } from 'node:crypto';
+import type { ServerFacts } from '../../memberlist/api-server.ts';
 import { whyNoTunnels } from '../../memberlist/auth-server.ts';
-import { CATEGORY_NAMES, categoryOf } from '../../memberlist/category.ts';
+import { categoryOf } from '../../memberlist/category.ts';
+import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../memberlist/features.ts';
 import { LISTED_FIELDS } from '../../memberlist/fields.ts';
 import { linkSentences, pathText } from '../../memberlist/links.ts';
-import { shownState } from '../../memberlist/member-state.ts';
+import { agentText, shownState } from '../../memberlist/member-state.ts';
 import { policyStatusOf } from '../../memberlist/policy.ts';
 import { timeLeftText } from '../../memberlist/problems.ts';
 import { RECORD_MISSING } from '../../memberlist/readiness.ts';
@@ -33,11 +35,6 @@ interface DescriptionOptions {
   readonly isOutdated?: boolean | undefined;
 }
 
-interface Status {
-  readonly text: string;
-  readonly style: Style;
-}
-
 /**
  * Describes a member in the layout of `kubectl describe`. The lines are safe to print.
  *
@@ -49,31 +46,29 @@ export function descriptionLines(
   { asOf, color, relays, person, isOutdated }: DescriptionOptions,
 ): string[] {
   const { state, verdict } = member;
-  const status = statusOf(member, relays, asOf);
+  const health = categoryOf(member);
+  const agent = agentText(member) + (member.since === undefined ? '' : ` since ${pastTime(member.since, asOf)}`);
   const labels = Object.entries(state.labels).map(([key, value]) => `${key}=${value}`);
   const facts: readonly Fact[] = [
     ['Name', [member.isLocal ? `${member.id} (the cluster of this agent)` : member.id], 'title'],
-    ['Status', [status.text], status.style],
-    ['Record', isOutdated === true ? [`outdated: ${RECORD_MISSING}`] : [], 'warning'],
-    ['Problems', verdict.problems.map(({ message }) => message), HEALTH_STYLES[verdict.health]],
+    ['Health', [health], HEALTH_STYLES[health]],
+    ['Problems', verdict.problems.map(({ message }) => message), HEALTH_STYLES[health]],
+    ['Warning', isOutdated === true ? [`this entry is outdated: ${RECORD_MISSING}`] : [], 'warning'],
+    ['Agent', [agent], stateStyle(shownState(member))],
+    ...ifPresent('Last error', member.lastError),
+    ...serviceFacts(member, asOf),
     ...(person === undefined ? [] : [['Your role', [roleText(member.id, person)]] as const]),
     ...listedFacts(member, true),
-    ['API endpoint', [state.apiEndpoint || 'none']],
-    ...ifPresent('TLS server name', state.tlsServerName),
-    ['CA of API server', certificateTexts(state.certificateAuthority)],
-    ['Sign-in server', [authServerText(member, asOf)]],
-    ...(member.outbound === true ? [] : authFacts(member)),
-    ...serviceFacts(member, asOf),
+    ...(usesKubernetes(state, member.apiServer) ? kubernetesFacts(member, asOf) : []),
+    ...authFacts(member, asOf),
     ['Labels', labels.length > 0 ? labels : ['none']],
     ['Annotations', Object.entries(state.annotations ?? {}).map(([key, value]) => `${key}: ${value}`)],
     ...(member.outbound === true ? outboundFacts(member, relays) : reachableFacts(member, relays)),
-    ...policyFacts(member),
+    ...(showsPolicy(member) ? policyFacts(member) : []),
     ['Verified', [member.verified === true ? 'yes, signed by the member' : 'no']],
     ['Certificate', [expiryText(member)]],
-    ['Reachability', [reachabilityOf(member, relays)]],
     ['Path', [pathText(verdict.path)]],
     ['Broken links', linkSentences(verdict.brokenLinks).map(({ text }) => text)],
-    ...ifPresent('Last error', member.lastError),
     ['Last seen', [pastTime(member.lastSeen, asOf)]],
     ...listedFacts(member, false),
   ];
@@ -90,14 +85,28 @@ export function descriptionLines(
 
 function listedFacts({ state }: ListedMember, areProminent: boolean): readonly Fact[] {
   const fields = LISTED_FIELDS.filter(({ isProminent }) => isProminent === areProminent);
-  return fields.map(({ key, label }) => [label, [state[key] ?? 'unknown']]);
+  return fields.flatMap(({ key, label }) => ifPresent(label, state[key]));
 }
 
-function authFacts({ state }: ListedMember): readonly Fact[] {
+function kubernetesFacts({ state, apiServer }: ListedMember, asOf: number): readonly Fact[] {
   return [
-    ['Auth port', [String(state.apiPort)]],
-    ['Auth URL', [state.authUrl ?? 'none']],
-    ...ifPresent('Public auth URL', state.authPublicUrl),
+    ['API server', [statusText(apiServer, asOf)]],
+    ['API endpoint', [state.apiEndpoint || 'none']],
+    ...ifPresent('TLS server name', state.tlsServerName),
+    ['CA of API server', certificateTexts(state.certificateAuthority)],
+  ];
+}
+
+function authFacts(member: JudgedListedMember, asOf: number): readonly Fact[] {
+  const { state, verdict, outbound } = member;
+  const server: Fact = ['Sign-in server', usesSignIn(member) ? [statusText(verdict.authServer, asOf)] : []];
+  const title = portTitle(state.apiPort, usesSignIn(member));
+  if (outbound === true || title === undefined) return [server];
+  return [
+    server,
+    [title, [String(state.apiPort)]],
+    ...ifPresent('Sign-in URL', state.authUrl),
+    ...ifPresent('Public sign-in URL', state.authPublicUrl),
   ];
 }
 
@@ -107,20 +116,15 @@ function roleText(id: string, { names, roles }: Person): string {
   return name === undefined ? 'unknown: its sign-in server does not respond' : `${role}, as ${name}`;
 }
 
-function authServerText({ peerState, verdict }: JudgedListedMember, asOf: number): string {
-  const { status, since, message } = verdict.authServer;
-  if (status === 'NONE') return 'none';
-  if (status === 'UNKNOWN') return peerState === 'DEAD' ? 'unknown' : 'unknown: nothing is published about it';
-  const time = since === undefined ? '' : ` since ${pastTime(new Date(since).toISOString(), asOf)}`;
-  return `${status}${time}${message === undefined ? '' : `: ${message}`}`;
+function statusText({ status, since, message }: ListedMember['apiServer'] | ServerFacts<string>, asOf: number): string {
+  const time = since === undefined ? '' : ` since ${pastTime(since, asOf)}`;
+  return `${status}${time}${message === undefined ? '' : ` (${message})`}`;
 }
 
 function serviceFacts({ service, verdict: { serviceNote } }: JudgedListedMember, asOf: number): readonly Fact[] {
   if (service === undefined) return [];
-  const { url, status, since, message } = service;
-  const time = since === undefined ? '' : ` since ${pastTime(since, asOf)}`;
-  const text = status === 'UNKNOWN' ? 'unknown' : `${status}${time}${message === undefined ? '' : `: ${message}`}`;
-  return [['Service', [serviceNote?.text ?? text]], ...ifPresent('Service URL', url)];
+  const text = serviceNote === undefined ? statusText(service, asOf) : `${service.status}, ${serviceNote.text}`;
+  return [['Service', [text]], ...ifPresent('Service URL', service.url)];
 }
 
 function expiryText({
@@ -130,7 +134,7 @@ function expiryText({
 }: JudgedListedMember): string {
   if (certificateExpiresAt === undefined) return verified === true ? 'expiry unknown' : 'none';
   const time = dateTime(new Date(certificateExpiresAt));
-  return certificateLeftMs > 0 ? `valid until ${time}, for ${timeLeftText(certificateLeftMs)}` : `expired on ${time}`;
+  return certificateLeftMs > 0 ? `valid until ${time} (${timeLeftText(certificateLeftMs)} left)` : `expired on ${time}`;
 }
 
 function policyFacts({ state, peerState, verdict: { policy } }: JudgedListedMember): readonly Fact[] {
@@ -143,18 +147,14 @@ function policyFacts({ state, peerState, verdict: { policy } }: JudgedListedMemb
 }
 
 function outboundFacts(member: JudgedListedMember, relays: Relays): readonly Fact[] {
-  const { id, verdict } = member;
+  const { id, state, verdict } = member;
+  const tunnels = state.tunnelRelays === undefined ? `no relay: ${whyNoTunnels(member)}` : relays.via(id, 'tunnels');
   const lacks = (traffic: string): Style | undefined =>
     verdict.brokenLinks.some((link) => link.traffic === traffic) ? 'warning' : undefined;
   return [
-    ['Gossip', [relays.via(id)], lacks('gossip')],
-    ['Tunnels', [tunnelsText(member, relays)], lacks('tunnels')],
+    ['Gossip', [`outbound, ${relays.via(id)}`], lacks('gossip')],
+    ['Tunnels', usesSignIn(member) ? [tunnels] : [], lacks('tunnels')],
   ];
-}
-
-function tunnelsText(member: JudgedListedMember, relays: Relays): string {
-  if (member.state.tunnelRelays !== undefined) return relays.via(member.id, 'tunnels');
-  return `${member.verdict.authServer.status === 'NONE' ? 'none' : 'no relay'}: ${whyNoTunnels(member)}`;
 }
 
 function reachableFacts({ id, address }: ListedMember, relays: Relays): readonly Fact[] {
@@ -164,48 +164,6 @@ function reachableFacts({ id, address }: ListedMember, relays: Relays): readonly
     ['Gossip address', [shownAddress(address)]],
     ...ifPresent('Relays for', served.length > 0 ? text : undefined),
   ];
-}
-
-/** The status of the whole cluster: that of its agent, else of its API server, else its other problems. */
-function statusOf(member: JudgedListedMember, relays: Relays, asOf: number): Status {
-  const state = shownState(member);
-  const { status, since = member.since, message } = member.apiServer;
-  const style = stateStyle(state);
-  const at = (word: string, time: string | undefined): string =>
-    time === undefined ? '' : ` ${word} ${pastTime(time, asOf)}`;
-  const agentSince = at('since', member.since);
-  if (state === 'LEFT') return { text: `left the mesh${at('on', member.since)}`, style };
-  const reason = relays.orphanReason(member.id);
-  if (reason !== undefined) return { text: `${state}${agentSince}: ${reason}; it may well be running`, style };
-  if (state === 'DEAD') return { text: `agent DEAD${agentSince}`, style };
-  if (state === 'SUSPECTED_DEAD') return { text: `agent SUSPECTED_DEAD${agentSince}`, style };
-  if (status === 'UNKNOWN' && message !== undefined) {
-    return { text: `agent healthy${agentSince}; API server unknown: ${message}`, style: 'warning' };
-  }
-  const { health, problems } = member.verdict;
-  if (health !== 'HEALTHY' && (status === 'UNKNOWN' || status === 'READY')) {
-    return { text: `${health}: ${problems.map(({ summary }) => summary).join(', ')}`, style: HEALTH_STYLES[health] };
-  }
-  const category = categoryOf(member);
-  if (category !== health)
-    return { text: `service ${CATEGORY_NAMES[category]}; agent alive${agentSince}`, style: 'warning' };
-  if (status === 'UNKNOWN') return { text: `healthy${agentSince}; its API server is not checked`, style };
-  if (status === 'READY') {
-    const both = Date.parse(since ?? '') > Date.parse(member.since ?? '') ? since : member.since;
-    return { text: `healthy${at('since', both)}`, style };
-  }
-  const problem = status === 'UNREACHABLE' ? 'unreachable' : 'not ready';
-  const why = message === undefined ? '' : `: ${message}`;
-  return { text: `API server ${problem}${at('since', since)}${why}`, style: 'bad' };
-}
-
-function reachabilityOf(member: ListedMember, relays: Relays): string {
-  const { id, isLocal, peerState, reachability, outbound, unreachable } = member;
-  if (outbound === true) return 'outbound: it only dials out';
-  if (isLocal) return 'direct';
-  if (peerState === 'DEAD' || unreachable === true) return 'none';
-  if (relays.isBeyondOwnRelays(id)) return 'through the relays of this agent';
-  return reachability === 'indirect' ? 'indirect: only other members reach it' : (reachability ?? 'unknown');
 }
 
 /** Subject and expiry of each certificate. */

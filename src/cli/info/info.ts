@@ -1,4 +1,6 @@
 import { ok } from '../../base/result.ts';
+import { authServerPresence } from '../../memberlist/auth-server.ts';
+import { portTitle, usesKubernetes } from '../../memberlist/features.ts';
 import { policyStatusOf } from '../../memberlist/policy.ts';
 import { RECORD_MISSING, STALLED } from '../../memberlist/readiness.ts';
 import { Relays, shownAddress } from '../../memberlist/relays.ts';
@@ -41,8 +43,8 @@ type Fact = readonly [name: string, text: string, style?: Style | undefined];
 
 const REASONS: Readonly<Record<string, string>> = {
   leaving: 'it is leaving its mesh, or has left it',
-  not_listening: 'its gossip server does not listen yet',
-  first_round_pending: 'it has not contacted its bootstrap addresses yet',
+  not_listening: 'its gossip server is not listening yet',
+  first_round_pending: 'it has not contacted the addresses to join yet',
 };
 
 /** The node's status, one line per property, safe to print. */
@@ -52,27 +54,29 @@ export function infoLines(info: NodeInfo, { asOf, color, relays = new Relays([])
   const policy = policyStatusOf(state);
   const note = ownServiceNote(info);
   const cause = note?.kind === 'unusable' ? { message: note.text } : {};
+  const hasSignIn = authServerPresence({ ...info, outbound: isOutbound }) !== 'none';
+  const port = isOutbound ? undefined : portTitle(state.apiPort, hasSignIn);
+  const showsPolicy = policy !== undefined && (hasSignIn || policy.isLagging);
   const facts: readonly Fact[] = [
-    ['node', info.id, 'title'],
+    ['name', info.id, 'title'],
     ['mesh', info.mesh],
     readinessFact(info),
     ...troubles(info),
-    ['members', membersText(info.members)],
-    ...(isOutbound ? outboundFacts(info, relays) : reachableFacts(info, relays)),
+    ['agents', membersText(info.members)],
+    ...(isOutbound ? outboundFacts(info, relays, hasSignIn) : reachableFacts(info, relays)),
     ['http', info.httpAddress ?? 'none'],
-    ['API endpoint', state.apiEndpoint || 'none'],
-    serverFact('API server', info.apiServer),
-    ...(state.kubernetesVersion === undefined ? [] : [['Kubernetes', state.kubernetesVersion] as const]),
-    ...authServerFacts(info.authServer),
-    ...(isOutbound ? [] : [['auth port', String(state.apiPort)] as const]),
     ...(info.service === undefined ? [] : [serverFact('service', { ...info.service, ...cause })]),
     ...(info.serviceMaintenance === undefined ? [] : [['maintenance', info.serviceMaintenance] as const]),
     ...(info.service?.url === undefined ? [] : [['service URL', info.service.url] as const]),
+    ...(state.apiEndpoint === '' ? [] : [['API endpoint', state.apiEndpoint] as const]),
+    ...(usesKubernetes(state, info.apiServer) ? [serverFact('API server', info.apiServer)] : []),
+    ...(state.kubernetesVersion === undefined ? [] : [['Kubernetes', state.kubernetesVersion] as const]),
+    ...authServerFacts(info.authServer),
+    ...(port === undefined ? [] : [[port.toLowerCase(), String(state.apiPort)] as const]),
     ['labels', labelsText(state.labels) || 'none'],
-    ...(policy === undefined ? [] : [['policy', policy.text, policy.isLagging ? 'warning' : undefined] as const]),
-    ['version', `${info.version} (of its record)`],
+    ...(showsPolicy ? [['policy', policy.text, policy.isLagging ? 'warning' : undefined] as const] : []),
     ['started', pastTime(startedAt, asOf)],
-    ['software', `muster ${software.muster}, node ${software.node}`],
+    ['software', `Muster ${software.muster}, Node.js ${software.node}`],
   ];
   const widest = Math.max(...facts.map(([name]) => name.length));
   return facts.map(([name, text, style]) => `${name.padEnd(widest)}   ${styled(visible(text), style, color)}`);
@@ -82,10 +86,10 @@ export function ownServiceNote({ state, service, serviceMaintenance: maintenance
   return serviceNoteOf({ peerState: 'HEALTHY', state, service: service && { ...service, maintenance } });
 }
 
-function outboundFacts({ id }: NodeInfo, relays: Relays): readonly Fact[] {
+function outboundFacts({ id }: NodeInfo, relays: Relays, hasSignIn: boolean): readonly Fact[] {
   return [
     ['gossip', `outbound, ${relays.via(id)}`, relays.lacksRelay(id) ? 'warning' : undefined],
-    ['tunnels', relays.via(id, 'tunnels')],
+    ...(hasSignIn ? [['tunnels', relays.via(id, 'tunnels')] as const] : []),
   ];
 }
 
@@ -97,10 +101,13 @@ function reachableFacts({ id, gossipAddress }: NodeInfo, relays: Relays): readon
   ];
 }
 
-function readinessFact({ readiness: { status, reason = '' } }: NodeInfo): readonly [string, string, Style] {
-  if (status === 'ready') return ['ready', 'yes', 'good'];
-  const why = Object.hasOwn(REASONS, reason) ? REASONS[reason] : reason;
-  return ['ready', why ? `no: ${why}` : 'no', 'bad'];
+function readinessFact({ readiness: { status, reason } }: NodeInfo): readonly [string, string, Style] {
+  return status === 'ready' ? ['ready', 'yes', 'good'] : ['ready', `no${unreadyCause(reason)}`, 'bad'];
+}
+
+/** Why an agent is not ready, after a colon. It is empty if the agent gives no reason. */
+export function unreadyCause(reason = ''): string {
+  return reason && `: ${Object.hasOwn(REASONS, reason) ? REASONS[reason] : reason}`;
 }
 
 function authServerFacts(authServer: NodeInfo['authServer']): readonly Fact[] {
@@ -125,23 +132,23 @@ export function troubles({ readiness }: NodeInfo): readonly (readonly [string, s
     warnings = [],
   } = readiness;
   return [
-    ...(isolated ? [['isolated', 'no other node answers; the list may be outdated', 'bad'] as const] : []),
+    ...(isolated
+      ? [['isolated', 'this agent cannot reach any other, so its list may be outdated', 'bad'] as const]
+      : []),
     ...(stalled ? [['stalled', STALLED, 'bad'] as const] : []),
     ...outdatedIds.map((id) => ['outdated', `${id}: ${RECORD_MISSING}`, 'warning'] as const),
     ...(waitingFor.length > 0 ? [['waiting for', waitingFor.join(', '), 'warning'] as const] : []),
     ...duplicateIds.map(({ id, addresses }) => {
-      const text = `two agents are ${id}, at ${addresses.map(shownAddress).join(' and ')}: give one of them another --node-id, or its own file of "muster invite"`;
+      const text = `two agents use the id ${id}, at ${addresses.map(shownAddress).join(' and ')}: give one of them another --node-id, or its own invitation`;
       return ['duplicate id', text, 'bad'] as const;
     }),
     ...warnings.map((warning) => ['warning', warning, 'bad'] as const),
   ];
 }
 
-/** For example `5: 3 alive, 1 suspected, 1 left; 1 of them reachable only for others`. A cluster is healthy only if its API server is too. */
-function membersText({ total, indirect, healthy: alive, ...states }: NodeInfo['members']): string {
-  const parts = Object.entries({ alive, ...states }).flatMap(([name, count]) =>
-    count > 0 ? [`${count} ${name}`] : [],
-  );
-  const reached = indirect > 0 ? `; ${indirect} of them reachable only for others` : '';
-  return `${total}: ${parts.join(', ')}${reached}`;
+/** For example `3 HEALTHY, 1 DEAD; 1 reachable only through others`. */
+function membersText({ indirect, healthy, suspected, dead, left }: NodeInfo['members']): string {
+  const counts = { HEALTHY: healthy, SUSPECTED_DEAD: suspected, DEAD: dead, 'DEAD (left)': left };
+  const parts = Object.entries(counts).flatMap(([name, count]) => (count > 0 ? [`${count} ${name}`] : []));
+  return `${parts.join(', ')}${indirect > 0 ? `; ${indirect} reachable only through others` : ''}`;
 }

@@ -1,4 +1,3 @@
-import { quote } from '../../base/text.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
 import { fetchJudged, type JudgedList } from '../../remote/judged-list.ts';
 import { agentOrLogin } from '../agent-or-login.ts';
@@ -10,7 +9,7 @@ import { asLines, visible } from '../terminal/text.ts';
 import { type MembersFlags, type MembersRequest, parseMembersFlags } from './flags.ts';
 import { fetchPerson } from './roles.ts';
 import { sortedMembers } from './sort.ts';
-import { countLine, detailLines, personLines } from './summary.ts';
+import { countLine, detailLines, noteLines, personLines, unknownIdText } from './summary.ts';
 import { membersTable } from './table.ts';
 import { watchMembers } from './watch.ts';
 
@@ -38,7 +37,7 @@ export async function runMembers(ids: readonly string[], flags: MembersFlags): P
   if (list.warning !== undefined) warn(COMMAND, list.warning);
   const isEmpty = list.members.length === 0;
   if (!isEmpty || unknown.length === 0) await print(list, request, output);
-  for (const id of unknown) warn(COMMAND, `no member has the id ${quote(id)}`);
+  for (const id of unknown) warn(COMMAND, unknownIdText(id, list));
   if (unknown.length > 0) return ExitCode.failed;
   return request.exitCode && isEmpty ? ExitCode.unmet : ExitCode.ok;
 }
@@ -51,9 +50,8 @@ async function print(list: JudgedList, request: MembersRequest, output: Standard
   const person = await fetchPerson(node, mesh, list.members);
   output.write(asLines(membersTable(list, { wide: form === 'wide', person, width: output.size()?.columns, color })));
   const details = detailLines(list.members);
-  const summary = [...details, ...personLines(person), countLine(list)].map(({ text, style }) =>
-    styled(text, style, color),
-  );
+  const notes = terminal ? noteLines(list, person) : [...details, ...personLines(person)];
+  const summary = [...notes, countLine(list)].map(({ text, style }) => styled(text, style, color));
   if (terminal) output.write(asLines(['', ...summary]));
   // A script takes each line of standard output for a member.
   else if (details.length > 0) process.stderr.write(asLines(summary));

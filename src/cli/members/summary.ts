@@ -1,6 +1,8 @@
+import { age } from '../../base/duration.ts';
+import { nearest, quote } from '../../base/text.ts';
 import { countText } from '../../memberlist/category.ts';
 import { causeText, linkSentences } from '../../memberlist/links.ts';
-import { COPY_PROBLEM, DUPLICATE_PROBLEM } from '../../memberlist/problems.ts';
+import { COPY_PROBLEM, DUPLICATE_PROBLEM, NOT_RESPONDING } from '../../memberlist/problems.ts';
 import { firstOf } from '../../memberlist/relays.ts';
 import type { BrokenLink } from '../../memberlist/verdict.ts';
 import type { JudgedList, JudgedListedMember } from '../../remote/judged-list.ts';
@@ -30,10 +32,17 @@ interface Group {
   readonly message: string;
   readonly ids: string[];
   readonly causes: Set<string>;
+  /** When the last of these members got the problem. It is infinite if that is unknown. */
+  since?: number;
 }
 
-/** The problems, broken links and maintenance of members, the worst first. Members with the same problem share a line. */
-export function detailLines(members: readonly JudgedListedMember[]): readonly Line[] {
+/** The lines below the table on a terminal. */
+export function noteLines({ members, unusable = [], asOf }: JudgedList, person?: Person): readonly Line[] {
+  return [...detailLines([...members, ...unusable], asOf), ...personLines(person)];
+}
+
+/** The problems, broken links and maintenance of members, the worst first. Members with the same problem share a line. Durations need `asOf`. */
+export function detailLines(members: readonly JudgedListedMember[], asOf?: number): readonly Line[] {
   const groups = new Map<string, Group>();
   const groupOf = (severity: Group['severity'], message: string): Group => {
     const group = groups.get(`${severity} ${message}`) ?? { severity, message, ids: [], causes: new Set() };
@@ -47,19 +56,20 @@ export function detailLines(members: readonly JudgedListedMember[]): readonly Li
       if (kind === 'link' && problem !== DUPLICATE_PROBLEM && problem !== COPY_PROBLEM) continue;
       const group = groupOf(severity, message);
       group.ids.push(id);
+      group.since = Math.max(group.since ?? 0, problem.since ?? Number.POSITIVE_INFINITY);
       if (lastError !== undefined && (kind === 'failed' || kind === 'suspected')) group.causes.add(lastError);
     }
   }
-  for (const { id } of members.filter(isUnchecked)) groupOf('info', 'whether sign-in works is unknown').ids.push(id);
+  for (const { id } of members.filter(isUnchecked)) groupOf('info', 'its sign-in status is unknown').ids.push(id);
   for (const { id, verdict } of members) {
     if (verdict.serviceNote === undefined) continue;
     const { kind, message } = verdict.serviceNote;
     groupOf(kind === 'maintenance' ? 'info' : 'warning', message).ids.push(id);
   }
   const found = [
-    ...Array.from(groups.values(), ({ severity, message, ids, causes }) => ({
+    ...Array.from(groups.values(), ({ severity, message, ids, causes, since = 0 }) => ({
       severity,
-      text: `${firstOf(ids, MAX_NAMED)}: ${message}${causeText(causes)}`,
+      text: `${firstOf(ids, MAX_NAMED)}: ${withDuration(message, (asOf ?? 0) - since)}${causeText(causes)}`,
     })),
     ...linkSentences(members.flatMap(({ verdict }) => verdict.brokenLinks)),
   ];
@@ -71,6 +81,19 @@ export function detailLines(members: readonly JudgedListedMember[]): readonly Li
   return [...lines.slice(0, MAX_DETAILS - 1), { text: rest, style: 'faint' }];
 }
 
+function withDuration(message: string, spanMs: number): string {
+  if (message !== NOT_RESPONDING || spanMs < 2_000) return message;
+  const units = { s: ' seconds', m: ' minutes', h: ' hours', d: ' days' };
+  return `its agent has not responded for ${age(spanMs, units).replace(' ago', '')}`;
+}
+
+/** The error for an id that is not in the list, safe to print. */
+export function unknownIdText(id: string, { all }: JudgedList): string {
+  const ids = all.map((member) => member.id);
+  const meant = nearest(id.toLowerCase(), ids);
+  return `no member has the id ${quote(id)}${meant === undefined ? '' : `. Did you mean ${quote(meant)}?`}`;
+}
+
 export function personLines(person: Person | undefined): readonly Line[] {
   const names = [...new Set(person?.names.values())];
   if (names.length === 0) return [];
@@ -80,7 +103,7 @@ export function personLines(person: Person | undefined): readonly Line[] {
 /** Counts the whole mesh, whatever the filters are. */
 export function countLine({ all, members, warning }: JudgedList): Line {
   const doubt = warning === undefined && !all.some(isUnchecked) ? '' : ', as far as this agent knows';
-  const part = members.length === all.length ? '' : ` ${members.length} listed.`;
+  const part = members.length === all.length ? '' : ` The table shows ${members.length || 'none'} of them.`;
   return { text: `${countText(all)}${doubt}.${part}`, style: 'title' };
 }
 

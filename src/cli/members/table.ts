@@ -1,17 +1,19 @@
 import { age } from '../../base/duration.ts';
+import { type Category, categoryOf } from '../../memberlist/category.ts';
+import { usesKubernetes, usesSignIn } from '../../memberlist/features.ts';
 import { LISTED_FIELDS, type ListedField } from '../../memberlist/fields.ts';
 import { pathText } from '../../memberlist/links.ts';
-import { shownState } from '../../memberlist/member-state.ts';
+import { agentText, shownState } from '../../memberlist/member-state.ts';
 import { timeLeftText } from '../../memberlist/problems.ts';
 import { type Relays, shownAddress } from '../../memberlist/relays.ts';
-import { type Health, POLICY_WORDS, type SignInWord, signInWord } from '../../memberlist/verdict.ts';
+import { POLICY_WORDS, type SignInWord, signInWord } from '../../memberlist/verdict.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
 import type { JudgedList, JudgedListedMember } from '../../remote/judged-list.ts';
 import { type Cell, type Column, renderTable, type Style, stateStyle } from '../terminal/table.ts';
 import type { Person } from './roles.ts';
 import { SEVERITY_STYLES } from './summary.ts';
 
-type List = Pick<JudgedList, 'members' | 'relays' | 'asOf'>;
+type List = Pick<JudgedList, 'members' | 'all' | 'relays' | 'asOf'>;
 
 interface MembersTableOptions {
   readonly wide: boolean;
@@ -27,12 +29,14 @@ interface MemberColumn extends Column {
   readonly cell: (member: JudgedListedMember, list: List) => Cell | string;
 }
 
-export const HEALTH_STYLES: Readonly<Record<Health, Style>> = {
+export const HEALTH_STYLES: Readonly<Record<Category, Style>> = {
   FAILED: 'bad',
   DEGRADED: 'bad',
   SUSPECTED: 'warning',
   WARNING: 'warning',
+  UNUSABLE: 'warning',
   STOPPED: 'faint',
+  MAINTENANCE: 'faint',
   HEALTHY: 'good',
 };
 
@@ -55,18 +59,31 @@ const HEALTH: MemberColumn = {
   title: 'HEALTH',
   cell: ({ verdict: { health } }) => ({ text: health, style: HEALTH_STYLES[health] }),
 };
+const STATE: MemberColumn = {
+  title: 'STATE',
+  cell: (member) => ({ text: shownState(member), style: stateStyle(shownState(member)) }),
+};
+const LABELS: MemberColumn = { title: 'LABELS', least: 20, cell: ({ state }) => labelsText(state.labels) };
+const ADDRESS: MemberColumn = { title: 'ADDRESS', least: 24, cell: ({ address }) => shownAddress(address) };
+
+/** A terminal shows these first, however narrow it is. They replace {@link HEALTH} and {@link STATE}, whose values scripts rely on. */
+const LEADING: readonly MemberColumn[] = [
+  NAME,
+  { title: 'HEALTH', cell: (member) => ({ text: categoryOf(member), style: HEALTH_STYLES[categoryOf(member)] }) },
+  { title: 'AGENT', cell: (member) => ({ text: agentText(member), style: stateStyle(shownState(member)) }) },
+];
 
 /** Scripts rely on the positions of these, of {@link SCRIPT_WIDE} and of {@link RELAYS}, so new columns come after them. */
 const SCRIPT: readonly MemberColumn[] = [
   NAME,
-  { title: 'STATE', cell: (member) => ({ text: shownState(member), style: stateStyle(shownState(member)) }) },
+  STATE,
   API_SERVER,
   { title: 'API ENDPOINT', least: 20, cell: ({ state }) => state.apiEndpoint },
-  { title: 'LABELS', least: 20, cell: ({ state }) => labelsText(state.labels) },
+  LABELS,
   { title: 'LAST SEEN', cell: ({ lastSeen }, { asOf }) => age(asOf - Date.parse(lastSeen)) },
 ];
 const SCRIPT_WIDE: readonly MemberColumn[] = [
-  { title: 'ADDRESS', cell: ({ address }) => shownAddress(address) },
+  ADDRESS,
   { title: 'AUTH PORT', cell: ({ outbound, state }) => (outbound === true ? '-' : String(state.apiPort)) },
   { title: 'VERSION', cell: ({ version }) => String(version) },
   { title: 'REACHED', cell: (member, { relays }) => reachCell(member, relays) },
@@ -80,8 +97,8 @@ const WIDE: readonly MemberColumn[] = [
 ];
 
 /**
- * Formats members as a table, one line each. An asterisk marks the local node. A terminal gets few columns, which say what is wrong. A pipe
- * gets those for scripts first.
+ * Formats members as a table, one line each. An asterisk marks the local node. A terminal gets the columns of the features
+ * that the mesh uses. A pipe gets those for scripts first.
  */
 export function membersTable(list: List, options: MembersTableOptions): string[] {
   const columns = columnsOf(list, options);
@@ -91,23 +108,42 @@ export function membersTable(list: List, options: MembersTableOptions): string[]
       return typeof content === 'string' ? { text: content } : content;
     }),
   );
-  return renderTable(columns, rows, options.wide && options.isCut !== true ? { color: options.color } : options);
+  const fitted = { ...options, keeps: LEADING.length };
+  return renderTable(columns, rows, options.wide && options.isCut !== true ? { color: options.color } : fitted);
 }
 
-function columnsOf({ members }: List, { wide, person, width }: MembersTableOptions): readonly MemberColumn[] {
+function columnsOf(
+  { members, all: mesh }: List,
+  { wide, person, width }: MembersTableOptions,
+): readonly MemberColumn[] {
   const role: readonly MemberColumn[] =
     person === undefined ? [] : [{ title: 'ROLE', least: 8, cell: ({ id }) => person.roles.get(id) ?? '-' }];
+  if (!wide && width !== undefined) return terminalColumns(mesh, role);
   const service = members.some((member) => member.service !== undefined) ? [SERVICE] : [];
   const serviceUrl = wide && members.some((member) => member.service?.url !== undefined) ? [SERVICE_URL] : [];
   const last = [...service, ...serviceUrl, PROBLEM];
-  if (!wide && width !== undefined)
-    return [NAME, HEALTH, API_SERVER, SIGN_IN, ...service, ...PROMINENT, ...role, PROBLEM];
   const user: readonly MemberColumn[] =
     person === undefined ? [] : [{ title: 'USER', cell: ({ id }) => person.names.get(id) ?? '-' }, ...role];
   const relays = members.some(({ outbound }) => outbound === true) ? [RELAYS] : [];
   if (!wide) return [...SCRIPT, ...relays, HEALTH, SIGN_IN, ...PROMINENT, ...user, ...last];
   const all = [...SCRIPT, ...SCRIPT_WIDE, ...relays, HEALTH, SIGN_IN, ...PROMINENT, ...WIDE, ...user, ...last];
-  return width === undefined ? all : [...new Set([NAME, HEALTH, ...all])];
+  return width === undefined ? all : [...LEADING, ...all.filter((each) => ![NAME, HEALTH, STATE].includes(each))];
+}
+
+/** The whole mesh decides on the columns, so that a filter does not change them. */
+function terminalColumns(mesh: List['all'], role: readonly MemberColumn[]): readonly MemberColumn[] {
+  const url = { ...SERVICE_URL, title: 'URL', least: 24 };
+  const service = [{ ...SERVICE, cell: serviceStatusCell }, url];
+  const published = LISTED_FIELDS.filter(({ key }) => mesh.some(({ state }) => state[key] !== undefined));
+  return [
+    ...LEADING,
+    ...(mesh.some(usesSignIn) ? [SIGN_IN] : []),
+    ...role,
+    ...(mesh.some((member) => member.service !== undefined) ? service : [ADDRESS]),
+    ...(mesh.some(({ state, apiServer }) => usesKubernetes(state, apiServer)) ? [API_SERVER] : []),
+    ...published.filter(({ isProminent }) => isProminent).map(listedColumn),
+    ...(mesh.some(({ state }) => Object.keys(state.labels).length > 0) ? [LABELS] : []),
+  ];
 }
 
 function listedColumn({ key, title, isProminent }: ListedField): MemberColumn {
@@ -144,8 +180,12 @@ function apiServerCell({ peerState, apiServer: { status, message } }: ListedMemb
   return { text: status, style: status === 'READY' ? 'good' : 'bad' };
 }
 
-function serviceCell({ verdict: { service, serviceNote } }: JudgedListedMember): Cell {
-  if (serviceNote !== undefined && serviceNote.kind !== 'unusable') return { text: serviceNote.summary };
+function serviceCell(member: JudgedListedMember): Cell {
+  const note = member.verdict.serviceNote;
+  return note === undefined || note.kind === 'unusable' ? serviceStatusCell(member) : { text: note.summary };
+}
+
+function serviceStatusCell({ service }: ListedMember): Cell {
   if (service === undefined) return { text: '-' };
   const { status } = service;
   return status === 'UNKNOWN' ? { text: status } : { text: status, style: status === 'READY' ? 'good' : 'bad' };

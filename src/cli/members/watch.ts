@@ -16,7 +16,7 @@ import { listHandler } from './handler.ts';
 import { fetchPerson, type Person } from './roles.ts';
 import { mayBeShort } from './short-list.ts';
 import { sortedMembers } from './sort.ts';
-import { countLine, detailLines, personLines } from './summary.ts';
+import { countLine, noteLines } from './summary.ts';
 import { labelsText, membersTable } from './table.ts';
 
 /** Each time, all clusters of the login get a request. */
@@ -68,7 +68,7 @@ function tableDisplay(request: MembersRequest, output: StandardOutput): Display 
     const options = { wide: request.output === 'wide', person, width, color, isCut: true };
     const table = list ? membersTable(sortedMembers(list, request.sort), options) : [];
     const count = list && awaySince === undefined ? [countLine(list)] : [];
-    const notes = list ? [...detailLines(list.members), ...personLines(person)] : [];
+    const notes = list ? noteLines(list, person) : [];
     screen.draw([
       line(status, awaySince === undefined ? 'faint' : 'bad'),
       ...count.map(({ text, style }) => line(text, style)),

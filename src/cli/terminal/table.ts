@@ -34,6 +34,8 @@ interface TableOptions {
   /** The terminal's width in columns. When absent, only {@link MAX_CELL} limits the cells. */
   readonly width?: number | undefined;
   readonly color: boolean;
+  /** How many columns always stay. Later ones are dropped from the right until the table fits. By default, all stay. */
+  readonly keeps?: number;
 }
 
 /** Maximum width of a cell, so that one member's long text does not widen every line of a file. */
@@ -61,8 +63,13 @@ export function renderTable(
     lines.reduce((widest, cells) => Math.max(widest, stringWidth(cells[at]?.text ?? '')), 0),
   );
   const room = options.width ?? Number.POSITIVE_INFINITY;
-  const gap = total(natural, GAP) <= room ? GAP : NARROW_GAP;
-  const widths = shrunk(columns, natural, total(natural, gap) - room);
+  const firstDropped = natural.findIndex((width, at) => {
+    const needed = total([...natural.slice(0, at), Math.min(width, columns[at]?.least ?? width)], NARROW_GAP);
+    return at >= (options.keeps ?? columns.length) && needed > room;
+  });
+  const kept = firstDropped < 0 ? natural : natural.slice(0, firstDropped);
+  const gap = total(kept, GAP) <= room ? GAP : NARROW_GAP;
+  const widths = shrunk(columns, kept, total(kept, gap) - room);
   return lines.map((cells) => renderLine(cells, widths, gap, room, options.color));
 }
 
@@ -91,7 +98,7 @@ function total(widths: readonly number[], gap: number): number {
 function shrunk(columns: readonly Column[], natural: readonly number[], excess: number): number[] {
   const widths = [...natural];
   let left = excess;
-  for (let at = columns.length - 1; at >= 0 && left > 0; at -= 1) {
+  for (let at = widths.length - 1; at >= 0 && left > 0; at -= 1) {
     const width = widths[at] ?? 0;
     const taken = Math.min(left, Math.max(0, width - (columns[at]?.least ?? width)));
     widths[at] = width - taken;

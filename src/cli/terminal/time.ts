@@ -8,6 +8,6 @@ export { dateTime, timeOfDay } from '../../memberlist/local-time.ts';
  *
  * @param asOf reference time for the age, in milliseconds since 1970
  */
-export function pastTime(at: string, asOf: number): string {
-  return `${dateTime(new Date(at))}, ${age(asOf - Date.parse(at))}`;
+export function pastTime(at: string | number, asOf: number): string {
+  return `${dateTime(new Date(at))}, ${age(asOf - new Date(at).getTime())}`;
 }

@@ -2,8 +2,9 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import { isHealthy } from '../../memberlist/api-server.ts';
 import { saysIncomplete, warningsByCodeOf } from '../../memberlist/earlier-sentences.ts';
-import { isInState, type ShownState, shownState } from '../../memberlist/member-state.ts';
+import { agentText, isInState, type ShownState } from '../../memberlist/member-state.ts';
 import type { ListedMember, ListedServices, NodeInfo } from '../../remote/agent-api.ts';
+import { unreadyCause } from '../info/info.ts';
 import { counted, visible } from '../terminal/text.ts';
 
 /** The state of a node at one poll. It contains only what the conditions need. */
@@ -31,8 +32,7 @@ export interface Condition {
   describe(seen: Seen): string;
 }
 
-const EXPECTED =
-  'members=N, healthy=N, services=N, member=ID, service=ID or ready; N with = for exactly, >= for at least, <= for at most';
+const EXPECTED = 'members=N, healthy=N, services=N, member=ID, service=ID or ready (counts also take >= and <=)';
 
 const RELATIONS: Readonly<Record<string, (count: number, wanted: number) => boolean>> = {
   '=': (count, wanted) => count === wanted,
@@ -70,7 +70,7 @@ const ready: Condition = {
   text: 'ready',
   needs: 'readiness',
   isMet: ({ readiness }) => readiness?.status === 'ready',
-  describe: ({ readiness }) => visible(`not ready${readiness?.reason === undefined ? '' : `, ${readiness.reason}`}`),
+  describe: ({ readiness }) => visible(`not ready${unreadyCause(readiness?.reason)}`),
 };
 
 function membersCondition(
@@ -122,8 +122,8 @@ function ownFault(info: NodeInfo): string | undefined {
   // Agents before 0.5.0 lack the field.
   if (info.passesServiceCheck !== false) return undefined;
   if (info.service?.message !== undefined)
-    return visible(`the server beside this agent does not pass its check: ${info.service.message}`);
-  return "the server beside this agent has no check, or does not pass it: see serviceCheckUrl and the agent's log";
+    return visible(`the server beside this agent is failing its health check (${info.service.message})`);
+  return "the server beside this agent has no health check, or is failing it: see serviceCheckUrl and the agent's log";
 }
 
 /** For a condition that a missing member could turn false. */
@@ -145,7 +145,7 @@ const MOST_NAMED = 10;
 function membersText(members: readonly ListedMember[]): string {
   const names = members.map((member) => {
     const isOnlyApiDown = member.peerState === 'HEALTHY' && !isClusterHealthy(member);
-    return `${member.id} ${shownState(member)}${isOnlyApiDown ? ` (API server ${member.apiServer.status})` : ''}`;
+    return `${member.id} ${agentText(member)}${isOnlyApiDown ? ` (API server ${member.apiServer.status})` : ''}`;
   });
   return listText('member', names);
 }

@@ -47,7 +47,7 @@ export function parseWaitFlags(flags: WaitFlags, env: NodeVariables): Result<Wai
   });
   return allValid({
     states,
-    conditions: texts.length === 0 ? err('--for: is needed, such as --for members=5') : conditions,
+    conditions: texts.length === 0 ? err('--for: is required, for example --for members=5') : conditions,
     timeout: parseTimeLimit('--timeout', timeout),
     node: nodeAccess(flags, env),
     selector: ok(flags.selector),
@@ -82,7 +82,7 @@ export async function runWait(flags: WaitFlags): Promise<ExitCode> {
       const instead = seen.ok
         ? [...new Set(unmet.map((condition) => condition.describe(seen.value)))].join('; ')
         : seen.error.message;
-      failed(COMMAND, `not within ${formatDuration(timeout)}: ${wanted}; seen last: ${instead}`);
+      failed(COMMAND, `timed out after ${formatDuration(timeout)} waiting for ${wanted}. Last result: ${instead}`);
       return seen.ok ? ExitCode.unmet : ExitCode.failed;
     }
     await delay(Math.min(POLL_MS, Math.max(0, timeout - (performance.now() - began))));

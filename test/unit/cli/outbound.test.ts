@@ -43,11 +43,11 @@ test('muster members says through whom an outbound member is reached, also if a 
 
 test('muster describe and info show the relays of an outbound member, and the members of a relay', async () => {
   const run = await agentWith(EU, US, outboundMember('lone', ['us']), ...shops(300, () => ['eu', 'us']));
-  expect(await run('describe', 'lone')).toMatch(/^Gossip: +via us only\nTunnels: +via us only$/m);
+  expect(await run('describe', 'lone')).toMatch(/^Gossip: +outbound, via us only\nTunnels: +via us only$/m);
   expect(await run('describe', 'eu')).toMatch(/^Relays for: +300 outbound members: shop-0, .* shop-9 and 290 more$/m);
   const atShop = await agentWith(relayMember('eu'), outboundMember('prod-eu', ['eu'], { isLocal: true }), US);
   expect(await atShop('info')).toMatch(/^gossip +outbound, via eu only$/m);
-  expect(await atShop('describe', 'us')).toMatch(/^Reachability: +through the relays of this agent$/m);
+  expect(await atShop('describe', 'us')).toMatch(/^Path: +relay eu$/m);
   const atRelay = await agentWith(relayMember('prod-eu', { isLocal: true }), outboundMember('shop', ['prod-eu']));
   expect(await atRelay('info')).toMatch(/^relays for +1 outbound member$/m);
 });
@@ -56,7 +56,7 @@ test('the commands say of an orphan that its relays are down', async () => {
   const orphan = outboundMember('shop', ['us'], { ...DEAD, orphaned: true });
   const run = await agentWith(member('ap', { isLocal: true }), orphan, relayMember('us', DEAD));
   expect(await run('describe', 'shop')).toMatch(
-    /^Status: +DEAD since .*: its relays are down; it may well be running$/m,
+    /^Problems: +its relays are down; it may still be running\nAgent: +DEAD since /m,
   );
   expect(await run('members')).toMatch(/^shop +DEAD .* relays down: us /m);
   expect(memberChanges(listOf(...received([SHOP])).members, listOf(...received([orphan])).members)).toEqual(

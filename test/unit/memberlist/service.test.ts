@@ -84,7 +84,7 @@ describe('the service of a member', () => {
       const at = lines[0]?.indexOf('SERVICE');
       const cells = lines.slice(1).map((line) => line.slice(at).split(' ')[0]);
       expect(cells).toEqual(['READY', 'UNKNOWN', 'NOT_READY', '-', 'READY', 'UNKNOWN']);
-      expect(lines.join().includes(url)).toBe(options.wide);
+      expect(lines.join().includes(url)).toBe(options.wide || options.width !== undefined);
       expect(membersTable(listOf(listed('a')), { ...options, color: false })[0]).not.toContain('SERVICE');
     },
   );
@@ -94,8 +94,8 @@ describe('the service of a member', () => {
     const [, , failing, none] = members.map((each) =>
       descriptionLines(each, [], { asOf: NOON, color: false, relays }).join('\n'),
     );
-    expect(failing).toMatch(/^Status: +DEGRADED: service down$/m);
-    expect(failing).toMatch(/^Service: +NOT_READY since .*: <b>503<\/b>\nService URL: +https:\/\/shop/m);
+    expect(failing).toMatch(/^Health: +DEGRADED\nProblems: +its service is not ready/m);
+    expect(failing).toMatch(/^Service: +NOT_READY since .* \(<b>503<\/b>\)\nService URL: +https:\/\/shop/m);
     expect(none).not.toContain('Service');
   });
 

@@ -97,7 +97,7 @@ describe('fetching a memberlist', () => {
   ])('refuses %s', async (_what, body, message) => {
     const problem = await problemWith(body);
     expect(problem?.isPermanent).toBe(true);
-    expect(problem?.message).toContain('NODE does not answer with a memberlist: ');
+    expect(problem?.message).toContain('NODE did not return a memberlist: ');
     expect(problem?.message).toContain(message);
   });
 
@@ -117,7 +117,7 @@ describe('fetching a memberlist', () => {
 
   it.each([
     [404, 'NO_SUCH_MEMBER', 'No member has this id.'],
-    [404, 'NOT_FOUND', 'NODE answers 404: No member has this id.'],
+    [404, 'NOT_FOUND', 'NODE returned 404: No member has this id.'],
     [409, 'LEAVING', 'No member has this id.'],
   ])(
     'adds the address and the status to an error message unless its code explains it: %d %s',
@@ -128,11 +128,11 @@ describe('fetching a memberlist', () => {
   );
 
   it.each<[number, boolean, string]>([
-    [302, true, 'NODE answers 302'],
-    [400, true, 'NODE answers 400'],
-    [404, true, 'NODE answers 404'],
-    [429, false, 'NODE answers 429'],
-    [503, false, 'NODE answers 503'],
+    [302, true, 'NODE returned 302'],
+    [400, true, 'NODE returned 400'],
+    [404, true, 'NODE returned 404'],
+    [429, false, 'NODE returned 429'],
+    [503, false, 'NODE returned 503'],
   ])('reports the status %d', async (status, permanent, message) => {
     expect(await problemWith('<html>', { status })).toEqual({ isPermanent: permanent, message });
   });
@@ -141,9 +141,7 @@ describe('fetching a memberlist', () => {
     const url = new URL(`http://${await closedAddress()}`);
     expect(await fetchMemberlist({ url, isDefault: true })).toMatchObject({
       error: {
-        message: expect.stringMatching(
-          /connection refused; name an agent with --http URL .*"muster demo".*"muster login"/,
-        ),
+        message: expect.stringMatching(/connection refused; name an agent with --http URL .*#query-an-agent$/),
       },
     });
   });

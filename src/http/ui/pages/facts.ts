@@ -1,4 +1,5 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import { showsPolicy } from '../../../memberlist/features.ts';
 import { LISTED_FIELDS } from '../../../memberlist/fields.ts';
 import type { JudgedMember } from '../../../memberlist/fleet.ts';
 import { timeLeftText } from '../../../memberlist/problems.ts';
@@ -43,7 +44,8 @@ const COLUMNS: readonly FactColumn[] = [
 
 /** The columns in which some member has more to say than "none". */
 export function factColumns(members: readonly JudgedMember[], now: UnixMillis): readonly FactColumn[] {
-  return COLUMNS.filter(({ of }) => members.some((member) => (of(member, now) ?? NONE) !== NONE));
+  const used = COLUMNS.filter(({ key }) => key !== 'policy' || members.some(showsPolicy));
+  return used.filter(({ of }) => members.some((member) => (of(member, now) ?? NONE) !== NONE));
 }
 
 const NONE: Fact = { text: 'none', tone: 'quiet' };
@@ -111,9 +113,9 @@ export function policyFact({ verdict: { policy } }: JudgedMember): Fact | undefi
 
 const PATH_MEANINGS = {
   local: 'This is the agent that shows the list',
-  direct: 'This agent reaches it directly',
-  indirect: 'This agent reaches it only through other agents',
-  relay: 'This agent reaches it through a relay',
+  direct: 'Reached directly',
+  indirect: 'Reached only through other agents',
+  relay: 'Reached through a relay',
 };
 
 /** How this node reaches a member. The template `relays` names the relays of an outbound one. */

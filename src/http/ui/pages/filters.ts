@@ -1,7 +1,7 @@
 import { formatSelector } from '../../../base/label-selector.ts';
+import { showsPolicy } from '../../../memberlist/features.ts';
 import type { JudgedMember } from '../../../memberlist/fleet.ts';
 import { FILTERS, type FilterName, type Filters, filterEntries } from '../../../memberlist/member-filters.ts';
-import type { PeerState } from '../../../memberlist/member-state.ts';
 import { PATH_KINDS, POLICY_WORDS, signInWord } from '../../../memberlist/verdict.ts';
 import { SERVICE_WORDS } from './facts.ts';
 import { type PageQuery, pageHref, SORTS, type Sort } from './page-query.ts';
@@ -11,12 +11,6 @@ import { type PageQuery, pageHref, SORTS, type Sort } from './page-query.ts';
  * for all.
  */
 const MAX_SINGLE_CONDITIONS = 20;
-
-const STATE_FILTERS: Readonly<Record<PeerState, string>> = {
-  HEALTHY: 'Alive',
-  SUSPECTED_DEAD: 'Suspected',
-  DEAD: 'Dead or left',
-};
 
 /**
  * The search form, filled with the current query.
@@ -55,7 +49,7 @@ export function activeFilters(query: PageQuery) {
       href: pageHref(query, { ids: new Set([...ids].filter((other) => other !== id)) }),
     })),
     ...states.map((state) => ({
-      what: STATE_FILTERS[state],
+      what: `Agent ${state}`,
       href: pageHref(query, { states: states.filter((other) => other !== state) }),
     })),
     ...apiStatuses.map((status) => ({
@@ -135,6 +129,7 @@ function factFilters(members: readonly JudgedMember[], filters: Filters = {}) {
     const present = new Set(members.flatMap(of));
     const chosen = (filters[name] ?? []).join(',');
     if (chosen === '' && [...present].every((value) => value === 'NONE')) return [];
+    if (chosen === '' && name === 'policy' && !members.some(showsPolicy)) return [];
     const values = new Set(['', ...Object.keys(words).filter((value) => present.has(value)), chosen]);
     const options = [...values].map((value) => {
       const parts = value.split(',').map((part) => words[part] ?? (words === EXPIRIES ? `≤ ${part} left` : part));

@@ -79,7 +79,7 @@ function notices(port: MembershipPort): readonly Notice[] {
     ...(stalled === true ? [STALLED] : outdated),
     ...duplicateIds.map(({ id, addresses }) => ({
       what: `Two live agents use the id ${id}, at ${addresses.map(shownAddress).join(' and ')}. The list shows one of them.`,
-      advice: 'Give one of them another --node-id, or its own configuration file from "muster invite".',
+      advice: 'Give one of them another --node-id, or its own invitation.',
     })),
     ...port.warnings().map((what) => ({
       what,

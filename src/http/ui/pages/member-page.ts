@@ -1,10 +1,12 @@
 import { PLAIN_NAME, type UnixMillis } from '../../../base/brands.ts';
 import { isWebUrl } from '../../../base/metadata.ts';
 import { offersSignIn, whyNoTunnels } from '../../../memberlist/auth-server.ts';
+import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../../memberlist/features.ts';
 import { LISTED_FIELDS } from '../../../memberlist/fields.ts';
 import { type JudgedMember, judged } from '../../../memberlist/fleet.ts';
 import { isOwnLink, linkSentences } from '../../../memberlist/links.ts';
 import { factsOf } from '../../../memberlist/member-facts.ts';
+import { agentText } from '../../../memberlist/member-state.ts';
 import { memberJson } from '../../../memberlist/memberlist-json.ts';
 import type { MembershipPort, ShownMember } from '../../../memberlist/port.ts';
 import { Relays } from '../../../memberlist/relays.ts';
@@ -20,9 +22,6 @@ import { shownTime, sinceText } from './time.ts';
 
 /** Outbound members that the page of their relay names. */
 const MAX_SERVED = 20;
-
-/** The default of `apiPort`, and that of an invitation. A member has one of them even if nothing listens there. */
-const DEFAULT_PORTS: ReadonlySet<number> = new Set([443, 8443]);
 
 export interface PageSurroundings {
   /** Wall time; ages are relative to it. */
@@ -49,24 +48,29 @@ export function memberPage(
   const lacksAuthServer = member.verdict.authServer.status === 'NONE' && !(member.isLocal && server === undefined);
   const login = loginUrlOf(member, members, server === undefined);
   const isPublic = members.some(({ decoded }) => decoded.authPublicUrl?.replace(/\/$/, '') === login);
+  const hasSignIn = server === undefined || members.some(usesSignIn);
+  const facts = factsOf(member);
+  const published = LISTED_FIELDS.filter(({ key }) => members.some(({ decoded }) => decoded[key] !== undefined));
   return {
     ...frame(port, now, version),
     title: plainName(member.id),
     isForwarded: server === undefined,
-    // In a mesh without sign-in, people would take "auth server" for their own server beside the agent.
-    hasSignIn: server === undefined || members.some(({ verdict }) => verdict.authServer.status !== 'NONE'),
+    hasSignIn,
+    hasPolicy: hasSignIn || showsPolicy(member),
+    hasKubernetes: hasSignIn || usesKubernetes(member.decoded, facts.apiServer),
     member: {
       id: member.id,
       isLocal: member.isLocal,
       state: shownState(member),
+      agent: agentText(facts),
       since: since === undefined ? undefined : sinceText(since, now),
       problems: causesOf(member),
       otherLinks: linkSentences(member.verdict.brokenLinks.filter(isOwnLink)).map(({ text }) => text),
-      listed: LISTED_FIELDS.map(({ key, title }) => ({ title, text: member.decoded[key] ?? 'unknown' })),
+      listed: published.map(({ key, title }) => ({ title, text: member.decoded[key] ?? 'unknown' })),
       certificate: certificateFact(member, now),
       signIn: lacksAuthServer ? { text: 'none', note: 'It has no sign-in server.' } : signInFact(member),
       lacksAuthServer,
-      showsPort: !lacksAuthServer || !DEFAULT_PORTS.has(member.decoded.apiPort),
+      portTitle: portTitle(member.decoded.apiPort, !lacksAuthServer),
       path: pathFact(member),
       isOrphan: member.orphaned === true,
       outbound: member.outbound === true ? outboundFacts(member, relays) : undefined,

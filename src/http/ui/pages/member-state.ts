@@ -39,16 +39,11 @@ export function causesOf(member: JudgedMember): readonly string[] {
   const { lastError, orphaned, verdict } = member;
   const problems = verdict.problems.map(({ kind, message }) => {
     const isOfCalls = (kind === 'failed' || kind === 'suspected') && orphaned !== true && lastError !== undefined;
-    return isOfCalls ? withError(message, lastError) : message;
+    return isOfCalls ? `${message}: ${lastError}` : message;
   });
   return problems
     .concat(verdict.serviceNote?.message ?? [])
     .map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`);
-}
-
-/** An error such as `no answer in time: …` says all that the message does. */
-function withError(message: string, error: string): string {
-  return error.startsWith('no answer') ? error : `${message}: ${error}`;
 }
 
 /** Sorts the worst first. */

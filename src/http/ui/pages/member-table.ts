@@ -4,10 +4,10 @@ import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
 import { categoryOf, unhealthySummary } from '../../../memberlist/category.ts';
 import { LISTED_FIELDS, perListedField } from '../../../memberlist/fields.ts';
 import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import { agentText } from '../../../memberlist/member-state.ts';
 import { textOrder, valueOrder } from '../../../memberlist/order.ts';
 import type { ShownMember } from '../../../memberlist/port.ts';
 import type { Relays, Traffic } from '../../../memberlist/relays.ts';
-import type { Problem } from '../../../memberlist/verdict.ts';
 import { selected } from '../../api/member-query.ts';
 import { rowLinks } from './annotations.ts';
 import { factColumns, pathFact } from './facts.ts';
@@ -130,15 +130,14 @@ function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
   };
 }
 
-/** What the state of a member does not say, and no other column does. */
-function noteOf(member: JudgedMember): Pick<Problem, 'summary' | 'message'> | undefined {
-  if (categoryOf(member) === 'UNUSABLE') return member.verdict.serviceNote;
-  return member.verdict.problems.find(
-    ({ kind, severity }) =>
-      member.orphaned === true ||
-      kind === 'api-server' ||
-      kind === 'link' ||
-      (kind === 'service' && severity === 'warning'),
+/** What the health of a member does not say, and no other column does. A row has room for one such line. */
+function noteOf(member: JudgedMember): { readonly summary: string; readonly message?: string } | undefined {
+  const { state: peerState, left, orphaned, verdict } = member;
+  if (peerState !== 'HEALTHY')
+    return { summary: orphaned === true ? `${peerState}, relays down` : `agent ${agentText({ peerState, left })}` };
+  if (categoryOf(member) === 'UNUSABLE') return verdict.serviceNote;
+  return verdict.problems.find(
+    ({ kind, severity }) => kind === 'api-server' || kind === 'link' || (kind === 'service' && severity === 'warning'),
   );
 }
 

@@ -26,43 +26,42 @@ describe('the description of a member', () => {
     Object.assign(member.state.labels, { region: 'eu' });
     expect(descriptionLines(member, [changed({ kind: 'joined' })], PLAIN)).toEqual([
       'Name:              prod-eu',
-      `Status:            healthy since ${shown(5)}`,
-      'Kubernetes:        unknown',
+      'Health:            HEALTHY',
+      `Agent:             HEALTHY since ${shown(5)}`,
+      'API server:        READY',
       'API endpoint:      https://api.prod-eu.example.com:6443',
       'CA of API server:  none',
-      'Sign-in server:    unknown: nothing is published about it',
-      'Auth port:         443',
-      'Auth URL:          https://auth.prod-eu.example.com',
+      'Sign-in server:    UNKNOWN',
+      'Sign-in port:      443',
+      'Sign-in URL:       https://auth.prod-eu.example.com',
       'Labels:            env=prod',
       '                   region=eu',
       'Gossip address:    10.0.3.7:7946',
       'Verified:          no',
       'Certificate:       none',
-      'Reachability:      direct',
       'Path:              direct',
       `Last seen:         ${shown(3)}`,
-      'Muster version:    unknown',
       'Events:',
       `  ${dateTime(new Date(NOON))} prod-eu joined`,
     ]);
   });
 
-  it.each<[Partial<ListedMember>, string]>([
-    [{ peerState: 'DEAD' }, `agent DEAD since ${shown(9)}`],
-    [{ peerState: 'DEAD', left: true }, `left the mesh on ${shown(9)}`],
-    [{ peerState: 'SUSPECTED_DEAD' }, `agent SUSPECTED_DEAD since ${shown(9)}`],
-    [{ apiServer: { status: 'READY', since: minutesAgo(4) } }, `healthy since ${shown(4)}`],
-    [{ apiServer: { status: 'UNKNOWN' } }, `healthy since ${shown(9)}; its API server is not checked`],
-    [
-      { apiServer: { status: 'UNKNOWN', message: 'it answers 401' } },
-      `agent healthy since ${shown(9)}; API server unknown: it answers 401`,
-    ],
+  it.each<[Partial<ListedMember>, string, string, string]>([
+    [{ peerState: 'DEAD' }, 'FAILED', 'Agent', `DEAD since ${shown(9)}`],
+    [{ peerState: 'DEAD', left: true }, 'STOPPED', 'Agent', `DEAD (left) since ${shown(9)}`],
+    [{ peerState: 'SUSPECTED_DEAD' }, 'SUSPECTED', 'Agent', `SUSPECTED_DEAD since ${shown(9)}`],
+    [{ apiServer: { status: 'READY', since: minutesAgo(4) } }, 'HEALTHY', 'API server', `READY since ${shown(4)}`],
+    [{ apiServer: { status: 'UNKNOWN' } }, 'HEALTHY', 'API server', 'UNKNOWN'],
+    [{ apiServer: { status: 'UNKNOWN', message: 'no token' } }, 'WARNING', 'API server', 'UNKNOWN (no token)'],
     [
       { apiServer: { status: 'UNREACHABLE', since: minutesAgo(4), message: 'connection refused' } },
-      `API server unreachable since ${shown(4)}: connection refused`,
+      'DEGRADED',
+      'API server',
+      `UNREACHABLE since ${shown(4)} (connection refused)`,
     ],
-  ])('says the status in words: %j', (changes, status) => {
-    expect(valueOf('Status', { since: minutesAgo(9), ...changes })).toBe(status);
+  ])('has each status under its own heading: %j', (changes, health, heading, status) => {
+    const values = ['Health', heading].map((name) => valueOf(name, { since: minutesAgo(9), ...changes }));
+    expect(values).toEqual([health, status]);
   });
 
   it('says whether the member has signed its record', () => {

@@ -14,19 +14,17 @@ function readyLine(reason?: string): string | undefined {
 describe('the node info as text', () => {
   it('has a line for each field', () => {
     expect(infoLines(info(), PLAIN)).toEqual([
-      'node           prod-eu',
+      'name           prod-eu',
       'mesh           fleet',
       'ready          yes',
-      'members        3: 3 alive',
+      'agents         3 HEALTHY',
       'gossip         10.0.3.7:7946',
       'http           127.0.0.1:8080',
       'API endpoint   https://api.prod-eu.example.com:6443',
       'API server     READY',
-      'auth port      443',
       'labels         env=prod',
-      'version        42 (of its record)',
       `started        ${dateTime(new Date(NOON - 300_000))}, 5m ago`,
-      'software       muster 1.2.3, node v20.20.2',
+      'software       Muster 1.2.3, Node.js v20.20.2',
     ]);
   });
 
@@ -46,12 +44,12 @@ describe('the node info as text', () => {
       PLAIN,
     );
     expect(lines.slice(2, 8)).toEqual([
-      'ready          no: it has not contacted its bootstrap addresses yet',
-      'isolated       no other node answers; the list may be outdated',
+      'ready          no: it has not contacted the addresses to join yet',
+      'isolated       this agent cannot reach any other, so its list may be outdated',
       'waiting for    a:1, b:2',
-      'duplicate id   two agents are prod-eu, at a:1 and c:3: give one of them another --node-id, or its own file of "muster invite"',
+      'duplicate id   two agents use the id prod-eu, at a:1 and c:3: give one of them another --node-id, or its own invitation',
       'warning        It expires.',
-      'members        5: 2 alive, 1 suspected, 1 dead, 1 left; 1 of them reachable only for others',
+      'agents         2 HEALTHY, 1 SUSPECTED_DEAD, 1 DEAD, 1 DEAD (left); 1 reachable only through others',
     ]);
   });
 

@@ -24,7 +24,8 @@ describe('muster members', () => {
   it('shows maintenance with its reason, also in a watch', () => {
     const member = { ...listed('eu'), service: { status: 'UNKNOWN' } } as const;
     const list = listOf({ ...member, serviceMaintenance: 'new database' });
-    expect(membersTable(list, { wide: false, width: 100, color: false })[1]).toMatch(/HEALTHY .* maintenance /);
+    expect(membersTable(list, { wide: false, width: 100, color: false })[1]).toMatch(/MAINTENANCE +HEALTHY +UNKNOWN /);
+    expect(membersTable(list, { wide: false, color: false })[1]).toMatch(/ago +HEALTHY .* maintenance /);
     expect(detailLines(list.members).map(({ text }) => text)).toContain(
       'eu: its service is in maintenance: new database',
     );
@@ -35,20 +36,20 @@ describe('muster members', () => {
     const person = { names: new Map([['eu', 'bob']]), roles: new Map([['eu', 'admin']]) };
     expect(membersTable(LIST, { wide: false, width: 100, color: false, person })).toMatchInlineSnapshot(`
       [
-        "NAME   HEALTH    API SERVER  SIGN-IN  KUBERNETES           ROLE   PROBLEM",
-        "ap     DEGRADED  READY       down     v1.30.2-eks-db838b0  -      sign-in down",
-        "eu *   HEALTHY   READY       works    v1.31.4              admin  -",
-        "lab    STOPPED   -           none     -                    -      stopped",
-        "old    FAILED    -           none     -                    -      agent down, certificate expired",
-        "shop   DEGRADED  READY       down     v1.31.4              -      no control link",
-        "spoke  HEALTHY   READY       works    v1.31.4              -      -",
-        "us     WARNING   READY       works    v1.30.10             -      certificate expires in 12d, polic…",
+        "NAME    HEALTH     AGENT         SIGN-IN   ROLE    ADDRESS         API SERVER   KUBERNETES",
+        "ap      DEGRADED   HEALTHY       down      -       10.0.3.7:7946   READY        v1.30.2-eks-db838b0",
+        "eu *    HEALTHY    HEALTHY       works     admin   10.0.3.7:7946   READY        v1.31.4",
+        "lab     STOPPED    DEAD (left)   none      -       10.0.3.7:7946   -            -",
+        "old     FAILED     DEAD          none      -       10.0.3.7:7946   -            -",
+        "shop    DEGRADED   HEALTHY       down      -       outbound        READY        v1.31.4",
+        "spoke   HEALTHY    HEALTHY       works     -       10.0.3.7:7946   READY        v1.31.4",
+        "us      WARNING    HEALTHY       works     -       10.0.3.7:7946   READY        v1.30.10",
       ]
     `);
     expect([...detailLines(LIST.members), countLine(LIST)].map(({ text }) => text)).toMatchInlineSnapshot(`
       [
         "ap: its sign-in server is unreachable: connection refused",
-        "old: its agent does not respond",
+        "old: its agent is not responding",
         "old: its certificate expired on 2026-11-20",
         "shop has no control link to any relay",
         "lab: its agent was shut down",
@@ -63,7 +64,7 @@ describe('muster members', () => {
   it('does not say that all are healthy while one has stopped', () => {
     const list = listOf(listed('a'), listed('b'), listed('c', { peerState: 'DEAD', left: true }));
     expect(countLine({ ...list, members: list.members.slice(0, 2) }).text).toBe(
-      '3 clusters: 2 healthy, 1 stopped. 2 listed.',
+      '3 clusters: 2 healthy, 1 stopped. The table shows 2 of them.',
     );
   });
 
@@ -78,8 +79,8 @@ describe('muster members', () => {
       { ...listed('f'), service: { status: 'UNKNOWN', url }, serviceMaintenance: 'upgrade' },
     );
     expect(countLine(list).text).toBe('6 clusters: 2 healthy, 1 degraded, 2 unusable, 1 in maintenance.');
-    expect(detailLines(list.members)[1]?.text).toMatch(/^c: its service is not usable: it has no address/);
-    expect(detailLines(list.members)[2]?.text).toMatch(/^d: its service is not usable: it does not pass its check/);
+    expect(detailLines(list.members)[1]?.text).toMatch(/^c: its service is not usable: it has no URL/);
+    expect(detailLines(list.members)[2]?.text).toMatch(/^d: its server is failing its health check$/);
   });
 
   it('says that a service is not usable if invalid overrides have left it without a URL', () => {
@@ -92,7 +93,7 @@ describe('muster members', () => {
   it('does not vouch for an auth server that nobody checks', () => {
     const list = listOf(listed('a'), listed('b', { state: { authUrl: 'https://b.example.com' } }));
     expect([...detailLines(list.members), countLine(list)].map(({ text }) => text)).toEqual([
-      'b: whether sign-in works is unknown',
+      'b: its sign-in status is unknown',
       'All 2 clusters are healthy, as far as this agent knows.',
     ]);
   });
@@ -140,18 +141,17 @@ describe('muster members', () => {
     const { url } = await FakeAgent.start(listed('a'), listed('b', { peerState: 'DEAD' }));
     const { stdout, stderr } = await runInProcess(['members', '--http', url, '--problems']);
     expect(stdout).toMatch(/^NAME .*\nb +DEAD .* agent down\n$/);
-    expect(stderr).toBe('b: its agent does not respond\n2 clusters: 1 healthy, 1 failed. 1 listed.\n');
+    expect(stderr).toBe(
+      'b: its agent is not responding\n2 clusters: 1 healthy, 1 failed. The table shows 1 of them.\n',
+    );
   });
 });
 
 it.each([
-  [
-    'ap',
-    /^Status: +DEGRADED: sign-in down\n.*\nKubernetes: +v1\.30\.2-[^]*^Sign-in server: +UNREACHABLE since .*refused$/m,
-  ],
+  ['ap', /^Health: +DEGRADED\n.*\n.*\nKubernetes: +v1\.30\.2-[^]*^Sign-in server: +UNREACHABLE since .*refused\)$/m],
   ['shop', /^Tunnels: +no relay: its sign-in server has no control link$/m],
   ['spoke', /^Path: +via us\nBroken links: +eu reaches spoke only through us \(connection refused\)$/m],
-  ['us', /^Policy: .*, but it holds other policies.* than eu\n.*\nCertificate: +valid until .*, for 12d$/m],
+  ['us', /^Policy: .*, but it holds other policies.* than eu\n.*\nCertificate: +valid until .* \(12d left\)$/m],
 ])('muster describe shows the facts of %s', (id, pattern) => {
   const found = LIST.members.filter((member) => member.id === id);
   expect(found.flatMap((member) => descriptionLines(member, [], { ...LIST, color: false })).join('\n')).toMatch(

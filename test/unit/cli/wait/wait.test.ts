@@ -67,7 +67,7 @@ describe('a condition of muster wait', () => {
     expect(isMet('ready', [], { readiness: { status: 'ready' } })).toBe(true);
     expect(isMet('ready', [], { readiness: { status: 'not_ready', reason: 'leaving' } })).toBe(false);
     expect(condition('ready').describe({ readiness: { status: 'not_ready', reason: 'leaving' } })).toBe(
-      'not ready, leaving',
+      'not ready: it is leaving its mesh, or has left it',
     );
   });
 
@@ -111,7 +111,7 @@ describe('the flags of muster wait', () => {
     ]);
     expect(parseWaitFlags({ timeout: '25h' }, {})).toEqual({
       ok: false,
-      error: ['--for: is needed, such as --for members=5', '--timeout: must be at most 24h, got "25h"'],
+      error: ['--for: is required, for example --for members=5', '--timeout: must be at most 24h, got "25h"'],
     });
   });
 });

@@ -33,7 +33,7 @@ describe('the memberlist as JSON', () => {
       '299 - "this agent has left its mesh, so its memberlist no longer changes"',
       'LEFT',
     ],
-    [{ isolated: true }, '299 - "no other agent answers this one, so its memberlist may be outdated"', 'ISOLATED'],
+    [{ isolated: true }, '299 - "this agent cannot reach any other, so its memberlist may be outdated"', 'ISOLATED'],
     [
       { waitingFor: ['a:1'] },
       '299 - "this agent has not reached any other yet, so its memberlist may lack members"',
@@ -41,7 +41,7 @@ describe('the memberlist as JSON', () => {
     ],
     [
       { duplicateIds: [{ id: nodeId('x'), addresses: ['a:1', 'b:2'] }] },
-      '299 - "two live agents use one node id, so the memberlist lacks one of them: see /readyz"',
+      '299 - "two live agents use the same id, so the memberlist lacks one: see /readyz"',
       'DUPLICATE_ID',
     ],
   ])('has the right warning header when the node status is %j', async (status, warning, code) => {
@@ -112,7 +112,7 @@ describe('the memberlist as JSON', () => {
             kind: 'suspected',
             severity: 'warning',
             summary: 'no response',
-            message: 'its agent does not respond',
+            message: 'its agent is not responding',
             since: '2026-11-21T11:59:00.000Z',
           },
         ],

@@ -3,7 +3,7 @@ import { MEMBERLIST, member, setUp } from '../fixture.ts';
 import { served, toldBy } from './watch/served.ts';
 
 const JOINING = 'this agent is still joining its mesh, so its memberlist may lack members';
-const ISOLATED = 'no other agent answers this one, so its memberlist may be outdated';
+const ISOLATED = 'this agent cannot reach any other, so its memberlist may be outdated';
 
 function joining() {
   const { app, port } = setUp();

@@ -46,7 +46,7 @@ describe('the headline', () => {
 
 test('the problems come with cause and time, the worst first', async () => {
   expect(textOf(await pageOf([NO_SIGN_IN, EXPIRING, FAILED, SELF]), 'section', 'class="attention"')).toBe(
-    'Needs attention failed : Failed. Its agent does not respond: no route. Since Thu 10:00 UTC ' +
+    'Needs attention failed : Failed. Its agent is not responding: no route. Since Thu 10:00 UTC ' +
       'closed : Degraded. Its sign-in server is unreachable: connection refused. Since 11:00 UTC ' +
       'expiring : Warning. Its certificate expires on 2026-11-26.',
   );
@@ -110,9 +110,9 @@ describe('versions', () => {
 });
 
 test('the table has only the columns that some member has a value for', async () => {
-  expect(textOf(await pageOf([SELF]), 'thead')).toBe('Cluster State Path Your role Last seen');
+  expect(textOf(await pageOf([SELF]), 'thead')).toBe('Cluster Health Path Your role Last seen');
   const page = await pageOf([NO_SIGN_IN, EXPIRING, SELF]);
-  expect(textOf(page, 'thead')).toBe('Cluster State Sign-in Certificate Path Your role Last seen');
+  expect(textOf(page, 'thead')).toBe('Cluster Health Sign-in Certificate Path Your role Last seen');
   expect(rows(page).map((cells) => cells.slice(2, 4))).toEqual([
     ['down', '–'],
     ['none', '5d left 2026-11-26'],
@@ -130,5 +130,5 @@ test('a refused certificate is named once as the cause, and is not shown as one 
   const shown = text(await pageOf([SELF, { ...gone, refusedCertificate: 'certificate_replaced' }]));
   expect(shown).toContain('a later invitation has replaced');
   expect(shown).not.toMatch(/its file is older|800d left/);
-  expect(shown).toContain('Failed refused');
+  expect(shown).toContain('Failed agent DEAD refused');
 });

@@ -49,7 +49,7 @@ describe('the page of a member', () => {
     expect(textOf(body, 'title')).toBe('a · fleet · Muster');
     expect(textOf(body, 'h1')).toBe('a');
     expect(textOf(body, 'dl')).toBe(
-      'Kubernetes unknown Muster unknown Policy none Path direct ' +
+      'Agent HEALTHY Path direct ' +
         'API endpoint https://api.a.example.com:6443 API server unknown Published port 6443 Gossip address 10.0.3.7:7946 ' +
         'Entry version 42 CA of the API server not published, so clients use the CAs of their system Metadata size 77 bytes Labels env= prod',
     );

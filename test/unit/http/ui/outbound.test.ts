@@ -51,13 +51,13 @@ describe('the list of members', () => {
     );
   });
 
-  test('says of an orphan that its relays are down, and not that it is dead', async () => {
+  test('says of an orphan that its relays are down, and that it may still be running', async () => {
     const { app } = showing(SELF, member('ap'), relayMember('eu', DEAD), relayMember('us', DEAD), ORPHAN);
     const { body } = await getList(app, '?id=shop');
-    expect(rows(body)[0]?.[1]).toBe('Failed relays down');
-    expect(text(body)).toContain('shop : Failed. Its relays are down; it may well be running.');
+    expect(rows(body)[0]?.[1]).toBe('Failed DEAD, relays down');
+    expect(text(body)).toContain('shop : Failed. Its relays are down; it may still be running.');
     const page = text((await getPage(app, '/members/shop')).body);
-    expect(page).toContain('Its relays are down; it may well be running. It reconnects by itself');
+    expect(page).toContain('Its relays are down; it may still be running. It reconnects by itself');
     expect(page).not.toContain('Check that its agent is running');
   });
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { MEMBERLIST, member, NOON, nodeStatus, outboundMember, relayMember, setUp } from '../fixture.ts';
-import { getList, getPage, names, rows, text } from '../html.ts';
+import { getList, getPage, names, rows, text, textOf } from '../html.ts';
 
 const service = { status: 'READY', since: unixMillis(NOON), message: '' } as const;
 const MEMBERS = [
@@ -75,11 +75,22 @@ test('the pages mention sign-in servers only in a mesh that has one', async () =
   expect((await getPage(app, '/members/e')).body).toContain('Sign-in port');
 });
 
+test('the pages show the state of an agent, and leave out Kubernetes and the policy if the mesh uses neither', async () => {
+  const { app, port } = setUp();
+  const decoded = { apiEndpoint: '', policy: { keys: ['1Nu+Th2d'], held: 'a8d2f844d7bf8118' } };
+  port.list = [member('a', { isLocal: true, decoded }), member('b', { state: 'DEAD', decoded })];
+  const [list, own] = [(await getList(app)).body, textOf((await getPage(app, '/members/b')).body, 'dl')];
+  expect(rows(list).map((cells) => cells[1])).toEqual(['Failed agent DEAD', 'Healthy']);
+  expect(list).not.toContain('>Policy<');
+  expect(own).toContain('Agent DEAD');
+  expect(own).not.toMatch(/Policy|Kubernetes|API/);
+});
+
 const serviceUrl = 'https://z.example';
 
 test.each([
   [{ serviceUrl, lacksServiceCheck: true }, 'unusable', 'set serviceCheckUrl or --service-check-url'],
-  [{ serviceUrl }, 'unusable', 'does not pass its check'],
+  [{ serviceUrl }, 'unusable', 'Its server is failing its health check'],
   [{ service }, 'unusable', 'set serviceUrl or --service-url'],
   [{ service, serviceUrl: 'http://10.0.0.256' }, 'unusable', 'neither an IP address nor a name'],
   [{ service, serviceUrl, serviceMaintenance: 'new disks' }, 'maintenance', 'is in maintenance: new disks'],
