@@ -27,6 +27,7 @@ const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   service: async () => (await import('./service.ts')).service,
   sidecar: async () => (await import('./sidecar.ts')).sidecar,
   sim: async () => (await import('./sim.ts')).sim,
+  standby: async () => (await import('./service.ts')).standby,
   startup: async () => (await import('./startup.ts')).startup,
   sync: async () => (await import('./sync.ts')).sync,
   tunnel: async () => (await import('./tunnel.ts')).tunnel,
@@ -55,7 +56,8 @@ open-tunnels takes --program and --rival (the main.js of another build).
 fleet takes --nodes (default 300; each run also has a tenth of them), --settle (quiet time before each step; default 10), --interval (default 10000)
 and --program. It needs kubectl.
 service takes --nodes (sites; default 5), --failures (default 40), --settle (default 90), --idle (default 60) and --program. It needs consul.
-two-sites is the last part of service alone. Both take --losses (default 5) and --rival (the main.js of another build, for the idle traffic).
+two-sites is the second part of service alone. Both take --losses (default 5) and --rival (the main.js of another build, for the idle traffic).
+standby is its third part alone, and needs no consul. It takes --losses (rounds of each fault), --settle, --rival and --program.
 two-pods takes the options of service, with 120 as the default of --failures and --idle, and needs no consul. service --rival includes it.
 sidecar takes --rival (the main.js of another build), --settle (default 900) and --program.
 sync takes --nodes (default 200), --idle (default 70) and --program.
@@ -107,7 +109,7 @@ const problems = [
     ? []
     : ['--rival: must be serf, plaintext or the main.js of another build']),
   ...(values.rival === 'serf' || values.rival === 'plaintext'
-    ? ['directives', 'open-tunnels', 'service', 'sidecar', 'two-pods', 'two-sites', 'upkeep']
+    ? ['directives', 'open-tunnels', 'service', 'sidecar', 'standby', 'two-pods', 'two-sites', 'upkeep']
     : []
   )
     .filter((name) => positionals.includes(name))
@@ -122,7 +124,9 @@ const problems = [
   spawnSync('/bin/sh', ['-c', 'command -v consul']).status !== 0
     ? ['consul is not on the PATH: scripts/install-consul.sh installs it']
     : []),
-  ...(['mesh', 'failures', 'clusters', 'service', 'two-pods', 'two-sites'].some((name) => names.includes(name))
+  ...(['mesh', 'failures', 'clusters', 'service', 'standby', 'two-pods', 'two-sites'].some((name) =>
+    names.includes(name),
+  )
     ? ['nft', 'ss']
     : []
   )

@@ -2,6 +2,7 @@ import type { Bench } from './harness/bench.ts';
 import { type Figure, pair, ratios } from './harness/figure.ts';
 import { runApart } from './mesh/apart.ts';
 import type { ServiceFigures, ServiceRequest, ServiceResults } from './service/inside.ts';
+import type { StandbyRequest } from './service/inside-standby.ts';
 import type { TwoPodsRequest, TwoPodsResults } from './service/inside-two-pods.ts';
 import type { TwoSitesFigures, TwoSitesRequest, TwoSitesResults } from './service/inside-two-sites.ts';
 
@@ -15,6 +16,7 @@ const SETTLE_S = 90;
 /** Consul's datacenters compare their whole state once a minute, and so do resting pods. */
 const IDLE_S = 60;
 const INSIDE = new URL('./service/inside.ts', import.meta.url);
+const INSIDE_STANDBY = new URL('./service/inside-standby.ts', import.meta.url);
 const INSIDE_TWO_PODS = new URL('./service/inside-two-pods.ts', import.meta.url);
 const INSIDE_TWO_SITES = new URL('./service/inside-two-sites.ts', import.meta.url);
 
@@ -110,17 +112,35 @@ export const twoPods: Bench = async (options) => {
     note(`run ${run + 1} of ${runs}, 2 and ${sites} sites of two pods`);
     results.push(await runApart(INSIDE_TWO_PODS, request));
   }
-  return (results[0]?.[0] ?? []).flatMap(([what, unit], row): Figure[] => {
-    const [values = [], others] = builds.map((_, side) => results.map((run) => run[side]?.[row]?.[2] ?? Number.NaN));
-    return others === undefined ? [{ what, unit, values }] : pair(what, 'the rival', unit, values, others);
-  });
+  return sideBySide(results);
+};
+
+/** When the standby comes first, with two pods in each site and default settings. A rival runs at the same time. */
+export const standby: Bench = async ({ runs, program, rival, note, losses = LOSSES, settle = SETTLE_S }) => {
+  const builds = rival === undefined ? [program] : [program, rival];
+  const request: StandbyRequest = { builds, rounds: losses, settleMs: settle * 1_000 };
+  const results: TwoPodsResults[] = [];
+  for (let run = 0; run < runs; run += 1) {
+    note(`run ${run + 1} of ${runs}, 2 sites of two pods, ${losses} rounds`);
+    results.push(await runApart(INSIDE_STANDBY, request));
+  }
+  return sideBySide(results);
 };
 
 export const service: Bench = async (options) => [
   ...(await failingServers(options)),
   ...(await twoSites(options)),
+  ...(await standby(options)),
   ...(options.rival === undefined ? [] : await twoPods(options)),
 ];
+
+function sideBySide(results: readonly TwoPodsResults[]): Figure[] {
+  const [builds = []] = results;
+  return (builds[0] ?? []).flatMap(([what, unit], row): Figure[] => {
+    const [values = [], others] = builds.map((_, side) => results.map((run) => run[side]?.[row]?.[2] ?? Number.NaN));
+    return others === undefined ? [{ what, unit, values }] : pair(what, 'the rival', unit, values, others);
+  });
+}
 
 function besideConsul<Key extends string>(
   rows: Rows<Key>,

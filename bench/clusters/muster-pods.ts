@@ -39,12 +39,17 @@ export async function musterPods(
   );
   // A service's URL is lost with its cluster, and requests to it count as traffic.
   const ingressOf = (cluster: number): string => `${network.balancerOf(cluster)}:${INGRESS_PORT}`;
-  sections.push(
-    'frontend ingress',
-    'mode http',
-    `bind ${clusters.map(ingressOf).join()}`,
-    'http-request return status 200',
-  );
+  for (const cluster of clusters) {
+    const pods = Array.from({ length: SLOTS }, (_, slot) => network.addressOf(cluster, slot));
+    const { host, pathname } = new URL(servers.urlOf(...pods));
+    sections.push(
+      `listen ingress${cluster}`,
+      'mode http',
+      `bind ${ingressOf(cluster)}`,
+      `http-request set-path ${pathname}`,
+      `server pods ${host}`,
+    );
+  }
   // Each pod keeps a connection to each cluster.
   const haproxy = await startHaproxy(
     {},

@@ -22,7 +22,8 @@ export type Traffic = Readonly<Record<'betweenClusters' | 'betweenPods', number>
 
 /** The servers that agents check, by the addresses of their pods. At first each responds with 503. */
 export interface Servers {
-  urlOf(pod: string): string;
+  /** The URL responds with 200 while any of these servers works. */
+  urlOf(...pods: readonly string[]): string;
   set(pod: string, works: boolean): void;
 }
 
@@ -38,7 +39,7 @@ export async function startRouter(): Promise<Servers> {
   const servers = fork(SERVERS, [ROUTER, String(SERVERS_PORT), SCRATCH], { silent: true, detached: true });
   await untilLogged(servers, 'listening');
   return {
-    urlOf: (pod) => `http://${ROUTER}:${SERVERS_PORT}/${pod}`,
+    urlOf: (...pods) => `http://${ROUTER}:${SERVERS_PORT}/${pods.join()}`,
     set: (pod, works) =>
       works ? writeFileSync(`${SCRATCH}/${pod}`, '') : rmSync(`${SCRATCH}/${pod}`, { force: true }),
   };

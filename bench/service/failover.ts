@@ -38,15 +38,25 @@ export async function timeChange(mesh: Mesh, site: number, works: boolean): Prom
 }
 
 /** @param workingMs the least time for which the primary leads before its site is lost */
-export async function timeLoss({ name, network, leader }: Mesh, workingMs: number): Promise<number> {
+export async function timeLoss(mesh: Mesh, workingMs: number): Promise<number> {
+  await mesh.network.reconnect();
+  return timeFailover(mesh, workingMs, async () => mesh.network.cutOff(PRIMARY));
+}
+
+/** Like {@link timeLoss}, but only the primary's servers fail, so that its ingress returns 503. */
+export async function timeOutage(mesh: Mesh, workingMs: number): Promise<number> {
+  mesh.setServers(PRIMARY, true);
+  return timeFailover(mesh, workingMs, async () => mesh.setServers(PRIMARY, false));
+}
+
+async function timeFailover({ name, leader }: Mesh, workingMs: number, fail: () => Promise<void>): Promise<number> {
   const untilLeads = async (site: number): Promise<number> =>
     secondsUntil(`site ${site} leads for the reader of ${name}`, async () => (await leader()) === site);
-  await network.reconnect();
   await untilLeads(PRIMARY);
   // The random part keeps the losses out of step with the products' probes and keepalives.
   await delay(workingMs + Math.random() * Math.min(2 * workingMs, LOSS_SPREAD_MS));
   // Otherwise a wrong list would give a perfect time.
   if ((await leader()) === STANDBY) throw new Error(`${name}: the standby leads while the primary works`);
-  await network.cutOff(PRIMARY);
+  await fail();
   return untilLeads(STANDBY);
 }
