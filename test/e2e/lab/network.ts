@@ -47,6 +47,7 @@ export class Network {
   readonly #cut = new Set<string>();
   readonly #wires: ChildProcess[] = [];
   #lossPercent = 0;
+  #dropped: readonly string[] = [];
   #zone = 1;
 
   /** @throws {Error} like `ip`, after everything that was created is removed */
@@ -99,9 +100,16 @@ export class Network {
     this.#filter();
   }
 
+  /** Drops the packets that match any of these expressions of nftables, also on their way to a server in this process. */
+  drop(matches: readonly string[]): void {
+    this.#dropped = matches.map((match) => `${match} drop`);
+    this.#filter();
+  }
+
   /** Ends all cuts and packet loss. */
   heal(): void {
     this.#cut.clear();
+    this.#dropped = [];
     this.#lossPercent = 0;
     this.#filter();
   }
@@ -277,7 +285,7 @@ export class Network {
     const cut = this.#cut.size === 0 ? [] : [`ip saddr . ip daddr { ${[...this.#cut].join(', ')} } drop`];
     const loss =
       this.#lossPercent === 0 ? [] : [`ip saddr ${DATA_NET}.0/24 numgen random mod 100 < ${this.#lossPercent} drop`];
-    const rules = ['type filter hook forward priority 0', ...cut, ...loss].join(';\n');
+    const rules = ['type filter hook forward priority 0', ...cut, ...loss, ...this.#dropped].join(';\n');
     run(
       ['ip', 'netns', 'exec', this.#bridge, 'nft', '-f', '-'],
       `table bridge faults\ndelete table bridge faults\ntable bridge faults { chain forward {\n${rules};\n}\n}\n`,

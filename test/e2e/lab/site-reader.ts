@@ -1,4 +1,6 @@
 /** What readers see in the mesh of two-sites.ts. */
+import { spawn } from 'node:child_process';
+import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { SERVICES_PATH } from '../../../src/memberlist/paths.ts';
@@ -10,16 +12,22 @@ import type { SitePod } from './site.ts';
 
 export const BOTH_HEALTHY = 'primary, standby';
 export const FAILED_OVER = 'standby, primary (remembered, fails)';
+export const DEMOTED = 'standby, primary (fails)';
 /** Longer than a question about the service, and than several checks of a URL. */
 export const WATCH_MS = 15_000;
 /** An overloaded node takes eight times as long for a verdict. */
 const VERDICT_MS = 8 * HANG_MS;
+const PREFERRING_PRIMARY = `${SERVICES_PATH}?prefer=role=primary`;
 
 /** What a reader that prefers the primary gets, such as `standby, primary (remembered, fails)`. */
 async function listAt({ agent }: SitePod): Promise<string> {
-  const response = await agent.get(`${SERVICES_PATH}?prefer=role=primary`);
-  const entries = (await response.json()) as { id: string; lastKnown?: boolean; responds?: boolean }[];
-  if (!response.ok) return `status ${response.status}`;
+  const response = await agent.get(PREFERRING_PRIMARY);
+  const body = await response.text();
+  return response.ok ? summaryOf(body) : `status ${response.status}`;
+}
+
+function summaryOf(body: string): string {
+  const entries = JSON.parse(body) as { id: string; lastKnown?: boolean; responds?: boolean }[];
   const shown = entries.map(({ id, lastKnown, responds }) => {
     const notes = lastKnown === true ? ['remembered'] : [];
     if (responds !== undefined) notes.push(responds ? 'responds' : 'fails');
@@ -46,6 +54,19 @@ export async function ordersDuring(pods: readonly SitePod[], work: Promise<unkno
     for (const pod of pods) seen.add((await listAt(pod)).replaceAll(/ \(.*?\)/g, ''));
   } while (!(await Promise.race([ended, delay(200, false)])));
   return [...seen];
+}
+
+/** The lists that curl gets from a pod, one after the other, until some work has ended. */
+export async function listsDuring(pod: SitePod, work: Promise<unknown>): Promise<readonly string[]> {
+  // The range makes one curl repeat its request. A process for each request would stall the balancers, which run in this process.
+  const url = `http://${pod.agent.http}${PREFERRING_PRIMARY}#[1-5000]`;
+  const flags = ['-fsSN', '--fail-early', '--noproxy', '*', '--rate', '5/s', '--write-out', '\n'];
+  const curl = spawn('curl', [...flags, url], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const output = readText(curl.stdout);
+  await work.finally(() => curl.kill());
+  expect(curl.exitCode, 'curl has ended early').toBeNull();
+  const lists = [...((await output).match(/.+\n/g) ?? []).map(summaryOf), await listAt(pod)];
+  return lists.filter((list, index) => list !== lists[index - 1]);
 }
 
 export async function untilPrimary(

@@ -14,6 +14,8 @@ import { serveStateSecret } from './state-secret.ts';
 
 export const RELEASE_0_5 = '87b8278';
 export const BUILDS = ['today', RELEASE_0_5];
+/** These labels make a record as large as the certificate of an RSA cluster CA does. */
+export const LARGE_LABELS = Array.from({ length: 16 }, (_, index) => `--label=filler-${index}=${'x'.repeat(60)}`);
 
 /** Drops all packets between the hosts and these ports of balancers or ingresses. It replaces their previous block. */
 export function blockPorts(hosts: readonly Host[], ports: readonly number[]): void {
@@ -26,12 +28,12 @@ export function blockPorts(hosts: readonly Host[], ports: readonly number[]): vo
     run([...inside, 'nft', '-f', '-'], `table ip block\ndelete table ip block\n${table}\n`);
 }
 
-/** The server at a service's URL. No agent trusts its certificate. */
+/** The server at a service's URL. No agent trusts its certificate, and its responses fill a packet. */
 async function startIngress({ network }: Lab, context: TestContext) {
   const ingress = { status: 200, connections: 0, methods: new Set<string | undefined>() };
   const server = createServer(await selfSigned('ingress'), ({ method }, response) => {
     ingress.methods.add(method);
-    response.writeHead(ingress.status).end();
+    response.writeHead(ingress.status, { padding: 'x'.repeat(1_500) }).end();
   });
   server.on('connection', () => {
     ingress.connections += 1;
