@@ -19,7 +19,7 @@ const FORMATS: Readonly<Record<string, string>> = {
   address: 'HOST:PORT, such as 127.0.0.1:7946, [::1]:7946 or 0.0.0.0:0',
   'secure URL': 'an https:// URL without credentials, or an http:// one of this machine',
   URL: 'an absolute http:// or https:// URL without credentials, of at most 2048 bytes',
-  identifier: '1 to 256 visible ASCII characters without blanks',
+  identifier: '1 to 256 visible ASCII characters without spaces',
   boolean: 'true or false',
 };
 

@@ -1,14 +1,15 @@
-import { Command, CommanderError } from 'commander';
+import { type Command, CommanderError } from 'commander';
 import { inputWithoutSecrets } from '../base/secrets.ts';
 import { ExitCode } from '../platform/process/exit-code.ts';
 import { version } from '../platform/process/version.ts';
+import { FittedCommand } from './fitted-help.ts';
 import { type StandardOutput, standardOutput } from './terminal/standard-output.ts';
 import { reportUnexpected } from './terminal/unexpected.ts';
 
 /** The command `muster` without any subcommand. */
 export function rootCommand(): Command {
   let output: StandardOutput | undefined;
-  return new Command('muster')
+  return new FittedCommand('muster')
     .description('Cluster membership by gossip: every cluster of an organisation knows all the others.')
     .usage('<command> [arguments] [options]')
     .version(version, '-V, --version', 'print the version')

@@ -91,7 +91,7 @@ test.concurrent('a member 650 ms away, whose name also has an IPv6 address witho
   for (const port of [HTTP_PORT, HTTP_PORT + 1]) {
     const stdout = await doctorAt(lab, near, address, port, names);
     expect(stdout).not.toMatch(/^problem +peer/m);
-    expect(stdout).toMatch(/^ok +peer +h1 at far\.test.*: both directions work/m);
+    expect(stdout).toMatch(/^ok +peer +h1 at far\.test.*: connections work in both directions/m);
   }
   await keepUp(AFTERMATH_MS);
   for (const agent of agents) await agent.handshakes(2);

@@ -9,15 +9,15 @@ import { makeCa, makeNodeCertificate } from '../helpers/certificates.ts';
 const check = async (url: string, serviceMaintenance?: string) =>
   checkServiceUrl({ service: { url, status: 'READY' }, serviceMaintenance });
 const passed = (text: string) => ({ what: 'service URL', text: expect.stringContaining(text) });
-const warned = (text: string) => ({ ...passed(text), isWarning: true });
+const warned = (text: string) => ({ ...passed(text), remedy: expect.stringContaining('ingress'), isWarning: true });
 
 test('doctor: warns if the ingress of the service reaches no server or is down, but not in a maintenance', async () => {
   const { url, stop } = await listen(
     createServer((request, response) => response.writeHead(Number(request.url?.slice(1))).end()),
   );
   for (const status of [200, 302, 401, 404, 500])
-    expect(await check(`${url}/${status}`)).toEqual([passed(`with ${status}`)]);
-  for (const status of [502, 503, 504]) expect(await check(`${url}/${status}`)).toEqual([warned(`with ${status}`)]);
+    expect(await check(`${url}/${status}`)).toEqual([passed(`returned ${status}`)]);
+  for (const status of [502, 503, 504]) expect(await check(`${url}/${status}`)).toEqual([warned(`returned ${status}`)]);
   stop();
   expect(await check(url)).toEqual([warned('connection refused')]);
   expect(await check(url, 'upgrade')).toEqual([]);
@@ -48,8 +48,13 @@ test('doctor: tries three working services of peers, and names the setting if on
   const own = { ...peer(502), isLocal: true, address: '127.0.0.1:7946' };
   const members = [own, peer(504, 'NOT_READY'), peer(200), peer(503), peer(404), peer(502)];
   expect(await checkPeerUrls(members as never)).toEqual([
-    { what: 'failover', text: `${url}/200 responds from here` },
-    { what: 'failover', text: expect.stringMatching(/with 503.*cluster.checkLastKnown/), isWarning: true },
-    { what: 'failover', text: `${url}/404 responds from here` },
+    { what: 'failover', text: `${url}/200 is reachable from here` },
+    {
+      what: 'failover',
+      text: expect.stringMatching(/with 503/),
+      remedy: expect.stringContaining('cluster.checkLastKnown'),
+      isWarning: true,
+    },
+    { what: 'failover', text: `${url}/404 is reachable from here` },
   ]);
 });

@@ -27,7 +27,7 @@ async function commands(page = TRY_IT): Promise<readonly string[]> {
 test('README: the two agents, which are also in the help, list each other until one is stopped', async () => {
   const lines = (await commands()).filter((command) => command.startsWith('npx muster agent '));
   const { stdout: help } = await runMuster(['agent', '--help']);
-  for (const line of lines) expect(help).toContain(line.replace('npx ', ''));
+  for (const line of lines) expect(help.replaceAll(/\\\n +/g, '')).toContain(line.replace('npx ', ''));
   const free = await reservePorts(4);
   const moved = (text: string) =>
     text.replaceAll(/(?<=:)\d+/g, (port) => String(free[['7946', '7947', '8080', '8081'].indexOf(port)]));

@@ -511,9 +511,11 @@ for (const [end, route] of [
 }
 
 step('muster doctor checks the login, its gateways and its contexts, unless an agent is named', async () => {
-  const healthy = await shell('script -qec "muster doctor" /dev/null </dev/null', { NO_COLOR: '1' });
+  const healthy = await shell('script -qec "stty cols 200; muster doctor" /dev/null </dev/null', { NO_COLOR: '1' });
   expect(healthy).toMatchObject({ code: 0, stdout: expect.not.stringContaining('certificate') });
-  expect(healthy.stdout).toMatch(/^ok +login .* prod-eu, prod-us, store\s+ok +gateway .* responds\s+ok +contexts /m);
+  expect(healthy.stdout).toMatch(
+    /^ +ok +login: .* prod-eu, prod-us, store\s+ok +gateway: .* responds\s+ok +contexts: /m,
+  );
   expect(healthy.stdout).toContain('each cluster of your login');
   // A script still learns that no agent responds.
   expect(await shell('muster doctor')).toMatchObject({

@@ -15,7 +15,7 @@ const keys = {
   other: await makeNodeCertificate('acme', 'other', ca),
 };
 const [port = 0] = await reservePorts(1);
-const SLOW = /^warning until then .* at least 10 s$/;
+const SLOW = /^warning until this is fixed, .* at least 10 s$/;
 
 const flagsOf = (id: keyof typeof keys) => ({
   replicated: true,
@@ -51,7 +51,9 @@ async function doctor(dns: readonly string[] | string, flags: FlagValues = {}): 
     return dns;
   });
   expect(findings.filter(({ isProblem }) => isProblem)).toEqual([]);
-  return findings.map(({ isWarning, text }) => `${isWarning ? 'warning' : 'ok'} ${text}`);
+  return findings.map(
+    ({ isWarning, text, remedy }) => `${isWarning ? 'warning' : 'ok'} ${text}${remedy ? `. ${remedy}` : ''}`,
+  );
 }
 
 test('doctor: says of each sibling why its call fails', async () => {
@@ -65,7 +67,7 @@ test('doctor: says of each sibling why its call fails', async () => {
   const silent = createServer((socket) => socket.on('error', () => undefined).resume());
   await once(silent.listen(port, '127.0.0.6'), 'listening');
   onTestFinished(() => void silent.close());
-  const working = lines(/^ok .*\(this pod\) responds$/, /^ok .*not settled.* 35 s$/);
+  const working = lines(/^ok .*\(this pod\) responds$/, /^ok .*is new.* 35 s$/);
   expect(await doctor(hosts(1, 2))).toEqual(working);
   expect(await doctor(hosts(1, 7))).toEqual([
     ...working,
@@ -95,7 +97,7 @@ test.each([
 
 test.each([
   [{ siblings: '', replicated: 'false' }, []],
-  [{ siblings: '' }, [/^ok are not called/]],
+  [{ siblings: '' }, [/^ok calls between pods are off/]],
   [{ siblings: '', serviceTolerance: '0s' }, [/^warning .*set --siblings/]],
   [{ replicated: 'false' }, [/^warning .*needs --replicated/]],
 ])('doctor: without calls, warns only of a setting that needs them: %j', async (flags, expected) => {

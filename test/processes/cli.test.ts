@@ -49,7 +49,7 @@ describe.concurrent('muster agent', () => {
     const { code, stderr } = await runMuster(['agent', '--print-config'], { env: { MUSTER_GOSIP_FACTOR: '3' } });
     expect(code).toBe(0);
     expect(stderr).toBe(
-      'warning: MUSTER_GOSIP_FACTOR: is not a variable of Muster, and is ignored; did you mean MUSTER_GOSSIP_FACTOR?\n',
+      'warning: MUSTER_GOSIP_FACTOR: is not a Muster variable, and is ignored; did you mean MUSTER_GOSSIP_FACTOR?\n',
     );
   });
 

@@ -10,7 +10,9 @@ describe.concurrent('the HTTP listeners of an agent', () => {
   test('need authentication or --http-insecure on addresses other than loopback', async () => {
     const { code, stderr } = await runMuster(['agent', ...LOCAL, '--http-bind', '0.0.0.0:0']);
     expect(code).toBe(2);
-    expect(stderr.trim().split('\n')).toEqual([expect.stringMatching(/^--http-bind: must be a loopback address, or/)]);
+    expect(stderr.trim().split('\n')).toEqual([
+      expect.stringMatching(/^--http-bind: must be a loopback address unless/),
+    ]);
   });
 
   test('need no authentication with --http-insecure', async (context) => {

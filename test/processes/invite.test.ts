@@ -156,7 +156,7 @@ test('muster doctor: names what is wrong before an agent runs, and finds no faul
   expect(before.stdout).toContain('ok       certificate   valid until 20');
   expect(before.stdout).toContain(`problem  agent         ${endpoint} cannot be reached: connection refused`);
   expect(before.stdout).toMatch(
-    /problem  peer +127.0.0.1:\d+ cannot be reached from here: .*\(a bootstrap address in the configuration; its cluster may not be started yet/,
+    /problem  peer +127.0.0.1:\d+ cannot be reached from here: .*This is a bootstrap address; its cluster may not be started yet/,
   );
 
   const peer = startMuster(['up', files[0]], { env: { MUSTER_HTTP_BIND: '127.0.0.1:0' } });
@@ -166,7 +166,7 @@ test('muster doctor: names what is wrong before an agent runs, and finds no faul
     read: async () => (await doctor()).stdout,
     until: (text) =>
       text.includes(
-        `c0 at 127.0.0.1:${other} does not reach this agent at 127.0.0.1:${gossip}: check that it runs at this address and has joined`,
+        `c0 cannot connect to this agent at 127.0.0.1:${gossip}. Check that this agent is running and has joined`,
       ),
   });
   const foreign = await createMesh();
@@ -197,7 +197,9 @@ test('muster doctor: names what is wrong before an agent runs, and finds no faul
     read: doctor,
     until: ({ code }) => code === 0,
   });
-  expect((await doctor()).stdout).toContain(`ok       peer          c0 at 127.0.0.1:${other}: both directions work`);
+  expect((await doctor()).stdout).toContain(
+    `ok       peer          c0 at 127.0.0.1:${other}: connections work in both directions`,
+  );
   const { stdout: ofOther } = await runMuster(['doctor', '--config', files[0]], { env: { MUSTER_HTTP: endpoint } });
   expect(ofOther).toContain(`problem  agent         ${endpoint} is the agent of c1: restart it if you have changed`);
   expect(ofOther).toContain('its nodeId to c0. Otherwise set --http or MUSTER_HTTP to');

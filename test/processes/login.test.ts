@@ -267,8 +267,8 @@ test('muster doctor says whether the auth server is ready', async () => {
   const env = { HOME: home, MUSTER_AUTH_BIND: auth.address ?? '', MUSTER_AUTH_USERS_FILE: users };
   const doctor = async () => (await runMuster(['doctor'], { env })).stdout;
   const found = await doctor();
-  expect(found).toMatch(/^ok +settings +of the environment only: --config reads the file of the agent$/m);
-  expect(found).toMatch(/^ok +auth server +runs and is ready$/m);
+  expect(found).toMatch(/^ok +settings +read from the environment; if the agent has a file, pass --config$/m);
+  expect(found).toMatch(/^ok +auth server +is running and ready$/m);
   auth.kill('SIGKILL');
   await auth.exited;
   expect(await doctor()).toMatch(/^problem +auth server .*Is it running\?$/m);

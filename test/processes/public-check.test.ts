@@ -26,7 +26,7 @@ test('a verified check at the public URL follows the ingress, and doctor reports
   const doctor = async () => (await runMuster(['doctor'], { env: { ...env, ...places } })).stdout;
   await agent.waitFor(([own]) => own?.service?.status === 'READY', HANG_MS, 'its service is READY');
   const report = await doctor();
-  expect(report).toMatch(/^ok +service URL .* responds with 200$/m);
+  expect(report).toMatch(/^ok +service URL .* returned 200$/m);
   expect(report).toMatch(/^ok +siblings .*\(this pod\) responds/m);
 
   stop();

@@ -4,6 +4,7 @@ import { InvitedMesh, outputOf } from '../helpers/invited-mesh.ts';
 import { FAST, HANG_MS } from '../helpers/patience.ts';
 import { runMuster } from '../helpers/program.ts';
 
+const FOUND = /^problem .*refuse.* \(certificate_replaced\)/m;
 const REFUSED = 'refuses the certificate of this node (certificate_replaced)';
 const LONG = { timeout: 6 * HANG_MS };
 
@@ -76,7 +77,7 @@ test(
     await poll(storeAt(hub)).toMatchObject({ peerState: 'DEAD', refusedCertificate: 'certificate_replaced' });
     expect((await members(hub)).stdout).toMatch(/^store .*certificate refused/m);
     await poll(storeAt(shop)).toMatchObject({ peerState: 'DEAD', state: { restartProblem: expect.any(String) } });
-    expect((await doctor(next)).stdout).toContain(REFUSED);
+    expect((await doctor(next)).stdout).toMatch(FOUND);
 
     await install(second);
     await poll(storeAt(hub)).toMatchObject({ peerState: 'HEALTHY' });
@@ -105,7 +106,7 @@ test(
     expect(store.logged('LINK_FAILED')[0]).toMatchObject({ cause: expect.stringContaining(REFUSED) });
     expect(store.logged('LINK_FAILED')[0]?.['cause']).toContain('pods must share one certificate');
     const { code, stdout } = await doctor(store);
-    expect([code, stdout]).toEqual([3, expect.stringContaining(REFUSED)]);
+    expect([code, stdout]).toEqual([3, expect.stringMatching(FOUND)]);
     expect(stdout).not.toMatch(/MTU|firewall/);
   },
 );
@@ -118,6 +119,8 @@ test(
     const sidecar = await start('store', 'sidecar.yaml', second, '--replicated', '--label', 'agent=sidecar');
     await poll(async () => (await sidecar.get('/readyz/linked')).status).toBe(200);
     await poll(storeAt(hub)).toMatchObject({ state: { labels: { agent: 'sidecar' }, relays: ['hub'] } });
-    expect((await doctor(sidecar, 'sidecar.yaml')).stdout).toMatch(/^ok +relay +hub .*both directions work/m);
+    expect((await doctor(sidecar, 'sidecar.yaml')).stdout).toMatch(
+      /^ok +relay +hub .*connections work in both directions/m,
+    );
   },
 );

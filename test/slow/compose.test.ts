@@ -105,7 +105,7 @@ step('Compose with certificates: the mesh forms, and doctor finds no problem', a
   await expect.poll(urls, POLL).toEqual(['web-a', 'web-b', 'web-c']);
   const findings = await run(doctor);
   expect(findings).toMatch(/^ok +certificate /m);
-  expect(findings.match(/both directions work/g)).toHaveLength(2);
+  expect(findings.match(/connections work in both directions/g)).toHaveLength(2);
 });
 
 step("Compose with certificates: doctor without the agent's file asks for it", async () => {

@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
+import { newUserKey } from '../../src/platform/security/user-key.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { listen } from '../helpers/api-monitor.ts';
 import { closedAddress } from '../helpers/ports.ts';
@@ -12,7 +13,7 @@ test('doctor: takes the id, mesh, address and checkLastKnown from an agent that 
   expect(await runMuster(['wait', '--for=services=3', '--http', http])).toMatchObject({ code: 0 });
   const { code, stdout } = await runMuster(['doctor', '--http', http]);
   expect(stdout).not.toMatch(/^problem|failover|knows no address/m);
-  expect(stdout.match(/both directions work/g)).toHaveLength(2);
+  expect(stdout.match(/connections work in both directions/g)).toHaveLength(2);
   expect(code).toBe(0);
 });
 
@@ -21,6 +22,19 @@ test('doctor: does not call gossip unencrypted because it lacks the certificate 
   await agents.certify('a');
   const { http } = await agents.start('a');
   expect((await runMuster(['doctor', '--http', http])).stdout).toMatch(/^skipped +certificate .*^skipped +peer /ms);
+});
+
+test('doctor -o json: has the findings and the exit code of the text, and nothing about unused features', async (context) => {
+  const { http } = await agentsOf(context).start('a', `--policy-key=${newUserKey().publicKey}`);
+  const healthy = await runMuster(['doctor', '--http', http, '-o', 'json']);
+  const findings = ['settings', 'certificate', 'agent', 'versions'].map((check) => ({ check, status: 'ok' }));
+  expect([healthy.code, JSON.parse(healthy.stdout)]).toMatchObject([0, { ok: true, findings }]);
+  const down = await runMuster(['doctor', '--http', await closedAddress(), '-o', 'json']);
+  expect([down.code, JSON.parse(down.stdout)]).toMatchObject([
+    3,
+    { ok: false, findings: [{}, {}, { check: 'agent', status: 'problem' }] },
+  ]);
+  expect(await runMuster(['doctor', '--http', http, '-o', 'xml'])).toMatchObject({ code: 2, stdout: '' });
 });
 
 test('an agent that checks itself says so in its log, and once in doctor', async (context) => {

@@ -68,9 +68,9 @@ test('muster doctor follows the ways of an outbound cluster through its proxy, b
     });
   await listed(/relaysTunnels.*relaysTunnels/);
   const stopped = await shop.doctor();
-  expect(stopped).toMatch(/^ok +relay +eu at .*: its gossip port is reached$/m);
-  expect(stopped).toMatch(/^ok +relay +us at .*: its gossip port is reached$/m);
-  expect(stopped).toMatch(/^ok +relay +the sign-in server of eu at .* is reached$/m);
+  expect(stopped).toMatch(/^ok +relay +eu at .*: its gossip port is reachable$/m);
+  expect(stopped).toMatch(/^ok +relay +us at .*: its gossip port is reachable$/m);
+  expect(stopped).toMatch(/^ok +relay +the sign-in server of eu at .* is reachable$/m);
   expect(stopped).toMatch(/^problem +relay +the sign-in server of us .* answers 403 .*allow this host and port/m);
   expect(await relay.memberlist()).toHaveLength(2);
 
@@ -85,13 +85,13 @@ test('muster doctor follows the ways of an outbound cluster through its proxy, b
   expect(misled).toMatch(/^warning +auth server +this cluster announces no sign-in server/m);
   expect(misled).toMatch(/^problem +policy +not enforced: its sign-in server does not report/m);
   expect(misled).toMatch(/^problem +agent +This outbound member has no link/m);
-  expect(misled).toMatch(/^problem +agent +is waiting for 127.* to answer$/m);
+  expect(misled).toMatch(/^problem +agent +is waiting for 127.* to respond$/m);
 
   await Promise.all([shop.startAgent(), shop.startAuthServer()]);
   await listed(/"relays":\["\w+","\w+"\],"tunnelRelays":\["eu"\]/);
   await listed(/("enforced".*){3}/);
   const [running, atRelay] = await Promise.all([shop.doctor(), eu.doctor()]);
-  expect(running).toMatch(/^ok +relay +eu at .*: both directions work$/m);
+  expect(running).toMatch(/^ok +relay +eu at .*: connections work in both directions$/m);
   expect(running).toMatch(/^warning +auth server +is reached via eu only: the second relay is missing$/m);
   expect(running.match(/^problem.*/gm)).toEqual([expect.stringContaining('the sign-in server of us')]);
   expect(running).not.toContain('other settings');

@@ -78,7 +78,7 @@ test('agents of ae4f214 pass a renewal on and accept renewed peers, whose links 
   const again = await start('shop', files.shop, {}, ...outbound);
   await untilHealthy([again, old]);
   const env = { ...envOf(files.shop), MUSTER_NODE_ID: 'shop', MUSTER_HTTP: `http://${again.http}` };
-  expect((await runMuster(['doctor'], { env })).stdout).toMatch(/^ok +certificate +valid until .*, by an extension$/m);
+  expect((await runMuster(['doctor'], { env })).stdout).toMatch(/^ok +certificate +valid until .* \(renewed\)$/m);
 });
 
 test('an agent exits with 1 if it starts with an expired certificate and gets no extension within a minute', async (context) => {

@@ -60,7 +60,7 @@ test(`today's commands work with an agent of ${RELEASE}`, async (context) => {
     'doctor',
   );
   expect(doctor).toContain('this agent is too old to check it');
-  expect(doctor).toContain('both directions work');
+  expect(doctor).toContain('connections work in both directions');
 
   expect(await commandsFor(peer)('leave --yes')).toContain('peer has left');
   expect(await muster('describe peer')).toMatch(/^Agent: +DEAD \(left\)$/m);

@@ -73,7 +73,7 @@ describe('--gossip-proxy with credentials', () => {
 
     const env = { ...(await envOf('eu')), ...behind(http.url, 'eu', ...bootstrap), MUSTER_HTTP_BIND: agents[0].http };
     const doctor = await runMuster(['doctor'], { env: { ...env, MUSTER_GOSSIP_BIND: `127.0.0.1:${ports[0]}` } });
-    expect(doctor.stdout.match(/both directions work/g)).toHaveLength(2);
+    expect(doctor.stdout.match(/connections work in both directions/g)).toHaveLength(2);
     expect(doctor.stdout).not.toMatch(SECRET);
     expect(doctor.stderr).toBe('');
   });

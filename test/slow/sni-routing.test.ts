@@ -63,8 +63,8 @@ describe('SNI routing: behind one port of haproxy', () => {
       MUSTER_JOIN: IDS.map(publicOf).join(),
     };
     const { stdout } = await runMuster(['doctor'], { env });
-    expect(stdout.match(/\w+ at \S+: both directions work/g)?.toSorted()).toEqual(
-      ['ap', 'us'].map((id) => `${id} at ${publicOf(id)}: both directions work`),
+    expect(stdout.match(/\w+ at \S+: connections work in both directions/g)?.toSorted()).toEqual(
+      ['ap', 'us'].map((id) => `${id} at ${publicOf(id)}: connections work in both directions`),
     );
 
     ap.kill('SIGKILL');

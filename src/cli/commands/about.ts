@@ -9,14 +9,14 @@ const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export function registerCompletion(program: Command): void {
   program
     .command('completion')
-    .description('print a script that completes commands, flags, their values and ids of members in a shell')
+    .description('print a shell completion script')
     .addArgument(new Argument('<shell>', 'which shell').choices(SHELLS))
     .addHelpText(
       'after',
       `
 Examples:
-  eval "$(muster completion bash)"                                      # in ~/.bashrc
-  muster completion zsh > "\${fpath[1]}/_muster"                         # then start zsh anew
+  eval "$(muster completion bash)"                 # in ~/.bashrc
+  muster completion zsh > "\${fpath[1]}/_muster"    # then restart zsh
   muster completion fish > ~/.config/fish/completions/muster.fish`,
     )
     .action(async (shell: (typeof SHELLS)[number]) => {
@@ -50,7 +50,7 @@ Examples:
 export function registerVersion(program: Command): void {
   program
     .command('version')
-    .description('print the versions of Muster and Node.js, and the commit of the build')
+    .description('print the version and build details')
     .addHelpText('after', '\nExamples:\n  muster version')
     .action(() => {
       // The commit comes last, so that a script finds the versions in the same columns as with 0.1.0.

@@ -1,4 +1,4 @@
-import { type Command, Help } from 'commander';
+import type { Command } from 'commander';
 import { AUTH_SETTING_LIST } from '../../platform/config/auth-settings.ts';
 import type { FlagValues } from '../../platform/config/layer.ts';
 import { describeDefault, isRepeatable, type Setting } from '../../platform/config/setting.ts';
@@ -7,30 +7,29 @@ import type { Tracing } from '../../platform/observability/tracing.ts';
 import { wantsTracing } from '../../platform/observability/tracing-wanted.ts';
 import { version } from '../../platform/process/version.ts';
 import type { DemoFlags } from '../demo/flags.ts';
-import { groupAgentFlags } from './agent-flag-groups.ts';
+import { AGENT_TOPICS, groupFlags } from './flag-groups.ts';
 import { collect, ENTRY_FILE, lazily, plainOption } from './options.ts';
-
-/** The widest column of flags in the help. */
-const FLAG_COLUMN = 34;
 
 /** Registers `muster agent`, with a flag for every setting. */
 export function registerAgent(program: Command): void {
-  const agent = program
-    .command('agent')
-    .description('run an agent until SIGTERM or SIGINT; then it leaves the mesh and exits')
-    .option('--print-config', 'print the effective configuration, with the source of every value, and exit')
-    .option('--record <file>', 'record the inputs and effects of the protocol in a new file, for muster sim replay');
+  const agent = program.command('agent').description('start an agent from flags, variables or a file');
   addSettings(agent, SETTING_LIST);
-  groupAgentFlags(agent);
+  agent
+    .option('--print-config', 'Print the effective configuration, with the source of every value, and exit.')
+    .option('--record <file>', 'Record the inputs and effects of the protocol in a new file, for muster sim replay.');
+  groupFlags(agent, AGENT_TOPICS);
   agent.addHelpText(
     'after',
     `
-Every setting can also be set by the environment variable in brackets, and in the file of --config.
+On SIGTERM or Ctrl-C, the agent leaves the mesh and exits. Each setting also has
+an environment variable, shown in brackets, and a key in the configuration file.
 
 Examples:
   muster agent --node-id eu
-  muster agent --node-id us --gossip-bind 127.0.0.1:7947 --http-bind 127.0.0.1:8081 --join 127.0.0.1:7946
-  muster agent --node-id prod-eu --api-endpoint https://api.prod-eu.example.com:6443 --label env=prod
+  muster agent --node-id us --gossip-bind 127.0.0.1:7947 \\
+    --http-bind 127.0.0.1:8081 --join 127.0.0.1:7946
+  muster agent --node-id prod-eu --label env=prod \\
+    --api-endpoint https://api.prod-eu.example.com:6443
   muster agent --config muster.yaml --join 10.0.3.7
   muster agent --config muster.yaml --print-config`,
   );
@@ -43,7 +42,6 @@ Examples:
 
 /** Adds `--config` and a flag for each setting. All values stay text, which `src/platform/config` parses and validates. */
 function addSettings(command: Command, settings: readonly Setting[]): void {
-  command.configureHelp({ formatItem });
   command.option(
     `${CONFIG_FILE.flag} <${CONFIG_FILE.placeholder}>`,
     `${CONFIG_FILE.summary} [${CONFIG_FILE.variable}]`,
@@ -58,27 +56,20 @@ function addSettings(command: Command, settings: readonly Setting[]): void {
   }
 }
 
-/** Commander wraps no description if one flag leaves too little room. So a long flag gets a line of its own. */
-function formatItem(term: string, widest: number, description: string, help: Help): string {
-  const width = Math.min(widest, FLAG_COLUMN);
-  const format = (shown: string): string => Help.prototype.formatItem.call(help, shown, width, description, help);
-  return help.displayWidth(term) > width ? `  ${term}\n${format('')}` : format(term);
-}
-
 /** Registers `muster up`. */
 export function registerUp(program: Command): void {
   program
     .command('up')
-    .description('run all that a cluster needs, with the file that `muster invite` has printed')
-    .argument('<file>', 'the configuration file')
+    .description('start an agent from an invitation')
+    .argument('<file>', 'the invitation, written by "muster invite"')
     .addHelpText(
       'after',
       `
-Runs muster agent. It also runs muster auth-server if the configuration has a
+Runs until Ctrl-C. To change a setting, use its environment variable, which
+"muster agent --help" lists.
+
+It also starts the sign-in server, and restarts it if it exits, when there is a
 policy key and access to Kubernetes, or an identity source such as a users file.
-Both end with this command; if the sign-in server ends by itself, it is started
-again. Set further settings by their environment variables. An outbound cluster
-needs no port but that of MUSTER_HTTP_BIND, on loopback.
 
 Examples:
   muster up prod-eu.yaml
@@ -104,6 +95,13 @@ export function registerAuthServer(program: Command): void {
     .description('run the sign-in server, which lets people sign in to this Kubernetes cluster')
     .option('--print-manifest', 'print the Kubernetes objects that it needs with these settings, and exit');
   addSettings(command, AUTH_SETTING_LIST);
+  groupFlags(command, {
+    'First steps:': /^--(?:config|print-manifest|auth-(?:bind|kubeconfig))$/,
+    'Identity sources:': /^--auth-(?:users|oidc|tailscale)-/,
+    'Access to the cluster:': /^--(?:auth-(?:grantable|imperson|trusted)|headlamp|api-)/,
+    'Addresses and certificates:': /^--auth-/,
+    'Shared with the agent:': /^--(?!help$)/,
+  });
   command
     .addHelpText(
       'after',
@@ -123,16 +121,16 @@ Examples:
 export function registerDoctor(program: Command): void {
   program
     .command('doctor')
-    .description('check the agent on this host, its certificate, its servers and its connections to other agents')
-    .option('--config <file>', 'the configuration file of the agent; its environment variables count too')
-    .option('--http <url>', "URL or HOST:PORT of the agent's HTTP server; default: that of its settings [MUSTER_HTTP]")
+    .description('diagnose the agent on this host and its connections')
+    .option('--config <file>', "the agent's configuration file; MUSTER_ variables also apply")
+    .option('-o, --output <text|json>', 'output format; default text')
+    .option('--http <url>', "URL or HOST:PORT of the agent's HTTP server; default: from its settings [MUSTER_HTTP]")
     .addHelpText(
       'after',
       `
-Asks each agent whether it reaches this one, so it also finds ports that are
-closed on the way back. Exits with 3 if it finds a problem. If the agent
-requires a token, set MUSTER_TOKEN. The id, mesh and address are those of the
-running agent.
+Checks the agent's settings and certificate, your server, and the connections to
+and from the other clusters. Exits with 3 if it finds a problem, but not for a
+warning. If the agent requires a token, set MUSTER_TOKEN.
 
 On a machine with a login and no agent, it checks your sessions, gateways and
 contexts. In a script, the missing agent still counts as a problem.
@@ -148,12 +146,9 @@ Examples:
 export function registerDemo(program: Command): void {
   program
     .command('demo')
-    .description('run several agents on this machine, one for each imaginary cluster, until Ctrl-C')
+    .description('try a mesh of imaginary clusters on this machine')
     .option('--nodes <count>', 'number of agents, 1 to 50; default 5')
-    .option(
-      '--for <duration>',
-      'stop this long after all agents are ready; exit 1 if they do not all show each other as HEALTHY by then',
-    )
+    .option('--for <duration>', 'stop this long after the agents are ready; exit with 1 unless all are HEALTHY')
     .addHelpText(
       'after',
       `

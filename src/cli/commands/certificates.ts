@@ -1,11 +1,12 @@
 import type { Command } from 'commander';
+import { groupFlags } from './flag-groups.ts';
 import { collect, lazily, plainOption, withPublishing } from './options.ts';
 
 /** Registers `muster init` and `muster invite`, which set up a mesh with certificates. */
 export function registerInvite(program: Command): void {
   program
     .command('init')
-    .description('create the certificate authority (CA) and the policy key of a new mesh')
+    .description("create a mesh's certificate authority and keys")
     .argument('<mesh>', 'name of the mesh, in lower case')
     .option('--dir <folder>', 'the folder to create; default: the name of the mesh')
     .option('--user <name>', 'also create user.key, and a policy.yaml that lets this user view all clusters')
@@ -14,7 +15,7 @@ export function registerInvite(program: Command): void {
       `
 The folder contains the CA's certificate and key, the policy key, and the list of
 the invited clusters. Keep it off the clusters: whoever has ca.key can join the
-mesh as any cluster, and whoever has policy.key decides who may sign in.
+mesh as any cluster, and whoever has policy.key can remove clusters and grant access.
 
 Examples:
   muster init acme
@@ -23,43 +24,41 @@ Examples:
     )
     .action(lazily(async () => (await import('../invite/init.ts')).runInit));
 
-  program
+  const invite = program
     .command('invite')
-    .description('issue certificates for a cluster and print its configuration file')
+    .description("write a cluster's invitation: its configuration file, with certificates")
     .argument('<id>', 'name of the cluster, unique in its mesh')
     .option('--host <host>', 'DNS name or IP address at which the other clusters reach this one')
-    .option('--outbound', 'in place of --host: the cluster only dials out, and needs no open port')
+    .option('--outbound', 'instead of --host: the cluster only dials out, and needs no open port')
     .option('--relay <id>', 'a relay that an outbound cluster may choose; repeatable; default: any', collect)
     .addOption(plainOption('--no-relay', 'the cluster does not relay for outbound ones'))
     .option('--api-endpoint <url>', `URL of the cluster's API server, published to all members; "" removes it`)
     .option('--label <key=value>', 'a label of the cluster; KEY- drops one; repeatable', collect)
     .option('--keep-keys', 'keep the certificates and keys in the file of --output or --secret-file')
     .option('--dir <folder>', 'the folder that `muster init` created; default: the only one here')
-    .option('--gossip-port <port>', 'port of the agent for other clusters; default 7946')
-    .option('--gossip-bind-port <port>', 'port on which the agent listens; default: that of --gossip-port')
-    .option('--auth-host <host>', "DNS name or IP address of the cluster's sign-in server; default: that of --host")
+    .option('--gossip-port <port>', 'port that other clusters connect to; default 7946')
+    .option('--gossip-bind-port <port>', 'port on which the agent listens; default: same as --gossip-port')
+    .option('--auth-host <host>', "DNS name or IP address of the cluster's sign-in server; default: same as --host")
     .option('--auth-port <port>', "port of the cluster's sign-in server; default 8443")
-    .option('--auth-bind-port <port>', 'port on which the sign-in server listens; default: that of --auth-port')
+    .option('--auth-bind-port <port>', 'port on which the sign-in server listens; default: same as --auth-port')
     .option('-o, --output <file>', 'write to this file, which only you can read; default: standard output')
     .option('--days <count>', 'how long the certificates are valid, 1 to 3649; default 825')
-    .option(
-      '--secret-file <file>',
-      'write the keys to this file as a Kubernetes Secret; print Helm values without them',
-    )
+    .option('--secret-file <file>', 'write the keys to this file as a Secret, and print only Helm values')
     .option('--secret-name <name>', 'name of that Secret; default muster-keys')
-    .option('--policy-key <key>', 'a public policy key to obey beside those in the folder; repeatable', collect)
     .option(
-      '--drop-policy-keys',
-      'take away the other policy keys of the cluster; it discards all that they have signed',
+      '--policy-key <key>',
+      'a public policy key to trust in addition to those in the folder; repeatable',
+      collect,
     )
+    .option('--drop-policy-keys', "remove the cluster's other policy keys, and discard everything they signed")
     .option('-y, --yes', 'do not ask if the folder is outdated; only warn')
     .addHelpText(
       'after',
       `
 The file holds certificates for the agent and the sign-in server, their private
 keys, the addresses of the clusters invited so far, and the public half of the
-policy keys in the folder. Only its owner gets access to it, also if standard
-output is redirected to it.
+policy keys in the folder. Only you can read the file, even if you create it by
+redirecting standard output.
 
 With --secret-file, certificates and keys go into the manifest of a Secret, which
 only its owner can read. Standard output gets Helm values that may go into git.
@@ -76,8 +75,8 @@ are in a Secret, it needs no file. If the first cluster has neither a sign-in
 server nor a state Secret, do this after you have invited the other reachable
 ones: until then it knows only its own address.
 
-Without --keep-keys, a further invitation replaces the keys. Once the cluster
-uses the new ones, its earlier files lock it out, also in a Helm rollback.
+Without --keep-keys, a new invitation replaces the keys. Once the cluster
+uses the new ones, its earlier files lock it out, even after a Helm rollback.
 
 The cluster keeps its hosts, ports, relays, API endpoint, labels and days, unless
 you give others: --relay "" allows any relay again. With new keys, --outbound
@@ -93,21 +92,24 @@ Examples:
   muster invite prod-ap --host gossip.ap.example.com --gossip-port 443 \\
     --gossip-bind-port 7946 --auth-host login.ap.example.com -o prod-ap.yaml
   muster invite store-17 --outbound --output store-17.yaml
-  muster invite store-18 --outbound --label env=prod --output store-18.yaml
-  muster up prod-eu.yaml
   muster invite store-17 --keep-keys --label env=prod --output store-17.yaml
-  muster invite prod-eu --keep-keys --api-endpoint https://api.eu.example.com -o prod-eu.yaml
   muster invite prod-eu --output prod-eu-new.yaml
   muster invite prod-eu --secret-file prod-eu-keys.yaml --output values.yaml`,
     )
     .action(lazily(async () => (await import('../invite/invite.ts')).runInvite));
+  groupFlags(invite, {
+    'First steps:': /^--(?:host|label|dir|output)$/,
+    'Network:': /^--(?:outbound|(?:no-)?relay|gossip-|api-)/,
+    'Certificates and keys:': /^--(?:days|secret-)|-keys?$/,
+    'Sign-in server:': /^--auth-/,
+  });
 }
 
 /** Registers `muster renew`. */
 export function registerRenew(program: Command): void {
   const renew = program
     .command('renew')
-    .description('extend the certificates of the invited clusters, without new keys or files')
+    .description('renew certificates, without new keys or files')
     .argument('[id...]', 'the clusters; default: all in clusters.yaml')
     .option('-l, --selector <selector>', 'only clusters whose labels match, as in kubectl')
     .option('--days <count>', 'how long they are valid from now, 1 to 3649; default: as long as last time')
@@ -117,13 +119,13 @@ export function registerRenew(program: Command): void {
     .addHelpText(
       'after',
       `
-It signs the same keys and names with a later end, never beyond that of the CA,
+It signs the same keys and names with a later expiry date, never beyond the CA's,
 and sends only these public certificates. A cluster whose certificate has expired
 returns by itself. It skips revoked and removed clusters, and never shortens a
 certificate. A stolen key is extended too, unless you run "muster revoke" first.
 
-Exits with 3 if some clusters do not use their extensions. They are named, and
-those that are down or cut off get them when they return. --dry-run exits with 3
+Exits with 3 if some clusters are not using their renewed certificates yet.
+Those that are down or cut off get them when they return. --dry-run exits with 3
 if it can foresee that.
 
 Examples:
@@ -139,10 +141,10 @@ Examples:
 export function registerCert(program: Command): void {
   program
     .command('cert')
-    .description('look at certificates')
+    .description('inspect certificates')
     .addHelpText('after', '\nExamples:\n  muster cert inspect prod-eu.yaml')
     .command('inspect')
-    .description('describe certificates, and what agents object to')
+    .description('show certificates, and whether agents would accept them')
     .argument('<file...>', 'configuration files or PEM files')
     .addHelpText(
       'after',

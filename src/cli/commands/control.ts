@@ -7,10 +7,7 @@ ${TOKEN_HELP}`;
 /** Registers `muster join`, `muster leave` and `muster forget`. */
 export function registerControl(program: Command): void {
   withNode(program.command('join').description('add bootstrap addresses to a running agent'))
-    .argument(
-      '<address...>',
-      'HOST (port 7946), HOST:PORT, dns://NAME:PORT or dns+srv://_SERVICE._PROTO.NAME of other agents',
-    )
+    .argument('<address...>', 'HOST (port 7946), HOST:PORT, dns://NAME:PORT or dns+srv://_SERVICE._PROTO.NAME')
     .addHelpText(
       'after',
       `
@@ -31,7 +28,7 @@ Examples:
       `
 Its cluster disappears from the memberlists of the others. To keep it there as
 LEFT, stop the agent with SIGTERM instead. The agent keeps running, but it is
-not ready and its own memberlist no longer changes. It fails with --replicated.
+not ready and its own memberlist no longer changes. An agent with --replicated cannot leave.
 ${RIGHTS_HELP}
 
 ${WHICH_REMOVAL_HELP}
@@ -58,8 +55,8 @@ Examples:
     .action(lazily(async () => (await import('../control/membership.ts')).runForget));
 }
 
-const LASTING_HELP = `Changes last until the agent stops; with --data-dir until the labels in its
-configuration change. Without authentication the agent needs
+const LASTING_HELP = `Changes last until the agent stops. With --data-dir, they last until the labels
+in its configuration change. Without authentication the agent needs
 --http-allow-writes. With --replicated, labels come only from the configuration.
 ${TOKEN_HELP}`;
 
@@ -91,7 +88,7 @@ Examples:
     .action(lazily(async () => (await import('../control/label.ts')).runLabelList));
 
   withNode(label.command('set').description('add or change labels'))
-    .argument('<key=value...>', 'labels, with the syntax of Kubernetes')
+    .argument('<key=value...>', 'labels, in Kubernetes syntax')
     .addHelpText(
       'after',
       `

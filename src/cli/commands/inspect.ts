@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { dashed, LISTED_FIELDS } from '../../memberlist/fields.ts';
 import { FILTER_NAMES, FILTERS, type FilterName } from '../../memberlist/member-filters.ts';
+import { groupFlags } from './flag-groups.ts';
 import { collect, lazily, TOKEN_HELP, withNode } from './options.ts';
 
 const LOGIN_HELP = `Without --http and without a local agent, it uses your last "muster login".
@@ -11,14 +12,9 @@ function withNodeOrLogin(command: Command): Command {
   return withNode(command).addOption(mesh.conflicts('http'));
 }
 
-function filterOption(name: FilterName, moreHelp = ''): Option {
+function filterOption(name: FilterName): Option {
   const { placeholder, help } = FILTERS[name];
-  return new Option(`--${dashed(name)} <${placeholder}>`, `${help}${moreHelp}`).argParser(collect);
-}
-
-/** Spells out a number below ten. */
-function numberWord(count: number): string {
-  return 'zero one two three four five six seven eight nine'.split(' ')[count] ?? String(count);
+  return new Option(`--${dashed(name)} <${placeholder}>`, `${help}; repeatable`).argParser(collect);
 }
 
 /** The sort orders of the listed fields, each after a comma. */
@@ -29,18 +25,15 @@ function listedOrders(areVersions: boolean): string {
 export function registerMembers(program: Command): void {
   const members = withNodeOrLogin(program.command('members').description('list the members of the mesh'))
     .argument('[id...]', 'only the members with these ids')
-    .option(
-      '-o, --output <table|wide|json|yaml|name>',
-      'output format; wide has more columns, name only ids; default table',
-    )
+    .option('-o, --output <table|wide|json|yaml|name>', 'output format; name prints only ids; default table')
     .option('-l, --selector <selector>', 'only members whose labels match, as in kubectl')
     .option(
       '--state <HEALTHY|SUSPECTED_DEAD|DEAD|LEFT>',
-      'only members in this state; repeatable. DEAD includes LEFT',
+      'only members whose agent is in this state; repeatable. DEAD includes LEFT',
       collect,
     )
     .addOption(new Option('--problems', 'only members with a problem').conflicts('problem'))
-    .addOption(filterOption('problem', `; repeatable, like the next ${numberWord(FILTER_NAMES.length)}`));
+    .addOption(filterOption('problem'));
   for (const name of FILTER_NAMES) {
     if (name !== 'problem') members.addOption(filterOption(name));
     if (name !== 'authServer') continue;
@@ -72,16 +65,20 @@ Examples:
   muster members --kubernetes-version 1.30,1.31 --sort kubernetes-version
   muster members --certificate-expires-within 60d -o name
   muster members --sort label:region
-  muster members --state DEAD -o name
-  muster members --state DEAD --exit-code >/dev/null && echo a member has died or left
+  muster members --state DEAD --exit-code >/dev/null && echo a member is gone
   muster members --watch | tee changes.log
   muster members --watch -l env=prod --state HEALTHY --exec ./update-backends.sh`,
     )
     .action(lazily(async () => (await import('../members/members.ts')).runMembers));
+  groupFlags(members, {
+    'Output:': /^--(?:output|sort|watch|exec|exit-code)$/,
+    'Filters:': /^--(?!(?:auth-server|sign-in|policy|http|mesh|help)$)/,
+    'Filters for sign-in:': /^--(?:auth-server|sign-in|policy)$/,
+  });
 }
 
 export function registerServices(program: Command): void {
-  withNode(program.command('services').description('list the usable services, the best first'))
+  withNode(program.command('services').description('list the usable services, best first'))
     .option('-o, --output <table|json|yaml>', 'output format; default table')
     .option('-l, --selector <selector>', 'only members whose labels match, as in kubectl')
     .option(
@@ -93,7 +90,7 @@ export function registerServices(program: Command): void {
       'after',
       `
 Prints the list that programs get from /api/v1alpha1/services. Exits with 1 if
-the agent has none to give, as while it joins or stops.
+the agent cannot provide the list, for example while it is joining or stopping.
 
 ${TOKEN_HELP}
 
@@ -140,7 +137,7 @@ Examples:
 export function registerEvents(program: Command): void {
   withNodeOrLogin(program.command('events').description('list the last 200 changes that an agent noticed'))
     .option('-f, --follow', 'also print new changes, until Ctrl-C')
-    .option('-n, --last <count>', 'print only the newest <count> of the earlier changes; default all')
+    .option('-n, --last <count>', 'number of past changes to print; default all')
     .option('-o, --output <text|json>', 'output format; json prints one object per line; default text')
     .addHelpText(
       'after',
@@ -157,7 +154,7 @@ Examples:
 }
 
 export function registerWait(program: Command): void {
-  withNode(program.command('wait').description('wait for a condition, in scripts'))
+  withNode(program.command('wait').description('wait until the mesh meets a condition'))
     .option(
       '--for <condition>',
       'members=N, healthy=N, services=N (or >=N, <=N), member=ID, service=ID or ready; repeatable, then all must be true at once',
@@ -165,7 +162,7 @@ export function registerWait(program: Command): void {
     )
     .option(
       '--state <HEALTHY|SUSPECTED_DEAD|DEAD|LEFT>',
-      'count only members in this state, for members and member; repeatable',
+      'with members=N or member=ID: count only agents in this state; repeatable',
       collect,
     )
     .option('-l, --selector <selector>', 'count only members whose labels match, as in kubectl')
@@ -174,9 +171,11 @@ export function registerWait(program: Command): void {
       'after',
       `
 Exits with 0 if the conditions are met, 3 after the timeout, 1 if the agent
-refuses the request, and 2 for invalid usage. Waits also for an agent that does
-not answer yet. members=N counts all listed members, including dead ones;
-healthy=N those whose agent is HEALTHY and whose API server is not known to fail.
+refuses the request, and 2 for invalid usage. It keeps waiting if the agent is
+not running yet.
+
+members=N counts all listed members, including dead ones;
+healthy=N counts those whose agent is HEALTHY and whose API server is not known to fail.
 services=N and service=ID look at the list of "muster services", without the
 entries that do not respond.
 

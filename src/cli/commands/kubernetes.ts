@@ -3,11 +3,7 @@ import type { SecretFlags } from '../sync/secrets.ts';
 import { collect, lazily, TOKEN_HELP, withNode } from './options.ts';
 
 export function registerKubeconfig(program: Command): void {
-  withNode(
-    program
-      .command('kubeconfig')
-      .description('write a kubeconfig with a cluster and a context for every HEALTHY member'),
-  )
+  withNode(program.command('kubeconfig').description('write a kubeconfig for all HEALTHY members'))
     .option('-l, --selector <selector>', 'only members whose labels match, as in kubectl')
     .option('--merge', 'add the entries to a kubeconfig and keep its other entries')
     .option('--prune', 'like --merge, and remove the contexts of clusters that were removed from the mesh')
@@ -47,13 +43,13 @@ export function registerPreflight(program: Command): void {
     .description('check what the sidecar would do to your workload, before you apply it')
     .argument('<file>', 'rendered manifests, or - for standard input')
     .option('--cluster', "also check the agent's Secret, the quotas, and a dry run of the pod")
-    .option('-n, --namespace <name>', 'namespace of objects that name none; default that of the context')
-    .option('--kubeconfig <file>', 'kubeconfig for --cluster; default that of kubectl [KUBECONFIG]')
+    .option('-n, --namespace <name>', 'namespace for objects without one; default: from the context')
+    .option('--kubeconfig <file>', 'kubeconfig for --cluster; default: as in kubectl [KUBECONFIG]')
     .option('--context <name>', 'context of the kubeconfig; default the current one')
     .addHelpText(
       'after',
       `
-Changes nothing. Names the remedy for each finding, and says what it could not
+It changes nothing. It suggests a fix for each finding, and says what it could not
 check. Exits with 3 if it finds a problem, with 2 if the input is empty, invalid
 or larger than 64 MiB, and with 1 if it cannot use the API server.
 
@@ -68,7 +64,7 @@ Examples:
 export function registerSync(program: Command): void {
   const sync = program
     .command('sync')
-    .description('keep objects in a Kubernetes cluster equal to the memberlist')
+    .description('mirror the memberlist as Kubernetes objects')
     .addHelpText(
       'after',
       `
@@ -153,7 +149,7 @@ function withSignIn(command: Command): Command {
 /** Adds the flags that say where a sync keeps its objects. */
 function withHub(command: Command): Command {
   return command
-    .option('--kubeconfig <file>', 'kubeconfig for the cluster with the objects; default that of kubectl [KUBECONFIG]')
+    .option('--kubeconfig <file>', 'kubeconfig for the cluster with the objects; default: as in kubectl [KUBECONFIG]')
     .option('--context <name>', 'context of the kubeconfig; default the current one')
-    .option('-n, --namespace <name>', 'namespace of the objects; default that of the context');
+    .option('-n, --namespace <name>', 'namespace of the objects; default: from the context');
 }

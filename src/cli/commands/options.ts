@@ -4,10 +4,7 @@ import { type Command, Option } from 'commander';
 
 /** Adds the flag that selects the node, for commands that send requests to one. */
 export function withNode(command: Command): Command {
-  return command.option(
-    '--http <url>',
-    "URL or HOST:PORT of the agent's HTTP server; default http://127.0.0.1:8080 [MUSTER_HTTP]",
-  );
+  return command.option('--http <url>', "the agent's URL or HOST:PORT; default http://127.0.0.1:8080 [MUSTER_HTTP]");
 }
 
 /** A part of the help of these commands. */
@@ -38,7 +35,7 @@ export function lazily<Given extends unknown[]>(
   };
 }
 
-export const REASON_HELP = 'why; it is signed, and "policy status" and the audit records show it';
+export const REASON_HELP = 'the reason, shown by "muster policy status" and in the audit log';
 
 export const CA_HELP = 'CA of the mesh, in PEM; with --server and --key, no folder is needed';
 
@@ -55,16 +52,16 @@ export function withPolicyKey(command: Command): Command {
 /** Adds the flags of the commands that sign and send a directive. */
 export function withPublishing(
   command: Command,
-  timeoutHelp = 'how long to wait until all clusters have it; default: until none has confirmed for 15s',
+  timeoutHelp = 'how long to wait for all clusters to confirm; default: until 15s pass without a confirmation',
 ): Command {
   return withPolicyKey(command)
-    .option('-y, --yes', 'do not ask; required without a terminal')
+    .option('-y, --yes', 'do not ask for confirmation; required without a terminal')
     .option('--timeout <duration>', timeoutHelp);
 }
 
 /** A part of the help of these commands. */
-export const PUBLISHING_HELP = `Exits with 3 if it was sent, but some clusters do not have it. They are named,
-and those that are down or cut off get it when they return.`;
+export const PUBLISHING_HELP = `Exits with 3 if the change was sent but some clusters have not confirmed it.
+Clusters that are down or cut off get it when they return.`;
 
 /** Part of the help of the four commands that take a cluster out of a mesh. */
 export const WHICH_REMOVAL_HELP = `Which command to use:

@@ -4,7 +4,7 @@ import { collect, lazily, PUBLISHING_HELP, REASON_HELP, WHICH_REMOVAL_HELP, with
 /** Registers `muster revoke` and `muster remove`. */
 export function registerRevoke(program: Command): void {
   withPublishing(program.command('revoke'))
-    .description('make all clusters refuse the certificates of one, and remove it from the mesh')
+    .description('lock a cluster out by revoking its certificates')
     .argument('<id>', 'name of the cluster')
     .option('--undo', 'readmit the cluster with the certificates of its latest invitation')
     .option('--force', 'accept an id that is neither in clusters.yaml nor in the memberlist')
@@ -29,7 +29,7 @@ Examples:
 
   withPublishing(
     program.command('remove'),
-    'how long to wait for it to stop, and then for all clusters; default 30s, and longer while they confirm',
+    'how long to wait for the cluster to stop, and for the others to confirm; default 30s, and longer while they confirm',
   )
     .description('retire a stopped cluster for good, and refuse its certificates')
     .argument('<id>', 'name of the cluster')
@@ -41,14 +41,14 @@ Uninstall Muster in the cluster first. The cluster leaves all memberlists,
 clusters.yaml and the reports, and the next login removes its context.
 "muster invite" can use the name again.
 
-The command changes nothing inside the cluster. If that was only switched off,
+The command changes nothing inside the cluster. If it was only switched off,
 its sessions keep their roles, and its sign-in server admits people on a restart.
 
 A revoked cluster stays revoked. A cluster whose certificates are not from
 "muster invite" is revoked too, because its issuer could renew them.
 
-A mesh holds up to 10,000 blocks and revocations. Each removed name keeps one,
-so give short-lived clusters names that you use again.
+A mesh holds up to 10,000 blocks and revocations. Each removed name counts as
+one, so reuse the names of short-lived clusters.
 
 ${PUBLISHING_HELP}
 

@@ -8,7 +8,7 @@ type Flags = Readonly<Record<string, string | undefined>>;
 export function registerSim(program: Command): void {
   const sim = program
     .command('sim')
-    .description('simulate a mesh with the protocol of the agent, in virtual time and with faults')
+    .description('simulate a mesh with faults, in virtual time')
     .hook('preAction', () => void standardOutput())
     .addHelpText(
       'after',
@@ -44,7 +44,7 @@ Examples:
     .action(lazily(async () => (await import('../../../sim/cli/commands.ts')).runSimList));
   sim
     .command('size')
-    .description('predict a mesh of this size: time to spread changes and to detect crashes, and traffic')
+    .description('predict the traffic of a mesh, and how fast it spreads changes and detects crashes')
     .requiredOption('--nodes <count>', 'number of agents')
     .option('--interval <duration>', 'the gossip interval; default 1s')
     .option('--factor <count>', 'agents to which an agent forwards each change; default 3')

@@ -1,4 +1,5 @@
 import type { Argument, Command, Option } from 'commander';
+import { PROSE_COLUMNS } from '../fitted-help.ts';
 
 /** The hidden command that prints the ids of the members, for completion scripts. */
 export const MEMBER_IDS_COMMAND = '__members';
@@ -124,10 +125,11 @@ function withHelpFilled(commands: readonly CommandModel[]): readonly CommandMode
 function epilogueOf(command: Command): string {
   let written = '';
   const former = command.configureOutput();
-  command.configureOutput({ ...former, writeOut: (text) => (written += text) });
+  command.configureOutput({ ...former, getOutHelpWidth: () => PROSE_COLUMNS, writeOut: (text) => (written += text) });
   command.outputHelp();
+  const epilogue = written.slice(command.helpInformation().length).trim();
   command.configureOutput(former);
-  return written.slice(command.helpInformation().length).trim();
+  return epilogue;
 }
 
 /** Quotes text as a single word for bash or zsh. */

@@ -25,15 +25,8 @@ export async function checkAgent(
   const [info, list] = await Promise.all([fetchInfo(node), fetchMemberlist(node)]);
   if (!info.ok) {
     const { respondent, message } = info.error;
-    return {
-      members: [],
-      findings: [
-        problem(
-          'agent',
-          respondent === undefined ? `${message}. Is it running? --http names another address` : message,
-        ),
-      ],
-    };
+    const remedy = respondent === undefined ? 'Is it running? If it has another address, pass --http' : undefined;
+    return { members: [], findings: [problem('agent', message, remedy)] };
   }
   const found = info.value.value.id;
   if (id !== undefined && found !== id) {
@@ -69,26 +62,23 @@ function aboutAgent(info: NodeInfo): readonly Finding[] {
   if (saysRevoked(readiness)) return [revocation(info.id)];
   const found = troubles(info).map(([name, text]) => aboutTrouble(name, text, info));
   if (readiness.status !== 'ready') found.push(problem('agent', 'is not ready: see /readyz'));
-  const ready: readonly Finding[] = found.length > 0 ? [] : [{ what: 'agent', text: 'runs and is ready' }];
+  const ready: readonly Finding[] = found.length > 0 ? [] : [{ what: 'agent', text: 'is running and ready' }];
   const ofApiServer = state.apiEndpoint === '' ? aboutInnerApiServer(info) : aboutApiServer(apiServer, state);
-  return [
-    ...ready,
-    ...found,
-    ofApiServer,
-    ...(info.service === undefined ? [] : [aboutService(info.service, ownServiceNote(info))]),
-  ];
+  const ofService = info.service && aboutService(info.service, ownServiceNote(info));
+  return [...ready, ...found, ofApiServer, ofService].filter((each) => each !== undefined);
 }
 
 function aboutService({ status, message }: NonNullable<NodeInfo['service']>, note: ServiceNote | undefined): Finding {
   const what = 'service';
   if (note?.kind === 'unusable') return warning(what, `is ${note.text}`);
-  if (note !== undefined || status === 'READY') return { what, text: `is ${note?.text ?? 'ready'}` };
-  return problem(what, `fails its check at --service-check-url: ${message ?? status}`);
+  if (note !== undefined || status === 'READY')
+    return { what, text: note ? `is ${note.text}` : 'passes its health check' };
+  return problem(what, `is failing its health check (${message ?? status})`, 'Check your server and serviceCheckUrl');
 }
 
 /** Some names of `muster info` do not say what was checked. */
 function aboutTrouble(name: string, text: string, info: NodeInfo): Finding {
-  if (name === 'waiting for') return problem('agent', `is waiting for ${text} to answer`);
+  if (name === 'waiting for') return problem('agent', `is waiting for ${text} to respond`);
   const { siblingsUnlisted, selfCheck } = warningsByCodeOf(info);
   // The agent works with these settings, so a pipeline must not fail.
   if (text === siblingsUnlisted || text === selfCheck) return warning('agent', text);
@@ -96,18 +86,16 @@ function aboutTrouble(name: string, text: string, info: NodeInfo): Finding {
 }
 
 /** For a cluster without an API endpoint, which people reach through a tunnel. */
-function aboutInnerApiServer({ apiServer: { status, message }, authServer, gossipAddress }: NodeInfo): Finding {
+function aboutInnerApiServer({ apiServer, authServer, gossipAddress }: NodeInfo): Finding | undefined {
+  const { status, message } = apiServer;
   const what = 'API server';
   if (status === 'READY') return { what, text: 'is ready inside the cluster' };
   if (status !== 'UNKNOWN') return problem(what, message ?? status);
   if (message !== undefined) return warning(what, `its health is unknown: ${message}`);
+  // Only sign-in needs an API server.
+  if (authServer?.status === 'NONE') return undefined;
   if (isOutboundAddress(gossipAddress)) return warning(what, 'is not checked: set --api-check-url');
-  // Only sign-in needs the address. Without it, the pages and the other commands call such a cluster healthy.
-  const finding = authServer?.status === 'NONE' ? warning : problem;
-  return finding(
-    what,
-    'has no address that others could use: set --api-endpoint or, for tunnels only, --api-check-url',
-  );
+  return problem(what, 'has no address for sign-in', 'Set --api-endpoint or, for tunnels only, --api-check-url');
 }
 
 function aboutApiServer({ status, message }: NodeInfo['apiServer'], state: NodeInfo['state']): Finding {
@@ -124,6 +112,6 @@ function aboutApiServer({ status, message }: NodeInfo['apiServer'], state: NodeI
 }
 
 function aboutVersions(members: readonly ListedMember[]): Finding {
-  const versions = new Set(members.map(({ state }) => state.musterVersion ?? 'of an unknown version'));
-  return { what: 'versions', text: `the members run Muster ${[...versions].toSorted().join(', ')}` };
+  const versions = new Set(members.map(({ state }) => state.musterVersion ?? '(version unknown)'));
+  return { what: 'versions', text: `the mesh runs Muster ${[...versions].toSorted().join(', ')}` };
 }

@@ -77,7 +77,8 @@ async function askAuthServer({ nodeId, bind, tls, outbound }: AuthConfig): Promi
   if (readiness.ok) {
     if (saysRevoked(readiness.value ?? {})) return [revocation(nodeId)];
     const warnings = readiness.value?.warnings ?? [];
-    return warnings.length === 0 ? [{ what, text: 'runs and is ready' }] : warnings.map((text) => problem(what, text));
+    if (warnings.length === 0) return [{ what, text: 'is running and ready' }];
+    return warnings.map((text) => problem(what, text));
   }
   const { status, message } = readiness.error;
   return [problem(what, status === undefined ? `${message}. Is it running?` : `${message}; see its log`)];

@@ -21,7 +21,7 @@ export async function openCertificate(
   agent: NodeAccess,
 ): Promise<{ readonly tls?: MeshTls; readonly findings: readonly Finding[] }> {
   const what = 'certificate';
-  if (gossip.tls.cert === undefined) return { findings: [{ what, text: 'none: gossip is not encrypted' }] };
+  if (gossip.tls.cert === undefined) return { findings: [{ what, text: 'none is set, so gossip is not encrypted' }] };
   const tls = new MeshTls({
     mesh,
     id: nodeId,
@@ -40,7 +40,7 @@ export async function openCertificate(
     return { findings: [problem(what, rawMessageOf(error) + remedy)] };
   }
   const until = new Date(tls.expiresAt.certificate).toISOString().slice(0, 10);
-  const text = `valid until ${until}${tls.extension === undefined ? '' : ', by an extension'}`;
+  const text = `valid until ${until}${tls.extension === undefined ? '' : ' (renewed)'}`;
   const constraints = nameConstraintWarnings(tls.current.credentials.authorities).map((each) => warning(what, each));
   return { tls, findings: [{ what, text }, ...tls.warnings.map((each) => problem(what, each)), ...constraints] };
 }

@@ -11,8 +11,8 @@ export async function checkClock(apiEndpoint: string): Promise<readonly Finding[
   const theirs = apiEndpoint === '' ? undefined : await timeOf(new URL(apiEndpoint));
   if (theirs === undefined) return [];
   const ahead = Date.now() - theirs;
-  if (Math.abs(ahead) <= TOLERANCE_MS) return [{ what: 'clock', text: 'agrees with that of the API server' }];
-  const difference = `${Math.round(Math.abs(ahead) / 1_000)} s ${ahead > 0 ? 'ahead of' : 'behind'} that of the API server`;
+  if (Math.abs(ahead) <= TOLERANCE_MS) return [{ what: 'clock', text: 'is in sync with the API server' }];
+  const difference = `is ${Math.round(Math.abs(ahead) / 1_000)} s ${ahead > 0 ? 'ahead of' : 'behind'} the API server`;
   return [problem('clock', `${difference}: synchronize both with NTP`)];
 }
 

@@ -9,6 +9,8 @@ export interface Finding {
   readonly what: string;
   /** What was found and, if that is a problem, what to do. It may contain text from peers. */
   readonly text: string;
+  /** What to do, if the text does not say it. A terminal shows it on a line of its own. */
+  readonly remedy?: string;
   /** Lines to copy, such as a command or a patch. */
   readonly snippet?: readonly string[];
   /** The check could not be made. That does not change the exit code. */
@@ -20,35 +22,40 @@ export interface Finding {
   readonly isRevocation?: true;
 }
 
-export function problem(what: string, text: string): Finding {
-  return { what, text, isProblem: true };
+export function problem(what: string, text: string, remedy?: string): Finding {
+  return { what, text, ...(remedy && { remedy }), isProblem: true };
 }
 
-export function warning(what: string, text: string): Finding {
-  return { what, text, isWarning: true };
+export function warning(what: string, text: string, remedy?: string): Finding {
+  return { what, text, ...(remedy && { remedy }), isWarning: true };
 }
 
 export function notChecked(what: string, reason: string): Finding {
   return { what, text: `not checked: ${reason}`, isSkipped: true };
 }
 
-export function formatFinding(finding: Finding, color: boolean): string {
-  const { what, text, snippet = [] } = finding;
-  const head = `${markOf(finding, color)}  ${what.padEnd(12)}  ${visible(text)}`;
+/** The form for a pipe, which scripts read. */
+export function formatFinding(finding: Finding): string {
+  const { what, text, remedy, snippet = [] } = finding;
+  const head = `${markOf(finding, false)}  ${what.padEnd(12)}  ${visible(remedy ? `${text}. ${remedy}` : text)}`;
   return asLines([head, ...snippet.map((line) => `  ${visible(line)}`)]);
 }
 
-function markOf({ isProblem, isWarning, isSkipped }: Finding, color: boolean): string {
-  if (isProblem === true) return styled('problem', 'bad', color);
+export const STATUSES = ['ok', 'skipped', 'warning', 'problem'] as const;
+const STYLES = { ok: 'good', skipped: undefined, warning: 'warning', problem: 'bad' } as const;
+
+export function statusOf({ isProblem, isWarning, isSkipped }: Finding): (typeof STATUSES)[number] {
+  if (isProblem === true) return 'problem';
   if (isSkipped === true) return 'skipped';
-  return isWarning === true ? styled('warning', 'warning', color) : styled('ok     ', 'good', color);
+  return isWarning === true ? 'warning' : 'ok';
+}
+
+export function markOf(finding: Finding, color: boolean): string {
+  return styled(statusOf(finding).padEnd(7), STYLES[statusOf(finding)], color);
 }
 
 export function replacedCertificate(id: string): Finding {
-  return problem(
-    'certificate',
-    `a peer refuses the certificate of this node (certificate_replaced): ${replacement(id)}`,
-  );
+  return problem('certificate', `is refused by another cluster (certificate_replaced): ${replacement(id)}`);
 }
 
 export function revocation(id: string): Finding {

@@ -69,7 +69,7 @@ async function askForMembers(pool: ClientPool, config: EffectiveConfig) {
   const asked = await pLimit(AT_ONCE).map(addresses, async (address) => {
     const outcome = await pool.examine(SERVICE.sendHeartbeat, address, request);
     if (outcome.ok && outcome.answer.ok) return { delta: outcome.answer.value.message.delta };
-    const failure = outcome.ok ? { detail: 'it does not answer as an agent' } : outcome;
+    const failure = outcome.ok ? { detail: 'it is not an agent' } : outcome;
     return { failure: `${address} (a bootstrap address) cannot be reached: ${withGossipRemedy(failure, config)}` };
   });
   const records = asked.find(({ delta }) => delta !== undefined)?.delta;
@@ -127,14 +127,14 @@ async function tryGossip(
   const request = { source: config.nodeId, mesh: config.mesh, target: config.nodeId };
   const outcome = await pool.examine(SERVICE.probe, address, request);
   if (!outcome.ok) return problem(WHAT, `${name} cannot be reached: ${withGossipRemedy(outcome, config)}`);
-  if (!outcome.answer.ok) return problem(WHAT, `${name} does not answer as an agent: ${outcome.answer.error.detail}`);
+  if (!outcome.answer.ok) return problem(WHAT, `${name} is not an agent: ${outcome.answer.error.detail}`);
   const { source, reached } = outcome.answer.value.message;
-  if (source !== id) return problem(WHAT, `${name} answers as ${source}: correct its DNS entry or load balancer`);
-  if (reached) return { what: WHAT, text: `${name}: both directions work`, hasLink: true };
-  if (!isLinked) return { what: WHAT, text: `${name}: its gossip port is reached`, hasLink: false };
+  if (source !== id) return problem(WHAT, `${name} leads to ${source}: correct its DNS entry or load balancer`);
+  if (reached) return { what: WHAT, text: `${name}: connections work in both directions`, hasLink: true };
+  if (!isLinked) return { what: WHAT, text: `${name}: its gossip port is reachable`, hasLink: false };
   const cause =
     'the path may drop large packets (check the MTU), or a proxy or firewall ends long connections. The logs of both agents have the cause';
-  return { ...problem(WHAT, `${name} is reached, but its link to this agent does not work: ${cause}`), hasLink: false };
+  return { ...problem(WHAT, `${name} is reachable, but its link to this agent fails: ${cause}`), hasLink: false };
 }
 
 interface Failure {
@@ -146,8 +146,8 @@ function withGossipRemedy(failure: Failure, { gossip: { proxy } }: EffectiveConf
   return withRemedy(
     failure,
     proxy === undefined
-      ? 'Check that it runs and that the firewall allows this port; if this network needs a proxy, set --gossip-proxy'
-      : 'Check that it runs, and that the proxy passes TLS through to this port',
+      ? 'Check that it is running and that the firewall allows this port; if this network needs a proxy, set --gossip-proxy'
+      : 'Check that it is running, and that the proxy passes TLS through to this port',
   );
 }
 
@@ -173,9 +173,9 @@ async function tryAuthServer(
   try {
     const socket = await dialAuthServer(relay, { config, allowsLocal });
     socket.destroy();
-    return { what: WHAT, text: `${name} is reached` };
+    return { what: WHAT, text: `${name} is reachable` };
   } catch (error) {
-    const remedy = 'Check that it runs, and that firewall, proxy and load balancer pass TLS through to this port';
+    const remedy = 'Check that it is running, and that firewall, proxy and load balancer pass TLS through to this port';
     const stalledIn = error instanceof Error && error.cause instanceof Overdue ? error.cause.step : undefined;
     const failure = { detail: failureReason(error, origin, true), stalledIn };
     return problem(WHAT, `${name} cannot be reached: ${withRemedy(failure, remedy)}`);

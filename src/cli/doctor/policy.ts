@@ -1,4 +1,5 @@
 import { shortKey } from '../../base/metadata.ts';
+import { authServerPresence } from '../../memberlist/auth-server.ts';
 import { policyStatusOf } from '../../memberlist/policy.ts';
 import { firstOf } from '../../memberlist/relays.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
@@ -35,9 +36,9 @@ export function checkPolicy(members: readonly ListedMember[], keys: readonly str
     return peers.length === 0 ? [] : [warning(WHAT, text)];
   }
   const differing = peers.filter(({ held }) => held !== own.policy?.held);
-  const remedy = 'if that lasts, compare policy.keys and the clocks, and run "muster policy status"';
-  return [
-    status.isLagging ? problem(WHAT, status.text) : { what: WHAT, text: status.text },
-    ...(differing.length === 0 ? [] : [warning(WHAT, `other directives are held by ${named(differing)}: ${remedy}`)]),
-  ];
+  const remedy = 'If that lasts, compare policy.keys and the clocks, and run "muster policy status"';
+  const enforced = authServerPresence({ state: own }) === 'none' ? [] : [{ what: WHAT, text: status.text }];
+  const findings = status.isLagging ? [problem(WHAT, status.text)] : enforced;
+  if (differing.length === 0) return findings;
+  return [...findings, warning(WHAT, `renewals, revocations or access rules differ in ${named(differing)}`, remedy)];
 }

@@ -16,5 +16,5 @@ export function checkProxies(env: NodeJS.ProcessEnv, gossipProxy: HttpProxy | un
   });
   if (gossipProxy !== undefined) return [...findings, { what: WHAT, text: `${proxyName(gossipProxy)} for gossip` }];
   if (findings.length === 0) return [];
-  return [...findings, { what: WHAT, text: 'none for gossip, which needs --gossip-proxy' }];
+  return [...findings, { what: WHAT, text: 'is not used for gossip unless you set --gossip-proxy' }];
 }

@@ -61,7 +61,7 @@ function aboutVersions(members: readonly KnownMember[]): readonly Finding[] {
 function aboutChosen(members: readonly KnownMember[], host: Host): readonly Finding[] {
   return host.relays.flatMap((id) => {
     const member = members.find((each) => each.id === id);
-    if (member === undefined) return [problem('relays', `--relay names ${id}, which is no member: check the id`)];
+    if (member === undefined) return [problem('relays', `--relay names ${id}, which is not a member: check the id`)];
     if (member.state.relaysGossip === true) return [];
     const causes = 'it is outbound, replicated, too old, or runs with --no-relay';
     return [problem('relays', `--relay names ${id}, which does not relay: ${causes}`)];
@@ -75,7 +75,7 @@ function aboutMesh(relays: Relays, { outbound }: Host): Finding {
   if (offering.length === 0) return (outbound ? problem : warning)(what, `the mesh has none: it needs a ${needed}`);
   if (offering.length >= MAX_RELAYS)
     return { what, text: `the mesh has ${offering.length}: ${firstOf(offering, MAX_NAMED)}` };
-  const risk = 'while it is down, no outbound member is reached';
+  const risk = 'while it is down, outbound members are cut off';
   return warning(what, `the mesh has only one, ${offering.join()}: ${risk}. Add a second ${needed}`);
 }
 

@@ -16,12 +16,13 @@ export async function checkServiceUrl(
   const url = own?.service?.url;
   // The check of the settings reports an invalid URL.
   if (url === undefined || !URL.canParse(url) || own?.serviceMaintenance !== undefined) return [];
-  const remedy = own?.service?.message === undefined ? REMEDY : 'The server fails its check too, so begin there';
-  const failed = (cause: string): Finding => warning(WHAT, `${url} fails from here: ${cause}. ${remedy}`);
+  const remedy =
+    own?.service?.message === undefined ? REMEDY : 'Your server is also failing its health check, so fix that first';
+  const failed = (cause: string): Finding => warning(WHAT, `${url} fails from here: ${cause}`, remedy);
   try {
     const request = { maxBytes: 0, timeoutMs: TIMEOUT_MS };
     const { status } = await sendRequest(new URL(url), request, { tls: { rejectUnauthorized: true } });
-    const text = `responds with ${status}`;
+    const text = `returned ${status}`;
     return [GATEWAY_ERRORS.has(status) ? failed(`it ${text}`) : { what: WHAT, text: `${url} ${text}` }];
   } catch (error) {
     // With the URL, the reason could have advice on the ports of an agent.
@@ -40,13 +41,13 @@ export async function checkPeerUrls(members: readonly ListedMember[]): Promise<r
   const check = async (url: string): Promise<Finding> => {
     const what = 'failover';
     const { outcome, cause } = await probeUrl(url, ownAddress);
-    if (outcome === 'response') return { what, text: `${url} responds from here` };
+    if (outcome === 'response') return { what, text: `${url} is reachable from here` };
     const effect =
       outcome !== 'unknown'
-        ? 'If only gossip is cut, this agent takes that site for lost, and lists it last'
-        : 'If that site is lost and no other peer is left, it keeps its place in the list';
+        ? 'If gossip with that cluster fails, this agent lists its service last, even if it works'
+        : 'If that cluster fails while this agent is cut off, its service keeps its place in the list';
     const remedy = 'Let this agent reach the URL, or turn off cluster.checkLastKnown (MUSTER_CHECK_LAST_KNOWN=false)';
-    return warning(what, `${url} fails from here: ${cause}. ${effect}. ${remedy}`);
+    return warning(what, `${url} fails from here: ${cause}`, `${effect}. ${remedy}`);
   };
   return Promise.all(urls.slice(0, MAX_PEER_URLS).map(check));
 }

@@ -48,7 +48,7 @@ export async function checkAdmission(
   const account = manifests.find(({ kind, name }) => kind === 'ServiceAccount' && name === serviceAccountName);
   if (account !== undefined && !first.response.ok && /looking up service account/.test(first.response.error.message)) {
     first = await attempt({ ...first.pod, spec: withoutAccount }, live);
-    findings.push(notChecked('account', 'it does not exist yet, so the dry run has used the default service account'));
+    findings.push(notChecked('account', 'it does not exist yet, so the dry run used the default service account'));
   }
   const { finding, trial } = await judge(first, sidecar, ranges, live);
   findings.push(finding);
@@ -58,7 +58,7 @@ export async function checkAdmission(
   const { pod, response } = trial;
   if (response.ok) findings.push(...checkServiceMesh(sidecar.agent, response.value), ...checkTokens(response.value));
   else {
-    const cause = passes(trial) ? 'a quota has no room for the pod of the dry run' : 'the dry run has failed';
+    const cause = passes(trial) ? 'a quota has no room for the pod of the dry run' : 'the dry run failed';
     findings.push(notChecked('injection', `a service mesh or a webhook may change the pod, but ${cause}`));
   }
   const next = response.ok ? response.value : mapContainers(pod, (each) => [withDefaultResources(each, ranges)]);
@@ -112,7 +112,7 @@ async function judge(
     const mended = mapContainers(pod, (each) => [each === agent ? { ...agent, resources } : each]);
     const trial = await attempt(mended, live);
     if (passes(trial)) {
-      return { finding: withResourcesPatch(problem(WHAT, `${refused}. To mend it`), workload, resources), trial };
+      return { finding: withResourcesPatch(problem(WHAT, `${refused}. To fix it`), workload, resources), trial };
     }
   }
   const remedy = `Patch the container ${AGENT_CONTAINER} to meet this rule, or have it exempted`;

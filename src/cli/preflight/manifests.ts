@@ -16,8 +16,8 @@ const PARSED_KINDS = new Set([...WORKLOAD_KINDS, ...CORE, 'HelmRelease', 'Horizo
 const HELM_PREAMBLE = new Set(['Pulled', 'Digest']);
 /** The components keep an empty field of a variable or a port as `null`, which Kustomize 5.0 quotes after two merges. */
 const QUOTED_NULL =
-  'is the text "null", which an old kubectl can make of an empty field: remove that field, or upgrade kubectl';
-const HAS_NO_BREAK = 'has a non-breaking space, which is no space for Kubernetes: replace it';
+  'is the text "null", which an old kubectl can write for an empty field: remove that field, or upgrade kubectl';
+const HAS_NO_BREAK = 'has a non-breaking space, which Kubernetes does not treat as a space: replace it';
 
 /** The input cannot be used. The message quotes none of its values. */
 export class InvalidManifests extends ExplainedError {}
@@ -105,8 +105,8 @@ function objectsIn(content: unknown, line: number): readonly Manifest[] {
   if (Array.isArray(content)) return content.flatMap((item) => objectsIn(item, line));
   if (content === null || (isRecord(content) && Object.keys(content).every((key) => HELM_PREAMBLE.has(key)))) return [];
   if (!isRecord(content) || typeof content['kind'] !== 'string') {
-    const remedy = 'give the output of "kubectl kustomize" or "helm template"';
-    throw new InvalidManifests(`the document at line ${line} is no Kubernetes object, as it has no kind: ${remedy}`);
+    const remedy = 'pass the output of "kubectl kustomize" or "helm template"';
+    throw new InvalidManifests(`the document at line ${line} is not a Kubernetes object (no kind): ${remedy}`);
   }
   const { kind, items, metadata } = content;
   // Calico and Antrea have a kind of the same name.

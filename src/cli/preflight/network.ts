@@ -58,7 +58,7 @@ export function checkPolicies(sidecar: Sidecar, flows: readonly Flow[], all: Pol
   for (let number = 2; policies.has(name); number += 1) name = `muster-agent-${number}`;
   const names = [...new Set(blocked.flatMap(isolating))].slice(0, 5).map(short).join(', ');
   const ports = blocked.map(([direction, peer, port]) => `${port} ${SIDES[direction]} ${peer}`).join(', ');
-  const text = `NetworkPolicies (${names}) block port ${ports}. Also admit the API server and Prometheus, which are not checked. Add this policy, narrowed to the peers that you know:`;
+  const text = `NetworkPolicies (${names}) block port ${ports}. Also allow the API server and Prometheus, which are not checked. Add this policy, narrowed to the addresses that you know:`;
   const snippet = policyFor(name, { ...selector?.matchLabels, 'muster.internal/agent': 'true' }, blocked);
   return blocked.length === 0 ? [] : [{ ...warning('network', text), snippet }];
 }

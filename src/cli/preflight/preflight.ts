@@ -9,6 +9,7 @@ import { KubernetesClient } from '../../platform/kubernetes/client.ts';
 import { findAccess, type KubernetesFlags } from '../../platform/kubernetes/find-access.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
 import { type Finding, formatFinding, notChecked, problem, warning } from '../doctor/finding.ts';
+import { sectionText, verdictText } from '../doctor/report.ts';
 import { attempt, misused, warn } from '../terminal/complain.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
 import { checkAdmission } from './admission.ts';
@@ -71,7 +72,9 @@ export async function runPreflight(file: string, flags: PreflightFlags): Promise
     try {
       const findings = await checkManifests(text.value, { namespace, cluster });
       const output = standardOutput();
-      for (const finding of findings) output.write(formatFinding(finding, output.color));
+      const screen = output.size();
+      if (screen) output.write(sectionText(findings, screen.columns, output.color) + verdictText(findings));
+      else output.write(findings.map(formatFinding).join(''));
       return findings.some(({ isProblem }) => isProblem) ? ExitCode.unmet : ExitCode.ok;
     } catch (error) {
       if (error instanceof InvalidManifests) return unusable(error.message);
@@ -138,11 +141,11 @@ async function checkOtherWorkloads(own: Sidecar, url: string | undefined, around
       if (agent === undefined || isInInput || release === own.workload.metadata.name) continue;
       const other = { agent, workload: { kind, metadata, spec } };
       const { url: theirs } = await checkSettings(other, { ...around, manifests: [] });
-      const text = `${titleOf(other)} has the agent too, and the pods of each would vouch for the other's server`;
+      const text = `${titleOf(other)} has the agent too, so both would count as one server`;
       const remedy = 'give this one its own namespace and invitation';
       const differs = url !== undefined && theirs !== undefined && url !== theirs;
       if (differs) findings.push(problem('workload', `${text}. Only one of their service URLs is listed: ${remedy}`));
-      else findings.push(warning('workload', `${text}. Unless both are one server, as with a canary, ${remedy}`));
+      else findings.push(warning('workload', `${text}. Unless that is intended, as with a canary, ${remedy}`));
     }
   }
   return findings;

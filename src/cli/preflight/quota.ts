@@ -100,7 +100,7 @@ function checkDemands(quota: Quota, { workload, ...next }: NextPod, { current }:
     if (names.length === 0 || isFilled) return [];
     const text = `${quota.metadata.name} refuses new pods without ${key} for ${short(names.join(', '))}`;
     if (key !== 'limits.cpu' || names.join() !== AGENT_CONTAINER) return [problem(WHAT, `${text}: set it`)];
-    return withResourcesPatch(problem(WHAT, `${text}. To mend it`), workload, { limits: { cpu: SUGGESTED_CPU_LIMIT } });
+    return withResourcesPatch(problem(WHAT, `${text}. To fix it`), workload, { limits: { cpu: SUGGESTED_CPU_LIMIT } });
   });
   return problems.length > 0 ? problems : [unchecked(WHAT, `no dry run confirms the room in ${quota.metadata.name}`)];
 }

@@ -132,7 +132,7 @@ function checkCertificate({ mesh, nodeId: id, gossip }: EffectiveConfig): readon
   const what = 'certificate';
   const { cert, key = '', ca = '', identity } = gossip.tls;
   if (cert === undefined) return [];
-  if (![cert, key, ca].every(isPem)) return [notChecked(what, 'it is in files of its own')];
+  if (![cert, key, ca].every(isPem)) return [notChecked(what, 'it is stored in separate files')];
   const now = unixMillis(Date.now());
   const [first] = parseCertificates(cert) ?? [];
   const at = first === undefined ? now : lastValidTime(first, now);

@@ -12,13 +12,13 @@ export const CLUSTER_SETTINGS = {
     kind: ENDPOINT,
     defaultText: '',
     summary: "URL of the cluster's API server, published to all members.",
-    advice: 'Without it, the agent publishes an empty endpoint and logs a warning. An outbound cluster needs none.',
+    advice: 'Without it, the agent publishes an empty endpoint. An outbound cluster needs none.',
     reloadable: ['agent', 'authServer'],
   },
   'cluster.apiCaFile': {
     flag: '--api-ca-file',
     kind: SECRET_FILE,
-    defaultWords: "in a pod that of its service account, else the system's",
+    defaultWords: "the service account's CA in a pod, otherwise the system's",
     summary: "Certificate authority of the cluster's API server, in PEM. Reloaded when it changes.",
     advice:
       'It is published to all members if they need it to verify the API endpoint. A bundle above 4 KiB is reduced to the part that they need.',
@@ -145,7 +145,7 @@ export const CLUSTER_SETTINGS = {
     kind: LABELS,
     defaultText: '',
     summary:
-      'Labels of the cluster, published to all members: key=value, comma-separated. The syntax is that of Kubernetes.',
+      'Labels of the cluster, published to all members: key=value, comma-separated. They follow Kubernetes syntax.',
     advice: 'Use few and short labels: every member stores them, and each change is sent to all members.',
     reloadable: ['agent', 'authServer'],
   },

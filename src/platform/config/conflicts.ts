@@ -80,7 +80,7 @@ function openHttpProblems(draft: Draft): ConfigProblem[] {
   const address = openAddress(draft, 'http.bind', ALLOWING_HTTP);
   if (address === undefined) return [];
   const [tokens, issuer, insecure] = ALLOWING_HTTP.map((key) => ALL_SETTINGS[key].flag);
-  const message = `must be a loopback address, or come with ${tokens} or ${issuer}, or with ${insecure} to let anyone read, got ${address}`;
+  const message = `must be a loopback address unless clients authenticate, got ${address}: set ${tokens} or ${issuer}, or ${insecure} to let anyone read`;
   return draft.problem('MUSTER_CONFIG_HTTP_OPEN', 'http.bind', message);
 }
 

@@ -110,7 +110,7 @@ class FileReader {
   #unknown(name: string, key: string, line: number): void {
     const meant = nearest(key, [...this.#settings.keys(), ...this.#groups]);
     let hint = meant === undefined ? '' : `; did you mean "${meant}"?`;
-    if (meant === key && name.includes('.')) hint = '; write each part on a line of its own, below the one before';
+    if (meant === key && name.includes('.')) hint = '; write it as nested keys, without dots';
     const shown = meant !== undefined || isKeyName(name) ? key : key.slice(0, -name.length) + NOT_SHOWN;
     this.#complain('MUSTER_CONFIG_UNKNOWN_KEY', line, shown, `is not a setting${hint}`);
   }

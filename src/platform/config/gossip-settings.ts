@@ -141,7 +141,7 @@ export const GOSSIP_SETTINGS = {
     kind: duration(millis(0), millis(365 * DAY)),
     defaultText: formatDuration(GOSSIP.deadRetention),
     summary: 'How long a member that was found dead stays in the memberlist.',
-    advice: 'Sensible: longer than a holiday. `muster forget` removes a member at once.',
+    advice: 'Keep it long enough for someone to notice. `muster forget` removes a member at once.',
   },
   'gossip.leftRetention': {
     flag: '--left-retention',

@@ -50,7 +50,7 @@ export const BASE_PATH: Kind<string> = text(
 
 /** A name without whitespace, such as an audience or a scope. */
 export const WORD: Kind<string> = text(
-  `1 to ${MAX_WORD} visible ASCII characters without blanks`,
+  `1 to ${MAX_WORD} visible ASCII characters without spaces`,
   (given) => /^[\x21-\x7e]+$/.test(given) && given.length <= MAX_WORD,
 );
 
@@ -72,7 +72,7 @@ export const ORIGINS: Kind<readonly string[]> = allowedList(
   },
 );
 
-const NODE_IDS_RULE = 'a list of node ids, such as prod-eu';
+const NODE_IDS_RULE = 'a list of member ids, such as prod-eu';
 
 /** Ids of other members. */
 export const NODE_IDS: Kind<readonly NodeId[]> = listOf(NODE_IDS_RULE, (given) =>
@@ -130,13 +130,14 @@ export const BIND: Kind<HostPort> = single({
 /** An address to advertise. Port 0 means the port that the gossip server is bound to. */
 export const ADVERTISED: Kind<Advertised> = single({
   ...HOST_PORT,
-  expects: 'HOST:PORT that peers can reach',
+  expects: 'HOST:PORT that other agents can reach',
   parse(given) {
     const address = parseHostPort(given);
     if (address === undefined) return err('must be HOST:PORT, such as 10.0.3.7:7946 or node-1.example.com:7946');
     if (isUnspecified(address.host))
-      return err('must be an address that peers can call, not one that means every address');
-    if (isPlaceholder(given)) return err(`must be an address that peers can call, not ${PLACEHOLDER}; set --outbound`);
+      return err('must be an address that other agents can reach, not a wildcard address');
+    if (isPlaceholder(given))
+      return err(`must be an address that other agents can reach, not ${PLACEHOLDER}; set --outbound`);
     return ok({ host: address.host, port: isPort(address.port) ? address.port : 'bound' });
   },
   show: (advertised) => advertisedAddress(advertised, 0),
@@ -334,7 +335,7 @@ export const POLICY_KEYS: Kind<readonly string[]> = {
 function mistakeIn(cause: string): string {
   return cause.startsWith('is a private key')
     ? `is a private key, which must never go to a cluster: ${SHOW_KEY_COMMAND} prints the public one`
-    : `must be a public key itself, and no file: the 60 characters that ${SHOW_KEY_COMMAND} prints`;
+    : `must be the public key itself, not a file: the 60 characters that ${SHOW_KEY_COMMAND} prints`;
 }
 
 const MAX_ROLES = 100;
@@ -342,7 +343,7 @@ const RESERVED_PREFIX = 'system:';
 const PREFIX_PATTERN = '^[A-Za-z0-9:._-]{1,64}$';
 const ROLE_PATTERN = '^[A-Za-z0-9]([A-Za-z0-9:._-]{0,250}[A-Za-z0-9])?$';
 
-const SECRET_RULE = '1 to 512 visible ASCII characters without blanks';
+const SECRET_RULE = '1 to 512 visible ASCII characters without spaces';
 
 /** The secret of an OAuth client. It is never shown. */
 export const CLIENT_SECRET: Kind<string> = single({

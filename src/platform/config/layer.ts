@@ -97,7 +97,7 @@ export function unknownVariables(environment: Environment): ConfigProblem[] {
   return Object.entries(environment).flatMap(([name, value = '']) => {
     if (!name.startsWith('MUSTER_') || value === '' || known.includes(name) || isServiceLink(name, value)) return [];
     const meant = nearest(name, known);
-    const message = `is not a variable of Muster, and is ignored${meant === undefined ? '' : `; did you mean ${meant}?`}`;
+    const message = `is not a Muster variable, and is ignored${meant === undefined ? '' : `; did you mean ${meant}?`}`;
     return [{ code: 'MUSTER_CONFIG_UNKNOWN_VARIABLE', source: printable(name), message }];
   });
 }

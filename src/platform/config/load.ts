@@ -118,6 +118,6 @@ function chooseAdvertised(
   const preferred = isOfImage ? defaultAdvertised({ ...bind, host: '0.0.0.0' }, interfaces) : undefined;
   const found = preferred ?? defaultAdvertised(bind, interfaces);
   if (found !== undefined) return ok(found);
-  const message = `must be an address of its own or come with ${SETTINGS['gossip.advertise'].flag}, since this host has no address to advertise that others can reach, got ${quote(formatHostPort(bind))}`;
+  const message = `needs ${SETTINGS['gossip.advertise'].flag}, because this host has no address that others can reach, got ${quote(formatHostPort(bind))}`;
   return err(draft.problem('MUSTER_CONFIG_NO_ROUTABLE_ADDRESS', 'gossip.bind', message));
 }

@@ -11,7 +11,7 @@ import type { ConfigProblem } from './problem.ts';
 
 const OUTBOUND = ALL_SETTINGS.outbound.flag;
 const INVITE = `create them with "muster invite ID ${OUTBOUND}"`;
-const NOT_DIALLED = 'nobody dials an outbound cluster';
+const NOT_DIALLED = 'other clusters never connect to an outbound one';
 const THROUGH_GATEWAY = 'people reach an outbound cluster through the sign-in server of a reachable one';
 
 /** The address that an outbound member advertises. */
@@ -51,7 +51,7 @@ export function outboundAuthProblems(draft: Draft): ConfigProblem[] {
     ...ruledOut(
       draft,
       'auth.tailscale.socket',
-      'requests come through a relay, so their address does not tell the user',
+      'requests come through a relay, so their address does not identify the user',
     ),
     ...sharedProblems(draft),
   ];
@@ -75,7 +75,7 @@ function relayProblems(draft: Draft): ConfigProblem[] {
     return draft.problem('MUSTER_CONFIG_INCOMPLETE', 'rollingUpdate', `needs ${OUTBOUND} too: ${instead}`);
   }
   if (id === undefined || !relays.includes(id)) return [];
-  return draft.problem('MUSTER_CONFIG_CONFLICT', 'relays', `must name other members than this one, got ${quote(id)}`);
+  return draft.problem('MUSTER_CONFIG_CONFLICT', 'relays', `must name members other than this one, got ${quote(id)}`);
 }
 
 function incomplete(draft: Draft, message: string): ConfigProblem[] {

@@ -87,7 +87,7 @@ function readFile(
   try {
     content = readFile(path);
     const lack = whyEmpty(content);
-    if (lack !== undefined) throw new Error(`${lack}: write it again, such as with "muster invite"`);
+    if (lack !== undefined) throw new Error(`${lack}: write it again, for example with "muster invite"`);
   } catch (error) {
     const isFlag = flags[flagAttribute(CONFIG_FILE.flag)] !== undefined;
     const source = isFlag ? CONFIG_FILE.flag : CONFIG_FILE.variable;
@@ -110,7 +110,5 @@ function whyEmpty(content: string): string | undefined {
   // `echo $(muster invite …)` joins all lines to the first one, which is a comment.
   const keys = new Set(ALL_SETTING_LIST.map(({ key }) => `${key.split('.', 1)[0]}:`));
   const [, ...words] = text.replace(/^#+\s*/, '').split(/\s+/);
-  return words.some((word) => keys.has(word))
-    ? 'it is empty but for one comment, as its line breaks are lost'
-    : undefined;
+  return words.some((word) => keys.has(word)) ? 'it has lost its line breaks, so all of it is one comment' : undefined;
 }

@@ -97,7 +97,7 @@ export const SETTINGS = {
     kind: POLICY_KEYS,
     defaultText: '',
     summary: 'Public keys whose policy, blocks and revocations this cluster obeys, comma-separated.',
-    advice: '`muster invite` writes them. Removing a key discards all that it has signed.',
+    advice: '`muster invite` writes them. Removing a key discards everything it signed.',
     reloadable: ['agent', 'authServer'],
   },
   dataDir: {

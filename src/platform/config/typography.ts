@@ -15,7 +15,7 @@ export function withPlainSpaces(text: string): string {
 
 /** Why a value without quotes may not be what it looks like. */
 export function typographyProblem(value: string): string | undefined {
-  if (/^[\u2018-\u201a\u201c-\u201e]/.test(value)) return 'Typographic quotes are no quotes in YAML; write " instead';
+  if (/^[\u2018-\u201a\u201c-\u201e]/.test(value)) return 'Typographic quotes do not work in YAML; write " instead';
   if (NO_BREAK.test(value)) return 'A value has a non-breaking space; write a space, or keep it in quotes';
   if (/[\u200B\u2060\uFEFF]/.test(value)) return 'A value has an invisible character; type it again';
   return undefined;

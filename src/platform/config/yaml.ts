@@ -178,7 +178,7 @@ function tokensOf(text: string, maxDepth: number, lines: LineCounter): Tokens {
 
 /** The cause of a syntax error without the text, which the parser appends after a colon. */
 function reasonOf({ code, message, pos }: YAMLError, text: string): string {
-  if (text.startsWith('```', pos[0])) return 'A fence of Markdown is no YAML; delete the lines with ```';
+  if (text.startsWith('```', pos[0])) return 'A Markdown code fence is not YAML; delete the lines with ```';
   return REASONS[code] ?? short(message.split(/(?<! ):\s/, 1)[0] ?? '');
 }
 

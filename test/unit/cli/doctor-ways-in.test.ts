@@ -40,11 +40,7 @@ async function findings({ join = [HQ], members = [HQ, EU], outbound = true, rela
 }
 
 test.for<[string, Case, RegExp]>([
-  [
-    'no sign-in server',
-    {},
-    /only through hq.example.com:7946.*add eu.example.com:7946 to .*A sign-in server would store/,
-  ],
+  ['no sign-in server', {}, /only through hq.example.com:7946.*add eu.example.com:7946 to .*a state Secret also works/],
   ['a sign-in server that stores nothing', { hasAuthServer: true }, /add eu.*see ADDRESSES_NOT_STORED/],
   ['one reachable member', { members: [HQ], stored: [HQ] }, /invite a second reachable cluster$/],
   ['a state Secret with one reachable member', { members: [HQ], keepsState: true }, /invite a second reachable/],

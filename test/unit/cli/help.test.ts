@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { modelOf } from '../../../src/cli/completion/command-model.ts';
 import { manualPage } from '../../../src/cli/manual/page.ts';
@@ -25,23 +26,47 @@ it('the help of remove, revoke, forget and leave says when to use each of them',
   }
 });
 
-it.for(['agent', 'auth-server'])('the help of muster %s wraps the descriptions of its flags', (name) => {
-  const command = buildProgram().commands.find((each) => each.name() === name);
-  const lines =
-    command
-      ?.configureOutput({ getOutHelpWidth: () => 80 })
-      .helpInformation()
-      .split('\n') ?? [];
-  expect(lines.length).toBeGreaterThan(50);
+const withSubcommands = (command: Command): Command[] => [command, ...command.commands.flatMap(withSubcommands)];
+
+function helpOf(command: Command | undefined, columns: number): string {
+  let text = '';
+  command?.configureOutput({ getOutHelpWidth: () => columns, writeOut: (part) => (text += part) }).outputHelp();
+  return text;
+}
+
+it.for([60, 80, 160])('the help of every command fits %i columns', (columns) => {
+  const helps = withSubcommands(buildProgram()).map((command) => helpOf(command, columns));
+  // Examples and tables are written for 80 columns.
+  const lines = helps.flatMap((help) =>
+    (columns < 80 ? help.replace(/^(?:Examples|Which command).*/ms, '') : help).split('\n'),
+  );
+  expect(lines.length).toBeGreaterThan(1_000);
   // A path or a URL can be longer than the column.
-  expect(lines.filter((line) => line.length > 80 && line.trim().includes(' '))).toEqual([]);
+  expect(lines.filter((line) => line.length > columns && line.trim().includes(' '))).toEqual([]);
+});
+
+it.for([
+  ['muster', 80],
+  ['members', 80],
+  ['members', 160],
+  ['invite', 80],
+] as const)('the help of %s at %i columns', async ([name, columns]) => {
+  const command = withSubcommands(buildProgram()).find((each) => each.name() === name);
+  await expect(helpOf(command, columns)).toMatchFileSnapshot(`screens/help-${name}-${columns}.txt`);
 });
 
 it('the help of muster agent has each flag once under a topic, with those of the first day on top', () => {
   const agent = buildProgram().commands.find((each) => each.name() === 'agent');
   const sections = agent?.helpInformation().split(/^[A-Z].*:$/m) ?? [];
   const groups = sections.slice(1).map((section) => Array.from(section.match(/(?<=^ {2}(?:-h, )?)--[a-z-]+/gm) ?? []));
-  expect(groups[0]?.slice(0, 4)).toEqual(['--config', '--node-id', '--mesh', '--join']);
+  expect(groups[0]?.slice(0, 6)).toEqual([
+    '--config',
+    '--node-id',
+    '--mesh',
+    '--gossip-bind',
+    '--gossip-advertise',
+    '--join',
+  ]);
   expect(groups.at(-1)).toEqual(['--drain-timeout', '--help']);
   expect(groups.flat()).toHaveLength((agent?.options.length ?? 0) + 1);
 });

@@ -188,7 +188,7 @@ describe('muster doctor', () => {
       'a --relay that is no member',
       OTHERS,
       { ...OWN, isRunning: false, relays: [nodeId('ue')] },
-      /^problem --relay names ue, which is no member/,
+      /^problem --relay names ue, which is not a member/,
     ],
   ] as const)('names %s', ([, members, host, wanted]) => {
     expect(found(members, host)).toContainEqual(expect.stringMatching(wanted));

@@ -52,8 +52,7 @@ const autoscaler = (name: string, type?: string) => ({
   spec: { scaleTargetRef: { kind: 'Deployment', name }, metrics: type && [{ type }] },
 });
 const yaml = (...objects: readonly object[]) => objects.map((each) => stringify(each)).join('---\n');
-const report = async (text: string) =>
-  (await checkManifests(text, {})).map((each) => formatFinding(each, false)).join('');
+const report = async (text: string) => (await checkManifests(text, {})).map(formatFinding).join('');
 const alarms = async (...objects: readonly object[]) =>
   (await report(yaml(...objects))).match(/^(?:problem|warning).*/gm) ?? [];
 
@@ -234,13 +233,13 @@ describe('the input of preflight', () => {
 
   test.each([
     ['nothing', '# Source: a\n---\n', /^it is empty/],
-    ['a kustomization', 'resources: [server.yaml]', /line 1 is no Kubernetes object/],
+    ['a kustomization', 'resources: [server.yaml]', /line 1 is not a Kubernetes object/],
     ['a syntax error', 'kind: Service\n---\nkind: Secret\na: hunter2: b\n', /^(?!.*hunter2).* at line 4$/],
     ['no separator', `kind: Service\n${text}`, /line 1 has two objects/],
     ['a wrong type', yaml(web({ server: { ports: 'x' } })), /containers.0.ports must be of the type array/],
     ['too many documents', '---\n'.repeat(20_001), /more than 20000 documents/],
     ['too many JSON objects', '{"kind":"Pod"}'.repeat(20_001), /more than 20000 documents/],
-    ['a JSON object without a kind', '{"kind":"Pod"}\n\n{"a":1}', /line 3 is no Kubernetes object/],
+    ['a JSON object without a kind', '{"kind":"Pod"}\n\n{"a":1}', /line 3 is not a Kubernetes object/],
     ['an empty JSON array', '[]', /^it is empty/],
     [
       'a non-breaking space after a colon',

@@ -127,7 +127,7 @@ describe('muster invite --outbound', () => {
     [{ relay: ['eu'] }, /^--relay needs --outbound/],
     [{ relay: ['eu'], host: 'a.example.com' }, /^--relay needs --outbound/],
     [{ relay: ['eu,store'], outbound: true }, /^--relay: must name other clusters than this one, got "store"$/],
-    [{ relay: ['eu.example.com:7946'], outbound: true }, /^--relay: must be a list of node ids/],
+    [{ relay: ['eu.example.com:7946'], outbound: true }, /^--relay: must be a list of member ids/],
     [
       { host: 'store.outbound.invalid' },
       /^--host: must be a DNS name or an IP address that the other clusters can reach/,

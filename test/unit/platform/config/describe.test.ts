@@ -91,8 +91,8 @@ describe('the command-line flags', () => {
   const options = program.commands[0]?.options ?? [];
 
   it('include --config and one for every setting', () => {
-    const others = ['--print-config', '--record', '--config'];
-    expect(options.map(({ long }) => long)).toEqual([...others, ...SETTING_LIST.map(({ flag }) => flag)]);
+    const others = ['--print-config', '--record'];
+    expect(options.map(({ long }) => long)).toEqual(['--config', ...SETTING_LIST.map(({ flag }) => flag), ...others]);
     expect(options.filter(({ parseArg }) => parseArg !== undefined).map(({ long }) => long)).toEqual([
       '--relay',
       '--join',

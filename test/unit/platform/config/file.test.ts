@@ -51,7 +51,7 @@ cluster:
 
   it.each(['', '\n'])('must not be empty, as a command that fails leaves it: %j', (file) => {
     expect(linesOf({ file })).toEqual([
-      '--config: must name a file that can be read, got "muster.yaml" (it is empty: write it again, such as with "muster invite")',
+      '--config: must name a file that can be read, got "muster.yaml" (it is empty: write it again, for example with "muster invite")',
     ]);
   });
 
@@ -120,9 +120,7 @@ cluster:
 
   it('is refused like an empty one if its lines were joined into one comment', () => {
     expect(linesOf({ file: '# The file of us-1. nodeId: "us-1" gossip: factor: 3\n' })).toEqual([
-      expect.stringMatching(
-        /^--config: .*"muster.yaml" \(it is empty but for one comment, as its line breaks are lost/,
-      ),
+      expect.stringMatching(/^--config: .*"muster.yaml" \(it has lost its line breaks, so all of it is one comment/),
     ]);
     expect(problemsOf({ file: '# mesh: acme\n' })).toEqual([]);
   });
@@ -144,7 +142,7 @@ cluster:
     expect(linesOf({ file: 'gossip:\n  fcator: 3\nflavour: mint\ngossip.factor: 3\nlog: {leve: info}' })).toEqual([
       'muster.yaml:2 gossip.fcator: is not a setting; did you mean "gossip.factor"?',
       'muster.yaml:3 flavour: is not a setting',
-      'muster.yaml:4 gossip.factor: is not a setting; write each part on a line of its own, below the one before',
+      'muster.yaml:4 gossip.factor: is not a setting; write it as nested keys, without dots',
       'muster.yaml:5 log.leve: is not a setting; did you mean "log.level"?',
     ]);
     expect(linesOf({ file: '__proto__: {a: 1}\nconstructor: 1' })).toHaveLength(2);

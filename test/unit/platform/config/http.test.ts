@@ -9,7 +9,7 @@ describe('an HTTP server that other machines can reach', () => {
         {
           code: 'MUSTER_CONFIG_HTTP_OPEN',
           source: '--http-bind',
-          message: `must be a loopback address, or come with --http-token-file or --http-oidc-issuer, or with --http-insecure to let anyone read, got "${httpBind}"`,
+          message: `must be a loopback address unless clients authenticate, got "${httpBind}": set --http-token-file or --http-oidc-issuer, or --http-insecure to let anyone read`,
         },
       ]);
     },

@@ -113,10 +113,10 @@ describe('conflicts with --outbound', () => {
     [{ rollingUpdate: true, outbound: 'false' }, /^--rolling-update: needs --outbound too/],
     [{ authUrl: 'https://a.example' }, /^--auth-url: must not be set with --outbound/],
     [{ authPublicUrl: 'https://a.example' }, /^--auth-public-url: must not be set with --outbound/],
-    [{ relay: ['eu', 'store'] }, /^--relay: must name other members than this one, got "store"/],
+    [{ relay: ['eu', 'store'] }, /^--relay: must name members other than this one, got "store"/],
     [{ relay: ['eu'], outbound: 'false' }, /^--relay: needs --outbound too/],
     [{ relay: ['eu'], outbound: 'yes' }, /^--outbound: must be true or false/],
-    [{ relay: ['eu.example.com:7946'] }, /^--relay: must be a list of node ids/],
+    [{ relay: ['eu.example.com:7946'] }, /^--relay: must be a list of member ids/],
   ])('agent and auth server refuse %j', (flags, line) => {
     expect(linesOf({ flags: { ...AGENT, ...OUTBOUND, ...flags } })).toEqual([expect.stringMatching(line)]);
     expect(() => authOf({ ...OUTBOUND, ...flags })).toThrow(line);

@@ -30,7 +30,7 @@ describe('the YAML reader', () => {
     ['a repeated key', 'a:\n  b: 1\n  c: 2\n  "b": 3', /that of line 2 is repeated at line 4, column 3$/],
     ['tabs', 'a:\n\tb: 1', /^Tabs are not allowed as indentation at line 2/],
     ['nesting with a line for each level', '[\n'.repeat(1_000), /deeper than 100 at line 101/],
-    ['the fence of a code block', '```yaml\na: 1\n```\n', /^A fence of Markdown .* at line 1/],
+    ['the fence of a code block', '```yaml\na: 1\n```\n', /^A Markdown code fence .* at line 1/],
     ['deep nesting', '- '.repeat(100_000), /deeper than 100 at line 1/],
     ['an alias without an anchor', 'a: 1\nb: *secret', /^Unresolved alias.* in quotes \(line 2\)$/],
     ['an alias in its own anchor', 'a: &a [*a]', /^Unresolved alias/],

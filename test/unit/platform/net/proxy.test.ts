@@ -169,7 +169,7 @@ describe('muster doctor', () => {
     const env = { https_proxy: 'ana:hunter2@proxy.test:3128', NO_PROXY: 'corp.test' };
     expect(checkProxies(env, undefined).map(({ text }) => text)).toEqual([
       `${PROXY} (https_proxy) for https:// URLs, except loopback and NO_PROXY=corp.test`,
-      'none for gossip, which needs --gossip-proxy',
+      'is not used for gossip unless you set --gossip-proxy',
     ]);
     expect(checkProxies({ NO_PROXY: '*' }, undefined)).toEqual([]);
     expect(checkProxies({}, parsed('ana:hunter2@proxy.test:3128'))).toMatchObject([{ text: `${PROXY} for gossip` }]);

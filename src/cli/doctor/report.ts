@@ -1,0 +1,61 @@
+import { Help } from 'commander';
+import { asLines, counted, visible } from '../../base/text.ts';
+import { documentText } from '../terminal/document.ts';
+import { styled } from '../terminal/table.ts';
+import { type Finding, markOf, STATUSES, statusOf } from './finding.ts';
+
+const OWN = 'This agent';
+/** The checks under each further heading. */
+const SECTIONS: Readonly<Record<string, readonly string[]>> = {
+  'Your server': ['service', 'service URL'],
+  Kubernetes: ['API server', 'health token'],
+  'Pods of this cluster': ['siblings'],
+  'Sign-in server': ['auth server', 'provider', 'users file', 'tunnels'],
+  'Your login': ['login', 'gateway', 'contexts'],
+  'Other clusters': ['peer', 'versions', 'failover', 'relay', 'relays', 'outbound', 'outdated'],
+};
+/** The heading or the text of these checks already names their subject. */
+const UNNAMED: ReadonlySet<string> = new Set(['agent', 'service', 'siblings', 'auth server', 'peer', 'versions']);
+const INDENT = ' '.repeat('  problem  '.length);
+
+/** The findings under headings, with the worst of each section last, and then a verdict. */
+export function reportText(findings: readonly Finding[], columns: number, color: boolean): string {
+  const headings = [OWN, ...Object.keys(SECTIONS)];
+  const headingOf = (what: string): string => headings.find((each) => SECTIONS[each]?.includes(what)) ?? OWN;
+  const sections = headings.map((heading) => {
+    const own = findings.filter(({ what }) => headingOf(what) === heading);
+    return own.length === 0 ? '' : `${styled(heading, 'title', color)}\n${sectionText(own, columns, color)}`;
+  });
+  return sections.join('') + verdictText(findings);
+}
+
+/** Findings in a row with the same remedy share it. Snippets are not wrapped, because people copy them. */
+export function sectionText(findings: readonly Finding[], columns: number, color: boolean): string {
+  const wrap = (text: string): string =>
+    new Help().boxWrap(visible(text), columns - INDENT.length).replaceAll('\n', `\n${INDENT}`);
+  const sorted = STATUSES.flatMap((status) => findings.filter((each) => statusOf(each) === status));
+  const lines = sorted.flatMap((finding, at) => {
+    const { what, text, remedy, snippet = [] } = finding;
+    const label = UNNAMED.has(what) ? '' : `${what}: `;
+    const subject = /^(?:is|has) /.test(text) ? `${what.replace('auth ', 'sign-in ')} ` : label;
+    const advice = remedy === undefined || remedy === sorted[at + 1]?.remedy ? [] : [INDENT + wrap(remedy)];
+    const copied = snippet.map((line) => `  ${visible(line)}`);
+    return [`  ${markOf(finding, color)}  ${wrap(subject + text)}`].concat(advice, copied);
+  });
+  return asLines(lines);
+}
+
+export function verdictText(findings: readonly Finding[]): string {
+  const count = (status: string): number => findings.filter((each) => statusOf(each) === status).length;
+  const found = ['problem', 'warning'].filter((each) => count(each) > 0).map((each) => counted(count(each), each));
+  const skipped = count('skipped') === 0 ? '' : ` ${counted(count('skipped'), 'check')} skipped.`;
+  return `\n${found.join(' and ') || 'No problems'} found.${skipped}\n`;
+}
+
+export function reportJson(all: readonly Finding[]): string {
+  const findings = all.map((finding) => {
+    const { what: check, text: message, remedy, snippet } = finding;
+    return { check, status: statusOf(finding), message, remedy, snippet };
+  });
+  return documentText({ ok: !all.some(({ isProblem }) => isProblem), findings }, 'json');
+}

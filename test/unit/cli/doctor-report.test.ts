@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { type Finding, formatFinding, notChecked, problem, warning } from '../../../src/cli/doctor/finding.ts';
+import { reportJson, reportText, verdictText } from '../../../src/cli/doctor/report.ts';
+
+const REMEDY = 'Check that its agent is running and its port is open';
+
+/** Every twentieth of the other clusters is down, beginning with the first. */
+function findingsOf(clusters: number): Finding[] {
+  const peers = Array.from({ length: clusters - 1 }, (_, at) => {
+    const name = `c${at + 1} at c${at + 1}.example.com:7946`;
+    return at % 20 === 0
+      ? problem('peer', `${name} cannot be reached from here: connection refused`, REMEDY)
+      : { what: 'peer', text: `${name}: connections work in both directions` };
+  });
+  return [
+    { what: 'certificate', text: 'valid until 2029-04-06' },
+    { what: 'agent', text: 'is running and ready' },
+    { what: 'service', text: 'passes its health check' },
+    { what: 'versions', text: 'the mesh runs Muster 0.8.0' },
+    { what: 'service URL', text: 'https://login.eu.example.com returned 200' },
+    ...peers,
+    { what: 'state', text: 'is kept in the Secret muster-state' },
+  ];
+}
+
+it.for([
+  [3, 80],
+  [3, 160],
+  [40, 80],
+  [40, 160],
+] as const)('doctor: the screen for %i clusters at %i columns', async ([clusters, columns]) => {
+  const text = reportText(findingsOf(clusters), columns, false);
+  expect(text.split('\n').filter((line) => line.length > columns)).toEqual([]);
+  await expect(text).toMatchFileSnapshot(`screens/doctor-${clusters}-${columns}.txt`);
+});
+
+it('doctor: a pipe gets a finding and its remedy on one line', () => {
+  expect(formatFinding(problem('peer', 'us is down', 'Start it'))).toBe(
+    'problem  peer          us is down. Start it\n',
+  );
+});
+
+it('doctor: the verdict counts problems, warnings and skipped checks', () => {
+  expect(verdictText([notChecked('a', '')])).toBe('\nNo problems found. 1 check skipped.\n');
+  expect(verdictText([warning('a', ''), problem('b', ''), warning('c', '')])).toBe(
+    '\n1 problem and 2 warnings found.\n',
+  );
+});
+
+it('doctor: a command to copy is not wrapped', () => {
+  const command = `kubectl${' word'.repeat(30)}`;
+  expect(reportText([{ ...problem('state token', 'is refused'), snippet: [command] }], 80, false)).toContain(command);
+});
+
+it('doctor: text from other agents cannot control the terminal', () => {
+  const text = '\u009B2J';
+  const finding = { ...problem('peer', text, text), snippet: [text] };
+  expect(reportText([finding], 80, false) + reportJson([finding]) + formatFinding(finding)).not.toContain(text);
+});
