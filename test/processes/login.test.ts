@@ -242,9 +242,18 @@ describe('muster login with a token', () => {
 
   it('reports a role that the cluster does not let the auth server grant', async () => {
     cluster.refused = 'clusterrolebindings';
-    expect((await login()).stderr).toMatch(
-      /prod-eu is left out: .* does not let the sign-in server grant the role view/,
-    );
+    expect((await login()).stderr).toMatch(/prod-eu is left out: .* You cannot get the role view: /);
+  });
+
+  it('blames the namespace, and shows the whole remedy, if the only grant is in one that is not allowed', async () => {
+    const refusal = { status: 403, message: 'User "muster-auth-server" cannot create resource "rolebindings"' };
+    cluster.refuse = ({ method, path }) =>
+      method === 'POST' && path.endsWith('/shop/rolebindings') ? refusal : undefined;
+    await writeFile(join(home, 'token'), OTHER_TOKEN);
+    const { code, stderr } = await login();
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/You cannot get the role edit in shop: the namespace .*grantNamespaces\)\.$/m);
+    expect(stderr).not.toContain('ask an administrator for a grant');
   });
 
   it('says what is wrong with the address, the token or the sign-in', async () => {

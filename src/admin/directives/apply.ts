@@ -1,6 +1,7 @@
 import { shortKey } from '../../base/metadata.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { retirementNotice } from '../../directives/retirement.ts';
+import { authServerPresence } from '../../memberlist/auth-server.ts';
 import { publicKeyOf } from '../../platform/security/user-key.ts';
 import type { Policy } from '../../sign-in/auth/policy/file.ts';
 import { policyWarnings } from '../../sign-in/auth/policy/file-warnings.ts';
@@ -41,6 +42,8 @@ async function apply(context: CaughtUp, request: ApplyRequest): Promise<Outcome>
   const { file, policy, text, isDryRun = false, isForced = false } = request;
   const retirement = retirementNotice(context.directives, publicKeyOf(context.key));
   if (isDryRun && retirement !== undefined) context.warn(`warning: ${retirement}`);
+  if (context.authServer === undefined && context.members.every((member) => authServerPresence(member) === 'none'))
+    context.warn('warning: the policy has no effect until a cluster runs a sign-in server. See docs/sign-in/set-up.md');
   const inForce = policyIn(context.directives);
   const signer = inForce?.signer ?? publicKeyOf(context.key);
   const isKnown = isKnownKey(context, signer);

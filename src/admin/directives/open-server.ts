@@ -249,11 +249,14 @@ async function namedServer(
     throw new ExplainedError(`--server: ${named} is outbound; forward the port of its sign-in server, and give that`);
   }
   const url = originOf(/^[^/]+:\d+$/.test(named) ? `https://${named}` : named);
-  if (url?.startsWith('https:') !== true) {
+  const useHttp = `--server needs a sign-in server with HTTPS. For an agent or a sidecar, use --http ${url?.replace('https:', 'http:')}`;
+  if (url?.startsWith('http:') === true) throw new ExplainedError(useHttp);
+  if (url === undefined) {
     const id = list === undefined ? '' : `an id in ${CLUSTER_LIST}, `;
     throw new ExplainedError(`--server must be ${id}an https:// URL or HOST:PORT, got ${quote(named)}`);
   }
   const info = await fetchSignInInfo(url, { ca }, ended, 'it');
+  if (!info.ok && info.error.failure === 'not_tls') throw new ExplainedError(useHttp);
   if (!info.ok) throw new ExplainedError(`--server: ${info.error.message}. ${USE_AGENT}`);
   const { mesh } = list ?? info.value;
   if (isAuthServerOf(mesh, info.value)) return { id: info.value.cluster, url, mesh };

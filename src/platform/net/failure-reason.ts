@@ -50,13 +50,14 @@ export function inTlsHandshake(error: Error, proxy: HttpProxy | undefined): Erro
   return Object.assign(error, { isInHandshake: true, through: proxy && proxyName(proxy) });
 }
 
-/** `other_authority`: the certificate is not from the client's own authority. `not_http`: the response is of another protocol. */
-export type ConnectionFailure = 'other_authority' | 'not_http';
+/** `other_authority`: the certificate is not from the client's own authority. `not_http`, `not_tls`: the response is of another protocol. */
+export type ConnectionFailure = 'other_authority' | 'not_http' | 'not_tls';
 
 /** The code of the cause that {@link failureReason} describes; undefined if that has none. */
 export function connectionFailure(error: unknown, hasCa: boolean): ConnectionFailure | undefined {
   const { code, through }: Readonly<Record<string, unknown>> = Object(causeOf(error));
   if (String(code).startsWith('HPE_')) return 'not_http';
+  if (REASONS.get(code) === USE_HTTP) return 'not_tls';
   // A self-signed certificate has a reason of its own, unless a proxy may have made it.
   const isOther = UNKNOWN_AUTHORITY.has(code) && (typeof through === 'string' || !REASONS.has(code));
   return hasCa && isOther ? 'other_authority' : undefined;

@@ -2,7 +2,7 @@
 import type { KubernetesProblem } from '../../../platform/kubernetes/client.ts';
 import type { Binding } from '../sessions/bindings.ts';
 
-/** Clients show 240 characters of a message, and one that has a cause also names the role twice. */
+/** Clients show 240 characters of a message, and one that has a cause also names the role. */
 export const ROLE_REFUSED =
   'the cluster refuses this role; an administrator must list it in auth.grantableRoles, and apply --print-manifest again or upgrade the chart';
 

@@ -36,8 +36,9 @@ export function isProvided(session: SignIn): boolean {
   if (status?.phase !== 'Failed') return status !== undefined;
   const [cause = ''] = (status.conditions[0]?.message ?? '').split('\n');
   const hasNoGrant = bindingsInForce(session, causesIn(session)).length === 0;
-  const what = hasNoGrant ? `grant the role ${session.spec.role}` : 'provide your session';
-  throw new HttpError('NO_GRANT', `The cluster does not let the sign-in server ${what} (${cause}).`);
+  // The cause begins with the role and its namespace. Clients cut a message after 240 characters, and the remedy is at its end.
+  if (hasNoGrant) throw new HttpError('NO_GRANT', `You cannot get the role ${cause}.`);
+  throw new HttpError('NO_GRANT', `The cluster does not let the sign-in server provide your session (${cause}).`);
 }
 
 export function causesIn(session: SignIn): Causes {
