@@ -191,6 +191,6 @@ it('an outbound auth server without a link says so if the certificate of its age
   await eventually({
     what: '/readyz has the cause',
     read: async () => ask(store, '/readyz'),
-    until: (response) => response.text.includes('no relay: peers refuse its certificate (certificate_replaced)'),
+    until: (response) => response.text.includes('no relay: other agents refuse its certificate (certificate_replaced)'),
   });
 });

@@ -31,7 +31,7 @@ it.each([
     const { node, url } = await startAgent([publicKey]);
     node.observe(published);
     const text = 'rules: []';
-    const policy = await parsePolicy(text);
+    const policy = parsePolicy(text);
     if (!policy.ok) throw new Error('the policy is invalid');
     const run = recordingInvocation();
     const request = { file: '-', policy: policy.value, text };

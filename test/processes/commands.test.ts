@@ -202,7 +202,7 @@ describe('the commands for a running node', () => {
     expect(await at(loner, 'wait', '--for', 'ready')).toMatchObject({ code: 0 });
 
     const left = await at(loner, 'leave', '--yes');
-    expect(left.stdout).toMatch(/^loner has left the mesh test-\S+; 2 peers have acknowledged it\n$/);
+    expect(left.stdout).toMatch(/^loner has left the mesh test-\S+; 2 agents have acknowledged it\n$/);
     expect(await at(first, 'members', '-o', 'name')).toEqual(done('prod-eu\nprod-us\n'));
     expect((await at(loner, 'members', '-o', 'name')).stderr).toBe(
       'muster members: this agent has left its mesh, so its memberlist no longer changes\n',

@@ -142,7 +142,7 @@ test('policy rotate: after exit 3 the folder signs with the next key, and a repe
   expect(await run('block', 'alice', '--yes')).toMatchObject({ code: 3 });
   expect(held('block', 'alice')?.signer).toBe(B.publicKey);
   await list([]);
-  expect(await rotate()).toMatchObject({ code: 0, stdout: expect.stringContaining('has signed all directives') });
+  expect(await rotate()).toMatchObject({ code: 0, stdout: expect.stringContaining('has signed all entries') });
   expect(await readFile(path('policy.key'), 'utf8')).toBe(B.pem);
 });
 

@@ -119,5 +119,5 @@ it('directives: a node warns when it holds 8,000 of its 10,000', async () => {
   const size = vi.spyOn(DirectiveSet.prototype, 'size', 'get');
   onTestFinished(() => size.mockRestore());
   const warnings = [7_999, 8_000].map((count) => size.mockReturnValue(count) && node.warnings());
-  expect(warnings).toEqual([[], [expect.stringContaining('8000 of at most 10000 directives')]]);
+  expect(warnings).toEqual([[], [expect.stringContaining('8000 of at most 10000 signed entries')]]);
 });

@@ -77,7 +77,7 @@ function judge(
   }
   const missing = signers.find((signer) => !policy.keys.includes(signer));
   if (missing !== undefined) {
-    const which = missing === signers[0] ? 'this key' : `the key ${short(missing)}, which has signed some directives`;
+    const which = missing === signers[0] ? 'this key' : `the key ${short(missing)}, which has signed some entries`;
     const remedy = named.includes(missing) ? "install the cluster's new file" : 'add it to policy.keys';
     return { state: 'other-key', cause: `does not obey ${which}; ${remedy}` };
   }

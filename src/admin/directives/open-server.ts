@@ -29,7 +29,7 @@ const SECOND_OPINION_MS = 3_000;
 /** Signatures that are checked at a time. More would keep timers, responses and name lookups waiting. */
 const CHECKS_AT_ONCE = 64;
 const USE_AGENT = "In a mesh without sign-in, forward an agent's HTTP port, and give it with --http";
-const INVALID_SIGNATURE = 'it has sent directives whose signature is invalid';
+const INVALID_SIGNATURE = 'it has sent entries whose signature is invalid';
 
 /** A server that obeys the key, and what it has held when the command began. */
 export interface Opened {
@@ -253,7 +253,7 @@ async function namedServer(
   if (url?.startsWith('http:') === true) throw new ExplainedError(useHttp);
   if (url === undefined) {
     const id = list === undefined ? '' : `an id in ${CLUSTER_LIST}, `;
-    throw new ExplainedError(`--server must be ${id}an https:// URL or HOST:PORT, got ${quote(named)}`);
+    throw new ExplainedError(`--server must be ${id}an https:// URL or HOST:PORT, got ${quote(named)}. ${USE_AGENT}`);
   }
   const info = await fetchSignInInfo(url, { ca }, ended, 'it');
   if (!info.ok && info.error.failure === 'not_tls') throw new ExplainedError(useHttp);

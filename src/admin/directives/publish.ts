@@ -25,7 +25,7 @@ const FOREIGN_LEAD_MS = 600_000;
 const REFUSALS: Readonly<Record<string, string>> = {
   untrusted: 'it does not obey this key',
   ahead: 'the version is too far ahead of its clock; check that, and the clock of this machine',
-  full: `it holds ${MAX_DIRECTIVES} directives, which is the limit`,
+  full: `it holds ${MAX_DIRECTIVES} signed entries, which is the limit`,
 };
 
 /** An operation drafts only the kinds that this release knows. */

@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import { shortKey } from '../../base/metadata.ts';
-import { counted, ExplainedError, quote } from '../../base/text.ts';
+import { ExplainedError, quote } from '../../base/text.ts';
 import { EXTENSION } from '../../directives/extension.ts';
 import { isKnownKind, KINDS } from '../../directives/kinds.ts';
 import { RETIREMENT, retirementOf } from '../../directives/retirement.ts';
@@ -165,7 +165,7 @@ async function rotate(context: PolicyContext, named: readonly string[], reviewed
   // Of two for one slot, the later version stays.
   const signed = new DirectiveSet(unsigned.map((each) => signDirective(each, context.mesh, context.key)));
   if (signed.size > 0) {
-    const question = `Sign ${counted(signed.size, 'directive')} with the key ${shortKey(own)}?`;
+    const question = `Sign ${signed.size} ${signed.size === 1 ? 'entry' : 'entries'} with the key ${shortKey(own)}?`;
     await askToSend({ ...context, key: reinstater ?? context.key }, question);
   }
   if (reinstated !== undefined) await send(context, [reinstated]);
@@ -183,7 +183,7 @@ async function rotate(context: PolicyContext, named: readonly string[], reviewed
   }
   const outcome = reportView(context, view);
   // A cluster that publishes the checksum of this set holds nothing else, also if it was not read.
-  if (!isWhole && outcome.isMet) context.say('The clusters that were not read hold the same directives.');
+  if (!isWhole && outcome.isMet) context.say('The clusters that were not read hold the same entries.');
   return { outcome, old, hasOwnPolicy: stays(policyIn(view.directives)) };
 }
 
@@ -200,12 +200,12 @@ function refuseUnreviewed(held: Directives, own: string, { trusted, colleagues }
   for (const signer of new Set(Array.from(held.values(), (each) => each.signer))) {
     if (signer !== own && !trusted.includes(signer) && !colleagues.includes(signer)) {
       throw new ExplainedError(
-        `${server} has directives of the key ${shortKey(signer)}, which is not in the folder; nothing was sent. If it is yours, copy it from policy.keys of a cluster to --from`,
+        `${server} has entries signed by the key ${shortKey(signer)}, which is not in the folder; nothing was sent. If it is yours, copy it from policy.keys of a cluster to --from`,
       );
     }
     if (retirementOf(held, signer)?.isStolen === true) {
       throw new ExplainedError(
-        `the key ${shortKey(signer)} was retired as stolen, so its directives may be the thief's; nothing was sent. Use --reviewed, as in docs/operate/certificates.md`,
+        `the key ${shortKey(signer)} was retired as stolen, so what it has signed may be the thief's; nothing was sent. Use --reviewed, as in docs/operate/certificates.md`,
       );
     }
   }
@@ -252,7 +252,7 @@ function showAll(
 ): readonly UnsignedDirective[] {
   const others = [...held.values()].filter(({ signer }) => !staying.includes(signer));
   const lines = bySlot(others).flatMap((each) => describe(each, admins));
-  const none = admins === undefined ? 'The new key has signed all directives.' : 'Nothing needs a new signature.';
+  const none = admins === undefined ? 'The new key has signed all entries.' : 'Nothing needs a new signature.';
   say(others.length === 0 ? none : lines.join('\n'));
   return signedAgain(held, staying);
 }

@@ -47,7 +47,7 @@ export interface View {
 /** @throws {ExplainedError} */
 export async function readDirectives(context: PolicyContext): Promise<Directives> {
   const held = await context.server.held();
-  if (!held.ok) throw new ExplainedError(`${context.id} does not show its directives: ${held.error}`);
+  if (!held.ok) throw new ExplainedError(`${context.id} does not show its signed entries: ${held.error}`);
   return verified(held.value.directives, context, context, context.directives);
 }
 

@@ -43,7 +43,7 @@ export async function runLeave({ yes = false, ...flags }: LeaveFlags): Promise<E
     }
     const left = await leaveMesh(node);
     if (!left.ok) return left;
-    const peers = `${left.value} ${left.value === 1 ? 'peer has' : 'peers have'}`;
+    const peers = `${left.value} ${left.value === 1 ? 'agent has' : 'agents have'}`;
     return ok(`${id} has left the mesh ${mesh}; ${peers} acknowledged it\n`);
   });
 }

@@ -14,7 +14,6 @@ import { failed, misused } from '../terminal/complain.ts';
 import { type DocumentForm, documentText } from '../terminal/document.ts';
 import { allValid, parseOutput, parseTimeLimit } from '../terminal/flags.ts';
 import { renderTable } from '../terminal/table.ts';
-import { counted } from '../terminal/text.ts';
 import { dateTime } from '../terminal/time.ts';
 import { adminLines, latestLines } from './signers.ts';
 import { type PolicyFlags, withTarget } from './target.ts';
@@ -90,7 +89,7 @@ function summaryOf(
   const signers = Array.from(directives.values(), ({ signer }) => signer);
   const shares = [...new Set(signers)].map(
     (key) =>
-      `${adminName(key, admins) ?? shortKey(key)} has signed ${counted(signers.filter((signer) => signer === key).length, 'directive')}`,
+      `${adminName(key, admins) ?? shortKey(key)} has signed ${signers.filter((signer) => signer === key).length} of ${signers.length} entries`,
   );
   const lines: Record<DirectiveKind, readonly string[]> = {
     policy: [`Policy:       ${policy === null ? 'none' : `signed ${signedBy(policy, admins)}`}`],

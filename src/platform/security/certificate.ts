@@ -107,7 +107,7 @@ export function checkNodeCertificate(
     );
   }
   if (certificate.ca) {
-    return problem('certificate_is_ca', 'is a CA: issue a certificate for the node with it, as "muster invite" does');
+    return problem('certificate_is_ca', 'is a CA: issue a certificate for the agent with it, as "muster invite" does');
   }
   const untimely = validityProblem(certificate, at, '') ?? validityProblem(issuer, at, 'has a CA that ');
   if (untimely !== undefined) return err(untimely);
@@ -129,7 +129,7 @@ export function checkNodeCertificate(
     return problem('certificate_identity', `must have exactly one URI, ${expected}, but has ${found}${hint}`);
   }
   if (id !== undefined && named !== id) {
-    return problem('certificate_other_node', `belongs to "${named}", not to "${id}": each node needs its own`);
+    return problem('certificate_other_node', `belongs to "${named}", not to "${id}": each agent needs its own`);
   }
   const [own, ca] = [validityOf(certificate), validityOf(issuer)];
   return ok({ id: named, validity: { from: own.from, to: own.to < ca.to ? own.to : ca.to } });

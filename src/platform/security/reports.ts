@@ -86,7 +86,7 @@ export const POLICY_REPORT = reportKind({
   }),
   unsigned: 'withoutCertificate',
   subject: 'the policy',
-  consequence: 'this cluster seems to enforce no directives',
+  consequence: 'this cluster seems to enforce no policy or blocks',
 });
 
 /** As many as an agent tries in one round. */

@@ -53,6 +53,7 @@ export function keepDirectives(context: ServerContext, { effective: policy, oper
     const { checksum, unread } = operator.enforcement;
     // Commands say "In force" as soon as they see the checksum, so it waits until no problem can follow.
     if (checksum === storage.stored && agent.difference === undefined) enforced = checksum;
+    // Pods compare this text in their shared record, so all releases must word it alike.
     const cause = policy.problem ?? problems()[0] ?? (unread && `no session can be ended: ${unread}`);
     const state = given({ enforced, problem: cause && toApiMessage(cause) });
     report.set(hasKeys() ? { ...state, matchesAliases: true, ...(hasStopped ? { hasStopped } : {}) } : undefined);

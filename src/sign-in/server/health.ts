@@ -26,7 +26,7 @@ export function signInHealth(
   const { revoked } = context.config;
   const failure = (): string | undefined =>
     operator.cause ??
-    (held.isLoaded ? undefined : (directives.warnings[0] ?? 'it has not read the stored directives yet')) ??
+    (held.isLoaded ? undefined : (directives.warnings[0] ?? 'it has not read the stored policy and blocks yet')) ??
     revoked.warnings[0] ??
     directives.expiry ??
     creation.warnings[0] ??

@@ -51,7 +51,7 @@ export class StoredPersons {
     const problem = await this.#write(name, user.login.until);
     if (problem === undefined) return;
     const fields = { code: 'GROUPS_NOT_STORED', username: user.username, problem };
-    this.#logger.warn(fields, 'only this replica has the groups of a login');
+    this.#logger.warn(fields, 'only this pod has the groups of a login');
   }
 
   /** @throws {HttpError} API_SERVER_UNAVAILABLE, or LOGIN_ENDED if the marker is gone */

@@ -155,7 +155,8 @@ export class AgentSync {
     const { since = performance.now(), isLogged = false } = this.#trouble ?? {};
     const isLasting = message === TOO_OLD || performance.now() - since >= PATIENCE_MS;
     this.#trouble = message === undefined ? undefined : { message, since, isLogged: isLogged || isLasting };
-    if (message === undefined && isLogged) logger.info({ code: 'DIRECTIVES_SYNCED' }, 'the agent has directives again');
+    if (message === undefined && isLogged)
+      logger.info({ code: 'DIRECTIVES_SYNCED' }, 'the agent provides the policy and blocks again');
     if (message !== undefined && isLasting && !isLogged) logger.warn({ code: 'DIRECTIVES_NOT_SYNCED' }, message);
   }
 }

@@ -25,7 +25,7 @@ export function recordDirectives(held: HeldDirectives, logger: Logger): () => vo
       const repeated = held.wasStored(directive);
       if (repeated && areMany) continue;
       const record = { audit: eventOf(directive), ...fieldsOf(directive, checksum), repeated };
-      writeAudit(logger, record, 'the sign-in server has a new directive');
+      writeAudit(logger, record, 'the sign-in server received a change signed by an administrator');
     }
   };
   held.onChange((added) => {
@@ -41,7 +41,7 @@ export function recordDirectives(held: HeldDirectives, logger: Logger): () => vo
     writeAudit(
       logger,
       { audit: 'discard', ...fields },
-      'discarded a directive whose key is not in policy.keys',
+      'discarded a signed entry whose key is not in policy.keys',
       'warn',
     );
   });

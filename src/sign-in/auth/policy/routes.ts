@@ -55,7 +55,7 @@ export function registerHeldDirectives(
   const requireAll = (): void => {
     if (held.isLoaded) return;
     // A command would take an empty list for a mesh without a policy.
-    const message = 'This sign-in server has not read the stored directives yet: see its /readyz.';
+    const message = 'This sign-in server has not read the stored policy and blocks yet: see its /readyz.';
     throw new HttpError('API_SERVER_UNAVAILABLE', message, { 'retry-after': '1' });
   };
   registerDirectives(

@@ -176,7 +176,7 @@ export class DirectiveStorage {
     if (damaged + untrusted > 0) {
       logger.warn(
         { code: 'STORED_DIRECTIVES_IGNORED', object: name, damaged, untrusted },
-        'ignored stored directives that are damaged, or that none of policy.keys has signed',
+        'ignored stored entries that are damaged, or that none of policy.keys has signed',
       );
     }
     return { ...object, others };
@@ -232,7 +232,7 @@ export class DirectiveStorage {
     const what = held.isLoaded ? 'the directives cannot be stored' : 'the stored directives cannot be read';
     const problem = failure && (isRefused(failure) ? NO_RIGHTS : `${what}: ${failure.message}`);
     if (problem !== this.#problem && !this.#isStopped) {
-      if (problem === undefined) logger.info({ code: 'DIRECTIVES_STORED' }, 'the directives are stored again');
+      if (problem === undefined) logger.info({ code: 'DIRECTIVES_STORED' }, 'the policy and blocks are stored again');
       else logger.warn({ code: 'DIRECTIVES_NOT_STORED', problem: failure?.message }, problem);
     }
     this.#problem = problem;

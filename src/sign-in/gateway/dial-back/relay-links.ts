@@ -148,7 +148,7 @@ export class RelayLinks {
     if (own === undefined || own.state.relays.length === 0) {
       const refusal = own?.refusedCertificate;
       throw new Error(
-        `its agent has no relay${refusal === undefined ? '' : `: peers refuse its certificate (${refusal})`}`,
+        `its agent has no relay${refusal === undefined ? '' : `: other agents refuse its certificate (${refusal})`}`,
       );
     }
     const relays = rankedRelays(config.nodeId, config.relays, members, config.replica !== undefined);

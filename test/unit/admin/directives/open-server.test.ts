@@ -61,7 +61,7 @@ it.each([2, 1])('a server with an invalid signature is passed over, if all reach
   expect(await search({ eu: damaged, us: genuine }, reach)).toEqual({
     id: 'us',
     directives: [genuine],
-    warnings: ['passed over eu: it has sent directives whose signature is invalid'],
+    warnings: ['passed over eu: it has sent entries whose signature is invalid'],
   });
   await expect(search({ eu: damaged, us: damaged }, reach)).rejects.toThrow('no sign-in server can be used');
 });

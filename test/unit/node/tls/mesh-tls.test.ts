@@ -41,7 +41,7 @@ describe('the certificates of a mesh', () => {
     tls.configure({ ...sources, ...(await makeNodeCertificate('acme', 'b', ca)) });
     await tls.reload();
     expect(tls.warnings).toEqual([
-      'The new certificate for gossip cannot be used, and the former one stays in use: --gossip-tls-cert: the certificate belongs to "b", not to "a": each node needs its own.',
+      'The new certificate for gossip cannot be used, and the former one stays in use: --gossip-tls-cert: the certificate belongs to "b", not to "a": each agent needs its own.',
     ]);
     expect(tls.isRenewalDue).toBe(false);
     tls.configure({ ...sources, ...credentials });
