@@ -219,3 +219,14 @@ test("the main port keeps SameSite=Strict, and prefers a session only to a proxy
       .statusCode;
   expect([await status('Basic dTpw'), await status('Bearer wrong')]).toEqual([200, 401]);
 });
+
+test.each(['', '/muster'])(
+  "readers' port: a path without the prefix gets a hint under the base path %j",
+  async (basePath) => {
+    const { app } = await open({ basePath });
+    for (const name of ['services', 'memberlist']) {
+      const message = expect.stringContaining(`Did you mean ${basePath}/api/v1alpha1/${name}?`);
+      expect((await app.inject(`${basePath}/${name}`)).json()).toMatchObject({ statusCode: 404, message });
+    }
+  },
+);

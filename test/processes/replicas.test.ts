@@ -154,10 +154,10 @@ describe('a replica', () => {
     const label = await runMuster(['label', 'set', 'env=test'], { env });
     expect([label.code, label.stderr]).toEqual([
       1,
-      expect.stringContaining('Change the configuration of all replicas.'),
+      expect.stringContaining('Change the configuration of all its pods.'),
     ]);
     const leave = await runMuster(['leave'], { env });
-    expect([leave.code, leave.stderr]).toEqual([1, expect.stringContaining('Stop all replicas')]);
+    expect([leave.code, leave.stderr]).toEqual([1, expect.stringContaining('Stop all its pods')]);
     expect(appIn(await replica.memberlist())?.state.labels).toEqual({ env: 'prod' });
     expect((await replica.get('/readyz')).status).toBe(200);
     expect(replica.logged('REPLICA_ADDRESS_GUESSED')).toHaveLength(1);
@@ -172,13 +172,13 @@ describe('a replica', () => {
         .add(new AgentProcess('app', ['--mesh', agents.mesh, '--replicated', ...flags], { lacksAllowWrites: true }))
         .ready();
     const [open, guarded] = await Promise.all([start(), start('--http-token-file', tokens)]);
-    const reason = [403, expect.stringContaining('Stop all replicas')];
+    const reason = [403, expect.stringContaining('Stop all its pods')];
     expect(await post(open, 'leave')).toEqual(reason);
     expect(await post(guarded, 'leave', { authorization: `Bearer ${token}` })).toEqual(reason);
     expect(await post(guarded, 'leave')).toEqual([401, expect.not.stringContaining('replica')]);
     expect(await post(open, 'join')).toEqual([403, expect.stringContaining('--http-allow-writes')]);
     const label = await runMuster(['label', 'set', 'env=test'], { env: { MUSTER_HTTP: `http://${open.http}` } });
-    expect(label.stderr).toContain('Change the configuration of all replicas.');
+    expect(label.stderr).toContain('Change the configuration of all its pods.');
     expect(label.stderr).not.toMatch(/allow-writes|token/);
   });
 

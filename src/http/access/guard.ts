@@ -98,9 +98,9 @@ function forbidden({ kind }: Principal, refusal: string | undefined): HttpError 
     ? new HttpError(
         'FORBIDDEN',
         refusal ??
-          'This node takes no changes without authentication. Start it with --http-allow-writes, or with --http-token-file.',
+          'This agent accepts no changes without authentication. Start it with --http-allow-writes, or with --http-token-file.',
       )
-    : new HttpError('FORBIDDEN', refusal ?? 'This needs the right to write.', {
+    : new HttpError('FORBIDDEN', refusal ?? 'This request needs a token with write access.', {
         'www-authenticate': 'Bearer realm="muster", error="insufficient_scope"',
       });
 }
@@ -128,6 +128,6 @@ function refuseReboundPages(request: FastifyRequest, names: ReadonlySet<string>,
   if (everybodyReads && !fromPage) return;
   throw new HttpError(
     'UNKNOWN_HOST',
-    'This node does not know this host name. Use its IP address, or start it with the origin of your URL as --http-cors-origin.',
+    'This agent does not accept this host name. Use its IP address, or start it with the origin of your URL as --http-cors-origin.',
   );
 }

@@ -93,7 +93,7 @@ async function readCertificate(sources: Certificate): Promise<Certificate> {
   const cert = await readPem(sources.cert, 'certificate');
   const privateKey = privateKeyIn(await readPem(sources.key, 'private key for HTTPS'));
   try {
-    if (privateKey === undefined) throw new Error('that is no private key without a passphrase');
+    if (privateKey === undefined) throw new Error('the key is not a private key, or has a passphrase');
     const key = privateKeyPem(privateKey);
     createSecureContext({ cert, key });
     if (!new X509Certificate(cert).checkPrivateKey(privateKey))

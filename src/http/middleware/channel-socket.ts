@@ -234,7 +234,7 @@ export class ChannelSocket {
   }
 
   #subscribe(name: string, payload: unknown): void {
-    if (this.#channels.has(name)) throw new ChannelError('CHANNEL_IN_USE', 409, 'this channel is subscribed already');
+    if (this.#channels.has(name)) throw new ChannelError('CHANNEL_IN_USE', 409, 'this channel is already subscribed');
     const source = this.#session.sourceOf(name, payload);
     if ([...this.#channels.values()].filter((each) => each.source === source).length >= MAX_CHANNELS) {
       throw new ChannelError('TOO_MANY_CHANNELS', 429, `a connection has at most ${MAX_CHANNELS} channels`);

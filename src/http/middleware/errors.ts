@@ -139,7 +139,10 @@ export function toHttpError(thrown: unknown): HttpError {
       return new HttpError('BAD_REQUEST', thrown.message);
     }
   }
-  return new HttpError('INTERNAL', 'Something went wrong on this node. Its log has the details under the request id.');
+  return new HttpError(
+    'INTERNAL',
+    'Something went wrong on this server. Its log has the details under the request id.',
+  );
 }
 
 export function errorBody(error: HttpError, requestId: string): ErrorBody {

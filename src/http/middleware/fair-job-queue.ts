@@ -22,7 +22,7 @@ export class FairJobQueue {
   async run<T>(client: string, job: () => T | Promise<T>): Promise<T> {
     const own = this.#clients.get(client) ?? { queue: pLimit(1), jobs: 0 };
     if (own.jobs >= MAX_JOBS_EACH || this.#jobs >= MAX_JOBS) {
-      throw new HttpError('TOO_BUSY', 'Too many requests wait for their answers on this node.', {
+      throw new HttpError('TOO_BUSY', 'This server has too many waiting requests. Try again later.', {
         'retry-after': '1',
       });
     }

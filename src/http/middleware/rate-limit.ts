@@ -88,6 +88,6 @@ export function registerRateLimit(app: FastifyInstance, limit: RateLimit, client
     }
     reply.header('retry-after', resetS);
     const sender = request.account === undefined ? 'address' : 'token';
-    throw new HttpError('TOO_MANY_REQUESTS', `This ${sender} sends too many requests.`);
+    throw new HttpError('TOO_MANY_REQUESTS', `This ${sender} is sending too many requests.`);
   });
 }

@@ -1,4 +1,6 @@
+import { posix } from 'node:path';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { MEMBERLIST_PATH, SERVICES_PATH } from '../../memberlist/paths.ts';
 import { HttpError, MAX_URL_CHARACTERS } from './errors.ts';
 
 /** Replaces a URL that cannot be decoded. No route has this path. */
@@ -24,7 +26,7 @@ interface KnownPath {
 }
 
 /** Refuses requests without a matching route before their bodies are read. */
-export function registerRouting(app: FastifyInstance): void {
+export function registerRouting(app: FastifyInstance, basePath: string): void {
   const paths = new Map<string, KnownPath>();
   // A server may ignore an unknown `Expect` value (RFC 9110, section 10.1.1). Node.js would answer 417.
   app.server.on('checkExpectation', (request, response) => app.server.emit('request', request, response));
@@ -38,7 +40,7 @@ export function registerRouting(app: FastifyInstance): void {
   app.after(() => {
     app.addHook('onRequest', (request, _reply, done) => {
       checkTarget(request);
-      if (request.is404) throw noRouteError(request, paths.values());
+      if (request.is404) throw noRouteError(request, paths, basePath);
       done();
     });
   });
@@ -60,11 +62,11 @@ function isHostField(text: string, index: number): boolean {
 
 function checkTarget(request: FastifyRequest): void {
   if (request.headers.host === undefined && request.raw.httpVersion !== '1.0') {
-    throw new HttpError('BAD_REQUEST', 'The request names no host.');
+    throw new HttpError('BAD_REQUEST', 'The request has no Host header.');
   }
   // Node.js uses the first `Host`, but a proxy may have used another one (RFC 9112, section 3.2).
   if (request.raw.rawHeaders.filter(isHostField).length > 1) {
-    throw new HttpError('BAD_REQUEST', 'The request names more than one host.');
+    throw new HttpError('BAD_REQUEST', 'The request has more than one Host header.');
   }
   if (request.originalUrl.length > MAX_URL_CHARACTERS) {
     throw new HttpError('URL_TOO_LONG', `The URL is longer than ${MAX_URL_CHARACTERS} characters.`);
@@ -74,14 +76,19 @@ function checkTarget(request: FastifyRequest): void {
   }
 }
 
-function noRouteError(request: FastifyRequest, paths: Iterable<KnownPath>): HttpError {
+function noRouteError(request: FastifyRequest, paths: ReadonlyMap<string, KnownPath>, basePath: string): HttpError {
   const [path = ''] = request.url.split('?', 1);
   const allowed = new Set<string>();
-  for (const { matches, methods } of paths) {
+  for (const { matches, methods } of paths.values()) {
     if (!matches.test(path)) continue;
     for (const method of methods) allowed.add(method);
   }
-  if (allowed.size === 0) return new HttpError('NOT_FOUND', 'There is nothing at this path.');
+  // The manual calls these two routes by their last segment.
+  const meant = [SERVICES_PATH, MEMBERLIST_PATH].find(
+    (known) => paths.has(known) && posix.basename(known) === posix.basename(path),
+  );
+  const hint = meant === undefined ? '' : ` Did you mean ${basePath}${meant}?`;
+  if (allowed.size === 0) return new HttpError('NOT_FOUND', `There is nothing at this path.${hint}`);
   const allow = [...allowed].toSorted().join(', ');
   return new HttpError('METHOD_NOT_ALLOWED', `Only ${allow} can be used here.`, { allow });
 }

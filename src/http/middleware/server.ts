@@ -129,7 +129,7 @@ export function createServer(options: ServerOptions): FastifyInstance {
   registerTimeLimit(app, options.handlerTimeout ?? HANDLER_TIMEOUT_MS);
   if (corsOrigins.length > 0) registerCors(app, corsOrigins);
   if (rateLimit !== false) registerRateLimit(app, rateLimit, options.clientOf);
-  registerRouting(app);
+  registerRouting(app, basePath);
   return app;
 }
 

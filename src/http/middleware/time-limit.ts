@@ -32,7 +32,7 @@ export function registerTimeLimit(app: FastifyInstance, limitMs: number): void {
       if (reply.sent || raw.headersSent || raw.destroyed) continue;
       // The request has not arrived completely: Node.js answers 408. An injected request has no property `complete`.
       if ('complete' in reply.request.raw && !reply.request.raw.complete) continue;
-      reply.send(new HttpError('HANDLER_TIMEOUT', 'This node took too long to answer.'));
+      reply.send(new HttpError('HANDLER_TIMEOUT', 'This server took too long to respond.'));
     }
   }
 

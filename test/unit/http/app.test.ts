@@ -1,8 +1,9 @@
 import { connect } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
+import { createMetricsApp } from '../../../src/http/app.ts';
 import { HTTP_ERRORS, MAX_URL_CHARACTERS } from '../../../src/http/middleware/errors.ts';
-import { FakePort, MEMBERLIST, nodeStatus, setUp } from './fixture.ts';
+import { FakePort, fakeSurroundings, MEMBERLIST, nodeStatus, setUp } from './fixture.ts';
 
 class BrokenPort extends FakePort {
   override members(): never {
@@ -131,6 +132,24 @@ describe('HTTP errors', () => {
       requestId: 'generated-id',
       code: 'NOT_FOUND',
     });
+  });
+
+  it.each([
+    ['', '/services?prefer=region', '/api/v1alpha1/services'],
+    ['', '/memberlist', MEMBERLIST],
+    ['', '/api/v1/memberlist/', MEMBERLIST],
+    ['/muster', '/muster/services', '/muster/api/v1alpha1/services'],
+    ['/muster', '/memberlist', `/muster${MEMBERLIST}`],
+  ])('suggest the right path under the base path %j for %s', async (basePath, url, meant) => {
+    const { app } = setUp({ basePath });
+    const message = `There is nothing at this path. Did you mean ${meant}?`;
+    expect((await app.inject(url)).json()).toMatchObject({ statusCode: 404, code: 'NOT_FOUND', message });
+    expect((await app.inject(meant)).statusCode).toBe(200);
+  });
+
+  it('suggest no path that the port does not serve', async () => {
+    const response = await createMetricsApp(fakeSurroundings().appOptions).inject('/services');
+    expect(response.json()).toMatchObject({ message: 'There is nothing at this path.' });
   });
 
   it.each([

@@ -19,9 +19,9 @@ import { mergePatch } from './merge-patch.ts';
 const DEFAULTS: ClusterSettings = { apiEndpoint: '', apiPort: 8443, labels: {} };
 
 const REPLICA_METADATA =
-  'This agent is a replica (--replicated or --rolling-update), and its siblings would undo the change. Change the configuration of all replicas.';
+  'This member can have several pods (--replicated or --rolling-update), and the others would undo the change. Change the configuration of all its pods.';
 const REPLICA_LEAVE =
-  'This agent is a replica (--replicated or --rolling-update), and its siblings would undo the leave. Stop all replicas, then run "muster forget" on another member.';
+  'This member can have several pods (--replicated or --rolling-update), and the others would undo the leave. Stop all its pods, then run "muster forget" on another member.';
 
 interface ControlOptions {
   readonly port: MembershipPort;
@@ -97,14 +97,14 @@ function addRoutes(scope: FastifyInstance, { port, control, logger, now }: Contr
     const outcome = control.forget(id);
     if (outcome === 'unknown') throw new HttpError('NO_SUCH_MEMBER', 'No member has this id.');
     if (outcome === 'alive')
-      throw new HttpError('MEMBER_NOT_DEAD', 'Only a dead member can be forgotten. Stop the agent of this one first.');
+      throw new HttpError('MEMBER_NOT_DEAD', 'Only a dead member can be forgotten. Stop its agent first.');
     note(request, 'forget', { member: id });
     return reply.code(204).send();
   });
 }
 
 function refuseWhenLeaving(port: MembershipPort): void {
-  if (port.status().leaving) throw new HttpError('LEAVING', 'This node is leaving its mesh, or has left it.');
+  if (port.status().leaving) throw new HttpError('LEAVING', 'This agent is leaving its mesh, or has left it.');
 }
 
 /** Media type of a JSON merge patch (RFC 7396). */

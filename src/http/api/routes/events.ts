@@ -17,7 +17,10 @@ export function registerEvents(app: FastifyInstance, { port, now, version, respo
     reply.header('cache-control', 'no-store');
     const representation = preferredRepresentation(request);
     if (representation === undefined) {
-      throw new HttpError('NOT_ACCEPTABLE', 'The events come as application/json or text/html.');
+      throw new HttpError(
+        'NOT_ACCEPTABLE',
+        'The events are available only as application/json or text/html. Change the Accept header.',
+      );
     }
     if (representation === 'html') {
       const page = responses.get(request, 'changes', async () => {

@@ -31,7 +31,10 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
     if (asksToWatch(request.query)) return watch(request, reply);
     const representation = preferredRepresentation(request);
     if (representation === undefined) {
-      throw new HttpError('NOT_ACCEPTABLE', 'The memberlist comes as application/json or text/html.');
+      throw new HttpError(
+        'NOT_ACCEPTABLE',
+        'The memberlist is available only as application/json or text/html. Change the Accept header.',
+      );
     }
     const isCurrent = (variant: string): boolean => {
       const tag = entityTag({ nonce, revision: port.revision(), now: now(), representation, variant });

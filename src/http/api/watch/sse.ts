@@ -20,7 +20,7 @@ export type ServeWatch = (request: FastifyRequest, reply: FastifyReply) => Promi
 export function asksToWatch(query: unknown): boolean {
   const [value = 'false', ...more] = parameter(query, 'watch');
   if (more.length > 0 || (value !== 'true' && value !== 'false')) {
-    throw new HttpError('BAD_WATCH', 'watch: must be true or false, once');
+    throw new HttpError('BAD_WATCH', 'watch: must be true or false, and may be given only once');
   }
   return value === 'true';
 }
@@ -31,7 +31,10 @@ export function serverSentWatch(hub: WatchHub): ServeWatch {
 
   return async (request, reply) => {
     if (acceptedType(request, ['text/event-stream']) === undefined) {
-      throw new HttpError('NOT_ACCEPTABLE', 'A watch comes as text/event-stream.');
+      throw new HttpError(
+        'NOT_ACCEPTABLE',
+        'A watch is available only as text/event-stream. Change the Accept header.',
+      );
     }
     const query = parseMemberQuery(request.query);
     reply
@@ -42,7 +45,8 @@ export function serverSentWatch(hub: WatchHub): ServeWatch {
       // The connection is not used again after the last event.
       .header('connection', 'close');
     // Node.js does not report that a client has gone while its response waits for another one.
-    if (reply.raw.socket === null) throw new HttpError('BAD_REQUEST', 'A watch must not wait for another response.');
+    if (reply.raw.socket === null)
+      throw new HttpError('BAD_REQUEST', 'A watch cannot be pipelined behind another request. Use a new connection.');
     if (request.method === 'HEAD') return reply.send();
     const client = quotaHolderOf(request);
     const admission = hub.admit(client, frames, query, request.headers['last-event-id']?.toString());
