@@ -129,90 +129,90 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: muster, member: ap }
             exp_annotations:
-              summary: The API server of ap does not answer or is not ready
-              description: "`muster info` at its agent says why. The agent is alive."
+              summary: The API server of ap is unreachable or not ready
+              description: "Its agent is running. Run `muster info` there for the cause."
       - alertname: ClusterApiUnknown
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: info, job: muster, member: edge }
             exp_annotations:
-              summary: The agent of edge can not check its API server
-              description: "`muster describe edge` says more. The agent needs an address in MUSTER_API_ENDPOINT or MUSTER_API_CHECK_URL, and perhaps MUSTER_API_TOKEN_FILE. In a sidecar, which has them, check that the API server accepts its token."
+              summary: The agent of edge cannot check its API server
+              description: "Run `muster describe edge` for the cause. The agent needs an address in MUSTER_API_ENDPOINT or MUSTER_API_CHECK_URL, and perhaps MUSTER_API_TOKEN_FILE. A sidecar already has these, so check that the API server accepts its token."
       - alertname: ClusterAgentDown
         eval_time: 19m
         exp_alerts:
           - exp_labels: { severity: critical, job: muster, member: eu }
             exp_annotations:
               summary: eu is down, or its agent is
-              description: Its agent answers no other cluster, or it is outbound and its relays are down. If it is gone for good, run `muster remove eu --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
+              description: No other cluster can reach its agent. If it is outbound, check its relays too. If it is gone for good, run `muster remove eu --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980.
           - exp_labels: { severity: warning, job: muster, member: us }
             exp_annotations:
               summary: The agent of us was shut down and has not come back
-              description: If it is gone for good, run `muster remove us --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
+              description: If it is gone for good, run `muster remove us --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980.
       - alertname: MusterHandshakesFail
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
-              summary: 25% of the handshakes of a fail
-              description: muster_handshake_failures_total tells why.
+              summary: 25% of the gossip exchanges of a fail
+              description: See muster_handshake_failures_total for the reasons.
       - alertname: MusterCertificateExpires
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
               summary: The certificate of a expires in 23h 40m 0s
-              description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
+              description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980.
           - exp_labels: { severity: warning, job: muster, instance: b }
             exp_annotations:
               summary: The certificate of b has expired
-              description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
+              description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980.
       - alertname: MusterGossipCertificateExpires
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
-              summary: The certificate with which a takes part in the mesh, or its CA, has to be replaced soon
-              description: At this agent, `muster info` says which and until when. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, replace the files or their Secret.
+              summary: The gossip certificate of a, or its CA, has to be replaced soon
+              description: Run `muster info` there to see which one expires, and when. Then run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980. With your own CA, replace the files or their Secret.
           - exp_labels: { severity: critical, job: muster, instance: a }
             exp_annotations:
-              summary: The certificate with which a takes part in the mesh expires in 23h 40m 0s
-              description: All other nodes refuse it afterwards. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, replace the files or their Secret.
+              summary: The gossip certificate of a expires in 23h 40m 0s
+              description: Other agents refuse an expired certificate. Run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980. With your own CA, replace the files or their Secret.
       - alertname: ClusterCertificateExpires
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, member: eu }
             exp_annotations:
-              summary: The certificate with which eu takes part in the mesh expires in 23h 40m 0s
-              description: All other nodes refuse it afterwards. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, check why it does not renew.
+              summary: The gossip certificate of eu expires in 23h 40m 0s
+              description: Other agents refuse an expired certificate. Run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980. With your own CA, check why it does not renew.
       - alertname: MusterMembersSuspected
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a, state: SUSPECTED_DEAD }
             exp_annotations:
-              summary: a has suspected 2 members for two minutes
-              description: A suspect answers or dies within seconds. One that stays suspected is reached by some and not by others.
+              summary: a has shown 2 members as SUSPECTED_DEAD for two minutes
+              description: SUSPECTED_DEAD normally lasts only seconds, so some agents can probably reach these members and others cannot. Run `muster members` there to find them.
       - alertname: MusterEventLoopSlow
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
               summary: The event loop of a is 962.5ms late
-              description: Above a gossip interval the node gets suspected.
+              description: If the delay exceeds the gossip interval, other agents may show it as SUSPECTED_DEAD. Check its CPU limit.
       - alertname: MusterHttpErrors
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
               summary: 10% of the HTTP requests of a fail
-              description: The log has each of them under its request id.
+              description: Check its log, which lists each failure with its request id.
       - alertname: MusterLoginsRefused
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, instance: a }
             exp_annotations:
               summary: a refuses 2 tokens a second
-              description: A client has an old token, or somebody guesses.
+              description: A client has an old token, or somebody is guessing tokens.
 
   - name: what lasts a moment is no alert
     interval: 15s
@@ -248,7 +248,7 @@ tests:
           - exp_labels: { severity: warning, job: muster, member: store-2 }
             exp_annotations:
               summary: store-2 has lost its second relay
-              description: It is cut off if the other one fails too. `muster doctor` at its agent says more.
+              description: It will be cut off if the other one fails too. Run `muster doctor` in that cluster.
 
   - name: an outbound agent without a relay raises an alert, and its old view hides no other
     interval: 15s
@@ -317,8 +317,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: muster, member: us }
             exp_annotations:
-              summary: The service of us does not answer or is not ready
-              description: "`muster describe us` says why. Its agent is alive."
+              summary: The service of us is unreachable or not ready
+              description: "Its agent is running. Run `muster describe us` for the cause."
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="ClusterServiceDown"})', eval_time: 2m, exp_samples: [{ labels: '{}', value: 1 }] }
 
@@ -338,7 +338,7 @@ tests:
           - exp_labels: { severity: warning, job: muster, member: us }
             exp_annotations:
               summary: The overrides of us are invalid
-              description: "A maintenance may not begin, and new pods may lose the service. `muster doctor` in that cluster names the mistake."
+              description: "Changes such as maintenance may not apply, and new pods may not publish the service. Run `muster doctor` in that cluster to find the mistake."
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="ClusterOverridesRefused"})', eval_time: 3m, exp_samples: [{ labels: '{}', value: 1 }] }
 
@@ -358,7 +358,7 @@ tests:
           - exp_labels: { severity: critical, job: muster, member: us }
             exp_annotations:
               summary: Nobody can sign in to us
-              description: "`muster describe us` says why. Its agent is alive."
+              description: "Its agent is running. Run `muster describe us` for the cause."
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="ClusterSignInDown"})', eval_time: 3m, exp_samples: [{ labels: '{}', value: 1 }] }
 
@@ -499,8 +499,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: muster, member: closed }
             exp_annotations:
-              summary: closed calls other agents, but no scraped agent can connect to it
-              description: "`muster describe closed` at another agent says why. Check its advertised address, its gossip port and the firewalls at both ends."
+              summary: closed can connect to other agents, but no scraped agent can connect to it
+              description: "Run `muster describe closed` at another agent for the cause. Check its advertised address, its gossip port and the firewalls at both ends."
       - { alertname: ClusterUnreachable, eval_time: 11m, exp_alerts: [] }
 
   - name: a late DNS record, rollouts and one pod that cannot call out make no member unreachable

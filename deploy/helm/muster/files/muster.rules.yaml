@@ -9,8 +9,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not answer scrapes"
-          description: The node is down or can not be reached. The pod of a sidecar stays ready, and the log of its container muster has the cause. The mesh goes on without it; its cluster is shown DEAD after a while.
+          summary: The agent {{ $labels.instance }} cannot be scraped
+          description: The agent is down or unreachable, so its cluster may soon be shown as DEAD. Check the log of the container muster, even if the pod is ready.
 
       # A supervised agent is back before MusterNodeDown fires, and its container counts no restart.
       - alert: MusterAgentRestarts
@@ -19,7 +19,7 @@ groups:
           severity: warning
         annotations:
           summary: The agent {{ $labels.instance }} keeps restarting
-          description: Its log has the cause, in a sidecar with the code AGENT_DOWN.
+          description: Check its log for the cause. In a sidecar, search for AGENT_DOWN.
 
       - alert: MusterAuthServerDown
         expr: up{job="muster-auth-server"} == 0
@@ -27,7 +27,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The auth server {{ $labels.instance }} does not answer scrapes
+          summary: The sign-in server {{ $labels.instance }} cannot be scraped
           description: Nobody can sign in there. `kubectl` works until its tokens expire, after at most 10 minutes.
 
       # One alert for each cluster, however many agents are scraped. An agent that is cut off does not raise it while another one sees the
@@ -41,7 +41,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.member }} is down, or its agent is"
-          description: Its agent answers no other cluster, or it is outbound and its relays are down. If it is gone for good, run `muster remove {{ $labels.member }} --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
+          description: No other cluster can reach its agent. If it is outbound, check its relays too. If it is gone for good, run `muster remove {{ $labels.member }} --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980.
 
       - alert: ClusterAgentDown
         expr: |
@@ -52,7 +52,7 @@ groups:
           severity: warning
         annotations:
           summary: The agent of {{ $labels.member }} was shut down and has not come back
-          description: If it is gone for good, run `muster remove {{ $labels.member }} --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
+          description: If it is gone for good, run `muster remove {{ $labels.member }} --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980.
 
       # The member's own pods and outbound agents have no series, so they do not outvote the agents that call it.
       - alert: ClusterUnreachable
@@ -61,8 +61,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.member }} calls other agents, but no scraped agent can connect to it"
-          description: "`muster describe {{ $labels.member }}` at another agent says why. Check its advertised address, its gossip port and the firewalls at both ends."
+          summary: "{{ $labels.member }} can connect to other agents, but no scraped agent can connect to it"
+          description: "Run `muster describe {{ $labels.member }}` at another agent for the cause. Check its advertised address, its gossip port and the firewalls at both ends."
 
       - alert: ClusterApiDown
         expr: max by (job, member) (muster_cluster_api_ready unless on (job, instance) muster_relay_links == 0) == 0
@@ -70,8 +70,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The API server of {{ $labels.member }} does not answer or is not ready
-          description: "`muster info` at its agent says why. The agent is alive."
+          summary: The API server of {{ $labels.member }} is unreachable or not ready
+          description: "Its agent is running. Run `muster info` there for the cause."
 
       # While the API server is down, its auth server is not ready either, and ClusterApiDown says why.
       - alert: ClusterSignInDown
@@ -83,7 +83,7 @@ groups:
           severity: critical
         annotations:
           summary: Nobody can sign in to {{ $labels.member }}
-          description: "`muster describe {{ $labels.member }}` says why. Its agent is alive."
+          description: "Its agent is running. Run `muster describe {{ $labels.member }}` for the cause."
 
       - alert: ClusterServiceDown
         expr: max by (job, member) (muster_cluster_service_ready unless on (job, instance) muster_relay_links == 0) == 0
@@ -91,8 +91,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The service of {{ $labels.member }} does not answer or is not ready
-          description: "`muster describe {{ $labels.member }}` says why. Its agent is alive."
+          summary: The service of {{ $labels.member }} is unreachable or not ready
+          description: "Its agent is running. Run `muster describe {{ $labels.member }}` for the cause."
 
       # These three cover outages that are too short for the alerts above. `resets` counts the outages, and two of them, as in a rollout and its
       # rollback, leave its window before `for` has passed. Agents are scraped at different moments, so `max` over them would hide a short one.
@@ -104,8 +104,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The service of {{ $labels.member }} keeps failing, and was out for {{ $value | humanizePercentage }} of the last 5 minutes
-          description: The log of its agent has each cause, with the code SERVICE_UNKNOWN or SERVICE_FAILING.
+          summary: The service of {{ $labels.member }} keeps failing, and was unavailable for {{ $value | humanizePercentage }} of the last 5 minutes
+          description: For the causes, search its agent's log for SERVICE_UNKNOWN or SERVICE_FAILING.
 
       - alert: ClusterApiFlaps
         expr: |
@@ -114,8 +114,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The API server of {{ $labels.member }} keeps failing, and was out for {{ $value | humanizePercentage }} of the last 5 minutes
-          description: The log of its agent has each cause, with the code API_SERVER_FAILING.
+          summary: The API server of {{ $labels.member }} keeps failing, and was unavailable for {{ $value | humanizePercentage }} of the last 5 minutes
+          description: For the causes, search its agent's log for API_SERVER_FAILING.
 
       - alert: ClusterSignInFlaps
         expr: |
@@ -125,8 +125,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The auth server of {{ $labels.member }} keeps failing, and was out for {{ $value | humanizePercentage }} of the last 5 minutes
-          description: The log of its agent has each cause, with the code AUTH_SERVER_FAILING.
+          summary: The sign-in server of {{ $labels.member }} keeps failing, and was unavailable for {{ $value | humanizePercentage }} of the last 5 minutes
+          description: For the causes, search its agent's log for AUTH_SERVER_FAILING.
 
       - alert: ClusterOverridesRefused
         expr: max by (job, member) (muster_member_overrides_refused unless on (job, instance) muster_relay_links == 0) == 1
@@ -135,7 +135,7 @@ groups:
           severity: warning
         annotations:
           summary: The overrides of {{ $labels.member }} are invalid
-          description: "A maintenance may not begin, and new pods may lose the service. `muster doctor` in that cluster names the mistake."
+          description: "Changes such as maintenance may not apply, and new pods may not publish the service. Run `muster doctor` in that cluster to find the mistake."
 
       - alert: ClusterLockoutRisk
         expr: max by (job, member) (muster_member_lockout_risk unless on (job, instance) muster_relay_links == 0) == 1
@@ -144,7 +144,7 @@ groups:
           severity: warning
         annotations:
           summary: A restart of {{ $labels.member }} would fail, or one of its agents is refused
-          description: "`muster describe {{ $labels.member }}` says why. Correct its files before its pod is replaced."
+          description: "Run `muster describe {{ $labels.member }}` for the cause. Correct its files before its pod is replaced."
 
       # ClusterApiDown can not fire for such a cluster.
       - alert: ClusterApiUnknown
@@ -155,8 +155,8 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: The agent of {{ $labels.member }} can not check its API server
-          description: "`muster describe {{ $labels.member }}` says more. The agent needs an address in MUSTER_API_ENDPOINT or MUSTER_API_CHECK_URL, and perhaps MUSTER_API_TOKEN_FILE. In a sidecar, which has them, check that the API server accepts its token."
+          summary: The agent of {{ $labels.member }} cannot check its API server
+          description: "Run `muster describe {{ $labels.member }}` for the cause. The agent needs an address in MUSTER_API_ENDPOINT or MUSTER_API_CHECK_URL, and perhaps MUSTER_API_TOKEN_FILE. A sidecar already has these, so check that the API server accepts its token."
 
       # The available relays include those that are down. Without any relay the cluster is DEAD, which raises ClusterAgentDown.
       - alert: ClusterRelayLost
@@ -168,7 +168,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.member }} has lost its second relay"
-          description: It is cut off if the other one fails too. `muster doctor` at its agent says more.
+          description: It will be cut off if the other one fails too. Run `muster doctor` in that cluster.
 
       - alert: MusterNoRelay
         expr: muster_relay_links == 0
@@ -177,7 +177,7 @@ groups:
           severity: critical
         annotations:
           summary: The outbound agent {{ $labels.instance }} has no relay
-          description: No other cluster reaches it. `muster doctor` at this agent says more.
+          description: No other cluster can reach it. Run `muster doctor` there.
 
       - alert: MusterIsolated
         expr: muster_isolated == 1
@@ -185,8 +185,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} hears from no other node"
-          description: What it shows is its last knowledge. Check its network and the addresses that it joins.
+          summary: "{{ $labels.instance }} has lost contact with all other agents"
+          description: Its memberlist may be outdated. Check its network and its bootstrap addresses.
 
       - alert: MusterStalled
         expr: muster_stalled == 1
@@ -194,7 +194,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} hears from other nodes but cannot sync with any"
+          summary: "{{ $labels.instance }} is in contact with other agents, but cannot sync with any"
           description: Its list may offer a failed server. The path may drop large packets, so check its MTU. See "An agent cannot sync" in docs/operate/troubleshooting.md.
 
       - alert: MusterMembersSuspected
@@ -203,8 +203,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has suspected {{ $value }} members for two minutes"
-          description: A suspect answers or dies within seconds. One that stays suspected is reached by some and not by others.
+          summary: "{{ $labels.instance }} has shown {{ $value }} members as SUSPECTED_DEAD for two minutes"
+          description: SUSPECTED_DEAD normally lasts only seconds, so some agents can probably reach these members and others cannot. Run `muster members` there to find them.
 
       - alert: MusterViewsDiffer
         expr: max by (job) (sum by (job, instance) (muster_members)) - min by (job) (sum by (job, instance) (muster_members)) > 0
@@ -212,8 +212,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The nodes of {{ $labels.job }} do not show the same number of members
-          description: The mesh is cut, or some nodes are of another mesh. Compare the memberlists of the nodes.
+          summary: The agents of {{ $labels.job }} do not show the same number of members
+          description: The network is split, or some agents belong to another mesh. Compare their memberlists.
 
       - alert: MusterDuplicateId
         expr: max by (job) (increase(muster_duplicate_id_total[5m])) > 0
@@ -230,7 +230,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is a copy of its cluster, and publishes nothing"
-          description: After a drill, delete it. For a move, point the advertised address at it. While nobody responds there, a restart of its pods promotes it.
+          description: If you were testing a restore, delete the copy. If you are moving the cluster, point its advertised address at the copy. If nothing responds at that address, restarting the pods of the copy makes it take over.
 
       # A member that nobody reaches makes the handshakes of all others fail, and ClusterUnreachable names it.
       - alert: MusterHandshakesFail
@@ -242,8 +242,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the handshakes of {{ $labels.instance }} fail"
-          description: muster_handshake_failures_total tells why.
+          summary: "{{ $value | humanizePercentage }} of the gossip exchanges of {{ $labels.instance }} fail"
+          description: See muster_handshake_failures_total for the reasons.
 
       - alert: MusterLateCycles
         expr: increase(muster_late_cycles_total[10m]) > 5
@@ -251,7 +251,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is often too busy to gossip in time"
-          description: Its process does not get to run. Look at its CPU limit and at muster_event_loop_delay_seconds.
+          description: The agent is not getting enough CPU time. Check its CPU limit and muster_event_loop_delay_seconds.
 
       - alert: MusterEventLoopSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(muster_event_loop_delay_seconds_bucket{job="muster"}[5m]))) > 0.5
@@ -260,23 +260,23 @@ groups:
           severity: warning
         annotations:
           summary: The event loop of {{ $labels.instance }} is {{ $value | humanizeDuration }} late
-          description: Above a gossip interval the node gets suspected.
+          description: If the delay exceeds the gossip interval, other agents may show it as SUSPECTED_DEAD. Check its CPU limit.
 
       - alert: MusterRecordsRefused
         expr: sum by (job, instance, reason) (increase(muster_records_refused_total[10m])) > 10
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} refuses records of its peers ({{ $labels.reason }})"
-          description: A peer has a wrong clock, another version, or bad intentions. The log names it.
+          summary: "{{ $labels.instance }} is refusing updates from other agents ({{ $labels.reason }})"
+          description: The sender may have a wrong clock, run another version, or be compromised. Check the log for its name.
 
       - alert: MusterSnapshotNotWritten
         expr: increase(muster_snapshot_writes_total{result="failed"}[10m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} can not write its snapshot"
-          description: After a restart it needs a bootstrap node to find the mesh. Check that its data directory is writable and not full. In a sidecar that is the volume at /var/lib/muster.
+          summary: "{{ $labels.instance }} cannot write its snapshot"
+          description: After a restart it needs a bootstrap address to find the mesh. Check that its data directory is writable and not full. In a sidecar that is the volume at /var/lib/muster.
 
       # The agent tries again at least once a minute, so a short outage of the API server raises no alert.
       - alert: MusterStateNotStored
@@ -286,7 +286,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot store its state in its Secret"
-          description: Revocations and renewals may be lost when all pods are replaced. Its log and `muster doctor` say why.
+          description: Revocations and renewals may be lost when all pods are replaced. Run `muster doctor` there for the cause.
 
       - alert: MusterHttpErrors
         expr: |
@@ -297,7 +297,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value | humanizePercentage }} of the HTTP requests of {{ $labels.instance }} fail"
-          description: The log has each of them under its request id.
+          description: Check its log, which lists each failure with its request id.
 
       - alert: MusterLoginsRefused
         expr: sum by (job, instance) (rate(muster_http_authentications_total{result=~"invalid|expired"}[5m])) > 1
@@ -306,15 +306,15 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} tokens a second"
-          description: A client has an old token, or somebody guesses.
+          description: A client has an old token, or somebody is guessing tokens.
 
       - alert: MusterReloadFailed
         expr: increase(muster_http_reloads_total{result="failed"}[10m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} can not use its new {{ $labels.what }}"
-          description: The former one stays in use. The log says what is wrong.
+          summary: "{{ $labels.instance }} cannot use its new {{ $labels.what }}"
+          description: It keeps using the previous version. Check its log for the cause.
 
       - alert: MusterPolicyNotEnforced
         expr: muster_policy_lagging > 0
@@ -323,15 +323,15 @@ groups:
           severity: warning
         annotations:
           summary: The cluster of {{ $labels.instance }} does not enforce the current policy, blocks and revocations
-          description: Run `muster policy status`, and see /readyz of its auth server.
+          description: Run `muster policy status`, and see /readyz of its sign-in server.
 
       - alert: MusterDirectivesNearLimit
         expr: muster_directives >= 8000
         labels:
           severity: warning
         annotations:
-          summary: The mesh of {{ $labels.instance }} holds {{ $value }} of at most 10000 directives
-          description: At the limit no further user can be blocked. Use the names of removed clusters again.
+          summary: The mesh of {{ $labels.instance }} holds {{ $value }} of at most 10000 blocks, revocations and other signed entries
+          description: At the limit no further user can be blocked. Reuse the names of removed clusters.
 
       # As in the memberlist, a certificate is fine while a third of its lifetime is left. cert-manager renews it only then, which `for` allows.
       # Agents of 0.5.0 report no lifetime, so `unless` leaves them the limit in days.
@@ -344,7 +344,7 @@ groups:
           severity: warning
         annotations:
           summary: The certificate of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}
-          description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar.
+          description: Replace its files or their Secret. If `muster invite` has issued it, run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980.
 
       - alert: MusterGossipCertificateExpires
         expr: muster_gossip_certificate_renewal_due == 1
@@ -352,8 +352,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The certificate with which {{ $labels.instance }} takes part in the mesh, or its CA, has to be replaced soon
-          description: At this agent, `muster info` says which and until when. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, replace the files or their Secret.
+          summary: The gossip certificate of {{ $labels.instance }}, or its CA, has to be replaced soon
+          description: Run `muster info` there to see which one expires, and when. Then run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980. With your own CA, replace the files or their Secret.
 
       # The last line covers agents of 0.5.0, and a certificate that `muster renew` has extended, which keeps its start.
       - alert: MusterGossipCertificateExpires
@@ -364,8 +364,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The certificate with which {{ $labels.instance }} takes part in the mesh {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}
-          description: All other nodes refuse it afterwards. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, replace the files or their Secret.
+          summary: The gossip certificate of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}
+          description: Other agents refuse an expired certificate. Run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980. With your own CA, replace the files or their Secret.
 
       # Also for clusters whose agents are not scraped. After a renewal, agents with an old connection still know the old certificate.
       - alert: ClusterCertificateExpires
@@ -376,5 +376,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The certificate with which {{ $labels.member }} takes part in the mesh expires in {{ $value | humanizeDuration }}
-          description: All other nodes refuse it afterwards. Run `muster renew --http URL` where you ran `muster init`. The URL is that of any agent, such as the forwarded port 7980 of a sidecar. With your own CA, check why it does not renew.
+          summary: The gossip certificate of {{ $labels.member }} expires in {{ $value | humanizeDuration }}
+          description: Other agents refuse an expired certificate. Run `muster renew --http URL` where you ran `muster init`. Use the URL of any agent, such as a sidecar's forwarded port 7980. With your own CA, check why it does not renew.
