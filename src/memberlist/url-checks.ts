@@ -42,6 +42,8 @@ interface Checked {
   keptUntil?: number | undefined;
   /** The doubt at the start of the last request. */
   startedUnder?: Doubt;
+  /** The outcome of the last failure that has counted. */
+  failedWith?: UrlOutcome;
   responds?: boolean;
   /** The last result contradicts the verdict. It takes a second one to move readers. */
   isChanging: boolean;
@@ -88,6 +90,9 @@ export class UrlChecks {
         checked.keptUntil ??= now + PROBATION_CYCLES * this.#cycleMs;
         if (checked.responds !== false || now > checked.keptUntil) continue;
       }
+      // A stall can last for hours, and its cause may also block the successes that would restore the entry.
+      if (target.doubt === 'stall' && checked.responds === false && checked.failedWith !== 'gatewayError')
+        delete checked.responds;
       next.set(target.url, Object.assign(checked, { target }));
     }
     this.#checked = next;
@@ -117,6 +122,7 @@ export class UrlChecks {
         this.#open -= 1;
         // The doubt may have changed during the request. A failure must count under both.
         const hasFailed = [doubt, checked.target.doubt].every((each) => RULES[each].failsOn.some((x) => x === outcome));
+        if (hasFailed) checked.failedWith = outcome;
         this.#take(checked, hasFailed || outcome === 'response' ? !hasFailed : undefined, now);
         this.run();
       });

@@ -97,6 +97,16 @@ describe('doubted services', () => {
     expect(run(6, { question: false })).toBe('us eu');
   });
 
+  it.each([
+    ['timeout', 'eu'],
+    ['noConnection', 'eu'],
+    ['gatewayError', 'us'],
+  ] as const)('if a stall follows a partition in which the URL gave %s, %s leads', (outcome, leader) => {
+    const { run } = standby();
+    expect(run(10, { isolation: true, outcome })).toBe('eu us');
+    expect(run(60, { isolation: false, stall: true, outcome: 'timeout' })).toBe(leader);
+  });
+
   it('the questions of one bad pod do not keep a firewalled primary last after a partition', () => {
     const { run } = standby();
     run(10, { isolation: true, outcome: 'noConnection' });
