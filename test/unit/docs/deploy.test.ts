@@ -35,7 +35,7 @@ describe('the Prometheus rules and the Grafana dashboard', () => {
   it('an alert advises only commands that read, or that the guides run for a sidecar', () => {
     const rules = JSON.stringify(read('deploy/prometheus/muster.rules.yaml'));
     const advised = [...rules.replaceAll(/ {{.*?}}/g, '').matchAll(/`muster ([^`]+)`/g)].map(([, command]) => command);
-    const reading = ['describe', 'doctor', 'info', 'policy status'];
+    const reading = ['describe', 'doctor', 'info', 'members', 'policy status'];
     expect(new Set(advised)).toEqual(new Set([...reading, 'init', 'invite', 'remove --http URL', 'renew --http URL']));
   });
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { rawMessageOf, shortMessage } from '../../../../../src/base/text.ts';
 import { checkAdmission } from '../../../../../src/sign-in/auth/operator/admission.ts';
 import { causeOf } from '../../../../../src/sign-in/auth/operator/causes.ts';
 import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
@@ -20,6 +21,20 @@ it.each([
   const cause = causeOf(message, { namespace });
   expect(cause).toContain(expected);
   expect(cause.length).toBeLessThan(150);
+});
+
+it('a user whose only namespace is not allowed sees the whole remedy, even with a long name', async () => {
+  const cluster = new FakeCluster();
+  const refusal = { status: 403, message: 'User "x" cannot create resource "rolebindings"' };
+  const namespace = 'payments-reconciliation-staging-eu';
+  cluster.refuse = ({ method, path }) => (method === 'POST' && path.includes(namespace) ? refusal : undefined);
+  const replica = new Replica(cluster);
+  const bob = user('bob', { ...VIEW, namespaces: [namespace] });
+  const shown = await replica
+    .signIn(bob)
+    .then(async () => replica.token(bob))
+    .catch((error: unknown) => shortMessage(rawMessageOf(error)));
+  expect(shown).toMatch(new RegExp(`^You cannot get the role view in ${namespace}: .*grantNamespaces\\)\\.$`));
 });
 
 it('the operator checks the manifest again when the cluster refuses a listed role', async () => {
