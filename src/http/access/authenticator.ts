@@ -68,13 +68,9 @@ export function refused(refusal: Refusal): HttpError {
     case 'missing':
       return new HttpError('UNAUTHENTICATED', 'A bearer token is needed here.', { 'www-authenticate': REALM });
     case 'unreachable':
-      return new HttpError(
-        'ISSUER_UNREACHABLE',
-        'The token cannot be verified now, because the keys of its issuer are unavailable.',
-        {
-          'retry-after': String(ISSUER_RETRY_S),
-        },
-      );
+      return new HttpError('ISSUER_UNREACHABLE', 'The keys of the token issuer are unavailable.', {
+        'retry-after': String(ISSUER_RETRY_S),
+      });
     case 'invalid':
     case 'expired': {
       const message = refusal === 'expired' ? 'The login has expired.' : 'The bearer token is not valid.';

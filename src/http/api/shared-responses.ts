@@ -78,8 +78,7 @@ export class SharedResponses {
     // must not delay it. The state is read again when the turn comes, so the response is current and may be cached by then.
     const takeTurn = async (): Promise<SharedResponse> =>
       this.#turns.run(quotaHolderOf(request), async () => {
-        if (request.socket.destroyed)
-          throw new HttpError('REQUEST_TIMEOUT', 'The client disconnected before the response was ready.');
+        if (request.socket.destroyed) throw new HttpError('REQUEST_TIMEOUT', 'The client has disconnected.');
         const cached = this.#current(name);
         if (cached !== undefined) return cached;
         const state = this.#state;

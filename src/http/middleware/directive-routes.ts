@@ -133,9 +133,7 @@ function limitLargeBodies(clientOf: ClientOf): onRequestAsyncHookHandler {
     if (Number(request.headers['content-length']) <= SMALL_BYTES || raw.destroyed) return;
     const client = clientOf(request);
     if (open.size >= MAX_LARGE || [...open.values()].filter((each) => each === client).length >= MAX_LARGE_EACH) {
-      throw new HttpError('TOO_BUSY', 'This server is receiving too many signed entries. Try again later.', {
-        'retry-after': '1',
-      });
+      throw new HttpError('TOO_BUSY', 'This server is receiving too many signed entries.', { 'retry-after': '1' });
     }
     open.set(raw, client);
     raw.once('close', () => open.delete(raw));

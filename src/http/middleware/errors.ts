@@ -139,10 +139,7 @@ export function toHttpError(thrown: unknown): HttpError {
       return new HttpError('BAD_REQUEST', thrown.message);
     }
   }
-  return new HttpError(
-    'INTERNAL',
-    'Something went wrong on this server. Its log has the details under the request id.',
-  );
+  return new HttpError('INTERNAL', 'Something went wrong on this server. Search its log for the request id.');
 }
 
 export function errorBody(error: HttpError, requestId: string): ErrorBody {

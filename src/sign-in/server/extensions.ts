@@ -101,10 +101,7 @@ export class ClusterExtensions {
     if (ended.aborted) return;
     const { expiry } = this;
     if (expiry !== undefined && !this.#hasWarnedOfExpiry && held.isLoaded) {
-      logger.error(
-        { code: 'AUTH_CERTIFICATE_EXPIRED' },
-        `nobody can sign in to this sign-in server, because ${expiry}`,
-      );
+      logger.error({ code: 'AUTH_CERTIFICATE_EXPIRED' }, `nobody can sign in to this server, because ${expiry}`);
     }
     this.#hasWarnedOfExpiry = expiry !== undefined && held.isLoaded;
     const untilExpiry = expiry === undefined ? validityOf(this.#inUse).to + 1 - Date.now() : LOOK_MS;

@@ -17,10 +17,7 @@ export function registerEvents(app: FastifyInstance, { port, now, version, respo
     reply.header('cache-control', 'no-store');
     const representation = preferredRepresentation(request);
     if (representation === undefined) {
-      throw new HttpError(
-        'NOT_ACCEPTABLE',
-        'The events are available only as application/json or text/html. Change the Accept header.',
-      );
+      throw new HttpError('NOT_ACCEPTABLE', 'The events are available only as application/json or text/html.');
     }
     if (representation === 'html') {
       const page = responses.get(request, 'changes', async () => {

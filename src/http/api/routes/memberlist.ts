@@ -31,10 +31,7 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
     if (asksToWatch(request.query)) return watch(request, reply);
     const representation = preferredRepresentation(request);
     if (representation === undefined) {
-      throw new HttpError(
-        'NOT_ACCEPTABLE',
-        'The memberlist is available only as application/json or text/html. Change the Accept header.',
-      );
+      throw new HttpError('NOT_ACCEPTABLE', 'The memberlist is available only as application/json or text/html.');
     }
     const isCurrent = (variant: string): boolean => {
       const tag = entityTag({ nonce, revision: port.revision(), now: now(), representation, variant });

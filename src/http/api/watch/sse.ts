@@ -31,10 +31,7 @@ export function serverSentWatch(hub: WatchHub): ServeWatch {
 
   return async (request, reply) => {
     if (acceptedType(request, ['text/event-stream']) === undefined) {
-      throw new HttpError(
-        'NOT_ACCEPTABLE',
-        'A watch is available only as text/event-stream. Change the Accept header.',
-      );
+      throw new HttpError('NOT_ACCEPTABLE', 'A watch is available only as text/event-stream.');
     }
     const query = parseMemberQuery(request.query);
     reply
@@ -45,8 +42,7 @@ export function serverSentWatch(hub: WatchHub): ServeWatch {
       // The connection is not used again after the last event.
       .header('connection', 'close');
     // Node.js does not report that a client has gone while its response waits for another one.
-    if (reply.raw.socket === null)
-      throw new HttpError('BAD_REQUEST', 'A watch cannot be pipelined behind another request. Use a new connection.');
+    if (reply.raw.socket === null) throw new HttpError('BAD_REQUEST', 'A watch cannot be a pipelined request.');
     if (request.method === 'HEAD') return reply.send();
     const client = quotaHolderOf(request);
     const admission = hub.admit(client, frames, query, request.headers['last-event-id']?.toString());
