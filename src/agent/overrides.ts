@@ -21,8 +21,9 @@ const MAX_LOGGED = 10;
 /** A failure is counted again after this time, so that its alert lasts, and also fires for one from before the first scrape. */
 const REMINDER_MS = 60_000;
 
-const KEEPS_VALUES = 'so the member keeps its values';
-const NEEDS_RECORD = "so their service URL and labels are missing unless this agent finds its member's last record";
+const KEEPS_VALUES = 'so the previous values still apply';
+const NEEDS_RECORD =
+  'so their service URL and labels are missing unless this agent can recover the values last published';
 
 /** `refused`: the agent keeps the values of an earlier file. `neverValid`: it has none, so settings may be missing. */
 export type OverridesState = 'valid' | 'refused' | 'neverValid';

@@ -20,7 +20,7 @@ export function publishRestartProblem(options: RestartCheckOptions): () => void 
   return everySecond(() => options.node.observe({ restartProblem: restartProblemOf(options) }));
 }
 
-/** All members can read the text, so it quotes no file. */
+/** All members can read the text, so it quotes no file. Pods of different releases compare it: see `saysTheSame` before you reword it. */
 function restartProblemOf({ node, running, refusedFiles }: RestartCheckOptions): string | undefined {
   const { problems, needRestart } = running;
   if (problems.length > 0) return 'its changed configuration is invalid: see RELOAD_REFUSED in its log';

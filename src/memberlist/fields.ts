@@ -32,8 +32,6 @@ interface Field<Value> {
     : [Value] extends [boolean]
       ? 'flag'
       : 'port' | 'ids' | 'labels' | 'annotations' | 'policy';
-  /** The words for it in the description of a change. */
-  readonly name: string;
   /** The description in the OpenAPI document. */
   readonly description: string;
   readonly listing: 'unlisted' | ([Value] extends [string] ? Listing : never);
@@ -43,75 +41,63 @@ interface Field<Value> {
 export const FIELDS = {
   apiEndpoint: {
     type: 'url',
-    name: 'API endpoint',
     listing: 'unlisted',
     description: 'The URL of the Kubernetes API server. Empty if none is configured.',
   },
-  apiPort: { type: 'port', name: 'auth port', listing: 'unlisted', description: "The sign-in server's port." },
+  apiPort: { type: 'port', listing: 'unlisted', description: "The sign-in server's port." },
   authUrl: {
     type: 'url',
-    name: 'sign-in server',
     listing: 'unlisted',
     description: 'The URL of the sign-in server. Absent if the member has none that others can reach.',
   },
   authPublicUrl: {
     type: 'url',
-    name: 'public address of the sign-in server',
     listing: 'unlisted',
     description: 'The URL at which the sign-in server presents a public certificate, for browsers.',
   },
   hasAuthServer: {
     type: 'flag',
-    name: 'has a sign-in server',
     listing: 'unlisted',
     description: 'Whether an outbound cluster, which has no `authUrl`, runs a sign-in server.',
   },
-  labels: { type: 'labels', name: 'labels', listing: 'unlisted', description: 'The labels that you gave the member.' },
+  labels: { type: 'labels', listing: 'unlisted', description: 'The labels that you gave the member.' },
   annotations: {
     type: 'annotations',
-    name: 'annotations',
     listing: 'unlisted',
     description: "Links and notes from the member's settings, each one line of free text.",
   },
   certificateAuthority: {
     type: 'certificates',
-    name: 'certificate authority',
     listing: 'unlisted',
     description: 'The CA certificates, in PEM, that clients need to verify the API server.',
   },
   hasDuplicate: {
     type: 'flag',
-    name: 'has a duplicate',
     listing: 'unlisted',
     description: 'True while another live agent has the same id and address.',
   },
   restartProblem: {
     type: 'text',
-    name: 'problem of a restart',
     listing: 'unlisted',
     description: 'Why the agent would fail or be refused if it restarted with its current files.',
   },
   lacksServiceCheck: {
     type: 'flag',
-    name: 'lacks a check of its service',
     listing: 'unlisted',
     description: 'True if `serviceUrl` is set without `serviceCheckUrl`, so the service is never usable.',
   },
   overridesRefused: {
     type: 'flag',
-    name: 'has invalid overrides',
     listing: 'unlisted',
     description: "True while the member's overrides file is invalid.",
   },
   keepsState: {
     type: 'flag',
-    name: 'keeps its state',
     listing: 'unlisted',
     description: 'True while the agent saves revocations, renewals and members in a Secret, which outlasts its pods.',
   },
   musterVersion: {
     type: 'text',
-    name: 'version of Muster',
     listing: {
       position: 2,
       filter: versionFilter('Muster', '0.1'),
@@ -123,7 +109,6 @@ export const FIELDS = {
   },
   kubernetesVersion: {
     type: 'text',
-    name: 'version of Kubernetes',
     listing: {
       position: 1,
       filter: versionFilter('Kubernetes', '1.30'),
@@ -135,37 +120,31 @@ export const FIELDS = {
   },
   tlsServerName: {
     type: 'text',
-    name: 'TLS name of the API server',
     listing: 'unlisted',
     description: "The name in the API server's certificate, if it differs from the host of `apiEndpoint`.",
   },
   relaysGossip: {
     type: 'flag',
-    name: 'relays gossip',
     listing: 'unlisted',
     description: 'Whether the member acts as a relay for outbound clusters.',
   },
   relaysTunnels: {
     type: 'flag',
-    name: 'relays tunnels',
     listing: 'unlisted',
     description: 'True if the sign-in server relays tunnels to outbound clusters.',
   },
   relays: {
     type: 'ids',
-    name: 'relays',
     listing: 'unlisted',
     description: 'The relays that gossip with this outbound cluster and detect its failure.',
   },
   tunnelRelays: {
     type: 'ids',
-    name: 'relays for tunnels',
     listing: 'unlisted',
     description: 'The relays to which the sign-in server of this outbound cluster is connected.',
   },
   policy: {
     type: 'policy',
-    name: 'policy',
     listing: 'unlisted',
     description: 'The revocations and policies that the member reports. Absent without the setting `policy.keys`.',
   },

@@ -292,9 +292,10 @@ export const EVENT = z.object({
     .boolean()
     .describe('True if the member is suspected or dead only because no relay leads to it.')
     .optional(),
+  lastError: text.describe('Why this agent could not reach a member that became suspected or dead.').optional(),
   version: count.describe("The member's version. Absent if the change is about this agent itself.").optional(),
   changes: z
-    .array(z.object({ field: text, key: value, from: value, to: value }))
+    .array(z.object({ field: text, key: value, from: value, to: value, cause: value }))
     .describe('Changes of the address and the metadata.'),
 });
 

@@ -55,15 +55,15 @@ export function warningsOf(status: NodeStatus, refusal: string | undefined): rea
 
 function clockWarning({ peer, isAhead }: ClockDifference): string {
   const difference = isAhead
-    ? `ahead of that of "${peer}", which refuses the record of this node`
-    : `behind that of "${peer}", so this node refuses its record`;
+    ? `ahead of that of "${peer}", which refuses updates from this agent`
+    : `behind that of "${peer}", so this agent refuses its updates`;
   return `The clock of this host is far ${difference}: synchronize both with NTP.`;
 }
 
 function replicasWarning(settings: readonly string[]): string {
-  return `The replicas of this member differ in ${settings.join(', ')}, and other clusters see the values of only one: unless a rollout is under way, give all the same configuration and version.`;
+  return `The pods of this member differ in ${settings.join(', ')}, and other clusters see the values of only one: unless a rollout is under way, give all the same configuration and version.`;
 }
 
 function wrongPeerWarning({ id, address, answeredBy }: WrongPeer): string {
-  return `${address} answers as "${answeredBy}", not as "${id}": check which configuration file this host has, and the route of a load balancer in front of it.`;
+  return `${address} responds as "${answeredBy}", not as "${id}": check which configuration file this host has, and the route of a load balancer in front of it.`;
 }

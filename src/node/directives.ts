@@ -79,7 +79,7 @@ export class NodeDirectives {
     if (proven.length === stored.length) return;
     this.#options.logger.warn(
       { code: 'DIRECTIVES_DISCARDED', count: stored.length - proven.length },
-      'the snapshot has directives that none of policy.keys has signed',
+      'ignored saved changes, such as revocations or renewals, that no key in policy.keys has signed',
     );
   }
 
@@ -87,7 +87,7 @@ export class NodeDirectives {
   async add(directives: readonly Directive[]): Promise<readonly DirectiveOutcome[]> {
     const { driver, clock } = this.#options;
     const proven = await this.verifier.proven(directives);
-    if (driver.core === undefined) throw new Error('the node does not run');
+    if (driver.core === undefined) throw new Error('the agent is not running');
     const items = proven.filter((directive) => directive !== undefined);
     const outcomes = driver.core.outcomesOf(items, clock().wall).values();
     if (items.length > 0) driver.take({ kind: 'submitDirectives', items });
@@ -109,7 +109,10 @@ export class NodeDirectives {
     this.#last = core.directives;
     if (isStart && this.#last.size === 0) return;
     const { size: count, checksum } = this.#last;
-    this.#options.logger.info({ code: 'DIRECTIVES_CHANGED', count, checksum }, 'the directives have changed');
+    this.#options.logger.info(
+      { code: 'DIRECTIVES_CHANGED', count, checksum },
+      'the changes signed by administrators were updated',
+    );
     this.#passRevocations();
     this.#listeners.notify(this.#last);
   }

@@ -95,7 +95,11 @@ export function createEventLog(
         return ['trace', 'served an indirect probe', { reached: event.reached }];
       case 'reachabilityChanged': {
         const { id, reachability } = event;
-        return ['info', 'the reachability of a member changed', { member: shown(id), reachability, ...cause(id) }];
+        const message =
+          reachability === 'direct'
+            ? 'a member is no longer reached through others'
+            : 'only other agents can reach a member';
+        return ['info', message, { member: shown(id), reachability, ...cause(id) }];
       }
       case 'proofChanged':
         return ['info', 'the CA of a member changed', { member: shown(event.id), verified: event.verified }];
@@ -105,46 +109,58 @@ export function createEventLog(
         return ['info', 'an operator removed a dead member', { member: shown(event.id) }];
       case 'accused': {
         const { id, state, failures } = event;
-        return ['warn', 'reported a member that does not answer', { member: shown(id), state, failures, ...cause(id) }];
+        return [
+          'warn',
+          'told the mesh that a member is not responding',
+          { member: shown(id), state, failures, ...cause(id) },
+        ];
       }
       case 'refuted':
-        return ['info', 'refuted a report about this node', { version: event.version, of: event.of }];
+        return ['info', 'corrected outdated information about this agent', { version: event.version, of: event.of }];
       case 'isolated':
-        return ['warn', 'isolated: no other node has sent anything', { cycles: event.cycles }];
+        return ['warn', 'lost contact with all other agents', { cycles: event.cycles }];
       case 'reconnected':
-        return ['info', 'reconnected', { afterCycles: event.after }];
+        return ['info', 'back in contact with the mesh', { afterCycles: event.after }];
       case 'lateCycle':
-        return ['warn', 'a gossip cycle began late', { lateMs: event.late }];
+        return ['warn', 'gossip ran late, because this agent was paused or short of CPU', { lateMs: event.late }];
       case 'duplicateId': {
         const addresses = event.addresses.map(shown);
-        return ['error', 'two live nodes have the same --node-id', { member: shown(event.id), addresses }];
+        return ['error', 'two running agents have the same --node-id', { member: shown(event.id), addresses }];
       }
       case 'replicasDisagree':
-        return ['warn', 'the replicas of this member have different settings', { settings: event.settings }];
+        return ['warn', 'the pods of this member have different settings', { settings: event.settings }];
       case 'wrongPeer': {
         const [member, address, answeredBy] = [event.id, event.address, event.answeredBy].map(shown);
         const message =
-          'another node answers at the address of a member: check which configuration file its host has, and the route of a load balancer';
+          'another agent responds at the address of a member: check which configuration file its host has, and the route of a load balancer';
         return ['warn', message, { member, address, answeredBy }];
       }
       case 'clockAhead':
-        return ['warn', 'a peer refuses the record of this node: the clocks differ', { of: shown(event.of) }];
+        return [
+          'warn',
+          'another agent refuses updates from this one, because their clocks differ',
+          { of: shown(event.of) },
+        ];
       case 'messageRefused': {
         const { source, reason, detail } = event;
         return ['warn', 'refused a message', { source: shown(source), reason, detail: shown(detail) }];
       }
       case 'recordRefused': {
         const { source, reason, id } = event;
-        return ['warn', 'refused a record', { source: shown(source), reason, member: shown(id) }];
+        return ['warn', 'refused an update about a member', { source: shown(source), reason, member: shown(id) }];
       }
       case 'joined':
-        return ['info', 'joined through a bootstrap target', { target: shown(event.target), peer: shown(event.peer) }];
+        return [
+          'info',
+          'connected to the mesh through a bootstrap address',
+          { target: shown(event.target), peer: shown(event.peer) },
+        ];
       case 'joinFailed': {
         const fields = { target: shown(event.target), attempts: event.attempts, causes: causesOf?.(event.target) };
-        return ['warn', 'no live node answered at a bootstrap target', fields];
+        return ['warn', 'cannot reach an agent at a bootstrap address', fields];
       }
       case 'relaysChanged':
-        return ['info', 'this outbound member has other relays', { relays: event.relays.map(shown) }];
+        return ['info', 'the relays of this outbound cluster changed', { relays: event.relays.map(shown) }];
       case 'leaving':
         return ['info', 'leaving the mesh', {}];
       default:

@@ -41,13 +41,14 @@ export class NodeEvents {
   constructor(options: NodeEventsOptions) {
     const { id, logger, clock, driver, bootstrap, peers } = options;
     this.#options = options;
-    this.journal = new Journal(id);
+    const lastErrorOf = (member: NodeId) => peers.lastErrorOf(driver.core?.member(member, clock().wall));
+    this.journal = new Journal(id, lastErrorOf);
     this.#sender = { node: id, untakenBytes: 0, waiting: new Set() };
     this.#log = createEventLog(
       logger,
       () => clock().monotonic,
       (target) => bootstrap.causesOf(target),
-      (member) => peers.lastErrorOf(driver.core?.member(member, clock().wall)),
+      lastErrorOf,
     );
   }
 

@@ -105,7 +105,7 @@ export class OwnMetadata {
   get warnings(): readonly string[] {
     const isLeftOut = this.#observations.annotations && !validMetadataOf(this.encoded)?.annotations;
     return isLeftOut
-      ? ['The annotations are not published, because the record is full: shorten them or the labels.']
+      ? ['The annotations are not published, because they exceed the size limit: shorten them or the labels.']
       : [];
   }
 

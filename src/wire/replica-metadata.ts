@@ -5,7 +5,7 @@ import { DEFAULT_WIRE_LIMITS } from './limits.ts';
 import { encodeMetadata, keysFrom, validMetadataOf } from './metadata.ts';
 import { RELAY_RULES } from './relay-metadata.ts';
 import { notesOf, withReplicaNotes } from './replica-notes.ts';
-import { differingIn, PRECEDENCE_RULES, SETTINGS } from './replica-precedence.ts';
+import { differingIn, PRECEDENCE_RULES, SETTINGS, saysTheSame } from './replica-precedence.ts';
 
 /** The fields by which others reach an outbound member and sign in to it. Any of its replicas may provide them. */
 const PATHS = ['relays', 'tunnelRelays', 'authServer'] as const;
@@ -32,7 +32,7 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
     if (own === undefined) return false;
     // The single agent that these replicas have replaced may have reported them.
     if (held?.hasDuplicate === true && own.hasDuplicate === undefined) return true;
-    if (ALWAYS_KNOWN.some((name) => own[name] !== held?.[name])) return true;
+    if (ALWAYS_KNOWN.some((name) => !saysTheSame(own[name], held?.[name]))) return true;
     if (own.authServer !== undefined && own.authServer.status !== held?.authServer?.status) return true;
     if (statusOf(own) === undefined) return false;
     if (own.kubernetesVersion !== undefined && own.kubernetesVersion !== held?.kubernetesVersion) return true;

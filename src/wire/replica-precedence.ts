@@ -70,7 +70,19 @@ export function differingIn(
   own: NodeMetadata | undefined,
   held: NodeMetadata | undefined,
 ): readonly Setting[] {
-  return names.filter((name) => comparable(own?.[name]) !== comparable(held?.[name]));
+  return names.filter((name) => {
+    const [ours, theirs] = [comparable(own?.[name]), comparable(held?.[name])];
+    return name === 'policy' ? !saysTheSame(ours, theirs) : ours !== theirs;
+  });
+}
+
+/** Releases up to 0.7.0 word problems in other terms. If that counted, old and new pods would keep overwriting each other's record. */
+export function saysTheSame(ours: unknown, theirs: unknown): boolean {
+  return ours === theirs || inCurrentTerms(ours) === inCurrentTerms(theirs);
+}
+
+function inCurrentTerms(text: unknown): string {
+  return String(text).replaceAll('can not', 'cannot').replaceAll('auth server', 'sign-in server');
 }
 
 function serviceRank(own: string | undefined, held: string | undefined): Rank {

@@ -16,7 +16,7 @@ const KUBERNETES = [
   'v1.33.5',
   'v1.31.12+k3s1',
 ];
-const NO_ANSWER = 'no answer in time: the host may be down, or a firewall drops the packets';
+const NO_ANSWER = 'connection timed out (host down, or blocked by a firewall)';
 const RELAYS = ['payments-prod-eu-west-1', 'payments-prod-us-east-1'];
 const POLICY = { keys: ['4f1c9a7be2d03c58'], held: '7d41c09be35a82f6', enforced: '7d41c09be35a82f6' };
 const READY = { status: 'READY', since: unixMillis(NOON - 9 * DAY), message: '' } as const;

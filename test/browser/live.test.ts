@@ -52,7 +52,7 @@ test('the memberlist page shows that a member is killed and returns, without a r
   expect(await page.page.locator('.attention li').textContent()).toMatch(
     /^prod-ap: Failed.Its agent is not responding/,
   );
-  await page.until(`document.getElementById('spoken').textContent.includes('prod-ap was declared dead')`);
+  await page.until(`document.getElementById('spoken').textContent.includes('prod-ap is DEAD')`);
   await page.keep('killed', false);
 
   await agents.start('prod-ap', ...flags('prod-ap'), '--label', 'env=new', '--gossip-bind', third.gossip, ...join);
@@ -63,12 +63,12 @@ test('the memberlist page shows that a member is killed and returns, without a r
   await page.page.locator('.lately').getByRole('link', { name: 'prod-ap' }).first().click();
   const history = await page.page.locator('#history .told').allTextContents();
   expect(history.map((line) => line.replace('prod-ap ', ''))).toEqual([
-    'came back',
-    'was declared dead',
-    'stopped answering',
+    'is HEALTHY again',
+    'is DEAD',
+    'is SUSPECTED_DEAD',
     'joined',
   ]);
-  expect(await page.page.locator('#history .change').first().textContent()).toBe('label env: new');
+  expect(await page.page.locator('#history .change').first().textContent()).toBe('label env is now new');
   await page.keep('killed-and-back');
   expect(page.complaints).toEqual([]);
 });

@@ -305,7 +305,7 @@ step('service: the failure of both replicas shows, and the agent stays HEALTHY',
   expect(await member()).toMatchObject({
     peerState: 'HEALTHY',
     health: 'DEGRADED',
-    service: { url: SERVICE_URL, message: 'it answers 404' },
+    service: { url: SERVICE_URL, message: 'the health check returned 404' },
   });
 });
 

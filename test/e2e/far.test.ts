@@ -108,7 +108,7 @@ test('a path that drops large packets: the log and muster doctor name the MTU, a
 
   expect(code).not.toBe(0);
   for (const text of [stdout, JSON.stringify(agent.logged('JOIN_FAILED'))]) {
-    expect(text).toMatch(/connected, then stalled in the TLS handshake: .*MTU/);
+    expect(text).toMatch(/connected, but the TLS handshake timed out .*MTU/);
     expect(text).not.toMatch(/firewall|load balancer/);
   }
 });
@@ -118,7 +118,7 @@ test.concurrent('muster doctor finds a path that drops large packets, also if no
   await lab.network.rewire(lab.host(1), { maxPacketBytes: 1_400 });
   await lab.start(lab.host(0));
   const stdout = await doctorAt(lab, lab.host(1), lab.host(0).gossip, HTTP_PORT);
-  expect(stdout).toMatch(/^problem +peer .*connected, then stalled in the response: .*MTU/m);
+  expect(stdout).toMatch(/^problem +peer .*connected, but the response timed out .*MTU/m);
 });
 
 test.concurrent('dns+srv:// finds a service by the search domains', async (context) => {

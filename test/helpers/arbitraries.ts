@@ -96,7 +96,7 @@ export const metadatas: fc.Arbitrary<NodeMetadata> = fc.record(
       since: fc.integer({ min: 0, max: 2 ** 42 }).map(unixMillis),
       message: fc.constantFrom('', 'connection refused', 'x'.repeat(200)),
     }),
-    apiServerUnknown: fc.constantFrom('it answers 401', 'x'.repeat(200)),
+    apiServerUnknown: fc.constantFrom('the health check returned 401', 'x'.repeat(200)),
     authUrl: fc.constantFrom('https://auth.example', `http://auth.example:8080/${'a'.repeat(250)}`),
     authPublicUrl: fc.constant('https://muster.example'),
     tlsServerName: fc.constantFrom('kubernetes', 'api.eu.example'),

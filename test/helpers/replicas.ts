@@ -28,9 +28,14 @@ export class Replicas {
 
   /** Starts a replica. It gets connections when it is ready. */
   async start(...flags: readonly string[]): Promise<AgentProcess> {
+    return this.startWith(async (own) => this.#agents.start('app', ...own, ...flags));
+  }
+
+  /** @param start starts the process, such as one of a release, with the flags of a replica */
+  async startWith(start: (flags: readonly string[]) => Promise<AgentProcess>): Promise<AgentProcess> {
     const [port = 0] = await reservePorts(1);
     const place = ['--gossip-bind', `127.0.0.1:${port}`, '--gossip-advertise', this.address];
-    const replica = await this.#agents.start('app', '--replicated', ...place, ...flags);
+    const replica = await start(['--replicated', ...place]);
     this.#ports.set(replica, port);
     this.#balancer.backends.add(port);
     return replica;

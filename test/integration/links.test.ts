@@ -78,11 +78,11 @@ describe('link', () => {
       await startMember(),
     ];
     expect(await member.link(relay, await closedAddress())).toContain('refused');
-    expect(await member.link(relay, plain.address)).toContain('"hub2" answers at the address of the relay');
+    expect(await member.link(relay, plain.address)).toContain('"hub2" responds at the address of the relay');
     expect(await member.link(plain)).toContain('accepts no links');
     expect(await member.link(relay, outboundAddress(relay.id))).toContain('no address');
     relay.clock.aheadMs = 2 * DAY_MS;
-    expect(await member.link(relay)).toContain('refuses the certificate of this node (certificate_expired)');
+    expect(await member.link(relay)).toContain('refuses the certificate of this agent (certificate_expired)');
     expect([relay.inputs, plain.inputs]).toEqual([[], []]);
   });
 

@@ -137,9 +137,9 @@ describe('ClusterProfiles of a mesh', () => {
     [{ peerState: 'DEAD', left: true }, 'Unknown', 'AgentLeft'],
     [{ peerState: 'DEAD', outbound: true, orphaned: true }, 'Unknown', 'RelaysDown'],
     [{ apiServer: { status: 'UNREACHABLE', message: 'connection refused' } }, 'False', 'Unreachable'],
-    [{ apiServer: { status: 'NOT_READY', message: 'it answers 500' } }, 'False', 'NotReady'],
+    [{ apiServer: { status: 'NOT_READY', message: 'the health check returned 500' } }, 'False', 'NotReady'],
     [{ apiServer: { status: 'UNKNOWN' } }, 'Unknown', 'NotChecked'],
-    [{ apiServer: { status: 'UNKNOWN', message: 'it answers 401' } }, 'Unknown', 'CheckRefused'],
+    [{ apiServer: { status: 'UNKNOWN', message: 'the health check returned 401' } }, 'Unknown', 'CheckRefused'],
   ] as const)('of a member with %j have ControlPlaneHealthy %s, since it changed', async (state, status, reason) => {
     const { agent, hub, sync, clock } = await setUp(listed('a'));
     await sync.pass();
@@ -330,8 +330,8 @@ describe('the token of a ClusterProfile', () => {
 
 describe('an API server with problems', () => {
   test.each([
-    [429, 'answers 429: reason 429'],
-    [503, 'answers 503: reason 503'],
+    [429, 'returned 429: reason 429'],
+    [503, 'returned 503: reason 503'],
     ['cut', 'cannot be reached: the connection was reset'],
   ] as const)('that answers %s gets the rest of the requests later', async (trouble, message) => {
     const members = Array.from({ length: 20 }, (_, index) => listed(`c${index}`));
@@ -351,7 +351,7 @@ describe('an API server with problems', () => {
     const { hub, sync } = await setUpWith({ timeout: 200 }, members);
     hub.trouble = () => 'silent';
     expect((await sync.pass()).problems).toEqual([
-      expect.stringContaining(`${hub.url} cannot be reached: no answer within 0.2 s: `),
+      expect.stringMatching(`${hub.url} cannot be reached: .+ timed out after 0.2 s `),
     ]);
     expect(hub.requests.length).toBeLessThan(2);
   });
@@ -365,8 +365,8 @@ describe('an API server with problems', () => {
   });
 
   test.each([
-    [401, 'answers 401: the credentials were refused'],
-    [403, 'answers 403: reason 403'],
+    [401, 'returned 401: the credentials were refused'],
+    [403, 'returned 403: reason 403'],
     [404, 'the API server does not know ClusterProfiles; install their CRD'],
   ])('that refuses the first request with %d is a reason to end', async (status, message) => {
     const { hub, sync } = await setUp(listed('a'));

@@ -62,8 +62,8 @@ describe('a grpc:// check', () => {
   test.each([
     ['', 'READY', /^$/],
     ['/', 'READY', /^$/],
-    ['/api.Dex', 'NOT_READY', /^it answers NOT_SERVING$/],
-    ['/starting', 'NOT_READY', /^it answers UNKNOWN$/],
+    ['/api.Dex', 'NOT_READY', /^the health check returned NOT_SERVING$/],
+    ['/starting', 'NOT_READY', /^the health check returned UNKNOWN$/],
     ['/secret', 'NOT_READY', /^(?!.*secret).*NOT_FOUND/],
   ])('of the service "%s" is %s', async (path, found, message) => {
     const url = `grpc://${await grpcServer({ check })}${path}`;
@@ -89,7 +89,7 @@ describe('a grpc:// check', () => {
 
   test('ends in time at a silent server, and closes its connection', async () => {
     const { url, closed } = await silentServer('grpc');
-    expect((await probeService(url, 200)).message).toMatch(/^no answer in time/);
+    expect((await probeService(url, 200)).message).toMatch(/^[\w ,]*timed out(?: \(|$)/);
     await closed;
   });
 

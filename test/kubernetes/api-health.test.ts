@@ -48,14 +48,14 @@ test('without anonymous access only an agent with a token knows whether etcd is 
   const flags = ['--api-endpoint', server.url, '--api-ca-file', server.authority];
   const withToken = await agents.start('with', ...flags, '--api-token-file', tokenFile);
   const without = await agents.start('without', ...flags);
-  await shows(without, 'UNKNOWN', /^it answers 401 without a token; set --api-token-file/);
+  await shows(without, 'UNKNOWN', /^the health check returned 401 without a token; set --api-token-file/);
   await shows(withToken, 'UNKNOWN', /--api-token-file does not exist yet/);
 
   await writeFile(tokenFile, await tokenOfNewAccount(server, folder));
   await shows(withToken, 'READY', /^$/);
 
   await server.killEtcd();
-  await shows(withToken, 'NOT_READY', /^it answers 500$/);
+  await shows(withToken, 'NOT_READY', /^the health check returned 500$/);
   expect(await without.memberlist()).toMatchObject([{ apiServer: { status: 'UNKNOWN' } }]);
 });
 

@@ -172,7 +172,7 @@ test('cert-manager: a change of intermediates leaves no gap, and an unlisted one
   async function expectLabRefused(): Promise<void> {
     for (const { gossip } of [eu, us]) {
       const lab = await labCluster.launch('--join', gossip).ready();
-      await poll(() => lab.describe()).toContain('refuses the certificate of this node (certificate_unknown_issuer)');
+      await poll(() => lab.describe()).toContain('refuses the certificate of this agent (certificate_unknown_issuer)');
       lab.kill('SIGKILL');
     }
   }

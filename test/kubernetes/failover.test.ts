@@ -160,7 +160,7 @@ step(
     const outcomes = await Promise.all([kubectl('us'), kubectl('us'), kubectl('store')]);
     for (const { code, stderr } of outcomes) {
       expect(code).toBe(1);
-      expect(stderr).toContain(`the gateway eu (${members.eu.url}) is down: no answer within `);
+      expect(stderr).toMatch(new RegExp(`the gateway eu \\(${members.eu.url}\\) is down: [\\w ,]*timed out after `));
       expect(stderr).toContain(AGAIN);
       // kubectl has never dialled the gateway that it had read.
       expect(stderr).not.toMatch(/proxyconnect|handshake timeout/);

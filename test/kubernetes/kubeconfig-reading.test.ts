@@ -209,7 +209,7 @@ describe('a kubeconfig against a real API server', () => {
     const server = `https://${front.addresses.prefix}/k8s/c-1/`;
     const fields = { server, 'certificate-authority-data': base64(intermediate.cert) };
     expect(await whoAmI(fields, { username: 'me', password: 'pässword' })).toMatchObject({ username: 'admin' });
-    await expect(whoAmI(fields, { username: 'me' })).rejects.toThrow('answers 401: the credentials were refused');
+    await expect(whoAmI(fields, { username: 'me' })).rejects.toThrow('returned 401: the credentials were refused');
   });
 
   test('a server without a scheme is reached without TLS, even with a certificate authority', async () => {

@@ -72,7 +72,7 @@ test('doctor: says of each sibling why its call fails', async () => {
   expect(await doctor(hosts(1, 7))).toEqual([
     ...working,
     ...lines(
-      /^warning .*takes no calls.*Upgrade/,
+      /^warning .*does not accept calls.*Upgrade/,
       /^warning .*"other".*own pods/,
       /^warning .*the name typo/,
       /^warning .*NetworkPolicy/,

@@ -28,8 +28,8 @@ async function unreachableSince(agent: AgentProcess): Promise<string | undefined
 describe('health of the API server', () => {
   test.for([
     [200, 'READY', ''],
-    [500, 'NOT_READY', 'it answers 500'],
-    [302, 'NOT_READY', 'it answers 302'],
+    [500, 'NOT_READY', 'the health check returned 500'],
+    [302, 'NOT_READY', 'the health check returned 302'],
   ] as const)('an answer with status %i is %s', async ([code, status, message]) => {
     const { url } = await listen(createHttpServer(answering(code)));
     expect(await monitor(`${url}/`)(status)).toMatchObject({ apiServer: { status, message } });
@@ -61,7 +61,9 @@ describe('health of the API server', () => {
 
   test('the message has no codes of Node.js if an API server does not use TLS or HTTP', async () => {
     const { port, url } = await listen(createTcpServer((socket) => socket.on('error', () => undefined).end('no HTTP')));
-    expect(await monitor(url)('UNREACHABLE')).toMatchObject({ apiServer: { message: 'its answer is not valid HTTP' } });
+    expect(await monitor(url)('UNREACHABLE')).toMatchObject({
+      apiServer: { message: 'its response is not valid HTTP' },
+    });
     expect(await monitor(`https://127.0.0.1:${port}`)('UNREACHABLE')).toMatchObject({
       apiServer: { message: 'the TLS handshake failed; it may serve plain HTTP' },
     });
@@ -72,7 +74,7 @@ describe('health of the API server', () => {
     const gone = await listen(createHttpServer());
     gone.stop();
     const becomes = monitor(gone.url, { insideUrl: `${inside.url}/readyz` });
-    expect((await becomes('UNREACHABLE')).apiServer?.message).toMatch(/^answers inside the cluster, but not /);
+    expect((await becomes('UNREACHABLE')).apiServer?.message).toMatch(/^responds inside the cluster, but not /);
   });
 
   test('a certificate of an unknown authority is UNREACHABLE, and with the authority READY', async (context) => {
@@ -120,6 +122,6 @@ describe('health of the API server', () => {
     expect(b).toMatchObject({ apiServer: { status: 'UNKNOWN' } });
     await expect
       .poll(() => first.logged('API_SERVER_FAILING'), { timeout: HANG_MS })
-      .toMatchObject([{ problem: 'it answers 500' }]);
+      .toMatchObject([{ problem: 'the health check returned 500' }]);
   });
 });

@@ -55,7 +55,7 @@ describe('an API server without anonymous access', () => {
   test.for([401, 403])('is UNKNOWN if it answers %i, and its certificate authority is published', async (status) => {
     const becomes = monitor((await serve(() => status)).url, { authority });
     expect(await unknownMessage(becomes)).toBe(
-      `it answers ${status} without a token; set --api-token-file to the token of a service account without bindings`,
+      `the health check returned ${status} without a token; set --api-token-file to the token of a service account without bindings`,
     );
     expect(await becomes('UNKNOWN')).toMatchObject({ certificateAuthority: authority() });
   });

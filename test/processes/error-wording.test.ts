@@ -24,7 +24,7 @@ it('error wording: the commands behave the same with another wording of all erro
     Promise.all(['eu', 'kiosk'].map(async (id) => muster('credential', id, '--mesh', 'acme')));
 
   // These show the sentences of the auth server and of the agent, which proves that the wording has changed.
-  expect(await login('other.key')).toMatchObject(failure(`answers 401: ${WORDS}`));
+  expect(await login('other.key')).toMatchObject(failure(`returned 401: ${WORDS}`));
   expect(await muster('forget', 'nobody', '--http', eu.agent.url.host)).toMatchObject(
     failure(`returned 403 Forbidden: ${WORDS}`),
   );
@@ -49,7 +49,7 @@ it('error wording: the commands behave the same with another wording of all erro
   const blocked = failure(/^muster \w+: An administrator has blocked you\. A new login does not help\.\n$/);
   expect(await credentials()).toMatchObject([blocked, blocked]);
   expect(await Promise.all([muster('whoami'), muster('members', '--mesh', 'acme')])).toMatchObject([blocked, blocked]);
-  expect(await login('bob.key')).toMatchObject(failure(/^muster login: \S+ answers 403: .+\n$/));
+  expect(await login('bob.key')).toMatchObject(failure(/^muster login: \S+ returned 403: .+\n$/));
   expect(await muster('logout')).toMatchObject({ code: 0 });
   expect(await profiles.all()).toEqual([]);
 

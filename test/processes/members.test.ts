@@ -161,7 +161,7 @@ describe('muster members without an answer', () => {
       async (base) => {
         const fetched = await fetchMemberlist({ url: new URL(base) }, {}, { timeout: 200 });
         expect(fetched.ok || fetched.error.respondent).toBeUndefined();
-        expect(fetched.ok ? '' : fetched.error.message).toContain('no answer within 0.2 s');
+        expect(fetched.ok ? '' : fetched.error.message).toContain('timed out after 0.2 s');
       },
     );
   });
@@ -171,7 +171,7 @@ describe('muster members without an answer', () => {
       (_request, response) => response.write('['),
       async (base) => {
         const fetched = await fetchMemberlist({ url: new URL(base) }, {}, { timeout: 200 });
-        expect(fetched.ok ? '' : fetched.error.message).toContain('no answer within 0.2 s');
+        expect(fetched.ok ? '' : fetched.error.message).toContain('timed out after 0.2 s');
       },
     );
   });
@@ -208,7 +208,7 @@ describe('muster members --watch in a pipe', () => {
       await second.ready();
       await waitForOutput('the second member', () => stdout, /\n\S+ second listed HEALTHY\n$/);
       second.kill('SIGTERM');
-      await waitForOutput('it leaves', () => stdout, /\n\S+ second HEALTHY -> LEFT\n$/);
+      await waitForOutput('it leaves', () => stdout, /\n\S+ second has LEFT the mesh\n$/);
       first.kill('SIGKILL');
       await waitForOutput('it is away again', () => stderr, /is back\n.*cannot be reached.*\n$/);
       watch.kill('SIGINT');

@@ -94,13 +94,15 @@ test('overrides: with a typo the member keeps its values, also in a new pod, and
   await expect.poll(async () => readiness(old), PATIENTLY).toMatch(/overrides are invalid.*overrides\.yaml:\d/);
 
   const pod = await start();
+  const reloads = old.log.filter(({ code }) => code === 'RELOADED' || code === 'OVERRIDES_REFUSED');
+  expect(reloads.at(-1)?.msg).toBe('the overrides are invalid, so the previous values still apply');
   old.kill('SIGKILL');
   await write('cluster: { apiPort: 1234, labels: { env: invited } }', config);
   await pod.waitFor((members) => members[0]?.state.apiPort === 1234, START_MS, 'the new port');
   await pod.handshakes(6);
   expect(await changes()).toEqual(before);
   expect([...checked]).toContain('/dev');
-  expect(await readiness(pod)).toContain('keeps its values');
+  expect(await readiness(pod)).toContain('the previous values still apply');
   expect(
     (await pod.metrics()).value('muster_http_reloads_total', { what: 'settings', result: 'failed' }),
   ).toBeGreaterThan(0);

@@ -5,7 +5,7 @@ import { FAST, HANG_MS } from '../helpers/patience.ts';
 import { runMuster } from '../helpers/program.ts';
 
 const FOUND = /^problem .*refuse.* \(certificate_replaced\)/m;
-const REFUSED = 'refuses the certificate of this node (certificate_replaced)';
+const REFUSED = 'refuses the certificate of this agent (certificate_replaced)';
 const LONG = { timeout: 6 * HANG_MS };
 
 const poll = <Value>(read: () => Value | Promise<Value>) => expect.poll(read, { timeout: HANG_MS, interval: 200 });

@@ -160,7 +160,7 @@ test('the laptop gets out only by HTTPS_PROXY: muster login, credential and memb
   // A laptop that knows the mesh would go on to another gateway, and wait for the browser.
   const fresh = { ...env, HOME: join(folder, 'fresh') };
   const refused = await runMuster(['login', us.url, `--ca=${folder}/acme/ca.crt`], { env: fresh, inside });
-  expect(refused.stderr).toContain(`(HTTPS_PROXY) answers 403 Access violation for us.test:${us.auth}`);
+  expect(refused.stderr).toContain(`(HTTPS_PROXY) returned 403 Access violation for us.test:${us.auth}`);
 });
 
 test('a webhook injects HTTPS_PROXY: the agent still reaches its API server, and warns', async () => {
@@ -187,7 +187,7 @@ test('a webhook injects HTTPS_PROXY: the agent still reaches its API server, and
   await eventually({
     what: 'the agent warns',
     read: () => agent.output,
-    until: (output) => /"PROXY_BYPASSED".*answers 403/.test(output) && output.includes('"httpAddress"'),
+    until: (output) => /"PROXY_BYPASSED".*returned 403/.test(output) && output.includes('"httpAddress"'),
   });
   const address = /"httpAddress":"([^"]+)"/.exec(agent.output)?.[1];
   await eventually({

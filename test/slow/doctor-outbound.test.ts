@@ -57,7 +57,7 @@ test('muster doctor follows the ways of an outbound cluster through its proxy, b
   const us = await reachable('us', usGossip, usAuth);
   const shop = await invite('shop', ['--outbound'], { MUSTER_GOSSIP_PROXY: proxy.url });
 
-  expect(await shop.doctor()).toMatch(/^problem +peer .*bootstrap address.* the proxy .* answers 500/m);
+  expect(await shop.doctor()).toMatch(/^problem +peer .*bootstrap address.* the proxy .* returned 500/m);
 
   const [relay] = await Promise.all([eu.startAgent(), us.startAgent(), eu.startAuthServer(), us.startAuthServer()]);
   const listed = async (pattern: RegExp): Promise<number> =>
@@ -71,7 +71,7 @@ test('muster doctor follows the ways of an outbound cluster through its proxy, b
   expect(stopped).toMatch(/^ok +relay +eu at .*: its gossip port is reachable$/m);
   expect(stopped).toMatch(/^ok +relay +us at .*: its gossip port is reachable$/m);
   expect(stopped).toMatch(/^ok +relay +the sign-in server of eu at .* is reachable$/m);
-  expect(stopped).toMatch(/^problem +relay +the sign-in server of us .* answers 403 .*allow this host and port/m);
+  expect(stopped).toMatch(/^problem +relay +the sign-in server of us .* returned 403 .*allow this host and port/m);
   expect(await relay.memberlist()).toHaveLength(2);
 
   expect(stopped).toMatch(/^warning +auth server +has users but no OpenID Connect provider.*set auth.oidc.issuer/m);

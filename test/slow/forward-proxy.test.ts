@@ -77,7 +77,7 @@ describe.each([
     const { address } = proxies[kind];
     const prefix = kind === 'socks5' ? 'socks5h://' : '';
     useProxyVariables({ [variable]: prefix + address });
-    expect(await reasonFor(url)).toMatch(/answers (?:407 |"authentication required").*put USER:PASSWORD@ before/);
+    expect(await reasonFor(url)).toMatch(/returned (?:407 |"authentication required").*put USER:PASSWORD@ before/);
     useProxyVariables({ [variable]: `${prefix}ana:wrong@${address}` });
     expect(await reasonFor(url)).toMatch(/^(?!.*ana:wrong).*check the user and password/);
   });
@@ -95,7 +95,7 @@ it("a proxy's 403 names the proxy, the target and the remedy", async () => {
   useProxyVariables({ HTTPS_PROXY: proxies.only443.url });
   const url = await site('https');
   expect(await reasonFor(url)).toBe(
-    `the proxy http://${proxies.only443.address} (HTTPS_PROXY) answers 403 Access violation for ${url.host}; ask its operator to allow this host and port, or add eu.test to NO_PROXY`,
+    `the proxy http://${proxies.only443.address} (HTTPS_PROXY) returned 403 Access violation for ${url.host}; ask its operator to allow this host and port, or add eu.test to NO_PROXY`,
   );
 });
 

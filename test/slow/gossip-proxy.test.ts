@@ -130,10 +130,10 @@ describe('--gossip-proxy with credentials', () => {
     const causes = String(await joinCauses({ logged }));
     expect(causes).toMatch(new RegExp(`^${target}: .*proxy \\w+://${proxy.split('@')[1]}`));
     expect(causes.replaceAll(/:\d+/g, '')).toMatch(cause);
-    const reason = causes.includes('answers "connection refused"') ? 'closed' : 'unreachable';
+    const reason = causes.includes('returned "connection refused"') ? 'closed' : 'unreachable';
     expect(logged('HANDSHAKE_FAILED')[0]).toMatchObject({ reason });
     const warned = { server: target, reason: expect.stringMatching(cause) };
-    expect(logged('PROXY_FAILED')).toMatchObject(/answers 50\d/.test(causes) ? [] : [warned]);
+    expect(logged('PROXY_FAILED')).toMatchObject(/returned 50\d/.test(causes) ? [] : [warned]);
     expect(JSON.stringify(log)).not.toMatch(SECRET);
   });
 });

@@ -49,7 +49,7 @@ describe('muster sync cluster-profiles', () => {
     await has('created a');
     hub.trouble = () => 503;
     agent.members = [listed('a'), listed('b')];
-    await has(`${hub.url} answers 503: reason 503`);
+    await has(`${hub.url} returned 503: reason 503`);
     const failed = hub.requests.length;
     await eventually({
       what: 'a retry',
@@ -59,7 +59,7 @@ describe('muster sync cluster-profiles', () => {
     hub.trouble = () => undefined;
     await has('all ClusterProfiles are up to date again');
     expect(lines().slice(1)).toEqual([
-      `${hub.url} answers 503: reason 503`,
+      `${hub.url} returned 503: reason 503`,
       'created b',
       'all ClusterProfiles are up to date again',
     ]);
@@ -87,7 +87,7 @@ describe('muster sync cluster-profiles', () => {
     const { hub, exit, lines } = await start(context, 'wrong');
     expect(await exit).toEqual({ code: 1, signal: null });
     expect(lines()).toEqual([
-      `muster sync cluster-profiles: ${hub.url} answers 401: the credentials were refused; they may have expired`,
+      `muster sync cluster-profiles: ${hub.url} returned 401: the credentials were refused; they may have expired`,
     ]);
   });
 

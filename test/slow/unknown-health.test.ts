@@ -82,7 +82,7 @@ test('UNKNOWN API server: a release keeps and relays the record, reads the membe
     [['members'], /^edge \* +HEALTHY/m],
     [['members', '-o', 'json'], /"UNKNOWN"/],
     [['describe', 'edge'], /Status: +healthy/],
-    [['info'], /UNKNOWN: it answers 401/],
+    [['info'], /UNKNOWN: the health check returned 401/],
     [['wait', '--for', 'healthy=3'], /^/],
   ] as const) {
     const finished = await runMuster(args, { ...released, env: { MUSTER_HTTP: `http://${edge.http}` } });

@@ -13,11 +13,11 @@ export function combined(published: CheckResult, inside: CheckResult | undefined
   if (isFailing(inside)) {
     return {
       status: inside.status,
-      message: `answers at the address that others use, but not inside the cluster: ${inside.message}`,
+      message: `responds at the address that others use, but not inside the cluster: ${inside.message}`,
     };
   }
   return {
     status: published.status,
-    message: `answers inside the cluster, but not at the address that others use: ${published.message}`,
+    message: `responds inside the cluster, but not at the address that others use: ${published.message}`,
   };
 }

@@ -165,11 +165,14 @@ export class ApiServerMonitor {
     this.#lastLogged = logged;
     const fields = { endpoint: this.#endpoint || this.#options.insideUrl, status };
     if (isFailing(health)) {
-      this.#options.logger.warn({ code: 'API_SERVER_FAILING', ...fields, problem: message }, 'the API server fails');
+      this.#options.logger.warn(
+        { code: 'API_SERVER_FAILING', ...fields, problem: message },
+        'the API server is failing its health check',
+      );
     } else if (status === 'UNKNOWN') {
       this.#options.logger.warn(
         { code: 'API_SERVER_UNKNOWN', ...fields, problem: message },
-        'the API server refuses the check',
+        'the API server refused the health check',
       );
     } else if (!isFirst) {
       this.#options.logger.info({ code: 'API_SERVER_READY', ...fields }, 'the API server is ready again');

@@ -150,12 +150,12 @@ function isRefused({ result }: Outcome): boolean {
 }
 
 function unknown({ result, chain }: Outcome, why: string): Finding {
-  return { status: 'UNKNOWN', message: `it answers ${result} ${why}`, chain };
+  return { status: 'UNKNOWN', message: `the health check returned ${result} ${why}`, chain };
 }
 
 export function findingOf({ result, stalledIn, chain }: Outcome): Finding {
   if (result === 200) return { status: 'READY', message: '', chain };
-  if (typeof result === 'number') return { status: 'NOT_READY', message: `it answers ${result}`, chain };
+  if (typeof result === 'number') return { status: 'NOT_READY', message: `the health check returned ${result}`, chain };
   return {
     status: 'UNREACHABLE',
     message: stalledIn === undefined ? reasonOf(result) : timeoutReason(stalledIn),

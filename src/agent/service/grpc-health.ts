@@ -17,7 +17,7 @@ const HEADERS = {
 
 const NOT_GRPC: Finding = {
   status: 'UNREACHABLE',
-  message: 'it gives no gRPC response; use grpcs:// for a port with TLS, and grpc:// for one without',
+  message: 'it sent no gRPC response; use grpcs:// for a port with TLS, and grpc:// for one without',
 };
 
 const HINTS: Partial<Record<status, string>> = {
@@ -83,10 +83,10 @@ async function callHealth(
 
 function judge(code: status, response: Buffer | undefined): Finding {
   if (code !== status.OK)
-    return { status: 'NOT_READY', message: `the call ends with ${status[code]}${HINTS[code] ?? ''}` };
+    return { status: 'NOT_READY', message: `the health check failed with ${status[code]}${HINTS[code] ?? ''}` };
   const serving = response && decodeHealthResponse(response);
   if (serving === undefined) return NOT_GRPC;
   if (serving === ServingStatus.SERVING) return { status: 'READY', message: '' };
   const [name = 'UNKNOWN'] = Object.entries(ServingStatus).find(([, value]) => value === serving) ?? [];
-  return { status: 'NOT_READY', message: `it answers ${name}` };
+  return { status: 'NOT_READY', message: `the health check returned ${name}` };
 }

@@ -66,7 +66,7 @@ export class Supervisor implements AgentView {
       void this.#holdPorts();
       unwatch ??= watchFiles(this.#settings.files, () => this.#backoff.reset());
       const restartInMs = this.#backoff.after(performance.now() - startedAt);
-      log('error', { code: 'AGENT_DOWN', cause, restartInMs }, 'the agent has ended, and will be started again');
+      log('error', { code: 'AGENT_DOWN', cause, restartInMs }, 'the agent has exited, and will be restarted');
       await this.#backoff.wait();
       if (this.#isStopping) return ExitCode.ok;
     }

@@ -73,9 +73,7 @@ async function followEvents(request: EventsRequest, output: StandardOutput): Pro
       const { cluster } = request.node;
       if (source !== undefined && cluster !== source) {
         // Each agent numbers its own events.
-        note(
-          `${printable(source)} does not respond; the next changes are those that ${printable(cluster ?? '')} notices`,
-        );
+        note(`${printable(source)} is not responding; now following the changes seen by ${printable(cluster ?? '')}`);
         [tail, most] = [new EventTail(), 0];
       }
       source = cluster;

@@ -1,12 +1,6 @@
-import {
-  type ChangeDescription,
-  describeChange,
-  fieldName,
-  fieldValue,
-} from '../../http/ui/pages/change-description.ts';
+import { type ChangeDescription, describeChange } from '../../platform/observability/change-text.ts';
 import type { ListedEvent, ReceivedEvent } from '../../remote/agent-api.ts';
 import { type Style, styled } from '../terminal/table.ts';
-import { visible } from '../terminal/text.ts';
 import { dateTime } from '../terminal/time.ts';
 
 const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
@@ -17,17 +11,10 @@ const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
   note: undefined,
 };
 
-/** Formats an event as one line, safe to print: `2026-11-21 12:30:01 prod-eu changed: label env dev -> prod`. */
+/** Formats an event as one line, safe to print: `2026-11-21 12:30:01 prod-eu is DEAD (connection refused)`. */
 export function eventLine(event: ListedEvent, color: boolean): string {
-  const { icon, text } = describeChange(event);
-  const details = event.changes.map((change) => {
-    const [from, to] = [change.from, change.to].map((value) => fieldValue(change.field, value));
-    const hasValues = from !== undefined || to !== undefined;
-    return `${fieldName(change)}${hasValues ? ` ${from || 'none'} -> ${to || 'none'}` : ''}`;
-  });
-  const what = styled(visible(text), STYLES[icon], color);
-  const more = details.length === 0 ? '' : visible(`: ${details.join(', ')}`);
-  return `${dateTime(new Date(event.at))} ${visible(event.id)} ${what}${more}`;
+  const { icon, line } = describeChange(event);
+  return `${dateTime(new Date(event.at))} ${styled(line, STYLES[icon], color)}`;
 }
 
 /** The events that were added since the last request. */

@@ -1,7 +1,9 @@
 import { LISTED_FIELDS } from '../../memberlist/fields.ts';
 import { shownState } from '../../memberlist/member-state.ts';
-import { shownAddress } from '../../memberlist/relays.ts';
 import type { Problem } from '../../memberlist/verdict.ts';
+import { describeChange, type ReportedField } from '../../platform/observability/change-text.ts';
+import { entryChanges } from '../../platform/observability/field-changes.ts';
+import { kindOfState } from '../../platform/observability/journal.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
 import { fetchJudged, type JudgedList, type JudgedListedMember } from '../../remote/judged-list.ts';
 import { failed } from '../terminal/complain.ts';
@@ -17,7 +19,7 @@ import { fetchPerson, type Person } from './roles.ts';
 import { mayBeShort } from './short-list.ts';
 import { sortedMembers } from './sort.ts';
 import { countLine, noteLines } from './summary.ts';
-import { labelsText, membersTable } from './table.ts';
+import { membersTable } from './table.ts';
 
 /** Each time, all clusters of the login get a request. */
 const ROLES_MS = 60_000;
@@ -124,7 +126,7 @@ function notingDisplay(request: MembersRequest, take: (list: JudgedList) => Prom
 }
 
 /**
- * The differences between two memberlists, one line per change, safe to print: `prod-eu HEALTHY -> SUSPECTED_DEAD`. Changes of `lastSeen`
+ * The differences between two memberlists, one line per member, safe to print: `prod-eu is SUSPECTED_DEAD`. Changes of `lastSeen`
  * and of the version are ignored.
  *
  * @param before the previous list; empty at the beginning, so that every member is reported once
@@ -143,32 +145,31 @@ export function memberChanges(before: readonly JudgedListedMember[], after: read
 }
 
 function changesOf(before: JudgedListedMember, after: JudgedListedMember): string[] {
-  const previous = facts(before);
-  return facts(after).flatMap(([name, value], at) => {
-    const old = previous[at]?.[1];
-    return old === value ? [] : [`${after.id} ${name}${shown(old)} -> ${shown(value)}`];
-  });
+  const was = facts(before).map(({ to }) => to);
+  const changes = [
+    ...facts(after).flatMap(({ field, to, cause }, at) => (to === was[at] ? [] : { field, from: was[at], to, cause })),
+    ...entryChanges('label', before.state.labels, after.state.labels),
+    ...entryChanges('annotation', before.state.annotations ?? {}, after.state.annotations ?? {}),
+  ];
+  const isSameState = stateText(before) === stateText(after);
+  const kind = isSameState ? 'changed' : kindOfState({ to: after.peerState, left: after.left === true });
+  return isSameState && changes.length === 0 ? [] : [describeChange({ ...after, kind, changes }).line];
 }
 
-/** The properties of a member that are compared, each with its prefix in the output. */
-function facts(member: JudgedListedMember): [string, string][] {
-  const { apiEndpoint, apiPort, labels, relays = [] } = member.state;
-  const { authServer, problems } = member.verdict;
+/** The values of a member that are compared. */
+function facts({ state, verdict, apiServer, service, ...member }: JudgedListedMember): ReportedField[] {
   return [
-    ['', stateText(member)],
-    ['API server ', member.apiServer.status],
-    ['API endpoint ', apiEndpoint],
-    ['auth port ', String(apiPort)],
-    ['labels ', labelsText(labels)],
-    ['annotations ', labelsText(member.state.annotations ?? {})],
-    ['address ', shownAddress(member.address)],
-    ['relays ', relays.join(',')],
-    ...LISTED_FIELDS.map(({ key, title }): [string, string] => [`${title} `, member.state[key] ?? '']),
-    ['sign-in server ', authServer.status],
-    ['service ', member.service?.status ?? ''],
-    ['service URL ', member.service?.url ?? ''],
-    ['maintenance ', member.serviceMaintenance ?? ''],
-    ['problems ', problemsText(problems)],
+    { field: 'apiServer', to: apiServer.status, cause: apiServer.message },
+    { field: 'apiEndpoint', to: state.apiEndpoint },
+    { field: 'apiPort', to: String(state.apiPort) },
+    { field: 'address', to: member.address },
+    { field: 'relays', to: state.relays?.join(', ') ?? '' },
+    ...LISTED_FIELDS.map(({ key }) => ({ field: key, to: state[key] })),
+    { field: 'authServer', to: verdict.authServer.status, cause: verdict.authServer.message },
+    { field: 'serviceMaintenance', to: member.serviceMaintenance },
+    { field: 'service', to: service?.status, cause: service?.message },
+    { field: 'serviceUrl', to: service?.url },
+    { field: 'problems', to: problemsText(verdict.problems) },
   ];
 }
 
@@ -181,8 +182,4 @@ function problemsText(problems: readonly Problem[]): string {
 
 function stateText(member: JudgedListedMember): string {
   return `${shownState(member)}${member.orphaned === true ? ' (relays down)' : ''}`;
-}
-
-function shown(value: string | undefined): string {
-  return value === undefined || value === '' ? 'none' : value;
 }

@@ -56,7 +56,7 @@ export type LinkRefusal = 'too_many_links' | 'link_contested' | 'too_many_replic
 export const LINK_REFUSALS: ReadonlyMap<string, string> = new Map<LinkRefusal, string>([
   ['too_many_links', 'the relay has as many links as it can hold: raise its limit of open files, or add relays'],
   ['link_contested', 'another running agent with the same id holds the link: give each cluster its own invitation'],
-  ['too_many_replicas', `the relay keeps the links of ${MAX_REPLICA_LINKS} replicas of a member: run fewer pods`],
+  ['too_many_replicas', `the relay keeps the links of ${MAX_REPLICA_LINKS} pods of a member: run fewer pods`],
 ]);
 
 /** Seconds of silence after which a relay pings. It does not depend on the gossip interval, which may differ between the two ends. */

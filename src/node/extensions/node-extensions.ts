@@ -66,7 +66,7 @@ export class NodeExtensions {
     if (!this.#isWaiting) return [];
     const causes = this.#causes.length === 0 ? '' : ` (${this.#causes.join('; ')})`;
     return [
-      `The certificate for gossip has expired, so other members refuse this agent until it finds an extension${causes}: run "muster renew".`,
+      `The certificate for gossip has expired, so other members refuse this agent until it receives a renewal${causes}: run "muster renew".`,
     ];
   }
 
@@ -190,7 +190,7 @@ export class NodeExtensions {
   async #visit(address: string): Promise<string> {
     const { tls, config } = this.#options;
     const cause = await visit(address, { tls, proxy: config.gossip.proxy, signal: this.#end.signal });
-    return cause ?? 'it has sent an extension';
+    return cause ?? 'it sent a renewal';
   }
 
   #keep(): void {
@@ -202,7 +202,7 @@ export class NodeExtensions {
       .catch((error: unknown) =>
         logger.warn(
           { code: 'EXTENSION_NOT_STORED', problem: rawMessageOf(error) },
-          'the extension of the certificate cannot be written to the data directory',
+          'cannot save the renewed certificate in the data directory',
         ),
       );
   }

@@ -134,7 +134,7 @@ export class CallStream {
       return { ok: false, code: statusOf(answer.code), detail: answer.detail };
     }
     if (answer.step === step) return { ok: true, bytes: answer.message, sender: this.#connection.peer };
-    return { ok: false, code: status.INTERNAL, detail: 'the answer has another type than the request' };
+    return { ok: false, code: status.INTERNAL, detail: 'the type of the response does not match the request' };
   }
 
   #missed(waiting: Waiting): void {

@@ -19,8 +19,8 @@ export function createLinkLog(logger: Logger, monotonic: () => Millis, level: 'i
   }
 
   return {
-    lost: (peer, cause) => write({ code: 'LINK_LOST', peer }, cause, 'a link has ended'),
-    failed: (peer, address, cause) =>
-      write({ code: 'LINK_FAILED', peer, address }, cause, 'no link to a relay could be opened'),
+    lost: (peer, cause) =>
+      write({ code: 'LINK_LOST', peer }, cause, 'lost the link between an outbound cluster and its relay'),
+    failed: (peer, address, cause) => write({ code: 'LINK_FAILED', peer, address }, cause, 'cannot connect to a relay'),
   };
 }

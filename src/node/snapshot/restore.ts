@@ -94,7 +94,7 @@ function restoreMetadata({ config, logger, metadata: own }: RestoreOptions, kept
   if (isReplica(config) && metadata !== undefined) {
     logger.warn(
       { code: 'METADATA_NOT_RESTORED', ...metadata },
-      'a replica publishes only its configuration, not the metadata that were set before the restart',
+      'a pod publishes only its configuration, not the metadata that were set before the restart',
     );
     own.restore(observed);
     return;

@@ -178,7 +178,7 @@ export async function readSnapshot(
   const content = parsed.data.format === 1 ? migrated(parsed.data, defaultPort) : parsed.data;
   const { version, records, peers, localDeaths, directives, nodeId, metadata, apiServer, authServer } = content;
   if (parsed.data.mesh !== mesh) {
-    const problem = `it is of mesh '${parsed.data.mesh}', this node belongs to '${mesh}'`;
+    const problem = `it is from mesh '${parsed.data.mesh}', but this agent belongs to '${mesh}'`;
     return { kind: 'unusable', code: 'SNAPSHOT_OTHER_MESH', problem, ...(await setAside(file, 'other-mesh', now)) };
   }
   // Peers refuse a version that far ahead. The node starts without one and overtakes the record of itself that it finds in the mesh.

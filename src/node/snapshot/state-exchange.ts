@@ -67,7 +67,7 @@ export class StateExchange implements StateOwner {
     const verified = await this.#verified(stored);
     if (!this.#hasRecalled) this.#recallLate(verified, stored.peers);
     const { core } = driver;
-    if (core === undefined) throw new Error('the node does not run');
+    if (core === undefined) throw new Error('the agent is not running');
 
     // A sibling may have other keys, or a better clock. The keys of this node may have changed during the verification.
     const isForSiblings = ({ signer }: Directive, at: number): boolean =>

@@ -218,7 +218,7 @@ export class StateKeeper {
     if (this.warnings.length > 0) metrics.stateSyncs.inc({ result: 'failed' });
     if (this.#phase !== 'stopping') report(trouble === undefined || trouble.code === 'STATE_FULL');
     if (!hasChanged) return;
-    if (trouble === undefined) logger.info({ code: 'STATE_STORED' }, 'the Secret keeps the state now');
+    if (trouble === undefined) logger.info({ code: 'STATE_STORED' }, 'the state is now saved in the Secret');
     else logger.warn(trouble, 'new pods may lack what this agent knows');
   }
 }

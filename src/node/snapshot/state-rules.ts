@@ -100,11 +100,11 @@ export function choicesOf(state: StoredState, self: NodeId, keys: readonly strin
   );
   const peers = [...new Set([...reachable.map(({ address }) => address), ...state.peers])];
   const least = { ...NO_STATE, extension: state.extension, peers };
-  const lacks = 'all but revocations, removals, the extension and addresses';
+  const lacks = 'all but revocations, removals, the renewal and addresses';
   return [
     { state },
-    { state: { ...state, directives }, lacks: 'directives of keys that this agent does not obey' },
-    { state: { ...least, directives }, lacks: 'the records of the members' },
+    { state: { ...state, directives }, lacks: 'changes signed by keys that this agent does not trust' },
+    { state: { ...least, directives }, lacks: 'the memberlist' },
     { state: { ...least, directives: revocations }, lacks },
     { state: { ...least, directives: revocations.filter(isObeyed) }, lacks },
   ];

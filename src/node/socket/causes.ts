@@ -8,16 +8,16 @@ const TLS_RECORDS: ReadonlySet<number | undefined> = new Set([0x15, 0x16]);
 
 export const CAUSES = {
   noTlsToProxy:
-    'no answer in time: connected, then stalled in the TLS handshake with the proxy: it hangs, or does not speak TLS; most proxies need http:// in their URL, not https://',
+    'connected, but the TLS handshake with the proxy timed out: it is stuck, or does not speak TLS; most proxies need http:// in their URL, not https://',
   closed:
     'the connection was accepted and closed without a response: probably a load balancer whose agent is down, or that has no route for this name. If the agent runs, see its log',
   busy: 'the TLS handshake was refused with "internal error": the agent has too many connections, see its log; or an ingress terminates TLS',
   proxyProtocol:
     'the load balancer in front of the agent sends a PROXY protocol header, which Muster does not accept: turn the PROXY protocol off for this port',
-  plaintextAgent: 'the peer runs without certificates, and this node has one: give both nodes certificates',
+  plaintextAgent: 'the other agent runs without certificates, and this agent has one: give both agents certificates',
   notHttp2: `the response is not HTTP/2: this is not a gossip port, or an HTTP ingress is in front of it; ${PASS_THROUGH}`,
   notTls: `the response is not TLS: this is not a gossip port, or an HTTP ingress is in front of it; ${PASS_THROUGH}`,
-  terminatesTls: `a server that is no agent has answered the TLS handshake: probably an ingress that terminates TLS, or has no route for this name; ${PASS_THROUGH}`,
+  terminatesTls: `a server that is not an agent responded to the TLS handshake: probably an ingress that terminates TLS, or has no route for this name; ${PASS_THROUGH}`,
 } as const;
 
 /** The cause if the first bytes in response to a TLS handshake are not TLS, or are the alert of a busy agent. */
@@ -37,7 +37,7 @@ export function handshakeCause(error: (Error & { readonly reason?: string }) | u
 
 /** The cause if a call gets another HTTP status than 200, which no agent sends. */
 export function httpStatusCause(status: number): string {
-  const answered = `an HTTP proxy or ingress has answered ${status} in place of the agent`;
+  const answered = `an HTTP proxy or ingress returned ${status} in place of the agent`;
   if (status === 404) return `${answered}: it has no route for gossip; ${PASS_THROUGH}`;
   if (status >= 502 && status <= 504) return `${answered}: the agent is down, or it cannot reach it; ${PASS_THROUGH}`;
   return `${answered}; ${PASS_THROUGH}`;

@@ -44,7 +44,7 @@ export class CertificateChecks {
     if (checked.ok) return checked;
     const { code, detail } = checked.error;
     const names = forLog(certificate.subjectAltName ?? 'without a name');
-    return err({ code, detail: `the certificate of the peer (${names}) ${detail}` });
+    return err({ code, detail: `the certificate of the other agent (${names}) ${detail}` });
   }
 
   /** Checks the peer of an open connection against the present CAs. It may have used an extension since the TLS handshake. */

@@ -147,7 +147,7 @@ export class HandshakeStream extends Duplex implements Sender {
         const record = chunk.subarray(0, length);
         if (!this.#inspector.admits(record)) {
           this.#spend(cpuMs() - begun);
-          this.destroy(new Error('the peer has sent a certificate with a curve of its own'));
+          this.destroy(new Error('the other side sent a certificate with a custom curve'));
           return;
         }
         this.#left -= length;

@@ -39,7 +39,7 @@ export class KeyPostponement {
     if (this.#stopRetries !== undefined) return true;
     logger.info(
       { code: 'GOSSIP_CERTIFICATE_POSTPONED' },
-      `the new certificate for gossip waits up to ${MAX_SECONDS} s, until a replica with a ready service uses it`,
+      `the new certificate for gossip waits up to ${MAX_SECONDS} s, until a pod with a ready service uses it`,
     );
     this.#stopRetries = everySecond(() => {
       this.#seconds += 1;

@@ -27,7 +27,7 @@ import { RevocationNotices } from './refusals.ts';
 import { RefusedCertificates } from './refused-certificates.ts';
 import { RenewalReminder } from './renewal-reminder.ts';
 
-const OLDER = 'it was issued before the present one, so peers would refuse it';
+const OLDER = 'it was issued before the present one, so other agents would refuse it';
 
 export interface MeshTlsOptions {
   readonly mesh: string;
@@ -157,14 +157,14 @@ export class MeshTls {
     if (longest === credentials.certificate || !this.checks.checkNode(longest, this.now()).ok) return false;
     this.#files.replace({ ...this.#parse({ ...pem, cert: longest.toString() }, [], true), isExtended: true });
     const fields = { code: 'GOSSIP_CERTIFICATE_EXTENDED', validTo: longest.validTo };
-    this.#options.logger.info(fields, 'the certificate for gossip was extended');
+    this.#options.logger.info(fields, 'the certificate for gossip was renewed');
     return true;
   }
 
   /** What has to be replaced soon, and why new files are not used, each in a sentence. */
   get warnings(): readonly string[] {
     const problem = this.#files?.problem;
-    const refused = `The new certificate for gossip cannot be used, and the former one stays in use: ${problem}.`;
+    const refused = `The new certificate for gossip cannot be used, and the previous one stays in use: ${problem}.`;
     const revocation = this.isOwnCertificateRevoked ? [this.#revocationWarning] : [];
     return [...(problem === undefined ? [] : [refused]), ...revocation, ...this.#renewals.warnings()];
   }

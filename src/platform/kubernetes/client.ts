@@ -132,6 +132,6 @@ export class KubernetesClient {
     const reason = isAnonymous
       ? 'it needs credentials, and got none'
       : 'the credentials were refused; they may have expired';
-    return err({ status: UNAUTHORIZED, message: `${this.#client.name} answers ${UNAUTHORIZED}: ${reason}` });
+    return err({ status: UNAUTHORIZED, message: `${this.#client.name} returned ${UNAUTHORIZED}: ${reason}` });
   }
 }

@@ -7,24 +7,22 @@ export interface DialStep {
 }
 
 /** The small packets that open a connection pass a path that drops the large ones of certificates and messages (RFC 2923). */
-const AFTER_CONNECTING = 'the path may drop large packets (check the MTU), or the server hangs or is down';
+const AFTER_CONNECTING = 'server stuck or down, or large packets dropped: check the MTU';
 
-/** Says which step has stalled, with the likely causes. */
-export function stallText({ kind, hop }: DialStep): string {
+/** Says which step has timed out, with the likely causes. A published reason has no `extent`, such as ` after 5 s`, so it stays the same. */
+export function timeoutReason(step: DialStep | undefined, extent = ''): string {
+  const timedOut = `timed out${extent}`;
+  if (step === undefined) return timedOut;
+  const { kind, hop } = step;
   const ofHop = (preposition: string): string => (hop === undefined ? '' : ` ${preposition} the ${hop}`);
   const texts = {
-    resolving: `resolving the name${ofHop('of')} stalled: check the name servers`,
-    connecting: `connecting${ofHop('to')} stalled: the host may be down, or a firewall drops the packets`,
-    tunnel: `opening the tunnel stalled: the ${hop} is down, or still tries to reach this address`,
-    tls: `connected, then stalled in the TLS handshake${ofHop('with')}: ${AFTER_CONNECTING}`,
-    response: `connected, then stalled in the response${ofHop('of')}: ${AFTER_CONNECTING}`,
+    resolving: `DNS lookup${ofHop('of')} ${timedOut} (check the name servers)`,
+    connecting: `connection${ofHop('to')} ${timedOut} (host down, or blocked by a firewall)`,
+    tunnel: `opening the tunnel ${timedOut} (the ${hop} is down, or cannot reach this address)`,
+    tls: `connected, but the TLS handshake${ofHop('with')} ${timedOut} (${AFTER_CONNECTING})`,
+    response: `connected, but the response${ofHop('from')} ${timedOut} (${AFTER_CONNECTING})`,
   };
   return texts[kind];
-}
-
-/** The reason of a timeout without its length, so that it stays the same in a published record. */
-export function timeoutReason(step: DialStep | undefined): string {
-  return step === undefined ? 'no answer in time' : `no answer in time: ${stallText(step)}`;
 }
 
 /** Whether the server has accepted the connection, so that its port is known to be open. */

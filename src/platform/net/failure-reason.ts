@@ -8,10 +8,10 @@ const UNKNOWN_ISSUER =
 /** What {@link failureReason} says if the client has its own certificate authority, and the server has a certificate of another one. */
 export const OTHER_AUTHORITY = 'its certificate is not from the given certificate authority';
 /** For the errors of the HTTP parser, whose codes begin with `HPE_`. */
-export const NOT_HTTP = 'its answer is not valid HTTP';
+export const NOT_HTTP = 'its response is not valid HTTP';
 const CLOSED_AT_ONCE =
-  'it accepted the connection and closed it without an answer; a load balancer does so if the server behind it is down, or if it sends a PROXY protocol header';
-const USE_HTTP = 'it does not answer with TLS; if it serves plain HTTP, use http://';
+  'it accepted the connection and closed it without a response; a load balancer does so if the server behind it is down, or if it sends a PROXY protocol header';
+const USE_HTTP = 'it does not speak TLS; if it serves plain HTTP, use http://';
 
 /** The codes of errors that say that a certificate was signed by an unknown authority. */
 export const UNKNOWN_AUTHORITY: ReadonlySet<unknown> = new Set([
@@ -24,8 +24,8 @@ export const UNKNOWN_AUTHORITY: ReadonlySet<unknown> = new Set([
 
 /** By the code of the error: from the operating system or from OpenSSL. */
 export const REASONS: ReadonlyMap<unknown, string> = new Map([
-  ['ABORT_ERR', 'no answer in time'],
-  ['ETIMEDOUT', 'no answer in time'],
+  ['ABORT_ERR', 'timed out'],
+  ['ETIMEDOUT', 'timed out'],
   // The name servers, in a query for SRV records.
   ['ETIMEOUT', timeoutReason({ kind: 'resolving' })],
   ['ECONNREFUSED', 'connection refused'],
@@ -87,7 +87,7 @@ export function failureReason(error: unknown, place: string, hasCa = false): str
   if (code === 'ECONNRESET' && isInHandshake === true) return CLOSED_AT_ONCE;
   // The server has never sent a byte, as servers for TLS do after a plain request.
   if (place.startsWith('http:') && code === 'ECONNRESET' && bytesRead === 0) {
-    return 'it closed the connection without an answer; behind a load balancer, the server may be down; if this is the gossip port, use the HTTP port; if it serves HTTPS, use https://';
+    return 'it closed the connection without a response; behind a load balancer, the server may be down; if this is the gossip port, use the HTTP port; if it serves HTTPS, use https://';
   }
   if (String(code).startsWith('HPE_')) return NOT_HTTP;
   const reason = REASONS.get(code);

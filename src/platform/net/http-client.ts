@@ -151,7 +151,7 @@ export async function boundedFetch(
       },
       { tls },
     );
-    if (response.body === undefined) throw new Error(`its answer has more than ${MAX_FETCHED_BYTES >> 20} MiB`);
+    if (response.body === undefined) throw new Error(`its response is larger than ${MAX_FETCHED_BYTES >> 20} MiB`);
     const fields = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
     return new Response(response.body.length === 0 ? null : response.body, { ...response, headers: fields });
   } catch (error) {

@@ -197,7 +197,7 @@ export class JsonClient {
       const date = Date.parse(response.headers.date ?? '');
       if (!Number.isNaN(date)) this.#clockOffset = date - performance.now();
       if (response.body !== undefined) return this.#parse(response, Number.isNaN(date) ? Date.now() : date);
-      const tooLarge = new Error(`its answer has more than ${maxBytes >> 20} MiB`);
+      const tooLarge = new Error(`its response is larger than ${maxBytes >> 20} MiB`);
       return err({ ...unreachable(tooLarge, server, false, this.name), failure: 'too_large' });
     } catch (error) {
       return err(unreachable(error, server, tls?.ca !== undefined, this.name));
@@ -216,7 +216,7 @@ export class JsonClient {
     const detail = said.message ?? meaningOf(status);
     const described = this.#options.describe?.(this.name, { status, statusText, ...said });
     return err({
-      message: described ?? `${this.name} answers ${status}: ${detail}`,
+      message: described ?? `${this.name} returned ${status}: ${detail}`,
       detail,
       respondent: 'server',
       status,

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { type DialStep, stallText } from './dial-step.ts';
+import { type DialStep, timeoutReason } from './dial-step.ts';
 import { forwardProxyOf, type HttpProxy, proxyName } from './proxy.ts';
 
 interface Limits {
@@ -11,12 +11,15 @@ interface Limits {
 
 /** A time limit has run out. */
 export class Overdue extends Error {
+  readonly #extent: string;
   #step: DialStep | undefined;
 
   /** @param timeoutMs undefined if it is not known */
   constructor(timeoutMs: number | undefined, proxy?: HttpProxy) {
     const through = proxy === undefined ? '' : ` through the proxy ${proxyName(proxy)}`;
-    super(`no answer ${timeoutMs === undefined ? 'in time' : `within ${timeoutMs / 1_000} s`}${through}`);
+    const extent = `${timeoutMs === undefined ? '' : ` after ${timeoutMs / 1_000} s`}${through}`;
+    super(timeoutReason(undefined, extent));
+    this.#extent = extent;
   }
 
   /** The step that has stalled; undefined if the work was not on the network. */
@@ -28,7 +31,7 @@ export class Overdue extends Error {
   stalledIn(step: DialStep | undefined): this {
     if (step === undefined || this.#step !== undefined) return this;
     this.#step = step;
-    this.message += `: ${stallText(step)}`;
+    this.message = timeoutReason(step, this.#extent);
     return this;
   }
 }

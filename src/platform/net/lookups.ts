@@ -32,7 +32,8 @@ export function sharedLookups(query: Lookup, maxNames = Number.POSITIVE_INFINITY
     const known = fresh.get(name) ?? retried.get(name);
     if (known !== undefined) return known;
     const running = stalled.has(name) ? retried : fresh;
-    if (running.size >= maxNames) throw new TooManyLookups(`too many names are being looked up, ${name} is not`);
+    if (running.size >= maxNames)
+      throw new TooManyLookups(`cannot look up ${name}, because too many DNS lookups are waiting`);
     const started = running === retried ? retries(notingStall, query, name) : notingStall(query, name);
     const found = started.finally(() => running.delete(name));
     running.set(name, found);

@@ -26,7 +26,7 @@ export class ProxyRefusal extends ProxyError {
     body?: Buffer,
   ) {
     const status = short(`${statusCode} ${statusMessage}`.trimEnd());
-    const refusal = `the proxy ${proxyName(proxy)} answers ${status} for ${formatHostPort(server)}`;
+    const refusal = `the proxy ${proxyName(proxy)} returned ${status} for ${formatHostPort(server)}`;
     const cause = isRefused ? 'connection refused' : `${refusal}; ${remedyFor(statusCode, proxy, server)}`;
     super(proxy.target === undefined ? cause : shortMessage(statusMessage));
     this.status = statusCode;
@@ -129,7 +129,7 @@ export async function socksHandshake(
 ): Promise<void> {
   const { user = Buffer.of(), password = Buffer.of() } = proxy.socks ?? {};
   const refusal = (what: string, remedy: string, Kind = ProxyError): ProxyError =>
-    new Kind(`the proxy ${proxyName(proxy)} answers "${what}" for ${formatHostPort(server)}; ${remedy}`);
+    new Kind(`the proxy ${proxyName(proxy)} returned "${what}" for ${formatHostPort(server)}; ${remedy}`);
   const exchange = async (message: Iterable<number>, length: number): Promise<Buffer> => {
     socket.write(Buffer.from([...message]));
     return receive(socket, length, signal);
@@ -137,7 +137,7 @@ export async function socksHandshake(
   const hasCredentials = user.length > 0;
   const methods = hasCredentials ? [SOCKS.noCredentials, SOCKS.password] : [SOCKS.noCredentials];
   const [version, method] = await exchange([SOCKS.version, methods.length, ...methods], 2);
-  if (version !== SOCKS.version) throw new Error('its answer is not SOCKS5');
+  if (version !== SOCKS.version) throw new Error('its response is not SOCKS5');
   if (method === SOCKS.password && hasCredentials) {
     const [, status] = await exchange([1, user.length, ...user, password.length, ...password], 2);
     if (status !== 0) throw refusal('wrong credentials', credentialsRemedy(true));

@@ -67,7 +67,7 @@ export async function probeUrl(text: string, ownAddress: string): Promise<UrlRes
   try {
     refuseLocal(host);
     const { status } = await sendRequest(url, REQUEST, { tls: { rejectUnauthorized: false }, lookup });
-    return { outcome: GATEWAY_ERRORS.has(status) ? 'gatewayError' : 'response', cause: `it responds with ${status}` };
+    return { outcome: GATEWAY_ERRORS.has(status) ? 'gatewayError' : 'response', cause: `it returned ${status}` };
   } catch (error) {
     return { outcome: outcomeOf(error, url), cause: failureReason(error, '') };
   }

@@ -63,6 +63,8 @@ export interface FieldChange {
   readonly key?: string;
   readonly from?: string;
   readonly to?: string;
+  /** The cause of a new status of the service or the API server. */
+  readonly cause?: string;
 }
 
 /** Compares two states of a member. Labels are sorted by key. */
@@ -73,11 +75,19 @@ export function fieldChanges(before: Facts, now: Facts): readonly FieldChange[] 
     // A change of the status implies one of the message.
     const status = STATUS_OF_MESSAGE[field];
     if (from === to || (status !== undefined && status(was) !== status(is))) return [];
+    const cause = causeOf(field, from, is);
     // The certificates are too long to be shown.
-    return [field === 'certificateAuthority' ? { field } : { field, from, to }];
+    return [field === 'certificateAuthority' ? { field } : { field, from, to, ...(cause ? { cause } : {}) }];
   });
   const ofAnnotations = entryChanges('annotation', was.annotations ?? {}, is.annotations ?? {});
   return [...changes, ...entryChanges('label', was.labels, is.labels), ...ofAnnotations];
+}
+
+function causeOf(field: keyof typeof TEXTS, from: string, now: Published): string | undefined {
+  if (field === 'apiServer') return TEXTS.apiServerMessage(now);
+  if (field !== 'service' || now.serviceMaintenance !== undefined) return undefined;
+  // A member publishes no message while its server may only be stopping.
+  return now.service?.message ?? (from === 'READY' ? 'no longer passing a health check' : undefined);
 }
 
 function publishedOf({ metadata, address, certificateExpiresAt }: Facts): Published {
@@ -86,7 +96,7 @@ function publishedOf({ metadata, address, certificateExpiresAt }: Facts): Publis
 
 type Entries = NodeMetadata['labels'];
 
-function entryChanges(field: 'label' | 'annotation', was: Entries, is: Entries): readonly FieldChange[] {
+export function entryChanges(field: 'label' | 'annotation', was: Entries, is: Entries): readonly FieldChange[] {
   const keys = [...new Set([...Object.keys(was), ...Object.keys(is)])].toSorted();
   return keys.flatMap((key): FieldChange[] => {
     const from = Object.hasOwn(was, key) ? was[key] : undefined;

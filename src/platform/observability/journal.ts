@@ -11,6 +11,7 @@ const MAX_VERSIONS = 10;
 const MINUTE_MS = 60_000;
 
 type MemberChanged = Extract<GossipEvent, { readonly kind: 'memberChanged' }>;
+export type StateChange = Pick<MemberChanged, 'from' | 'to' | 'left'>;
 
 /**
  * What has happened to a member, as this node shows it. `renewed`: only its version has increased, as after a quick restart or a
@@ -41,6 +42,8 @@ export interface JournalEntry {
   readonly to?: NonNullable<MemberChanged['to']>;
   /** The member is suspected or dead only because no relay leads to it. */
   readonly orphaned?: true;
+  /** Why this node does not reach a member that is now suspected or dead. */
+  readonly lastError?: string;
   /** The version of the member's record; absent if the entry is about this node itself. */
   readonly version?: Version;
   /** Changes of its address, metadata and certificate. */
@@ -64,11 +67,13 @@ export class Journal {
   readonly #known = new Map<NodeId, Known>();
   /** The number of entries of each member that has any. */
   readonly #counts = new Map<NodeId, number>();
+  readonly #lastErrorOf;
   #seq = 0;
 
   /** @param self the node's own id */
-  constructor(self: NodeId) {
+  constructor(self: NodeId, lastErrorOf?: (id: NodeId) => string | undefined) {
     this.#self = self;
+    this.#lastErrorOf = lastErrorOf;
   }
 
   /** All entries, oldest first. */
@@ -118,7 +123,9 @@ export class Journal {
     const kind = kindOf(event, changes.length > 0);
     if (kind === undefined) return [];
     const states = { ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
-    this.#add({ at, kind, id, ...states, ...(event.isOrphan === true ? { orphaned: true } : {}), version, changes });
+    const lastError = kind === 'suspected' || kind === 'died' ? this.#lastErrorOf?.(id) : undefined;
+    const cause = lastError === undefined ? {} : { lastError };
+    this.#add({ at, kind, id, ...states, ...(event.isOrphan === true ? { orphaned: true } : cause), version, changes });
     return changes;
   }
 
@@ -139,15 +146,17 @@ export class Journal {
   }
 }
 
-function kindOf({ from, to, left }: MemberChanged, changed: boolean): JournalKind | undefined {
+export function kindOfState({ to, left }: StateChange): JournalKind {
+  if (to === 'HEALTHY') return 'returned';
+  if (to === 'SUSPECTED_DEAD') return 'suspected';
+  return left ? 'left' : 'died';
+}
+
+export function kindOf({ from, to, left }: StateChange, changed: boolean): JournalKind | undefined {
   if (to === undefined) return 'removed';
   // A node that joins learns of the members that died before.
   if (from === undefined) return to === 'DEAD' ? undefined : 'joined';
-  if (from !== to) {
-    if (to === 'HEALTHY') return 'returned';
-    if (to === 'SUSPECTED_DEAD') return 'suspected';
-    return left ? 'left' : 'died';
-  }
+  if (from !== to) return kindOfState({ to, left });
   if (changed) return 'changed';
   // A new version of a suspect or dead member changes nothing that is shown.
   return to === 'HEALTHY' ? 'renewed' : undefined;

@@ -22,7 +22,8 @@ export function logDirectives(
   checksum: string,
 ): void {
   if (logManyDirectives(logger, holder, added, checksum)) return;
-  for (const directive of added) logger.info(directiveFields(directive, checksum), `the ${holder} has a new directive`);
+  for (const directive of added)
+    logger.info(directiveFields(directive, checksum), `the ${holder} received a change signed by an administrator`);
 }
 
 /** @returns false if they are too few for a common line */
@@ -33,7 +34,10 @@ export function logManyDirectives(
   checksum: string,
 ): boolean {
   if (count <= MAX_LINES) return false;
-  logger.info({ code: 'DIRECTIVES_ADDED', count, checksum }, `the ${holder} has new directives`);
+  logger.info(
+    { code: 'DIRECTIVES_ADDED', count, checksum },
+    `the ${holder} received changes signed by an administrator`,
+  );
   return true;
 }
 

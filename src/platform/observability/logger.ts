@@ -1,8 +1,8 @@
 import type { Writable } from 'node:stream';
 import { type DestinationStream, type Logger, pino, stdTimeFunctions } from 'pino';
-import { isColorSupported, prettyFactory } from 'pino-pretty';
 import { portableJson } from '../../base/text.ts';
 import { writeAudit } from './audit.ts';
+import { prettyLine } from './pretty-log.ts';
 
 /** The lowest severity that is logged, from the fewest lines to the most. */
 export type LogLevel = 'silent' | 'fatal' | 'error' | 'warn' | 'info' | 'debug' | 'trace';
@@ -15,6 +15,8 @@ export interface LoggerOptions {
   readonly format: LogFormat;
   /** Goes into each audit record, because auditors merge the logs of all clusters. */
   readonly nodeId?: string;
+  /** The scheme of the link to the agent's page in the format `pretty`. */
+  readonly scheme?: 'http' | 'https';
 }
 
 const SECRET_FIELDS = ['authorization', 'token', 'password', 'secret', 'cookie'];
@@ -43,10 +45,15 @@ export function createLogger(options: LoggerOptions, destination?: DestinationSt
       hooks: { streamWrite: portableJson },
       redact: { paths: SECRET_PATHS, censor: '[redacted]' },
     },
-    options.format === 'pretty' ? prettified(sink, destination === undefined) : sink,
+    options.format === 'pretty' ? prettified(sink, destination === undefined, options.scheme) : sink,
   );
   function reportDropped(count: number): void {
-    writeAudit(logger, { audit: 'gap', code: 'LOG_LINES_DROPPED', count }, 'the log was not read in time', 'warn');
+    writeAudit(
+      logger,
+      { audit: 'gap', code: 'LOG_LINES_DROPPED', count },
+      'dropped log lines, because they were not read in time',
+      'warn',
+    );
   }
   return logger;
 }
@@ -79,15 +86,7 @@ export function withoutWaiting(output: Writable, reportDropped: (count: number) 
 }
 
 /** Wraps a destination so that it receives lines for people, in colour only if standard output is a terminal. */
-function prettified(sink: DestinationStream, ownOutput: boolean): DestinationStream {
-  const pretty = prettyFactory({
-    colorize: ownOutput && process.stdout.isTTY && isColorSupported,
-    translateTime: 'SYS:HH:MM:ss.l',
-    singleLine: true,
-  });
-  return {
-    write(line) {
-      sink.write(pretty(line));
-    },
-  };
+function prettified(sink: DestinationStream, ownOutput: boolean, scheme?: string): DestinationStream {
+  const color = ownOutput && process.stdout.isTTY && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb';
+  return { write: (line) => sink.write(prettyLine(line, color, scheme)) };
 }

@@ -79,8 +79,8 @@ export async function runService<Config extends ServiceConfig>(options: ServiceO
   const signal = nextSignal();
   boundLookups();
   enableDirectFallback(({ isBypassed, ...fields }) => {
-    if (isBypassed) logger.warn({ code: 'PROXY_BYPASSED', ...fields }, 'connecting directly, because the proxy fails');
-    else logger.warn({ code: 'PROXY_FAILED', ...fields }, 'the proxy fails, and so does a direct connection');
+    if (isBypassed) logger.warn({ code: 'PROXY_BYPASSED', ...fields }, 'connecting directly, because the proxy failed');
+    else logger.warn({ code: 'PROXY_FAILED', ...fields }, 'the proxy failed, and so did a direct connection');
   });
   for (const warning of unknownVariables(config.input.env)) {
     logger.warn({ code: warning.code, variable: warning.source }, formatProblem(warning));
@@ -98,7 +98,7 @@ export async function runService<Config extends ServiceConfig>(options: ServiceO
       const problems = reloaded.error.map(formatProblem);
       logger.error(
         { code: 'RELOAD_REFUSED', problems },
-        'the new configuration is invalid; the former one stays in use',
+        'the new configuration is invalid, so the previous one still applies',
       );
       service?.reload(undefined);
       return;

@@ -139,7 +139,7 @@ export async function fetchSignInInfo(
 
 /** The message of an error. If nothing listens at an address without a port, it also names the usual port. */
 export function withPortHint(url: string, { detail = '', message }: RequestError): string {
-  const isClosed = detail === 'connection refused' || detail.includes('connecting stalled');
+  const isClosed = detail === 'connection refused' || detail.includes('connection timed out');
   if (!isClosed || new URL(url).port !== '') return message;
   return `${message}; if you left out the port, add it: sign-in servers usually listen on 8443`;
 }

@@ -20,7 +20,7 @@ const BUSY_MS = 10_000;
 
 const isMissedDeadline = ({ code = '', cause, reason = cause }: LogLine): boolean =>
   code === 'REACHABILITY_CHANGED' ||
-  (code.endsWith('LINK_FAILED') && /^no answer (?:within|in time)/.test(String(reason)));
+  (code.endsWith('LINK_FAILED') && /^no answer (?:within|in time)|^[\w ,]*timed out/.test(String(reason)));
 
 export interface Layout {
   readonly relays: number;

@@ -5,8 +5,8 @@ import { SteadyHealth } from '../../../src/base/steady-health.ts';
 
 const READY = { status: 'READY', message: '' } as const;
 const REFUSED = { status: 'UNREACHABLE', message: 'connection refused' } as const;
-const FAILING = { status: 'NOT_READY', message: 'it answers 500' } as const;
-const UNKNOWN = { status: 'UNKNOWN', message: 'it answers 401' } as const;
+const FAILING = { status: 'NOT_READY', message: 'the health check returned 500' } as const;
+const UNKNOWN = { status: 'UNKNOWN', message: 'the health check returned 401' } as const;
 
 describe('health of an API server', () => {
   it('has the first result at once', () => {
@@ -83,11 +83,11 @@ describe('results inside the cluster and at the published address', () => {
   it('say where the API server answers if it answers in one place only', () => {
     expect(combined(REFUSED, READY)).toEqual({
       status: 'UNREACHABLE',
-      message: 'answers inside the cluster, but not at the address that others use: connection refused',
+      message: 'responds inside the cluster, but not at the address that others use: connection refused',
     });
     expect(combined(READY, FAILING)).toEqual({
       status: 'NOT_READY',
-      message: 'answers at the address that others use, but not inside the cluster: it answers 500',
+      message: 'responds at the address that others use, but not inside the cluster: the health check returned 500',
     });
   });
 
@@ -104,7 +104,7 @@ describe('results inside the cluster and at the published address', () => {
   });
 
   it('name the remedy inside the cluster if both refuse the check', () => {
-    expect(combined({ ...UNKNOWN, message: 'it answers 403' }, UNKNOWN)).toEqual(UNKNOWN);
+    expect(combined({ ...UNKNOWN, message: 'the health check returned 403' }, UNKNOWN)).toEqual(UNKNOWN);
   });
 
   it('are the published one if both fail', () => {

@@ -59,10 +59,10 @@ test('the commands say of an orphan that its relays are down', async () => {
     /^Problems: +its relays are down; it may still be running\nAgent: +DEAD since /m,
   );
   expect(await run('members')).toMatch(/^shop +DEAD .* relays down: us /m);
-  expect(memberChanges(listOf(...received([SHOP])).members, listOf(...received([orphan])).members)).toEqual(
-    expect.arrayContaining(['shop HEALTHY -> DEAD (relays down)', 'shop relays eu,us -> us']),
-  );
-  expect(eventLine(changed({ kind: 'died', orphaned: true }), false)).toMatch(/counts as dead: relays still down$/);
+  expect(memberChanges(listOf(...received([SHOP])).members, listOf(...received([orphan])).members)).toEqual([
+    expect.stringContaining('shop is DEAD (its relays are down): relay list is now us (was eu, us)'),
+  ]);
+  expect(eventLine(changed({ kind: 'died', orphaned: true }), false)).toMatch(/is DEAD \(its relays are down\)$/);
 });
 
 describe('muster doctor', () => {

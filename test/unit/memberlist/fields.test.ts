@@ -77,7 +77,7 @@ describe.each(LISTED_FIELDS)('the listed field $key', ({ key, title, label, filt
     const lines = descriptionLines(c, [], { asOf: NOON, color: false, relays: list.relays });
     expect(lines.map((line) => line.replace(/ {2,}/, ' '))).toContain(`${label}: ${low}`);
     expect(memberChanges([c], [{ ...c, state: { ...c.state, [key]: high } }])).toEqual([
-      `c ${title} ${low} -> ${high}`,
+      expect.stringMatching(`^c: ${title}.* is now ${high} \\(was ${low}\\)$`),
     ]);
   });
 });

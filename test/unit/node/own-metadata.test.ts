@@ -74,7 +74,7 @@ it('own metadata: what was found at an endpoint is forgotten with it, and surviv
   const kept = own.toKeep;
   own.set({ ...CONFIGURED, apiEndpoint: 'https://other.example' });
   expect(own.observations).toEqual({ musterVersion: '1.0.0' });
-  own.observe({ apiServerUnknown: 'it answers 401' });
+  own.observe({ apiServerUnknown: 'the health check returned 401' });
   own.set(CONFIGURED);
   expect(own.observations).toEqual({ musterVersion: '1.0.0' });
 

@@ -9,7 +9,7 @@ const expire = (): unknown => vi.advanceTimersByTime(20);
 
 test.for([
   ['https://', {}, /does not speak TLS; most proxies need http:\/\//],
-  ['http://', undefined, /the proxy is down, or still tries to reach this address$/],
+  ['http://', undefined, /the proxy is down, or cannot reach this address\)$/],
 ] as const)('gossip names the likely causes if an %s proxy does not answer', async ([, tls, wanted]) => {
   // So does a plain HTTP proxy that waits for the end of a request line in a TLS handshake.
   const silent = createServer((socket) => socket.on('error', () => undefined).once('data', expire)).listen(

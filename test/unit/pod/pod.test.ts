@@ -5,7 +5,7 @@ import { Pod } from '../../../src/pod/pod.ts';
 import { freeze } from '../../helpers/fake-time.ts';
 
 const READY: ServerFinding = { status: 'READY', message: '' };
-const BUSY: ServerFinding = { status: 'NOT_READY', message: 'it answers 503' };
+const BUSY: ServerFinding = { status: 'NOT_READY', message: 'the health check returned 503' };
 const TIMEOUT: ServerFinding = { status: 'UNREACHABLE', message: 'no response', isTimeout: true };
 const SIBLING: SiblingResponse = { instance: 'b', name: 'pods', address: 'B', isSettled: true, service: 'failed' };
 const ORIGINAL: SiblingResponse = { instance: 'x', name: 'pods', address: 'X', isSettled: true, relation: 'foreign' };

@@ -137,7 +137,7 @@ describe('invalid metadata', () => {
 
 describe('an API server that refuses the check', () => {
   test('has a key of its own and no apiServer', () => {
-    const metadata = { ...WHOLE, apiServerUnknown: 'it answers 401' };
+    const metadata = { ...WHOLE, apiServerUnknown: 'the health check returned 401' };
     const bytes = encodeMetadata(metadata);
     expect(decode(bytes)).toEqual(metadata);
     expect(decodeMetadata(bytes)).toEqual({ ok: true, value: metadata });

@@ -23,7 +23,9 @@ const auth = (status: 'READY' | 'NOT_READY', since: number): Fields => ({
   authUrl: 'https://auth',
   authServer: { status, since: unixMillis(since), message: '' },
 });
-const UNKNOWN = { apiServerUnknown: 'answers 401' };
+const having = (problem: string) =>
+  bytes({ restartProblem: problem, policy: { keys: ['AAAAAAAA'], held: '0'.repeat(16), problem } });
+const UNKNOWN = { apiServerUnknown: 'returned 401' };
 const ELSEWHERE = { apiEndpoint: 'https://b.example.com' };
 
 describe('the metadata of replicas', () => {
@@ -39,6 +41,17 @@ describe('the metadata of replicas', () => {
     expect(RULES.precedence.yielding('service', troubled, well)).toEqual(well);
     expect(RULES.differingSettings(well, troubled)).toEqual([]);
     expect(RULES.contradicts(well, troubled)).toBe(true);
+  });
+
+  it.each([
+    ['the auth server can not start', false],
+    ['the auth server can not stop', true],
+  ])('compare problems regardless of the terms of 0.7.0: %s', (old, differs) => {
+    const [own, held] = [having('the sign-in server cannot start'), having(old)];
+    expect([RULES.contradicts(own, held), RULES.differingSettings(own, held)]).toEqual([
+      differs,
+      differs ? ['policy'] : [],
+    ]);
   });
 
   it('treat the problem of a restart as an observation, which a replica corrects only after minutes', () => {

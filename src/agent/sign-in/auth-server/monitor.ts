@@ -95,7 +95,7 @@ export class AuthServerMonitor {
     if (found !== undefined && found.status !== 'UNREACHABLE') return found;
     const { relaysTunnels, tunnelRelays, policy } = node.observations;
     if ((relaysTunnels ?? tunnelRelays ?? policy?.enforced) !== undefined) return undefined;
-    const cause = found === undefined ? '' : `, and does not answer at ${localUrl} (${found.message})`;
+    const cause = found === undefined ? '' : `, and does not respond at ${localUrl} (${found.message})`;
     // Only --auth-url says that there is an auth server.
     const mayBeForeign = config.authServer === undefined && !this.reports.hasReported;
     const hint = mayBeForeign ? "; for a server that is not Muster's, use --service-url in place of --auth-url" : '';
@@ -116,7 +116,7 @@ export class AuthServerMonitor {
     node.observe({ authServer });
     if (authServer === undefined || authServer === before) return;
     const { status, message: problem } = authServer;
-    if (status !== 'READY') logger.warn({ code: 'AUTH_SERVER_FAILING', status, problem }, 'sign-in fails');
+    if (status !== 'READY') logger.warn({ code: 'AUTH_SERVER_FAILING', status, problem }, 'sign-in is failing');
     else if (before !== undefined && before.status !== status) {
       logger.info({ code: 'AUTH_SERVER_READY', status }, 'sign-in works again');
     }

@@ -44,12 +44,12 @@ export async function probeAuthServer(origin: string, ca: string | undefined): P
 
 function findingOf({ status, body }: HttpResponse): AuthFinding {
   const readiness = READINESS.safeParse(jsonIn(body)).data;
-  if (readiness === undefined) return { status: 'UNREACHABLE', message: `another server answers ${status}` };
+  if (readiness === undefined) return { status: 'UNREACHABLE', message: `another server returned ${status}` };
   const { message, warnings } = readiness;
   const cause =
     readiness.status === 'ready'
       ? signInErrorOf(readiness)
-      : (message ?? 'it cannot read its sessions or directives from the API server: see its log');
+      : (message ?? 'it cannot read its sessions or policy from the API server: see its log');
   return {
     status: cause === undefined ? 'READY' : 'NOT_READY',
     message: toApiMessage(cause ?? warnings[0] ?? ''),

@@ -33,5 +33,5 @@ export function briefCause({ status, message }: KubernetesProblem): string {
 
 /** Removes the address of the API server, and the name that differs between sessions. */
 function withoutNames(message: string): string {
-  return message.replace(/^\S+ answers \d+: /, '').replaceAll(/ "signin-[a-z0-9.-]+"/g, '');
+  return message.replace(/^\S+ returned \d+: /, '').replaceAll(/ "signin-[a-z0-9.-]+"/g, '');
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { addAbortSignal, type Duplex, type Readable } from 'node:stream';
 import { HttpError } from '../../../http/middleware/errors.ts';
-import { stallText } from '../../../platform/net/dial-step.ts';
+import { timeoutReason } from '../../../platform/net/dial-step.ts';
 import { failureReason } from '../../../platform/net/failure-reason.ts';
 import { type ConnectionPool, rawRequest } from '../../../platform/net/raw-http.ts';
 
@@ -11,7 +11,7 @@ export const ANSWER_MS = 65_000;
 /** Until an auth server has confirmed a request on a pooled connection. As long as a new connection may take. */
 const RECEIPT_MS = 5_000;
 /** Opening a connection has shorter limits, with messages of their own. */
-const STALLED = stallText({ kind: 'response' });
+const STALLED = timeoutReason({ kind: 'response' });
 
 /** Answers before the real one, such as 103. Each costs time, and no server has reason for more. */
 const MAX_INTERIM_ANSWERS = 10;

@@ -141,7 +141,7 @@ test.each<[number, string, AuthFinding]>([
   [200, '{"status":"ready","warnings":["no link to a relay"]}', { status: 'NOT_READY', message: 'no link to a relay' }],
   [200, '{"status":"ready","warnings":["a","b"],"signInError":"b"}', { status: 'NOT_READY', message: 'b' }],
   [503, '{"status":"not_ready","message":"no rights"}', NOT_READY],
-  [200, 'ok', { status: 'UNREACHABLE', message: 'another server answers 200' }],
+  [200, 'ok', { status: 'UNREACHABLE', message: 'another server returned 200' }],
 ])('auth server probe: %i %s', async (status, body, finding) => {
   const { url } = await listen(createServer((_, response) => response.writeHead(status).end(body)));
   expect(await probeAuthServer(url, undefined)).toEqual(finding);

@@ -8,9 +8,9 @@ const AT = dateTime(new Date(NOON));
 describe('an event as a line of text', () => {
   it.each([
     [{ kind: 'joined', to: 'HEALTHY' }, 'joined'],
-    [{ kind: 'returned', from: 'DEAD', to: 'HEALTHY' }, 'came back'],
-    [{ kind: 'returned', from: 'SUSPECTED_DEAD', to: 'HEALTHY' }, 'answers again'],
-    [{ kind: 'died', to: 'DEAD' }, 'was declared dead'],
+    [{ kind: 'returned', from: 'DEAD', to: 'HEALTHY' }, 'is HEALTHY again'],
+    [{ kind: 'returned', from: 'SUSPECTED_DEAD', to: 'HEALTHY' }, 'is HEALTHY again'],
+    [{ kind: 'died', to: 'DEAD' }, 'is DEAD'],
     [{ kind: 'of-tomorrow' }, 'of-tomorrow'],
     [{ kind: 'constructor' }, 'constructor'],
   ] as const)('describes %j', (event, words) => {
@@ -26,12 +26,12 @@ describe('an event as a line of text', () => {
       { field: 'certificateAuthority' },
     ];
     expect(eventLine(changed({ changes }), false)).toBe(
-      `${AT} prod-eu changed: API endpoint none -> https://a, label env dev -> prod, label old x -> none, of-tomorrow none -> y, certificate authority`,
+      `${AT} prod-eu: API endpoint is now https://a; label env is now prod (was dev); label old removed (was x); of-tomorrow is now y; API server's CA changed`,
     );
   });
 
   it('has colours when they are enabled', () => {
-    expect(eventLine(changed({ kind: 'died' }), true)).toBe(`${AT} prod-eu \u001B[31mwas declared dead\u001B[0m`);
+    expect(eventLine(changed({ kind: 'died' }), true)).toBe(`${AT} \u001B[31mprod-eu is DEAD\u001B[0m`);
   });
 
   it('has no control or invisible characters', () => {

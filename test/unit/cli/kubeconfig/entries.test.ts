@@ -52,7 +52,7 @@ describe('the entries of a kubeconfig', () => {
 
   it('include a cluster whose API server fails, with a warning', () => {
     const failing = listed('a', { apiServer: { status: 'UNREACHABLE' } });
-    const unknown = listed('b', { apiServer: { status: 'UNKNOWN', message: 'it answers 401' } });
+    const unknown = listed('b', { apiServer: { status: 'UNKNOWN', message: 'the health check returned 401' } });
     const { entries, warnings } = entriesIn(failing, unknown);
     expect(entries.map(({ name }) => name)).toEqual(['a', 'b']);
     expect(warnings).toEqual(['the API server of a is UNREACHABLE']);

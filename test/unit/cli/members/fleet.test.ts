@@ -29,7 +29,9 @@ describe('muster members', () => {
     expect(detailLines(list.members).map(({ text }) => text)).toContain(
       'eu: its service is in maintenance: new database',
     );
-    expect(memberChanges(listOf(member).members, list.members)).toEqual(['eu maintenance none -> new database']);
+    expect(memberChanges(listOf(member).members, list.members)).toEqual([
+      'eu: service is in maintenance (new database)',
+    ]);
   });
 
   it('says on a terminal what is wrong', () => {

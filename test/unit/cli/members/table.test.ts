@@ -23,7 +23,7 @@ describe('the table of members', () => {
   });
 
   it.each([
-    [{ status: 'UNKNOWN', message: 'it answers 401' }, 'UNKNOWN'],
+    [{ status: 'UNKNOWN', message: 'the health check returned 401' }, 'UNKNOWN'],
     [{ status: 'UNKNOWN' }, '-'],
   ] as const)('tells an API server that refuses the check from one that nobody checks: %j', (apiServer, cell) => {
     const [, row] = membersTable(listOf(listed('a', { apiServer })), OPTIONS);

@@ -45,7 +45,7 @@ describe('a condition of muster wait', () => {
   });
 
   it('healthy=N counts a cluster whose API server refuses the check', () => {
-    const members = [listed('a', { apiServer: { status: 'UNKNOWN', message: 'it answers 401' } })];
+    const members = [listed('a', { apiServer: { status: 'UNKNOWN', message: 'the health check returned 401' } })];
     expect(isMet('healthy=1', [], { members })).toBe(true);
   });
 

@@ -122,11 +122,11 @@ describe('the memberlist as JSON', () => {
 
   it('says why an API server is UNKNOWN while its agent is alive, and not in `state`', async () => {
     const { app, port } = setUp();
-    const decoded = { apiServerUnknown: 'it answers 401' };
+    const decoded = { apiServerUnknown: 'the health check returned 401' };
     port.list = [member('a', { decoded }), member('b', { decoded, state: 'DEAD' })];
     const members = (await app.inject(MEMBERLIST)).json<{ apiServer: object; state: object }[]>();
     expect(members.map(({ apiServer }) => apiServer)).toEqual([
-      { status: 'UNKNOWN', message: 'it answers 401' },
+      { status: 'UNKNOWN', message: 'the health check returned 401' },
       { status: 'UNKNOWN' },
     ]);
     expect(members[0]?.state).not.toHaveProperty('apiServerUnknown');

@@ -73,13 +73,16 @@ test.each([
 });
 
 test.each<[FieldChange, string]>([
-  [{ field: 'policyHeld', from: '0000000000000000', to: '34d8c79a1683e07e' }, 'Its agent has the policy 34d8c79a.'],
-  [{ field: 'policyEnforced', from: '', to: '0000000000000000' }, 'Its sign-in server enforces no policy.'],
-  [{ field: 'authServer', from: 'READY', to: 'UNREACHABLE' }, 'Sign-in is down.'],
-  [{ field: 'authServerMessage', from: '', to: '<b>' }, 'Its sign-in server has a problem: &lt;b&gt;.'],
-  [{ field: 'relaysTunnels', from: 'true', to: 'false' }, 'It no longer relays sign-in and kubectl for outbound'],
-  [{ field: 'relays', from: 'ap, eu', to: 'eu, us' }, 'relays : ap, eu → eu, us'],
-  [{ field: 'label', key: 'env', from: 'dev' }, 'label env : dev → removed'],
+  [
+    { field: 'policyHeld', from: '0000000000000000', to: '34d8c79a1683e07e' },
+    'received a change signed by an administrator',
+  ],
+  [{ field: 'policyEnforced', from: '', to: '0000000000000000' }, 'sign-in server enforces no policy'],
+  [{ field: 'authServer', from: 'READY', to: 'UNREACHABLE' }, 'sign-in server is UNREACHABLE'],
+  [{ field: 'authServerMessage', from: '', to: '<b>' }, 'sign-in server has a problem (&lt;b&gt;)'],
+  [{ field: 'relaysTunnels', from: 'true', to: 'false' }, 'no longer relays sign-in and kubectl for outbound'],
+  [{ field: 'relays', from: 'ap, eu', to: 'eu, us' }, 'relay list is now eu, us (was ap, eu)'],
+  [{ field: 'label', key: 'env', from: 'dev' }, 'label env removed (was dev)'],
 ])('a change keeps its meaning as plain text: %o', async (change, expected) => {
   expect(text(await visit(MEMBERLIST, [SELF], [change]))).toContain(`self changed ${expected}`);
 });

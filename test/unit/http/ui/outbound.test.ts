@@ -81,8 +81,8 @@ describe('the list of members', () => {
       { ...entry, seq: 2, kind: 'suspected', orphaned: true, changes: [] },
     ];
     const shown = text((await getPage(app, '/api/v1alpha1/events')).body);
-    expect(shown).toContain('shop is out of reach: relays down');
-    expect(shown).toContain('address : 10.0.0.1:7946 → outbound relays : eu, us');
+    expect(shown).toContain('shop is SUSPECTED_DEAD (its relays are down)');
+    expect(shown).toContain('address is now outbound (was 10.0.0.1:7946) relay list is now eu, us');
   });
 });
 

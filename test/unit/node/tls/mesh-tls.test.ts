@@ -41,7 +41,7 @@ describe('the certificates of a mesh', () => {
     tls.configure({ ...sources, ...(await makeNodeCertificate('acme', 'b', ca)) });
     await tls.reload();
     expect(tls.warnings).toEqual([
-      'The new certificate for gossip cannot be used, and the former one stays in use: --gossip-tls-cert: the certificate belongs to "b", not to "a": each agent needs its own.',
+      'The new certificate for gossip cannot be used, and the previous one stays in use: --gossip-tls-cert: the certificate belongs to "b", not to "a": each agent needs its own.',
     ]);
     expect(tls.isRenewalDue).toBe(false);
     tls.configure({ ...sources, ...credentials });
@@ -77,7 +77,7 @@ describe('the certificates of a mesh', () => {
     onTestFinished(() => tls.close());
     const checked = tls.checks.check(parsed(await makeNodeCertificate('acme', 'b', await makeCa())));
     expect(checked.ok ? '' : checked.error.detail).toMatch(
-      /^the certificate of the peer \(URI:spiffe:\/\/acme\/node\/b\) was issued by "CN=CA /,
+      /^the certificate of the other agent \(URI:spiffe:\/\/acme\/node\/b\) was issued by "CN=CA /,
     );
   });
 });

@@ -34,7 +34,7 @@ describe('Retry-After of the API server', () => {
 
   it('is followed 10 times', async () => {
     const { outcome, sent } = await ask([[429, '0']]);
-    expect([outcome, sent.length]).toEqual(['answers 429: too many requests', 11]);
+    expect([outcome, sent.length]).toEqual(['returned 429: too many requests', 11]);
   });
 
   it.each<[number, string]>([
@@ -58,7 +58,7 @@ describe('a 401 of the API server', () => {
     [{}, 'it needs credentials, and got none'],
   ])('says what is wrong with the credentials %j', async (credentials, reason) => {
     const { outcome, sent } = await ask([[401]], () => credentials);
-    expect([outcome, sent.length]).toEqual([`answers 401: ${reason}`, 1]);
+    expect([outcome, sent.length]).toEqual([`returned 401: ${reason}`, 1]);
   });
 
   it.each([

@@ -108,7 +108,7 @@ describe('dial', () => {
     const address = await start(proxy);
     await expect(dial(address, { proxy: { address } })).rejects.toMatchObject({
       status: 407,
-      message: expect.stringContaining('answers 407 Sign in first'),
+      message: expect.stringContaining('returned 407 Sign in first'),
     });
     await closed;
   });

@@ -39,5 +39,5 @@ it('a gateway reaches another cluster directly if an injected proxy refuses it',
 });
 
 it('a gateway never connects to an address of its own machine in place of a proxy', async () => {
-  await expect(connectFrom('eu.test')).rejects.toThrow(/^us cannot be reached: the proxy .* answers 403/);
+  await expect(connectFrom('eu.test')).rejects.toThrow(/^us cannot be reached: the proxy .* returned 403/);
 });

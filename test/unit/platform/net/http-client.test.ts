@@ -35,12 +35,12 @@ describe('sendRequest', () => {
 
   it('gives up on a body that does not end', async () => {
     const url = await serve((_request, response) => response.write('['));
-    await expect(sendRequest(url, { ...LIMITS, timeoutMs: 50 })).rejects.toThrow('no answer within 0.05 s');
+    await expect(sendRequest(url, { ...LIMITS, timeoutMs: 50 })).rejects.toThrow('timed out after 0.05 s');
   });
 
   it.each([
-    ['', /^it closed the connection without an answer; /],
-    ['SSH-2.0\r\n', /^its answer is not valid HTTP$/],
+    ['', /^it closed the connection without a response; /],
+    ['SSH-2.0\r\n', /^its response is not valid HTTP$/],
     ['HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nhalf', /^the connection was reset$/],
     ['HTTP/1.1 200 OK\r\ncontent-encoding: gzip\r\n\r\nplain', /^incorrect header check$/],
     ['HTTP/1.1 101 OK\r\nconnection: upgrade\r\nupgrade: other\r\n\r\n', /^the connection was reset$/],
@@ -68,6 +68,6 @@ describe('boundedFetch', () => {
 
   it('refuses a response of more than 1 MiB', async () => {
     const url = await serve((_request, response) => response.end(Buffer.alloc((1 << 20) + 1)));
-    await expect(boundedFetch(url.href)).rejects.toThrow('its answer has more than 1 MiB');
+    await expect(boundedFetch(url.href)).rejects.toThrow('its response is larger than 1 MiB');
   });
 });

@@ -38,9 +38,9 @@ test('JsonClient: the timeout holds for requests that wait for a connection or a
   const server = new URL(`https://${await listen(createTcpServer())}`);
   const client = new JsonClient({ server }, new AbortController().signal, 20);
   const responses = await Promise.all(Array.from({ length: 9 }, async () => client.send({ method: 'GET', path: '/' })));
-  const detail = expect.stringMatching(/^no answer within 0\.02 s/);
+  const detail = expect.stringMatching(/^[\w ,]*timed out after 0\.02 s/);
   const error = {
-    message: expect.stringContaining(`${server.origin} cannot be reached: no answer within 0.02 s`),
+    message: expect.stringMatching(`${server.origin} cannot be reached: .*timed out after 0.02 s`),
     detail,
   };
   expect(responses).toEqual(Array.from({ length: 9 }, () => ({ ok: false, error })));

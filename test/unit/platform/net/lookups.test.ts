@@ -12,7 +12,7 @@ it('lookups: localhost resolves while the resolver is blocked, and its queries d
   const query = vi.fn<() => Promise<never>>(async () => new Promise(() => undefined));
   const lookUp = sharedLookups(query, 1);
   for (let check = 0; check < 3; check += 1) expect(await lookUp('localhost')).toContainEqual(LOOPBACK);
-  await expect(lookUp('a.test')).rejects.toThrow('too many names');
+  await expect(lookUp('a.test')).rejects.toThrow('too many DNS lookups');
   expect(query).toHaveBeenCalledOnce();
 });
 

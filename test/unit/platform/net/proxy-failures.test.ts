@@ -48,13 +48,13 @@ describe.each(['https', 'http'])('a proxy that fails for an %s URL', (scheme) =>
     const proxy = await answering(`HTTP/1.1 ${status}\r\nContent-Type: text/html\r\n\r\n`);
     useProxyVariables({ [variable]: `ana:hunter2@${proxy}` });
     expect(await problemOf(url)).toEqual({
-      message: `${url} cannot be reached: the proxy http://${proxy} (${variable}) answers ${status} for eu.test:8443; ${remedy}`,
+      message: `${url} cannot be reached: the proxy http://${proxy} (${variable}) returned ${status} for eu.test:8443; ${remedy}`,
     });
   });
 
   it.each([
-    ['http', 'SSH-2.0-OpenSSH\r\n', 'its answer is not valid HTTP'],
-    ['socks5', 'HTTP/1.1 400 Bad Request\r\n\r\n', 'its answer is not SOCKS5'],
+    ['http', 'SSH-2.0-OpenSSH\r\n', 'its response is not valid HTTP'],
+    ['socks5', 'HTTP/1.1 400 Bad Request\r\n\r\n', 'its response is not SOCKS5'],
     ['socks5', '', 'it closed the connection'],
     ['socks5', '\u0005', 'it closed the connection'],
   ])('is named if it is no %s proxy and sends %j', async (kind, answer, reason) => {
@@ -74,13 +74,15 @@ describe.each(['https', 'http'])('a proxy that fails for an %s URL', (scheme) =>
   it('is named if it is silent', async () => {
     const proxy = await start(createServer());
     useProxyVariables({ [variable]: proxy });
-    expect((await problemOf(url, {}, 20))?.message).toContain(`within 0.02 s through the proxy http://${proxy}`);
+    expect((await problemOf(url, {}, 20))?.message).toContain(
+      `timed out after 0.02 s through the proxy http://${proxy}`,
+    );
   });
 });
 
 it('ends an endless response of a proxy', async () => {
   useProxyVariables({ HTTPS_PROXY: await answering(`HTTP/1.1 200 OK\r\n${'A: b\r\n'.repeat(4_000)}\r\n`) });
-  expect((await problemOf('https://eu.test'))?.message).toContain('its answer is not valid HTTP');
+  expect((await problemOf('https://eu.test'))?.message).toContain('its response is not valid HTTP');
 });
 
 it("passes on the server's own error through a proxy for plain HTTP", async () => {
@@ -89,7 +91,7 @@ it("passes on the server's own error through a proxy for plain HTTP", async () =
   expect(await problemOf('http://eu.test')).toEqual({
     respondent: 'server',
     status: 403,
-    message: 'http://eu.test answers 403: not you',
+    message: 'http://eu.test returned 403: not you',
   });
 });
 
@@ -143,7 +145,7 @@ const get = async (url: URL, method = 'GET') =>
 
 describe('a server with an injected proxy variable', () => {
   it.each([
-    ['refuses', async () => answering('HTTP/1.1 407 Who\r\n\r\n'), 'answers 407'],
+    ['refuses', async () => answering('HTTP/1.1 407 Who\r\n\r\n'), 'returned 407'],
     ['is down', async () => `socks5://${await closedAddress()}`, 'connection refused'],
     ['is not valid', async () => 'ftp://proxy.test', 'HTTP_PROXY must begin with'],
   ])('connects directly and warns once if the proxy %s, which a command does not', async (_how, proxy, reason) => {
@@ -176,7 +178,7 @@ describe('a server with an injected proxy variable', () => {
     useProxyVariables({ HTTP_PROXY: await answering('HTTP/1.1 200 OK\r\n\r\nproxied') });
     expect(await get(url)).toBe('proxied');
     useProxyVariables({ HTTP_PROXY: await answering('HTTP/1.1 502 Bad\r\nContent-Type: text/html\r\n\r\n') });
-    expect(await get(url, 'POST')).toContain('answers 502');
+    expect(await get(url, 'POST')).toContain('returned 502');
     expect(troubles).toEqual([]);
   });
 
@@ -184,7 +186,7 @@ describe('a server with an injected proxy variable', () => {
     useProxyVariables({ HTTPS_PROXY: await answering('HTTP/1.1 403 Forbidden\r\n\r\n') });
     const troubles = asServer();
     const url = new URL(`https://${(await closedAddress()).replace('127.0.0.1', 'eu.test')}`);
-    expect(await get(url)).toContain('answers 403');
+    expect(await get(url)).toContain('returned 403');
     expect(troubles).toMatchObject([{ isBypassed: false }]);
   });
 

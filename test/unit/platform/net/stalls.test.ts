@@ -29,13 +29,13 @@ async function silentServer(scheme = 'http', greeting?: string) {
 
 describe('a timeout names the step that has stalled', () => {
   it.each<[string, DialOptions, RegExp]>([
-    ['resolving', { lookup: () => queueMicrotask(expire) }, /: resolving the name stalled/],
+    ['resolving', { lookup: () => queueMicrotask(expire) }, /^DNS lookup timed out/],
     [
       'connecting',
       { onStep: ({ kind }) => kind === 'connecting' && queueMicrotask(expire) },
-      /: connecting stalled: .*firewall/,
+      /^connection timed out .*firewall/,
     ],
-    ['the TLS handshake', { tls: {} }, /: connected, then stalled in the TLS handshake: .*MTU/],
+    ['the TLS handshake', { tls: {} }, /^connected, but the TLS handshake timed out .*MTU/],
   ])('%s', async (step, options, expected) => {
     const { address } = await silentServer();
     const host = step === 'resolving' ? 'localhost' : address.host;
@@ -43,11 +43,11 @@ describe('a timeout names the step that has stalled', () => {
   });
 
   it.each([
-    [{}, undefined, /opening the tunnel stalled: the proxy/],
-    [{ socks: {} }, undefined, /opening the tunnel stalled: the proxy/],
-    [{ target: 'eu' }, undefined, /opening the tunnel stalled: the gateway/],
-    [{ tls: {} }, undefined, /stalled in the TLS handshake with the proxy/],
-    [{}, 'HTTP/1.1 200 OK\r\n\r\n', /through the proxy \S+ connected, then stalled in the TLS handshake: /],
+    [{}, undefined, /opening the tunnel timed out .*\(the proxy/],
+    [{ socks: {} }, undefined, /opening the tunnel timed out .*\(the proxy/],
+    [{ target: 'eu' }, undefined, /opening the tunnel timed out .*\(the gateway/],
+    [{ tls: {} }, undefined, /the TLS handshake with the proxy timed out/],
+    [{}, 'HTTP/1.1 200 OK\r\n\r\n', /^connected, but the TLS handshake timed out after 1 s through the proxy \S+ \(/],
   ])('through the proxy %j, which responds %j', async (kind, greeting, expected) => {
     const { address } = await silentServer('http', greeting);
     const proxy = { address, ...kind } as DialOptions['proxy'];
@@ -65,14 +65,14 @@ describe('a timeout names the step that has stalled', () => {
     onTestFinished(() => ended.abort());
     const client = new JsonClient({ server, closesConnections }, ended.signal, LIMIT_MS);
     expect(await client.send({ method: 'GET', path: '/' })).toMatchObject({
-      error: { detail: expect.stringContaining(`no answer within 1 s: connected, then stalled in ${step}: `) },
+      error: { detail: expect.stringContaining(`connected, but ${step} timed out after 1 s (`) },
     });
   });
 
   it('if the limit is that of a caller', async () => {
     const { url } = await silentServer();
     const request = async (signal: AbortSignal) => sendRequest(url, { maxBytes: 0, timeoutMs: 60_000, signal });
-    await expect(withinLimits({ timeoutMs: LIMIT_MS }, request)).rejects.toThrow(/within 1 s: .* in the response/);
+    await expect(withinLimits({ timeoutMs: LIMIT_MS }, request)).rejects.toThrow(/the response timed out after 1 s/);
   });
 
   it('if the limit is a signal', async () => {
@@ -82,14 +82,14 @@ describe('a timeout names the step that has stalled', () => {
     const response = sendRequest(url, { maxBytes: 0, timeoutMs: 60_000, signal: ended.signal });
     await once((await once(server, 'connection'))[0], 'data');
     ended.abort(new DOMException('as of AbortSignal.timeout', 'TimeoutError'));
-    await expect(response).rejects.toThrow(/^no answer in time: .* in the response/);
+    await expect(response).rejects.toThrow(/^connected, but the response timed out \(/);
   });
 
   it('in the published check of an API server', async () => {
     const { url } = await silentServer();
     expect(await probe(url.href, { authority: undefined, token: NOT_CONFIGURED, timeoutMs: LIMIT_MS })).toMatchObject({
       status: 'UNREACHABLE',
-      message: expect.stringMatching(/^no answer in time: connected, then stalled in the response/),
+      message: expect.stringMatching(/^connected, but the response timed out \(/),
     });
   });
 
@@ -97,7 +97,7 @@ describe('a timeout names the step that has stalled', () => {
     const { address } = await silentServer();
     const connection = new GrpcConnection(address, { connectTimeout: millis(LIMIT_MS) });
     const reply = await connection.ask('/any', Buffer.alloc(0), millis(60_000));
-    expect(reply).toMatchObject({ detail: expect.stringMatching(/connected, then stalled in the response: .*MTU/) });
+    expect(reply).toMatchObject({ detail: expect.stringMatching(/connected, but the response timed out .*MTU/) });
     expect(JSON.stringify(reply)).not.toMatch(/balancer|firewall/);
   });
 });
@@ -122,6 +122,6 @@ it('a request through a gateway has twice the time limit, but a silent gateway o
   };
   const issued = await selfSigned('localhost');
   freeze('setTimeout', 'clearTimeout');
-  expect(await detailAfter()).toMatch(/^no answer within 1 s: opening the tunnel stalled/);
-  expect(await detailAfter('HTTP/1.1 200 OK\r\n\r\n')).toMatch(/^no answer within 2 s: .* in the response/);
+  expect(await detailAfter()).toMatch(/^opening the tunnel timed out after 1 s/);
+  expect(await detailAfter('HTTP/1.1 200 OK\r\n\r\n')).toMatch(/^connected, but the response timed out after 2 s/);
 });

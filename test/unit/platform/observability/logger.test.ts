@@ -41,7 +41,7 @@ describe('the log as text', () => {
     const { lines, logger } = setUp('pretty');
     logger.warn({ code: 'ISOLATED', cycles: 5 }, 'isolated');
     expect(lines).toHaveLength(1);
-    expect(lines[0]).toMatch(/^\[\d\d:\d\d:\d\d\.\d{3}\] WARN: isolated \{"code":"ISOLATED","cycles":5\}\n$/);
+    expect(lines[0]).toMatch(/^\d\d:\d\d:\d\d WARN {2}isolated {2}cycles=5 {2}ISOLATED\n$/);
   });
 
   it('contains no secrets and no control characters', () => {

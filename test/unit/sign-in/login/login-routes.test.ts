@@ -138,7 +138,7 @@ it('gateway search: another gateway replaces a silent one after 3 s, without wai
     {
       url: silent,
       isUp: false,
-      error: expect.objectContaining({ detail: expect.stringMatching(/^no answer within 3 s: connect.* stalled/) }),
+      error: expect.objectContaining({ detail: expect.stringMatching(/^connect.* timed out after 3 s/) }),
     },
     { url: us.url, id: 'us', isUp: true },
   ]);

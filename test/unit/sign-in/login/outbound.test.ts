@@ -181,7 +181,7 @@ describe('muster login to an outbound cluster', () => {
     ['it has no identity provider; ask', { type: 'users-file' }],
     ['it has another identity provider or client (https://other.test', { ...provider, issuer: 'https://other.test' }],
     ['it has another identity provider or client (https://login.test', { ...provider, clientId: 'other' }],
-    ['answers 401', provider],
+    ['returned 401', provider],
   ])('explains a 401 with "%s"', async (expected, source) => {
     const { problemOfFirst } = await startGateway([outbound('us')], undefined, ({ url = '' }, response) => {
       if (url.endsWith('/sign-in')) response.end(JSON.stringify({ mesh: 'acme', cluster: 'us', sources: [source] }));

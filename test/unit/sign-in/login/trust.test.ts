@@ -98,7 +98,7 @@ it("muster login says that --ca is not for the company's CA", async () => {
 
 it('muster login says that a port that answers 404 may be the HTTP port of an agent', async () => {
   const address = await listen(createHttpServer((_request, response) => response.writeHead(404).end()));
-  await expect(find(`http://${address}`)).rejects.toThrow(/answers 404.*HTTP port of an agent.*sign-in server/);
+  await expect(find(`http://${address}`)).rejects.toThrow(/returned 404.*HTTP port of an agent.*sign-in server/);
 });
 
 it('muster login says that a port without HTTP may be the gossip port', async () => {

@@ -53,7 +53,9 @@ describe('the plugin generator for Argo CD', () => {
   });
 
   it('keeps a cluster whose API server refuses the check', async () => {
-    const { ask } = await setUpGenerator([member('edge', { decoded: { apiServerUnknown: 'it answers 401' } })]);
+    const { ask } = await setUpGenerator([
+      member('edge', { decoded: { apiServerUnknown: 'the health check returned 401' } }),
+    ]);
     expect(ids(await ask())).toEqual(['edge']);
   });
 

@@ -10,7 +10,7 @@ import { HANG_MS } from '../../../../helpers/patience.ts';
 import { EDIT, loggedIn, Replica, user, VIEW } from '../../../../helpers/session-cases.ts';
 
 const WEBHOOK = 'failed calling webhook "guard.example.com"';
-const DOWN = { status: 500, message: `https://10.0.0.1 answers 500: ${WEBHOOK}: Post "https://10.0.0.2": refused` };
+const DOWN = { status: 500, message: `https://10.0.0.1 returned 500: ${WEBHOOK}: Post "https://10.0.0.2": refused` };
 const BOB = { ...loggedIn(user('bob', VIEW, EDIT), 'laptop'), basis: {} };
 
 let cluster: FakeCluster;

@@ -1,0 +1,139 @@
+/** The words for a change of a member, in the log on a terminal, `muster events`, `muster members --watch` and the page. */
+import { visible } from '../../base/text.ts';
+import { isOutboundAddress } from '../../store/outbound-address.ts';
+import type { FieldChange } from './field-changes.ts';
+import type { JournalKind } from './journal.ts';
+
+/** A {@link FieldChange}, perhaps from a later release with more fields. */
+export type ReportedField = { readonly field: string } & {
+  readonly [Part in 'key' | 'from' | 'to' | 'cause']?: string | undefined;
+};
+
+/** All of its texts are untrusted. */
+interface ReportedChange {
+  readonly id: string;
+  /** A {@link JournalKind}. An unknown kind is shown as it is. */
+  readonly kind: string;
+  readonly address?: string | undefined;
+  readonly orphaned?: boolean | undefined;
+  readonly lastError?: string | undefined;
+  readonly changes: readonly ReportedField[];
+}
+
+/** The description of a change, safe to print. `icon` also selects the colour. */
+export interface ChangeDescription {
+  readonly icon: 'healthy' | 'suspected' | 'dead' | 'left' | 'note';
+  /** The text follows the member's name. The cause follows the text, and has its own punctuation. */
+  readonly text: string;
+  readonly cause: string;
+  readonly details: readonly string[];
+  /** All parts after the member's name: `us is DEAD (connection refused)`. */
+  readonly line: string;
+}
+
+const DESCRIPTIONS: Readonly<Record<JournalKind, Pick<ChangeDescription, 'icon' | 'text'>>> = {
+  joined: { icon: 'healthy', text: 'joined' },
+  suspected: { icon: 'suspected', text: 'is SUSPECTED_DEAD' },
+  died: { icon: 'dead', text: 'is DEAD' },
+  left: { icon: 'left', text: 'has LEFT the mesh' },
+  returned: { icon: 'healthy', text: 'is HEALTHY again' },
+  changed: { icon: 'note', text: 'changed' },
+  renewed: { icon: 'note', text: 'confirmed that it is running' },
+  removed: { icon: 'note', text: 'is no longer listed' },
+  isolated: { icon: 'suspected', text: 'lost contact with all other agents' },
+  reconnected: { icon: 'healthy', text: 'is back in contact with the mesh' },
+};
+
+/** The checksum of no directives, or no checksum. */
+const NO_POLICY = /^0*$/;
+
+/** A field has a name, if its values speak for themselves, or a phrase for its new value, which is empty if there is none. */
+const WORDS: Readonly<Record<FieldChange['field'] | 'problems', string | ((to: string) => string)>> = {
+  address: 'address',
+  label: 'label',
+  annotation: 'annotation',
+  musterVersion: 'Muster version',
+  certificateExpiresAt: (to) => (to ? `certificate now expires on ${to.slice(0, 10)}` : 'no longer has a certificate'),
+  problems: (to) => (to ? `needs attention (${to})` : 'an earlier problem is no longer reported'),
+  restartProblem: (to) => (to ? `a restart would fail (${to})` : 'can be restarted safely again'),
+  overridesRefused: (to) => `overrides are ${to === 'true' ? 'invalid' : 'valid again'}`,
+  service: status('service'),
+  serviceMessage: problem('service'),
+  serviceUrl: 'service URL',
+  serviceMaintenance: (to) => (to ? `service is in maintenance (${to})` : 'maintenance has ended'),
+  lacksServiceCheck: (to) => `no longer ${to === 'true' ? 'has' : 'lacks'} a health check`,
+  apiServer: status('API server'),
+  apiServerMessage: problem('API server'),
+  apiEndpoint: 'API endpoint',
+  kubernetesVersion: 'Kubernetes version',
+  tlsServerName: "API server's TLS name",
+  certificateAuthority: () => "API server's CA changed",
+  authServer: status('sign-in server'),
+  authServerMessage: problem('sign-in server'),
+  hasAuthServer: (to) => (to === 'true' ? 'now has a sign-in server' : 'reports no sign-in server'),
+  apiPort: 'sign-in port',
+  authUrl: 'sign-in URL',
+  authPublicUrl: 'public sign-in URL',
+  policyKeys: 'policy key list',
+  policyHeld: (to) => (NO_POLICY.test(to) ? 'has no policy' : 'received a change signed by an administrator'),
+  policyEnforced: (to) =>
+    to
+      ? `sign-in server enforces ${NO_POLICY.test(to) ? 'no policy' : `policy ${to.slice(0, 8)}`}`
+      : 'sign-in server no longer reports its policy',
+  policyProblem: problem('policy'),
+  relays: 'relay list',
+  tunnelRelays: 'relay list for tunnels',
+  relaysGossip: (to) => `${to === 'true' ? 'now' : 'no longer'} relays gossip for outbound clusters`,
+  relaysTunnels: (to) => `${to === 'true' ? 'now' : 'no longer'} relays sign-in and kubectl for outbound clusters`,
+};
+
+export function describeChange(change: ReportedChange): ChangeDescription {
+  const { id, kind, address, orphaned, lastError } = change;
+  const known = Object.hasOwn(DESCRIPTIONS, kind) ? DESCRIPTIONS[kind as JournalKind] : undefined;
+  const origin = kind === 'joined' && address !== undefined && !isOutboundAddress(address) ? ` from ${address}` : '';
+  const text = visible(`${known?.text ?? kind}${origin}`);
+  const error = orphaned === true ? 'its relays are down' : lastError && visible(lastError);
+  const cause = kind === 'suspected' || kind === 'died' ? withCause('', error) : '';
+  const fields = change.changes.filter((field) => !isImplied(field, change.changes));
+  const details = fields.map((field) => visible(withCause(fieldText(field), field.cause)));
+  const head = kind === 'changed' && details.length > 0 ? '' : ` ${text}${cause}`;
+  const line = `${visible(id)}${head}${details.length > 0 ? ': ' : ''}${details.join('; ')}`;
+  const icon = kind === 'changed' && fields.some(isBadNews) ? 'suspected' : (known?.icon ?? 'note');
+  return { icon, text, cause, details, line };
+}
+
+/** A renewal also changes the checksum of the directives, and maintenance makes the service `UNKNOWN`. */
+function isImplied({ field }: ReportedField, all: readonly ReportedField[]): boolean {
+  const has = (name: FieldChange['field']): boolean => all.some((other) => other.field === name && Boolean(other.to));
+  return (field === 'policyHeld' && has('certificateExpiresAt')) || (field === 'service' && has('serviceMaintenance'));
+}
+
+function isBadNews({ field, to = '' }: ReportedField): boolean {
+  if (['service', 'apiServer', 'authServer'].includes(field)) return to !== 'READY';
+  return ['restartProblem', 'policyProblem', 'overridesRefused'].includes(field) && to !== '' && to !== 'false';
+}
+
+function fieldText({ field, key, from, to }: ReportedField): string {
+  const words = Object.hasOwn(WORDS, field) ? WORDS[field as FieldChange['field']] : field;
+  if (typeof words !== 'string') return words(to ?? '');
+  // A label may have an empty value. For other fields, empty means absent.
+  const shown = (value: string | undefined): string | undefined => {
+    if (value === '' && key !== undefined) return '""';
+    return field === 'address' && isOutboundAddress(value ?? '') ? 'outbound' : value;
+  };
+  const [name, was, is] = [key === undefined ? words : `${words} ${key}`, shown(from), shown(to)];
+  return withCause(is ? `${name} is now ${is}` : `${name} ${was ? 'removed' : 'changed'}`, was && `was ${was}`);
+}
+
+function withCause(text: string, cause: string | undefined): string {
+  if (!cause) return text;
+  return cause.endsWith(')') ? `${text}: ${cause}` : `${text} (${cause})`;
+}
+
+function status(subject: string): (to: string) => string {
+  return (to) => `${subject} is ${to === '' || to === 'NONE' ? 'no longer reported' : to}`;
+}
+
+function problem(subject: string): (to: string) => string {
+  return (to) => (to ? `${subject} has a problem (${to})` : `${subject} no longer reports a problem`);
+}

@@ -1,0 +1,50 @@
+import { printable } from '../../base/text.ts';
+import { isOutboundAddress } from '../../store/outbound-address.ts';
+import { describeChange, type ReportedField } from './change-text.ts';
+import { kindOf, kindOfState, type StateChange } from './journal.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+type LogRecord = Fields & Readonly<Record<'level' | 'time', string>> & { msg?: string; err?: { stack?: string } };
+type MemberFields = Fields &
+  StateChange & { member: string; address: string; lastError?: string; changes?: readonly ReportedField[] };
+
+/** The ANSI codes for levels and for the icons of changes. Only bad news has a colour. */
+const STYLES: Readonly<Record<string, number>> = { fatal: 31, error: 31, dead: 31, warn: 33, suspected: 33, code: 2 };
+
+/**
+ * Rewrites a line of the JSON log for people, safe to print: `09:33:15 INFO  us is DEAD (connection refused)  MEMBER_CHANGED`.
+ *
+ * @param scheme the scheme of the agent's page
+ */
+export function prettyLine(json: string, color: boolean, scheme = 'http'): string {
+  const { level, time, code, msg = '', ...fields } = JSON.parse(json) as LogRecord;
+  const styled = (text: string, style: string): string =>
+    color && style in STYLES ? `\u001B[${STYLES[style]}m${printable(text)}\u001B[0m` : printable(text);
+  const [text, others, style = level] = ownWords(code, fields, scheme) ?? [msg, fields];
+  const stack = fields.err?.stack?.split('\n').map((line) => `    ${printable(line)}\n`) ?? [];
+  const pairs = Object.entries(others)
+    .filter(([key, value]) => value !== undefined && !(key === 'err' && stack.length > 0))
+    .map(([key, value]) => printable(`${key}=${valueText(value)}`));
+  const parts = [styled(text, style), pairs.join(' '), typeof code === 'string' ? styled(code, 'code') : ''];
+  const start = `${new Date(time).toTimeString().slice(0, 8)} ${styled(level.toUpperCase().padEnd(5), level)}`;
+  return `${start} ${parts.filter((part) => part !== '').join('  ')}\n${stack.join('')}`;
+}
+
+/** Some lines have a sentence in place of their constant message. `others` are the fields that it does not cover. */
+function ownWords(code: unknown, fields: Fields, scheme: string): [string, others: Fields, style?: string] | undefined {
+  if (code === 'MEMBER_CHANGED') {
+    const { member: id, reason, suppressed, changes = [], ...change } = fields as MemberFields;
+    const kind = kindOf(change, changes.length > 0) ?? kindOfState(change);
+    const { line, icon } = describeChange({ ...change, id, kind, changes, orphaned: reason === 'relays_down' });
+    return [line, { suppressed }, icon];
+  }
+  const { nodeId, mesh: _mesh, gossipAddress, httpAddress, ...others } = fields;
+  if (code !== 'READY' || typeof gossipAddress !== 'string') return undefined;
+  const gossip = isOutboundAddress(gossipAddress) ? 'through relays' : `on ${gossipAddress}`;
+  return [`${String(nodeId)} is ready: gossip ${gossip}, page at ${scheme}://${String(httpAddress)}`, others];
+}
+
+/** Quotes keep a peer's text from posing as further fields. */
+function valueText(value: unknown): string {
+  return typeof value === 'string' && /^[\w.:/@+-]+$/.test(value) ? value : JSON.stringify(value);
+}
