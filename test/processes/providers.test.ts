@@ -229,7 +229,7 @@ test('group overage is named to the user who gets no grant, and in the log', asy
   const advice = /group overage.*app roles/;
   const refused = await login(url);
   expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(advice) });
-  expect(refused.stderr).toMatch(/ask an administrator for a grant; .*another account, add --choose-account/);
+  expect(refused.stderr).toMatch(/show the cause above to an administrator; .*another account, add --choose-account/);
   expect(await browse(url)).toMatchObject({ status: 403, page: expect.stringMatching(advice) });
   expect(auth.output).toMatch(/"ACCESS_REFUSED".*#object-7.*group overage/);
 });

@@ -66,7 +66,7 @@ export async function rotatePolicyKey(
     if (nextKeyIn !== undefined) await replaceKeyFile(nextKeyIn, context);
     else if (old.files.length > 0)
       context.say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
-    if (reviewed !== undefined && !hasOwnPolicy) context.say('First run "muster policy apply".');
+    if (reviewed !== undefined && !hasOwnPolicy) context.say('If you use sign-in, first run "muster policy apply".');
     if (context.admins !== undefined) await removeAdmins(context, [...named, ...old.files.map(publicKeyOf)]);
     else if (context.keys.length > 1)
       context.say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(context.key)}`);

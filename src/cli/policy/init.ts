@@ -52,8 +52,8 @@ export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
       '',
     );
     if (folder === undefined)
-      say(`Then run: muster policy apply policy.yaml --server URL --ca ca.crt --key ${printable(shellWord(path))}`);
-    else if (!isNext) say('Then run: muster policy apply policy.yaml');
+      say(`If you use sign-in, then run: muster policy apply policy.yaml --server URL --ca ca.crt --key ${printable(shellWord(path))}`);
+    else if (!isNext) say('If you use sign-in, then run: muster policy apply policy.yaml');
     else if (hasFormer)
       say('If the old key was stolen, follow docs/operate/certificates.md. Otherwise run: muster policy rotate');
     else say('Keep the former key in that list. Then run: muster policy rotate --from FORMER_PUBLIC_KEY');

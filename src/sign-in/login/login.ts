@@ -296,7 +296,7 @@ async function checkOutcomes(
   }
   const remedies = isRefused
     ? [
-        hasRoles ? 'leave out --role, or ask an administrator for it' : 'ask an administrator for a grant',
+        hasRoles ? 'leave out --role, or ask an administrator for it' : 'show the cause above to an administrator',
         ...(claims ? [OTHER_ACCOUNT] : []),
       ]
     : ['the lines above have the cause for each cluster'];
