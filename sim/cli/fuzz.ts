@@ -30,7 +30,7 @@ export function runSimFuzz({ flags, wire }: SimFuzzOptions): number {
   if (read.jobs() !== undefined) notify('--jobs is deprecated and has no effect: all runs use one thread');
   const range = flags['nodes'] ?? DEFAULT_NODES;
   const nodes = parseRange(range);
-  if (nodes === undefined) read.problems.push('--nodes: must be a range such as 3..30, the least first');
+  if (nodes === undefined) read.problems.push('--nodes: must be a range such as 3..30, with the smaller number first');
   if (nodes === undefined || read.problems.length > 0) return complain(read.problems);
   if (flags['case'] !== undefined) return replay(flags['case'], wire);
   const progress = progressBar('fuzz');
@@ -52,7 +52,7 @@ export function runSimFuzz({ flags, wire }: SimFuzzOptions): number {
   progress.end();
   if (found === undefined) {
     for (const line of census.lines) print(line);
-    print(`${runs} runs with ${range} nodes, seed ${seed}: nothing was violated`);
+    print(`${runs} runs with ${range} agents, seed ${seed}: nothing was violated`);
     return SUCCEEDED;
   }
   describe(found);

@@ -9,7 +9,7 @@ export async function runSimList(): Promise<number> {
     const loaded = await loadScenario(name);
     if (!loaded.ok) throw new Error(loaded.error.join('; '));
     const { about, nodes } = loaded.value;
-    process.stdout.write(`${name.padEnd(widest)}  ${String(nodes).padStart(3)} nodes  ${firstSentence(about)}\n`);
+    process.stdout.write(`${name.padEnd(widest)}  ${String(nodes).padStart(3)} agents  ${firstSentence(about)}\n`);
   }
   return SUCCEEDED;
 }

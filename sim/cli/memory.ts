@@ -23,5 +23,5 @@ export function lackOfMemory(
   if (wanted + PROGRAM <= limit) return undefined;
   const megabytes = Math.ceil((wanted + PROGRAM) / 2 ** 20);
   const instead = formed ? '' : ", or use 'muster sim size', which needs a fiftieth of that";
-  return `a mesh of ${nodes} nodes needs about ${megabytes} MiB of memory, and Node.js is limited to ${Math.floor(limit / 2 ** 20)}: set NODE_OPTIONS=--max-old-space-size=${megabytes}${instead}`;
+  return `a mesh of ${nodes} agents needs about ${megabytes} MiB of memory, and Node.js is limited to ${Math.floor(limit / 2 ** 20)}: set NODE_OPTIONS=--max-old-space-size=${megabytes}${instead}`;
 }

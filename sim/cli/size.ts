@@ -15,7 +15,7 @@ export async function runSimSize(flags: GivenFlags): Promise<number> {
   const network = read.network() ?? 'lan';
   const runs = read.runs() ?? 10;
   const first = read.seed() ?? 1;
-  if (nodes < 2) read.problems.push('--nodes: must be 2 or more, because a single node has no peers');
+  if (nodes < 2) read.problems.push('--nodes: must be 2 or more, because a single agent has nobody to gossip with');
   const lack = lackOfMemory(nodes, true);
   if (lack !== undefined) read.problems.push(`--nodes: ${lack}`);
   if (read.problems.length > 0) return complain(read.problems);
@@ -24,7 +24,7 @@ export async function runSimSize(flags: GivenFlags): Promise<number> {
     ...(factor === undefined ? {} : { gossipFactor: factor }),
   };
   const request: SizeRequest = { nodes, network, lossPercent, settings };
-  const progress = progressBar(`${nodes} nodes`);
+  const progress = progressBar(`${nodes} agents`);
   const figures: SizeFigures[] = [];
   for (let run = 0; run < runs; run += 1) {
     figures.push(measureSize(request, first + run, (share) => progress.show((run + share) / runs)));
@@ -41,28 +41,28 @@ export function describeSize(request: SizeRequest, figures: readonly SizeFigures
   const rows: readonly (readonly string[])[] = [
     ['', 'median', 'min', 'max'],
     [
-      'an update is known to all after',
+      'time for an update to reach all',
       ...spreadOf(
         figures.map(({ spread }) => spread),
         seconds,
       ),
     ],
     [
-      'a crash is known to the first after',
+      'time until one agent detects a crash',
       ...spreadOf(
         figures.map(({ firstDetection }) => firstDetection),
         seconds,
       ),
     ],
     [
-      'a crash is known to all after',
+      'time until all detect it',
       ...spreadOf(
         figures.map(({ detection }) => detection),
         seconds,
       ),
     ],
     [
-      'a node sends while all is quiet',
+      'idle traffic sent per agent',
       ...spreadOf(
         figures.map(({ quietBytes }) => quietBytes),
         rate,
@@ -71,7 +71,7 @@ export function describeSize(request: SizeRequest, figures: readonly SizeFigures
   ];
   const widths = [0, 1, 2, 3].map((column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const seeds = figures.length === 1 ? `seed ${firstSeed}` : `seeds ${firstSeed} to ${firstSeed + figures.length - 1}`;
-  const head = `${nodes} nodes, interval ${formatDuration(gossipInterval)}, factor ${gossipFactor}, ${network}, loss ${lossPercent}%; ${seeds}`;
+  const head = `${nodes} agents, interval ${formatDuration(gossipInterval)}, factor ${gossipFactor}, ${network}, loss ${lossPercent}%; ${seeds}`;
   const lines = rows.map((row) =>
     row.map((cell, at) => (at === 0 ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0))).join('   '),
   );
@@ -83,7 +83,7 @@ function spreadOf(values: readonly (number | undefined)[], show: (value: number)
   const sorted = values.map((value) => value ?? Number.POSITIVE_INFINITY).toSorted((one, other) => one - other);
   const middle = sorted[Math.floor((sorted.length - 1) / 2)];
   return [middle, sorted[0], sorted.at(-1)].map((value) =>
-    value === undefined || !Number.isFinite(value) ? 'not in time' : show(value),
+    value === undefined || !Number.isFinite(value) ? 'timed out' : show(value),
   );
 }
 

@@ -14,39 +14,45 @@ export interface Line {
   readonly note: string;
 }
 
-/** The measurements of a run. All runs have the same lines in the same order. */
-export function linesOf(run: RunData): readonly Line[] {
+/**
+ * The measurements of a run. All runs have the same lines in the same order.
+ *
+ * @param hasCut whether any run of the table has suspicions or deaths across a cut
+ */
+export function linesOf(run: RunData, hasCut: boolean): readonly Line[] {
   const { convergence, updates, detections, falseSuspicions, falseDeaths, traffic } = run;
   const starts = convergence.start === null ? [] : [convergence.start];
   const complete = updates.filter(({ missed, heardMs }) => missed === 0 && heardMs.length > 0);
   return [
-    timeLine('last start until all agree', summarize(tooks(starts)), unended(starts)),
-    timeLine('heal until all agree', summarize(tooks(convergence.heals)), unended(convergence.heals)),
+    timeLine('time to converge after the last start', summarize(tooks(starts)), unended(starts)),
+    timeLine('time to converge after a heal', summarize(tooks(convergence.heals)), unended(convergence.heals)),
     numberLine('updates', some(updates), whole, ''),
-    timeLine('an update reaches a node', summarize(updates.flatMap(({ heardMs }) => heardMs)), lastOf(run)),
+    timeLine('time for an update to reach an agent', summarize(updates.flatMap(({ heardMs }) => heardMs)), lastOf(run)),
     timeLine(
-      'an update reaches all nodes',
+      'time for an update to reach all',
       summarize(complete.map(({ heardMs }) => longest(heardMs))),
       missedUpdates(run),
     ),
     numberLine('crashes', some(detections), whole, ''),
     timeLine(
-      'a crash until suspected',
+      'time from a crash to SUSPECTED_DEAD',
       summarize(detections.flatMap(({ suspected }) => suspected.afterMs)),
       missedCrashes(detections, 'suspected'),
     ),
     timeLine(
-      'a crash until shown dead',
+      'time from a crash to DEAD',
       summarize(detections.flatMap(({ dead }) => dead.afterMs)),
       missedCrashes(detections, 'dead'),
     ),
+    numberLine('expected suspicions across a cut', hasCut ? falseSuspicions.cutOff : null, whole, ''),
+    numberLine('expected deaths across a cut', hasCut ? falseDeaths.cutOff : null, whole, ''),
     countLine('false suspicions', falseSuspicions),
-    rateLine('false suspicions per node and hour', falseSuspicions),
+    rateLine('false suspicions per agent per hour', falseSuspicions),
     countLine('false deaths', falseDeaths),
-    rateLine('false deaths per node and hour', falseDeaths),
-    numberLine('messages per node and second', traffic.messagesPerNodeSecond, figures, ''),
+    rateLine('false deaths per agent per hour', falseDeaths),
+    numberLine('messages per agent per second', traffic.messagesPerNodeSecond, figures, ''),
     numberLine(
-      'bytes per node and second',
+      'bytes per agent per second',
       traffic.bytesPerNodeSecond,
       bytes,
       traffic.worst === null ? '' : `${traffic.worst.name} sent most: ${bytes(traffic.worst.bytesPerSecond)}`,
@@ -66,14 +72,15 @@ function numberLine(what: string, number: number | null, show: Line['show'], not
 }
 
 function countLine(what: string, { count, cutOff, worstObserver, worstMember }: MistakeData): Line {
-  const cut = cutOff === 0 ? [] : [`${whole(cutOff)} across a cut`];
+  // The worst observer and member include the expected cases, so they would blame the wrong agent.
+  if (cutOff > 0) return numberLine(what, count - cutOff, whole, '');
   const by = worstObserver === null ? [] : [`most by ${worstObserver.name} (${whole(worstObserver.count)})`];
-  const of = worstMember === null ? [] : [`of ${worstMember.name} (${whole(worstMember.count)})`];
-  return numberLine(what, count, whole, [...cut, ...by, ...of].join(', '));
+  const of = worstMember === null ? [] : [`most about ${worstMember.name} (${whole(worstMember.count)})`];
+  return numberLine(what, count, whole, [...by, ...of].join(', '));
 }
 
-function rateLine(what: string, { perNodeHour, cutOff }: MistakeData): Line {
-  return numberLine(what, perNodeHour, figures, cutOff === 0 ? '' : 'without those across a cut');
+function rateLine(what: string, { perNodeHour }: MistakeData): Line {
+  return numberLine(what, perNodeHour, figures, '');
 }
 
 function tooks(episodes: readonly Episode[]): readonly number[] {
@@ -82,7 +89,7 @@ function tooks(episodes: readonly Episode[]): readonly number[] {
 
 function unended(episodes: readonly Episode[]): string {
   const count = episodes.filter(({ tookMs }) => tookMs === null).length;
-  return count === 0 ? '' : `${count} of ${episodes.length} never`;
+  return count === 0 ? '' : `${count} of ${episodes.length} never converged`;
 }
 
 function lastOf({ updates }: RunData): string {
@@ -92,14 +99,14 @@ function lastOf({ updates }: RunData): string {
 
 function missedUpdates({ updates }: RunData): string {
   const missed = updates.filter((update) => update.missed > 0).length;
-  return missed === 0 ? '' : `${whole(missed)} of ${whole(updates.length)} did not`;
+  return missed === 0 ? '' : `${whole(missed)} of ${whole(updates.length)} did not reach all`;
 }
 
 /** How many observers missed a crash, or which one detected it last. */
 function missedCrashes(detections: readonly DetectionData[], state: 'suspected' | 'dead'): string {
   const missed = detections.reduce((sum, detection) => sum + detection[state].missed, 0);
   const observers = detections.reduce((sum, detection) => sum + detection.observers, 0);
-  if (missed > 0) return `${whole(missed)} of ${whole(observers)} times not at all`;
+  if (missed > 0) return `missed in ${whole(missed)} of ${whole(observers)} cases`;
   const [slowest] = detections
     .map((detection) => detection[state])
     .toSorted((a, b) => longest(b.afterMs) - longest(a.afterMs));

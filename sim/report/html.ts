@@ -24,7 +24,7 @@ export async function renderHtml(runs: Runs): Promise<string> {
 <main>
 <h1>${title}</h1>
 <p class="quiet">${escaped(parametersOf(runs))}.</p>
-<p class="quiet">Times are virtual. A cycle is one gossip interval. Rates are per live node.</p>
+<p class="quiet">Times are virtual. A cycle is one gossip interval. Rates are per live agent.</p>
 ${table(runs)}
 ${await plots(runs)}
 </main>
@@ -42,7 +42,8 @@ async function plots(runs: Runs): Promise<string> {
   return [
     spread && (await figure('How an update spreads', spread, spreadCaption(runs))),
     await figure(`How members are shown${of}`, states.plot, statesCaption(states.leftOut)),
-    traffic && (await figure(`Bytes sent${of}`, traffic, 'Mean over the live nodes, all messages with their framing.')),
+    traffic &&
+      (await figure(`Bytes sent${of}`, traffic, 'Mean over the live agents, all messages with their framing.')),
     detection && (await figure('Time until a crash is detected', detection, detectionCaption(runs))),
   ]
     .filter((part) => part !== undefined)
@@ -81,14 +82,14 @@ function spreadCaption(runs: Runs): string {
   const median = complete.toSorted((a, b) => a - b)[Math.floor((complete.length - 1) / 2)];
   const measured =
     median === undefined
-      ? 'No update reached all nodes'
-      : `All nodes knew after ${figures(median)} cycles (${complete.length === 1 ? 'one update' : `median of ${whole(complete.length)} updates`})`;
+      ? 'No update reached all agents'
+      : `All agents knew after ${figures(median)} cycles (${complete.length === 1 ? 'one update' : `median of ${whole(complete.length)} updates`})`;
   const expected = theory === undefined ? '' : `; theory predicts ${figures(theory)}`;
   return `${measured}${expected}.`;
 }
 
 function statesCaption(leftOut: number): string {
-  const strips = 'One strip per member, divided by the share of live nodes that show each state.';
+  const strips = 'One strip per member, divided by the share of live agents that show each state.';
   if (leftOut === 0) return strips;
   return `${strips} These are the ${whole(MAX_ROWS)} members that were least HEALTHY; ${whole(leftOut)} others are left out.`;
 }

@@ -30,7 +30,7 @@ export function spreadPlot(runs: Runs): TopLevelSpec | undefined {
   const end = Math.ceil(2 * Math.max(usual, reaches(theory, allKnow(nodes)) ?? 0)) / 2;
   const curves = [...tagged(mean(updates, interval, end), MEASURED), ...tagged(upTo(end, expected), THEORY)];
   const x = across('cycles', end, `time since the update (cycles of ${plainTime(interval)})`);
-  const y = upright('share', 'nodes that know it', { top: 1, format: '.0%' });
+  const y = upright('share', 'agents that know it', { top: 1, format: '.0%' });
   return {
     width: WIDTH,
     height: 280,

@@ -25,7 +25,7 @@ export function trafficPlot({ traffic: { bytes } }: RunData): TopLevelSpec | und
     mark: { type: 'line', color: COLORS.accent },
     encoding: {
       x: across('second', seconds, 'virtual time (s)'),
-      y: upright('kilobytes', 'kB per node and second'),
+      y: upright('kilobytes', 'kB per agent per second'),
     },
   };
 }

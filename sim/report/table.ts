@@ -23,7 +23,7 @@ export function renderTable(runs: Runs): string {
 
 /** The scenario and the size of the mesh. */
 export function titleOf([{ scenario, nodes }]: Runs): string {
-  return `${scenario}, ${nodes} ${nodes === 1 ? 'node' : 'nodes'}`;
+  return `${scenario}, ${nodes} ${nodes === 1 ? 'agent' : 'agents'}`;
 }
 
 /** The other parameters of the runs, in one line. */
@@ -42,7 +42,8 @@ function seedsOf(runs: Runs): string {
 
 /** The rows of the table, without those that are empty in all runs. */
 export function rowsOf(runs: Runs): readonly Row[] {
-  const lines = runs.map(linesOf);
+  const hasCut = runs.some(({ falseSuspicions, falseDeaths }) => falseSuspicions.cutOff + falseDeaths.cutOff > 0);
+  const lines = runs.map((run) => linesOf(run, hasCut));
   return (lines[0] ?? []).flatMap((first, at) => {
     const same = lines.map((each) => each[at]).filter((line) => line !== undefined);
     return same.every(({ numbers, note }) => numbers === null && note === '') ? [] : [row(first, same, runs)];

@@ -9,7 +9,7 @@ import type { Step } from '../engine/world.ts';
 const NAMED = 3;
 
 /** The names of the columns (docs/internals/simulator.md explains them). */
-export const COLUMNS = row('seconds', 'node', 'event', 'peer', 'contents');
+export const COLUMNS = row('seconds', 'agent', 'event', 'peer', 'contents');
 
 /** Describes what nodes do: a line for each message that they send, each event that they report and each request of an operator. */
 export class EventLines {
@@ -47,11 +47,15 @@ export class EventLines {
         if (effect.forOthers === true) return ['probe', nameOf(effect.address)];
         return ['probe request', nameOf(effect.address), `for ${effect.message.target}`];
       case 'answerHeartbeat':
-        return ['answer', this.#callerOf(node, effect.call), diffText(effect.message)];
+        return ['diff response', this.#callerOf(node, effect.call), diffText(effect.message)];
       case 'answerDiff':
-        return ['answer', this.#callerOf(node, effect.call), recordsText(effect.message.delta)];
+        return ['delta', this.#callerOf(node, effect.call), recordsText(effect.message.delta)];
       case 'answerProbe':
-        return ['answer', this.#callerOf(node, effect.call), effect.message.reached ? 'reached' : 'not reached'];
+        return [
+          'probe response',
+          this.#callerOf(node, effect.call),
+          effect.message.reached ? 'reached' : 'not reached',
+        ];
       case 'refuse':
         return ['refuses', this.#callerOf(node, effect.call), effect.reason];
       case 'openLink':
@@ -100,15 +104,15 @@ function eventText(event: GossipEvent): readonly [event: string, peer?: string, 
       const contents = Object.entries(details)
         .filter(([, value]) => value !== false)
         .map(([name, value]) => `${name} ${String(value)}`);
-      return [words, peer ?? id ?? '', contents.join(', ')];
+      return [kind === 'accused' ? 'declares' : words, peer ?? id ?? '', contents.join(', ')];
     }
   }
 }
 
 function changeText({ from, to }: Extract<GossipEvent, { kind: 'memberChanged' }>): string {
-  if (to === undefined) return 'no longer';
+  if (to === undefined) return 'no longer listed';
   if (from === undefined) return to;
-  return from === to ? `${to}, other labels` : `${to}, before ${from}`;
+  return from === to ? `${to}, new labels` : `${to}, was ${from}`;
 }
 
 function heldText({ digest, buckets }: Heartbeat): string {

@@ -78,7 +78,7 @@ describe('muster sim fuzz', () => {
   it('reports that nothing was violated', () => {
     const { code, text } = fuzz();
     expect(code).toBe(0);
-    expect(text).toMatch(/\n4 runs with 3\.\.5 nodes, seed 3: nothing was violated\n$/);
+    expect(text).toMatch(/\n4 runs with 3\.\.5 agents, seed 3: nothing was violated\n$/);
   });
 
   it('counts the runs by topology, and those that have demanded each invariant', () => {

@@ -31,9 +31,9 @@ describe('the report page', () => {
     ]);
     for (const text of [
       'time since the update (cycles of 500 ms)',
-      'nodes that know it',
+      'agents that know it',
       'virtual time (s)',
-      'kB per node and second',
+      'kB per agent per second',
       'time since the crash (cycles of 500 ms)',
       'share of observers',
       'SUSPECTED_DEAD',
@@ -52,7 +52,7 @@ describe('the report page', () => {
 
   it('escapes HTML in names', async () => {
     const page = await renderHtml([exampleRun({ scenario: '<b>"&', members: ['<i>', 'n10', 'n2'] })]);
-    expect(page).toContain('&lt;b&gt;&quot;&amp;, 3 nodes');
+    expect(page).toContain('&lt;b&gt;&quot;&amp;, 3 agents');
     expect(page).not.toMatch(/<b>|<i>/);
   });
 

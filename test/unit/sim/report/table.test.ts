@@ -16,22 +16,26 @@ describe('the table of a run', () => {
 
   it('starts with the parameters of the run', () => {
     expect(table.split('\n')[0]).toBe(
-      'crash, 3 nodes: seed 1, 12\u202f345 events, trace 0123456789abcdef, factor 3, interval 500 ms, lan network, 20.0 s of virtual time',
+      'crash, 3 agents: seed 1, 12\u202f345 events, trace 0123456789abcdef, factor 3, interval 500 ms, lan network, 20.0 s of virtual time',
     );
   });
 
   it('has times and cycles', () => {
-    expect(cells(table, 'last start until all agree')).toEqual(['last start until all agree', '750 ms', '1.50']);
-    expect(cells(table, 'an update reaches a node')).toEqual([
-      'an update reaches a node',
+    expect(cells(table, 'time to converge after the last start')).toEqual([
+      'time to converge after the last start',
+      '750 ms',
+      '1.50',
+    ]);
+    expect(cells(table, 'time for an update to reach an agent')).toEqual([
+      'time for an update to reach an agent',
       '100 ms',
       '400 ms',
       '400 ms',
       '0.20 / 0.80 / 0.80',
       'n2 was last',
     ]);
-    expect(cells(table, 'a crash until suspected')).toEqual([
-      'a crash until suspected',
+    expect(cells(table, 'time from a crash to SUSPECTED_DEAD')).toEqual([
+      'time from a crash to SUSPECTED_DEAD',
       '2.60 s',
       '2.90 s',
       '2.90 s',
@@ -41,18 +45,27 @@ describe('the table of a run', () => {
   });
 
   it('has the number of times that something did not happen', () => {
-    expect(cells(table, 'heal until all agree')).toEqual(['heal until all agree', '–', '1 of 1 never']);
-    expect(cells(table, 'a crash until shown dead').at(-1)).toBe('1 of 2 times not at all');
+    expect(cells(table, 'time to converge after a heal')).toEqual([
+      'time to converge after a heal',
+      '–',
+      '1 of 1 never converged',
+    ]);
+    expect(cells(table, 'time from a crash to DEAD').at(-1)).toBe('missed in 1 of 2 cases');
+  });
+
+  it('counts the expected deaths across a cut apart from false ones', () => {
+    const cut = exampleRun({ falseDeaths: { ...exampleRun().falseSuspicions, count: 203, cutOff: 200 } });
+    expect(cells(renderTable([cut]), 'expected deaths across a cut').at(-1)).toBe('200');
+    expect(cells(renderTable([cut]), 'false deaths')).toEqual(['false deaths', '3']);
+    expect(cells(renderTable([cut, runOf(1), runOf(2)]), 'expected deaths across a cut').at(-1)).toBe('0 (0 – 200)');
+    expect(renderTable([runOf(1)])).not.toContain('across a cut');
   });
 
   it('has the worst node', () => {
-    expect(cells(table, 'false suspicions')).toEqual([
-      'false suspicions',
-      '4',
-      '1 across a cut, most by n0 (3), of n10 (4)',
-    ]);
-    expect(cells(table, 'bytes per node and second')).toEqual([
-      'bytes per node and second',
+    const uncut = renderTable([exampleRun({ falseSuspicions: { ...exampleRun().falseSuspicions, cutOff: 0 } })]);
+    expect(cells(uncut, 'false suspicions')).toEqual(['false suspicions', '4', 'most by n0 (3), most about n10 (4)']);
+    expect(cells(table, 'bytes per agent per second')).toEqual([
+      'bytes per agent per second',
       '1.23 kB',
       'n0 sent most: 2.35 kB',
     ]);
@@ -71,7 +84,7 @@ describe('the table of a run', () => {
 
   it('leaves out rows without data', () => {
     const calm = exampleRun({ detections: [], updates: [], convergence: { start: null, heals: [] } });
-    expect(renderTable([calm])).not.toMatch(/crash until|an update|until all agree/);
+    expect(renderTable([calm])).not.toMatch(/a crash|an update|converge/);
   });
 });
 
@@ -93,8 +106,8 @@ describe('the table of several seeds', () => {
 
   it('has the median and the range', () => {
     expect(table.split('\n')[0]).toContain('3 seeds');
-    expect(cells(table, 'last start until all agree')).toEqual([
-      'last start until all agree',
+    expect(cells(table, 'time to converge after the last start')).toEqual([
+      'time to converge after the last start',
       '500 ms (250 ms – 750 ms)',
       '1.00',
     ]);

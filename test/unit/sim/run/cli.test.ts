@@ -47,8 +47,8 @@ describe('muster sim size', () => {
       quietBytes: 12_345,
     }));
     const lines = describeSize(request, figures, 5).split('\n');
-    expect(lines[0]).toBe('8 nodes, interval 1s, factor 3, lan, loss 0%; seeds 5 to 7');
-    expect(lines[3]).toMatch(/^an update is known to all after +3\.00 s +1\.00 s +not in time$/);
+    expect(lines[0]).toBe('8 agents, interval 1s, factor 3, lan, loss 0%; seeds 5 to 7');
+    expect(lines[3]).toMatch(/^time for an update to reach all +3\.00 s +1\.00 s +timed out$/);
     expect(lines[6]).toMatch(/12\.3 kB\/s +12\.3 kB\/s +12\.3 kB\/s$/);
   });
 });
@@ -60,10 +60,10 @@ describe('memory', () => {
     expect(lackOfMemory(1_000, false, 4 * GIB)).toBeUndefined();
     expect(lackOfMemory(10_000, true, 4 * GIB)).toBeUndefined();
     expect(lackOfMemory(2_000, false, 4 * GIB)).toBe(
-      "a mesh of 2000 nodes needs about 5923 MiB of memory, and Node.js is limited to 4096: set NODE_OPTIONS=--max-old-space-size=5923, or use 'muster sim size', which needs a fiftieth of that",
+      "a mesh of 2000 agents needs about 5923 MiB of memory, and Node.js is limited to 4096: set NODE_OPTIONS=--max-old-space-size=5923, or use 'muster sim size', which needs a fiftieth of that",
     );
     expect(lackOfMemory(10_000, true, GIB)).toMatch(
-      /^a mesh of 10000 nodes needs about 3062 MiB .* set NODE_OPTIONS=--max-old-space-size=3062$/,
+      /^a mesh of 10000 agents needs about 3062 MiB .* set NODE_OPTIONS=--max-old-space-size=3062$/,
     );
   });
 
@@ -74,7 +74,7 @@ describe('memory', () => {
     const flags = { nodes: '10000' };
     expect(await runSimRun({ scenario: 'crash', flags })).toBe(2);
     expect(errors).toEqual([
-      expect.stringMatching(/^--nodes: a mesh of 10000 nodes needs about 143252 MiB of memory, /),
+      expect.stringMatching(/^--nodes: a mesh of 10000 agents needs about 143252 MiB of memory, /),
     ]);
   });
 });
