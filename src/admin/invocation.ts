@@ -1,5 +1,5 @@
 import { err, ok, type Result } from '../base/result.ts';
-import { errorMessage } from '../base/text.ts';
+import { ExplainedError, errorMessage, printable } from '../base/text.ts';
 import type { Invocation } from '../sign-in/login/invocation.ts';
 
 /**
@@ -23,11 +23,19 @@ export interface AdminInvocation extends Pick<Invocation, 'warn' | 'confirm'> {
   readonly localTime: () => number;
 }
 
+/** Puts a command on a line of its own below a message, so that it can be copied. Safe to print. */
+export function withCommand(message: string, command: string): string {
+  return `${printable(message)}:\n  ${printable(command)}`;
+}
+
+/** An error whose message comes from {@link withCommand}. {@link errorMessage} would remove its line break. */
+export class ErrorWithCommand extends ExplainedError {}
+
 /** Returns what the steps of an operation throw as an error message, safe to print. */
 export async function resultOf<Value>(steps: () => Promise<Value>): Promise<Result<Value, string>> {
   try {
     return ok(await steps());
   } catch (error) {
-    return err(errorMessage(error));
+    return err(error instanceof ErrorWithCommand ? error.message : errorMessage(error));
   }
 }

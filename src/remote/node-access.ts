@@ -3,7 +3,7 @@ import { quote, short } from '../base/text.ts';
 import { bareToken } from '../platform/files/token.ts';
 import type { JsonResponse, Requested } from '../platform/net/json-client.ts';
 
-const DEFAULT_URL = 'http://127.0.0.1:8080';
+export const DEFAULT_URL = 'http://127.0.0.1:8080';
 
 /** The address of a node, and the credentials for it. */
 export interface NodeAccess {

@@ -112,7 +112,7 @@ test('administrators: --drop-policy-keys takes away an unused key, and a stolen 
 test('administrators: an invitation warns if it cannot ask the mesh, and asks only for a shared folder', async () => {
   const { invite, server, path } = await startOutdatedClone();
   await server.stop();
-  expect(await invite()).toMatchObject(failure('no sign-in server can be asked', 0));
+  expect(await invite()).toMatchObject(failure('cannot ask the mesh', 0));
   await rm(path('policy.key'));
   expect(await invite()).toMatchObject(failure('has no policy.key with which to ask', 0));
   await rm(path('admins.json'));

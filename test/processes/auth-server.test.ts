@@ -244,7 +244,7 @@ describe('muster up', () => {
     });
     agent.kill('SIGTERM');
     expect(await agent.exited).toEqual({ code: 0, signal: null });
-    expect(agent.output).toMatch(/NO_AUTH_SERVER.*because it would have no API server/);
+    expect(agent.output).toMatch(/NO_AUTH_SERVER.*because it has no access to Kubernetes .*missing/);
   });
 
   it('runs only the agent without an identity source, and says so', async () => {
@@ -257,7 +257,7 @@ describe('muster up', () => {
     agent.kill('SIGTERM');
     expect(await agent.exited).toEqual({ code: 0, signal: null });
     expect(agent.output.match(/^.*auth.*$/gm)).toEqual([
-      expect.stringMatching(/"info".*NO_AUTH_SERVER.*not started, because this cluster knows no users/),
+      expect.stringMatching(/"info".*NO_AUTH_SERVER.*without sign-in, because neither auth.usersFile nor/),
     ]);
   });
 });

@@ -93,7 +93,7 @@ test('muster invite --secret-file: protects the Secret but not the values, and r
     const command = `invite ${id} --dir ${folder} --host 127.0.0.1 --secret-file ${secretFile}`;
     return run('sh', ['-c', `umask 022; '${process.execPath}' dist/src/cli/main.js ${command} > ${values}`]);
   };
-  expect((await invite('prod-eu', keys)).stderr).toMatch(/^muster invite: prod-eu is the first cluster.*\n$/);
+  expect((await invite('prod-eu', keys)).stderr).toMatch(/^Wrote the Secret for prod-eu to .*\n.*keep it secret\.\n$/);
   expect((await stat(keys)).mode & 0o777).toBe(0o600);
   expect((await stat(values)).mode & 0o777).toBe(0o644);
   expect(await readFile(values, 'utf8')).toContain('kubernetes:\n  existingSecret: "muster-keys"\n');

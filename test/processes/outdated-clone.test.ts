@@ -90,7 +90,7 @@ it('an outdated clone: names what it lacks, asks before it invites, and still bl
   expect(await inClone('old', 'invite', 'eu', '--keep-keys', firstFile)).toMatchObject(
     warning('eu uses the keys of a later invitation', 1),
   );
-  expect(await inClone('old', 'invite', 'kiosk', '--outbound')).toMatchObject(warning('kiosk is a member already'));
+  expect(await inClone('old', 'invite', 'kiosk', '--outbound')).toMatchObject(warning('kiosk is already a member'));
 
   expect(await run('old', 'renew', '--yes')).toMatchObject({
     code: 3,

@@ -90,7 +90,7 @@ test('access as code: the commands of the guide, from the first policy to a new 
   expect(await sh('muster policy status --wait 30s')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/Policy: +none.*Up to date: +4 of 4 clusters\.\n$/s),
-    stderr: expect.stringContaining('passed over ap: '),
+    stderr: expect.stringContaining('no usable sign-in server at ap: '),
   });
 
   const [publicKey = ''] = (await sh('muster key new deploy.key')).stdout.match(PUBLIC_KEY) ?? [];
@@ -119,7 +119,7 @@ test('access as code: the commands of the guide, from the first policy to a new 
   expect(await sh(steps, job)).toMatchObject({
     code: 3,
     stdout: expect.stringMatching(/^-.*1h }\n\+.*2h }\nSent to us\.\nIn force in 3 of 4 .*\n {2}eu: stopped/m),
-    stderr: expect.stringContaining('passed over eu: it does not respond in time'),
+    stderr: expect.stringContaining('no usable sign-in server at eu: it did not respond in time'),
   });
   await new Promise((closed) => silent.close(closed));
 
@@ -134,7 +134,7 @@ test('access as code: the commands of the guide, from the first policy to a new 
     {
       code: 3,
       stdout: expect.stringContaining('Sent to us.'),
-      stderr: expect.stringContaining('passed over eu: '),
+      stderr: expect.stringContaining('no usable sign-in server at eu: '),
     },
   );
   await eu.stop('SIGKILL');

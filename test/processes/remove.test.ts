@@ -57,7 +57,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
     muster('remove', 'kiosk', '--yes', '--timeout', '100ms'),
     muster('remove', 'kiosc', '--yes'),
   ]);
-  expect(live).toMatchObject({ code: 1, stderr: expect.stringMatching(/kiosk still runs.*helm uninstall/) });
+  expect(live).toMatchObject({ code: 1, stderr: expect.stringMatching(/kiosk is still running.*helm uninstall/) });
   expect(misspelt).toMatchObject({ code: 1, stderr: expect.stringContaining('did you mean kiosk?') });
   expect(await idsAt(eu)).toBe('eu,kiosk');
 
@@ -66,7 +66,9 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect(await muster('remove', 'kiosk', '--yes')).toMatchObject({
     code: 0,
     stdout: 'Sent to eu.\nIn force in 1 of 1 cluster.\nkiosk is removed.\n',
-    stderr: expect.stringMatching(/if kiosk was only switched off, its sessions keep their roles.*helm uninstall/),
+    stderr: expect.stringMatching(
+      /if kiosk has a sign-in server and was only switched off, its sessions keep their roles.*helm uninstall/,
+    ),
   });
   expect(await readFile(mesh.path('acme/clusters.yaml'), 'utf8')).not.toContain('kiosk');
   expect(await readdir(mesh.path('acme/certificates'))).toEqual(['eu.auth.crt', 'eu.gossip.crt']);
@@ -102,7 +104,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
     muster('remove', 'kiosk', '--yes', ...colleague),
   ]);
   expect(atOldPod).toMatchObject({ code: 1, stderr: expect.stringContaining('kiosk is revoked') });
-  expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining('kiosk is removed already.') });
+  expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining('kiosk was already removed.') });
   expect(await readFile(mesh.path('colleague/acme/clusters.yaml'), 'utf8')).not.toContain('kiosk');
   await oldPod.stop();
 
@@ -117,7 +119,7 @@ it('muster remove: a stopped cluster leaves all lists, reports and kubeconfigs, 
   expect(await muster('renew', 'kiosk', '--yes', '--dir', 'stale/acme')).toMatchObject({
     code: 3,
     stdout: expect.stringMatching(
-      /^Cannot renew kiosk: has a later invitation.*\nNothing was extended\. Up to date in 0 of 1/,
+      /^Cannot renew kiosk: has a later invitation.*\nNothing was renewed\. Up to date in 0 of 1/,
     ),
   });
   expect(await muster('renew', 'kiosk', '--dry-run', '--dir', 'stale/acme')).toMatchObject({ code: 3 });
@@ -292,7 +294,7 @@ it('muster remove: the survivor of two is no longer isolated, and with the advis
   const folder = ['--dir', mesh.path('acme')];
   const { stderr } = await runMuster(['remove', 'ap', '--yes', '--http', eu.http, '--timeout', '2m', ...folder]);
   await expect.poll(isolated, patiently).toBe(0);
-  const [, advice = ''] = /eu is now alone.*"muster (.*)"/.exec(stderr) ?? [];
+  const [, advice = ''] = /eu is now alone.*\n {2}muster (.*) --output eu.yaml/.exec(stderr) ?? [];
   await outputOf([...advice.split(' '), '--output', mesh.path('eu.yaml'), ...folder]);
   eu.kill('SIGTERM');
   await eu.exited;

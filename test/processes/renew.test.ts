@@ -30,7 +30,7 @@ it('muster renew: learns the certificates that the folder lacks, and every port 
   expect(empty).toMatchObject({ code: 1, stderr: 'muster renew: the key of --ca-key is empty\n' });
   expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('--ca-key is not the private key of') });
   const unasked = await renew(['--ca-key', key, '--days', '90']);
-  expect(unasked).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Extend until [\d-]+: eu, kiosk\n$/) });
+  expect(unasked).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Will renew until [\d-]+: eu, kiosk\n$/) });
 
   const first = await renew(['--ca-key', '-', '--days', '90', '--yes'], key);
   expect(first).toMatchObject({ code: 0, stderr: '', stdout: expect.stringContaining('Renewed in 2 of 2 clusters.') });
@@ -42,7 +42,7 @@ it('muster renew: learns the certificates that the folder lacks, and every port 
   const second = await renew(['--ca-key', '-', '--yes'], key);
   expect(second).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/^Already valid until \S+ eu, kiosk\nNothing was extended\. Up to date in 2 of 2/),
+    stdout: expect.stringMatching(/^Already valid until \S+ eu, kiosk\nNothing was renewed\. Up to date in 2 of 2/),
   });
   expect(await renew(['--ca-key', key, '--dry-run'])).toMatchObject({ code: 0, stderr: '' });
 });

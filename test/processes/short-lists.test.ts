@@ -70,7 +70,7 @@ test.for<readonly [string, (earlier: number) => List]>([
   const { run, directives } = await start(listOf);
   // The cluster never stops, so every timeout gives this result.
   const result = await run('remove shop --timeout=700ms');
-  expect(result).toMatchObject({ code: 1, stderr: expect.stringMatching(/shop (?:still runs|may still run)/) });
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringMatching(/shop (?:is still running|may still run)/) });
   expect(directives()).toBe(0);
 });
 

@@ -93,7 +93,7 @@ describe.concurrent('muster demo on a terminal', () => {
     await press(terminal, 'c', /cut off prod-ap-tokyo/);
     await terminal.shows(/s after the cut: prod-ap-tokyo is SUSPECTED_DEAD everywhere/, HANG_MS);
     await terminal.shows(/prod-ap-tokyo .* cut off +(?:SUSPECTED_)?DEAD +1 HEALTHY, 2 SUSPECTED_DEAD/, HANG_MS);
-    await press(terminal, 'c', /s after the mend: prod-ap-tokyo is HEALTHY everywhere/);
+    await press(terminal, 'c', /s after the reconnect: prod-ap-tokyo is HEALTHY everywhere/);
     terminal.press('\u0003');
     await expectRestored(terminal);
     expect(terminal.text).toContain('EXIT 0');

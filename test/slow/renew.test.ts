@@ -31,8 +31,8 @@ it('muster renew and muster remove warn in a mesh without an auth server', async
   const flags = ['--yes', '--dir', mesh.path('acme'), '--http', (await mesh.start('eu', {})).http];
   const [removed, renewed] = [await runMuster(['remove', 'ci', ...flags]), await runMuster(['renew', ...flags])];
   expect([removed, renewed]).toMatchObject([
-    { code: 0, stderr: expect.stringMatching(/no cluster has a sign-in server.*dataDir, the removal is lost/) },
-    { code: 0, stderr: expect.stringMatching(/no cluster has a sign-in server.*dataDir, the renewal is lost/) },
+    { code: 0, stderr: expect.stringMatching(/cannot tell whether any agent saves the removal.*data directory/) },
+    { code: 0, stderr: expect.stringMatching(/cannot tell whether any agent saves the renewal.*data directory/) },
   ]);
 });
 
@@ -56,9 +56,11 @@ it('muster renew: names an agent of ae4f214 until it has its file, and that rele
       read: async () => runMuster(['renew', ...dir, '--days', '1000', '--yes', '--timeout', '1s']),
       until: ({ code, stdout }) => code === exit && what.test(stdout),
     });
-  await renewUntil(3, / in 1 of 2 .*\n {2}old: holds its extension, but does not use it/);
+  await renewUntil(3, / in 1 of 2 .*\n {2}old: received its renewed certificate, but does not use it/);
   await mesh.write('old.crt', await readFile(mesh.path('acme/certificates/old.gossip.crt'), 'utf8'));
   await renewUntil(0, /Up to date in 2 of 2/);
   await outputOf(['invite', 'old', ...dir], release);
-  expect((await runMuster(['renew', 'old', ...dir, '--dry-run'])).stdout).toContain('old: has not taken the file');
+  expect((await runMuster(['renew', 'old', ...dir, '--dry-run'])).stdout).toContain(
+    'old: does not use its latest invitation',
+  );
 });

@@ -32,6 +32,8 @@ export interface MeshTarget {
   readonly caFile?: string | undefined;
   /** Is used in place of an auth server. */
   readonly agent?: NodeAccess | undefined;
+  /** The user's command with `--http` added, which is suggested if no auth server can be used. */
+  readonly commandWithAgent?: string | undefined;
   /** Whether changes are sent without a question. */
   readonly isConfirmed?: boolean | undefined;
   /** How long it waits for the clusters, in milliseconds. */
@@ -98,7 +100,7 @@ async function connect(
   run: Connected,
   { excluding, mayUseFolderKey = false, acceptsExpired }: ContextOptions,
 ): Promise<Omit<PolicyContext, 'sent'>> {
-  const { folder, agent, caFile, server: named } = target;
+  const { folder, agent, caFile, server: named, commandWithAgent } = target;
   const hasList = folder !== undefined && folderHas(folder, CLUSTER_LIST);
   const list = hasList ? await readClusterList(folder, run.notice, target.isUrgent) : undefined;
   const key = await (target.key?.() ?? readPolicyKey(folder));
@@ -115,7 +117,7 @@ async function connect(
   const requirements = { key, spareKey, excluding, refused, acceptsExpired, isNamed };
   const opened =
     agent === undefined
-      ? await openAuthServer({ folder, caFile, list, named }, requirements, run)
+      ? await openAuthServer({ folder, caFile, list, named, commandWithAgent }, requirements, run)
       : await openAgent(agent, list?.mesh, requirements, run);
   const isInUse = (publicKey: string): boolean => retirementOf(opened.directives, publicKey) === undefined;
   // Until a rotation is complete, policy.key is the retired key. A block must not wait for that.

@@ -66,8 +66,8 @@ function judge(
   checksums: ReadonlySet<string>,
   named: readonly string[],
 ): Omit<ClusterCoverage, 'id'> {
-  const forGood = 'if that is for good, run "muster remove ID"';
-  if (member === undefined) return { state: 'absent', cause: `not started yet, or down for long; ${forGood}` };
+  const forGood = 'if it is gone for good, run "muster remove ID"';
+  if (member === undefined) return { state: 'absent', cause: `not started yet, or down for a long time; ${forGood}` };
   if (member.left === true) return { state: 'left', cause: `stopped, and catches up when it returns; ${forGood}` };
   const down = { state: 'down', cause: 'down or cut off, and catches up when it returns' } as const;
   if (member.peerState === 'DEAD') return down;
@@ -131,12 +131,12 @@ export function coverageNotes(
 }
 
 /**
- * The warning that nothing but running agents keeps a directive. No record shows whether an agent has a data directory.
+ * The notice that no member is known to store a directive. No record shows whether an agent has a data directory.
  *
  * @param what such as `renewal`
  */
 export function storageWarning(members: readonly ListedMember[], what: string): string | undefined {
   if (members.some((member) => member.state.keepsState === true || authServerPresence(member) !== 'none'))
     return undefined;
-  return `warning: no cluster has a sign-in server or a working state Secret. Unless an agent has a lasting dataDir, the ${what} is lost when all agents stop at once. To keep it, give the agents a state Secret: see docs/install/sidecar-options.md`;
+  return `cannot tell whether any agent saves the ${what}. If none has a persistent data directory, it is lost when all agents stop at once (see docs/operate/everyday.md#reach-an-agent)`;
 }

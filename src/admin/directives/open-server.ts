@@ -20,7 +20,7 @@ import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import { authAddressesOf, type ClusterList, type InvitedCluster } from '../folder/cluster-list.ts';
 import { ADMINS, CLUSTER_LIST } from '../folder/files.ts';
 import { readTrustedCas } from '../folder/trusted-cas.ts';
-import type { AdminInvocation } from '../invocation.ts';
+import { type AdminInvocation, ErrorWithCommand, withCommand } from '../invocation.ts';
 import { byCause, namesOf } from '../names.ts';
 import { whyReportedRevoked } from './reported-revocation.ts';
 
@@ -29,6 +29,7 @@ const SECOND_OPINION_MS = 3_000;
 /** Signatures that are checked at a time. More would keep timers, responses and name lookups waiting. */
 const CHECKS_AT_ONCE = 64;
 const USE_AGENT = "In a mesh without sign-in, forward an agent's HTTP port, and give it with --http";
+const NAME_AGENT = 'cannot reach the mesh. Name one of its agents (see docs/operate/everyday.md#reach-an-agent)';
 const INVALID_SIGNATURE = 'it has sent entries whose signature is invalid';
 
 /** A server that obeys the key, and what it has held when the command began. */
@@ -85,11 +86,12 @@ interface ServerSources {
   readonly list: ClusterList | undefined;
   /** The value of `--server`. */
   readonly named?: string | undefined;
+  readonly commandWithAgent?: string | undefined;
 }
 
 /** @throws {Error} */
 export async function openAuthServer(
-  { folder, caFile, list, named }: ServerSources,
+  { folder, caFile, list, named, commandWithAgent }: ServerSources,
   requirements: Requirements,
   run: Connected,
 ): Promise<Opened> {
@@ -125,20 +127,17 @@ export async function openAuthServer(
   const causes = candidates
     .slice(0, before)
     .filter(({ id }) => !removed.some((cluster) => cluster.id === id))
-    .map((each) => [each.id, failures.get(each) ?? 'it does not respond in time'] as const);
-  for (const { names, cause } of byCause(causes)) run.warn(`passed over ${names}: ${cause}`);
+    .map((each) => [each.id, failures.get(each) ?? 'it did not respond in time'] as const);
+  for (const { names, cause } of byCause(causes)) run.warn(`found no usable sign-in server at ${names}: ${cause}`);
   if (found !== undefined) return found;
-  const isKeyRefused = causes.some(([, cause]) => cause === NOT_OBEYED);
-  if (requirements.isNamed === true && isKeyRefused) {
-    throw new ExplainedError(
-      `no sign-in server can be used: ${ADMINS} has this key, but a cluster obeys it only after you invite it again with --keep-keys and install the cluster's new file. If the key was removed meanwhile, "git pull" shows that`,
-    );
+  if (causes.some(([, cause]) => cause === NOT_OBEYED)) {
+    const remedy = requirements.isNamed
+      ? `${ADMINS} has it, but a cluster obeys it only after you invite it again with --keep-keys and install the cluster's new file. If the key was removed meanwhile, "git pull" shows that`
+      : 'a cluster must have it in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key';
+    throw new ExplainedError(`the mesh refused this key: ${remedy}`);
   }
-  const remedy = isKeyRefused
-    ? 'a cluster must have this key in policy.keys ("muster key show FILE" prints it). After a rotation, use the new key'
-    : `this machine must reach a running one that ${caName} verifies, and that has policy.keys`;
-  const another = named === undefined ? '. Or name a sign-in server with --server' : '';
-  throw new ExplainedError(`no sign-in server can be used: ${remedy}${another}${isKeyRefused ? '' : `. ${USE_AGENT}`}`);
+  if (commandWithAgent !== undefined) throw new ErrorWithCommand(withCommand(NAME_AGENT, commandWithAgent));
+  throw new ExplainedError(`cannot reach the mesh through a sign-in server that ${caName} verifies. ${USE_AGENT}`);
 }
 
 interface SearchOutcome {
@@ -171,7 +170,7 @@ async function search(
   };
   const signal = AbortSignal.any([run.ended, enough.signal]);
   const { winner, failures } = await run.withProgress(
-    () => 'Looking for a sign-in server',
+    () => 'Connecting to the mesh',
     async () => staggered(candidates, attempt, { ...SERVER_SEARCH, signal }),
   );
   const usable = winner === undefined ? cutOff.toSorted((a, b) => reachOf(b) - reachOf(a)) : [winner.value];

@@ -6,7 +6,7 @@ import { dateTime } from '../../memberlist/local-time.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
 import { CLUSTER_LIST, folderHas } from '../folder/files.ts';
 import { recordRemoval } from '../folder/removals.ts';
-import type { AdminInvocation } from '../invocation.ts';
+import { type AdminInvocation, withCommand } from '../invocation.ts';
 import { type CaughtUp, catchUp } from './catch-up.ts';
 import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from './context.ts';
 import { storageWarning } from './coverage.ts';
@@ -36,7 +36,7 @@ async function remove(opened: CaughtUp, id: string, reason: string | undefined):
   const directive = opened.directives.get(REVOCATION, id);
   const unknown = whyUnknown(opened, id);
   if (directive !== undefined && unknown !== undefined && wasRemoved(opened.directives, id)) {
-    opened.say(`${id} is removed already.`);
+    opened.say(`${id} was already removed.`);
     warnOfUnusedReason(opened, reason, directive);
     await updateFolder(opened, id, revocationOf(directive));
     return reaffirmRevocation(opened, directive);
@@ -70,22 +70,19 @@ async function remove(opened: CaughtUp, id: string, reason: string | undefined):
   context.say(`${id} is removed.`);
   const [last, another] = remaining;
   if (last !== undefined && another === undefined && removal.address !== undefined) {
-    context.warn(
-      `${last.id} is now alone. If its file has ${removal.address} in bootstrapPeers, it waits for that address after each start: give it the file of "muster invite ${last.id} --keep-keys", and restart it`,
-    );
+    const advice = `${last.id} is now alone, and may wait for ${removal.address} after each start. Update its invitation, and restart it`;
+    context.warn(withCommand(advice, `muster invite ${last.id} --keep-keys --output ${last.id}.yaml`));
   }
-  const leftovers = leftoverNotice(
-    context.members.find((each) => each.id === id),
-    id,
-  );
+  const leftovers = leftoverNotice(context.members, id);
   if (leftovers !== undefined) context.warn(leftovers);
   return outcome;
 }
 
 /** No record shows whether Muster was uninstalled: a shutdown announces a leave too, and an uninstalled replica announces none. */
-function leftoverNotice(member: ListedMember | undefined, id: string): string | undefined {
+function leftoverNotice(members: readonly ListedMember[], id: string): string | undefined {
+  const member = members.find((each) => each.id === id);
   if (member !== undefined && authServerPresence(member) === 'none') return undefined;
-  return `if ${id} was only switched off, its sessions keep their roles there until their tokens expire, and once it starts, its sign-in server signs people in by its last policy, without later blocks. To end that, run "helm uninstall" there with your own access, or erase the cluster`;
+  return `if ${id} has a sign-in server and was only switched off, its sessions keep their roles, and after a restart it admits even users whom you block later. Run "helm uninstall" there, or erase the cluster`;
 }
 
 /**
@@ -102,8 +99,10 @@ async function untilStopped(context: PolicyContext, id: string): Promise<readonl
   while (runs()) {
     const left = deadline - performance.now();
     if (left <= 0 || context.ended.aborted) {
+      const usesSignIn = members.some((each) => each.id === id && authServerPresence(each) !== 'none');
+      const guide = usesSignIn ? '. If you reach it only through Muster, see docs/sign-in/operate.md' : '';
       throw new ExplainedError(
-        `${id} still runs, and its sign-in server would miss later blocks; nothing was sent. Stop it first, as with "helm uninstall", and run this again. If you cannot stop it, run "muster revoke ${id}". If you reach it only through Muster, see "Retire an outbound cluster through Muster" in docs/sign-in/operate.md`,
+        `${id} is still running, so nothing was sent. Stop its agent, as with "helm uninstall", or run "muster revoke ${id}" if you cannot${guide}`,
       );
     }
     await pause(context, Math.min(POLL_MS, left));
@@ -111,7 +110,7 @@ async function untilStopped(context: PolicyContext, id: string): Promise<readonl
     if (listed.ok && listed.value.whyIncomplete === undefined) members = listed.value.members;
   }
   if (members.some((each) => each.id === id && each.orphaned === true && each.left !== true)) {
-    context.warn(`the relays of ${id} are down, so it may still run: make sure that its sign-in server is stopped`);
+    context.warn(`the relays of ${id} are down, so it may still be running: make sure that Muster is stopped there`);
   }
   return members;
 }

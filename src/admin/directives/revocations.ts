@@ -89,5 +89,5 @@ export function warnOfStranded({ warn, members, invited, directives }: PolicyCon
   const remedy =
     'they are cut off until they reach another one; "muster invite ID --keep-keys --relay OTHER" allows that';
   warn(`${id} is the only relay of ${namesOf(stranded)}: ${remedy}`);
-  return `, and strand ${namesOf(stranded)}`;
+  return `, and cut off ${namesOf(stranded)}`;
 }

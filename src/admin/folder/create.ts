@@ -36,8 +36,8 @@ ${['enc', 'age', 'gpg', 'asc', 'sops', 'enc.yaml', 'sops.yaml', 'sops.json'].map
 
 /** For the person who gets that file, safe to print. */
 export function ignoreNotice(folder: string): string {
-  return `${printable(join(folder, GIT_IGNORE))} lets Git add only the public files of the mesh, encrypted files such as ${CA_KEY}.enc, and ${PUBLIC_VALUES}/.
-Add a line there for any other file that you want to commit.`;
+  return `${printable(join(folder, GIT_IGNORE))} lets Git add only the mesh's public and encrypted files.
+To commit any other file, add a line there.`;
 }
 
 /**
@@ -56,7 +56,7 @@ export async function createFolder(
     await mkdir(path, { mode: 0o700 });
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'EEXIST') {
-      return err(`${printable(path)} exists already; nothing was changed`);
+      return err(`${printable(path)} already exists; nothing was changed`);
     }
     return err(notCreated(path, error));
   }

@@ -1,6 +1,7 @@
-import { printable, quote } from '../../base/text.ts';
+import { quote } from '../../base/text.ts';
 import type { Authority } from '../../platform/security/authority.ts';
 import type { ClusterList, InvitedCluster } from '../folder/cluster-list.ts';
+import { withCommand } from '../invocation.ts';
 import { namesOf } from '../names.ts';
 import { DEFAULT_SECRET_NAME, type InviteArguments, type SecretTarget } from './arguments.ts';
 
@@ -12,7 +13,7 @@ export function renewalCommand(id: string, secret: Pick<SecretTarget, 'name'> | 
 }
 
 /**
- * The notice that the first reachable cluster of a mesh has no bootstrap peer but itself: when it is invited, and when the second one is.
+ * The notice that the first reachable cluster of a mesh has no bootstrap peer but itself. It comes with the second invitation, when it can be followed.
  *
  * @param before the list without this invitation
  * @returns text that is safe to print
@@ -22,14 +23,9 @@ export function bootstrapNotice(
   { id, dir }: Pick<InviteArguments, 'id' | 'dir'>,
 ): string | undefined {
   const [first, second] = before.clusters.filter(({ outbound }) => !outbound);
-  if (second !== undefined) return undefined;
-  if (first === undefined || first.id === id) {
-    return `${id} is the first cluster, so its only bootstrap peer is itself. Its state Secret or Muster's sign-in server stores the addresses of later ones. If it has neither, invite it again after them, with --keep-keys`;
-  }
-  const command = updateCommand(first.id, dir);
-  return printable(
-    `${first.id} has only itself as a bootstrap peer. Its state Secret or Muster's sign-in server stores the address of ${id}. If it has neither, update its file: ${command}`,
-  );
+  if (first === undefined || first.id === id || second !== undefined) return undefined;
+  const message = `${first.id} was invited first, so it has no bootstrap peer to contact after a restart. Unless it has a state Secret, update its invitation with the address of ${id}`;
+  return withCommand(message, updateCommand(first.id, dir));
 }
 
 /**
@@ -47,9 +43,8 @@ export function movedNotice(
   const others = clusters.map((each) => each.id).filter((other) => other !== id);
   const [first] = others;
   if (previous === undefined || address === undefined || previous === address || first === undefined) return undefined;
-  return printable(
-    `${namesOf(others)} may still have ${previous}, the old address of ${id}, as a bootstrap peer. Update and install the file of each cluster that has no other, as in: ${updateCommand(first, dir)}`,
-  );
+  const message = `${namesOf(others)} may still have ${previous}, the old address of ${id}, as a bootstrap peer. If a cluster has no other, update and install its invitation`;
+  return withCommand(message, updateCommand(first, dir));
 }
 
 /**
@@ -78,8 +73,8 @@ export function keysInValuesProblem(
   { secret }: InviteArguments,
 ): string | undefined {
   if (name === undefined || secret !== undefined) return undefined;
-  const other = 'To print the keys instead, delete its secretName in clusters.yaml';
-  return `${id} has its keys in the Secret ${name}. To keep them, add --keep-keys. To replace them, run: ${renewalCommand(id, { name })}. ${other}`;
+  const message = `${id} has its keys in the Secret ${name}. Add --keep-keys to keep them, or delete its secretName in clusters.yaml to print new ones. To replace the Secret, run`;
+  return withCommand(message, renewalCommand(id, { name }));
 }
 
 /** What follows from new keys for a cluster that has some. Safe to print. */
@@ -87,8 +82,8 @@ export function replacementNotices({ id, secretName }: InvitedCluster): readonly
   const rollback = `a Helm rollback to the old values locks ${id} out; --secret-file keeps keys out of Helm's history`;
   return [
     `replaced the keys of ${id}. To change only labels, policy keys, peers or relays, use --keep-keys`,
-    `the new certificate displaces the installed one as soon as any agent uses it, so give it to the agent that ${id} has, and not to a second one, such as a sidecar beside the chart`,
-    `from then on, ${secretName === undefined ? rollback : `the old Secret locks ${id} out`}`,
+    `the old keys stop working as soon as any agent uses the new ones. Give them to the existing agent of ${id}, not to a second one such as a sidecar beside the chart`,
+    `once the new keys are in use, ${secretName === undefined ? rollback : `the old Secret locks ${id} out`}`,
   ];
 }
 

@@ -3,6 +3,7 @@
 import { short } from '../../base/text.ts';
 import { firstOf } from '../../memberlist/relays.ts';
 import { authAddressesOf, type ClusterList, type InvitedCluster } from '../folder/cluster-list.ts';
+import { withCommand } from '../invocation.ts';
 import type { Invitation } from './arguments.ts';
 
 const MAX_NAMES = 5;
@@ -10,7 +11,7 @@ const MAX_NAMES = 5;
 /** Returns an error message if an outbound cluster would have no bootstrap address. */
 export function nobodyToDialProblem(before: ClusterList, { id, outbound }: Invitation): string | undefined {
   if (!outbound || reachableOf(before).some((other) => other.id !== id)) return undefined;
-  return `${id} has nobody to dial, because no other cluster is reachable. First invite one: muster invite ID --host HOST`;
+  return withCommand(`${id} needs a reachable cluster to connect to. Invite one first`, 'muster invite ID --host HOST');
 }
 
 /** The notices for an invitation, given the list before and after it. */
@@ -47,10 +48,9 @@ function dialNotices(id: string, relays: readonly InvitedCluster[]): readonly st
   if (relays.length === 0) return [];
   const [gossip, auth] = [relays.flatMap(({ address }) => address ?? []), relays.flatMap(authAddressesOf)];
   return [
-    `${id} needs no open port. It dials ${names(gossip)}, and for sign-in ${names(auth)}`,
-    'behind a proxy, set gossip.proxy in its file or Helm values, or MUSTER_GOSSIP_PROXY',
-    // The file does not have the value, because the chart and the agent of ae4f214 refuse it.
-    'to upgrade it through Muster later, set kubernetes.rollingUpdate to true in its Helm values',
+    `${id} needs no open port. It connects to ${names(gossip)} (with sign-in, also to ${names(auth)})`,
+    'its relays must run from the Helm chart or on a host, because a sidecar cannot relay',
+    'if it is behind a proxy, set gossip.proxy in its invitation, or MUSTER_GOSSIP_PROXY',
   ];
 }
 
@@ -72,12 +72,12 @@ function fewRelaysNotices(
   const [invite, name] = ['Invite another cluster with --host', 'Name two reachable clusters with --relay'];
   const remedy = allowed.length === 0 ? invite : name;
   return first === undefined
-    ? [`no invited cluster relays for ${id}, so nobody will reach it. ${remedy}`]
+    ? [`no invited cluster relays for ${id}, so it will be unreachable. ${remedy}`]
     : [`${first.id} is the only relay of ${id}, which is cut off while ${first.id} is down. ${remedy}`];
 }
 
 function formerAddressNotice({ id, address }: InvitedCluster): string {
-  return `${id} was reachable at ${address}, which other clusters may have as a bootstrap peer. Invite those that have no other again, with --keep-keys`;
+  return `${id} was reachable at ${address}, which other clusters may have as a bootstrap peer. If a cluster has no other, invite it again with --keep-keys`;
 }
 
 /** When a cluster stops relaying: the outbound clusters that it leaves with fewer than two relays. */
@@ -100,7 +100,7 @@ function secondPeerNotices(before: ClusterList, after: ClusterList, id: string):
   const waiting = outboundOf(after, id).map((cluster) => cluster.id);
   if (first === undefined || second !== undefined || reachableOf(after).length < 2 || waiting.length === 0) return [];
   return [
-    `${first.id} is the only bootstrap peer of ${names(waiting)}. A sign-in server there stores the address of ${id}; invite those that run none again, with --keep-keys`,
+    `${first.id} is the only bootstrap peer of ${names(waiting)}. To add ${id}, invite each again with --keep-keys, unless it has a state Secret`,
   ];
 }
 

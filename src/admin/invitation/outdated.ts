@@ -46,7 +46,7 @@ export async function askMesh(folder: string, invocation: AdminInvocation): Prom
   ended.abort();
   for (const text of passedOver) invocation.warn(text);
   if (mesh !== undefined) return { mesh };
-  const cause = key ? 'no sign-in server can be asked' : `the folder has no ${POLICY_KEY} with which to ask the mesh`;
+  const cause = key ? 'cannot ask the mesh' : `the folder has no ${POLICY_KEY} with which to ask the mesh`;
   invocation.warn(
     `warning: ${cause}, so this folder may be outdated. If "git pull" changes it, invite again before you install the file`,
   );
@@ -131,7 +131,7 @@ function labelDifference(id: string, labels: Differences['otherLabels']): string
 function doubtsOf(found: Differences, { id, mayDropKeys }: InviteArguments): readonly string[] {
   return [
     found.unknownMembers.includes(id) &&
-      `${id} is a member already, and is not in ${CLUSTER_LIST}. Another machine with this file would lock it out`,
+      `${id} is already a member, and is not in ${CLUSTER_LIST}. Another machine with this file would lock it out`,
     found.newerCertificates.includes(id) &&
       `${id} has a later invitation than that in ${CLUSTER_LIST}. This file undoes its changes, and on another machine locks it out`,
     found.otherRevocations.includes(id) && `${id} was revoked, removed or readmitted, and ${CLUSTER_LIST} lacks that`,

@@ -127,5 +127,10 @@ function judgeAgent(
   if (Date.parse(member?.certificateIssuedAt ?? '') === from && end >= to) return undefined;
   if (state === 'problem') return { ...coverage, isAwaited: true };
   if (state === 'other-key' || member?.state.policy === undefined) return coverage;
-  return { id, state: 'lagging', cause: `holds its extension, but does not use it; ${UPGRADE}`, isAwaited: true };
+  return {
+    id,
+    state: 'lagging',
+    cause: `received its renewed certificate, but does not use it; ${UPGRADE}`,
+    isAwaited: true,
+  };
 }

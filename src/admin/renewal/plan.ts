@@ -15,7 +15,7 @@ import { CERTIFICATE_USERS, type CertificateUser, recordedPath } from '../folder
 import { daysOf } from '../invitation/invitation.ts';
 
 const IDENTITIES = { agent: STANDARD_IDENTITY, authServer: AUTH_IDENTITY } as const;
-const EARLIER_FILE = 'has not taken the file of its latest invitation; give it that file, and renew it again';
+const EARLIER_FILE = 'does not use its latest invitation; install that file, and renew it again';
 export const OUTDATED_LIST = 'has a later invitation than that in clusters.yaml; use the folder that has invited it';
 
 export interface Renewing {

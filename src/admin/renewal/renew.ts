@@ -60,7 +60,9 @@ async function renew(context: PolicyContext, folder: string, request: RenewReque
   const drafts = renewals.flatMap((each) => draftFor(context, each) ?? []);
   context.say(...planLines(renewals, drafts, unplanned));
   if (renewals.some(({ until }) => until >= caEnd)) {
-    context.warn(`warning: the CA ends on ${dayOf(caEnd)}, and no certificate can end later: replace it before then`);
+    context.warn(
+      `warning: the CA expires on ${dayOf(caEnd)}, and no certificate can outlast it: replace it before then`,
+    );
   }
   const unkept = storageWarning(context.members, 'renewal');
   if (unkept !== undefined) context.warn(unkept);
@@ -78,7 +80,7 @@ async function renew(context: PolicyContext, folder: string, request: RenewReque
     throw new ExplainedError(`${drafts.length > 0 ? 'it was sent, but ' : ''}${errorMessage(error)}. Run this again`);
   });
   const clusters = [...judged, ...unplanned].toSorted((a, b) => (a.id < b.id ? -1 : 1));
-  context.say(...coverageLines(clusters, drafts.length > 0 ? 'Renewed in' : 'Nothing was extended. Up to date in'));
+  context.say(...coverageLines(clusters, drafts.length > 0 ? 'Renewed in' : 'Nothing was renewed. Up to date in'));
   return { isMet: isComplete(clusters), clusters, uncounted };
 }
 
@@ -106,7 +108,8 @@ async function select(context: PolicyContext, { ids, selector }: RenewRequest, r
     const own = labels.get(id) ?? cluster.labels;
     if (own !== undefined && !selects(selector, own)) return false;
     if (isRefused(cluster, directives)) skipped.push([id, 'revoked']);
-    else if (own === undefined && selector.length > 0) skipped.push([id, 'no member, so its labels are unknown']);
+    else if (own === undefined && selector.length > 0)
+      skipped.push([id, 'not in the memberlist, so its labels are unknown']);
     else return true;
     return false;
   });
@@ -144,7 +147,7 @@ function planLines(
   const sent = new Set(drafts.map(({ name }) => name));
   const groups = new Map<string, string[]>();
   for (const { cluster, until } of renewals) {
-    const lead = `${sent.has(cluster.id) ? 'Extend' : 'Already valid'} until ${dayOf(until)}`;
+    const lead = `${sent.has(cluster.id) ? 'Will renew' : 'Already valid'} until ${dayOf(until)}`;
     groups.set(lead, [...(groups.get(lead) ?? []), cluster.id]);
   }
   const causes = [...unplanned, ...renewals.map(({ cluster, lack }) => ({ id: cluster.id, cause: lack }))].flatMap(
@@ -158,7 +161,7 @@ function planLines(
 
 /** @throws {ExplainedError} */
 async function publishAll(context: PolicyContext, drafts: readonly Draft[]): Promise<void> {
-  await askToSend(context, `Extend the certificates of ${counted(drafts.length, 'cluster')}?`);
+  await askToSend(context, `Renew the certificates of ${counted(drafts.length, 'cluster')}?`);
   const held = await readDirectives(context);
   const version = context.clock.version();
   const directives = drafts.map((draft) => {

@@ -91,7 +91,7 @@ async function present({ fleet, servers, nodes, hasKeys, request, output, ended 
     for (const node of nodes) {
       node.onUnexpectedEnd = (how) => {
         screen?.did(node.cluster.name, 'end');
-        display.say(`the agent of ${node.cluster.name} (pid ${node.pid}) has ended: ${how}`);
+        display.say(`the agent of ${node.cluster.name} (pid ${node.pid}) exited: ${how}`);
         if (isNoneLeft()) finish.abort();
       };
     }
@@ -100,7 +100,7 @@ async function present({ fleet, servers, nodes, hasKeys, request, output, ended 
     const isQuit = over.aborted;
     finish.abort();
     if (ended.aborted) return ExitCode.ok;
-    if (isNoneLeft()) return failed(COMMAND, 'no agent is left');
+    if (isNoneLeft()) return failed(COMMAND, 'all agents have exited');
     if (runFor === undefined || isQuit || agreement.reached) return ExitCode.ok;
     return failed(
       COMMAND,
@@ -144,7 +144,7 @@ function introduction(nodes: readonly DemoNode[]): string {
   const hint = nodes.length > 1 ? ` To watch a crash being detected: kill -9 ${nodes.at(-1)?.pid}` : '';
   const usage = [
     `Press Ctrl-C to stop them.${hint}`,
-    `To fail a login server while its agent lives, and to mend it: curl -X POST ${nodes.at(-1)?.cluster.serviceUrl}`,
+    `To make a login server fail (repeat to repair it): curl -X POST ${nodes.at(-1)?.cluster.serviceUrl}`,
   ];
   return asLines(['', 'Each cluster serves a page:', '', ...pages, '', ...usage, '']);
 }

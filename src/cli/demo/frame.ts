@@ -33,10 +33,10 @@ const FIXED_LINES = 10;
 
 const KEYS = ['↑↓ choose', 's server', 'k kill', 'p pause', 'c cut off', 'r restart', 'l relabel', '? help', 'q quit'];
 const HELP = [
-  's server   fails the login server beside the agent; again: mends it',
+  's server   makes its login server fail; press again to repair it',
   'k kill     kills the process (SIGKILL)',
-  'p pause    pauses the process (SIGSTOP); again: resumes it (SIGCONT)',
-  "c cut off  the demo's proxy drops all its packets; again: reconnects it",
+  'p pause    pauses the process (SIGSTOP); press again to resume it',
+  'c cut off  drops all its packets; press again to reconnect it',
   'r restart  stops it gracefully if it runs, and starts it again',
   'l relabel  changes its label `tier` over the HTTP API of its agent',
   'Select a cluster with a number or ↑ and ↓. Every agent serves the page.',

@@ -68,21 +68,21 @@ export class DemoShow {
 
   readonly #actions: Readonly<Record<DemoAction, (node: DemoNode, name: string) => void | Promise<void>>> = {
     server: (_node, name) => {
-      if (!this.#servers.toggle(name)) return this.#report(name, 'repair', `mended the server of ${name}`);
+      if (!this.#servers.toggle(name)) return this.#report(name, 'repair', `repaired the server of ${name}`);
       this.#report(name, 'failure', `${name}'s server fails: UNKNOWN in 10 s, NOT_READY in 32 s`);
     },
     kill: (node, name) => {
-      if (node.process === 'ended') return this.#screen.say(`${name} has ended already; press r to restart it`);
+      if (node.process === 'ended') return this.#screen.say(`${name} is not running; press r to restart it`);
       const { pid } = node;
       node.kill();
       this.#report(name, 'kill', `killed ${name}: SIGKILL to pid ${pid}`);
     },
     pause: (node, name) => {
-      if (node.process === 'ended') return this.#screen.say(`${name} has ended; press r to restart it`);
+      if (node.process === 'ended') return this.#screen.say(`${name} is not running; press r to restart it`);
       if (process.platform === 'win32') return this.#screen.say('Windows cannot pause a process');
       if (node.process === 'paused') {
         node.resume();
-        this.#report(name, 'resume', `${name} goes on: SIGCONT to pid ${node.pid}`);
+        this.#report(name, 'resume', `resumed ${name}: SIGCONT to pid ${node.pid}`);
       } else {
         node.pause();
         this.#report(name, 'pause', `paused ${name}: SIGSTOP to pid ${node.pid}`);
@@ -93,7 +93,7 @@ export class DemoShow {
       if (network === undefined) return this.#screen.say('with so many clusters, none can be cut off');
       if (node.isCut) {
         network.mend(name);
-        this.#report(name, 'mend', `reconnected ${name}`);
+        this.#report(name, 'reconnect', `reconnected ${name}`);
       } else {
         network.cut(name);
         this.#report(name, 'cut', `cut off ${name}: all its packets are dropped`);
@@ -109,9 +109,9 @@ export class DemoShow {
     relabel: async (node, name) => {
       const tier = this.#nextTier(node);
       const outcome = await patchLabels({ url: node.addresses.http }, { tier });
-      if (!outcome.ok) return this.#screen.say(`${name} has no other label: ${outcome.error.message}`);
+      if (!outcome.ok) return this.#screen.say(`cannot relabel ${name}: ${outcome.error.message}`);
       this.#tiers.set(node, tier);
-      this.#report(name, 'relabel', `${name} has the label tier=${tier} now`);
+      this.#report(name, 'relabel', `${name} now has the label tier=${tier}`);
     },
   };
 

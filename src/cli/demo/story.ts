@@ -134,7 +134,7 @@ export class DemoStory {
     const agrees = others.every(([other, { agreed }]) => (stateIn(view, other) ?? UNLISTED) === agreed);
     if (!agrees || view.members.length === 0) return;
     this.#away.delete(name);
-    if (this.#actions.state.has(name)) say(name, 'state', now, `${name} shows what the others show`);
+    if (this.#actions.state.has(name)) say(name, 'state', now, `${name} agrees with the others`);
   }
 
   #since(cluster: string, property: Property, at: number): string {

@@ -31,7 +31,7 @@ export function allSeeAll(views: readonly View[]): boolean {
 /** The memberlist in words, with the names of members that are not healthy: `4 HEALTHY, 1 SUSPECTED_DEAD (prod-us-east)`. */
 export function viewText({ condition, members }: View): string {
   if (condition === 'ended') return 'has ended';
-  if (condition === 'silent') return 'does not answer';
+  if (condition === 'silent') return 'not responding';
   if (condition === 'asked') return 'is asked';
   const groups = ORDER.map((state) => ({ state, names: namesIn(state, members) })).filter(
     ({ names }) => names.length > 0,
@@ -154,8 +154,8 @@ const ORDER_WITH_UNLISTED = ['not listed', ...ORDER] as const;
 
 function showsCell(view: View, all: number): Cell {
   if (view.condition === 'ended') return { text: '-', style: 'faint' };
-  if (view.process === 'paused') return { text: 'does not answer', style: 'bad' };
-  if (view.condition === 'silent') return { text: 'does not answer', style: 'bad' };
+  if (view.process === 'paused') return { text: 'not responding', style: 'bad' };
+  if (view.condition === 'silent') return { text: 'not responding', style: 'bad' };
   if (view.condition === 'asked') return { text: '…', style: 'faint' };
   const groups = ORDER.map((state) => ({ state, count: namesIn(state, view.members).length }));
   const present = groups.filter(({ count }) => count > 0);

@@ -107,7 +107,7 @@ function readKeepKeys({ keepKeys, days }: InviteFlags): Parsed<boolean> {
 function readOutbound(flags: InviteFlags): Parsed<boolean> {
   if (flags.outbound !== true) return ok(false);
   const problems = reachableFlags(flags).map(
-    (flag) => `${flag}: must not be given with --outbound, because nobody dials an outbound cluster`,
+    (flag) => `${flag}: must not be given with --outbound, because an outbound cluster accepts no connections`,
   );
   return problems.length > 0 ? err(problems) : ok(true);
 }

@@ -25,28 +25,21 @@ export async function runInit(name: string, { dir = name, user }: InitFlags): Pr
   const created = await initMesh(dir, { mesh, userFiles }, adminTerminal('muster init'));
   if (!created.ok) return failed('muster init', created.error);
   const folder = printable(dir);
-  standardOutput().write(`Created ${folder} with the CA of the mesh ${mesh}.
-Keep ${folder}/${CA_KEY} secret: whoever has it can join the mesh as any cluster.
-Keep ${folder}/${POLICY_KEY} secret: whoever has it decides who may sign in to all clusters.
+  standardOutput().write(`Created the mesh ${mesh} in the folder ${folder}. Keep these two keys secret:
+  ${folder}/${CA_KEY}      lets its holder join the mesh as any cluster
+  ${folder}/${POLICY_KEY}  lets its holder remove clusters and grant access to them
 ${ignoreNotice(dir)}
 
-Next, create a configuration file for each cluster. Start an agent there with it, or give it to the sidecar or the Helm chart:
+Next, write an invitation for each cluster:
   muster invite prod-eu --host muster.eu.example.com --output prod-eu.yaml
+
+Give it to the cluster's sidecar or Helm chart, or start an agent from it:
   muster up prod-eu.yaml
-
-One cluster needs a --host, and two cover for each other. All further ones can dial out instead:
-  muster invite store-17 --outbound --output store-17.yaml
-
-${signInAdvice(dir, user)}
-`);
+${user === undefined ? '' : `\n${signInAdvice(dir, user)}\n`}`);
   return ExitCode.ok;
 }
 
-function signInAdvice(dir: string, user: string | undefined): string {
-  if (user === undefined) {
-    return `Optional, only for Muster's own sign-in: write who may sign in where (docs/sign-in/policy.md), and send it:
-  muster policy apply policy.yaml`;
-  }
+function signInAdvice(dir: string, user: string): string {
   const path = (name: string): string => printable(shellWord(join(dir, name)));
   return `Then send the policy that lets ${printable(user)} view all clusters, and sign in:
   muster policy apply ${path(FIRST_POLICY)}

@@ -3,6 +3,8 @@ import { CA_KEY, CLUSTER_LIST } from '../../admin/folder/files.ts';
 import { findFolder } from '../../admin/folder/find.ts';
 import { inviteCluster } from '../../admin/invitation/invite.ts';
 import { ok } from '../../base/result.ts';
+import { withoutSecrets } from '../../base/secrets.ts';
+import { printable } from '../../base/text.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
 import { adminTerminal } from '../policy/terminal.ts';
 import { failed, misused, warn } from '../terminal/complain.ts';
@@ -31,8 +33,17 @@ export async function runInvite(id: string, flags: InviteFlags): Promise<ExitCod
     if (cluster.secretName === undefined) printWithKeys(id, config);
     else standardOutput().write(config);
   }
+  const { output, secret } = parsed.value;
+  if (output !== undefined) reportFile(`the invitation for ${id}`, output, cluster.secretName === undefined);
+  if (secret !== undefined) reportFile(`the Secret for ${id}`, secret.file, true);
   for (const notice of notices) warn(COMMAND, notice);
   return ExitCode.ok;
+}
+
+/** Writes to standard error, because standard output may be redirected into the invitation. */
+function reportFile(what: string, path: string, hasKeys: boolean): void {
+  const advice = hasKeys ? 'It contains private keys, so keep it secret.\n' : '';
+  process.stderr.write(`Wrote ${what} to ${printable(withoutSecrets(path))}.\n${advice}`);
 }
 
 function printWithKeys(id: string, config: string): void {

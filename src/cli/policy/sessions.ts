@@ -59,7 +59,8 @@ export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
     setMaxListeners(0, ended);
     if (namesKey || (mesh === undefined && (await hasKeyHere()))) {
       return withTarget(COMMAND, flags, async (target, invocation) => {
-        const listed = await listSessions({ ...target, isUrgent: true }, isWanted, invocation);
+        const withoutHttp = { ...target, isUrgent: true, commandWithAgent: undefined };
+        const listed = await listSessions(withoutHttp, isWanted, invocation);
         if (!listed.ok) return failed(COMMAND, listed.error);
         const { lists, directives } = listed.value;
         const code = show(lists, revokedInReports(directives), flags, form);

@@ -3,10 +3,11 @@ import type { MeshResult, MeshTarget } from '../../admin/directives/context.ts';
 import type { Outcome } from '../../admin/directives/publish.ts';
 import { CLUSTER_LIST, folderHas } from '../../admin/folder/files.ts';
 import { findMeshFolder, noFolder } from '../../admin/folder/find.ts';
+import { shellWord } from '../../admin/invitation/advice.ts';
 import type { AdminInvocation } from '../../admin/invocation.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
-import { nodeAccess } from '../../remote/node-access.ts';
+import { DEFAULT_URL, nodeAccess } from '../../remote/node-access.ts';
 import { readKeyFile } from '../../sign-in/login/credentials/key-file.ts';
 import { attempt, failed, misused } from '../terminal/complain.ts';
 import { allValid, parseTimeLimit } from '../terminal/flags.ts';
@@ -46,8 +47,15 @@ export async function withTarget(
       throw noFolder(dir);
     }
     const key = keyFile === undefined ? undefined : async () => readKeyFile(keyFile);
-    return action({ folder, key, server, caFile, agent, isConfirmed, timeout }, adminTerminal(command));
+    const commandWithAgent = server === undefined && caFile === undefined ? withHttp(process.argv.slice(2)) : undefined;
+    const target = { folder, key, server, caFile, agent, commandWithAgent, isConfirmed, timeout };
+    return action(target, adminTerminal(command));
   });
+}
+
+function withHttp(typed: readonly string[]): string {
+  const endOfFlags = typed.includes('--') ? typed.indexOf('--') : typed.length;
+  return `muster ${typed.map(shellWord).toSpliced(endOfFlags, 0, '--http', DEFAULT_URL).join(' ')}`;
 }
 
 /** Runs an operation that changes the mesh, and turns its result into the exit code. */

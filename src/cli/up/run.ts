@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { runAgent } from '../../agent/agent.ts';
 import { rawMessageOf } from '../../base/text.ts';
 import { hasAuthServer, loadAuthConfig } from '../../platform/config/auth.ts';
@@ -5,6 +6,7 @@ import type { Draft } from '../../platform/config/draft.ts';
 import { loadConfig } from '../../platform/config/load.ts';
 import { readSettings } from '../../platform/config/read.ts';
 import { findAccess } from '../../platform/kubernetes/find-access.ts';
+import { thisSystem, usualKubeconfigs } from '../../platform/kubernetes/kubeconfig/paths.ts';
 import { createLogger } from '../../platform/observability/logger.ts';
 import type { Tracing } from '../../platform/observability/tracing.ts';
 import { configInput } from '../../platform/process/config-input.ts';
@@ -24,7 +26,7 @@ export async function runUp(file: string, program: string, tracing: Tracing | un
   const { draft } = readSettings(input, []);
   const reason = await whyNoAuthServer(draft);
   if (reason !== undefined) {
-    const message = `the sign-in server is not started, because ${reason}`;
+    const message = `starting the agent without sign-in, because ${reason}`;
     if (config.ok) createLogger(config.value.log).info({ code: 'NO_AUTH_SERVER' }, message);
     return runAgent(flags, tracing);
   }
@@ -45,13 +47,15 @@ export async function runUp(file: string, program: string, tracing: Tracing | un
 async function whyNoAuthServer(draft: Draft): Promise<string | undefined> {
   if (draft.find('cluster.hasAuthServer') === false) return 'cluster.hasAuthServer is false';
   const isWanted = hasAuthServer(draft);
-  if (isWanted === false) return 'this cluster knows no users: for sign-in, set auth.usersFile or policy.keys';
+  if (isWanted === false) return 'neither auth.usersFile nor policy.keys is set';
   if (isWanted === true || draft.source('auth.kubeconfig')?.kind !== 'default') return undefined;
   try {
     await findAccess({}, process.env);
     return undefined;
   } catch (error) {
-    const cause = rawMessageOf(error);
-    return `it would have no API server (${cause}): for sign-in, set auth.kubeconfig`;
+    const { KUBECONFIG, KUBERNETES_SERVICE_HOST } = process.env;
+    const [usual] = usualKubeconfigs({}, thisSystem(process.env));
+    if (!KUBECONFIG && !KUBERNETES_SERVICE_HOST && !existsSync(usual)) return 'there is no kubeconfig';
+    return `it has no access to Kubernetes (${rawMessageOf(error)})`;
   }
 }

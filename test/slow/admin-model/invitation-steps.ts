@@ -27,7 +27,7 @@ interface Invitation extends Command {
 }
 
 /** The administrator reads this, and does not rely on the file. */
-const COULD_NOT_CHECK = /no sign-in server can be asked|(?:could|can) ?not (?:be )?(?:check|compare|ask)/;
+const COULD_NOT_CHECK = /(?:could|can) ?not (?:be )?(?:check|compare|ask)/;
 
 export async function invite(team: Team, invitation: Invitation): Promise<void> {
   const { by, id, label, dropsKeys = false, isKeptBack = false, keysFrom } = invitation;

@@ -61,9 +61,9 @@ it.each([2, 1])('a server with an invalid signature is passed over, if all reach
   expect(await search({ eu: damaged, us: genuine }, reach)).toEqual({
     id: 'us',
     directives: [genuine],
-    warnings: ['passed over eu: it has sent entries whose signature is invalid'],
+    warnings: ['found no usable sign-in server at eu: it has sent entries whose signature is invalid'],
   });
-  await expect(search({ eu: damaged, us: damaged }, reach)).rejects.toThrow('no sign-in server can be used');
+  await expect(search({ eu: damaged, us: damaged }, reach)).rejects.toThrow('cannot reach the mesh');
 });
 
 it('names --http for a mesh without sign-in', async () => {
@@ -71,5 +71,5 @@ it('names --http for a mesh without sign-in', async () => {
 });
 
 it('blames the key only if a server has refused it', async () => {
-  await expect(search({ eu: damaged }, 1)).rejects.toThrow('must reach a running one that ca.crt verifies');
+  await expect(search({ eu: damaged }, 1)).rejects.toThrow('a sign-in server that ca.crt verifies');
 });

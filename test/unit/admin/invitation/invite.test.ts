@@ -68,7 +68,7 @@ describe('muster init', () => {
   it('changes nothing when the folder exists', async () => {
     const before = await readFile(join(folder, 'ca.crt'), 'utf8');
     const created = await createFolder(folder, 'acme', await createAuthority('acme', NOW));
-    expect(created.ok ? '' : created.error).toMatch(/acme exists already; nothing was changed$/);
+    expect(created.ok ? '' : created.error).toMatch(/acme already exists; nothing was changed$/);
     expect(await readFile(join(folder, 'ca.crt'), 'utf8')).toBe(before);
   });
 
@@ -275,7 +275,7 @@ describe('a cluster that is invited again', () => {
     expect((await printed('prod-eu')).notices.join()).not.toContain('replaced');
     expect((await printed('prod-eu', {})).notices.slice(0, 3)).toEqual([
       expect.stringMatching(/^replaced the keys of prod-eu\. .* use --keep-keys$/),
-      expect.stringMatching(/displaces the installed one .* sidecar beside the chart$/),
+      expect.stringMatching(/old keys stop working .* sidecar beside the chart$/),
       expect.stringMatching(/Helm rollback to the old values locks prod-eu out; --secret-file/),
     ]);
   });
@@ -376,12 +376,11 @@ describe('the bootstrap peers of the first cluster', () => {
     });
   });
 
-  it('have a notice while it is alone and when the second cluster is new, and none later', async () => {
+  it('have a notice only when the second cluster is new', async () => {
     const notices = [];
     for (const id of ['a', 'a', 'b', 'b', 'a', 'c']) notices.push(aboutPeers((await printed(id)).notices));
-    const alone = expect.stringMatching(/^a is the first cluster, .* invite it again/);
-    const command = expect.stringMatching(/^a has only itself .*: muster invite a --keep-keys --output a.yaml$/);
-    expect(notices).toEqual([[alone], [alone], [command], [], [], []]);
+    const command = expect.stringMatching(/^a was invited first.*:\n {2}muster invite a --keep-keys --output a.yaml$/);
+    expect(notices).toEqual([[], [], [command], [], [], []]);
   });
 
   it('have a notice whose command keeps the folder', async () => {

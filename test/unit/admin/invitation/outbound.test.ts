@@ -100,11 +100,13 @@ describe('muster invite --outbound', () => {
   });
 
   it('fails and changes nothing if no other cluster is reachable', async () => {
-    await expect(invite('store', OUTBOUND)).rejects.toThrow(/^store has nobody to dial.*muster invite ID --host HOST$/);
+    await expect(invite('store', OUTBOUND)).rejects.toThrow(
+      /^store needs a reachable.*\n {2}muster invite ID --host HOST$/,
+    );
     await inviteReachable('eu');
     await invite('store', OUTBOUND);
     const before = await readFile(list, 'utf8');
-    await expect(invite('eu', OUTBOUND)).rejects.toThrow('eu has nobody to dial');
+    await expect(invite('eu', OUTBOUND)).rejects.toThrow('eu needs a reachable');
     expect(await readFile(list, 'utf8')).toBe(before);
   });
 
@@ -211,9 +213,9 @@ describe('the notices about outbound clusters', () => {
     await invite('eu', { host: 'eu.example.com', authHost: 'login.example.com', authPort: '443' });
     await inviteReachable('us');
     expect((await invite('store', OUTBOUND)).notices).toEqual([
-      'store needs no open port. It dials eu.example.com:7946, us.example.com:7946, and for sign-in login.example.com:443, us.example.com:8443',
-      expect.stringMatching(/^behind a proxy, set gossip\.proxy/),
-      expect.stringMatching(/set kubernetes\.rollingUpdate to true in its Helm values$/),
+      'store needs no open port. It connects to eu.example.com:7946, us.example.com:7946 (with sign-in, also to login.example.com:443, us.example.com:8443)',
+      expect.stringMatching(/a sidecar cannot relay$/),
+      expect.stringMatching(/behind a proxy, set gossip\.proxy/),
     ]);
   });
 
@@ -223,10 +225,8 @@ describe('the notices about outbound clusters', () => {
       'eu is the only relay of store, which is cut off while eu is down. Invite another cluster with --host',
     ]);
     expect((await invite('us', { host: 'us.example.com' })).notices).toEqual([
-      expect.stringMatching(/^eu has only itself as a bootstrap peer/),
-      expect.stringMatching(
-        /^eu is the only bootstrap peer of store.* address of us; invite those that run none again, with --keep-keys$/,
-      ),
+      expect.stringMatching(/^eu was invited first/),
+      expect.stringMatching(/^eu is the only bootstrap peer of store\. To add us, invite each again with --keep-keys/),
     ]);
   });
 

@@ -132,9 +132,9 @@ describe('muster renew: which certificates it extends', () => {
     const earlier = await listed();
     const second = await invite(day(100));
     expect(await plan(day(300), { found: { agent: [first.agent], authServer: [] } })).toEqual(
-      refusal('not taken the file'),
+      refusal('not use its latest'),
     );
-    expect(await plan(day(300), { member: memberWith(first.agent) })).toEqual(refusal('not taken the file'));
+    expect(await plan(day(300), { member: memberWith(first.agent) })).toEqual(refusal('not use its latest'));
     expect(await plan(day(300), { cluster: earlier })).toEqual(refusal('a later invitation'));
     expect(await plan(day(300), { member: memberWith(second.agent) })).toMatchObject({ ok: true });
   });
@@ -143,7 +143,7 @@ describe('muster renew: which certificates it extends', () => {
     const { plan, renew, invite, directives } = await setUp();
     const { wanted } = await renew(day(300));
     const { agent } = await invite(day(310));
-    expect(await plan(day(320))).toEqual(refusal('not taken the file'));
+    expect(await plan(day(320))).toEqual(refusal('not use its latest'));
     const member = memberWith(agent, { authUrl: 'https://eu.example.com' });
     const { lack } = await renew(day(320), { member, found: { agent: [agent], authServer: [] } });
     expect(lack).toContain('the certificate of its sign-in server is unknown');

@@ -63,7 +63,7 @@ describe('the screen of the demo', () => {
       /cut off +SUSPECTED_DEAD 1\/2 +3 HEALTHY$/,
     );
     expect(plain({ views: changed(suspected, 2, { isCut: true, process: 'paused' }) })[5]).toMatch(
-      /paused, cut off +SUSPECTED_DEAD 1\/2 +does not answer$/,
+      /paused, cut off +SUSPECTED_DEAD 1\/2 +not responding$/,
     );
     expect(plain({ views: changed(suspected, 2, { process: 'ended', condition: 'ended' }) })[5]).toMatch(
       /ended +SUSPECTED_DEAD 1\/2 +-$/,

@@ -66,10 +66,10 @@ describe('the event log of the demo', () => {
     expect(story.saw(showing(formed, [0, 1], TOKYO, DEAD), 10_000)).toEqual([
       `10.0 s after the cut: ${TOKYO} is DEAD everywhere`,
     ]);
-    story.did(TOKYO, 'mend', 11_000);
+    story.did(TOKYO, 'reconnect', 11_000);
     const edge = { state: { labels: { tier: 'edge' } } };
     expect(story.saw(showing(formed, [0, 1], TOKYO, edge), 12_000)).toEqual([
-      `1.0 s after the mend: ${TOKYO} is HEALTHY everywhere`,
+      `1.0 s after the reconnect: ${TOKYO} is HEALTHY everywhere`,
       `7.0 s after the relabel: ${TOKYO} has tier=edge everywhere`,
     ]);
     story.did(TOKYO, 'restart', 20_000);
@@ -89,7 +89,7 @@ describe('the event log of the demo', () => {
     expect(story.saw(back, 10_000)).toEqual([]);
     expect(story.saw(formed, 11_000)).toEqual([
       `11.0 s after the harm: ${TOKYO} is HEALTHY everywhere`,
-      `11.0 s after the harm: ${TOKYO} shows what the others show`,
+      `11.0 s after the harm: ${TOKYO} agrees with the others`,
     ]);
   });
 

@@ -56,7 +56,7 @@ describe("the summary of an agent's memberlist", () => {
     expect(viewText(view(A, both))).toBe('shows 2 HEALTHY');
     expect(viewText(view(A, oneDead))).toBe('shows 1 HEALTHY, 1 DEAD (prod-us-east)');
     expect(viewText(view(A, [listed('x', { peerState: 'DEAD', left: true })]))).toBe('shows 1 LEFT (x)');
-    expect(viewText(view(A, both, 'silent'))).toBe('does not answer');
+    expect(viewText(view(A, both, 'silent'))).toBe('not responding');
   });
 });
 
