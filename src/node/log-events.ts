@@ -95,10 +95,7 @@ export function createEventLog(
         return ['trace', 'served an indirect probe', { reached: event.reached }];
       case 'reachabilityChanged': {
         const { id, reachability } = event;
-        const message =
-          reachability === 'direct'
-            ? 'a member is no longer reached through others'
-            : 'only other agents can reach a member';
+        const message = `a member is ${reachability === 'direct' ? 'no longer' : 'now'} reached through other agents`;
         return ['info', message, { member: shown(id), reachability, ...cause(id) }];
       }
       case 'proofChanged':

@@ -5,7 +5,7 @@ import { DEFAULT_WIRE_LIMITS } from './limits.ts';
 import { encodeMetadata, keysFrom, validMetadataOf } from './metadata.ts';
 import { RELAY_RULES } from './relay-metadata.ts';
 import { notesOf, withReplicaNotes } from './replica-notes.ts';
-import { differingIn, PRECEDENCE_RULES, SETTINGS, saysTheSame } from './replica-precedence.ts';
+import { differingIn, heldWording, PRECEDENCE_RULES, SETTINGS, saysTheSame } from './replica-precedence.ts';
 
 /** The fields by which others reach an outbound member and sign in to it. Any of its replicas may provide them. */
 const PATHS = ['relays', 'tunnelRelays', 'authServer'] as const;
@@ -45,11 +45,13 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
     const [own, held] = [validMetadataOf(ownBytes), validMetadataOf(heldBytes)];
     // What was found at one endpoint says nothing about another one.
     if (own === undefined || held?.apiEndpoint !== own.apiEndpoint) return ownBytes;
+    const isAskedByOtherRelease = notesOf(heldBytes).questions.some(({ fields }) => fields.includes('musterVersion'));
     const merged = encodeMetadata({
       ...own,
       ...keptObservations(own, held),
       ...keptAuthServer(own, held),
       ...keptService(own, held),
+      ...(isAskedByOtherRelease && heldWording(own, held)),
     });
     return merged.length <= DEFAULT_WIRE_LIMITS.maxMetadataBytes ? merged : ownBytes;
   },

@@ -37,7 +37,8 @@ export const PRECEDENCE_RULES: PrecedenceRules = {
     const [own, held] = [validMetadataOf(ownBytes), validMetadataOf(heldBytes)];
     if (own === undefined || held === undefined) return ownBytes;
     const names = topic === 'service' ? OF_SERVICE : [...ROLLED_OUT, ...foundElsewhere(own, held)];
-    const merged = encodeMetadata({ ...own, ...Object.fromEntries(names.map((name) => [name, held[name]])) });
+    const worded = own.musterVersion === held.musterVersion ? own : { ...own, ...heldWording(own, held) };
+    const merged = encodeMetadata({ ...worded, ...Object.fromEntries(names.map((name) => [name, held[name]])) });
     return merged.length <= DEFAULT_WIRE_LIMITS.maxMetadataBytes ? merged : ownBytes;
   },
 
@@ -70,19 +71,28 @@ export function differingIn(
   own: NodeMetadata | undefined,
   held: NodeMetadata | undefined,
 ): readonly Setting[] {
-  return names.filter((name) => {
-    const [ours, theirs] = [comparable(own?.[name]), comparable(held?.[name])];
-    return name === 'policy' ? !saysTheSame(ours, theirs) : ours !== theirs;
-  });
+  return names.filter((name) =>
+    name === 'policy' ? !saysTheSame(own?.policy, held?.policy) : comparable(own?.[name]) !== comparable(held?.[name]),
+  );
 }
 
 /** Releases up to 0.7.0 word problems in other terms. If that counted, old and new pods would keep overwriting each other's record. */
-export function saysTheSame(ours: unknown, theirs: unknown): boolean {
-  return ours === theirs || inCurrentTerms(ours) === inCurrentTerms(theirs);
+export function saysTheSame(ours: NodeMetadata[Setting], theirs: NodeMetadata[Setting]): boolean {
+  return comparable(ours) === comparable(theirs) || inCurrentTerms(ours) === inCurrentTerms(theirs);
 }
 
-function inCurrentTerms(text: unknown): string {
-  return String(text).replaceAll('can not', 'cannot').replaceAll('auth server', 'sign-in server');
+/** The findings of the record that this pod shares. Beside another release, its questions and answers must not reword them. */
+export function heldWording(own: NodeMetadata, held: NodeMetadata): Partial<NodeMetadata> {
+  const shared = [
+    ...(['service', 'apiServer', 'authServer'] as const).filter((name) => own[name]?.status === held[name]?.status),
+    ...(['apiServerUnknown'] as const).filter((name) => own[name] !== undefined && held[name] !== undefined),
+    ...(['restartProblem', 'policy'] as const).filter((name) => saysTheSame(own[name], held[name])),
+  ];
+  return Object.fromEntries(shared.map((name) => [name, held[name]]));
+}
+
+function inCurrentTerms(value: NodeMetadata[Setting]): string {
+  return String(comparable(value)).replaceAll('can not', 'cannot').replaceAll('auth server', 'sign-in server');
 }
 
 function serviceRank(own: string | undefined, held: string | undefined): Rank {

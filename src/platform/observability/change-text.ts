@@ -5,9 +5,7 @@ import type { FieldChange } from './field-changes.ts';
 import type { JournalKind } from './journal.ts';
 
 /** A {@link FieldChange}, perhaps from a later release with more fields. */
-export type ReportedField = { readonly field: string } & {
-  readonly [Part in 'key' | 'from' | 'to' | 'cause']?: string | undefined;
-};
+export type ReportedField = { readonly field: string } & { readonly [Part in keyof FieldChange]?: string | undefined };
 
 /** All of its texts are untrusted. */
 interface ReportedChange {
@@ -77,9 +75,7 @@ const WORDS: Readonly<Record<FieldChange['field'] | 'problems', string | ((to: s
   policyKeys: 'policy key list',
   policyHeld: (to) => (NO_POLICY.test(to) ? 'has no policy' : 'received a change signed by an administrator'),
   policyEnforced: (to) =>
-    to
-      ? `sign-in server enforces ${NO_POLICY.test(to) ? 'no policy' : `policy ${to.slice(0, 8)}`}`
-      : 'sign-in server no longer reports its policy',
+    `sign-in server ${to ? 'enforces' : 'reports'} ${NO_POLICY.test(to) ? 'no policy' : `policy ${to.slice(0, 8)}`}`,
   policyProblem: problem('policy'),
   relays: 'relay list',
   tunnelRelays: 'relay list for tunnels',

@@ -34,6 +34,7 @@ const SECRET_PATHS = SECRET_FIELDS.flatMap((field) => [field, `*.${field}`, `*.*
  */
 export function createLogger(options: LoggerOptions, destination?: DestinationStream): Logger {
   const sink = destination ?? withoutWaiting(process.stdout, reportDropped);
+  const color = !destination && process.stdout.isTTY && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb';
   const logger = pino(
     {
       level: options.level,
@@ -45,7 +46,7 @@ export function createLogger(options: LoggerOptions, destination?: DestinationSt
       hooks: { streamWrite: portableJson },
       redact: { paths: SECRET_PATHS, censor: '[redacted]' },
     },
-    options.format === 'pretty' ? prettified(sink, destination === undefined, options.scheme) : sink,
+    options.format === 'pretty' ? { write: (line) => sink.write(prettyLine(line, color, options.scheme)) } : sink,
   );
   function reportDropped(count: number): void {
     writeAudit(
@@ -83,10 +84,4 @@ export function withoutWaiting(output: Writable, reportDropped: (count: number) 
       dropped += 1;
     },
   };
-}
-
-/** Wraps a destination so that it receives lines for people, in colour only if standard output is a terminal. */
-function prettified(sink: DestinationStream, ownOutput: boolean, scheme?: string): DestinationStream {
-  const color = ownOutput && process.stdout.isTTY && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb';
-  return { write: (line) => sink.write(prettyLine(line, color, scheme)) };
 }

@@ -54,6 +54,23 @@ describe('the metadata of replicas', () => {
     ]);
   });
 
+  it.each<[Fields, Fields, boolean]>([
+    [failing(1, 'new words'), failing(1, 'old words'), true],
+    [{ apiServerUnknown: 'new words' }, { apiServerUnknown: 'old words' }, true],
+    [{ restartProblem: 'cannot' }, { restartProblem: 'can not' }, true],
+    [ready(1), failing(1, 'old words'), false],
+  ])('keep the wording of another release in questions and answers: %j, %j', (own, held, isKept) => {
+    const [old, expected] = [{ musterVersion: '0.7.0' }, isKept ? held : own];
+    const asking = RULES.precedence.withNotes(bytes(held), bytes(held), [
+      { topic: 'settings', id: 1, fields: ['musterVersion'] },
+    ]);
+    expect(RULES.merge(bytes(own), asking)).toEqual(bytes(expected));
+    expect(RULES.precedence.yielding('settings', bytes(own), bytes({ ...held, ...old }))).toEqual(
+      bytes({ ...expected, ...old }),
+    );
+    expect(RULES.merge(bytes(own), bytes(held))).toEqual(bytes(own));
+  });
+
   it('treat the problem of a restart as an observation, which a replica corrects only after minutes', () => {
     const [troubled, well] = [bytes({ restartProblem: 'invalid' }), bytes({})];
     expect([RULES.contradicts(well, troubled), RULES.contradicts(troubled, well)]).toEqual([true, true]);

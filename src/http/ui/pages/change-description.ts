@@ -6,12 +6,10 @@ import { shownTime } from './time.ts';
 
 /** Journal entries for display, the newest first. */
 export function changeLines(entries: readonly JournalEntry[], now: UnixMillis, limit = entries.length) {
-  return entries
-    .toReversed()
-    .slice(0, limit)
-    .map((entry) => {
-      const { icon, text, cause, details } = describeChange(entry);
-      const { seq, id } = entry;
-      return { seq, id, href: memberHref(id), icon, text, cause, details, when: shownTime(entry.at, now) };
-    });
+  const newest = entries.toReversed().slice(0, limit);
+  return newest.map((entry) => {
+    const { icon, text, cause, details } = describeChange(entry);
+    const { seq, id } = entry;
+    return { seq, id, href: memberHref(id), icon, text, cause, details, when: shownTime(entry.at, now) };
+  });
 }
