@@ -13,7 +13,7 @@ spec:
   publishNotReadyAddresses: true
   selector: { muster.internal/agent: "true" }
   ports:
-    # port is the --gossip-port of `muster invite`.
+    # With a load balancer, port is the --gossip-port of `muster invite`.
     - { name: gossip, port: 7946, targetPort: 7946 }
 ---
 # For API servers that refuse anonymous health checks. Kubernetes lets every account read /readyz, so this one needs no binding.
