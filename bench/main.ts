@@ -23,6 +23,7 @@ const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   login: async () => (await import('./login.ts')).login,
   mesh: async () => (await import('./mesh.ts')).mesh,
   'open-tunnels': async () => (await import('./open-tunnels.ts')).openTunnels,
+  reconnect: async () => (await import('./reconnect.ts')).reconnect,
   relays: async () => (await import('./relays.ts')).relays,
   service: async () => (await import('./service.ts')).service,
   sidecar: async () => (await import('./sidecar.ts')).sidecar,
@@ -59,6 +60,7 @@ service takes --nodes (sites; default 5), --failures (default 40), --settle (def
 two-sites is the second part of service alone. Both take --losses (default 5) and --rival (the main.js of another build, for the idle traffic).
 standby is its third part alone, and needs no consul. It takes --losses (rounds of each fault), --settle, --rival and --program.
 two-pods takes the options of service, with 120 as the default of --failures and --idle, and needs no consul. service --rival includes it.
+reconnect takes --nodes (default 100) and --program.
 sidecar takes --rival (the main.js of another build), --settle (default 900) and --program.
 sync takes --nodes (default 200), --idle (default 70) and --program.
 upkeep takes --nodes (default 30, then 300), --settle (default 70, or 110 for 300), the seconds of its phases --idle, --update (default 65 each)
