@@ -219,9 +219,7 @@ step('gateway: a sidecar on port 443 and one on port 7946 form a mesh', async ()
   await apply(example('port-7946').replace('namespace: shop', '$&-eu'));
   for (const id of ['prod-eu', 'prod-ap', 'prod-eu'] as const) await startPod(id);
   await untilFormed('prod-ap', 'prod-eu');
-  await untilDoctor('prod-ap', 'both routes work', (output) =>
-    output.includes('shop.eu.example.com:7946: both directions work'),
-  );
+  await untilDoctor('prod-ap', 'both routes work', (output) => /^ok +peer .*shop\.eu\.example\.com:7946/m.test(output));
 });
 
 step('gateway: a rollout causes no suspicion', async () => {
@@ -289,5 +287,5 @@ step('gateway: the HTTPRoute serves the page and a watch, on the same port as go
   const { length } = read();
   running('relay-ap')[0]?.kill('SIGTERM');
   await eventually({ what: 'the watch has the change', read, until: (events) => events.includes('"DEAD"', length) });
-  expect(await doctor('prod-eu')).toContain('muster.ap.example.com:443: both directions work');
+  expect(await doctor('prod-eu')).toMatch(/^ok +peer .*muster\.ap\.example\.com:443/m);
 });
