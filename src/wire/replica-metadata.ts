@@ -32,7 +32,7 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
     if (own === undefined) return false;
     // The single agent that these replicas have replaced may have reported them.
     if (held?.hasDuplicate === true && own.hasDuplicate === undefined) return true;
-    if (ALWAYS_KNOWN.some((name) => !saysTheSame(own[name], held?.[name]))) return true;
+    if (ALWAYS_KNOWN.some((name) => !saysTheSame(name, own, held))) return true;
     if (own.authServer !== undefined && own.authServer.status !== held?.authServer?.status) return true;
     if (statusOf(own) === undefined) return false;
     if (own.kubernetesVersion !== undefined && own.kubernetesVersion !== held?.kubernetesVersion) return true;

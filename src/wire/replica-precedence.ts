@@ -72,27 +72,38 @@ export function differingIn(
   held: NodeMetadata | undefined,
 ): readonly Setting[] {
   return names.filter((name) =>
-    name === 'policy' ? !saysTheSame(own?.policy, held?.policy) : comparable(own?.[name]) !== comparable(held?.[name]),
+    name === 'policy' ? !saysTheSame(name, own, held) : comparable(own?.[name]) !== comparable(held?.[name]),
   );
 }
 
 /** Releases up to 0.7.0 word problems in other terms. If that counted, old and new pods would keep overwriting each other's record. */
-export function saysTheSame(ours: NodeMetadata[Setting], theirs: NodeMetadata[Setting]): boolean {
-  return comparable(ours) === comparable(theirs) || inCurrentTerms(ours) === inCurrentTerms(theirs);
+export function saysTheSame(name: Setting, own: NodeMetadata | undefined, held: NodeMetadata | undefined): boolean {
+  const [ours, theirs] = [own?.[name], held?.[name]];
+  return (
+    comparable(ours) === comparable(theirs) || (knowsRewording(own) && inCurrentTerms(ours) === inCurrentTerms(theirs))
+  );
 }
 
 /** The findings of the record that this pod shares. Beside another release, its questions and answers must not reword them. */
 export function heldWording(own: NodeMetadata, held: NodeMetadata): Partial<NodeMetadata> {
+  if (!knowsRewording(own)) return {};
   const shared = [
     ...(['service', 'apiServer', 'authServer'] as const).filter((name) => own[name]?.status === held[name]?.status),
     ...(['apiServerUnknown'] as const).filter((name) => own[name] !== undefined && held[name] !== undefined),
-    ...(['restartProblem', 'policy'] as const).filter((name) => saysTheSame(own[name], held[name])),
+    ...(['restartProblem', 'policy'] as const).filter((name) => saysTheSame(name, own, held)),
   ];
   return Object.fromEntries(shared.map((name) => [name, held[name]]));
 }
 
+/** Is false while the recording of an earlier release is replayed, which must give the effects that it had. */
+function knowsRewording(own: NodeMetadata | undefined): boolean {
+  return own?.musterVersion !== undefined && !/^0\.[1-7]\./.test(own.musterVersion);
+}
+
 function inCurrentTerms(value: NodeMetadata[Setting]): string {
-  return String(comparable(value)).replaceAll('can not', 'cannot').replaceAll('auth server', 'sign-in server');
+  // The problem of a policy ends in the cause of a failed request, which those releases word in many other ways.
+  const text = String(comparable(value)).replace(/("problem","[^:]*): .*/, '$1');
+  return text.replaceAll('can not', 'cannot').replaceAll('auth server', 'sign-in server');
 }
 
 function serviceRank(own: string | undefined, held: string | undefined): Rank {

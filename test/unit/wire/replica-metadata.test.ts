@@ -7,7 +7,13 @@ import { METADATA_RULES as RULES } from '../../../src/wire/replica-metadata.ts';
 type Fields = Partial<NodeMetadata>;
 
 function bytes(fields: Fields): Uint8Array {
-  return encodeMetadata({ apiEndpoint: 'https://a.example.com', apiPort: 443, labels: { a: '1' }, ...fields });
+  return encodeMetadata({
+    apiEndpoint: 'https://a.example.com',
+    apiPort: 443,
+    labels: { a: '1' },
+    musterVersion: '0.8.0',
+    ...fields,
+  });
 }
 
 function authority(lines: number): Fields {
@@ -69,6 +75,13 @@ describe('the metadata of replicas', () => {
       bytes({ ...expected, ...old }),
     );
     expect(RULES.merge(bytes(own), bytes(held))).toEqual(bytes(own));
+    // A recording of 0.7.0 replays with what that release did.
+    expect(RULES.merge(bytes({ ...own, ...old }), asking)).toEqual(bytes({ ...own, ...old }));
+  });
+
+  it('take two problems of the policy for the same if only the cause of the failed request differs', () => {
+    const [own, held] = ['cannot store: it returned 503', 'can not store: it answers 503'];
+    expect(RULES.differingSettings(having(own), having(held))).toEqual([]);
   });
 
   it('treat the problem of a restart as an observation, which a replica corrects only after minutes', () => {
