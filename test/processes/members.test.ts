@@ -208,7 +208,7 @@ describe('muster members --watch in a pipe', () => {
       await second.ready();
       await waitForOutput('the second member', () => stdout, /\n\S+ second listed HEALTHY\n$/);
       second.kill('SIGTERM');
-      await waitForOutput('it leaves', () => stdout, /\n\S+ second has LEFT the mesh\n$/);
+      await waitForOutput('it leaves', () => stdout, /\n\S+ second HEALTHY -> LEFT\n$/);
       first.kill('SIGKILL');
       await waitForOutput('it is away again', () => stderr, /is back\n.*cannot be reached.*\n$/);
       watch.kill('SIGINT');

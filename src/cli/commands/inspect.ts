@@ -46,6 +46,7 @@ export function registerMembers(program: Command): void {
       `name, endpoint, address, version${listedOrders(false)} or label:KEY; worst first: health, state, auth-server, policy or path; oldest first: last-seen${listedOrders(true)} or certificate-expiry; a leading minus reverses the order; default name`,
     )
     .option('-w, --watch', 'watch until Ctrl-C: a live table on a terminal, else one line per change')
+    .option('--explain', 'with --watch: print each change as a sentence with its cause')
     .option(
       '--exec <command>',
       'with --watch: run this shell command at the start and after changes, with the members as JSON on standard input',

@@ -112,7 +112,7 @@ export const MANUAL_SECTIONS: readonly ManualSection[] = [
       [String(ExitCode.ok), 'success'],
       [
         String(ExitCode.failed),
-        'failure, such as an address in use, an agent that does not answer, or a failed simulation',
+        'failure, such as an address in use, an agent that does not respond, or a failed simulation',
       ],
       [String(ExitCode.usage), 'invalid usage or configuration; standard error has one line for each problem'],
       [String(ExitCode.unmet), 'no match, a failed check or wait, or some clusters did not confirm or respond'],

@@ -24,6 +24,7 @@ export interface MembersFlags extends OutputFlags, Filters {
   readonly sort?: string;
   readonly watch?: boolean;
   readonly exec?: string;
+  readonly explain?: boolean;
   readonly exitCode?: boolean;
 }
 
@@ -42,6 +43,7 @@ export interface MembersRequest {
   readonly watch: boolean;
   /** A command for the shell, which gets the list after each change. */
   readonly exec?: string | undefined;
+  readonly explain?: boolean | undefined;
   /** Whether the exit code shows that no member matches. */
   readonly exitCode: boolean;
 }
@@ -68,6 +70,7 @@ export function parseMembersFlags(
         ? err(`--watch: works with --output table or wide, not with ${flags.output}`)
         : ok(watch),
     exec: execOf(flags),
+    explain: flags.explain === true && !watch ? err('--explain: works only with --watch') : ok(flags.explain),
     exitCode: watch && exitCode ? err('--exit-code: cannot be combined with --watch') : ok(exitCode),
     states: parseStates(flags.state),
     filters: filtersOf(flags),

@@ -1,9 +1,3 @@
-import { LISTED_FIELDS } from '../../memberlist/fields.ts';
-import { shownState } from '../../memberlist/member-state.ts';
-import type { Problem } from '../../memberlist/verdict.ts';
-import { describeChange, type ReportedField } from '../../platform/observability/change-text.ts';
-import { entryChanges } from '../../platform/observability/field-changes.ts';
-import { kindOfState } from '../../platform/observability/journal.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
 import { fetchJudged, type JudgedList, type JudgedListedMember } from '../../remote/judged-list.ts';
 import { failed } from '../terminal/complain.ts';
@@ -11,8 +5,9 @@ import { FullScreen } from '../terminal/full-screen.ts';
 import { endSignal, note, type PollDisplay, poll } from '../terminal/poll.ts';
 import type { StandardOutput } from '../terminal/standard-output.ts';
 import { type Style, styled, truncated } from '../terminal/table.ts';
-import { asLines, counted, visible } from '../terminal/text.ts';
+import { asLines, counted } from '../terminal/text.ts';
 import { timeOfDay } from '../terminal/time.ts';
+import { memberChanges } from './changes.ts';
 import type { MembersRequest } from './flags.ts';
 import { listHandler } from './handler.ts';
 import { fetchPerson, type Person } from './roles.ts';
@@ -46,7 +41,7 @@ export async function watchMembers(request: MembersRequest, output: StandardOutp
 
 function displayOf(request: MembersRequest, output: StandardOutput, ended: AbortSignal): Display {
   if (request.exec !== undefined) return notingDisplay(request, listHandler(request.exec, request, ended));
-  return output.terminal
+  return output.terminal && request.explain !== true
     ? tableDisplay(request, output)
     : notingDisplay(request, changePrinter(request, output, ended));
 }
@@ -96,14 +91,14 @@ function tableDisplay(request: MembersRequest, output: StandardOutput): Display 
 }
 
 /** For a pipe: a line per change. A member that is missing in a short list keeps its last state. */
-function changePrinter({ node }: MembersRequest, output: StandardOutput, ended: AbortSignal) {
+function changePrinter({ node, explain }: MembersRequest, output: StandardOutput, ended: AbortSignal) {
   let last: readonly JudgedListedMember[] = [];
   return async (list: JudgedList): Promise<void> => {
     const listed = new Set(list.members.map(({ id }) => id));
     const missing = last.filter(({ id }) => !listed.has(id));
     const kept = missing.length > 0 && (await mayBeShort(node, list, ended)) ? missing : [];
     const members = [...list.members, ...kept];
-    output.write(asLines(memberChanges(last, members).map((line) => `${timeOfDay()} ${line}`)));
+    output.write(asLines(memberChanges(last, members, explain).map((line) => `${timeOfDay()} ${line}`)));
     last = members;
   };
 }
@@ -123,63 +118,4 @@ function notingDisplay(request: MembersRequest, take: (list: JudgedList) => Prom
       if (!wasAway) note(problem.message);
     },
   };
-}
-
-/**
- * The differences between two memberlists, one line per member, safe to print: `prod-eu is SUSPECTED_DEAD`. Changes of `lastSeen`
- * and of the version are ignored.
- *
- * @param before the previous list; empty at the beginning, so that every member is reported once
- */
-export function memberChanges(before: readonly JudgedListedMember[], after: readonly JudgedListedMember[]): string[] {
-  const known = new Map(before.map((member) => [member.id, member]));
-  const lines: string[] = [];
-  for (const member of after) {
-    const previous = known.get(member.id);
-    known.delete(member.id);
-    if (previous === undefined) lines.push(`${member.id} listed ${stateText(member)}`);
-    else lines.push(...changesOf(previous, member));
-  }
-  for (const gone of known.values()) lines.push(`${gone.id} no longer listed, was ${shownState(gone)}`);
-  return lines.map(visible);
-}
-
-function changesOf(before: JudgedListedMember, after: JudgedListedMember): string[] {
-  const was = facts(before).map(({ to }) => to);
-  const changes = [
-    ...facts(after).flatMap(({ field, to, cause }, at) => (to === was[at] ? [] : { field, from: was[at], to, cause })),
-    ...entryChanges('label', before.state.labels, after.state.labels),
-    ...entryChanges('annotation', before.state.annotations ?? {}, after.state.annotations ?? {}),
-  ];
-  const isSameState = stateText(before) === stateText(after);
-  const kind = isSameState ? 'changed' : kindOfState({ to: after.peerState, left: after.left === true });
-  return isSameState && changes.length === 0 ? [] : [describeChange({ ...after, kind, changes }).line];
-}
-
-/** The values of a member that are compared. */
-function facts({ state, verdict, apiServer, service, ...member }: JudgedListedMember): ReportedField[] {
-  return [
-    { field: 'apiServer', to: apiServer.status, cause: apiServer.message },
-    { field: 'apiEndpoint', to: state.apiEndpoint },
-    { field: 'apiPort', to: String(state.apiPort) },
-    { field: 'address', to: member.address },
-    { field: 'relays', to: state.relays?.join(', ') ?? '' },
-    ...LISTED_FIELDS.map(({ key }) => ({ field: key, to: state[key] })),
-    { field: 'authServer', to: verdict.authServer.status, cause: verdict.authServer.message },
-    { field: 'serviceMaintenance', to: member.serviceMaintenance },
-    { field: 'service', to: service?.status, cause: service?.message },
-    { field: 'serviceUrl', to: service?.url },
-    { field: 'problems', to: problemsText(verdict.problems) },
-  ];
-}
-
-/** Leaves out the problems that another line reports. */
-function problemsText(problems: readonly Problem[]): string {
-  return problems
-    .flatMap(({ kind, summary }) => (['certificate', 'policy', 'link', 'restart'].includes(kind) ? [summary] : []))
-    .join(', ');
-}
-
-function stateText(member: JudgedListedMember): string {
-  return `${shownState(member)}${member.orphaned === true ? ' (relays down)' : ''}`;
 }

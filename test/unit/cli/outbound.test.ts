@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
 import { checkRelays } from '../../../src/cli/doctor/relays.ts';
 import { eventLine } from '../../../src/cli/events/text.ts';
-import { memberChanges } from '../../../src/cli/members/watch.ts';
+import { memberChanges } from '../../../src/cli/members/changes.ts';
 import { memberJson } from '../../../src/memberlist/memberlist-json.ts';
 import type { ShownMember } from '../../../src/memberlist/port.ts';
 import { RECEIVED_MEMBER } from '../../../src/remote/shapes.ts';
@@ -59,7 +59,11 @@ test('the commands say of an orphan that its relays are down', async () => {
     /^Problems: +its relays are down; it may still be running\nAgent: +DEAD since /m,
   );
   expect(await run('members')).toMatch(/^shop +DEAD .* relays down: us /m);
-  expect(memberChanges(listOf(...received([SHOP])).members, listOf(...received([orphan])).members)).toEqual([
+  const lists = [listOf(...received([SHOP])).members, listOf(...received([orphan])).members] as const;
+  expect(memberChanges(...lists)).toEqual(
+    expect.arrayContaining(['shop HEALTHY -> DEAD (relays down)', 'shop relays eu,us -> us']),
+  );
+  expect(memberChanges(...lists, true)).toEqual([
     expect.stringContaining('shop is DEAD (its relays are down): relay list is now us (was eu, us)'),
   ]);
   expect(eventLine(changed({ kind: 'died', orphaned: true }), false)).toMatch(/is DEAD \(its relays are down\)$/);

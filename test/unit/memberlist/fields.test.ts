@@ -1,9 +1,9 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import type * as z from 'zod';
 import { descriptionLines } from '../../../src/cli/describe/text.ts';
+import { memberChanges } from '../../../src/cli/members/changes.ts';
 import { parseOrder, sortedMembers } from '../../../src/cli/members/sort.ts';
 import { membersTable } from '../../../src/cli/members/table.ts';
-import { memberChanges } from '../../../src/cli/members/watch.ts';
 import { buildProgram } from '../../../src/cli/program.ts';
 import type { Member } from '../../../src/client/index.ts';
 import { dashed, LISTED_FIELDS, type ListedKey } from '../../../src/memberlist/fields.ts';
@@ -62,7 +62,7 @@ describe.each(LISTED_FIELDS)('the listed field $key', ({ key, title, label, filt
   it('is a flag, a sort order and a column of muster members', () => {
     const command = buildProgram().commands.find((each) => each.name() === 'members');
     const option = (long: string) => command?.options.find((each) => each.long === long);
-    expect(option(`--${dashed(key)}`)).toMatchObject({ description: filter.help });
+    expect(option(`--${dashed(key)}`)).toMatchObject({ description: `${filter.help}; repeatable` });
     expect(option('--sort')?.description).toContain(dashed(key));
     const order = parseOrder(dashed(key));
     if (!order.ok) throw new Error(order.error);
@@ -77,7 +77,7 @@ describe.each(LISTED_FIELDS)('the listed field $key', ({ key, title, label, filt
     const lines = descriptionLines(c, [], { asOf: NOON, color: false, relays: list.relays });
     expect(lines.map((line) => line.replace(/ {2,}/, ' '))).toContain(`${label}: ${low}`);
     expect(memberChanges([c], [{ ...c, state: { ...c.state, [key]: high } }])).toEqual([
-      expect.stringMatching(`^c: ${title}.* is now ${high} \\(was ${low}\\)$`),
+      `c ${title} ${low} -> ${high}`,
     ]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { memberChanges } from '../../../../src/cli/members/watch.ts';
+import { memberChanges } from '../../../../src/cli/members/changes.ts';
 import { timeOfDay } from '../../../../src/cli/terminal/time.ts';
 import { FORBIDDEN, HOSTILE, judgedAlone, NOON } from '../fixture.ts';
 
@@ -11,7 +11,13 @@ describe('changes of a memberlist', () => {
 
   it('shows a changed state', () => {
     const lines = memberChanges([judgedAlone('prod-eu')], [judgedAlone('prod-eu', { peerState: 'SUSPECTED_DEAD' })]);
-    expect(lines).toEqual(['prod-eu is SUSPECTED_DEAD']);
+    expect(lines).toEqual(['prod-eu HEALTHY -> SUSPECTED_DEAD']);
+  });
+
+  it('uses the sentences of the log, with the cause, only with --explain', () => {
+    const after = [judgedAlone('a', { peerState: 'DEAD', lastError: 'connection refused' })];
+    expect(memberChanges([judgedAlone('a')], after)).toEqual(['a HEALTHY -> DEAD']);
+    expect(memberChanges([judgedAlone('a')], after, true)).toEqual(['a is DEAD (connection refused)']);
   });
 
   it('shows LEFT for a DEAD member that turns out to have left', () => {
@@ -19,7 +25,7 @@ describe('changes of a memberlist', () => {
       [judgedAlone('a', { peerState: 'DEAD' })],
       [judgedAlone('a', { peerState: 'DEAD', left: true })],
     );
-    expect(lines).toEqual(['a has LEFT the mesh']);
+    expect(lines).toEqual(['a DEAD -> LEFT']);
   });
 
   it('shows a member that is no longer listed', () => {
@@ -34,14 +40,18 @@ describe('changes of a memberlist', () => {
       state: { apiEndpoint: '', apiPort: 8_443, labels: { env: 'dev' } },
     });
     expect(memberChanges([judgedAlone('a')], [after])).toEqual([
-      'a: API endpoint removed (was https://api.a.example.com:6443); sign-in port is now 8443 (was 443); address is now 10.0.0.9:7946 (was 10.0.3.7:7946); label env is now dev (was prod)',
+      'a API endpoint https://api.a.example.com:6443 -> none',
+      'a auth port 443 -> 8443',
+      'a labels env=prod -> env=dev',
+      'a address 10.0.3.7:7946 -> 10.0.0.9:7946',
     ]);
   });
 
   it('shows an upgrade, and an auth server that fails', () => {
     const after = judgedAlone('a', { state: { kubernetesVersion: 'v1.31.0' }, authServer: { status: 'UNREACHABLE' } });
     expect(memberChanges([judgedAlone('a')], [after])).toEqual([
-      'a: Kubernetes version is now v1.31.0; sign-in server is UNREACHABLE',
+      'a Kubernetes none -> v1.31.0',
+      'a auth server NONE -> UNREACHABLE',
     ]);
   });
 

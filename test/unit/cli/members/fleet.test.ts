@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { descriptionLines } from '../../../../src/cli/describe/text.ts';
+import { memberChanges } from '../../../../src/cli/members/changes.ts';
 import { parseMembersFlags } from '../../../../src/cli/members/flags.ts';
 import { parseOrder, sortedMembers } from '../../../../src/cli/members/sort.ts';
 import { countLine, detailLines } from '../../../../src/cli/members/summary.ts';
 import { membersTable } from '../../../../src/cli/members/table.ts';
-import { memberChanges } from '../../../../src/cli/members/watch.ts';
 import { judged } from '../../../../src/memberlist/fleet.ts';
 import { judgedJson } from '../../../../src/memberlist/memberlist-json.ts';
 import { RECEIVED_MEMBER } from '../../../../src/remote/shapes.ts';
@@ -29,9 +29,7 @@ describe('muster members', () => {
     expect(detailLines(list.members).map(({ text }) => text)).toContain(
       'eu: its service is in maintenance: new database',
     );
-    expect(memberChanges(listOf(member).members, list.members)).toEqual([
-      'eu: service is in maintenance (new database)',
-    ]);
+    expect(memberChanges(listOf(member).members, list.members)).toEqual(['eu maintenance none -> new database']);
   });
 
   it('says on a terminal what is wrong', () => {

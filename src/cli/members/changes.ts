@@ -1,0 +1,105 @@
+import { LISTED_FIELDS } from '../../memberlist/fields.ts';
+import { shownState } from '../../memberlist/member-state.ts';
+import { shownAddress } from '../../memberlist/relays.ts';
+import type { Problem } from '../../memberlist/verdict.ts';
+import { describeChange, type ReportedField } from '../../platform/observability/change-text.ts';
+import { entryChanges } from '../../platform/observability/field-changes.ts';
+import { kindOfState } from '../../platform/observability/journal.ts';
+import type { JudgedListedMember } from '../../remote/judged-list.ts';
+import { visible } from '../terminal/text.ts';
+import { labelsText } from './table.ts';
+
+/**
+ * The differences between two memberlists, safe to print. Changes of `lastSeen`
+ * and of the version are ignored.
+ *
+ * @param before the previous list; empty at the beginning, so that every member is reported once
+ */
+export function memberChanges(
+  before: readonly JudgedListedMember[],
+  after: readonly JudgedListedMember[],
+  explains = false,
+): string[] {
+  const known = new Map(before.map((member) => [member.id, member]));
+  const lines: string[] = [];
+  for (const member of after) {
+    const previous = known.get(member.id);
+    known.delete(member.id);
+    if (previous === undefined) lines.push(`${member.id} listed ${stateText(member)}`);
+    else lines.push(...(explains ? sentencesOf : changesOf)(previous, member));
+  }
+  for (const gone of known.values()) lines.push(`${gone.id} no longer listed, was ${shownState(gone)}`);
+  return lines.map(visible);
+}
+
+/** Scripts match these lines, such as `prod-eu HEALTHY -> DEAD`, so their words must stay. */
+function changesOf(before: JudgedListedMember, after: JudgedListedMember): string[] {
+  const previous = facts(before);
+  return facts(after).flatMap(([name, value], at) => {
+    const old = previous[at]?.[1];
+    return old === value ? [] : [`${after.id} ${name}${old || 'none'} -> ${value || 'none'}`];
+  });
+}
+
+/** The properties of a member that are compared, each with its prefix in the output. */
+function facts(member: JudgedListedMember): [string, string][] {
+  const { apiEndpoint, apiPort, labels, relays = [] } = member.state;
+  const { authServer, problems } = member.verdict;
+  return [
+    ['', stateText(member)],
+    ['API server ', member.apiServer.status],
+    ['API endpoint ', apiEndpoint],
+    ['auth port ', String(apiPort)],
+    ['labels ', labelsText(labels)],
+    ['annotations ', labelsText(member.state.annotations ?? {})],
+    ['address ', shownAddress(member.address)],
+    ['relays ', relays.join(',')],
+    ...LISTED_FIELDS.map(({ key, title }): [string, string] => [`${title} `, member.state[key] ?? '']),
+    ['auth server ', authServer.status],
+    ['service ', member.service?.status ?? ''],
+    ['service URL ', member.service?.url ?? ''],
+    ['maintenance ', member.serviceMaintenance ?? ''],
+    ['problems ', problemsText(problems)],
+  ];
+}
+
+/** Words the changes as the log does: `prod-eu is DEAD (connection refused)`. */
+function sentencesOf(before: JudgedListedMember, after: JudgedListedMember): string[] {
+  const was = fields(before).map(({ to }) => to);
+  const changes = [
+    ...fields(after).flatMap(({ field, to, cause }, at) => (to === was[at] ? [] : { field, from: was[at], to, cause })),
+    ...entryChanges('label', before.state.labels, after.state.labels),
+    ...entryChanges('annotation', before.state.annotations ?? {}, after.state.annotations ?? {}),
+  ];
+  const isSameState = stateText(before) === stateText(after);
+  const kind = isSameState ? 'changed' : kindOfState({ to: after.peerState, left: after.left === true });
+  return isSameState && changes.length === 0 ? [] : [describeChange({ ...after, kind, changes }).line];
+}
+
+/** The values of a member that are compared. */
+function fields({ state, verdict, apiServer, service, ...member }: JudgedListedMember): ReportedField[] {
+  return [
+    { field: 'apiServer', to: apiServer.status, cause: apiServer.message },
+    { field: 'apiEndpoint', to: state.apiEndpoint },
+    { field: 'apiPort', to: String(state.apiPort) },
+    { field: 'address', to: member.address },
+    { field: 'relays', to: state.relays?.join(', ') ?? '' },
+    ...LISTED_FIELDS.map(({ key }) => ({ field: key, to: state[key] })),
+    { field: 'authServer', to: verdict.authServer.status, cause: verdict.authServer.message },
+    { field: 'serviceMaintenance', to: member.serviceMaintenance },
+    { field: 'service', to: service?.status, cause: service?.message },
+    { field: 'serviceUrl', to: service?.url },
+    { field: 'problems', to: problemsText(verdict.problems) },
+  ];
+}
+
+/** Leaves out the problems that another line reports. */
+function problemsText(problems: readonly Problem[]): string {
+  return problems
+    .flatMap(({ kind, summary }) => (['certificate', 'policy', 'link', 'restart'].includes(kind) ? [summary] : []))
+    .join(', ');
+}
+
+function stateText(member: JudgedListedMember): string {
+  return `${shownState(member)}${member.orphaned === true ? ' (relays down)' : ''}`;
+}
