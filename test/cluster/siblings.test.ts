@@ -208,7 +208,9 @@ step(
   async () => {
     const pipeline = `${web.documented('Add the agent', '--kustomize')}\n${web.documented('Check the agent')}`;
     await admin.run(`sed -i s/:8080/:8081/ ${OVERRIDES}`);
-    await expect(admin.run(pipeline.replace('--timeout 1m', '--timeout 10s'))).rejects.toThrow('does not pass');
+    await expect(admin.run(pipeline.replace('--timeout 1m', '--timeout 10s'))).rejects.toThrow(
+      /the server beside this agent .*is failing it/,
+    );
     await peerLists();
     await admin.run(`sed -i s/:8081/:8080/ ${OVERRIDES}\n${pipeline}`);
     await peerLists(SERVICE_URL);
@@ -240,7 +242,7 @@ step('copy: a restore in a second namespace publishes nothing, says why, and ser
     await admin.until(`kubectl logs ${pod} --namespace drill --container muster`, /"REPLICA_IS_COPY"/);
   }
   await copy.responds(/^HTTP\S+ 200 [^]*"peer"/);
-  expect(await doctorIn(copy)).toMatch(/copy[^]*MUSTER_SIBLINGS/);
+  expect(await doctorIn(copy)).toMatch(/is a copy.*keep both, see docs\/operate\/backup\.md/);
   await delay(WATCH_MS);
   expect(await member()).toMatchObject({ version: before?.version, service: { url: SERVICE_URL, status: 'READY' } });
   expect(await logsOf(web)).not.toContain('REPLICA_IS_COPY');

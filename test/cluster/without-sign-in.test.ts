@@ -121,9 +121,9 @@ step('revoke and remove: the clusters leave all lists, without a warning about t
   const remaining = { hq: 'HEALTHY', 'store-17': 'HEALTHY', lost: 'HEALTHY' };
   await expectBothShow({ ...remaining, 'prod-eu': 'HEALTHY', staging: 'HEALTHY' });
   await forwardPort();
-  expect(await confirm('Revoke a cluster')).not.toMatch(/warning/);
+  expect(await confirm('Revoke a cluster')).not.toMatch(/warning|is lost/);
   others.get('staging')?.kill('SIGTERM');
-  expect(await confirm('Remove a cluster')).not.toMatch(/warning/);
+  expect(await confirm('Remove a cluster')).not.toMatch(/warning|is lost/);
   await expectBothShow(remaining);
 });
 

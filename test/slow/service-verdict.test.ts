@@ -103,8 +103,9 @@ test('all readers agree on a service in the state: remembered', async (context) 
   await watch.next();
   shop.kill('SIGKILL');
   const cause = 'last known, responds';
-  const expected = { category: 'failed', status: 'agent DEAD', cause, isListed: true, metrics: '- -' };
+  const expected = { category: 'failed', status: 'FAILED', cause, isListed: true, metrics: '- -' };
   await expect.poll(async () => readAll(url), PATIENTLY).toEqual(matching(expected));
+  expect((await runInProcess(['describe', 'shop', '--http', url])).stdout).toMatch(/^Agent: +DEAD /m);
   expect((await runInProcess(['services', '--http', url])).stdout).toContain(cause);
   for await (const [, member] of watch) if (member?.peerState === 'DEAD' && member.service?.responds === true) break;
 });
