@@ -99,7 +99,8 @@ export function linkSentences(links: readonly BrokenLink[]): readonly LinkSenten
 
 /** One of several causes, in parentheses after a blank. Empty if there is none. */
 export function causeText([cause, other]: ReadonlySet<string>): string {
-  return cause === undefined ? '' : ` (${other === undefined ? '' : 'for example: '}${cause})`;
+  const flat = cause?.replace(/ \(([^()]*)\)$/, ': $1');
+  return flat === undefined ? '' : ` (${other === undefined ? '' : 'for example: '}${flat})`;
 }
 
 function sentenceOf(link: BrokenLink, members: readonly string[], cause: string): string {

@@ -26,7 +26,7 @@ export const FILTERS = {
   health: choiceFilter<Subject>({
     title: 'Health',
     description: 'Only members in these categories.',
-    help: 'only members in this category',
+    help: 'only members with this health; HEALTHY includes UNUSABLE and MAINTENANCE',
     choices: HEALTHS,
     matches: (value, { verdict }) => verdict.health === value,
   }),

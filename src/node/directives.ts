@@ -111,7 +111,7 @@ export class NodeDirectives {
     const { size: count, checksum } = this.#last;
     this.#options.logger.info(
       { code: 'DIRECTIVES_CHANGED', count, checksum },
-      'the changes signed by administrators were updated',
+      'updated the list of renewals, removals and other signed changes',
     );
     this.#passRevocations();
     this.#listeners.notify(this.#last);

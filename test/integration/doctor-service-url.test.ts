@@ -51,7 +51,7 @@ test('doctor: tries three working services of peers, and names the setting if on
     { what: 'failover', text: `${url}/200 is reachable from here` },
     {
       what: 'failover',
-      text: expect.stringMatching(/with 503/),
+      text: expect.stringMatching(/returned 503/),
       remedy: expect.stringContaining('cluster.checkLastKnown'),
       isWarning: true,
     },

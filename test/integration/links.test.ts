@@ -231,7 +231,7 @@ describe('links of replicas', () => {
   test('are at most eight, and a newer certificate takes the place of an older one', async () => {
     const relay = await startRelay();
     for (let count = 0; count < 8; count += 1) expect(await (await startReplica()).link(relay)).toBeUndefined();
-    expect(await (await startReplica()).link(relay)).toContain('the links of 8 replicas');
+    expect(await (await startReplica()).link(relay)).toContain('the links of 8 pods');
     const renewed = await startMember('edge', {
       isReplica: true,
       credentials: await certificateOf('edge', ca, 60_000),

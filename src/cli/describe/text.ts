@@ -123,7 +123,9 @@ function statusText({ status, since, message }: ListedMember['apiServer'] | Serv
 
 function serviceFacts({ service, verdict: { serviceNote } }: JudgedListedMember, asOf: number): readonly Fact[] {
   if (service === undefined) return [];
-  const text = serviceNote === undefined ? statusText(service, asOf) : `${service.status}, ${serviceNote.text}`;
+  // The time of a failure is that of the first failed check, which is before the status changed.
+  const status = statusText(service, asOf).replace(/^(NOT_READY|UNREACHABLE) since/, '$1, failing since');
+  const text = serviceNote === undefined ? status : `${service.status}, ${serviceNote.text}`;
   return [['Service', [text]], ...ifPresent('Service URL', service.url)];
 }
 

@@ -38,7 +38,8 @@ interface Group {
 
 /** The lines below the table on a terminal. */
 export function noteLines({ members, unusable = [], asOf }: JudgedList, person?: Person): readonly Line[] {
-  return [...detailLines([...members, ...unusable], asOf), ...personLines(person)];
+  const hint: Line = { text: '--problems does not select UNUSABLE clusters, so they have no row.', style: 'faint' };
+  return [...detailLines([...members, ...unusable], asOf), ...(unusable.length > 0 ? [hint] : []), ...personLines(person)];
 }
 
 /** The problems, broken links and maintenance of members, the worst first. Members with the same problem share a line. Durations need `asOf`. */
@@ -84,7 +85,7 @@ export function detailLines(members: readonly JudgedListedMember[], asOf?: numbe
 function withDuration(message: string, spanMs: number): string {
   if (message !== NOT_RESPONDING || spanMs < 2_000) return message;
   const units = { s: ' seconds', m: ' minutes', h: ' hours', d: ' days' };
-  return `its agent has not responded for ${age(spanMs, units).replace(' ago', '')}`;
+  return `its agent has been DEAD for ${age(spanMs, units).replace(' ago', '')}`;
 }
 
 /** The error for an id that is not in the list, safe to print. */

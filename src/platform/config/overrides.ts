@@ -106,7 +106,9 @@ function settleAll(
 /** The key may well be a setting of the main file. */
 function namingKeys(problem: ConfigProblem): ConfigProblem {
   if (problem.code !== 'MUSTER_CONFIG_UNKNOWN_KEY') return problem;
-  return { ...problem, message: `is not one of the settings that this file may have: ${KEYS.join(', ')}` };
+  const isSetting = SETTING_LIST.some(({ key }) => problem.source.endsWith(` ${key}`));
+  const hint = (isSetting ? undefined : /; did you mean .*/.exec(problem.message)?.[0]) ?? `: ${KEYS.join(', ')}`;
+  return { ...problem, message: `is not one of the settings that this file may have${hint}` };
 }
 
 /** The overrides replace the values of the main file and the defaults, but not those of flags and variables. */

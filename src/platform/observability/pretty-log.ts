@@ -23,7 +23,7 @@ export function prettyLine(json: string, color: boolean, scheme = 'http'): strin
   const [text, others, style = level] = ownWords(code, fields, scheme) ?? [msg, fields];
   const stack = fields.err?.stack?.split('\n').map((line) => `    ${printable(line)}\n`) ?? [];
   const pairs = Object.entries(others)
-    .filter(([key, value]) => value !== undefined && !(key === 'err' && stack.length > 0))
+    .filter(([key, value]) => value !== undefined && valueText(value) !== '[]' && !(key === 'err' && stack.length > 0))
     .map(([key, value]) => printable(`${key}=${valueText(value)}`));
   const parts = [styled(text, style), pairs.join(' '), typeof code === 'string' ? styled(code, 'code') : ''];
   const start = `${new Date(time).toTimeString().slice(0, 8)} ${styled(level.toUpperCase().padEnd(5), level)}`;
@@ -38,6 +38,7 @@ function ownWords(code: unknown, fields: Fields, scheme: string): [string, other
     const { line, icon } = describeChange({ ...change, id, kind, changes, orphaned: reason === 'relays_down' });
     return [line, { suppressed }, icon];
   }
+  if (code === 'ACCUSED') return [`told the mesh that ${String(fields['member'])} is ${String(fields['state'])}`, {}];
   const { nodeId, mesh: _mesh, gossipAddress, httpAddress, ...others } = fields;
   if (code !== 'READY' || typeof gossipAddress !== 'string') return undefined;
   const gossip = isOutboundAddress(gossipAddress) ? 'through relays' : `on ${gossipAddress}`;

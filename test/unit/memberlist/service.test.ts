@@ -95,7 +95,7 @@ describe('the service of a member', () => {
       descriptionLines(each, [], { asOf: NOON, color: false, relays }).join('\n'),
     );
     expect(failing).toMatch(/^Health: +DEGRADED\nProblems: +its service is not ready/m);
-    expect(failing).toMatch(/^Service: +NOT_READY since .* \(<b>503<\/b>\)\nService URL: +https:\/\/shop/m);
+    expect(failing).toMatch(/^Service: +NOT_READY, failing since .* \(<b>503<\/b>\)\nService URL: +https:\/\/shop/m);
     expect(none).not.toContain('Service');
   });
 
