@@ -82,7 +82,8 @@ export function serviceNoteOf({ service, peerState, state }: ServiceOwner): Serv
   if (maintenance !== undefined) return note('maintenance', 'maintenance', `in maintenance: ${maintenance}`);
   const marks = marksText(service);
   if (marks !== undefined) {
-    if (service.lastKnown === true) return note('lastKnown', marks, `still in /services, because only gossip may be cut (${marks})`);
+    if (service.lastKnown === true)
+      return note('lastKnown', marks, `still in /services, because only gossip may be cut (${marks})`);
     return note('unusable', marks, 'listed last, because its URL does not respond to this agent');
   }
   if (peerState === 'DEAD' || !isServing(status) || isUsable(service)) return undefined;

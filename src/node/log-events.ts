@@ -95,7 +95,7 @@ export function createEventLog(
         return ['trace', 'served an indirect probe', { reached: event.reached }];
       case 'reachabilityChanged': {
         const { id, reachability } = event;
-        const message = `a member is ${reachability === 'direct' ? 'no longer' : 'now'} reached through other agents`;
+        const message = `contact with a member is ${reachability === 'direct' ? 'direct again' : 'now only indirect'}`;
         return ['info', message, { member: shown(id), reachability, ...cause(id) }];
       }
       case 'proofChanged':

@@ -37,8 +37,8 @@ test('doctor: accepts a service with another protocol', async () => {
   expect(await check((await listen(server)).url)).toEqual([passed('not with HTTP')]);
 });
 
-test('doctor: tries three working services of peers, and names the setting if one fails', async () => {
-  const { url } = await listen(
+test('doctor: tries three working services of peers, and names the setting if it cannot connect', async () => {
+  const { url, stop } = await listen(
     createServer((request, response) => response.writeHead(Number(request.url?.slice(1))).end()),
   );
   const peer = (path: number, status = 'READY') => ({
@@ -52,9 +52,11 @@ test('doctor: tries three working services of peers, and names the setting if on
     {
       what: 'failover',
       text: expect.stringMatching(/returned 503/),
-      remedy: expect.stringContaining('cluster.checkLastKnown'),
+      remedy: "Check that cluster's server",
       isWarning: true,
     },
     { what: 'failover', text: `${url}/404 is reachable from here` },
   ]);
+  stop();
+  expect((await checkPeerUrls(members as never))[0]?.remedy).toContain('cluster.checkLastKnown');
 });

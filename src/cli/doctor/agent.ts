@@ -71,8 +71,7 @@ function aboutAgent(info: NodeInfo): readonly Finding[] {
 function aboutService({ status, message }: NonNullable<NodeInfo['service']>, note: ServiceNote | undefined): Finding {
   const what = 'service';
   if (note?.kind === 'unusable') return warning(what, `is ${note.text}`);
-  if (note !== undefined || status === 'READY')
-    return { what, text: note ? `is ${note.text}` : 'passes its health check' };
+  if (note !== undefined || status === 'READY') return { what, text: note ? `is ${note.text}` : 'is listed as READY' };
   return problem(what, `is failing its health check (${message ?? status})`, 'Check your server and serviceCheckUrl');
 }
 

@@ -42,6 +42,7 @@ export async function checkPeerUrls(members: readonly ListedMember[]): Promise<r
     const what = 'failover';
     const { outcome, cause } = await probeUrl(url, ownAddress);
     if (outcome === 'response') return { what, text: `${url} is reachable from here` };
+    if (outcome === 'gatewayError') return warning(what, `${url} fails: ${cause}`, "Check that cluster's server");
     const effect =
       outcome !== 'unknown'
         ? 'If gossip with that cluster fails, this agent lists its service last, even if it works'

@@ -39,7 +39,11 @@ interface Group {
 /** The lines below the table on a terminal. */
 export function noteLines({ members, unusable = [], asOf }: JudgedList, person?: Person): readonly Line[] {
   const hint: Line = { text: '--problems does not select UNUSABLE clusters, so they have no row.', style: 'faint' };
-  return [...detailLines([...members, ...unusable], asOf), ...(unusable.length > 0 ? [hint] : []), ...personLines(person)];
+  return [
+    ...detailLines([...members, ...unusable], asOf),
+    ...(unusable.length > 0 ? [hint] : []),
+    ...personLines(person),
+  ];
 }
 
 /** The problems, broken links and maintenance of members, the worst first. Members with the same problem share a line. Durations need `asOf`. */
@@ -70,7 +74,7 @@ export function detailLines(members: readonly JudgedListedMember[], asOf?: numbe
   const found = [
     ...Array.from(groups.values(), ({ severity, message, ids, causes, since = 0 }) => ({
       severity,
-      text: `${firstOf(ids, MAX_NAMED)}: ${withDuration(message, (asOf ?? 0) - since)}${causeText(causes)}`,
+      text: `${firstOf(ids, MAX_NAMED)}: ${withDuration(message, severity, (asOf ?? 0) - since)}${causeText(causes)}`,
     })),
     ...linkSentences(members.flatMap(({ verdict }) => verdict.brokenLinks)),
   ];
@@ -82,10 +86,10 @@ export function detailLines(members: readonly JudgedListedMember[], asOf?: numbe
   return [...lines.slice(0, MAX_DETAILS - 1), { text: rest, style: 'faint' }];
 }
 
-function withDuration(message: string, spanMs: number): string {
+function withDuration(message: string, severity: Group['severity'], spanMs: number): string {
   if (message !== NOT_RESPONDING || spanMs < 2_000) return message;
   const units = { s: ' seconds', m: ' minutes', h: ' hours', d: ' days' };
-  return `its agent has been DEAD for ${age(spanMs, units).replace(' ago', '')}`;
+  return `its agent has been ${severity === 'error' ? 'DEAD' : 'SUSPECTED_DEAD'} for ${age(spanMs, units).replace(' ago', '')}`;
 }
 
 /** The error for an id that is not in the list, safe to print. */

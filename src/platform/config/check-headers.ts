@@ -34,7 +34,7 @@ export const CHECK_HEADERS: Kind<Readonly<Record<string, string>>> = {
 };
 
 function problemOf(name: string, value: string, isRepeated: boolean): string | undefined {
-  if (!NAME.test(name)) return 'needs a name without spaces or colons, such as Authorization, and a value';
+  if (!NAME.test(name)) return 'needs a name without spaces or colons, and a value; the flag takes NAME=VALUE';
   if (name === 'host') return 'must not be Host; set cluster.serviceCheckHost instead';
   if (FRAMING.test(name)) return `must not be ${name}, which would change the framing of the request`;
   if (isRepeated) return 'repeats the name of an earlier one';

@@ -81,7 +81,7 @@ export function readEnvironment(settings: readonly Setting[], environment: Envir
   return { given, problems };
 }
 
-const NO_JSON_MAP = 'must be a JSON object with each value in quotes, such as {"owner":"Platform team"}';
+const NO_JSON_MAP = 'must be a JSON object with each value in quotes, such as {"name":"value"}';
 
 /** A number is refused, because JSON reads `1.10` as `1.1`. */
 function giveJson(setting: Setting, source: Source, json: string): Given {

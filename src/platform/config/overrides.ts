@@ -107,7 +107,9 @@ function settleAll(
 function namingKeys(problem: ConfigProblem): ConfigProblem {
   if (problem.code !== 'MUSTER_CONFIG_UNKNOWN_KEY') return problem;
   const isSetting = SETTING_LIST.some(({ key }) => problem.source.endsWith(` ${key}`));
-  const hint = (isSetting ? undefined : /; did you mean .*/.exec(problem.message)?.[0]) ?? `: ${KEYS.join(', ')}`;
+  const hint =
+    (isSetting ? '; set it in the main file or a variable' : /; did you mean .*/.exec(problem.message)?.[0]) ??
+    `: ${KEYS.join(', ')}`;
   return { ...problem, message: `is not one of the settings that this file may have${hint}` };
 }
 
@@ -141,7 +143,7 @@ function headerWarnings({ cluster: main }: EffectiveConfig, effective: Effective
   const effect = 'so cluster.serviceCheckHeaders is not sent';
   if (!/^http/i.test(url)) return [misread(effective, 'cluster.serviceCheckUrl', `is not an HTTP check, ${effect}`)];
   const key = divertingKey(main, effective.cluster);
-  const message = `is in the overrides and the check does not go to 127.0.0.1, ${effect}; move it to a variable or the main file`;
+  const message = `is in the overrides and the check does not go to 127.0.0.1, ${effect}; set ${key} in a variable or the main file instead`;
   return key === undefined ? [] : [misread(effective, key, message)];
 }
 

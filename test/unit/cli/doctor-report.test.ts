@@ -15,7 +15,7 @@ function findingsOf(clusters: number): Finding[] {
   return [
     { what: 'certificate', text: 'valid until 2029-04-06' },
     { what: 'agent', text: 'is running and ready' },
-    { what: 'service', text: 'passes its health check' },
+    { what: 'service', text: 'is listed as READY' },
     { what: 'versions', text: 'the mesh runs Muster 0.8.0' },
     { what: 'service URL', text: 'https://login.eu.example.com returned 200' },
     ...peers,

@@ -53,7 +53,9 @@ describe('a query parameter that resembles a filter', () => {
     port.currentStatus = nodeStatus({ isolated: true });
     const answer = await app.inject({ url: `${LIST}?peerstate=DEAD`, headers: { 'if-none-match': '*' } });
     expect(answer.statusCode).toBe(304);
-    expect(answer.headers['warning']).toMatch(/^299 - "this agent cannot reach [^"]+", 299 - "the parameter peerstate /);
+    expect(answer.headers['warning']).toMatch(
+      /^299 - "this agent cannot reach [^"]+", 299 - "the parameter peerstate /,
+    );
   });
 
   it('is named at most four times', async () => {

@@ -80,7 +80,7 @@ describe('overrides', () => {
   it.each([
     [/it is empty/, '\n'],
     [/did you mean "cluster.serviceUrl"/, 'cluster: { serviceUlr: https://a.example }'],
-    [/may have: cluster.labels/, 'cluster: { serviceCheckHeaders: { A: b } }'],
+    [/set it in the main file/, 'cluster: { serviceCheckHeaders: { A: b } }'],
     [/^o\.yaml:1 policy: is not one of the settings/, 'policy: { keys: [] }\ncluster: { labels: { env: prod } }'],
     [/^o\.yaml:1 cluster\.apiEndpoint: is not one of/, 'cluster: { apiEndpoint: "https://other.example.com" }'],
     [/^o\.yaml:3 cluster\.serviceUrl: /, 'cluster:\n  labels: { env: prod }\n  serviceUrl: shop.example.com'],
