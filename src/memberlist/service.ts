@@ -83,7 +83,11 @@ export function serviceNoteOf({ service, peerState, state }: ServiceOwner): Serv
   const marks = marksText(service);
   if (marks !== undefined) {
     if (service.lastKnown === true)
-      return note('lastKnown', marks, `still in /services, because only gossip may be cut (${marks})`);
+      return note(
+        'lastKnown',
+        marks,
+        `still in /services, in case only the link between the agents is down (${marks})`,
+      );
     return note('unusable', marks, 'listed last, because its URL does not respond to this agent');
   }
   if (peerState === 'DEAD' || !isServing(status) || isUsable(service)) return undefined;

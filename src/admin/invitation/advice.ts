@@ -24,7 +24,7 @@ export function bootstrapNotice(
 ): string | undefined {
   const [first, second] = before.clusters.filter(({ outbound }) => !outbound);
   if (first === undefined || first.id === id || second !== undefined) return undefined;
-  const message = `${first.id} was invited first, so its invitation names no agent to contact after a restart. Unless a state Secret remembers the others, this command adds the address of ${id}`;
+  const message = `${first.id} was invited first, so its invitation names no agent to contact after a restart. That is fine if it keeps its state in a Kubernetes Secret. Otherwise, add the address of ${id}`;
   return withCommand(message, updateCommand(first.id, dir));
 }
 
