@@ -1,5 +1,4 @@
-import { Help } from 'commander';
-import { asLines, counted, visible } from '../../base/text.ts';
+import { asLines, counted, visible, wrapped } from '../../base/text.ts';
 import { documentText } from '../terminal/document.ts';
 import { styled } from '../terminal/table.ts';
 import { type Finding, markOf, STATUSES, statusOf } from './finding.ts';
@@ -31,8 +30,7 @@ export function reportText(findings: readonly Finding[], columns: number, color:
 
 /** Findings in a row with the same remedy share it. Snippets are not wrapped, because people copy them. */
 export function sectionText(findings: readonly Finding[], columns: number, color: boolean): string {
-  const wrap = (text: string): string =>
-    new Help().boxWrap(visible(text), columns - INDENT.length).replaceAll('\n', `\n${INDENT}`);
+  const wrap = (text: string): string => wrapped(visible(text), columns, INDENT);
   const sorted = STATUSES.flatMap((status) => findings.filter((each) => statusOf(each) === status));
   const lines = sorted.flatMap((finding, at) => {
     const { what, text, remedy, snippet = [] } = finding;

@@ -5,7 +5,7 @@ import { failed, misused, warn } from '../terminal/complain.ts';
 import { documentText } from '../terminal/document.ts';
 import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
 import { styled } from '../terminal/table.ts';
-import { asLines, visible } from '../terminal/text.ts';
+import { asLines, visible, wrapped } from '../terminal/text.ts';
 import { type MembersFlags, type MembersRequest, parseMembersFlags } from './flags.ts';
 import { fetchPerson } from './roles.ts';
 import { sortedMembers } from './sort.ts';
@@ -51,7 +51,9 @@ async function print(list: JudgedList, request: MembersRequest, output: Standard
   output.write(asLines(membersTable(list, { wide: form === 'wide', person, width: output.size()?.columns, color })));
   const details = detailLines(list.members);
   const notes = terminal ? noteLines(list, person) : [...details, ...personLines(person)];
-  const summary = [...notes, countLine(list)].map(({ text, style }) => styled(text, style, color));
+  const summary = [...notes, countLine(list)].map(({ text, style }) =>
+    styled(wrapped(text, output.size()?.columns), style, color),
+  );
   if (terminal) output.write(asLines(['', ...summary]));
   // A script takes each line of standard output for a member.
   else if (details.length > 0) process.stderr.write(asLines(summary));

@@ -3,7 +3,7 @@ import { descriptionLines } from '../../../../src/cli/describe/text.ts';
 import { infoLines } from '../../../../src/cli/info/info.ts';
 import { countLine, noteLines } from '../../../../src/cli/members/summary.ts';
 import { membersTable } from '../../../../src/cli/members/table.ts';
-import { asLines } from '../../../../src/cli/terminal/text.ts';
+import { asLines, wrapped } from '../../../../src/cli/terminal/text.ts';
 import type { ListedMember } from '../../../../src/remote/agent-api.ts';
 import { fetchJudged, type JudgedList } from '../../../../src/remote/judged-list.ts';
 import { FakeAgent } from '../../../helpers/fake-agent.ts';
@@ -49,7 +49,7 @@ function withoutService(member: ListedMember): ListedMember {
 }
 
 function screenOf(list: JudgedList, width: number): string {
-  const notes = [...noteLines({ ...list, asOf: NOW }), countLine(list)].map(({ text }) => text);
+  const notes = [...noteLines({ ...list, asOf: NOW }), countLine(list)].map(({ text }) => wrapped(text, width));
   return asLines([...membersTable(list, { wide: false, width, color: false }), '', ...notes]);
 }
 
