@@ -1,6 +1,6 @@
-import { asLines, counted, visible, wrapped } from '../../base/text.ts';
 import { documentText } from '../terminal/document.ts';
 import { styled } from '../terminal/table.ts';
+import { asLines, counted, visible, wrapped } from '../terminal/text.ts';
 import { type Finding, markOf, STATUSES, statusOf } from './finding.ts';
 
 const OWN = 'This agent';
