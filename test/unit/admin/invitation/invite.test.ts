@@ -364,7 +364,8 @@ describe('a cluster list that was edited by hand', () => {
   });
 });
 
-const aboutPeers = (notices: readonly string[]) => notices.filter((notice) => notice.includes('bootstrap peer'));
+const aboutPeers = (notices: readonly string[]) =>
+  notices.filter((notice) => /bootstrap peer|invited first/.test(notice));
 
 describe('the bootstrap peers of the first cluster', () => {
   it('include the others after it is invited again', async () => {
