@@ -104,6 +104,6 @@ test('the memberlist page of a node without peers shows the command for joining 
   const agent = await agentsOf(context).start('lone');
   const page = await browser.open(`http://${agent.http}/`);
   await page.live();
-  expect(await page.page.locator('.first-steps code').textContent()).toContain(`muster agent --join ${agent.gossip} `);
+  expect(await page.page.locator('.first-steps code').textContent()).toBe(`muster agent --join ${agent.gossip}`);
   expect(page.complaints).toEqual([]);
 });
