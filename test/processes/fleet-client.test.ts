@@ -131,6 +131,6 @@ test('after a login, the commands know the whole fleet, also what has changed si
   await follows(/late/);
   eu.kill('SIGKILL');
   us.kill('SIGCONT');
-  await follows(/eu does not respond; the next changes are those that us notices\n.* eu /s);
+  await follows(/eu is not responding; now following the changes seen by us\n.* eu /s);
   expect((await muster('members', '-o', 'name', 'late')).stdout).toBe('late\n');
 });

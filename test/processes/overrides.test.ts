@@ -193,7 +193,7 @@ test('overrides: the old pod does not let "muster wait" pass in a new one with a
   const { http } = await start(`--service-check-url=tcp://127.0.0.1:${(await reservePorts(1))[0]}`);
   await expect.poll(async () => waitIn(http, 'services>=1'), PATIENTLY).toMatchObject({ code: 0 });
   const complaint = async () => (await waitIn(http, 'service=eu')).stderr;
-  await expect.poll(complaint, PATIENTLY).toContain('does not pass');
+  await expect.poll(complaint, PATIENTLY).toContain('has no health check, or is failing it');
   await write(valid('prod').replace('Check', 'Chek'));
   await expect.poll(complaint, PATIENTLY).toContain('serviceChekUrl');
 });
