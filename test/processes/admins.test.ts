@@ -123,7 +123,9 @@ test("administrators: a new key is told to install the cluster's new file", asyn
   const { server, send } = await startOutdatedClone();
   server.setKeys([ALICE.publicKey]);
   expect(await send('bob', 'block', 'mallory')).toMatchObject(failure("install the cluster's new file"));
-  expect(await send('other', 'block', 'mallory')).toMatchObject(failure('this key: a cluster must have it in policy.keys'));
+  expect(await send('other', 'block', 'mallory')).toMatchObject(
+    failure('this key: a cluster must have it in policy.keys'),
+  );
 });
 
 test('muster policy admin: warns of a second key for a name', async () => {

@@ -78,7 +78,7 @@ async function withFailingPod(context: TestContext) {
   context.onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const pod = async (status: number) => start('--service-url', url, '--service-check-url', `${url}/${status}`);
+  const pod = async (status: number) => start('--service-url', `${url}/200`, '--service-check-url', `${url}/${status}`);
   const [working, failing] = [await pod(200), await pod(503)];
   for (const agent of [peer, working.agent, failing.agent]) {
     await agent.waitFor((members) => serviceIn(members) === 'READY', SETTLED_MS, 'READY');
@@ -175,7 +175,7 @@ describe('a replica', () => {
     const reason = [403, expect.stringContaining('Stop all its pods')];
     expect(await post(open, 'leave')).toEqual(reason);
     expect(await post(guarded, 'leave', { authorization: `Bearer ${token}` })).toEqual(reason);
-    expect(await post(guarded, 'leave')).toEqual([401, expect.not.stringContaining('replica')]);
+    expect(await post(guarded, 'leave')).toEqual([401, expect.not.stringMatching(/replica|pods/)]);
     expect(await post(open, 'join')).toEqual([403, expect.stringContaining('--http-allow-writes')]);
     const label = await runMuster(['label', 'set', 'env=test'], { env: { MUSTER_HTTP: `http://${open.http}` } });
     expect(label.stderr).toContain('Change the configuration of all its pods.');
