@@ -1,5 +1,4 @@
-import type { UrlProbe } from '../../src/memberlist/url-checks.ts';
-import type { UrlOutcome } from '../../src/platform/net/url-probe.ts';
+import type { UrlOutcome, UrlProbe } from '../../src/memberlist/url-checks.ts';
 import type { Host, NodeProcess } from './host.ts';
 import { serviceUrlOf } from './identity.ts';
 import { RECONNECT_AFTER, RESEND_AFTER } from './network.ts';

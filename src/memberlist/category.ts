@@ -15,7 +15,7 @@ export const CATEGORIES = [
 ] as const;
 export type Category = (typeof CATEGORIES)[number];
 
-export const CATEGORY_NAMES = { ...HEALTH_NAMES, UNUSABLE: 'unusable', MAINTENANCE: 'in maintenance' };
+const CATEGORY_NAMES = { ...HEALTH_NAMES, UNUSABLE: 'unusable', MAINTENANCE: 'in maintenance' };
 
 export interface Judged {
   readonly verdict: Verdict;

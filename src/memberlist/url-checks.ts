@@ -25,6 +25,7 @@ const RULES = {
   lostContact: { failsOn: ['gatewayError', 'timeout', 'noConnection'], costMs: 0 },
 } satisfies Record<string, { failsOn: UrlOutcome[]; costMs: number }>;
 
+export type { UrlOutcome };
 export type Doubt = keyof typeof RULES;
 
 /** Requests a URL. It calls `done` once, and later. */

@@ -52,7 +52,9 @@ export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
       '',
     );
     if (folder === undefined)
-      say(`If you use sign-in, then run: muster policy apply policy.yaml --server URL --ca ca.crt --key ${printable(shellWord(path))}`);
+      say(
+        `If you use sign-in, then run: muster policy apply policy.yaml --server URL --ca ca.crt --key ${printable(shellWord(path))}`,
+      );
     else if (!isNext) say('If you use sign-in, then run: muster policy apply policy.yaml');
     else if (hasFormer)
       say('If the old key was stolen, follow docs/operate/certificates.md. Otherwise run: muster policy rotate');
