@@ -26,6 +26,7 @@ export function memberFigures(member: ShownMember): MemberFigures {
     isAuthReady,
     isServiceReady,
     isServicePassing: shouldPass ? isServiceReady === true : isServiceReady,
+    responds: service?.responds,
     isInMaintenance,
     kubernetesVersion,
     musterVersion,

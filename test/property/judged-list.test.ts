@@ -153,12 +153,15 @@ describe('judged list', () => {
         const before = { revision: agent.list.port.revision(), members: agent.list.port.members() };
         apply(agent, next);
         for (const turn of agent.waitingTurns.splice(0)) turn();
-        const { members } = agent.read();
+        const { members, services } = agent.read();
         const json = members.map(memberJson);
         expect(listed(agent.heard)).toEqual(members);
         expect(agent.watched().map(memberJson)).toEqual(json);
         expect(members.map((each) => memberFigures(each).isServiceReady === true)).toEqual(
           json.map(({ service }) => service?.status === 'READY'),
+        );
+        expect(members.filter((each) => memberFigures(each).responds === false).map(({ id }) => id)).toEqual(
+          services.flatMap(({ id, responds }) => (responds === false ? id : [])).toSorted(),
         );
         // Responses are cached by the revision.
         expect(agent.list.port.revision() === before.revision ? before.members : members).toEqual(members);

@@ -68,12 +68,20 @@ function sentencesOf(before: JudgedListedMember, after: JudgedListedMember): str
   const was = fields(before).map(({ to }) => to);
   const changes = [
     ...fields(after).flatMap(({ field, to, cause }, at) => (to === was[at] ? [] : { field, from: was[at], to, cause })),
+    ...placeChanges(before, after),
     ...entryChanges('label', before.state.labels, after.state.labels),
     ...entryChanges('annotation', before.state.annotations ?? {}, after.state.annotations ?? {}),
   ];
   const isSameState = stateText(before) === stateText(after);
   const kind = isSameState ? 'changed' : kindOfState({ to: after.peerState, left: after.left === true });
   return isSameState && changes.length === 0 ? [] : [describeChange({ ...after, kind, changes }).line];
+}
+
+/** The test of a URL moves an entry of `/services` without a change of its status. */
+function placeChanges({ service: was }: JudgedListedMember, { service: is }: JudgedListedMember): ReportedField[] {
+  if ((was?.responds === false) === (is?.responds === false)) return [];
+  if (is?.responds === false) return [{ field: 'place', to: 'last' }];
+  return is?.status === 'READY' || is?.lastKnown === true ? [{ field: 'place' }] : [];
 }
 
 /** The values of a member that are compared. */

@@ -46,7 +46,7 @@ const DESCRIPTIONS: Readonly<Record<JournalKind, Pick<ChangeDescription, 'icon' 
 const NO_POLICY = /^0*$/;
 
 /** A field has a name, if its values speak for themselves, or a phrase for its new value, which is empty if there is none. */
-const WORDS: Readonly<Record<FieldChange['field'] | 'problems', string | ((to: string) => string)>> = {
+const WORDS: Readonly<Record<FieldChange['field'] | 'problems' | 'place', string | ((to: string) => string)>> = {
   address: 'address',
   label: 'label',
   annotation: 'annotation',
@@ -58,6 +58,7 @@ const WORDS: Readonly<Record<FieldChange['field'] | 'problems', string | ((to: s
   service: status('service'),
   serviceMessage: problem('service'),
   serviceUrl: 'service URL',
+  place: (to) => `service is ${to === 'last' ? 'listed last, because its URL does not respond' : 'back in its place'}`,
   serviceMaintenance: (to) => (to ? `service is in maintenance (${to})` : 'maintenance has ended'),
   lacksServiceCheck: (to) => `no longer ${to === 'true' ? 'has' : 'lacks'} a health check`,
   apiServer: status('API server'),

@@ -22,6 +22,8 @@ export interface MemberFigures {
   readonly isServiceReady?: boolean | undefined;
   /** Like `isServiceReady`, but also false while its check does not pass and no failure is published yet. */
   readonly isServicePassing?: boolean | undefined;
+  /** The `responds` of its entry in `/services`. */
+  readonly responds?: boolean | undefined;
   readonly isInMaintenance?: boolean;
   /** Whether it is alive, but a restart would fail or one of its agents is refused. */
   readonly risksLockout?: boolean;
@@ -104,6 +106,11 @@ export function createMetrics(options: MetricsOptions) {
   const serviceReady = gauge(
     'muster_cluster_service_ready',
     "For each live member 1 if its cluster's service is ready, else 0. No series if it has none, or that is not known.",
+    ['member'],
+  );
+  const serviceResponds = gauge(
+    'muster_cluster_service_responds',
+    'For each service that this agent lists last 0, and for a last known one whose URL responds 1.',
     ['member'],
   );
   const servicePassing = gauge(
@@ -296,6 +303,7 @@ export function createMetrics(options: MetricsOptions) {
     showEach(authReady, (member) => member.isAuthReady);
     showEach(serviceReady, (member) => member.isServiceReady);
     showEach(servicePassing, (member) => member.isServicePassing);
+    showEach(serviceResponds, (member) => member.responds);
     showEach(maintenance, (member) => member.isInMaintenance === true || undefined);
     showEach(lockoutRisk, (member) => member.risksLockout === true || undefined);
     showEach(overridesRefused, (member) => member.refusesOverrides === true || undefined);

@@ -20,6 +20,16 @@ describe('changes of a memberlist', () => {
     expect(memberChanges([judgedAlone('a')], after, true)).toEqual(['a is DEAD (connection refused)']);
   });
 
+  it('explains that a service moves last, and says that it is back only if it is still listed', () => {
+    const [ready, last, gone] = [{}, { responds: false }, { status: 'UNKNOWN' as const }].map((change) => [
+      judgedAlone('a', { service: { status: 'READY', url: 'https://a.example', ...change } }),
+    ]);
+    const explained = (before: typeof ready, after: typeof ready) => memberChanges(before ?? [], after ?? [], true);
+    expect(explained(ready, last)).toEqual(['a: service is listed last, because its URL does not respond']);
+    expect(explained(last, ready)).toEqual(['a: service is back in its place']);
+    expect(explained(last, gone)).toEqual(['a: service is UNKNOWN']);
+  });
+
   it('shows LEFT for a DEAD member that turns out to have left', () => {
     const lines = memberChanges(
       [judgedAlone('a', { peerState: 'DEAD' })],
