@@ -1,5 +1,5 @@
 import type { ShownMember } from '../memberlist/port.ts';
-import { serviceOf } from '../memberlist/service.ts';
+import { hasCheckedService, serviceOf } from '../memberlist/service.ts';
 import type { MemberFigures } from '../platform/observability/metrics.ts';
 
 /** What the metrics show of a member of the judged list. */
@@ -9,8 +9,7 @@ export function memberFigures(member: ShownMember): MemberFigures {
   const isUp = state !== 'DEAD';
   const service = serviceOf(member);
   const isInMaintenance = service?.maintenance !== undefined;
-  const isChecked = service?.url !== undefined && decoded.lacksServiceCheck !== true;
-  const shouldPass = isUp && isChecked && unconfirmed !== true && !isInMaintenance;
+  const shouldPass = isUp && hasCheckedService(member) && unconfirmed !== true && !isInMaintenance;
   const [isApiReady, isAuthReady, isServiceReady] = [apiServer, authServer, service].map((health) =>
     isUp && health !== undefined && health.status !== 'UNKNOWN' ? health.status === 'READY' : undefined,
   );

@@ -7,6 +7,9 @@ export const SERVICES_PATH = '/api/v1alpha1/services';
 /** The latest changes, as JSON and as a page. */
 export const EVENTS_PATH = '/api/v1alpha1/events';
 
+/** The outages of the last seven days. */
+export const OUTAGES_PATH = '/api/v1alpha1/outages';
+
 /** The certificates of the members. */
 export const CERTIFICATES_PATH = '/api/v1alpha1/certificates';
 

@@ -299,6 +299,29 @@ export const EVENT = z.object({
     .describe('Changes of the address and the metadata.'),
 });
 
+const PERIOD = z.object({
+  kind: text.describe('An outage is a failure, maintenance or stopped. Any other period is unobserved.'),
+  start: time,
+  end: time.describe('Absent while it lasts.').optional(),
+  seconds: z.number().min(0).describe('Its length, without any time in between in which the member worked.'),
+  count: count.describe('More than 1 if several periods were merged into this one.'),
+  cause: z.string().max(1_024),
+});
+
+/** The response of `/outages`. */
+export const OUTAGES = z.object({
+  observer: id.describe('The member whose agent has observed this.'),
+  since: time.describe('When the history of this process begins.'),
+  members: z.array(
+    z.object({
+      id,
+      since: time.describe('When the history of this member begins.'),
+      outages: z.array(PERIOD).describe('The oldest comes first.'),
+      notObserved: z.array(PERIOD).describe('When this agent could not tell whether the member worked.'),
+    }),
+  ),
+});
+
 /** Labels for other programs, whose formats have no limits. */
 export const PLAIN_LABELS = z.record(z.string(), z.string()).meta({ propertyNames: undefined });
 

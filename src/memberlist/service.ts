@@ -54,6 +54,15 @@ export function lastUsableUrl(member: ShownMember): string | undefined {
   return usableUrl(member.isQuestioned === true ? member : { ...others, state: 'HEALTHY' });
 }
 
+/** The URL with which `/services` lists a member, if it does. */
+export function listedUrl(member: ShownMember): string | undefined {
+  return member.lastKnown === undefined ? usableUrl(member) : lastUsableUrl(member);
+}
+
+export function hasCheckedService({ decoded }: ShownMember): boolean {
+  return decoded.serviceUrl !== undefined && decoded.lacksServiceCheck !== true;
+}
+
 /** What pages and commands say of a service that is only last known, or whose URL has failed. It is undefined for any other. */
 export function marksText({ lastKnown, responds }: Pick<ServiceFacts, 'lastKnown' | 'responds'>): string | undefined {
   const result = responds === undefined ? [] : [responds ? 'responds' : 'does not respond'];

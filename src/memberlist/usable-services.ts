@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { type LabelSelector, selects } from '../base/label-selector.ts';
 import { textOrder } from './order.ts';
 import type { ShownMember } from './port.ts';
-import { lastUsableUrl, marksOf, usableUrl } from './service.ts';
+import { listedUrl, marksOf } from './service.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -36,8 +36,8 @@ export function preferredServices(
   const own = { id: ownId, labels: members.find(({ isLocal }) => isLocal)?.decoded.labels ?? {} };
   return members
     .flatMap((member): readonly UsableService[] => {
-      const { id, decoded, lastKnown } = member;
-      const url = lastKnown === undefined ? usableUrl(member) : lastUsableUrl(member);
+      const { id, decoded } = member;
+      const url = listedUrl(member);
       if (url === undefined || !selects(selector, decoded.labels)) return [];
       const { labels, annotations } = decoded;
       return [{ id, url, labels, ...(annotations && { annotations }), ...marksOf(member) }];

@@ -3,6 +3,7 @@ import { err, ok } from '../base/result.ts';
 import { printable } from '../base/text.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../gossip/contract/config.ts';
 import type { PeerState } from '../memberlist/member-state.ts';
+import type { MemberOutages } from '../memberlist/outage-text.ts';
 import {
   EVENTS_PATH,
   LOCAL_INFO_PATH,
@@ -11,9 +12,10 @@ import {
   LOCAL_METADATA_PATH,
   MEMBERLIST_PATH,
   MEMBERS_API_PATH,
+  OUTAGES_PATH,
   SERVICES_PATH,
 } from '../memberlist/paths.ts';
-import { CLUSTER, EVENT, USABLE_SERVICES } from '../memberlist/response-shapes.ts';
+import { CLUSTER, EVENT, OUTAGES, USABLE_SERVICES } from '../memberlist/response-shapes.ts';
 import type { Requested } from '../platform/net/json-client.ts';
 import { type NodeAccess, nodeName } from './node-access.ts';
 import { type AgentResponse, type RequestOptions, requestChange, requestJson } from './request.ts';
@@ -109,6 +111,13 @@ export async function fetchEvents(node: NodeAccess, options?: RequestOptions): R
   if (!response.ok) return response;
   const raw: readonly unknown[] = Array.isArray(response.value.raw) ? response.value.raw : [];
   return ok(response.value.value.map((event, at) => ({ event, raw: raw[at] })));
+}
+
+/** Fetches the outages of one member. Servers up to 0.7.0 have none. */
+export async function fetchOutages(node: NodeAccess, id: string): Promise<MemberOutages | undefined> {
+  const path = `${OUTAGES_PATH}?id=${encodeURIComponent(id)}`;
+  const response = await requestJson(node, { method: 'GET', path }, { shape: OUTAGES, name: 'the outages' });
+  return response.ok ? response.value.value.members.find((member) => member.id === id) : undefined;
 }
 
 export async function fetchInfo(node: NodeAccess, options?: RequestOptions): Requested<AgentResponse<NodeInfo>> {

@@ -1,6 +1,6 @@
 import { err, ok } from '../../base/result.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
-import { fetchEvents, fetchInfo, fetchMemberlist } from '../../remote/agent-api.ts';
+import { fetchEvents, fetchInfo, fetchMemberlist, fetchOutages } from '../../remote/agent-api.ts';
 import { judgedList } from '../../remote/judged-list.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
 import { fetchPerson } from '../members/roles.ts';
@@ -31,12 +31,18 @@ export async function runDescribe(id: string, flags: MeshFlags & OutputFlags): P
     const member = members.find((each) => each.id === id);
     if (member === undefined) return err({ message: unknownIdText(id, judged) });
     const own = events.value.filter(({ event }) => event.id === id);
+    const history = await fetchOutages(node.value, id);
     if (form !== 'text')
-      return ok(documentText({ member: raw[members.indexOf(member)], events: own.map((each) => each.raw) }, form));
+      return ok(
+        documentText(
+          { member: raw[members.indexOf(member)], events: own.map((each) => each.raw), ...(history && { history }) },
+          form,
+        ),
+      );
     const about = own.map(({ event }) => event);
     const person = await fetchPerson(node.value, flags.mesh, [member]);
     const info = await fetchInfo(node.value);
     const isOutdated = info.ok && info.value.value.readiness.outdatedIds?.includes(id);
-    return ok(asLines(descriptionLines(member, about, { asOf, color, relays, person, isOutdated })));
+    return ok(asLines(descriptionLines(member, about, { asOf, color, relays, person, isOutdated, history })));
   });
 }

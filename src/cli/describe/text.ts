@@ -6,6 +6,7 @@ import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../member
 import { LISTED_FIELDS } from '../../memberlist/fields.ts';
 import { linkSentences, pathText } from '../../memberlist/links.ts';
 import { agentText, shownState } from '../../memberlist/member-state.ts';
+import { type MemberOutages, outageLines } from '../../memberlist/outage-text.ts';
 import { policyStatusOf } from '../../memberlist/policy.ts';
 import { timeLeftText } from '../../memberlist/problems.ts';
 import { RECORD_MISSING } from '../../memberlist/readiness.ts';
@@ -20,6 +21,7 @@ import { counted, visible } from '../terminal/text.ts';
 import { dateTime, pastTime } from '../terminal/time.ts';
 
 const MAX_EVENTS = 20;
+const MAX_OUTAGES = 5;
 /** Outbound members that the description of their relay names. */
 const MAX_SERVED = 10;
 
@@ -33,6 +35,7 @@ interface DescriptionOptions {
   readonly relays: Relays;
   readonly person?: Person | undefined;
   readonly isOutdated?: boolean | undefined;
+  readonly history?: MemberOutages | undefined;
 }
 
 /**
@@ -43,7 +46,7 @@ interface DescriptionOptions {
 export function descriptionLines(
   member: JudgedListedMember,
   events: readonly ListedEvent[],
-  { asOf, color, relays, person, isOutdated }: DescriptionOptions,
+  { asOf, color, relays, person, isOutdated, history }: DescriptionOptions,
 ): string[] {
   const { state, verdict } = member;
   const health = categoryOf(member);
@@ -71,6 +74,7 @@ export function descriptionLines(
     ['Broken links', linkSentences(verdict.brokenLinks).map(({ text }) => text)],
     ['Last seen', [pastTime(member.lastSeen, asOf)]],
     ...listedFacts(member, false),
+    ['Outages', history === undefined ? [] : outageTexts(history)],
   ];
   const widest = Math.max(...facts.map(([name]) => name.length + 1));
   const factLines = facts.flatMap(([name, texts, style]) =>
@@ -81,6 +85,15 @@ export function descriptionLines(
     ...factLines,
     ...(eventLines.length > 0 ? ['Events:', ...eventLines] : [`${'Events:'.padEnd(widest)}  none`]),
   ];
+}
+
+function outageTexts(history: MemberOutages): readonly string[] {
+  const lines = outageLines(history).map(
+    ({ start, length, name, cause }) => `${dateTime(new Date(start))}  ${name} (${length}): ${cause}`,
+  );
+  const total = history.outages.reduce((sum, { count }) => sum + count, 0);
+  const seen = `${total === 0 ? 'none' : total} seen by this agent since ${dateTime(new Date(history.since))}`;
+  return [lines.length > MAX_OUTAGES ? `${seen}; the latest entries:` : seen, ...lines.slice(-MAX_OUTAGES)];
 }
 
 function listedFacts({ state }: ListedMember, areProminent: boolean): readonly Fact[] {

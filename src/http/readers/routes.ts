@@ -1,11 +1,19 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { EVENTS_PATH, LOCAL_INFO_PATH, MEMBERLIST_PATH, MEMBERS_PATH, SERVICES_PATH } from '../../memberlist/paths.ts';
+import {
+  EVENTS_PATH,
+  LOCAL_INFO_PATH,
+  MEMBERLIST_PATH,
+  MEMBERS_PATH,
+  OUTAGES_PATH,
+  SERVICES_PATH,
+} from '../../memberlist/paths.ts';
 import { HttpError } from '../middleware/errors.ts';
 
 const GET = new Set([
   MEMBERLIST_PATH,
   SERVICES_PATH,
   EVENTS_PATH,
+  OUTAGES_PATH,
   LOCAL_INFO_PATH,
   `${MEMBERS_PATH}*`,
   '/ws',

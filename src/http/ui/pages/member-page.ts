@@ -17,6 +17,7 @@ import { certificateFact, pathFact, policyFact, serviceFact, signInFact } from '
 import { frame, memberHref, plainName } from './frame.ts';
 import { causesOf, shownState, stateSince } from './member-state.ts';
 import { authUrlOf, endpoint, labelChips, ownPageOf, relayLinks } from './member-table.ts';
+import { outageStrips } from './outage-strips.ts';
 import { MAX_SEARCH_CHARACTERS, pageHref, UNFILTERED } from './page-query.ts';
 import { shownTime, sinceText } from './time.ts';
 
@@ -92,6 +93,7 @@ export function memberPage(
       address: member.address,
       metadataBytes: member.metadata.length,
     },
+    past: port.outages && outageStrips(port.outages(), 200),
     changes: changeLines(
       port.history().filter(({ id }) => id === member.id),
       now,

@@ -1,4 +1,5 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import { DAY_MS } from '../../../base/duration.ts';
 import { judged } from '../../../memberlist/fleet.ts';
 import { factsOf } from '../../../memberlist/member-facts.ts';
 import type { MembershipPort } from '../../../memberlist/port.ts';
@@ -11,6 +12,7 @@ import { frame } from './frame.ts';
 import { grid } from './grid.ts';
 import { groupKeys } from './groups.ts';
 import { found, memberTable } from './member-table.ts';
+import { outageStrips } from './outage-strips.ts';
 import { attention, headline, serviceSummary, versions } from './overview.ts';
 import type { PageQuery } from './page-query.ts';
 
@@ -68,6 +70,7 @@ export function memberlistPage(
       seen: sortLink(query, '-seen', 'seen'),
     },
     refreshSeconds: members.length <= SMALL_MESH ? 5 : 30,
+    past: port.outages && outageStrips(port.outages(DAY_MS), 72),
     table: memberTable(members, shown, relays, query, now),
   };
 }

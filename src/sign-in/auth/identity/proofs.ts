@@ -10,7 +10,9 @@ import { type Proof, verifyProof } from '../../protocol/request-proof.ts';
 const MAX_PROOFS = 100_000;
 
 const USES_OF_A_LOGIN: ReadonlySet<string> = new Set([
-  ...['/login', '/kubeconfig', '/memberlist', '/events', '/local/info', '/sessions'].map((path) => `GET ${API}${path}`),
+  ...['/login', '/kubeconfig', '/memberlist', '/events', '/outages', '/local/info', '/sessions'].map(
+    (path) => `GET ${API}${path}`,
+  ),
   ...['/credential', '/logout', '/ticket', ...Object.values(OWN_SESSION)].map((path) => `POST ${API}${path}`),
 ]);
 

@@ -21,9 +21,16 @@ const PATHS = [
   '/',
   '/assets/*',
   '/members/*',
-  ...['certificates', 'events', 'local/info', 'local/metadata', 'memberlist', 'sd/prometheus', 'services'].map(
-    (name) => `${API}/${name}`,
-  ),
+  ...[
+    'certificates',
+    'events',
+    'local/info',
+    'local/metadata',
+    'memberlist',
+    'outages',
+    'sd/prometheus',
+    'services',
+  ].map((name) => `${API}/${name}`),
 ];
 
 /** Fields that decide the answer. The agent gets no others of a client, because it trusts this server. */

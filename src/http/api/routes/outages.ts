@@ -1,0 +1,32 @@
+import type { FastifyInstance, FastifySchema } from 'fastify';
+import { textOrder } from '../../../memberlist/order.ts';
+import { outagesJson } from '../../../memberlist/outage-text.ts';
+import { OUTAGES_PATH } from '../../../memberlist/paths.ts';
+import { OUTAGES } from '../../../memberlist/response-shapes.ts';
+import { parameter } from '../member-query.ts';
+import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
+
+const SCHEMA: FastifySchema = {
+  summary: 'Lists the outages that this agent has observed in the last seven days',
+  tags: ['members'],
+  querystring: { type: 'object', properties: { id: { type: 'string', description: 'Only the member with this id.' } } },
+  response: { 200: OUTAGES },
+};
+
+export function registerOutages(app: FastifyInstance, { port, now, responses }: RouteContext): void {
+  app.get(OUTAGES_PATH, { config: { access: 'read' }, schema: SCHEMA }, (request, reply) => {
+    const ids = parameter(request.query, 'id');
+    const response = responses.get(request, `outages ${JSON.stringify(ids)}`, () => {
+      const { since = now(), until = now(), members = [] } = port.outages?.() ?? {};
+      const wanted = [...members].filter(([id]) => ids.length === 0 || ids.includes(id));
+      return jsonResponse({
+        observer: port.nodeId,
+        since: new Date(since).toISOString(),
+        members: wanted
+          .map(([id, timeline]) => outagesJson(id, timeline, until))
+          .toSorted((a, b) => textOrder(a.id, b.id)),
+      });
+    });
+    return sendShared(request, reply.header('cache-control', 'no-store'), response);
+  });
+}

@@ -1,0 +1,68 @@
+import { unixMillis } from '../../../base/brands.ts';
+import { counted } from '../../../base/text.ts';
+import { lengthText, outageLines, outagesJson } from '../../../memberlist/outage-text.ts';
+import { lengthOf, type Observed, type Timeline } from '../../../memberlist/outages.ts';
+import { shownTime } from './time.ts';
+
+/** A strip spans the first of these that holds all the observed time, so its scale rarely changes. */
+const SPANS_IN_MINUTES = [2, 5, 15, 30, 60, 180, 360, 720, 1_440, 2_880, 5_760, 10_080];
+
+/**
+ * Data for the templates `strip` and `strip-key`, and for the table of a member's outages.
+ *
+ * @param width the steps of a strip. Any outage fills at least one, so a step must be wide enough to see.
+ */
+export function outageStrips({ since, until, members }: Observed, width: number) {
+  const spanMs = 60_000 * (SPANS_IN_MINUTES.find((minutes) => minutes * 60_000 >= until - since) ?? 0);
+  const stepOf = (at: number): number => Math.max(0, Math.round(width - ((until - at) / spanMs) * width));
+  const timeOf = (at: number): string => shownTime(unixMillis(at), unixMillis(until)).clock;
+  const timelineOf = (id: string): Timeline => members.get(id) ?? { since: until, periods: [] };
+  return {
+    observedMs: until - since,
+    since: timeOf(since),
+    until: timeOf(until),
+    span: lengthText(spanMs).replace('1d', '24h'),
+    stripOf: (id: string) => ({
+      id,
+      width,
+      label: labelOf(timelineOf(id), since, until),
+      paths: pathsOf(timelineOf(id), stepOf, width),
+    }),
+    linesOf: (id: string) =>
+      outageLines(outagesJson(id, timelineOf(id), until))
+        .map((line) => Object.assign(line, { when: timeOf(line.start) }))
+        .toReversed(),
+  };
+}
+
+/** Returns an SVG path for each class of line. Time that was not observed stays empty. */
+function pathsOf({ since, periods }: Timeline, stepOf: (at: number) => number, width: number) {
+  const paths = { up: '', planned: '', flaps: '', down: '' };
+  let seenFrom = stepOf(since);
+  for (const { kind, start, end, count } of periods) {
+    const from = Math.min(stepOf(start), width - 1);
+    const to = Math.max(from + 1, end === undefined ? width : stepOf(end));
+    if (kind === 'unobserved') {
+      if (from > seenFrom) paths.up += `M${seenFrom} 0H${from}`;
+      seenFrom = to;
+    } else if (kind === 'failure') paths[count > 1 ? 'flaps' : 'down'] += `M${from} 0H${to}`;
+    else paths.planned += `M${from} 0H${to}`;
+  }
+  if (seenFrom < width) paths.up += `M${seenFrom} 0H${width}`;
+  return Object.entries(paths).filter(([, path]) => path !== '');
+}
+
+/** Says what the strip shows, for a screen reader and as a tooltip. */
+function labelOf({ since, periods }: Timeline, observedSince: number, until: number): string {
+  if (since === until) return 'Not observed';
+  let [count, outMs, unseenMs] = [0, 0, since - observedSince];
+  for (const period of periods) {
+    if (period.kind === 'unobserved') unseenMs += lengthOf(period, until);
+    else {
+      count += period.count;
+      outMs += lengthOf(period, until);
+    }
+  }
+  const outages = count === 0 ? 'No outage' : `${counted(count, 'outage')}, ${lengthText(outMs)} in all`;
+  return unseenMs < 1_000 ? outages : `${outages}; ${lengthText(unseenMs)} not observed`;
+}

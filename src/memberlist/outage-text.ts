@@ -1,0 +1,52 @@
+/** The outages of a member as the API serves them, and in the words of the page and `muster describe`. */
+import type * as z from 'zod';
+import { millis } from '../base/brands.ts';
+import { formatDuration, HOUR_MS } from '../base/duration.ts';
+import { lengthOf, type Timeline } from './outages.ts';
+import type { OUTAGES } from './response-shapes.ts';
+
+export type MemberOutages = z.infer<typeof OUTAGES>['members'][number];
+
+/** An agent needs a moment to test a URL after it has lost contact. Such a gap gets no line of its own. */
+const MIN_GAP_SECONDS = 5;
+
+const KIND_NAMES = { failure: 'Failure', maintenance: 'Maintenance', stopped: 'Stopped', unobserved: 'Not observed' };
+
+export function outagesJson(id: string, { since, periods }: Timeline, until: number): MemberOutages {
+  const all = periods.map((period) => ({
+    kind: period.kind,
+    start: new Date(period.start).toISOString(),
+    end: period.end === undefined ? undefined : new Date(period.end).toISOString(),
+    seconds: lengthOf(period, until) / 1_000,
+    count: period.count,
+    cause: period.cause,
+  }));
+  return {
+    id,
+    since: new Date(since).toISOString(),
+    outages: all.filter(({ kind }) => kind !== 'unobserved'),
+    notObserved: all.filter(({ kind }) => kind === 'unobserved'),
+  };
+}
+
+/** Says when, how long and why for each outage and each gap, the oldest first. */
+export function outageLines({ since, outages, notObserved }: MemberOutages) {
+  const gaps = notObserved.filter(({ seconds }) => seconds >= MIN_GAP_SECONDS);
+  const lines = [...outages, ...gaps].map(({ kind, start, end, seconds, count, cause }) => {
+    const isPartlySeen = start === since || gaps.some((gap) => gap.end === start || gap.start === end);
+    const length = `${isPartlySeen ? 'at least ' : ''}${lengthText(seconds * 1_000)}`;
+    return {
+      start: Date.parse(start),
+      length: `${count > 1 ? `${count} times, ${length} in all` : length}${end === undefined ? ', ongoing' : ''}`,
+      name: Object.entries(KIND_NAMES).find(([known]) => known === kind)?.[1] ?? kind,
+      cause,
+    };
+  });
+  return lines.toSorted((a, b) => a.start - b.start);
+}
+
+/** Rounds a duration to seconds, or a long one to minutes: `42s`, `3h5m`. */
+export function lengthText(ms: number): string {
+  const unit = ms < HOUR_MS ? 1_000 : 60_000;
+  return formatDuration(millis(Math.max(1, Math.round(ms / unit)) * unit));
+}
