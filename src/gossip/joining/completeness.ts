@@ -33,6 +33,9 @@ export class Completeness {
   #ofSibling: readonly NodeId[] = [];
   /** Members that a peer has listed, and that this node lacked. They still count if that peer restarts without them. */
   #announced: readonly NodeId[] = [];
+  /** Announced members that had not arrived when all peers fell silent, and how long readers are told so. */
+  #missed: { readonly ids: readonly NodeId[]; until?: number } | undefined;
+  #heardIn = 0;
   /** The most members that the node has listed, and since when. */
   #size = 0;
   #grownAt: Millis;
@@ -42,8 +45,9 @@ export class Completeness {
     this.#grownAt = parts.context.now.monotonic;
   }
 
-  get isWhole(): boolean {
-    return this.#isWhole;
+  /** The protocol stops waiting for a peer that has vanished during the first sync, but readers must still know that members are missing. */
+  get isWholeForReaders(): boolean {
+    return this.#isWhole && this.#missed === undefined;
   }
 
   /** What a response to a heartbeat says about the list of this node. */
@@ -75,7 +79,12 @@ export class Completeness {
 
   /** A sibling that is cut off lists members whose records it withholds. The first handshake of this replica may have reached only itself. */
   noteDigest({ source, digest }: Pick<Heartbeat, 'source' | 'digest'>): void {
-    if (source !== this.#parts.context.self || !this.#isLoneReplica) return;
+    const { self, cycle, config } = this.#parts.context;
+    if (source !== self) {
+      this.#heardIn = cycle;
+      if (this.#missed !== undefined) this.#missed.until ??= cycle + config.deadThreshold;
+    }
+    if (source !== self || !this.#isLoneReplica) return;
     const lacking = this.#lackingIn(digest);
     if (lacking.length === 0) return;
     this.#ofSibling = lacking;
@@ -94,8 +103,12 @@ export class Completeness {
 
   /** Runs after each input. */
   review(): void {
-    if (this.#isWhole) return;
     const { context, table, remembered } = this.#parts;
+    if (this.#missed !== undefined) {
+      const { ids, until = context.cycle } = this.#missed;
+      if (context.cycle > until || !ids.some((id) => this.#lacks(id))) this.#missed = undefined;
+    }
+    if (this.#isWhole) return;
     if (table.store.live.size > this.#size) {
       this.#size = table.store.live.size;
       this.#grownAt = context.now.monotonic;
@@ -106,6 +119,8 @@ export class Completeness {
     }
     if (remembered.isAwaited || (this.#lacksAnnounced && !this.#isOverdue) || !this.#hasJoined()) return;
     this.#isWhole = true;
+    if (this.#lacksAnnounced && context.cycle - this.#heardIn >= context.config.stalenessThreshold)
+      this.#missed = { ids: this.#announced };
     this.#stages.clear();
     this.#ofWholePeer = undefined;
     this.#ofJoiningPeer = undefined;

@@ -48,6 +48,20 @@ describe('whole list', () => {
     expect(firstWholeList(mesh, 'new', 10_000)).toHaveLength(13);
   });
 
+  it('a node that loses its network during the first sync stays incomplete until the rest arrives', () => {
+    const config = { maxDeltaBytes: 200 };
+    const mesh = formedMesh(12, 1, config);
+    mesh.run(15_000);
+    const names = healthy(mesh, 'n0');
+    mesh.start('new', { join: ['n0:1'], config });
+    mesh.runUntil(() => mesh.members('new').length > 1, 1_000, 1);
+    for (const name of names) mesh.pause(name);
+    expect(firstWholeList(mesh, 'new', 30_000)).toBeUndefined();
+    for (const name of names) mesh.resume(name);
+    expect(firstWholeList(mesh, 'new', 30_000)).toBeDefined();
+    expect(mesh.members('new')).toHaveLength(13);
+  });
+
   it.each([1, 2, 3])('a chain of nodes that have just started waits for the slow mesh at its end (seed %i)', (seed) => {
     const mesh = formedMesh(3, seed);
     mesh.pause('n0');
