@@ -113,11 +113,19 @@ export async function fetchEvents(node: NodeAccess, options?: RequestOptions): R
   return ok(response.value.value.map((event, at) => ({ event, raw: raw[at] })));
 }
 
-/** Fetches the outages of one member. Servers up to 0.7.0 have none. */
+const OUTAGES_BY_LOGIN_MS = 2_000;
+
+/**
+ * Fetches the outages of one member. Servers up to 0.7.0 have none, and a login then tries its other servers. Those may be silent, and
+ * their history does not belong to the memberlist that the caller has.
+ */
 export async function fetchOutages(node: NodeAccess, id: string): Promise<MemberOutages | undefined> {
   const path = `${OUTAGES_PATH}?id=${encodeURIComponent(id)}`;
-  const response = await requestJson(node, { method: 'GET', path }, { shape: OUTAGES, name: 'the outages' });
-  return response.ok ? response.value.value.members.find((member) => member.id === id) : undefined;
+  const { cluster } = node;
+  const options = node.read && { signal: AbortSignal.timeout(OUTAGES_BY_LOGIN_MS) };
+  const response = await requestJson(node, { method: 'GET', path }, { shape: OUTAGES, name: 'the outages' }, options);
+  if (!response.ok || node.cluster !== cluster) return undefined;
+  return response.value.value.members.find((member) => member.id === id);
 }
 
 export async function fetchInfo(node: NodeAccess, options?: RequestOptions): Requested<AgentResponse<NodeInfo>> {

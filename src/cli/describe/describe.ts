@@ -31,18 +31,17 @@ export async function runDescribe(id: string, flags: MeshFlags & OutputFlags): P
     const member = members.find((each) => each.id === id);
     if (member === undefined) return err({ message: unknownIdText(id, judged) });
     const own = events.value.filter(({ event }) => event.id === id);
-    const history = await fetchOutages(node.value, id);
-    if (form !== 'text')
-      return ok(
-        documentText(
-          { member: raw[members.indexOf(member)], events: own.map((each) => each.raw), ...(history && { history }) },
-          form,
-        ),
-      );
+    if (form !== 'text') {
+      const document = { member: raw[members.indexOf(member)], events: own.map((each) => each.raw) };
+      const history = await fetchOutages(node.value, id);
+      return ok(documentText({ ...document, ...(history && { history }) }, form));
+    }
     const about = own.map(({ event }) => event);
     const person = await fetchPerson(node.value, flags.mesh, [member]);
     const info = await fetchInfo(node.value);
     const isOutdated = info.ok && info.value.value.readiness.outdatedIds?.includes(id);
+    // This comes last, because it can move a login on to another agent.
+    const history = await fetchOutages(node.value, id);
     return ok(asLines(descriptionLines(member, about, { asOf, color, relays, person, isOutdated, history })));
   });
 }
