@@ -97,6 +97,18 @@ test('the fleet benchmark runs each of its commands with effect', async () => {
   }
 });
 
+test('the benchmark of outages gives ratios', async () => {
+  const { stdout } = await run(process.execPath, [
+    ...BENCH,
+    'outages',
+    '--runs',
+    '1',
+    '--rival',
+    'dist/src/cli/main.js',
+  ]);
+  expect(stdout).toMatch(/^outages +page +[1-9].* page of the rival/m);
+});
+
 test('an unknown benchmark is refused', async () => {
   const refused = run(process.execPath, [...BENCH, 'speed', '--runs', '0']);
   await expect(refused).rejects.toMatchObject({
