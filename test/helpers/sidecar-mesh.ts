@@ -14,6 +14,7 @@ import { programOf } from './release.ts';
 /** An agent, and the server beside it. */
 export interface Pod {
   readonly agent: AgentProcess;
+  readonly serverPort: number;
   /** Whether the server passes the check with this number. */
   passes: (check: number) => boolean;
   /** Ends the agent, and takes it out of the balancer. */
@@ -58,16 +59,12 @@ export class SidecarMesh {
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     this.#context.onTestFinished(() => server.close().closeAllConnections());
+    const { port: serverPort } = server.address() as AddressInfo;
     const [port = 0] = await reservePorts(1);
     const flags = [
       ['--replicated', '--mesh', this.#agents.mesh, '--label', `release=${release}`],
       ['--gossip-bind', `127.0.0.1:${port}`, '--gossip-advertise', address],
-      [
-        '--service-url',
-        'https://shop.example',
-        '--service-check-url',
-        `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-      ],
+      ['--service-url', 'https://shop.example', '--service-check-url', `http://127.0.0.1:${serverPort}`],
       [...this.#clusters.values()].slice(0, 2).flatMap((cluster) => ['--join', cluster.address]),
       // No request may leave this machine.
       build === 'today' ? ['--check-last-known=false'] : [],
@@ -80,7 +77,7 @@ export class SidecarMesh {
       await agent.exited;
       balancer.backends.delete(port);
     };
-    return Object.assign(behaviour, { agent, stop });
+    return Object.assign(behaviour, { agent, serverPort, stop });
   }
 
   /** Collects every entry of a member that an agent shows from now on, by a watch. */

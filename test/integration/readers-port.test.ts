@@ -68,7 +68,17 @@ test("readers' port: of all routes and a future one it serves only those listed,
     }
     expect((await app.inject({ method, url, headers: bearer(TOKENS.apps) })).statusCode, route).toBe(statusCode);
   }
-  const data = ['events', 'local/info', 'memberlist', 'members/*', 'readyz', 'sd/prometheus', 'services', 'ws'];
+  const data = [
+    'events',
+    'local/info',
+    'memberlist',
+    'members/*',
+    'outages',
+    'readyz',
+    'sd/prometheus',
+    'services',
+    'ws',
+  ];
   expect([...served].toSorted()).toEqual([
     ...['', 'assets', 'healthz', 'livez', 'login', 'openapi.json', 'try'].map((path) => `open GET /${path}`),
     'open POST /login',
@@ -79,6 +89,15 @@ test("readers' port: of all routes and a future one it serves only those listed,
   const described = Object.keys((await app.inject('/api/v1alpha1/openapi.json')).json<{ paths: object }>().paths);
   expect(described).toContain(MEMBERLIST);
   expect(described.join()).not.toMatch(/leave|directives|metrics/);
+});
+
+test("readers' port: a token or a session opens the outages of one member", async () => {
+  const { app, session } = await open();
+  const statuses = [];
+  for (const headers of [{}, bearer('wrong'), bearer(TOKENS.apps), await session(TOKENS.people)]) {
+    statuses.push((await app.inject({ url: '/api/v1alpha1/outages?id=us', headers })).statusCode);
+  }
+  expect(statuses).toEqual([401, 401, 200, 200]);
 });
 
 test("readers' port: a session holds at another pod, and ends only with its own token or after 8 h", async () => {

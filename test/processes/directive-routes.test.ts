@@ -119,6 +119,7 @@ describe('the routes for directives', () => {
     expect((await proven(auth, '/api/v1alpha1/ticket', { method: 'POST' })).status).toBe(200);
     expect((await proven(auth, '/api/v1alpha1/login', { method: 'POST' })).status).toBe(401);
     expect((await proven(auth, '/api/v1alpha1/events')).status).toBe(401);
+    expect((await proven(auth, '/api/v1alpha1/outages')).status).toBe(401);
   });
 
   it('take and list 10,000 directives, which reach the agent and the cluster', async () => {

@@ -63,6 +63,15 @@ describe('bearer tokens from the token file', () => {
     expect([await status(READ_TOKEN), await status(WRITE_TOKEN)]).toEqual([401, 200]);
   });
 
+  it.each(['events', 'outages', 'outages?id=us'])('guard /%s', async (path) => {
+    const { app } = setUpSecured();
+    const statuses = [];
+    for (const headers of [{}, bearer('wrong'), bearer(READ_TOKEN)]) {
+      statuses.push((await app.inject({ url: `/api/v1alpha1/${path}`, headers })).statusCode);
+    }
+    expect(statuses).toEqual([401, 401, 200]);
+  });
+
   it('are not needed for health checks and metrics', async () => {
     const { app } = setUpSecured();
     for (const url of ['/livez', '/healthz', '/readyz', '/metrics']) {

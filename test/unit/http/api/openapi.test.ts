@@ -3,7 +3,12 @@ import { AjvCompiler } from '@fastify/ajv-compiler';
 import { describe, expect, it } from 'vitest';
 import { OPENAPI_COPY, openApiCopy } from '../../../../scripts/openapi-copy.ts';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import { CERTIFICATES_PATH, EVENTS_PATH as EVENTS, LOCAL_INFO_PATH as INFO } from '../../../../src/memberlist/paths.ts';
+import {
+  CERTIFICATES_PATH,
+  EVENTS_PATH as EVENTS,
+  LOCAL_INFO_PATH as INFO,
+  OUTAGES_PATH,
+} from '../../../../src/memberlist/paths.ts';
 import { eventually } from '../../../helpers/eventually.ts';
 import { MEMBERLIST, member, NOON, nodeStatus, setUp } from '../fixture.ts';
 import { setUpSecured, WRITE_PATH } from '../secured.ts';
@@ -120,6 +125,8 @@ const REQUESTS: readonly {
   { path: CERTIFICATES_PATH, status: 200 },
   { path: EVENTS, status: 200 },
   { path: EVENTS, accept: 'text/html', status: 200 },
+  { path: OUTAGES_PATH, status: 200 },
+  { path: OUTAGES_PATH, query: 'id=us', status: 200 },
   { path: INFO, status: 200 },
   { path: SERVICES, status: 200 },
   { path: SERVICES, query: 'watch=true', status: 400 },

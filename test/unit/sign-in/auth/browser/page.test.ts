@@ -220,6 +220,15 @@ describe('the page of the auth server', () => {
     expect(await alice.open(url + MEMBERLIST)).toMatchObject({ url: url + LOGIN_FOR_LIST });
   });
 
+  it.each(['events', 'outages', 'outages?id=us'])('serves /%s only after a login', async (path) => {
+    const { url } = await setUp({ agent: await startAgent() });
+    const alice = new Visitor();
+    const ask = async () => alice.open(`${url}/api/v1alpha1/${path}`, { headers: { accept: 'application/json' } });
+    expect(await ask()).toMatchObject({ status: 401 });
+    await alice.post(`${url}/login`, { token: TOKEN });
+    expect(await ask()).toMatchObject({ status: 200 });
+  });
+
   it('gives a browser session no credentials and lets it change nothing', async () => {
     const { url } = await setUp({ agent: await startAgent() });
     const alice = new Visitor();

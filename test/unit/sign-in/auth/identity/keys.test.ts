@@ -40,7 +40,7 @@ function setUp(content: object = { users: [BOT] }) {
     const { key, thumbprint } = await createProofKey();
     const token = await signAssertion(userKey.value, { mesh, proofKey: thumbprint, issuedAt });
     const headersFor = async (line: string, { server = SERVER, signer = key, assertion = token } = {}) => {
-      const [method = '', path] = line.split(' ');
+      const [method = '', path] = line.split(/[ ?]/);
       const dpop = await createProof(signer, { method, path: API + path, server, token: assertion }, clock.now);
       return { authorization: `MusterKey ${assertion}`, dpop };
     };
@@ -122,7 +122,7 @@ describe('sign-in with a key', () => {
     clock.now += 6 * MINUTE;
     expect(await send('GET /login')).toMatchObject({ status: 200, role: 'view' });
     expect(await send('POST /session/credential')).toMatchObject({ status: 202 });
-    for (const path of ['/memberlist', '/events', '/local/info']) {
+    for (const path of ['/memberlist', '/events', '/outages', '/outages?id=us', '/local/info']) {
       expect(await send(`GET ${path}`)).toMatchObject({ code: 'AGENT_UNAVAILABLE' });
     }
     expect(await send('POST /login')).toMatchObject({ status: 401, message: expect.stringContaining('--key FILE') });

@@ -346,7 +346,7 @@ describe('sign-in with OpenID Connect', () => {
     });
     const { send } = setUp(RULES, false, cluster, 'oid');
     const exp = Math.floor((clock - 7 * HOUR) / 1_000);
-    for (const path of ['memberlist', 'events', 'local/info']) {
+    for (const path of ['memberlist', 'events', 'outages', 'local/info']) {
       const request = { method: 'GET', url: `/api/v1alpha1/${path}` } as const;
       // The request is admitted, and this app has no agent.
       expect(await send({ oid: 'object-7', exp }, request)).toMatchObject({ code: 'AGENT_UNAVAILABLE' });
