@@ -1,7 +1,10 @@
 import { nodeId, unixMillis } from '../../src/base/brands.ts';
+import { outageOf } from '../../src/memberlist/outage-causes.ts';
+import type { Condition, OutageHistory } from '../../src/memberlist/outages.ts';
 import type { ShownMember } from '../../src/memberlist/port.ts';
 import { version } from '../../src/platform/process/version.ts';
 import { member, NOON, outboundMember } from '../unit/http/fixture.ts';
+import { historyOf, type Note } from '../unit/http/outage-history.ts';
 
 const MINUTE = 60_000;
 const DAY = 1_440 * MINUTE;
@@ -67,6 +70,37 @@ export function sidecarFleet(): ShownMember[] {
       decoded: { ...decoded, ...service, ...maintenance, hasAuthServer: false, musterVersion: version },
     });
   });
+}
+
+const REFUSED: Condition = { kind: 'failure', cause: 'connection refused' };
+const BRIEF: Condition = { kind: 'failure', cause: 'failed its health check' };
+
+/** Outages that are over, by the position of a member: how many minutes ago each began, its seconds, and its condition. */
+const INCIDENTS: Readonly<Record<number, readonly (readonly [number, number, Condition])[]>> = {
+  1: [[528, 10, BRIEF]],
+  2: [[840, 7_500, { kind: 'maintenance', cause: 'database upgrade' }]],
+  4: [[560, 5_220, REFUSED]],
+  8: [
+    [6_310, 12_300, { kind: 'maintenance', cause: 'database upgrade' }],
+    [2_113, 22, BRIEF],
+  ],
+  14: Array.from({ length: 70 }, (_, index) => [1_100 - index * 5, 20, BRIEF]),
+};
+
+/** What an agent of this age has seen of the members: some earlier outages, and those that their states show. */
+export function pastOf(members: readonly ShownMember[], ageMs: number): OutageHistory {
+  const notes = members.flatMap((each, index): Note[] => {
+    const { id, state, since, decoded } = each;
+    const earlier = (INCIDENTS[index % 23] ?? []).flatMap(([minutes, seconds, condition]): Note[] => [
+      [id, minutes * MINUTE, condition],
+      [id, minutes * MINUTE - seconds * 1_000],
+    ]);
+    const changedAt = state === 'DEAD' ? since : (decoded.service?.since ?? since);
+    const ago = decoded.serviceMaintenance === undefined ? NOON - changedAt : 95 * MINUTE;
+    const current: Note = [id, Math.min(ago, ageMs), outageOf(each)];
+    return [[id, ageMs] as const, ...earlier.filter(([, at]) => at < ageMs), current];
+  });
+  return historyOf(notes);
 }
 
 function cluster(index: number, changes: Changes): ShownMember {

@@ -85,7 +85,7 @@ describe('the memberlist page', () => {
     expect(await page.page.evaluate(heights)).toHaveLength(1);
   });
 
-  test('is smaller than 70 kB with 20 members, including its assets', async () => {
+  test('is smaller than 77.5 kB with 20 members, including its assets', async () => {
     stage.show(20);
     const page = await browser.open('about:blank');
     const fetched: string[] = [];
@@ -97,7 +97,7 @@ describe('the memberlist page', () => {
     // The built program serves the assets without comments.
     const sizes = [...assets, 'mark.svg', 'recover.js'].map((name) => statSync(`dist/src/http/ui/assets/${name}`).size);
     expect(assets.length).toBeGreaterThan(6);
-    expect(document + sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(70_000);
+    expect(document + sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(77_500);
   });
 
   test('is printed on a white background, with every member and without controls', async () => {

@@ -3,11 +3,13 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { nodeId, unixMillis } from '../../src/base/brands.ts';
+import { DAY_MS } from '../../src/base/duration.ts';
 import { demoClusters } from '../../src/cli/demo/clusters.ts';
 import { VISITOR_HEADER } from '../../src/http/middleware/access.ts';
 import type { ShownMember } from '../../src/memberlist/port.ts';
 import type { JournalEntry, JournalKind } from '../../src/platform/observability/journal.ts';
 import { type FakePort, member, nodeStatus, outboundMember, relayMember, setUp } from '../unit/http/fixture.ts';
+import { pastOf } from './fleet.ts';
 
 /** The wall time of the fake node. */
 const NOW = Date.UTC(2026, 10, 21, 12);
@@ -32,11 +34,11 @@ export class Stage {
   readonly #app: ReturnType<typeof setUp>['app'];
   #address = '';
 
-  private constructor() {
+  private constructor(ageMs: number) {
     const { app, port, clock } = setUp({ version: '0.2.0', generateRequestId: () => randomUUID() });
     clock.wall = NOW;
     this.#app = app;
-    this.port = port;
+    this.port = Object.assign(port, { outages: (spanMs?: number) => pastOf(port.list, ageMs).read(spanMs) });
     app.addHook('onRequest', async (request, reply) => {
       const asset = /^\/assets\/\w+\/([\w-]+\.js)$/.exec(request.url)?.[1];
       // A browser can not load the TypeScript that some sources import.
@@ -56,8 +58,9 @@ export class Stage {
     });
   }
 
-  static async start(): Promise<Stage> {
-    const stage = new Stage();
+  /** @param ageMs how long the node has observed its members */
+  static async start(ageMs = 9 * DAY_MS): Promise<Stage> {
+    const stage = new Stage(ageMs);
     stage.#address = await stage.#app.listen({ port: 0, host: '127.0.0.1' });
     return stage;
   }

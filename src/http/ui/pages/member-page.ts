@@ -93,7 +93,7 @@ export function memberPage(
       address: member.address,
       metadataBytes: member.metadata.length,
     },
-    past: port.outages && outageStrips(port.outages(), 200),
+    past: port.outages && outageStrips(port.outages(), 168),
     changes: changeLines(
       port.history().filter(({ id }) => id === member.id),
       now,

@@ -70,7 +70,7 @@ export function memberlistPage(
       seen: sortLink(query, '-seen', 'seen'),
     },
     refreshSeconds: members.length <= SMALL_MESH ? 5 : 30,
-    past: port.outages && outageStrips(port.outages(DAY_MS), 72),
+    past: port.outages && outageStrips(port.outages(DAY_MS), 48),
     table: memberTable(members, shown, relays, query, now),
   };
 }

@@ -2,7 +2,7 @@ import { unixMillis } from '../../../base/brands.ts';
 import { counted } from '../../../base/text.ts';
 import { lengthText, outageLines, outagesJson } from '../../../memberlist/outage-text.ts';
 import { lengthOf, type Observed, type Timeline } from '../../../memberlist/outages.ts';
-import { shownTime } from './time.ts';
+import { sinceText } from './time.ts';
 
 /** A strip spans the first of these that holds all the observed time, so its scale rarely changes. */
 const SPANS_IN_MINUTES = [2, 5, 15, 30, 60, 180, 360, 720, 1_440, 2_880, 5_760, 10_080];
@@ -14,13 +14,11 @@ const SPANS_IN_MINUTES = [2, 5, 15, 30, 60, 180, 360, 720, 1_440, 2_880, 5_760, 
  */
 export function outageStrips({ since, until, members }: Observed, width: number) {
   const spanMs = 60_000 * (SPANS_IN_MINUTES.find((minutes) => minutes * 60_000 >= until - since) ?? 0);
-  const stepOf = (at: number): number => Math.max(0, Math.round(width - ((until - at) / spanMs) * width));
-  const timeOf = (at: number): string => shownTime(unixMillis(at), unixMillis(until)).clock;
+  const stepOf = (at: number): number => Math.max(0, width - ((until - at) * width) / spanMs);
   const timelineOf = (id: string): Timeline => members.get(id) ?? { since: until, periods: [] };
   return {
     observedMs: until - since,
-    since: timeOf(since),
-    until: timeOf(until),
+    since: sinceText(unixMillis(since), unixMillis(until)),
     span: lengthText(spanMs).replace('1d', '24h'),
     stripOf: (id: string) => ({
       id,
@@ -30,21 +28,24 @@ export function outageStrips({ since, until, members }: Observed, width: number)
     }),
     linesOf: (id: string) =>
       outageLines(outagesJson(id, timelineOf(id), until))
-        .map((line) => Object.assign(line, { when: timeOf(line.start) }))
+        .map((line) =>
+          Object.assign(line, { when: new Date(line.start).toUTCString().replace(/ \d{4}(.*)GMT/, '$1UTC') }),
+        )
         .toReversed(),
   };
 }
 
-/** Returns an SVG path for each class of line. Time that was not observed stays empty. */
+/** Returns an SVG path for each class of line. A step counts as working only if all of it was observed. */
 function pathsOf({ since, periods }: Timeline, stepOf: (at: number) => number, width: number) {
   const paths = { up: '', planned: '', flaps: '', down: '' };
-  let seenFrom = stepOf(since);
+  let seenFrom = Math.ceil(stepOf(since));
   for (const { kind, start, end, count } of periods) {
-    const from = Math.min(stepOf(start), width - 1);
-    const to = Math.max(from + 1, end === undefined ? width : stepOf(end));
+    const from = Math.min(Math.floor(stepOf(start)), width - 1);
+    const last = end === undefined ? width : stepOf(end);
+    const to = Math.max(from + 1, Math.floor(last));
     if (kind === 'unobserved') {
       if (from > seenFrom) paths.up += `M${seenFrom} 0H${from}`;
-      seenFrom = to;
+      seenFrom = Math.ceil(last);
     } else if (kind === 'failure') paths[count > 1 ? 'flaps' : 'down'] += `M${from} 0H${to}`;
     else paths.planned += `M${from} 0H${to}`;
   }
@@ -57,10 +58,12 @@ function labelOf({ since, periods }: Timeline, observedSince: number, until: num
   if (since === until) return 'Not observed';
   let [count, outMs, unseenMs] = [0, 0, since - observedSince];
   for (const period of periods) {
-    if (period.kind === 'unobserved') unseenMs += lengthOf(period, until);
+    // The first period may have begun before the strip does.
+    const ms = Math.min(lengthOf(period, until), (period.end ?? until) - since);
+    if (period.kind === 'unobserved') unseenMs += ms;
     else {
       count += period.count;
-      outMs += lengthOf(period, until);
+      outMs += ms;
     }
   }
   const outages = count === 0 ? 'No outage' : `${counted(count, 'outage')}, ${lengthText(outMs)} in all`;
