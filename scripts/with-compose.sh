@@ -25,6 +25,8 @@ start_engine() {
 [containers]
 # Podman's defaults exceed the hard limits of some machines.
 default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]
+# This is the resolver of Compose's network. Podman would add public resolvers, because the host's is on loopback.
+dns_servers = ["10.89.0.1"]
 log_driver = "k8s-file"
 [network]
 network_backend = "netavark"
@@ -32,10 +34,20 @@ network_backend = "netavark"
 runtime = "runc"
 cgroup_manager = "cgroupfs"
 events_logger = "file"
+helper_binaries_dir = ["/run/bin", "/usr/lib/podman"]
 END
+  mkdir /run/bin
+  # With netavark 1.4, a bridge takes the lowest MAC address of its ports. When a container starts or stops, the others can then lose
+  # their resolver until their ARP entries expire (https://github.com/containers/netavark/pull/833).
+  cat >/run/bin/netavark <<'END'
+#!/bin/sh -e
+/usr/lib/podman/netavark "$@"
+for bridge in $(ip -brief link show type bridge | cut -d ' ' -f 1); do ip link set "$bridge" address 02:00:00:00:00:01; done
+END
+  chmod +x /run/bin/netavark
   podman load --quiet --input "$IMAGE_ARCHIVE"
   podman tag muster:latest docker.io/library/muster-{a,b,c}
-  mkdir -p /run/busybox/{bin,tmp} /run/bin
+  mkdir -p /run/busybox/{bin,tmp}
   cp "$(command -v busybox)" /run/busybox/bin
   /run/busybox/bin/busybox --install /run/busybox/bin
   tar -c -C /run/busybox . | podman import --quiet - docker.io/library/busybox:latest

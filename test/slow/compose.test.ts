@@ -82,6 +82,12 @@ step('Compose: three agents list their servers, and the page is on the host', as
   expect(log).not.toMatch(/ID_IN_USE|HTTP_ON_LOOPBACK/);
 });
 
+step("Compose: the engine's bridge has a fixed MAC address, and containers get no public resolver", async () => {
+  expect(await run('ip -brief link show type bridge')).toContain('02:00:00:00:00:01');
+  const resolvers = await run('docker compose exec web-a cat /etc/resolv.conf');
+  expect(resolvers.match(/(?<=^nameserver )\S+/gm)).toEqual(['10.89.0.1']);
+});
+
 step('Compose: doctor lists each peer once, although it also has its name', async () => {
   const peers = (await run(doctor)).match(/(?<=^\w+ +peer +)\S+/gm);
   expect(peers?.toSorted()).toEqual(['b', 'c']);
@@ -121,8 +127,16 @@ step('Compose with certificates: a user who cannot read the invitation is named,
   expect(output).toContain('let user 65532 read the file, or run as its owner');
 });
 
-step('Compose with certificates: failures show, and the last commands leave nothing', async () => {
-  await expectFailuresToShow();
+step('Compose with certificates: failures show', expectFailuresToShow);
+
+step('Compose with certificates: a new CA reaches the running agents as well as the stopped one', async () => {
+  await run('rm -r demo a.yaml b.yaml c.yaml');
+  await run(upWithCertificates);
+  for (const id of ['a', 'b', 'c']) await run(`docker compose exec ${id} cat /muster.yaml | cmp - ${id}.yaml`);
+  await expect.poll(urls, POLL).toEqual(['web-a', 'web-b', 'web-c']);
+});
+
+step('Compose with certificates: the last commands leave nothing', async () => {
   await run(remove);
   expect((await run('docker ps --all --quiet && ls')).trim()).toBe('compose.yaml\nwith-certificates.yaml');
 });
