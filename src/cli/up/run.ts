@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { runAgent } from '../../agent/agent.ts';
 import { rawMessageOf } from '../../base/text.ts';
 import { hasAuthServer, loadAuthConfig } from '../../platform/config/auth.ts';
 import type { Draft } from '../../platform/config/draft.ts';
+import { WAIT_VARIABLE } from '../../platform/config/layer.ts';
 import { loadConfig } from '../../platform/config/load.ts';
 import { readSettings } from '../../platform/config/read.ts';
 import { findAccess } from '../../platform/kubernetes/find-access.ts';
@@ -20,6 +22,7 @@ import { AuthServerProcess } from './auth-server.ts';
  * @param program the entry point of the command `muster`
  */
 export async function runUp(file: string, program: string, tracing: Tracing | undefined): Promise<ExitCode> {
+  if (process.env[WAIT_VARIABLE] === 'true') await waitForNetwork(file);
   const flags = { config: file };
   const input = configInput(flags);
   const config = loadConfig(input);
@@ -42,6 +45,19 @@ export async function runUp(file: string, program: string, tracing: Tracing | un
     // Also if the agent could not start.
     await authServer.stop();
   }
+}
+
+/** Waits while the only problem of the configuration is that the host has no address to advertise, as before its first DHCP lease. */
+async function waitForNetwork(file: string): Promise<void> {
+  const lacksOnlyAddress = (): boolean => {
+    const config = loadConfig(configInput({ config: file }));
+    return !config.ok && config.error.every(({ code }) => code === 'MUSTER_CONFIG_NO_ROUTABLE_ADDRESS');
+  };
+  if (!lacksOnlyAddress()) return;
+  // Without a listener, `systemctl reload` would end the process, and systemd would not restart it.
+  process.on('SIGHUP', () => undefined);
+  process.stderr.write('waiting for the network: this host has no routable address, and gossip.advertise is not set\n');
+  while (lacksOnlyAddress()) await sleep(1000);
 }
 
 async function whyNoAuthServer(draft: Draft): Promise<string | undefined> {

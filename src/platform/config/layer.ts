@@ -53,12 +53,16 @@ export function readFlags(settings: readonly Setting[], flags: FlagValues): Laye
 /** The container image sets it to `true`. It changes the default of `http.bind`. */
 export const CONTAINER_VARIABLE = 'MUSTER_CONTAINER';
 
+/** The systemd unit sets it to `true`. `muster up` then waits for an address to advertise instead of exiting. */
+export const WAIT_VARIABLE = 'MUSTER_WAIT_FOR_NETWORK';
+
 /** Variables of the image and of the other commands, which may be set in the agent's environment too. */
 const VARIABLES_OF_OTHERS: readonly string[] = [
   'MUSTER_HTTP',
   'MUSTER_TOKEN',
   'MUSTER_LOGIN_DIR',
   CONTAINER_VARIABLE,
+  WAIT_VARIABLE,
   'MUSTER_STRICT_LIMITS',
   'MUSTER_SUPERVISE',
 ];
