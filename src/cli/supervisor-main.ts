@@ -6,7 +6,7 @@ import { Supervisor } from '../agent/supervisor/supervisor.ts';
 import { withoutSecrets } from '../base/secrets.ts';
 import { rawMessageOf } from '../base/text.ts';
 import { keepHeapSmall } from '../platform/process/heap.ts';
-import { boundLookups, endSoon } from '../platform/process/process.ts';
+import { boundLookups, endSoon, onStopSignal } from '../platform/process/process.ts';
 
 const { argv, execArgv, env } = process;
 const args = isSea() ? argv.slice(2) : [...execArgv, ...argv.slice(1)];
@@ -18,7 +18,7 @@ function stop(signal: NodeJS.Signals): void {
   isSignalled = true;
 }
 
-process.on('SIGTERM', stop).on('SIGINT', stop);
+onStopSignal(stop);
 process.on('SIGHUP', () => supervisor.reload());
 process.on('disconnect', () => supervisor.stop('SIGTERM'));
 process.on('uncaughtException', (error) => {

@@ -36,6 +36,21 @@ export function endSoon(code: ExitCode = ExitCode.ok): void {
   setTimeout(() => endProcess(code), STILL_ALIVE_MS).unref();
 }
 
+/** Under npm, one Ctrl-C can arrive twice: from the terminal, and passed on by npm. Within this time, both count as one. */
+const SAME_CTRL_C_MS = 300;
+
+/** Calls the listener for each SIGTERM, and once for each Ctrl-C. */
+export function onStopSignal(listener: (signal: NodeJS.Signals) => void): void {
+  let isRepeat = false;
+  process.on('SIGTERM', listener).on('SIGINT', () => {
+    if (isRepeat) return;
+    isRepeat = true;
+    // A busy process runs its timers before it reads a waiting signal, and its immediates afterwards.
+    setTimeout(() => setImmediate(() => (isRepeat = false)), SAME_CTRL_C_MS).unref();
+    listener('SIGINT');
+  });
+}
+
 /**
  * Waits for SIGTERM or SIGINT. The second signal ends the process at once. If the process has an IPC channel to its parent, as the nodes of
  * `muster demo` have, it does not outlive its parent: the end of that channel has the same effect as the first signal. It does not count as
@@ -46,14 +61,12 @@ export function endSoon(code: ExitCode = ExitCode.ok): void {
 export async function nextSignal(): Promise<string> {
   return new Promise((resolve) => {
     let asked = false;
-    const ask = (signal: string): void => {
+    onStopSignal((signal) => {
       // A terminal and systemd signal the supervisor too, which passes the signal on. So only the supervisor counts them.
       if (asked && !isSupervised()) endProcess(ExitCode.failed);
       asked = true;
       resolve(signal);
-    };
-    process.on('SIGTERM', ask);
-    process.on('SIGINT', ask);
+    });
     if (!('connected' in process)) return;
     process.once('disconnect', () => resolve('disconnect'));
     if (process.connected) process.channel?.unref();
