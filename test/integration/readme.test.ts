@@ -1,5 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -165,4 +165,14 @@ test('try-it.md: the demo has the memberlist that the page shows, and follow.mjs
 test('README: npx finds the command', async () => {
   const { stdout } = await run('npx', ['muster', 'version']);
   expect(stdout).toMatch(/^muster \d+\.\d+\.\d+ \(node v/);
+});
+
+test('README: npm ci installs the tools of the build and the tests under NODE_ENV=production', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'muster-production-'));
+  onTestFinished(async () => rm(folder, { recursive: true }));
+  for (const name of ['package.json', 'package-lock.json', '.npmrc']) await copyFile(name, join(folder, name));
+  const env = { PATH: process.env['PATH'], HOME: folder, NODE_ENV: 'production' };
+  const flags = ['--dry-run', '--offline', '--ignore-scripts', '--no-audit', '--no-update-notifier'];
+  const { stdout } = await run('npm', ['ci', ...flags], { cwd: folder, env });
+  for (const tool of ['esbuild', 'vitest']) expect(stdout).toContain(`add ${tool} `);
 });
