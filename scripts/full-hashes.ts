@@ -2,7 +2,7 @@
 // of the core keeps every line.
 //
 //   npx tsx scripts/full-hashes.ts 2000 > before.txt
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { ALL_KINDS } from '../sim/fuzz/arbitraries.ts';
 import { topologyOf } from '../sim/fuzz/census.ts';
 import { parseCase } from '../sim/fuzz/parse-case.ts';
@@ -11,6 +11,7 @@ import { drawCases } from '../sim/fuzz/search.ts';
 import { runScenario } from '../sim/run/run.ts';
 import { loadScenario } from '../sim/scenario/files.ts';
 import { FullHash } from '../test/helpers/full-hash.ts';
+import { visibleFiles } from '../test/helpers/visible-files.ts';
 
 const stored = readFileSync('test/property/once-failed.txt', 'utf8').match(/^\{.+$/gm) ?? [];
 const drawn = drawCases({ least: 3, most: 14, ...ALL_KINDS }, 1, Number(process.argv[2] ?? 200));
@@ -20,7 +21,7 @@ for (const [index, fuzzCase] of [...stored.map(parseCase), ...drawn].entries()) 
   if (failure !== undefined) throw failure;
   process.stdout.write(`${hash.text} case ${index + 1}, ${topologyOf(fuzzCase)}\n`);
 }
-const files = readdirSync('sim/scenarios').toSorted();
+const files = visibleFiles('sim/scenarios').toSorted();
 const scenarios = await Promise.all(files.map(async (file) => loadScenario(`sim/scenarios/${file}`)));
 for (const [index, scenario] of scenarios.entries()) {
   if (!scenario.ok) throw new Error(scenario.error.join('\n'));

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import type { Command } from 'commander';
 import protobuf from 'protobufjs';
@@ -8,6 +8,7 @@ import type * as Program from '../../src/cli/program.ts';
 import type * as AuthSettings from '../../src/platform/config/auth-settings.ts';
 import type * as Settings from '../../src/platform/config/settings.ts';
 import type * as Metrics from '../../src/platform/observability/metrics.ts';
+import { visibleFiles } from '../helpers/visible-files.ts';
 import { type Schema, schemaPaths } from './schema-paths.ts';
 
 /** The surface that the source in a checkout declares. */
@@ -16,12 +17,12 @@ export async function declaredSurface(root: string): Promise<readonly string[]> 
   const commands = commandLines(buildProgram(), 'muster');
   return [
     ...commands,
-    ...readdirSync(join(root, 'sim/scenarios')).map((file) => `scenario ${parse(file).name}`),
+    ...visibleFiles(join(root, 'sim/scenarios')).map((file) => `scenario ${parse(file).name}`),
     ...(await settingLines(root, commands.includes('command muster auth-server'))),
     ...(await metricLines(root)),
     ...chartLines(join(root, 'deploy/helm/muster/values.schema.json')),
     ...exportLines(root),
-    ...readdirSync(join(root, 'proto')).flatMap((file) =>
+    ...visibleFiles(join(root, 'proto')).flatMap((file) =>
       protoLines(protobuf.parse(readFileSync(join(root, 'proto', file), 'utf8'), { keepCase: true }).root),
     ),
   ];

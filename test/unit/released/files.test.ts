@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -17,10 +17,11 @@ import { encodeMetadata, validMetadataOf } from '../../../src/wire/metadata.ts';
 import { readHeader, readInput } from '../../../src/wire/recording.ts';
 import { PRECEDENCE_RULES } from '../../../src/wire/replica-precedence.ts';
 import { RELEASED_ANNOTATIONS } from '../../helpers/annotations.ts';
+import { visibleFiles } from '../../helpers/visible-files.ts';
 import { configOf } from '../platform/config/inputs.ts';
 
 const FOLDER = 'test/released';
-const RELEASES = readdirSync(FOLDER).filter((name) => name !== 'README.md' && name !== 'faults');
+const RELEASES = visibleFiles(FOLDER).filter((name) => name !== 'README.md' && name !== 'faults');
 const BEFORE_030 = new Set(['eb0c813', 'deddb0c', 'ae4f214', 'ee5a96e']);
 const BEFORE_070 = new Set([...BEFORE_030, '9c8081c', '1905b57', '87b8278', '191cf2e']);
 const NODE = nodeId('node');
@@ -156,4 +157,11 @@ it('recording of format 1: a replay says why it may differ', () => {
     kind: 'different',
     text: expect.stringContaining('its format is 1'),
   });
+});
+
+it('a .DS_Store does not count as a release', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'muster-released-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const name of ['.DS_Store', 'eb0c813']) writeFileSync(join(folder, name), '');
+  expect(visibleFiles(folder)).toEqual(['eb0c813']);
 });
