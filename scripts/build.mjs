@@ -1,17 +1,20 @@
 import { chmodSync, cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { buildSync } from 'esbuild';
 import { builtCommit } from './built-commit.mjs';
 import { bundleClient, bundleCommand } from './bundle.mjs';
 import { licencesOf, packagesOf, sbomOf } from './bundled-packages.mjs';
-import { warmCodeCache } from './warm-code-cache.mjs';
+import { checkStart, warmCodeCache } from './warm-code-cache.mjs';
 
 // Puts all that ships into dist/: the command as bundles with their code caches, and the files that it reads. It builds next to dist/ and then
 // takes its place, so that whoever runs the program meanwhile has the old one or the new one, never half of it. The optional argument
 // is the commit, for a build without the repository.
 const fresh = `dist.${process.pid}`;
+// Hidden files, such as the `.DS_Store` of macOS, would be shipped and served.
+const visible = { recursive: true, filter: (path) => !basename(path).startsWith('.') };
 try {
-  cpSync('src/http/ui/views', `${fresh}/src/http/ui/views`, { recursive: true });
-  cpSync('src/http/ui/assets', `${fresh}/src/http/ui/assets`, { recursive: true });
+  cpSync('src/http/ui/views', `${fresh}/src/http/ui/views`, visible);
+  cpSync('src/http/ui/assets', `${fresh}/src/http/ui/assets`, visible);
   // What goes to browsers goes without its comments. Each file stays by itself, under its name, with the TypeScript that it imports.
   const forBrowsers = readdirSync('src/http/ui/assets').filter((name) => /\.(?:js|css)$/.test(name));
   buildSync({
@@ -24,7 +27,7 @@ try {
     minify: true,
     logLevel: 'warning',
   });
-  cpSync('sim/scenarios', `${fresh}/sim/scenarios`, { recursive: true });
+  cpSync('sim/scenarios', `${fresh}/sim/scenarios`, visible);
   const manifest = 'deploy/helm/muster/files/auth-server.yaml';
   cpSync(manifest, `${fresh}/${manifest}`);
   const bundled = packagesOf(await bundleCommand(fresh, builtCommit('.', process.argv[2])));
@@ -33,6 +36,7 @@ try {
   writeFileSync(`${fresh}/muster.cdx.json`, sbomOf(bundled));
   chmodSync(`${fresh}/src/cli/main.js`, 0o755);
   await warmCodeCache(`${fresh}/src/cli`);
+  await checkStart(`${fresh}/src/cli`);
   rmSync('dist', { recursive: true, force: true });
   renameSync(fresh, 'dist');
 } finally {

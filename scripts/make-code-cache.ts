@@ -17,4 +17,7 @@ process.once('exit', () => {
     process.exitCode = 1;
   }
 });
+// The build asks for the stop with a message, because on Windows a signal kills the process before it can write the cache.
+process.once('message', () => process.emit('SIGTERM', 'SIGTERM'));
+process.channel?.unref();
 runProgram(script, program);

@@ -50,6 +50,19 @@ export async function warmCodeCache(built, deadline = AbortSignal.timeout(DEADLI
   }
 }
 
+/**
+ * Throws if the bundle of the commands or that of the agent cannot start. Unlike the caches, this needs no port and no temporary folder, so
+ * a failure means that the build is broken.
+ *
+ * @param built the folder of `main.js`
+ */
+export async function checkStart(built) {
+  for (const args of [['version'], ['agent', '--help']]) {
+    const name = `The build cannot start: muster ${args.join(' ')}`;
+    await startNode(name, [resolve(built, 'main.js'), ...args], AbortSignal.timeout(DEADLINE_MS)).output();
+  }
+}
+
 function draftOf(program) {
   return `${program}.cache.draft`;
 }
@@ -129,7 +142,7 @@ function startNode(name, args, deadline) {
       throw ended();
     },
     stop: async () => {
-      child.kill('SIGTERM');
+      child.send('stop');
       await output();
     },
     kill: async () => {

@@ -33,7 +33,7 @@ jobs:
       - run: npm run check
       - run: npm test
 
-  # Muster does not build on Windows, so that job gets the package from here, as a user would.
+  # Releases are built on Linux, so the job for Windows also tests a package from there.
   package:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
@@ -66,7 +66,8 @@ jobs:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: package
-      - run: npm ci --ignore-scripts
+      - run: npm ci
+      - run: npm run demo -- --for 10s
       - run: npm install --global --prefix installed ./muster-mesh-*.tgz
       - run: installed/muster.cmd version
       - run: npx vitest run --project integration test/integration/laptop.test.ts
