@@ -78,8 +78,8 @@ export class OutageHistory {
     if (open !== undefined && open.end === undefined) {
       // A stop lasts until the restarted agent has the first result of its check.
       if (open.kind === 'stopped' && condition?.vagueness !== undefined) return;
-      periods.pop();
-      if (now > open.start || open.kind === condition?.kind) periods.push({ ...open, end: now });
+      open.end = now;
+      if (now === open.start && open.kind !== condition?.kind) periods.pop();
     }
     if (condition === undefined) return;
     const { kind, cause, vagueness = 0 } = condition;
@@ -129,13 +129,8 @@ function distance(first: Period, second: Period | undefined): number {
 
 function merged(first: Period, second: Period, count = first.count + second.count): Period {
   const workedMs = first.workedMs + distance(first, second) + second.workedMs;
-  return {
-    ...(second.vagueness < first.vagueness ? second : first),
-    start: first.start,
-    end: second.end,
-    count,
-    workedMs,
-  };
+  const { kind, cause, vagueness } = second.vagueness < first.vagueness ? second : first;
+  return { kind, cause, vagueness, start: first.start, end: second.end, count, workedMs };
 }
 
 /** Merges the two closest periods. If none can merge, or the oldest has expired, the timeline begins after that one instead. */

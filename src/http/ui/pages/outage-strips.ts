@@ -37,20 +37,27 @@ export function outageStrips({ since, until, members }: Observed, width: number)
 
 /** Returns an SVG path for each class of line. A step counts as working only if all of it was observed. */
 function pathsOf({ since, periods }: Timeline, stepOf: (at: number) => number, width: number) {
-  const paths = { up: '', planned: '', flaps: '', down: '' };
+  const lines: Record<'up' | 'planned' | 'flaps' | 'down', number[]> = { up: [], planned: [], flaps: [], down: [] };
   let seenFrom = Math.ceil(stepOf(since));
   for (const { kind, start, end, count } of periods) {
     const from = Math.min(Math.floor(stepOf(start)), width - 1);
     const last = end === undefined ? width : stepOf(end);
     const to = Math.max(from + 1, Math.floor(last));
     if (kind === 'unobserved') {
-      if (from > seenFrom) paths.up += `M${seenFrom} 0H${from}`;
+      if (from > seenFrom) lines.up.push(seenFrom, from);
       seenFrom = Math.ceil(last);
-    } else if (kind === 'failure') paths[count > 1 ? 'flaps' : 'down'] += `M${from} 0H${to}`;
-    else paths.planned += `M${from} 0H${to}`;
+    } else if (kind === 'failure') extend(count > 1 ? lines.flaps : lines.down, from, to);
+    else extend(lines.planned, from, to);
   }
-  if (seenFrom < width) paths.up += `M${seenFrom} 0H${width}`;
-  return Object.entries(paths).filter(([, path]) => path !== '');
+  if (seenFrom < width) lines.up.push(seenFrom, width);
+  const drawn = Object.entries(lines).filter(([, ends]) => ends.length > 0);
+  return drawn.map(([name, ends]) => [name, ends.map((x, at) => (at % 2 === 0 ? `M${x} 0H` : x)).join('')] as const);
+}
+
+/** Adds a piece to a line, which lists where its pieces begin and end. Pieces that touch become one, which keeps a large page small. */
+function extend(line: number[], from: number, to: number): void {
+  if ((line.at(-1) ?? -1) >= from) line[line.length - 1] = to;
+  else line.push(from, to);
 }
 
 /** Says what the strip shows, for a screen reader and as a tooltip. */
