@@ -80,6 +80,7 @@ export class OutageHistory {
       if (open.kind === 'stopped' && condition?.vagueness !== undefined) return;
       open.end = now;
       if (now === open.start && open.kind !== condition?.kind) periods.pop();
+      else if (condition === undefined) dropFirstCheck(timeline, now);
     }
     if (condition === undefined) return;
     const { kind, cause, vagueness = 0 } = condition;
@@ -120,6 +121,16 @@ export class OutageHistory {
 /** How long a period has lasted, without the recoveries in it. */
 export function lengthOf({ start, end, workedMs }: Period, until: number): number {
   return (end ?? until) - start - workedMs;
+}
+
+/** A member that appears needs a moment to publish the result of its first check. That is no failure, but part of the unobserved time. */
+function dropFirstCheck(timeline: Timeline, now: number): void {
+  const [gap, last] = [timeline.periods.at(-2), timeline.periods.at(-1)];
+  if (last === undefined || last.vagueness === 0 || now - last.start >= MIN_RECOVERY_MS) return;
+  if (last.start === timeline.since) timeline.since = now;
+  else if (gap?.kind === 'unobserved' && gap.end === last.start) gap.end = now;
+  else return;
+  timeline.periods.pop();
 }
 
 /** Periods of different kinds never merge, so they are infinitely far apart. */

@@ -93,7 +93,10 @@ function outageTexts(history: MemberOutages): readonly string[] {
   );
   const total = history.outages.reduce((sum, { count }) => sum + count, 0);
   const seen = `${total === 0 ? 'none' : total} seen by this agent since ${dateTime(new Date(history.since))}`;
-  return [lines.length > MAX_OUTAGES ? `${seen}; the latest entries:` : seen, ...lines.slice(-MAX_OUTAGES)];
+  return [
+    lines.length > MAX_OUTAGES ? `${seen}; the latest entries (-o json has all):` : seen,
+    ...lines.slice(-MAX_OUTAGES),
+  ];
 }
 
 function listedFacts({ state }: ListedMember, areProminent: boolean): readonly Fact[] {

@@ -69,6 +69,16 @@ describe('the history of outages', () => {
     expect(lines()).toEqual(['Failure (at least 20s, ongoing): returned 503']);
   });
 
+  it('takes the moment before a first result for no failure, at the start and after a gap', () => {
+    const { see, wait, json } = observer(5_000);
+    for (let round = 0; round < 2; round += 1) {
+      see('withdrawn', 0.5);
+      see('works');
+      wait(60);
+    }
+    expect(json()).toMatchObject({ outages: [], notObserved: [{ seconds: 60.5 }, { seconds: 60 }] });
+  });
+
   it('counts a clock that jumps ahead as time that was not observed', () => {
     const { see, lines, clock } = observer(5_000);
     see('works');
