@@ -3,6 +3,7 @@ import type { Millis, NodeId } from '../base/brands.ts';
 import { unreachable } from '../base/invariant.ts';
 import type { GossipEvent } from '../gossip/contract/event.ts';
 import type { FieldChange } from '../platform/observability/field-changes.ts';
+import { isMereRenewal } from '../platform/observability/journal.ts';
 import { LineLimiter, logAdmitted } from '../platform/observability/line-limiter.ts';
 
 /** The `code` field in the log line of each gossip event. Stable, since alerts and searches rely on it. */
@@ -79,7 +80,7 @@ export function createEventLog(
         const why = event.isOrphan === true ? { reason: 'relays_down' } : cause(id);
         const fields = { member: shown(id), address: shown(address), from, to, left, version, ...why };
         const changed = changes.length === 0 ? {} : { changes: changes.slice(0, MAX_CHANGES).map(shownChange) };
-        const level = event.isRoutine === true && changes.length === 0 ? 'debug' : 'info';
+        const level = isMereRenewal(event) && changes.length === 0 ? 'debug' : 'info';
         return [level, memberChange(event), { ...fields, ...changed }];
       }
       case 'handshakeFinished':

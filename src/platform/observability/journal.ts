@@ -106,7 +106,7 @@ export class Journal {
     const { id, from, to, version } = event;
     const before = this.#known.get(id);
     // The core does not see that a renewal comes with another certificate.
-    if (event.isRoutine === true && before?.facts.certificateExpiresAt === now?.certificateExpiresAt) return [];
+    if (isMereRenewal(event) && before?.facts.certificateExpiresAt === now?.certificateExpiresAt) return [];
     const isLate = before === undefined || Math.abs(at - before.since) >= MINUTE_MS;
     const versions = isLate ? 0 : before.versions;
     // Changes that are skipped here are part of the next entry.
@@ -144,6 +144,11 @@ export class Journal {
     if (count === 0) this.#counts.delete(id);
     else this.#counts.set(id, count);
   }
+}
+
+/** The core calls a version routine by the records alone, although it may end a death that only this node has shown. */
+export function isMereRenewal({ isRoutine, from, to }: MemberChanged): boolean {
+  return isRoutine === true && from === to;
 }
 
 export function kindOfState({ to, left }: StateChange): JournalKind {

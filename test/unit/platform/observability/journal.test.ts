@@ -29,6 +29,7 @@ describe('the journal', () => {
     ['a new member that is SUSPECTED_DEAD', { to: 'SUSPECTED_DEAD' }, 'joined'],
     ['a member that was dead before this node joined', { to: 'DEAD' }, undefined],
     ['a routine renewal', { from: 'HEALTHY', to: 'HEALTHY', isRoutine: true }, undefined],
+    ['a return with a routine version', { from: 'DEAD', to: 'HEALTHY', isRoutine: true }, 'returned'],
     ['a suspicion', { from: 'HEALTHY', to: 'SUSPECTED_DEAD' }, 'suspected'],
     ['a death', { from: 'SUSPECTED_DEAD', to: 'DEAD' }, 'died'],
     ['a graceful leave', { from: 'HEALTHY', to: 'DEAD', left: true }, 'left'],
