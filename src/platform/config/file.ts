@@ -228,6 +228,8 @@ function describeStray(value: unknown): string {
 }
 
 function describe(value: unknown): string {
+  if (isScalar(value) && isNothing(value) && value.source === '' && value.comment)
+    return 'only a comment; put a value that begins with # in quotes';
   if (isNothing(value)) return 'nothing';
   if (isAlias(value)) return 'an alias';
   if (isSeq(value)) return 'a list';

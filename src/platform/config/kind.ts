@@ -57,6 +57,8 @@ export interface Kind<Value> {
   readonly hasNumbers?: boolean;
   /** Whether the values of a map may contain commas. Its flag then takes one entry, and its variable a JSON object. */
   readonly hasFreeText?: boolean;
+  /** Rewrites an item of a value that is invalid both as typed and trimmed. */
+  readonly repair?: (given: GivenText) => GivenText;
   /** Whether a message about a wrong type must leave out what the file has. */
   readonly isSecret?: boolean;
   /** The allowed values, in words that continue "must be". */

@@ -26,6 +26,7 @@ import { type Advertised, advertisedAddress } from './advertise.ts';
 import { parseJoinTarget } from './join-target.ts';
 import { type Kind, listOf, type MapEntry, orNone, orVariable, type Quote, single, splitEntry, text } from './kind.ts';
 import type { ConfigProblem, ConfigProblemCode } from './problem.ts';
+import { foldedLine } from './white-space.ts';
 
 const MAX_PATH = 4_096;
 const MAX_URL = 2_048;
@@ -238,6 +239,10 @@ export const ANNOTATIONS: TextMap = {
   }),
   expects: `a map of at most ${MAX_ANNOTATIONS} annotations and ${MAX_ANNOTATION_BYTES} bytes, with keys like those of labels and values of one line`,
   hasFreeText: true,
+  repair(given) {
+    const entry = splitEntry(given);
+    return entry && !isLine(entry.value) ? { ...given, name: entry.key, text: foldedLine(entry.value) } : given;
+  },
 };
 
 /** A map with the keys of labels. Each invalid entry is reported as a separate problem. */

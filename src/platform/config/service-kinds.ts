@@ -3,6 +3,7 @@ import { endpointProblem, isReason, isWebUrl, MAX_REASON_LENGTH } from '../../ba
 import { err, ok } from '../../base/result.ts';
 import { type Kind, orVariable, single } from './kind.ts';
 import { maskCredentials } from './kinds.ts';
+import { foldedLine } from './white-space.ts';
 
 const CHECK_FORMS =
   'an http:// or https:// URL, tcp://HOST:PORT, or grpc://HOST:PORT with an optional /SERVICE (grpcs:// for TLS)';
@@ -49,7 +50,7 @@ export const REASON: Kind<string | undefined> = single<string | undefined>({
   placeholder: 'reason',
   expects: REASON_RULE,
   parse(given) {
-    const reason = given.trim().replaceAll(/\s+/g, ' ');
+    const reason = foldedLine(given);
     if (NO_REASON.test(reason)) return ok(undefined);
     return isReason(reason) ? ok(reason) : err(`must be ${REASON_RULE}`);
   },

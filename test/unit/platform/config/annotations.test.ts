@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { overridesWarnings, readOverrides, withOverrides } from '../../../../src/platform/config/overrides.ts';
 import { formatProblem } from '../../../../src/platform/config/problem.ts';
 import { renderEffectiveConfig } from '../../../../src/platform/config/render.ts';
-import { AS_TYPED, asPairs, NO_LINES, numbered } from '../../../helpers/annotations.ts';
+import { AS_TYPED, asPairs, numbered } from '../../../helpers/annotations.ts';
 import { configOf, inputOf, linesOf } from './inputs.ts';
 
 function overridden(text: string) {
@@ -28,6 +28,40 @@ describe('annotations', () => {
     });
   });
 
+  it.each([
+    ['\n Call Ana\r\n\r\n\tor Bo\u2028first\n', 'Call Ana or Bo first'],
+    ['\u202A+351 21 000\u202C\u200E', '+351 21 000'],
+    ['a \u2066 b\u202Ec', 'a bc'],
+  ])('become one line without direction marks, from every source: %j', (note, line) => {
+    const typed = { note, other: ' a  b ' };
+    const file = `cluster: ${JSON.stringify({ annotations: typed, serviceMaintenance: note })}`;
+    const inputs = [
+      { file },
+      { flags: { annotation: asPairs(typed) } },
+      { env: { MUSTER_ANNOTATIONS: JSON.stringify(typed) } },
+    ];
+    for (const { annotations } of [overridden(file), ...inputs.map((input) => configOf(input).cluster)])
+      expect(annotations).toEqual({ ...typed, note: line });
+    expect(overridden(file).serviceMaintenance).toBe(line);
+  });
+
+  it.each([
+    ['|\n      a\n      b\n', 'a b'],
+    ['|\n      a  b\n', 'a  b'],
+    ['"\\ta  b"', 'a  b'],
+  ])('are folded only if 0.7.0 refused them: %j', (yaml, note) => {
+    expect(overridden(`cluster:\n  annotations:\n    note: ${yaml}`)).toMatchObject({
+      annotations: { note },
+      lines: '',
+    });
+  });
+
+  it.each(['', '\n    z: a', '\r\n  serviceMaintenance: now'])('get a hint to quote a leading #, before %j', (rest) => {
+    expect(overridden(`cluster:\n  annotations:\n    slack: #oncall${rest}`).lines).toMatch(
+      /^o.yaml:3 .*"slack".*# in quotes$/,
+    );
+  });
+
   it('may reach both limits', () => {
     expect(linesOf({ flags: { annotation: asPairs(numbered(16, 'x'.repeat(125))) } })).toEqual([]);
   });
@@ -36,7 +70,9 @@ describe('annotations', () => {
     [numbered(17), 'at most 16 annotations, got 17'],
     [{ a: 'é'.repeat(1_024) }, 'at most 2048 bytes in all keys and values, got 2049'],
     [{ ['__proto__']: 'a' }, 'the key of an annotation must be'],
-    ...NO_LINES.map((a) => [{ a }, 'annotation "a" must be one line without control characters, but has "\\'] as const),
+    ...['a\nb\u001B[2J', 'a\u009B2J', 'a\u0000', 'a\uD800'].map(
+      (a) => [{ a }, 'annotation "a" must be one line without control characters, but has "\\'] as const,
+    ),
   ])('are refused with place and cause: %#', (annotations, cause) => {
     const json = JSON.stringify(annotations);
     expect(linesOf({ env: { MUSTER_ANNOTATIONS: json } })).toEqual([expect.stringContaining(cause)]);
