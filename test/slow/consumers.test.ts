@@ -8,7 +8,10 @@ import { BUILD_MS, CONSUMERS, Examples } from '../helpers/examples.ts';
 import { closedAddress, reservePorts } from '../helpers/ports.ts';
 
 const URLS = ['https://z.example.com/a?b=*&c=%20', 'http://[::1]:8080'];
-const LIST = JSON.stringify(URLS.map((url) => ({ id: '"url":"http://id', url, labels: { url: 'label' } })));
+const NOTES = { id: 'wiki', url: 'https://wiki.example.com', labels: '{' };
+const LIST = JSON.stringify(
+  URLS.map((url) => ({ id: '"url":"http://id', url, labels: { url: 'label' }, annotations: NOTES })),
+);
 const begin = (response: ServerResponse) => response.writeHead(200, { 'content-length': LIST.length });
 
 const TURNS: readonly ((response: ServerResponse) => unknown)[] = [

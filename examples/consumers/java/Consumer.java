@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 
 /** Prints the URLs of the working servers with the label env=prod every second, the best first. */
 public class Consumer {
-  // The JDK has no JSON parser. No label matches, because its value cannot have "://".
-  static final Pattern URL = Pattern.compile("\"url\":\"([^\"]*://[^\"]*)");
+  // The JDK has no JSON parser. A label or annotation named url is never followed by an object.
+  static final Pattern URL = Pattern.compile("\"url\":\"([^\"]*)\",\"labels\":\\{");
 
   public static void main(String[] args) throws InterruptedException {
     var agent = System.getenv().getOrDefault("MUSTER_HTTP", "http://127.0.0.1:7980");

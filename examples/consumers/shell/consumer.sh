@@ -7,8 +7,8 @@ while true; do
   # The token goes through a pipe, because other users can see command lines.
   if list=$(echo "${token:+Authorization: Bearer $token}" |
     curl --header @- --fail --silent --show-error --noproxy '*' --max-time 2 "$source"); then
-    # This stands in for jq -r '.[].url'. No label matches, because its value cannot have "://".
-    urls=$(printf %s "$list" | grep -o '"url":"[^"]*://[^"]*' | cut -d '"' -f 4 | paste -s -d ' ' -)
+    # This stands in for jq -r '.[].url'. A label or annotation named url is never followed by an object.
+    urls=$(printf %s "$list" | grep -o '"url":"[^"]*","labels":{' | cut -d '"' -f 4 | paste -s -d ' ' -)
   else
     echo 'Keeping the last list.' >&2
   fi

@@ -5,11 +5,11 @@ import type { JudgedMemberlist } from '../../../memberlist/judged-list.ts';
 import { SERVICES_PATH } from '../../../memberlist/paths.ts';
 import { warningHeaders } from '../../../memberlist/readiness.ts';
 import { USABLE_SERVICES } from '../../../memberlist/response-shapes.ts';
-import type { Preference, ServiceQuery } from '../../../memberlist/usable-services.ts';
+import type { Preference, ServiceQuery, UsableService } from '../../../memberlist/usable-services.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { parameter, selectorOf } from '../member-query.ts';
 import { MEMBER_QUERY } from '../memberlist-schema.ts';
-import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
+import { encodedJsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 /** Each term is compared with each member. */
 const MAX_PREFERRED = 32;
@@ -40,11 +40,21 @@ export function registerServices(app: FastifyInstance, { responses }: RouteConte
       // The request may have waited for its turn.
       refuseIfUnavailable(list);
       const { services, ...warning } = list.services(query);
-      const { headers, body } = jsonResponse(services);
+      const { headers, body } = encodedJsonResponse(Buffer.from(`[${services.map(serviceJson).join(',')}]`));
       return { headers: { ...headers, ...warningHeaders(warning) }, body };
     });
     return sendShared(request, reply.header('cache-control', 'no-store'), response);
   });
+}
+
+/**
+ * The shell and Java examples of 0.6.0 and 0.7.0 take every `"url":"…://` for a server. An annotation of that name therefore gets
+ * escaped slashes, which JSON parsers read the same. The first `url` is that of the service.
+ */
+function serviceJson(service: UsableService): string {
+  const json = JSON.stringify(service);
+  const own = json.indexOf('"url":"');
+  return json.replaceAll(/"url":"[^"]*/g, (found, at: number) => (at === own ? found : found.replaceAll('/', '\\/')));
 }
 
 function refuseIfUnavailable(list: JudgedMemberlist): void {
