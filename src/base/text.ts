@@ -150,9 +150,20 @@ export function forLog(text: string): string {
   return characters.length > SHOWN_CHARACTERS ? `${safe}...` : safe;
 }
 
-/** Makes untrusted text safe for a terminal: each unprintable character is replaced by U+FFFD, so that its presence stays visible. */
+const JOINING_LETTER = String.raw`(?![\p{sc=Latin}\p{sc=Greek}\p{sc=Cyrillic}\p{sc=Inherited}\p{DI}])[\p{L}\p{M}]`;
+/** Invisible characters that belong to the spelling: joiners as in Persian, joiners of emoji, variation selectors, and the tags of a flag. */
+const SPELLING = [
+  String.raw`(?<=${JOINING_LETTER})[\u200C\u200D]|[\u200C\u200D](?=${JOINING_LETTER})`,
+  String.raw`(?<=[\p{ExtPict}\p{EMod}]\uFE0F?)\u200D(?=\p{ExtPict})`,
+  String.raw`(?<=[\p{ExtPict}\p{sc=Han}])\p{VS}|\uFE0F\u20E3`,
+  String.raw`\u{1F3F4}[\u{E0061}-\u{E007A}]{5}\u{E007F}`,
+];
+let spellingOrUnprintable: RegExp | undefined;
+
+/** Makes untrusted text safe for a terminal: each unprintable character outside of {@link SPELLING} is replaced by U+FFFD, so that its presence stays visible. */
 export function visible(text: string): string {
-  return text.replaceAll(UNPRINTABLE, '\uFFFD');
+  spellingOrUnprintable ??= new RegExp(`(${SPELLING.join('|')})|${UNPRINTABLE.source}`, 'gu');
+  return text.replaceAll(spellingOrUnprintable, (_found: string, spelling?: string) => spelling ?? '\uFFFD');
 }
 
 /** Ends each line with a line break. */

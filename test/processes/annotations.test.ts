@@ -41,7 +41,8 @@ test('annotations: readers and commands of a peer get them as typed, but selecto
   const [described, yaml] = [await printed('describe', 'eu'), await printed('members', '-o', 'yaml')];
   expect(described).toMatch(/^Annotations: +constructor: __proto__$.*^ +owner: Platform team, Lisbon, 東京 🚀$/ms);
   expect(await printed('describe', 'peer')).not.toContain('Annotations');
-  expect(described + yaml).not.toMatch(/(?!\n)\p{C}/u);
+  expect(described).toContain(AS_TYPED['persian']);
+  expect(described.replace('\u200C', '') + yaml).not.toMatch(/(?!\n)\p{C}/u);
   for (const version of ['1.1', '1.2'] as const)
     expect(parse(yaml, { version })).toHaveProperty('0.state.annotations', AS_TYPED);
 });

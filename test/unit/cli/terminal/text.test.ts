@@ -87,3 +87,21 @@ describe('JSON and YAML output on a terminal', () => {
     );
   });
 });
+
+describe('invisible characters in ordinary text', () => {
+  it.each([
+    '👩🏽\u200D💻 ❤\uFE0F\u200D🔥 ⚠\uFE0F 1\uFE0F\u20E3',
+    '🏴\u{E0067}\u{E0062}\u{E0073}\u{E0063}\u{E0074}\u{E007F}',
+    'زیرساخت\u200Cها pod\u200Cها',
+    'ශ්\u200Dරී 葛\u{E0100}',
+  ])('stay where they are part of the spelling: %s', (text) => {
+    expect(visible(text)).toBe(text);
+  });
+
+  it.each(['ad\u200Cmin', 'eu1\uFE0F', '🚀\u200Da', 'ت\u202Eه', '🏴\u{E0061}\u{E007F}', '⚠\uFE0F\uFE0F'])(
+    'are marked elsewhere: %j',
+    (text) => {
+      expect(visible(text)).toContain('\uFFFD');
+    },
+  );
+});
