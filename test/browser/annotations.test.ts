@@ -53,14 +53,36 @@ test.each([1_280, 375])(
     const shown = await browser.open(stage.url(`${MEMBERLIST}?q=lisbon`), { width });
     const { page } = shown;
     expect(await shown.members()).toEqual(['peer']);
-    // `getAttribute` fails if there are several links.
-    expect(await page.locator('.row-links a').getAttribute('href')).toBe(AS_TYPED['dashboard']);
+    expect(await page.locator('.row-links a').allTextContents()).toEqual(['dashboard', 'quote']);
+    expect(await page.locator('.row-links a').last().getAttribute('href')).toBe(AS_TYPED['quote']);
     await page.locator('tbody .who .name').click();
     await page.waitForURL(/peer$/);
     await shown.keep(`annotations-member-${width}`);
-    expect(await page.locator('.annotations a').getAttribute('href')).toBe(AS_TYPED['dashboard']);
+    expect(await page.locator('.annotations a').allTextContents()).toEqual([AS_TYPED['dashboard'], AS_TYPED['quote']]);
     expect(await page.locator('.annotations bdi').allTextContents()).toEqual(Object.values(AS_TYPED));
     expect(await page.locator('main img, [onfocus]').count()).toBe(0);
     expect([...shown.complaints, ...(await shown.tooWide()), ...(await shown.findings())]).toEqual([]);
   },
 );
+
+test('annotations: pasted URLs are links, unless their host is unclear or words follow', async () => {
+  const links = [
+    "https://kibana.example.com/app#/?_g=(time:(from:'now-1h'))",
+    'https://grafana.example.com/explore?left={"expr":"a|b\\d^"}',
+    'https://büro.example.com/Übersicht/東京',
+    'https://example.com/"><img/src=x>',
+  ];
+  const texts = [
+    'https://a.test\\@b.test/',
+    'https://a.test\uFF0Fb.test/',
+    'https:///a.test',
+    'https://a.test/ or call',
+    'data://a.test/',
+  ];
+  const annotations = Object.fromEntries([...links, ...texts].map((value, at) => [`k${at}`, value]));
+  stage.showFleet([member('own', { isLocal: true, decoded: { annotations } })]);
+  const { page } = await browser.open(stage.url('/members/own'));
+  const anchors = await page.locator('.annotations a').all();
+  expect(await Promise.all(anchors.map(async (anchor) => anchor.getAttribute('href')))).toEqual(links);
+  expect(await page.locator('main img').count()).toBe(0);
+});

@@ -1,7 +1,7 @@
 /** 0.6.0, the last release that does not know annotations. */
 export const WITHOUT_ANNOTATIONS = '191cf2e';
 
-/** Valid annotations that a parser, a page or a terminal could take for something else. Only `dashboard` may become a link. */
+/** Valid annotations that a parser, a page or a terminal could take for something else. Only `dashboard` and `quote` are links. */
 export const AS_TYPED: Readonly<Record<string, string>> = {
   constructor: '__proto__',
   credentials: 'https://bank.example.com@other.example.com/',
@@ -20,7 +20,7 @@ export const AS_TYPED: Readonly<Record<string, string>> = {
   yaml: '!!binary *a: {b} # c',
 };
 
-/** Values that no annotation may have. */
+/** Values that no annotation may have on the wire. */
 export const NO_LINES = ['a\nb', 'a\u001B[2J', 'a\u009B2J', 'a\u0000', 'a\u202Eb', 'a\u2066b', 'a\u2028b', 'a\uD800'];
 
 export function numbered(count: number, value = 'x'): Record<string, string> {

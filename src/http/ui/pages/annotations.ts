@@ -3,8 +3,14 @@ import type { ShownMember } from '../../../memberlist/port.ts';
 
 const MAX_LINKS_IN_ROW = 3;
 
+/** Only the origin decides where a link leads, and its host may have letters of any script. The template escapes the rest. */
+function isPastedUrl(value: string): boolean {
+  const [origin = ''] = /^https?:\/\/[^/?#]*/i.exec(value) ?? [];
+  return !/\s/.test(value) && isWebUrl(origin.replaceAll(/(?!\w)[\p{L}\p{M}]/gu, 'x'));
+}
+
 export function shownAnnotations({ decoded: { annotations = {} } }: ShownMember) {
-  return Object.entries(annotations).map(([key, value]) => ({ key, value, isLinked: isWebUrl(value) }));
+  return Object.entries(annotations).map(([key, value]) => ({ key, value, isLinked: isPastedUrl(value) }));
 }
 
 /** A row has little room, so the name of a link lacks the prefix of its key, such as `example.com/`. */
