@@ -1,6 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { agentsOf } from '../helpers/agents.ts';
 import { startAppWithSources } from '../helpers/auth-app.ts';
 import { type Look, TestBrowser, type TestPage } from '../helpers/browser.ts';
+import { startNginx } from '../helpers/web-proxies.ts';
 import { MEMBERLIST, member } from '../unit/http/fixture.ts';
 import { READ_TOKEN, setUpSecured } from '../unit/http/secured.ts';
 
@@ -104,3 +106,21 @@ describe('the page for trying the API', () => {
     expect(await faults(page)).toEqual([]);
   });
 });
+
+test.for(['Bearer an.id.token', 'Negotiate an.id.token'])(
+  'the login names the cause, and admits nobody, if nginx sends its own Authorization: %s',
+  async (header, context) => {
+    const folder = await agentsOf(context).directory();
+    const { page } = await browser.open(
+      await startNginx(folder, origin, `proxy_set_header Authorization "${header}";`),
+    );
+    expect(await page.getByRole('alert').count()).toBe(0);
+    await page.getByLabel('Token').fill(READ_TOKEN);
+    await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Log in' }).click()]);
+    expect(await page.getByRole('alert').allTextContents()).toEqual([
+      expect.stringMatching(/Authorization header.*proxy/),
+    ]);
+    expect(await page.content()).not.toMatch(/an\.id\.token|prod-us/);
+    expect((await page.reload())?.status()).toBe(401);
+  },
+);

@@ -3,7 +3,7 @@ import { callbackify } from 'node:util';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { isLoopback } from '../../platform/net/address.ts';
 import type { Metrics } from '../../platform/observability/metrics.ts';
-import { type Access, accessOf } from '../middleware/access.ts';
+import { type Access, accessOf, SESSION_HIDDEN } from '../middleware/access.ts';
 import { type CookieScope, cookieName } from '../middleware/cookie-sessions.ts';
 import { HttpError } from '../middleware/errors.ts';
 import { isUnsafe, refuseForeignPages } from '../middleware/origin.ts';
@@ -52,7 +52,9 @@ export function registerGuard(app: FastifyInstance, options: GuardOptions): void
     const count = (result: string): void => metrics.httpAuthentications.inc({ kind: identity.kind, result });
     if (identity.refusal !== undefined) {
       count(identity.refusal);
-      throw refused(identity.refusal);
+      const error = refused(identity.refusal);
+      const hidesSession = identity.kind === 'bearer' && request.cookies?.[sessionCookie] !== undefined;
+      throw hidesSession && error.statusCode === 401 ? new HttpError(error.code, SESSION_HIDDEN, error.headers) : error;
     }
     const { principal } = identity;
     if (access === 'write' && principal.rights !== 'read-write') {

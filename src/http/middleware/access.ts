@@ -29,6 +29,10 @@ export function accessByUrl(url: string): Access {
   return /^\/(?:api|ws)(?:\/|$)/.test(url) ? 'read' : 'open';
 }
 
+/** The error for a request that has a session cookie, but is judged by its `Authorization` header. */
+export const SESSION_HIDDEN =
+  'Your login is ignored, because the request has an Authorization header that this agent does not accept. If a proxy adds that header, configure it not to.';
+
 const CREDENTIALS = /^([A-Za-z]+) +([A-Za-z0-9._~+/=-]+) *$/;
 
 /** The token in an `Authorization` header; undefined if the header has another form or scheme. */

@@ -5,7 +5,7 @@ import { Eta } from 'eta';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { EVENTS_PATH, MEMBERLIST_PATH } from '../../memberlist/paths.ts';
 import { type SharedResponse, sendShared } from '../api/shared-responses.ts';
-import { bearerToken, VISITOR_HEADER } from '../middleware/access.ts';
+import { bearerToken, SESSION_HIDDEN, VISITOR_HEADER } from '../middleware/access.ts';
 import { CompressibleBody } from '../middleware/compression.ts';
 import { secureBehindProxy } from '../middleware/cookie-sessions.ts';
 import type { ErrorBody } from '../middleware/errors.ts';
@@ -81,7 +81,8 @@ export async function sendErrorPage(reply: FastifyReply, body: ErrorBody): Promi
   // After a 401, Chromium forgets the password of a proxy's basic auth, and asks the person for it again.
   if (bearerToken(headers.authorization ?? '', 'Basic') !== undefined) reply.code(403);
   // A browser's `Authorization` is that of a proxy, so the person has not entered a wrong token.
-  const problem = method === 'GET' && headers.authorization !== undefined ? undefined : body.message;
+  const isOfProxy = method === 'GET' && headers.authorization !== undefined;
+  const problem = isOfProxy && body.message !== SESSION_HIDDEN ? undefined : body.message;
   return sendPage(reply, 'login', { problem, page: askedPage(reply.request) });
 }
 
