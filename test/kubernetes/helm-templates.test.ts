@@ -8,10 +8,10 @@ import { parse, parseAllDocuments } from 'yaml';
 import { ALL_SETTING_LIST } from '../../src/platform/config/auth-settings.ts';
 import type { Shape } from '../../src/platform/config/kind.ts';
 import { codeBlock } from '../cluster/lab/manual.ts';
-import { AS_TYPED } from '../helpers/annotations.ts';
+import { AS_TYPED, numbered } from '../helpers/annotations.ts';
 import { runMuster } from '../helpers/program.ts';
 import { buildRelease, programIn, RELEASE_BUILD_MS, upgradedReleases } from '../helpers/release.ts';
-import { configOf } from '../unit/platform/config/inputs.ts';
+import { configOf, linesOf } from '../unit/platform/config/inputs.ts';
 
 const CHART = 'deploy/helm/muster';
 const EVERY_OPTION = `${CHART}/ci/every-option-values.yaml`;
@@ -844,5 +844,45 @@ describe('annotations of the cluster', () => {
     const file = join(folder, 'annotations.yaml');
     await writeFile(file, `cluster: { annotations: { note: ${value} } }`);
     await expect(render(invited, '--values', file)).rejects.toThrow(/annotations.note.*string/);
+  });
+});
+
+describe('labels and annotations: the verdict of the chart', () => {
+  const renderWith = async (cluster: object) =>
+    render(
+      invited,
+      ...Object.entries(cluster).map(([key, value]) => `--set-json=cluster.${key}=${JSON.stringify(value)}`),
+    );
+  const prefix = `${'a.'.repeat(126)}a`;
+  const long = Object.fromEntries(Object.keys(numbered(20)).map((key) => [`${prefix}/${key}`, 'x'.repeat(43)]));
+
+  it.each<object>([
+    { labels: { [`${prefix}/${'N'.repeat(63)}`]: 'x'.repeat(63), empty: '', padded: ' a\n', n: 'null' } },
+    ...['on call', 'A.com/b', 'a/b/c', '', 'x'.repeat(64), `a${prefix}/b`].map((key) => ({ labels: { [key]: 'a' } })),
+    ...['Platform team', 'Zürich', 'a-', 'a\nb', 'x'.repeat(64)].map((a) => ({ labels: { a } })),
+    ...[64, 65].map((count) => ({ labels: numbered(count) })),
+    ...[0, 1].map((over) => ({ labels: long, apiEndpoint: 'https://example.com/'.padEnd(1_800 + over, 'x') })),
+    ...[16, 17].map((count) => ({ annotations: numbered(count, 'x'.repeat(100)) })),
+    { annotations: { 'on call': 'a' } },
+    { annotations: { a: 'a\r\n\tb\u2028c\v', b: '\u202Aa\u202C', c: '👩\u200D💻' } },
+    ...['a\u001Bb', 'a\u0085b', 'é'.repeat(1_024), `a${' '.repeat(2_046)}b\n`].map((a) => ({ annotations: { a } })),
+    ...['bc', 'bcd', 'bc  ', '\n \u00A0\u200Eb', '\n bc'].map((end) => ({
+      annotations: { a: 'x'.repeat(2_045) + end },
+    })),
+  ])('is that of the agent: %#', async (cluster) => {
+    const file = JSON.stringify({ cluster });
+    const read = (text: string) => [
+      configOf({ file: text }).cluster.labels,
+      configOf({ file: text }).cluster.annotations,
+    ];
+    const verdict = await renderWith(cluster).then((manifests) => read(settingsOf(manifests)), String);
+    const refusal: unknown = expect.stringMatching(/execution error.*cluster\.(?:labels|annotations)/);
+    expect(verdict).toEqual(linesOf({ file }).length === 0 ? read(file) : refusal);
+  });
+
+  it('admits placeholders', async () => {
+    const entries = { $KEY: 'a', team: `a-\${TEAM:=${'x'.repeat(2_048)}}` };
+    const cluster = { labels: entries, annotations: entries };
+    expect(parse(settingsOf(await renderWith(cluster)))).toMatchObject({ cluster });
   });
 });

@@ -39,3 +39,36 @@
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The part of a text that is certain to reach the agent. */}}
+{{- define "muster.withoutPlaceholders" -}}
+{{- regexReplaceAll `\$\{.*\}|\$[A-Za-z_]\w*` (. | default "") "" }}
+{{- end }}
+
+{{/* Fails where LABELS or ANNOTATIONS of src/platform/config/kinds.ts would: (list SETTING ENTRIES MOST_ENTRIES MOST_BYTES). */}}
+{{- define "muster.checkEntries" -}}
+{{- $setting := first . }}{{ $entries := index . 1 | default dict }}{{ $bytes := 0 }}
+{{- $name := `[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?` }}
+{{- $rule := "at most 63 letters, digits, '-', '_' or '.', and begin and end with a letter or digit" }}
+{{- $dns := `[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?` }}
+{{- /* Go has no names for these classes, which are \s and \p{Bidi_Control} in JavaScript. */}}
+{{- $spaces := `[\t-\r\p{Z}\x{FEFF}]+` }}{{ $mark := `[\x{61C}\x{200E}\x{200F}\x{202A}-\x{202E}\x{2066}-\x{2069}]` }}
+{{- range $key, $value := $entries }}
+{{- $isKey := and (regexMatch (printf `^(%s(\.%s)*/)?%s$` $dns $dns $name) $key) (le (splitList "/" $key | first | len) 253) }}
+{{- if not (or $isKey (include "muster.hasPlaceholder" $key)) }}
+{{- fail (printf "cluster.%s: the key %q must be %s, after an optional DNS subdomain and a slash" $setting $key $rule) }}
+{{- end }}
+{{- $text := include "muster.withoutPlaceholders" $value }}
+{{- if and (eq $setting "annotations") (regexMatch (print `[\p{Cc}\p{Zl}\p{Zp}]|` $mark) (regexReplaceAll `[\r\n]+$` $text "")) }}
+{{- $text = regexReplaceAll $spaces (regexReplaceAll $mark $text "") " " }}
+{{- end }}
+{{- $text = regexReplaceAll (printf "^%s|%s$" $spaces $spaces) $text "" }}
+{{- if and (eq $setting "labels") (not (or (regexMatch (printf "^(%s)?$" $name) $text) (include "muster.hasPlaceholder" $value))) }}
+{{- fail (printf "cluster.labels: the value of %q must be %s: put free text into cluster.annotations" $key $rule) }}
+{{- end }}
+{{- with regexFind `\p{Cc}` $text }}{{ fail (printf "cluster.%s: the value of %q has the control character %q" $setting $key .) }}{{ end }}
+{{- $bytes = add $bytes (include "muster.withoutPlaceholders" $key | len) (len $text) }}
+{{- end }}
+{{- if gt (len $entries) (index . 2) }}{{ fail (printf "cluster.%s must have at most %d entries, got %d" $setting (index . 2) (len $entries)) }}{{ end }}
+{{- if gt $bytes (last .) }}{{ fail (printf "cluster.%s must have at most %d bytes in all keys and values, got %d" $setting (last .) $bytes) }}{{ end }}
+{{- end }}

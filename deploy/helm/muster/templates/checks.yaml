@@ -38,3 +38,8 @@
 {{- include "muster.checkUnique" (list $ports "containerPort" "two of gossip.bind, http.bind, metrics.bind and auth.bind have the port") }}
 {{- $service := include (print .Template.BasePath "/service.yaml") . | fromYaml }}
 {{- include "muster.checkUnique" (list $service.spec.ports "port" "http.bind and metrics.bind must leave the auth server of an outbound cluster the port") }}
+
+{{- /* A running agent keeps its settings if new ones are invalid, and would fail only at its next start. */}}
+{{- $labelBytes := sub (.Values.outbound | default false | ternary 6758 7800) (include "muster.withoutPlaceholders" .Values.cluster.apiEndpoint | trim | len) }}
+{{- include "muster.checkEntries" (list "labels" .Values.cluster.labels 64 $labelBytes) }}
+{{- include "muster.checkEntries" (list "annotations" .Values.cluster.annotations 16 2048) }}
