@@ -1,10 +1,15 @@
-/** Runs the consumers of examples/README.md against an agent that misbehaves. */
+/** Runs the consumers of examples/README.md against an agent that misbehaves, and their released versions against a real one. */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { agentsOf } from '../helpers/agents.ts';
+import { asPairs, WITHOUT_ANNOTATIONS } from '../helpers/annotations.ts';
 import { eventually } from '../helpers/eventually.ts';
-import { BUILD_MS, CONSUMERS, Examples } from '../helpers/examples.ts';
+import { BUILD_MS, CONSUMERS, Example, Examples } from '../helpers/examples.ts';
+import { START_MS } from '../helpers/patience.ts';
 import { closedAddress, reservePorts } from '../helpers/ports.ts';
 
 const URLS = ['https://z.example.com/a?b=*&c=%20', 'http://[::1]:8080'];
@@ -49,5 +54,43 @@ test.concurrent.for(CONSUMERS)(
     await once(agent.listen(port, '127.0.0.1'), 'listening');
     await eventually({ what: 'it takes the empty list', read, until: (lists) => /\w\]\[\]/.test(lists), show });
     expect(consumer.lists.filter((urls) => urls.length > 0)).toEqual(TURNS.map(() => URLS));
+  },
+);
+
+test.for([
+  ['sh', 'examples/consumers/shell/consumer.sh'],
+  ['java', 'examples/consumers/java/Consumer.java'],
+] as const)(
+  'the %s consumers of 0.6.0, 0.7.0 and today take no annotation for a server',
+  async ([program, path], context) => {
+    const agents = agentsOf(context);
+    const [peer, folder] = await Promise.all([agents.start('peer', '--check-last-known=false'), agents.directory()]);
+    const [url, wiki] = ['https://eu.example.com', 'https://wiki.example.com'];
+    const annotations = { 'a/url': wiki, id: `"url":"${wiki}`, url: `${wiki}/\\/?to=${wiki}"${wiki}` };
+    const flags = [`--service-url=${url}`, `--service-check-url=tcp://${peer.gossip}`, '--label=env=prod,url=a'];
+    await agents.start(
+      'eu',
+      '--join',
+      peer.gossip,
+      '--check-last-known=false',
+      ...flags,
+      ...asPairs(annotations).map((pair) => `--annotation=${pair}`),
+    );
+    await expect
+      .poll(async () => (await peer.get('/api/v1alpha1/services')).json(), { timeout: START_MS })
+      .toMatchObject([{ url, annotations }]);
+    const released = [WITHOUT_ANNOTATIONS, '8a8eaa4'].map((commit) =>
+      execFileSync('git', ['show', `${commit}:${path}`], { encoding: 'utf8' }),
+    );
+    const env = { ...process.env, MUSTER_HTTP: `http://${peer.http}` };
+    for (const source of new Set([...released, await readFile(path, 'utf8')])) {
+      await writeFile(join(folder, basename(path)), source);
+      const consumer = new Example(program, `${program} ${basename(path)}`, folder, env);
+      context.onTestFinished(() => consumer.kill());
+      await expect.poll(() => consumer.lists.flat(), { timeout: START_MS }).toContain(url);
+      consumer.kill();
+      await consumer.exited;
+      expect(consumer.lists.find((urls) => urls.length > 0)).toEqual([url]);
+    }
   },
 );

@@ -1,13 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { encodeMetadata } from '../../src/wire/metadata.ts';
 import { PRECEDENCE_RULES } from '../../src/wire/replica-precedence.ts';
 import { AgentProcess, allHealthy } from '../helpers/agent-process.ts';
 import { agentsOf } from '../helpers/agents.ts';
 import { AS_TYPED, asPairs, WITHOUT_ANNOTATIONS } from '../helpers/annotations.ts';
-import { Example } from '../helpers/examples.ts';
 import { START_MS } from '../helpers/patience.ts';
 import { runMuster } from '../helpers/program.ts';
 import { buildRelease, programIn, RELEASE_BUILD_MS } from '../helpers/release.ts';
@@ -60,41 +57,3 @@ test('metadata without annotations have the bytes of 0.6.0, also with the hashes
   };
   expect(bytesOf(today)).toEqual(bytesOf(released));
 });
-
-test.for([
-  ['sh', 'examples/consumers/shell/consumer.sh'],
-  ['java', 'examples/consumers/java/Consumer.java'],
-] as const)(
-  'the %s consumers of 0.6.0, 0.7.0 and today take no annotation for a server',
-  async ([program, path], context) => {
-    const agents = agentsOf(context);
-    const [peer, folder] = await Promise.all([agents.start('peer', '--check-last-known=false'), agents.directory()]);
-    const [url, wiki] = ['https://eu.example.com', 'https://wiki.example.com'];
-    const annotations = { 'a/url': wiki, id: `"url":"${wiki}`, url: `${wiki}/\\/?to=${wiki}"${wiki}` };
-    const flags = [`--service-url=${url}`, `--service-check-url=tcp://${peer.gossip}`, '--label=env=prod,url=a'];
-    await agents.start(
-      'eu',
-      '--join',
-      peer.gossip,
-      '--check-last-known=false',
-      ...flags,
-      ...asPairs(annotations).map((pair) => `--annotation=${pair}`),
-    );
-    await expect
-      .poll(async () => (await peer.get('/api/v1alpha1/services')).json(), { timeout: START_MS })
-      .toMatchObject([{ url, annotations }]);
-    const released = [WITHOUT_ANNOTATIONS, '8a8eaa4'].map((commit) =>
-      execFileSync('git', ['show', `${commit}:${path}`], { encoding: 'utf8' }),
-    );
-    const env = { ...process.env, MUSTER_HTTP: `http://${peer.http}` };
-    for (const source of new Set([...released, await readFile(path, 'utf8')])) {
-      await writeFile(join(folder, basename(path)), source);
-      const consumer = new Example(program, `${program} ${basename(path)}`, folder, env);
-      context.onTestFinished(() => consumer.kill());
-      await expect.poll(() => consumer.lists.flat(), { timeout: START_MS }).toContain(url);
-      consumer.kill();
-      await consumer.exited;
-      expect(consumer.lists.find((urls) => urls.length > 0)).toEqual([url]);
-    }
-  },
-);
