@@ -847,12 +847,18 @@ describe('annotations of the cluster', () => {
   });
 });
 
+const entriesIn = (text: string) => [
+  configOf({ file: text }).cluster.labels,
+  configOf({ file: text }).cluster.annotations,
+];
+
+const renderCluster = async (cluster: object) =>
+  render(
+    invited,
+    ...Object.entries(cluster).map(([key, value]) => `--set-json=cluster.${key}=${JSON.stringify(value)}`),
+  );
+
 describe('labels and annotations: the verdict of the chart', () => {
-  const renderWith = async (cluster: object) =>
-    render(
-      invited,
-      ...Object.entries(cluster).map(([key, value]) => `--set-json=cluster.${key}=${JSON.stringify(value)}`),
-    );
   const prefix = `${'a.'.repeat(126)}a`;
   const long = Object.fromEntries(Object.keys(numbered(20)).map((key) => [`${prefix}/${key}`, 'x'.repeat(43)]));
 
@@ -871,18 +877,14 @@ describe('labels and annotations: the verdict of the chart', () => {
     })),
   ])('is that of the agent: %#', async (cluster) => {
     const file = JSON.stringify({ cluster });
-    const read = (text: string) => [
-      configOf({ file: text }).cluster.labels,
-      configOf({ file: text }).cluster.annotations,
-    ];
-    const verdict = await renderWith(cluster).then((manifests) => read(settingsOf(manifests)), String);
+    const verdict = await renderCluster(cluster).then((manifests) => entriesIn(settingsOf(manifests)), String);
     const refusal: unknown = expect.stringMatching(/execution error.*cluster\.(?:labels|annotations)/);
-    expect(verdict).toEqual(linesOf({ file }).length === 0 ? read(file) : refusal);
+    expect(verdict).toEqual(linesOf({ file }).length === 0 ? entriesIn(file) : refusal);
   });
 
   it('admits placeholders', async () => {
     const entries = { $KEY: 'a', team: `a-\${TEAM:=${'x'.repeat(2_048)}}` };
     const cluster = { labels: entries, annotations: entries };
-    expect(parse(settingsOf(await renderWith(cluster)))).toMatchObject({ cluster });
+    expect(parse(settingsOf(await renderCluster(cluster)))).toMatchObject({ cluster });
   });
 });
