@@ -883,7 +883,8 @@ describe('labels and annotations: the verdict of the chart', () => {
   });
 
   it('admits placeholders', async () => {
-    const entries = { $KEY: 'a', team: `a-\${TEAM:=${'x'.repeat(2_048)}}` };
+    const others = { a: '<path:kv/data/eu#team>', b: '{{ team }}', c: '$(TEAM)', d: 'x-#{Team}', e: '__TEAM__' };
+    const entries = { ...others, $KEY: 'a', team: `a-\${TEAM:=${'x'.repeat(2_048)}}` };
     const cluster = { labels: entries, annotations: entries };
     expect(parse(settingsOf(await renderCluster(cluster)))).toMatchObject({ cluster });
   });

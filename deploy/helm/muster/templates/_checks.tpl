@@ -40,9 +40,9 @@
 {{- end }}
 {{- end }}
 
-{{/* The part of a text that is certain to reach the agent. */}}
+{{/* The part of a text that is certain to reach the agent. Tools that fill in rendered manifests each have their own syntax. */}}
 {{- define "muster.withoutPlaceholders" -}}
-{{- regexReplaceAll `\$\{.*\}|\$[A-Za-z_]\w*` (. | default "") "" }}
+{{- regexReplaceAll `[$#%{]\{.*\}|\$\(.*\)|\$[A-Za-z_]\w*|<.+>|\(\(.+\)\)|__\w+__|@\w+@|%\w+%|ref\+\w+://\S+` (. | default "") "" }}
 {{- end }}
 
 {{/* Fails where LABELS or ANNOTATIONS of src/platform/config/kinds.ts would: (list SETTING ENTRIES MOST_ENTRIES MOST_BYTES). */}}
@@ -55,15 +55,15 @@
 {{- $spaces := `[\t-\r\p{Z}\x{FEFF}]+` }}{{ $mark := `[\x{61C}\x{200E}\x{200F}\x{202A}-\x{202E}\x{2066}-\x{2069}]` }}
 {{- range $key, $value := $entries }}
 {{- $isKey := and (regexMatch (printf `^(%s(\.%s)*/)?%s$` $dns $dns $name) $key) (le (splitList "/" $key | first | len) 253) }}
-{{- if not (or $isKey (include "muster.hasPlaceholder" $key)) }}
+{{- if not (or $isKey (ne $key (include "muster.withoutPlaceholders" $key))) }}
 {{- fail (printf "cluster.%s: the key %q must be %s, after an optional DNS subdomain and a slash" $setting $key $rule) }}
 {{- end }}
-{{- $text := include "muster.withoutPlaceholders" $value }}
+{{- $text := include "muster.withoutPlaceholders" $value }}{{ $hasPlaceholder := ne $text ($value | default "") }}
 {{- if and (eq $setting "annotations") (regexMatch (print `[\p{Cc}\p{Zl}\p{Zp}]|` $mark) (regexReplaceAll `[\r\n]+$` $text "")) }}
 {{- $text = regexReplaceAll $spaces (regexReplaceAll $mark $text "") " " }}
 {{- end }}
 {{- $text = regexReplaceAll (printf "^%s|%s$" $spaces $spaces) $text "" }}
-{{- if and (eq $setting "labels") (not (or (regexMatch (printf "^(%s)?$" $name) $text) (include "muster.hasPlaceholder" $value))) }}
+{{- if and (eq $setting "labels") (not (or (regexMatch (printf "^(%s)?$" $name) $text) $hasPlaceholder)) }}
 {{- fail (printf "cluster.labels: the value of %q must be %s: put free text into cluster.annotations" $key $rule) }}
 {{- end }}
 {{- with regexFind `\p{Cc}` $text }}{{ fail (printf "cluster.%s: the value of %q has the control character %q" $setting $key .) }}{{ end }}
