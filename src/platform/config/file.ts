@@ -51,6 +51,8 @@ function syntaxProblems(path: string, errors: readonly YamlProblem[]): ConfigPro
   }));
 }
 
+const withoutSeparators = (name: string): string => name.replaceAll(/[._-]/g, '').toLowerCase();
+
 interface Entry {
   readonly name: string;
   readonly value: unknown;
@@ -108,11 +110,19 @@ class FileReader {
   }
 
   #unknown(name: string, key: string, line: number): void {
-    const meant = nearest(key, [...this.#settings.keys(), ...this.#groups]);
+    const meant = nearest(key, [...this.#settings.keys(), ...this.#groups]) ?? this.#keyNamed(name);
     let hint = meant === undefined ? '' : `; did you mean "${meant}"?`;
     if (meant === key && name.includes('.')) hint = '; write it as nested keys, without dots';
     const shown = meant !== undefined || isKeyName(name) ? key : key.slice(0, -name.length) + NOT_SHOWN;
     this.#complain('MUSTER_CONFIG_UNKNOWN_KEY', line, shown, `is not a setting${hint}`);
+  }
+
+  /** Finds the only key that ends with a misplaced name, such as `gossip.factor` for `factor` or `gossipFactor`. */
+  #keyNamed(name: string): string | undefined {
+    const keys = [...this.#settings.keys()].filter((key) =>
+      [key, key.slice(key.lastIndexOf('.') + 1)].map(withoutSeparators).includes(withoutSeparators(name)),
+    );
+    return keys.length === 1 ? keys[0] : undefined;
   }
 
   #setting(setting: Setting, value: unknown, line: number): void {

@@ -148,6 +148,22 @@ cluster:
     expect(linesOf({ file: '__proto__: {a: 1}\nconstructor: 1' })).toHaveLength(2);
   });
 
+  it.each([
+    ['gossipFactor: 3', 'gossip.factor'],
+    ['gossip: {gossipFactor: 3}', 'gossip.factor'],
+    ['gossip: {gossipInterval: 1s}', 'gossip.interval'],
+    ['stalenessThreshold: 5', 'gossip.stalenessThreshold'],
+    ['dead-threshold: 10', 'gossip.deadThreshold'],
+    ['bootstrapPeers: [a]', 'gossip.bootstrapPeers'],
+    ['serviceTolerance: 2s', 'cluster.serviceTolerance'],
+  ])('must not have "%s"; the error names the key %s', (file, key) => {
+    expect(linesOf({ file })).toEqual([expect.stringContaining(`is not a setting; did you mean "${key}"?`)]);
+  });
+
+  it('gets no suggestion for a misplaced name that several settings have', () => {
+    expect(linesOf({ file: 'bind: a' })).toEqual(['muster.yaml:1 bind: is not a setting']);
+  });
+
   it('must not have duplicate keys; the error names both lines', () => {
     const file = 'mesh: a\nhttp: {}\nmesh: b\ncluster:\n  labels:\n    x: "1"\n    x: "2"\n';
     expect(linesOf({ file })).toEqual([
