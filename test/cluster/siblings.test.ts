@@ -20,6 +20,7 @@ const step = procedure();
 const RESTORE_PAGE = 'operate/backup.md';
 const TUNING_PAGE = 'operate/tuning.md';
 const UPGRADE_PAGE = 'operate/upgrade.md';
+const OLDER_PAGE = 'operate/older-releases.md';
 const RELEASE = '1905b57';
 const RELEASE_0_3 = '9c8081c';
 const ID = 'prod-sa';
@@ -92,15 +93,12 @@ async function expectWithdrawalWithoutQuestion(fail: () => Promise<void> | void)
   expect([...readyVersions]).toHaveLength(1);
 }
 
-/**
- * Follows the guide, except that the lab's images have their commit as the tag.
- *
- * @param example the version whose section of the guide applies
- */
-async function rollBack(version: string, commit: string, example = version): Promise<void> {
-  copy.edit(`Roll a sidecar back to ${example}`, UPGRADE_PAGE);
-  await admin.run(`sed -i 's/newTag: ${example}/newTag: ${commit}/' apps/web/copy/kustomization.yaml`);
-  await copy.follow('Roll a sidecar back to 0.4.0', '', UPGRADE_PAGE);
+/** Follows the guide, except that the lab's images have their commit as the tag. */
+async function rollBack(version: string, commit: string): Promise<void> {
+  if (version === '0.3.0') copy.edit('Roll a sidecar back to 0.3.0', OLDER_PAGE);
+  else copy.edit('Roll a sidecar back', UPGRADE_PAGE);
+  await admin.run(`sed -i 's/newTag: .*/newTag: ${commit}/' apps/web/copy/kustomization.yaml`);
+  await copy.follow('Roll a sidecar back', '', UPGRADE_PAGE);
   await copy.settledAt(2);
   await copy.responds(/^HTTP\S+ 200 [^]*"peer"/);
   await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(version);
@@ -138,7 +136,7 @@ step('upgrade: the component of 0.4.0 is replaced without a gap or a failed requ
   await peerLists(SERVICE_URL);
   expect((await member())?.state.musterVersion).toMatch(/^0\.4\.0/);
   await expectNoGap(async () => {
-    web.edit('Turn on calls between pods', UPGRADE_PAGE);
+    web.edit('Turn on calls between pods', OLDER_PAGE);
     await web.follow('Upgrade a sidecar', '', UPGRADE_PAGE);
     await web.settledAt(2);
     await web.follow('Check the agent');
@@ -286,7 +284,7 @@ step('rollback: the last release takes over without a gap, and hands back once n
   const version = await admin.run(`git -C ${resolve('.')} show ${commit}:package.json | jq -er .version`);
   await node.importRelease(commit);
   await expectNoGap(async () => {
-    await rollBack(version.trim(), commit, '0.4.0');
+    await rollBack(version.trim(), commit);
     await admin.run('sed -i /newTag/d apps/web/copy/kustomization.yaml');
     await copy.apply();
     await copy.settledAt(2);

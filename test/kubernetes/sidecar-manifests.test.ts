@@ -137,7 +137,7 @@ test('component: it takes over from kubectl patch, with the names of objects def
 
 test.each([
   ['Change labels and other settings', OPERATE_PAGE],
-  ['Roll a sidecar back to 0.3.0', 'operate/upgrade.md'],
+  ['Roll a sidecar back to 0.3.0', 'operate/older-releases.md'],
   ['Patch the agent', REFERENCE],
   ['Select the workload', REFERENCE],
   ["Use the pod's token for the state", 'install/sidecar-options.md'],
