@@ -4,12 +4,13 @@ set -euo pipefail
 
 case ${1:-} in
   docker-compose) package=docker-compose=5.5 ;;
+  grpcurl) package=grpcurl=1.9.3 ;;
   oauth2-proxy) package=oauth2-proxy=7.15.1 ;;
   postgres) package=postgresql=15 ;;
   traefik) package=traefik=3.7.1 ;;
   vault) package=vault=2.0.1 ;;
   *)
-    echo 'Give the program: docker-compose, oauth2-proxy, postgres, traefik or vault.' >&2
+    echo 'Give the program: docker-compose, grpcurl, oauth2-proxy, postgres, traefik or vault.' >&2
     exit 2
     ;;
 esac

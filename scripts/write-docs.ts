@@ -21,9 +21,9 @@ function fill(file: string, name: string, table: string): void {
   );
 }
 
-/** Runs the command of each console block and writes its output below it. */
+/** Runs each simulation in a console block and writes its output below it. */
 function fillOutputs(file: string): void {
-  const blocks = /^(```console\n\$ (.*)\n)[^]*?(?=^```)/gm;
+  const blocks = /^(```console\n\$ (npx muster sim .*)\n)[^]*?(?=^```)/gm;
   const filled = readFileSync(file, 'utf8').replaceAll(blocks, (_all, head: string, command: string) => {
     return `${head}${execSync(command, { encoding: 'utf8' })}`;
   });
@@ -45,7 +45,7 @@ function writeJson(file: string, value: object): void {
 
 for (const [file, tables] of Object.entries(settingsTables())) fill(file, 'settings', tables);
 for (const [file, table] of Object.entries(await metricsTables())) fill(file, 'metrics', table);
-fillOutputs('docs/internals/simulator.md');
+fillOutputs('docs/see-the-protocol.md');
 fillValuesSchema('deploy/helm/muster/values.schema.json');
 const openApi = await openApiCopy();
 writeJson(OPENAPI_COPY, openApi);
