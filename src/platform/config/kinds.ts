@@ -237,7 +237,7 @@ export const ANNOTATIONS: TextMap = {
     const control = Array.from(value).find((character) => !isLine(character));
     return control && `must be one line without control characters, but has ${quote(control)}`;
   }),
-  expects: `a map of at most ${MAX_ANNOTATIONS} annotations and ${MAX_ANNOTATION_BYTES} bytes, with keys like those of labels and values of one line`,
+  expects: `a map of at most ${MAX_ANNOTATIONS} annotations and ${MAX_ANNOTATION_BYTES} bytes, with keys like those of labels and text as values`,
   hasFreeText: true,
   repair(given) {
     const entry = splitEntry(given);
