@@ -1,7 +1,7 @@
 import type { NodeId, Now } from '../base/brands.ts';
 import { DAY_MS } from '../base/duration.ts';
 
-export const HISTORY_MS = 7 * DAY_MS;
+const HISTORY_MS = 7 * DAY_MS;
 /** Each member has its own limit, so one that flaps pushes out nothing of the others. */
 export const MAX_PERIODS = 32;
 /** A shorter recovery does not end an outage. A cluster that returns can be listed for a moment before its server works. */

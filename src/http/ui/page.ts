@@ -22,6 +22,12 @@ type Template = 'memberlist' | 'member' | 'changes' | 'error' | 'login' | 'try';
 /** Placeholder for the logout form. It is the only part of a page that depends on the user, so all clients can share the rest. */
 const SESSION_PLACE = '<!--session-->';
 
+class FixedEta extends Eta {
+  override configure(): void {
+    // @fastify/view sets the same options before each page, and Eta would drop its compiled templates each time.
+  }
+}
+
 /**
  * Registers the templates in `views`. They escape interpolated values, and each is compiled once.
  *
@@ -35,7 +41,9 @@ export function registerViews(app: FastifyInstance, base = '', { isOnLaptop = fa
     memberlist: `${base}${MEMBERLIST_PATH}`,
     events: `${base}${EVENTS_PATH}`,
   };
-  const eta = new Eta({
+  const eta = new FixedEta({
+    views: VIEWS,
+    cache: true,
     autoEscape: true,
     functionHeader: `const paths = ${JSON.stringify(paths)}, isOnLaptop = ${isOnLaptop};`,
     plugins: [{ processTemplate: withIncludes }],
