@@ -10,9 +10,10 @@ import { MEMBERLIST_PATH, OUTAGES_PATH, SERVICES_PATH } from '../src/memberlist/
 import { member, NOON, setUp } from '../test/unit/http/fixture.ts';
 import type { Bench } from './harness/bench.ts';
 import { type Contestant, compare } from './harness/compare.ts';
-import { cpuCost } from './harness/cpu-cost.ts';
 
 const CAUSE_BYTES = 200;
+/** Contestants take turns after each request, because the speed of a machine can change within a second. */
+const REQUESTS_PER_RUN = 20;
 const WARM_UP_REQUESTS = 30;
 const MEMBERS = Array.from({ length: 300 }, (_, number) =>
   member(number === 0 ? 'prod-eu' : `site-${number}`, {
@@ -47,7 +48,7 @@ export const outages: Bench = async ({ runs, rival }) => {
     }
     for (const url of [OUTAGES_PATH, `${OUTAGES_PATH}?id=site-1`])
       contestants.push({ ...(await contestant(ours, { what: url, url })), against: 'memberlist' });
-    return [memory, ...(await compare(contestants, runs))];
+    return [memory, ...(await compare(contestants, runs * REQUESTS_PER_RUN))];
   } finally {
     await Promise.all([ours.app.close(), theirs.app.close()]);
   }
@@ -71,7 +72,13 @@ async function contestant(
     if (statusCode !== 200) throw new Error(`${url} returned ${statusCode}`);
   };
   for (let count = 0; count < WARM_UP_REQUESTS; count += 1) await get();
-  return { what, unit: 'CPU ms', measure: async () => (await cpuCost(get)) / 1_000 };
+  const measure = async (): Promise<number> => {
+    const before = process.cpuUsage();
+    await get();
+    const { user, system } = process.cpuUsage(before);
+    return (user + system) / 1_000;
+  };
+  return { what, unit: 'CPU ms', measure };
 }
 
 /** Each member fails at its own times, because equal strips would compress too well. */

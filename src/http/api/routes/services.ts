@@ -40,7 +40,9 @@ export function registerServices(app: FastifyInstance, { responses }: RouteConte
       // The request may have waited for its turn.
       refuseIfUnavailable(list);
       const { services, ...warning } = list.services(query);
-      const { headers, body } = encodedJsonResponse(Buffer.from(`[${services.map(serviceJson).join(',')}]`));
+      const needsEscapes = services.some(({ annotations }) => annotations?.['url'] !== undefined);
+      const json = needsEscapes ? `[${services.map(serviceJson).join(',')}]` : JSON.stringify(services);
+      const { headers, body } = encodedJsonResponse(Buffer.from(json));
       return { headers: { ...headers, ...warningHeaders(warning) }, body };
     });
     return sendShared(request, reply.header('cache-control', 'no-store'), response);
