@@ -1,12 +1,12 @@
-import { readFileSync } from 'node:fs';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { MEMBERLIST, setUp } from '../fixture.ts';
 import { getPage } from '../html.ts';
 
-vi.mock('node:fs', { spy: true });
-
-test('templates are read and compiled only for the first request', async () => {
+test('templates are compiled only for the first request', async () => {
   const { app } = setUp();
+  // Eta compiles a template by making a function of its text.
+  const compile = vi.spyOn(globalThis, 'Function');
+  onTestFinished(() => compile.mockRestore());
   for (const search of ['a', 'b']) await getPage(app, `${MEMBERLIST}?q=${search}`);
-  expect(vi.mocked(readFileSync).mock.calls.filter(([path]) => String(path).endsWith('grid.eta'))).toHaveLength(1);
+  expect(compile.mock.calls.filter((texts) => texts.join().includes('Skip to the members'))).toHaveLength(1);
 });
