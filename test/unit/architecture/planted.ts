@@ -205,6 +205,11 @@ const FOLDER_IMPORTS: readonly (readonly [string, string, string])[] = [
       ([from, to]) => [`${from.replaceAll('/', '-')}-${kind}`, `src/${from}`, `src/${to}`] as const,
     ),
   ),
+  ...Object.entries({ tls: 'socket', socket: 'alpn', alpn: 'port', port: 'grpc', grpc: 'links', links: 'signing' }).map(
+    ([from, to]) => [`node-${from}-imports-downwards`, `src/node/${from}`, `src/node/${to}`] as const,
+  ),
+  ['gossip-handshake-imports-by-the-table', 'src/gossip/handshake', 'src/gossip'],
+  ['agent-sign-in-has-one-entry', 'src/agent', 'src/agent/sign-in'],
   ['platform-has-no-other-folder', 'src/platform/extra', 'src/base'],
   ['sign-in-has-no-other-folder', 'src/sign-in/extra', 'src/base'],
   ['only-http-imports-the-client', 'src/cli', 'src/client'],
