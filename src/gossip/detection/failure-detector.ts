@@ -66,7 +66,7 @@ export class FailureDetector {
     return this.#context.cycle - this.#reachedIn;
   }
 
-  /** Time of the latest sign of life of any peer; undefined before the first one. For display only. */
+  /** Time of the latest sign of life of any peer; undefined before the first one. The protocol does not depend on it. */
   get lastContact(): UnixMillis | undefined {
     return this.#lastContact;
   }
@@ -132,14 +132,15 @@ export class FailureDetector {
    * A member has given a sign of life (docs/internals/failure-detection.md, "Failed handshakes").
    *
    * @param peer undefined if the sender is not a known member
+   * @param isFromSibling another pod of this member has passed the sign on, perhaps seconds after their site was cut off
    */
-  markAlive(peer: Peer | undefined): void {
+  markAlive(peer: Peer | undefined, isFromSibling = false): void {
     if (peer !== undefined) {
       this.#membership.noteSignOfLife(peer.id);
       this.#clearFailures(peer);
     }
     this.#heardFromPeer = true;
-    this.#lastContact = this.#context.now.wall;
+    if (!isFromSibling || this.#lastContact === undefined) this.#lastContact = this.#context.now.wall;
     if (this.#silentCycles === 0) return;
     this.#endSilence();
   }

@@ -108,7 +108,7 @@ export class Intake {
       } else if (membership.learn(record, source, !skipsBroadcast) === 'alive') {
         const peer = table.peers.get(record.id);
         // A new version is normally a sign of life. A sibling, however, also sends the last version of a member that it has found dead.
-        if (!isFromSibling || peer?.localVerdict === undefined) detector.markAlive(peer);
+        if (!isFromSibling || peer?.localVerdict === undefined) detector.markAlive(peer, isFromSibling);
       }
     }
   }
