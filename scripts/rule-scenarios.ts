@@ -256,4 +256,27 @@ at 30s sever web1 app2
 `,
     },
   ],
+  '8a8eaa4': [
+    // A node joins a mesh whose members are mostly outbound, and do not fit one message.
+    {
+      recorded: { n0: 'reachable-first' },
+      run: {
+        ...SMALL_CASE,
+        nodes: 5,
+        outbound: 3,
+        maxDeltaBytes: 500,
+        actions: [{ at: 3_000, action: { kind: 'join', host: 'x0' } }],
+      },
+    },
+    // One of two nodes crashes right after it has published a version.
+    {
+      recorded: { n0: 'suspects-first' },
+      run: `
+nodes 2
+run 15s
+at 5s relabel n1
+at 5100ms crash n1
+`,
+    },
+  ],
 };

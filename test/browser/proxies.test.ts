@@ -41,7 +41,7 @@ test.for([
   const [eu, us] = await agents.startPair(['eu', 'us']);
   const tabs = await openPages(await startNginx(await agents.directory(), `http://${eu.http}`, rules));
   us.kill('SIGKILL');
-  await untilAllShow(tabs, 'us is DEAD');
+  await untilAllShow(tabs, 'us is SUSPECTED_DEAD');
   await untilAllShow(tabs, 'Updates every 5 s.');
   expect(await tabs[0]?.page.locator('h1').textContent()).toBe('1 of 2 clusters healthy');
   await tabs[0]?.keep('proxy-polling');
@@ -130,7 +130,7 @@ test.for([
   for (const { page } of tabs) await page.context().clearCookies({ name: /^_oauth2_proxy/ });
   us.kill('SIGKILL');
   await signIn();
-  await untilAllShow(tabs, 'us is DEAD');
+  await untilAllShow(tabs, 'us is SUSPECTED_DEAD');
   await untilAllShow(tabs, 'Live.');
   expect(tabs.map(({ page }) => page.url())).toEqual(PAGES.map((path) => url + path));
 });

@@ -60,7 +60,7 @@ test("kubectl proxy to the readers' Service: a person logs in, and every page is
   await page.waitForURL(`${url}members/us`);
   await tab.live();
   us.kill('SIGKILL');
-  await page.locator('#history').getByText('us is DEAD').waitFor();
+  await page.locator('#history').getByText('us is SUSPECTED_DEAD').waitFor();
   await tab.keep('kubectl-proxy');
   expect(await page.locator('.command code').allTextContents()).toEqual(
     expect.arrayContaining([

@@ -146,7 +146,7 @@ export class MessageBuilder {
     const isAsked = ({ id }: MemberRecord): number =>
       Number(rules.carefulStart && id === peer && theirs.get(id)?.version === 0);
     return firstThatFit(
-      this.#inFairOrder(lacking).toSorted((a, b) => isAsked(b) - isAsked(a)),
+      this.#inFairOrder(lacking, theirs).toSorted((a, b) => isAsked(b) - isAsked(a)),
       config.maxDeltaBytes,
     );
   }
@@ -155,10 +155,14 @@ export class MessageBuilder {
    * A peer omits the members with a local verdict from its digest, so it seems to lack them however often they are sent. In any fixed
    * order they could fill every message. This node's own record comes first, since an outbound peer needs it to open a link.
    */
-  #inFairOrder(records: readonly MemberRecord[]): readonly MemberRecord[] {
-    const { self, random } = this.#context;
+  #inFairOrder(records: readonly MemberRecord[], theirs: Digest): readonly MemberRecord[] {
+    const { self, random, rules } = this.#context;
     const others = records.filter(({ id }) => id !== self);
     shuffle(others, random);
+    // If this node vanishes before its second message, a newcomer needs somebody else to ask.
+    const isReachable = ({ id, state }: MemberRecord): number =>
+      Number(state === 'HEALTHY' && !this.#table.routes.outbound.has(id));
+    if (rules.reachableFirst && !theirs.has(self)) others.sort((a, b) => isReachable(b) - isReachable(a));
     return [...records.filter(({ id }) => id === self), ...others];
   }
 

@@ -108,10 +108,9 @@ const FRESH_FOR = 2.5;
 /** Cycles for which a member that has refuted a suspicion gets no early verdict. */
 const TRUSTED_FOR = 30;
 
-interface Facts {
+interface Facts extends Protocol {
   readonly member: Subject;
   readonly observer: Observer;
-  readonly config: GossipConfig;
 }
 
 type OccasionOf<Kind> = Extract<Occasion, { kind: Kind }>;
@@ -119,7 +118,7 @@ type Suspicion = Extract<Liveness, { state: 'suspect' }>;
 
 /** Decides on the suspicion and death of a listed member (docs/internals/failure-detection.md). It changes nothing: `Membership` applies the result. */
 export function judge(occasion: Occasion, member: Subject, observer: Observer, protocol: Protocol): Verdict {
-  const facts = { member, observer, config: protocol.config };
+  const facts = { member, observer, config: protocol.config, rules: protocol.rules };
   const suspicion = member.liveness.state === 'suspect' ? member.liveness : undefined;
   switch (occasion.kind) {
     case 'cycleEnded':
@@ -180,7 +179,7 @@ function byThresholds(occasion: OccasionOf<'cycleEnded'>, facts: Facts): Verdict
 
 function byFailures(
   { heardFromPeer, owesReport }: OccasionOf<'cycleEnded'>,
-  { member, observer, config }: Facts,
+  { member, observer, config, rules }: Facts,
   mayBeDead: boolean,
 ): Verdict {
   const { evidence, held, shown } = member;
@@ -193,7 +192,9 @@ function byFailures(
   // A report must change the held state, and needs a cycle in which this node heard from a peer.
   const isNews = held !== undefined && held !== 'DEAD' && held !== state;
   if (failures >= config.stalenessThreshold && isNews && heardFromPeer) return { kind: 'report', state, failures };
-  if (shown !== 'DEAD' && mayBeDead) return { kind: 'show', state: 'DEAD' };
+  // Refused connections can pass both thresholds while a new version still protects the member.
+  const needsSuspicion = rules.suspectsFirst && shown === 'HEALTHY';
+  if (shown !== 'DEAD' && mayBeDead && !needsSuspicion) return { kind: 'show', state: 'DEAD' };
   const isStale = evidence.failures >= config.stalenessThreshold && shown === 'HEALTHY';
   return isStale ? { kind: 'show', state: 'SUSPECTED_DEAD' } : NONE;
 }

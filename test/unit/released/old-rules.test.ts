@@ -47,6 +47,8 @@ const RECORDINGS: Readonly<Record<Exclude<keyof Rules, (typeof UNTESTED)[number]
   earlySiblingSync: '1905b57-only-pod.br',
   repeatsQuestions: '87b8278-late-pod.br',
   restingSiblingSync: '191cf2e-only-pod.br',
+  reachableFirst: 'rules/8a8eaa4-reachable-first.br',
+  suspectsFirst: 'rules/8a8eaa4-suspects-first.br',
 };
 
 describe('old rules:', () => {

@@ -46,6 +46,16 @@ describe.each([
   );
 });
 
+it.each([1, 2, 3, 4])(
+  'one of two that crashes right after a change is suspected before it is dead (seed %i)',
+  (seed) => {
+    const steps: Step[] = [];
+    play('nodes 2; run 15s; at 5s relabel n1; at 5100ms crash n1', { seed, onStep: (step) => steps.push(step) });
+    const changes = steps.filter(({ at }) => at > 5_100 && at < 15_000).flatMap(changesOf);
+    expect(changes.map(({ to }) => to)).toEqual(['SUSPECTED_DEAD', 'DEAD']);
+  },
+);
+
 it.each([1, 2, 3])('mixed schedules: each node keeps its own, and all find the dead of both (seed %i)', (seed) => {
   const world = worldOf({ seed, hasFixedSchedule: ({ name }) => name < 'n5' });
   const checkers = watch(world, CHECKERS);
