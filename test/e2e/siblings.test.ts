@@ -116,7 +116,7 @@ test.concurrent('siblings: a copy with equal pod addresses hides no failure, and
     expect(JSON.stringify(appIn(await agent.memberlist()))).toContain('agent is a copy');
     expect(await (await agent.get('/readyz')).json()).toMatchObject({
       status: 'ready',
-      warnings: expect.arrayContaining([expect.stringContaining('MUSTER_SIBLINGS')]),
+      warnings: expect.arrayContaining([expect.stringMatching(/is a copy.*see docs\/operate\/backup\.md/)]),
     });
   }
 

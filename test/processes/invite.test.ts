@@ -167,7 +167,7 @@ test('muster doctor: names what is wrong before an agent runs, and finds no faul
     until: (text) =>
       text.includes(
         `c0 cannot connect to this agent at 127.0.0.1:${gossip}. Check that this agent is running and has joined`,
-      ),
+      ) && text.includes('correct gossip.advertise'),
   });
   const foreign = await createMesh();
   const stranger = await runMuster([
