@@ -57,8 +57,8 @@ async function untilServedBy(site: string, read = async () => sites.call(['curl'
   await eventually({ what, deadlineMs: START_MS, read, until: ({ outcome }) => outcome === `200 ${site}` });
 }
 
-async function untilListed(ids: string): Promise<void> {
-  for (const agent of sites.agents) {
+async function untilListed(ids: string, agents = sites.agents): Promise<void> {
+  for (const agent of agents) {
     const read = async (): Promise<string> => {
       const response = await agent.get('/api/v1alpha1/services?prefer=role=primary');
       return ((await response.json()) as { id: string }[]).map(({ id }) => id).join();
@@ -139,6 +139,8 @@ test('Keycloak: a session survives the loss of its site', async () => {
   sites.lab.network.cut([sites.primary], [sites.standby, sites.database]);
   await untilServedBy('eu', async () => refresh(token));
   expect(await signIn('untouched')).toMatchObject({ outcome: '200 eu' });
+  // The proxy retries a request at the standby before any check has failed. If the cut ended now, a late timeout could hit the next test.
+  await untilListed('eu,ap', sites.agents.slice(1));
 });
 
 test.each([
