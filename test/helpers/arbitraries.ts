@@ -255,6 +255,7 @@ const inputsByKind: { readonly [Kind in Input['kind']]: fc.Arbitrary<Extract<Inp
     kind: fc.constant('siblingsCalled'),
     verdict: fc.constantFrom('wait', 'ask', 'withdraw'),
   }),
+  siblingKeyShown: fc.record({ kind: fc.constant('siblingKeyShown'), issuedAt: fc.nat().map(unixMillis) }),
   followingChanged: fc.record({ kind: fc.constant('followingChanged'), isFollowing: fc.boolean() }),
   snapshotRead: fc.record({
     kind: fc.constant('snapshotRead'),

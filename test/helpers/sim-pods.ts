@@ -1,7 +1,8 @@
 import type { ReplicaKind } from '../../sim/engine/host.ts';
 import { metadataOf } from '../../sim/engine/identity.ts';
+import { VALIDITY } from '../../sim/engine/signatures.ts';
 import type { World } from '../../sim/engine/world.ts';
-import { nodeId } from '../../src/base/brands.ts';
+import { nodeId, unixMillis } from '../../src/base/brands.ts';
 import type { ClusterObservations, NodeMetadata } from '../../src/base/metadata.ts';
 import { encodeMetadata, validMetadataOf } from '../../src/wire/metadata.ts';
 import { meshWithKeys } from './sim-directives.ts';
@@ -53,6 +54,12 @@ export class Pods {
     if (life === undefined || own === undefined) throw new Error(`${pod} does not run with a service`);
     const signable = this.world.signatures?.replaceKey(life, APP);
     this.world.send(pod, { kind: 'metadataChanged', metadata: encodeMetadata(own), signable });
+    return this;
+  }
+
+  /** Lets a pod see the member's second certificate. The simulator has no TLS handshakes that would show it. */
+  showKey(pod: string): this {
+    this.world.send(pod, { kind: 'siblingKeyShown', issuedAt: unixMillis(VALIDITY.from + 1) });
     return this;
   }
 

@@ -42,6 +42,15 @@ async function post({ http }: AgentProcess, path: string, headers = {}): Promise
 
 const serviceIn = (members: readonly MemberJson[]) => appIn(members)?.service?.status;
 
+/** Returns each status of the service that one of the agents shows during this time. */
+async function statusesDuring(ms: number, agents: readonly AgentProcess[]) {
+  const statuses = new Set<string | undefined>();
+  for (const end = Date.now() + ms; Date.now() < end; await delay(100)) {
+    for (const agent of agents) statuses.add(serviceIn(await agent.memberlist()));
+  }
+  return [...statuses];
+}
+
 async function untilLogged(agent: AgentProcess, code: string): Promise<void> {
   await eventually({
     what: code,
@@ -121,16 +130,34 @@ describe('replicas behind one address', () => {
     { tags: 'full' },
     async (first, context) => {
       const { peer, working, failing } = await withFailingPod(context);
-      const statuses = new Set<string | undefined>();
       for (const pod of first === 'failing' ? [failing, working] : [working, failing]) {
         await pod.replaceKey();
         // Longer than the pause before a question and the time for its answer.
-        for (const end = Date.now() + 22_000; Date.now() < end; await delay(100)) {
-          for (const agent of [peer, working.agent, failing.agent]) statuses.add(serviceIn(await agent.memberlist()));
-        }
+        expect(await statusesDuring(22_000, [peer, working.agent, failing.agent])).toEqual(['READY']);
       }
-      expect([...statuses]).toEqual(['READY']);
       expect([working, failing].map(({ agent }) => agent.logged(RELOADED).length)).toEqual([1, 1]);
+    },
+  );
+
+  test.concurrent.for(['failing', 'working'])(
+    'keep their service READY if the %s pod gets a new key first, and no peer passes their records on',
+    { tags: 'full' },
+    async (first, context) => {
+      const { peer, replicas, working, failing } = await withFailingPod(context);
+      replicas.routeTo(working.agent);
+      peer.kill('SIGKILL');
+      if (first === 'failing') {
+        await failing.replaceKey();
+        await untilLogged(failing.agent, 'GOSSIP_CERTIFICATE_POSTPONED');
+      }
+      await working.replaceKey();
+      await untilLogged(working.agent, RELOADED);
+      // Without a peer, a question counts as unanswered after about 30 s.
+      const statuses = await statusesDuring(40_000, [working.agent, failing.agent]);
+      expect([statuses, failing.agent.logged(RELOADED).length]).toEqual([['READY'], first === 'failing' ? 1 : 0]);
+      await failing.replaceKey();
+      await untilLogged(failing.agent, RELOADED);
+      expect(await statusesDuring(5_000, [working.agent, failing.agent])).toEqual(['READY']);
     },
   );
 

@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { NodeId, UnixMillis } from '../../base/brands.ts';
+import { Listeners } from '../../base/listeners.ts';
 import { err, type Result } from '../../base/result.ts';
 import { forLog } from '../../base/text.ts';
 import { extensionsOf, lastValidTime, longestOf } from '../../directives/extension.ts';
@@ -8,6 +9,7 @@ import {
   type CertificateProblem,
   type CertifiedNode,
   checkNodeCertificate,
+  validityOf,
 } from '../../platform/security/certificate.ts';
 import type { Credentials } from '../../platform/security/credentials.ts';
 import type { Directives } from '../../store/directive-set.ts';
@@ -26,6 +28,8 @@ interface CertificateChecksOptions {
 
 /** Decides which certificates of the mesh count: by the CAs, the revocations, and the certificates that each node has used before. */
 export class CertificateChecks {
+  /** Is told when a sibling's certificate was issued, if that is newer than this node's. */
+  readonly newerOwn = new Listeners<UnixMillis>();
   readonly #options: CertificateChecksOptions;
   readonly #shown = new ShownCertificates();
 
@@ -89,7 +93,11 @@ export class CertificateChecks {
    * @returns whether the certificate is accepted
    */
   accept(node: CertifiedNode, der: Uint8Array): boolean {
-    return this.#shown.accept(node, der, this.#options.now());
+    const { id, credentials, now } = this.#options;
+    const isAccepted = this.#shown.accept(node, der, now());
+    const { from } = node.validity;
+    if (node.id === id && from > validityOf(credentials().certificate).from) this.newerOwn.notify(from);
+    return isAccepted;
   }
 
   /** Whether the node has used a certificate that was issued later. */

@@ -27,7 +27,7 @@ export class KeyPostponement {
     this.#options = options;
   }
 
-  /** A replica has signed the member's record with a certificate of this time. */
+  /** A replica has used a certificate of this time, for the member's record or a TLS handshake. */
   noteInUse(issuedAt: UnixMillis): void {
     this.#newestInUse = Math.max(this.#newestInUse, issuedAt);
   }

@@ -143,6 +143,26 @@ describe.each(CASES)('the service of $kind replicas, seed $seed', ({ kind, seed 
     expect(pods.kill('b').run(20).statuses).toEqual(['READY UNREACHABLE']);
   });
 
+  function withLockedOutPod(): Pods {
+    const pods = running(kind, seed, READY).change('a', FAILING).run(5);
+    pods.world.changeNetwork((network) => network.partition([['a'], ['b', 'n0', 'n1', 'n2']]));
+    return pods.replaceKey('b').run(5);
+  }
+
+  it('stays READY if a failing pod is locked out before any record with the new key reaches it', () => {
+    const pods = withLockedOutPod().showKey('a').run(60);
+    expect(pods.statusAt('a')).toBe('READY');
+    pods.world.changeNetwork((network) => network.heal());
+    expect(pods.replaceKey('a').run(60).statuses).toEqual(['READY']);
+    expect(pods.kill('b').run(20).statuses).toEqual(['READY UNREACHABLE']);
+  });
+
+  it('ends in the list of a locked-out pod, however often it sees the new key', () => {
+    const pods = withLockedOutPod();
+    for (let round = 0; round < 16; round += 1) pods.showKey('a').run(10);
+    expect(pods.statusAt('a')).toBe('UNREACHABLE');
+  });
+
   it('ends in the list of a failing pod that never gets the new key', () => {
     const pods = running(kind, seed, READY).change('a', FAILING).run(5).replaceKey('b').run(5).kill('b');
     expect(pods.run(160).statusAt('a')).toBe('UNREACHABLE');

@@ -7,14 +7,24 @@ import { openMeshTls } from '../../../helpers/mesh-tls.ts';
 
 const HOUR = 3_600_000;
 const [ca, otherCa] = await Promise.all([makeCa(), makeCa()]);
-const issued = async (from: number, to: number) =>
+const issued = async (from: number, to: number, id = 'app', issuer = ca) =>
   makeCertificate({
-    issuer: ca,
-    names: [{ type: 6, value: 'spiffe://acme/node/app' }],
+    issuer,
+    names: [{ type: 6, value: `spiffe://acme/node/${id}` }],
     from: new Date(Date.now() + from * HOUR),
     to: new Date(Date.now() + to * HOUR),
   });
 const [old, next] = await Promise.all([issued(-0.5, 0.1), issued(-0.25, 0.5)]);
+
+it('only a newer, valid certificate of the own member shows that a sibling has a new key', async () => {
+  const tls = await openMeshTls({ id: 'app', credentials: old, ca });
+  const shown: number[] = [];
+  tls.checks.newerOwn.add((issuedAt) => shown.push(issuedAt));
+  const others = await Promise.all([issued(-0.75, 1), issued(-0.1, 1, 'peer'), issued(-0.1, 1, 'app', otherCa)]);
+  for (const each of [old, ...others, next]) tls.checks.check(parsed(each));
+  tls.close();
+  expect(shown).toEqual([Date.parse(parsed(next).validFrom)]);
+});
 
 describe('the new key of a replica that relies on a sibling', () => {
   let tls: MeshTls;
