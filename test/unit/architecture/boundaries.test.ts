@@ -76,9 +76,10 @@ describe('the architecture checks', () => {
     const { scripts } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8')) as {
       scripts: Record<string, string>;
     };
-    expect(scripts['check']).toMatch(/npm run lint .*npm run types .*npm run boundaries/);
-    expect(scripts['types']).toContain('tsc -p tsconfig.core.json');
-    expect(scripts['lint']).toContain('--deny-warnings');
+    expect(scripts['check']).toMatch(/npm run lint .*npm run types:restricted .*npm run boundaries/);
+    expect(scripts['types:restricted']).toContain('tsc -p tsconfig.core.json');
+    // The linter compiles the whole project anyway, so it also reports the type errors.
+    expect(scripts['lint']).toContain('--type-aware --type-check --deny-warnings');
     expect(scripts['boundaries']).toContain('--config .dependency-cruiser.mjs src');
   });
 });
