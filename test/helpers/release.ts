@@ -17,6 +17,11 @@ export function lastRelease(): string {
   return readFileSync('.ci/last-release', 'utf8').slice(0, 7);
 }
 
+/** Returns the options of a test that starts processes for each release. The gate takes only the last one, or it would grow with each. */
+export function gateOnlyIfLast(release: string): { tags: string[] } {
+  return { tags: release === lastRelease() ? [] : ['full'] };
+}
+
 /** The releases whose names, charts and logins today's build must take over, oldest first. eb0c813 has no certificates, and tests of its own. */
 export function upgradedReleases(): readonly string[] {
   return [

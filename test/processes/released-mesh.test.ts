@@ -17,6 +17,7 @@ import { outputOf } from '../helpers/invited-mesh.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 import { reservePorts } from '../helpers/ports.ts';
 import { type ProgramOptions, runMuster } from '../helpers/program.ts';
+import { gateOnlyIfLast } from '../helpers/release.ts';
 import { ReleasedMesh } from '../helpers/released-mesh.ts';
 import { ReleasedSidecar } from '../helpers/released-sidecar.ts';
 
@@ -65,6 +66,7 @@ async function folderOf(mesh: ReleasedMesh, context: TestContext): Promise<strin
 
 describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
   const nextDay = at(mesh.writtenAt + DAY_MS);
+  const options = gateOnlyIfLast(mesh.release);
 
   test('its folder and files give each cluster a label without new keys and without ca.key', {
     tags: 'full',
@@ -111,6 +113,7 @@ describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
 
   test.for(['eu', 'store'])(
     'the configuration of %s keeps the settings of its agent, and its certificates',
+    options,
     async (id) => {
       const file = mesh.path(`${id}.yaml`);
       const printed = parse(await outputOf(['agent', '--config', file, '--print-config'], nextDay)) as object;
@@ -120,42 +123,49 @@ describe.for(ReleasedMesh.all)('the mesh of release $release', (mesh) => {
     },
   );
 
-  test.for(['acme/policy.yaml', 'policy.yaml'])('%s is a valid policy', async (name) => {
+  test.for(['acme/policy.yaml', 'policy.yaml'])('%s is a valid policy', options, async (name) => {
     expect(await outputOf(['policy', 'check', mesh.path(name)])).toContain('valid');
   });
 
-  test('an agent with its snapshot keeps all directives, and refuses revoked and removed clusters', async (context) => {
-    const agents = agentsOf(context);
-    const [data, issuer] = [await agents.directory(), await agents.ca];
-    await cp(mesh.path('snapshot.txt'), join(data, 'snapshot.json'));
-    const start = async (id: string, from: Date | undefined, ...flags: readonly string[]) => {
-      const names = [{ type: 6 as const, value: `spiffe://acme/node/${id}` }];
-      const env = tlsSettings(await makeCertificate({ issuer, names, ...(from && { from }) }), issuer);
-      return agents.add(new AgentProcess(id, ['--mesh=acme', ...flags], { env })).ready();
-    };
-    const eu = await start('eu', undefined, '--data-dir', data, `--policy-key=${mesh.policyKeys.join()}`);
+  test(
+    'an agent with its snapshot keeps all directives, and refuses revoked and removed clusters',
+    options,
+    async (context) => {
+      const agents = agentsOf(context);
+      const [data, issuer] = [await agents.directory(), await agents.ca];
+      await cp(mesh.path('snapshot.txt'), join(data, 'snapshot.json'));
+      const start = async (id: string, from: Date | undefined, ...flags: readonly string[]) => {
+        const names = [{ type: 6 as const, value: `spiffe://acme/node/${id}` }];
+        const env = tlsSettings(await makeCertificate({ issuer, names, ...(from && { from }) }), issuer);
+        return agents.add(new AgentProcess(id, ['--mesh=acme', ...flags], { env })).ready();
+      };
+      const eu = await start('eu', undefined, '--data-dir', data, `--policy-key=${mesh.policyKeys.join()}`);
 
-    const beforeReadmission = new Date(mesh.writtenAt - DAY_MS);
-    const removed = mesh.isSince020 ? [['kiosk', beforeReadmission] as const] : [];
-    for (const [id, from] of [['us', undefined], ['store', beforeReadmission], ...removed] as const) {
-      const refused = await start(id, from, '--join', eu.gossip);
-      await eventually({
-        what: `${id} is told that it is revoked`,
-        read: () => JSON.stringify(refused.log),
-        until: (log) => log.includes('revoked'),
+      const beforeReadmission = new Date(mesh.writtenAt - DAY_MS);
+      const removed = mesh.isSince020 ? [['kiosk', beforeReadmission] as const] : [];
+      for (const [id, from] of [['us', undefined], ['store', beforeReadmission], ...removed] as const) {
+        const refused = await start(id, from, '--join', eu.gossip);
+        await eventually({
+          what: `${id} is told that it is revoked`,
+          read: () => JSON.stringify(refused.log),
+          until: (log) => log.includes('revoked'),
+        });
+        expect(await eu.memberlist()).toMatchObject([{ id: 'eu' }]);
+      }
+      await start('store', undefined, '--join', eu.gossip);
+      await eu.waitFor(allHealthy('eu', 'store'), HANG_MS, 'the readmitted cluster');
+
+      eu.kill('SIGTERM');
+      await eu.exited;
+      const { directives } = JSON.parse(mesh.text('snapshot.txt')) as { readonly directives: readonly object[] };
+      const written = JSON.parse(await readFile(join(data, 'snapshot.json'), 'utf8')) as object;
+      expect(directives).toHaveLength(mesh.isSince020 ? 8 : 5);
+      expect(written).toMatchObject({
+        records: [{ id: 'store' }],
+        directives: expect.arrayContaining([...directives]),
       });
-      expect(await eu.memberlist()).toMatchObject([{ id: 'eu' }]);
-    }
-    await start('store', undefined, '--join', eu.gossip);
-    await eu.waitFor(allHealthy('eu', 'store'), HANG_MS, 'the readmitted cluster');
-
-    eu.kill('SIGTERM');
-    await eu.exited;
-    const { directives } = JSON.parse(mesh.text('snapshot.txt')) as { readonly directives: readonly object[] };
-    const written = JSON.parse(await readFile(join(data, 'snapshot.json'), 'utf8')) as object;
-    expect(directives).toHaveLength(mesh.isSince020 ? 8 : 5);
-    expect(written).toMatchObject({ records: [{ id: 'store' }], directives: expect.arrayContaining([...directives]) });
-  });
+    },
+  );
 
   test.for([
     ['carol/profile.txt', 'acme.json'],
@@ -297,9 +307,10 @@ describe.for(ReleasedMesh.since030)('values-without-keys/ of release $release', 
 describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) => {
   const { writtenAt, records, directives, extension } = sidecar.state;
   const nextDay = at(writtenAt + DAY_MS);
+  const options = gateOnlyIfLast(sidecar.release);
   const annotated = ReleasedSidecar.since070.includes(sidecar) && { annotations: RELEASED_ANNOTATIONS };
 
-  test('its overrides.yaml keeps every value', async () => {
+  test('its overrides.yaml keeps every value', options, async () => {
     const files = ['--config', sidecar.path('eu.yaml'), '--overrides-file', sidecar.path('overrides.yaml')];
     const printed = await outputOf(['agent', ...files, '--print-config'], nextDay);
     expect(parse(printed)).toMatchObject(parse(sidecar.text('overrides.yaml')) as object);
@@ -308,6 +319,7 @@ describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) =
 
   test.for(['state Secret', 'snapshot'])(
     'a pod with only its %s has the members, a maintenance, the directives and the extension',
+    options,
     async (source, context) => {
       const agents = agentsOf(context);
       const data = await agents.directory();

@@ -4,7 +4,7 @@ import { type AgentProcess, allHealthy, type LogLine } from '../helpers/agent-pr
 import { InvitedMesh } from '../helpers/invited-mesh.ts';
 import { HANG_MS } from '../helpers/patience.ts';
 import type { ProgramOptions } from '../helpers/program.ts';
-import { lastRelease, mixedReleases, programOf } from '../helpers/release.ts';
+import { gateOnlyIfLast, mixedReleases, programOf } from '../helpers/release.ts';
 
 /** Longer than it takes to suspect a member. */
 const SUSPICION_MS = 7_000;
@@ -19,7 +19,7 @@ function isWrong({ code, to, left }: LogLine): boolean {
 
 // 0.3.0 is the last release without `rulesVersion`, and each later one has a value of its own.
 for (const release of [...mixedReleases(), '9c8081c', '1905b57', '87b8278', '191cf2e']) {
-  const options = { tags: release === lastRelease() ? [] : ['full'] };
+  const options = gateOnlyIfLast(release);
   test(
     `upgrade: agents of ${release} are replaced one by one, one is rolled back, and none is suspected or loses its labels`,
     options,
