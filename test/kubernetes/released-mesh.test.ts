@@ -251,11 +251,12 @@ describe.for(ReleasedMesh.all)('the cluster and the laptops of release $release'
     const released = auditRecordsIn(mesh.text('audit.txt').trimEnd().split('\n'));
     const shapes = released.map((record) => expect.objectContaining(shapeOf(record)));
     await expect.poll(() => recorded().map(shapeOf), { timeout: HANG_MS }).toEqual(expect.arrayContaining(shapes));
-    // The checksum covers all directives, and the release got them one by one.
+    // The checksum covers all directives, and the release got them one by one. `msg` is text for people, which may change.
     const inForce = new Map(
       released.filter((record) => 'directive' in record).map((record) => [record['directive'], record]),
     );
-    for (const { time: _, checksum: __, ...record } of inForce.values())
-      expect(recorded()).toContainEqual(expect.objectContaining({ ...record, repeated: true }));
+    const differing = { time: expect.any(String), checksum: expect.any(String), msg: expect.any(String) };
+    for (const record of inForce.values())
+      expect(recorded()).toContainEqual(expect.objectContaining({ ...record, ...differing, repeated: true }));
   });
 });
