@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { cp, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { OPENAPI_COPY } from '../../../scripts/openapi-copy.ts';
+import { OPENAPI_COPY } from '../../../../scripts/openapi-copy.ts';
 
 /** Runs a program with more arguments, and returns its output. */
 type Program = (...args: readonly string[]) => Promise<string>;

@@ -11,13 +11,13 @@ import {
   IMPORTED_FILES,
   IMPURE,
   READING,
-} from '../../unit/architecture/planted.ts';
+} from '../../../unit/scripts/architecture/planted.ts';
 
 /**
  * Tests the checks of the architecture. Files with one violation each are added to a copy of the pure core. Every tool of
  * `npm run check` that checks the core runs once over the copy and must report the file and its violation.
  */
-const ROOT = join(import.meta.dirname, '../../..');
+const ROOT = join(import.meta.dirname, '../../../..');
 const CONFIGS = ['package.json', 'tsconfig.json', 'tsconfig.core.json', '.oxlintrc.json', '.dependency-cruiser.mjs'];
 const CORE = ['src/base', 'src/store', 'src/gossip'];
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { expect, it } from 'vitest';
 
-const SRC = join(import.meta.dirname, '../../../src');
+const SRC = join(import.meta.dirname, '../../../../src');
 
 /** The modules of src that are evaluated with one of them. Types and `import()` load nothing. */
 function loadedWith(entry: string): readonly string[] {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { compare } from '../../../bench/harness/compare.ts';
-import { summarize } from '../../../bench/harness/figure.ts';
-import { resultLines } from '../../../bench/harness/report.ts';
-import { Sightings } from '../../../bench/mesh/sightings.ts';
+import { compare } from '../../../../bench/harness/compare.ts';
+import { summarize } from '../../../../bench/harness/figure.ts';
+import { resultLines } from '../../../../bench/harness/report.ts';
+import { Sightings } from '../../../../bench/mesh/sightings.ts';
 
 describe('a benchmark', () => {
   it('alternates the order of its measurements and compares them run by run', async () => {
