@@ -9,10 +9,10 @@ import { parse } from 'yaml';
 import { AuthProcess } from '../test/helpers/auth-process.ts';
 import { eventually } from '../test/helpers/eventually.ts';
 import { reservePorts } from '../test/helpers/ports.ts';
-import { ApiServer } from '../test/kubernetes/api-server.ts';
-import { prepareForAuthServer } from '../test/kubernetes/documented.ts';
-import { writeChart } from '../test/kubernetes/large-deployment.ts';
-import installKubernetes from '../test/kubernetes/tools.ts';
+import { ApiServer } from '../test/kubernetes/lab/api-server.ts';
+import { prepareForAuthServer } from '../test/kubernetes/lab/documented.ts';
+import { writeChart } from '../test/kubernetes/lab/large-deployment.ts';
+import installKubernetes from '../test/kubernetes/lab/tools.ts';
 import type { Bench } from './harness/bench.ts';
 import { compare } from './harness/compare.ts';
 

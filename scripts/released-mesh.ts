@@ -8,9 +8,9 @@ import { eventually } from '../test/helpers/eventually.ts';
 import { reservePorts } from '../test/helpers/ports.ts';
 import { runMuster } from '../test/helpers/program.ts';
 import { programIn } from '../test/helpers/release.ts';
-import { ApiServer } from '../test/kubernetes/api-server.ts';
-import { prepareForAuthServer } from '../test/kubernetes/documented.ts';
-import installKubernetes from '../test/kubernetes/tools.ts';
+import { ApiServer } from '../test/kubernetes/lab/api-server.ts';
+import { prepareForAuthServer } from '../test/kubernetes/lab/documented.ts';
+import installKubernetes from '../test/kubernetes/lab/tools.ts';
 
 /** Stands for the temporary folder in the files. */
 const HOME = '/home/user';
@@ -147,7 +147,7 @@ export async function writeReleasedMesh(release: string, target: string): Promis
     keep('dave/acme.trust', read('.config/muster/acme.trust'));
 
     await kubectl('create namespace fleet');
-    await kubectl('apply -f test/kubernetes/cluster-profile-crd.yaml');
+    await kubectl('apply -f test/kubernetes/lab/cluster-profile-crd.yaml');
     await kubectl('wait --for=condition=Established crd --all');
     writeFileSync(path('hub'), await kubectl('config view --raw'));
     for (const kind of SYNCS) {

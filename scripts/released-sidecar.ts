@@ -13,8 +13,8 @@ import { eventually } from '../test/helpers/eventually.ts';
 import { reservePorts } from '../test/helpers/ports.ts';
 import { runMuster } from '../test/helpers/program.ts';
 import { programIn } from '../test/helpers/release.ts';
-import { ApiServer } from '../test/kubernetes/api-server.ts';
-import installKubernetes from '../test/kubernetes/tools.ts';
+import { ApiServer } from '../test/kubernetes/lab/api-server.ts';
+import installKubernetes from '../test/kubernetes/lab/tools.ts';
 
 const SECRET = 'muster-agent-state';
 /** An agent writes members to its Secret at most once a minute. */

@@ -24,7 +24,7 @@ function member(id: string, metadata: Partial<NodeMetadata> = {}): MemberRecord 
   return new MemberRecord(nodeId(id), claim, encodeMetadata({ apiEndpoint: '', apiPort: 1, labels: {}, ...metadata }));
 }
 
-/** A Secret with the replicas that share it, in virtual time. test/kubernetes/state-*.test.ts have the real one. */
+/** A Secret with the replicas that share it, in virtual time. test/kubernetes/node/state has the real one. */
 class Replicas {
   value: Uint8Array = new Uint8Array();
   room = 1 << 20;

@@ -11,7 +11,7 @@ import { RECEIVED_MEMBER } from '../../../../src/remote/shapes.ts';
 import { Profiles } from '../../../../src/sign-in/login/profile/profile.ts';
 import { FollowedLogin } from '../../../../src/sign-in/ui/login.ts';
 import { shownMember } from '../../../../src/sign-in/ui/remote-fleet.ts';
-import { fleet } from '../../../browser/fleet.ts';
+import { fleet } from '../../../browser/lab/fleet.ts';
 import { recordedInvocation } from '../../../helpers/invocation.ts';
 import { FakePort, NOON } from '../../http/fixture.ts';
 

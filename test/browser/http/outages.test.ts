@@ -1,0 +1,98 @@
+import { get, type RequestListener } from 'node:http';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { TestBrowser } from '../../helpers/browser.ts';
+import { eventually } from '../../helpers/eventually.ts';
+import { withServer } from '../../helpers/http-server.ts';
+import { HANG_MS } from '../../helpers/patience.ts';
+import { MEMBERLIST, member } from '../../unit/http/fixture.ts';
+import { fleet } from '../lab/fleet.ts';
+import { Stage } from '../lab/stage.ts';
+
+/** The second member of a stage was out for ten seconds last night. */
+const OUTAGE = { name: '1 outage, 10s in all' };
+
+let browser: TestBrowser;
+let old: Stage;
+let young: Stage;
+
+beforeAll(async () => {
+  [browser, old, young] = await Promise.all([TestBrowser.start(), Stage.start(), Stage.start(60_000)]);
+});
+afterEach(async () => browser.closePages());
+afterAll(async () => Promise.all([browser.close(), old.close(), young.close()]));
+
+function show(stage: Stage, mark = 'start'): void {
+  stage.showFleet([member('eu', { isLocal: true }), member('us', { decoded: { labels: { mark } } })]);
+}
+
+test.each([375, 900])(
+  'without JavaScript, an outage of ten seconds is visible and has a name at %i px',
+  async (width) => {
+    show(old);
+    const { page } = await browser.open('about:blank', { width, scripts: false });
+    for (const [path, span] of [
+      [MEMBERLIST, '24h'],
+      ['/members/us', '7d'],
+    ] as const) {
+      await page.goto(old.url(path));
+      await page.getByRole('img', OUTAGE).waitFor();
+      const line = `document.querySelector('[role=img] .down')`;
+      expect(await page.evaluate(`${line}.getBoundingClientRect().width`)).toBeGreaterThan(1.9);
+      expect(await page.evaluate(`getComputedStyle(${line}).stroke`)).not.toBe('none');
+      expect(await page.getByText(`Outages in the last ${span}`).isVisible()).toBe(true);
+    }
+    const cells = await page.getByRole('table', { name: 'Outages' }).getByRole('cell').allInnerTexts();
+    expect(cells).toEqual(['Sat, 21 Nov 03:12:00 UTC', '10s', 'Failure: failed its health check']);
+  },
+);
+
+test('the strips fit beside the columns of a person who has signed in', async ({ onTestFinished }) => {
+  old.showFleet(fleet(40));
+  old.gateway = (_request, response) => response.end();
+  onTestFinished(() => old.reset());
+  const tab = await browser.open(old.url(MEMBERLIST));
+  await tab.live();
+  for (const width of [900, 1_125, 1_280, 1_380]) {
+    await tab.page.setViewportSize({ width, height: 800 });
+    expect(await tab.tooWide()).toEqual([]);
+  }
+});
+
+test.each([MEMBERLIST, '/members/us'])(
+  'behind an ingress, %s keeps the outages of the oldest pod until it is gone',
+  async (path) => {
+    let pod = young;
+    const ingress: RequestListener = ({ url = '', headers }, response) => {
+      get(pod.url(url), { headers }, (upstream) =>
+        upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers)),
+      ).on('error', () => response.destroy());
+    };
+    show(young);
+    await withServer(ingress, async (base) => {
+      const { page } = await browser.open('about:blank');
+      await page.clock.install();
+      await page.goto(base + path);
+      let turn = 0;
+      /** Waits until the page shows a new label that only this pod has, and returns the history on the page. */
+      const refreshFrom = async (next: Stage): Promise<string> => {
+        pod = next;
+        turn += 1;
+        show(pod, `turn-${turn}`);
+        await page.clock.fastForward(5_000);
+        await eventually({
+          what: 'the new label',
+          deadlineMs: HANG_MS,
+          read: async () => page.locator('.chips', { hasText: `turn-${turn}` }).count(),
+          until: (count) => count > 0,
+        });
+        return page.evaluate(`[...document.querySelectorAll('[data-past]')].map((part) => part.outerHTML).join()`);
+      };
+      const [short, long] = [await refreshFrom(young), await refreshFrom(old)];
+      expect(short).not.toContain(OUTAGE.name);
+      expect(long).toContain(OUTAGE.name);
+      for (const next of [young, old, young, young, old]) expect(await refreshFrom(next)).toBe(long);
+      for (let missed = 0; missed < 12; missed += 1) await refreshFrom(young);
+      expect(await refreshFrom(young)).toBe(short);
+    });
+  },
+);

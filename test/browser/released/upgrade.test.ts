@@ -1,0 +1,117 @@
+import { rm, writeFile } from 'node:fs/promises';
+import type { Page, Route } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, type TestContext, test } from 'vitest';
+import { AgentProcess } from '../../helpers/agent-process.ts';
+import { agentsOf } from '../../helpers/agents.ts';
+import { TestBrowser } from '../../helpers/browser.ts';
+import { HANG_MS } from '../../helpers/patience.ts';
+import { buildRelease, programOf, RELEASE_BUILD_MS } from '../../helpers/release.ts';
+import { startNginx } from '../../helpers/web-proxies.ts';
+
+/** Release 0.7.0 is the last that refuses the files of other releases, and whose page does not notice a missing script. */
+const OLD = '8a8eaa40';
+const NOTICE = 'This page is out of date: its script has not loaded.';
+const RETRY_MS = 10_000;
+
+let browser: TestBrowser;
+beforeAll(async () => {
+  await buildRelease(OLD);
+  browser = await TestBrowser.start();
+}, RELEASE_BUILD_MS);
+afterEach(async () => browser.closePages());
+afterAll(async () => browser.close());
+
+async function untilShown(page: Page, text: string): Promise<void> {
+  await page.getByText(text).first().waitFor({ timeout: HANG_MS });
+}
+
+/** Starts nginx before two releases. The old one gets the paths that match, and all paths while the file `before` exists. */
+async function startRollout(context: TestContext, oldPaths: string) {
+  const agents = agentsOf(context);
+  const [today, folder] = await Promise.all([agents.start('eu'), agents.directory()]);
+  const flags = ['--mesh', agents.mesh, '--join', today.gossip];
+  const old = await agents.add(new AgentProcess('us', flags, await programOf(OLD))).ready();
+  const rules = `set $old 0;
+    if ($uri ~ "${oldPaths}") { set $old 1; }
+    if (-f ${folder}/before) { set $old 1; }
+    if (-f ${folder}/after) { set $old 0; }
+    if ($old) { proxy_pass http://${old.http}; }`;
+  const finish = async (): Promise<void> => {
+    await writeFile(`${folder}/after`, '');
+    old.kill('SIGKILL');
+  };
+  return { url: await startNginx(folder, `http://${today.http}`, rules), before: `${folder}/before`, finish };
+}
+
+/** Opens a page whose clock the test can advance, and hands the requests for one file to `handle`. */
+async function openWith(context: TestContext, path: string, file: string, handle: (route: Route) => unknown) {
+  const eu = await agentsOf(context).start('eu');
+  const { page } = await browser.open('about:blank');
+  await page.clock.install();
+  await page.route(`**/${file}`, handle);
+  await page.goto(`http://${eu.http}${path}`, { waitUntil: 'commit' });
+  await page.locator('#spoken').waitFor({ state: 'attached' });
+  return page;
+}
+
+test('an open page says that it is out of date while 0.7.0 refuses its script, and recovers', async (context) => {
+  const { url, before, finish } = await startRollout(context, '^/assets/');
+  await writeFile(before, '');
+  const { page, complaints } = await browser.open(url);
+  await untilShown(page, 'All 2 clusters healthy');
+  await rm(before);
+  await untilShown(page, NOTICE);
+  expect(await page.title()).toMatch(/^Out of date · /);
+  await finish();
+  await untilShown(page, '1 of 2 clusters healthy');
+  await untilShown(page, 'Live.');
+  expect(complaints.join()).not.toMatch(/Content.Security.Policy/);
+});
+
+test.for([
+  ['all of its files', '^/api/'],
+  ['the modules that its script imports', '^/api/|/page.js'],
+] as const)('a page of 0.7.0 stays current if this release serves %s', async ([, oldPaths], context) => {
+  const { url, finish } = await startRollout(context, oldPaths);
+  const { page, complaints } = await browser.open(url);
+  expect(complaints).toStrictEqual([]);
+  await untilShown(page, 'Muster 0.7.0');
+  await untilShown(page, 'Live.');
+  await finish();
+  await untilShown(page, '1 of 2 clusters healthy');
+});
+
+test.for([
+  ['/members/eu', 'is missing', { status: 404 }],
+  ['/api/v1alpha1/events', 'lacks an export', { contentType: 'text/javascript', body: '' }],
+] as const)('%s is out of date while a module %s, and recovers', async ([path, , response], context) => {
+  const page = await openWith(context, path, 'patch.js', async (route) => route.fulfill(response));
+  await untilShown(page, NOTICE);
+  await page.unrouteAll();
+  await untilShown(page, 'Live.');
+});
+
+test('a page is out of date while its script hangs, and current without a reload when it arrives', async (context) => {
+  const held: Route[] = [];
+  const page = await openWith(context, '/', 'page.js', (route) => held.push(route));
+  await page.clock.fastForward(RETRY_MS);
+  await untilShown(page, NOTICE);
+  await held[0]?.continue();
+  await untilShown(page, 'Live.');
+  expect(await page.title()).not.toContain('Out of date');
+  expect(held).toHaveLength(1);
+});
+
+test('a page without its style reloads only when both the page and the style are served', async (context) => {
+  const page = await openWith(context, '/', 'base.css', async (route) => route.fulfill({ status: 404 }));
+  await untilShown(page, 'Live.');
+  await page.evaluate('window.sameDocument = true');
+  await Promise.all([page.waitForResponse('**/base.css'), page.clock.fastForward(RETRY_MS)]);
+  await page.route('**/memberlist', async (route) => route.fulfill({ status: 502, body: 'Bad Gateway' }));
+  await page.unroute('**/base.css');
+  await page.clock.fastForward(RETRY_MS);
+  await untilShown(page, 'status 502');
+  expect(await page.evaluate('window.sameDocument')).toBe(true);
+  await Promise.all([page.waitForEvent('load', { timeout: HANG_MS }), page.unrouteAll()]);
+  expect(await page.evaluate("getComputedStyle(document.getElementById('pulse')).whiteSpace")).toBe('nowrap');
+});

@@ -1,0 +1,142 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
+import * as z from 'zod';
+import { EVENTS_PATH, SERVICES_PATH } from '../../../src/memberlist/paths.ts';
+import { EVENT } from '../../../src/memberlist/response-shapes.ts';
+import { measured } from '../../helpers/measured.ts';
+import { procedure } from '../../helpers/procedure.ts';
+import { addToDns, changeDns, Node } from '../lab/node.ts';
+import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
+import { WebServer } from '../lab/web-server.ts';
+
+// A primary and a standby with two pods each. The primary moves to another node, is lost with it, and is restored.
+const step = procedure();
+
+const RESTORE_PAGE = 'operate/backup.md';
+const POLLING = { timeout: DEADLINE_MS, interval: 500 };
+/** Each cluster has one name and one load balancer for both gossip and its server. */
+const PRIMARY_HOST = 'primary.ap.example.com';
+const STANDBY_HOST = 'standby.ap.example.com';
+const ADDRESSES = { standby: '10.77.0.191', first: '10.77.0.192', moved: '10.77.0.193', restored: '10.77.0.194' };
+const HEALTHY = [{ id: 'primary' }, { id: 'standby' }];
+const FAILED_OVER = [{ id: 'standby' }, { id: 'primary', lastKnown: true, responds: false }];
+const ENTRY = z.object({ id: z.string(), lastKnown: z.boolean().optional(), responds: z.boolean().optional() });
+
+const [node, lostNode] = [new Node('us'), new Node('lost')];
+const admin = Terminal.open('lost-site').with({ KUBECONFIG: node.kubeconfig });
+const serverAt = ({ kubeconfig }: Node, id: string) =>
+  new WebServer(admin.with({ KUBECONFIG: kubeconfig }), { id, namespace: id, workload: 'deployment/web' });
+const [standby, primary, moved] = [serverAt(node, 'standby'), serverAt(node, 'primary'), serverAt(lostNode, 'primary')];
+
+/** What the server's container reads in each pod of the standby. */
+async function read(path: string): Promise<readonly unknown[]> {
+  const request = `--container web -- wget -qO- 'http://127.0.0.1:7980${path}'`;
+  const pods = await standby.pods();
+  return Promise.all(
+    pods.map(async (pod): Promise<unknown> => JSON.parse(await standby.kubectl(`exec ${pod} ${request}`))),
+  );
+}
+
+const lists = async () => z.array(z.array(ENTRY)).parse(await read(`${SERVICES_PATH}?prefer=role=primary`));
+
+async function standbyLists(expected: readonly object[]): Promise<void> {
+  await expect.poll(lists, POLLING).toEqual([expected, expected]);
+}
+
+/** The statuses of the primary's service that the standby has shown. Unlike a poll, its events miss no gap. */
+async function statuses(): Promise<readonly unknown[]> {
+  const events = z.array(EVENT).parse((await read(EVENTS_PATH)).flat());
+  const changes = events.filter(({ id }) => id === 'primary').flatMap((event) => event.changes);
+  return changes.filter(({ field }) => field === 'service').map(({ to }) => to);
+}
+
+async function expose(at: Node, id: string, balancer: keyof typeof ADDRESSES): Promise<void> {
+  await serverAt(at, id).kubectl(`patch service web --patch '{"spec":{"type":"LoadBalancer"}}'`);
+  at.addAddress(`${balancer}.balancers.example.com`, ADDRESSES[balancer]);
+  for (const service of ['muster-agent', 'web']) at.assignLoadBalancer(id, service, ADDRESSES[balancer]);
+}
+
+async function untilLogged(server: WebServer, code: string): Promise<void> {
+  for (const pod of await server.pods())
+    await expect.poll(async () => server.kubectl(`logs ${pod} --container muster`), POLLING).toContain(`"${code}"`);
+}
+
+async function install(server: WebServer, id: string, host: string): Promise<void> {
+  await server.follow('Prepare the image, the mesh and a server', 'mkdir');
+  server.edit('Add the agent');
+  await admin.run(`
+    kubectl create namespace ${id}
+    helm template web ${import.meta.dirname}/../lab/web-chart \
+      --set-json 'deploymentLabels={"muster.internal/sidecar":"true"}' > apps/web/${id}/server.yaml
+    sed -i 's/env: prod/role: ${id}/; s/serviceUrl: https/serviceUrl: http/' apps/web/${id}/overrides.yaml
+    muster invite ${id} --host ${host} --output ${id}.yaml`);
+  await server.follow('Add the agent', 'create secret');
+  await server.apply();
+}
+
+beforeAll(async () => {
+  addToDns(PRIMARY_HOST, ADDRESSES.first);
+  addToDns(STANDBY_HOST, ADDRESSES.standby);
+  const installBoth = async (): Promise<void> => {
+    await admin.run('muster init acme');
+    await install(primary, 'primary', PRIMARY_HOST);
+    await expose(node, 'primary', 'first');
+    await install(standby, 'standby', STANDBY_HOST);
+    await expose(node, 'standby', 'standby');
+  };
+  await Promise.all([lostNode.start(), installBoth()]);
+});
+beforeEach(({ onTestFailed }) => {
+  onTestFailed(() => {
+    process.stderr.write(`${node.describe('standby')}\n${node.describe('primary')}\n`);
+  });
+});
+afterAll(async () => {
+  await lostNode.stop();
+  await admin.run('kubectl delete namespace primary standby --ignore-not-found --wait=false');
+});
+
+step('move: the primary waits as a copy on another node, and takes over without a gap when DNS changes', async () => {
+  await standbyLists(HEALTHY);
+  await primary.siblingsSettledAt(2);
+  const before = await statuses();
+  await primary.follow('Back up', '', RESTORE_PAGE);
+  await moved.follow('Restore a lost cluster', '', RESTORE_PAGE);
+  await expose(lostNode, 'primary', 'moved');
+  await untilLogged(moved, 'REPLICA_IS_COPY');
+
+  changeDns(PRIMARY_HOST, ADDRESSES.moved);
+  // As long as the guide says.
+  await Promise.all([delay(60_000), untilLogged(moved, 'REPLICA_IS_NO_COPY')]);
+  await primary.follow('Move to another cluster', '', RESTORE_PAGE);
+  await primary.settledAt(0);
+  await Promise.all([moved.follow('Check the agent'), admin.run('kubectl delete namespace primary')]);
+  await standbyLists(HEALTHY);
+  expect(await statuses()).toEqual(before);
+});
+
+step("lost site: when the primary's node vanishes, the standby leads", async () => {
+  // The link goes first, so that the end of the processes resets no connection.
+  await admin.at(lostNode).run('ip link set eth0 down');
+  const lostAt = performance.now();
+  await standbyLists(FAILED_OVER);
+  measured('lost node: the standby leads in both pods', performance.now() - lostAt);
+  await lostNode.stop();
+});
+
+step('lost site: new pods of the standby remember the primary, and put it last', async () => {
+  await standby.restart();
+  await standbyLists(FAILED_OVER);
+});
+
+step('restore: the primary starts from its backup, and leads again', async () => {
+  await primary.follow('Restore a lost cluster', '', RESTORE_PAGE);
+  await expose(node, 'primary', 'restored');
+  changeDns(PRIMARY_HOST, ADDRESSES.restored);
+  await primary.follow('Check the agent');
+  await standbyLists(HEALTHY);
+  expect(await standby.kubectl(`exec deployment/web -c web -- wget -qO- http://${PRIMARY_HOST}/healthz`)).toBe('ok\n');
+  expect(await primary.kubectl('logs --selector app=web --container muster --tail -1')).not.toContain(
+    'REPLICA_IS_COPY',
+  );
+});

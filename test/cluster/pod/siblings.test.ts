@@ -1,0 +1,320 @@
+import { join, resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
+import * as z from 'zod';
+import { EVENTS_PATH, SERVICES_PATH } from '../../../src/memberlist/paths.ts';
+import { EVENT } from '../../../src/memberlist/response-shapes.ts';
+import { version as currentVersion } from '../../../src/platform/process/version.ts';
+import { AgentProcess } from '../../helpers/agent-process.ts';
+import { eventually } from '../../helpers/eventually.ts';
+import { procedure } from '../../helpers/procedure.ts';
+import { lastRelease } from '../../helpers/release.ts';
+import { Ingress } from '../lab/ingress.ts';
+import { LAPTOP_ADDRESS, Node } from '../lab/node.ts';
+import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
+import { WebServer } from '../lab/web-server.ts';
+
+// Sidecars that find each other through CoreDNS. The cluster begins with 0.4.0, whose agents make no calls.
+const step = procedure();
+
+const RESTORE_PAGE = 'operate/backup.md';
+const TUNING_PAGE = 'operate/tuning.md';
+const UPGRADE_PAGE = 'operate/upgrade.md';
+const OLDER_PAGE = 'operate/older-releases.md';
+const RELEASE = '1905b57';
+const RELEASE_0_3 = '9c8081c';
+const ID = 'prod-sa';
+const HOST = 'muster.market.example.com';
+const LOAD_BALANCER = '10.77.0.171';
+const SECOND = { host: 'muster.second.example.com', loadBalancer: '10.77.0.174' };
+const PUBLIC_NAME = 'market.ap.example.com';
+const SERVICE_URL = `https://${PUBLIC_NAME}`;
+const COPY_URL = 'https://drill.ap.example.com';
+const OVERRIDES = `apps/web/${ID}/overrides.yaml`;
+/** Longer than a question about the service, and than the 30 s after which a replica publishes fields that differ. */
+const WATCH_MS = 35_000;
+const POLLING = { timeout: DEADLINE_MS, interval: 100 };
+
+const node = new Node('us');
+const admin = Terminal.open('siblings').with({ KUBECONFIG: node.kubeconfig });
+const web = new WebServer(admin, { id: ID, namespace: 'market', workload: 'deployment/web' });
+const copy = new WebServer(admin, { id: 'copy', namespace: 'drill', workload: 'deployment/web' });
+const ingress = new Ingress(admin, node);
+/** The agent of another cluster. */
+let peer: AgentProcess;
+
+const member = async () => (await peer.memberlist()).find(({ id }) => id === ID);
+const listed = async () => ((await (await peer.get(SERVICES_PATH)).json()) as { url: string }[]).map(({ url }) => url);
+const peerLists = async (...urls: readonly string[]) => expect.poll(listed, POLLING).toEqual(urls);
+const logsOf = async (server: WebServer) => server.kubectl('logs --selector app=web --container muster --tail -1');
+const doctorIn = async (server: WebServer) => server.kubectl('exec deployment/web -c muster -- muster doctor || true');
+
+/** The statuses of the service that the peer has shown, in order. Unlike a poll, its events miss no gap. */
+async function statuses(): Promise<readonly unknown[]> {
+  const events = z.array(EVENT).parse(await (await peer.get(EVENTS_PATH)).json());
+  const changes = events.filter(({ id }) => id === ID).flatMap((event) => event.changes);
+  return changes.filter(({ field }) => field === 'service').map(({ to }) => to);
+}
+
+async function expectNoGap(action: () => Promise<void>): Promise<void> {
+  const before = await statuses();
+  await action();
+  expect(await statuses()).toEqual(before);
+  expect(await listed()).toHaveLength(1);
+}
+
+async function setServers(state: 'working' | 'failing', pods: readonly string[], server = web): Promise<void> {
+  const command = state === 'working' ? 'echo ok >/tmp/healthz' : 'rm -f /tmp/healthz';
+  await Promise.all(pods.map(async (pod) => server.kubectl(`exec ${pod} --container web -- sh -c '${command}'`)));
+}
+
+/** Applies the folder, and waits until both agents have reloaded the overrides. */
+async function reload(): Promise<void> {
+  const count = async () => (await logsOf(web)).split('"RELOADED"').length;
+  const before = await count();
+  await web.apply();
+  await expect.poll(count, { ...POLLING, interval: 2_000 }).toBe(before + 2);
+}
+
+/** A question through the mesh is a new version that is still READY, so the versions show which way the agents took. */
+async function expectWithdrawalWithoutQuestion(fail: () => Promise<void> | void): Promise<void> {
+  const readyVersions = new Set([(await member())?.version]);
+  await fail();
+  await eventually({
+    what: 'the service is no longer READY',
+    read: async () => {
+      const shown = await member();
+      if (shown?.service?.status === 'READY') readyVersions.add(shown.version);
+      return shown?.service?.status;
+    },
+    until: (status) => status !== 'READY',
+  });
+  expect(await listed()).toEqual([]);
+  expect([...readyVersions]).toHaveLength(1);
+}
+
+/** Follows the guide, except that the lab's images have their commit as the tag. */
+async function rollBack(version: string, commit: string): Promise<void> {
+  if (version === '0.3.0') copy.edit('Roll a sidecar back to 0.3.0', OLDER_PAGE);
+  else copy.edit('Roll a sidecar back', UPGRADE_PAGE);
+  await admin.run(`sed -i 's/newTag: .*/newTag: ${commit}/' apps/web/copy/kustomization.yaml`);
+  await copy.follow('Roll a sidecar back', '', UPGRADE_PAGE);
+  await copy.settledAt(2);
+  await copy.responds(/^HTTP\S+ 200 [^]*"peer"/);
+  await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(version);
+}
+
+beforeAll(async () => {
+  node.addAddress(HOST, LOAD_BALANCER);
+  node.addAddress(SECOND.host, SECOND.loadBalancer);
+  await Promise.all([node.importRelease(RELEASE), web.prepare(), ingress.start(PUBLIC_NAME, '10.77.0.172')]);
+  await admin.run(`
+    muster invite peer --host ${LAPTOP_ADDRESS} --gossip-port 7971 --output peer.yaml
+    muster invite ${ID} --host ${HOST} --output ${ID}.yaml
+    git -C ${resolve('.')} archive ${RELEASE}:deploy/sidecar | tar -x -C apps/web/muster`);
+  const flags = ['--config', join(admin.folder, 'peer.yaml'), '--gossip-bind', `${LAPTOP_ADDRESS}:7971`];
+  peer = await new AgentProcess('peer', flags).ready(DEADLINE_MS);
+  await admin.run(`sed -i 's|/muster:.*|/muster:${RELEASE}|' apps/web/muster/kustomization.yaml`);
+  await web.follow('Add the agent', 'create secret');
+  web.edit('Add the agent');
+  await admin.run(`sed -i /siblings/d apps/web/${ID}/kustomization.yaml`);
+  await web.apply();
+  node.assignLoadBalancer('market', 'muster-agent', LOAD_BALANCER);
+});
+beforeEach(({ onTestFailed }) => {
+  onTestFailed(() => {
+    process.stderr.write(`${node.describe('market')}\n${node.describe('drill')}\n${peer.describe()}\n`);
+  });
+});
+afterAll(async () => {
+  ingress.stop();
+  peer.kill('SIGKILL');
+  await admin.run('kubectl delete namespace market rehearsal drill second --ignore-not-found --wait=false');
+});
+
+step('upgrade: the component of 0.4.0 is replaced without a gap or a failed request', async () => {
+  await peerLists(SERVICE_URL);
+  expect((await member())?.state.musterVersion).toMatch(/^0\.4\.0/);
+  await expectNoGap(async () => {
+    web.edit('Turn on calls between pods', OLDER_PAGE);
+    await web.follow('Upgrade a sidecar', '', UPGRADE_PAGE);
+    await web.settledAt(2);
+    await web.follow('Check the agent');
+    await expect.poll(async () => (await member())?.state.musterVersion, POLLING).not.toMatch(/^0\.4\.0/);
+  });
+  await web.expectUnharmed();
+});
+
+step('rollout: settled pods with a tolerance of 2 s are replaced without a gap, and no new pod is a copy', async () => {
+  await expectNoGap(async () => {
+    web.edit('Fail over faster', TUNING_PAGE);
+    await reload();
+    await web.siblingsSettledAt(2);
+    // The step on the public URL needs this variable.
+    await web.kubectl('set env deployment/web -c muster NODE_EXTRA_CA_CERTS=/etc/muster/kubernetes/ca.crt');
+    await web.kubectl('rollout status deployment/web');
+    await web.settledAt(2);
+    await web.siblingsSettledAt(2);
+  });
+  expect(await logsOf(web)).not.toContain('REPLICA_IS_COPY');
+  await web.expectUnharmed();
+  // The next steps break the server on purpose.
+  await web.kubectl('delete pod client --now');
+});
+
+step('failover: one pod of two that keeps failing raises no version', async () => {
+  await admin.run(`sed -i 's/Tolerance: 2s/Tolerance: 0s/' ${OVERRIDES}`);
+  await reload();
+  const before = await member();
+  await setServers('failing', (await web.pods()).slice(1));
+  await admin.until('kubectl logs --namespace market -l app=web -c muster --tail -1', /"SERVICE_FAILING"/);
+  await delay(WATCH_MS);
+  expect(await member()).toMatchObject({ version: before?.version, service: { status: 'READY' } });
+});
+
+step('failover: when the last server fails, the cluster leaves without a question, and it returns', async () => {
+  const pods = await web.pods();
+  await expectWithdrawalWithoutQuestion(async () => setServers('failing', pods));
+  await setServers('working', pods);
+  await peerLists(SERVICE_URL);
+});
+
+step('public URL: a check there fails on 503, a wrong certificate and a refusal, and doctor warns', async () => {
+  await admin.run(`cp ${OVERRIDES} local-check.yaml`);
+  web.edit('Check the public URL', TUNING_PAGE);
+  await expectNoGap(reload);
+  await expectWithdrawalWithoutQuestion(() => {
+    ingress.status = 503;
+  });
+  expect(await doctorIn(web)).toMatch(/^warning +service URL .*503/m);
+  ingress.status = 200;
+  await peerLists(SERVICE_URL);
+  await ingress.useCertificateFor('other.example.com');
+  await peerLists();
+  await ingress.useCertificateFor(PUBLIC_NAME);
+  await peerLists(SERVICE_URL);
+  ingress.stop();
+  await peerLists();
+
+  await admin.run(`cp local-check.yaml ${OVERRIDES}`);
+  await reload();
+  await peerLists(SERVICE_URL);
+});
+
+step(
+  'pipeline: its check fails on a wrong port that was only just applied, and passes after the correction',
+  async () => {
+    const pipeline = `${web.documented('Add the agent', '--kustomize')}\n${web.documented('Check the agent')}`;
+    await admin.run(`sed -i s/:8080/:8081/ ${OVERRIDES}`);
+    await expect(admin.run(pipeline.replace('--timeout 1m', '--timeout 10s'))).rejects.toThrow(
+      /the server beside this agent .*is failing it/,
+    );
+    await peerLists();
+    await admin.run(`sed -i s/:8081/:8080/ ${OVERRIDES}\n${pipeline}`);
+    await peerLists(SERVICE_URL);
+  },
+);
+
+step('drill: a restore without the Secrets starts the server, and the mesh sees nothing of it', async () => {
+  const rehearsal = new WebServer(admin, { id: 'rehearsal', namespace: 'rehearsal', workload: 'deployment/web' });
+  const before = await member();
+  await admin.run(`
+    cp -R apps/web/${ID} apps/web/rehearsal
+    sed -i s/market/rehearsal/ apps/web/rehearsal/*
+    ${rehearsal.documented('Restore a lost cluster', '', RESTORE_PAGE).replace(/.*muster-backup.*/, '')}`);
+  await rehearsal.settledAt(2);
+  await rehearsal.responds(/^HTTP\S+ 503 [^]*muster\.yaml/);
+  await rehearsal.scale(0);
+  expect(await member()).toMatchObject({ version: before?.version, service: { url: SERVICE_URL, status: 'READY' } });
+});
+
+step('copy: a restore in a second namespace publishes nothing, says why, and serves its readers', async () => {
+  const before = await member();
+  await web.follow('Back up', '', RESTORE_PAGE);
+  await admin.run(`
+    cp -R apps/web/${ID} apps/web/copy
+    sed -i s/market/drill/ apps/web/copy/*`);
+  await copy.follow('Restore a lost cluster', '', RESTORE_PAGE);
+  await copy.settledAt(2);
+  for (const pod of await copy.pods()) {
+    await admin.until(`kubectl logs ${pod} --namespace drill --container muster`, /"REPLICA_IS_COPY"/);
+  }
+  await copy.responds(/^HTTP\S+ 200 [^]*"peer"/);
+  expect(await doctorIn(copy)).toMatch(/is a copy.*keep both, see docs\/operate\/backup\.md/);
+  await delay(WATCH_MS);
+  expect(await member()).toMatchObject({ version: before?.version, service: { url: SERVICE_URL, status: 'READY' } });
+  expect(await logsOf(web)).not.toContain('REPLICA_IS_COPY');
+});
+
+step('copy: its working servers do not hide a failure of the original', async () => {
+  const [pods, before] = [await web.pods(), await statuses()];
+  await setServers('failing', pods);
+  await expect.poll(async () => (await member())?.service?.status, POLLING).toBe('NOT_READY');
+  expect((await statuses()).slice(before.length)).not.toContain('READY');
+  await setServers('working', pods);
+  await peerLists(SERVICE_URL);
+});
+
+step('migration: once the gossip address leads to the copy, it takes over without a gap', async () => {
+  await expectNoGap(async () => {
+    node.assignLoadBalancer('market', 'muster-agent', '10.77.0.173');
+    node.assignLoadBalancer('drill', 'muster-agent', LOAD_BALANCER);
+    // As long as the guide says.
+    await delay(60_000);
+    await web.follow('Move to another cluster', '', RESTORE_PAGE);
+    await web.settledAt(0);
+    await peerLists(COPY_URL);
+    await delay(WATCH_MS);
+  });
+});
+
+step('failover: a scale-down has no gap, and the only pod then withdraws without a question', async () => {
+  await expectNoGap(async () => {
+    await copy.scale(1);
+    await Promise.all([copy.siblingsSettledAt(1), delay(WATCH_MS)]);
+  });
+  const pods = await copy.pods();
+  await expectWithdrawalWithoutQuestion(async () => setServers('failing', pods, copy));
+  await setServers('working', pods, copy);
+  await peerLists(COPY_URL);
+});
+
+step('rollback: the last release takes over without a gap, and hands back once newTag is removed', async () => {
+  const commit = lastRelease().slice(0, 7);
+  const version = await admin.run(`git -C ${resolve('.')} show ${commit}:package.json | jq -er .version`);
+  await node.importRelease(commit);
+  await expectNoGap(async () => {
+    await rollBack(version.trim(), commit);
+    await admin.run('sed -i /newTag/d apps/web/copy/kustomization.yaml');
+    await copy.apply();
+    await copy.settledAt(2);
+    await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(currentVersion);
+  });
+});
+
+step('rollback: the image of 0.4.0 runs with the new component, and takes over without a gap', async () => {
+  await expectNoGap(async () => {
+    await admin.run('sed -i /serviceTolerance/d apps/web/copy/overrides.yaml');
+    await rollBack('0.4.0', RELEASE);
+  });
+});
+
+step('rollback: the image of 0.3.0 has the labels and the service from variables', async () => {
+  await node.importRelease(RELEASE_0_3);
+  await rollBack('0.3.0', RELEASE_0_3);
+  await peerLists(COPY_URL);
+  expect((await member())?.state.labels).toEqual({ env: 'prod' });
+});
+
+step('second cluster: a copy of the folder with its own invitation joins, and lists both servers', async () => {
+  const heading = 'Add a second cluster';
+  const second = new WebServer(admin, { id: ID, namespace: 'second', workload: 'deployment/web' });
+  await second.follow(heading, 'cp -R');
+  await admin.run(`
+    sed -i s/market/second/ apps/web/prod-eu/*
+    kubectl create namespace second
+    ${second.documented(heading, 'invite').replace('muster.eu.example.com', SECOND.host)}`);
+  node.assignLoadBalancer('second', 'muster-agent', SECOND.loadBalancer);
+  await second.follow(heading, 'muster wait');
+  await copy.responds(/https:\/\/second\.ap\.example\.com/);
+});

@@ -1,0 +1,44 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { measured } from '../../helpers/measured.ts';
+import {
+  BOTH_HEALTHY,
+  expectShown,
+  FAILED_OVER,
+  ordersDuring,
+  untilDead,
+  untilListed,
+  WATCH_MS,
+} from '../lab/site-reader.ts';
+import { BUILDS, twoSites } from '../lab/two-sites.ts';
+
+const ONLY_CUT = 'primary (remembered, responds), standby';
+
+test.for(BUILDS)('gossip cut: a primary of %s leads while its URL responds', async (build, context) => {
+  const { primary, standby, cutGossip, heal } = await twoSites(context, build);
+  cutGossip();
+  const watched = untilDead(standby.pods).then(async () => delay(WATCH_MS));
+  expect(await ordersDuring([...primary.pods, ...standby.pods], watched)).toEqual([BOTH_HEALTHY]);
+  await untilListed(standby.pods, ONLY_CUT);
+  await expectShown(standby.pods[0], 'last known, responds');
+
+  primary.ingress.status = 503;
+  measured(`${build}: the order follows a 503`, await untilListed(standby.pods, FAILED_OVER));
+  primary.ingress.status = 404;
+  measured(`${build}: the order follows a recovery`, await untilListed(standby.pods, ONLY_CUT));
+  expect([...primary.ingress.methods]).toEqual(['HEAD']);
+
+  heal();
+  await untilListed([...primary.pods, ...standby.pods], BOTH_HEALTHY);
+});
+
+test('--check-last-known=false: the agent sends no request, and a failing primary stays first', async (context) => {
+  const { primary, standby, cutGossip } = await twoSites(context, 'today', ['--check-last-known=false']);
+  primary.ingress.status = 503;
+  cutGossip();
+  await untilDead(standby.pods);
+  await untilListed(primary.pods, 'primary, standby (remembered, responds)');
+  expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual([BOTH_HEALTHY]);
+  await untilListed(standby.pods, 'primary (remembered), standby');
+  expect(primary.ingress.connections).toBe(0);
+});

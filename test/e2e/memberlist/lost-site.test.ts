@@ -1,0 +1,45 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { measured } from '../../helpers/measured.ts';
+import {
+  BOTH_HEALTHY,
+  expectShown,
+  FAILED_OVER,
+  ordersDuring,
+  untilDead,
+  untilListed,
+  WATCH_MS,
+} from '../lab/site-reader.ts';
+import { BUILDS, twoSites } from '../lab/two-sites.ts';
+
+test.for(BUILDS)('lost site: a primary of %s goes last, also in new pods', async (build, context) => {
+  const { standby, losePrimary } = await twoSites(context, build);
+  await losePrimary();
+  measured(`${build}: the standby leads`, await untilListed(standby.pods, FAILED_OVER));
+  expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual(['standby, primary']);
+  await expectShown(standby.pods[0], 'last known, does not respond');
+
+  for (const index of [0, 1] as const) {
+    await standby.replace(index);
+    measured(`${build}: the standby leads in a new pod`, await untilListed(standby.pods, FAILED_OVER));
+  }
+  expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual(['standby, primary']);
+  await expectShown(standby.pods[0], 'last known, does not respond');
+});
+
+test('partition: each side prefers itself, and healing restores the order and ends the requests', async (context) => {
+  const { primary, standby, partition, heal } = await twoSites(context);
+  partition();
+  measured('partition: the standby leads', await untilListed(standby.pods, FAILED_OVER));
+  await untilListed(primary.pods, 'primary, standby (remembered, fails)');
+  await untilDead(standby.pods);
+
+  heal();
+  measured('partition: healed', await untilListed(standby.pods, BOTH_HEALTHY));
+  await untilListed(primary.pods, BOTH_HEALTHY);
+  // Requests that began in the partition may still arrive.
+  await Promise.all(standby.pods.map(async ({ agent }) => agent.handshakes(5)));
+  const before = [primary.ingress.connections, standby.ingress.connections];
+  expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual([BOTH_HEALTHY]);
+  expect([primary.ingress.connections, standby.ingress.connections]).toEqual(before);
+});

@@ -1,0 +1,392 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { parseAllDocuments, stringify } from 'yaml';
+import { codeBlock } from '../../cluster/lab/manual.ts';
+import { editSettings } from '../../cluster/lab/settings.ts';
+import { ApiServer } from '../lab/api-server.ts';
+import { REPEATING_POD } from '../lab/repeating-pod.ts';
+
+// The variants of deploy/sidecar, from the text of the docs. test/cluster runs the sidecar in real pods.
+
+const PAGE = 'install/sidecar.md';
+const HELM_PAGE = 'install/helm-flux-argo.md';
+const OPERATE_PAGE = 'operate/everyday.md';
+const REFERENCE = 'install/sidecar-options.md';
+const PREPARE = 'Prepare the image, the mesh and a server';
+const CLUSTER = 'apps/web/prod-ap';
+const BUILD = `kubectl kustomize ${CLUSTER}`;
+const UNLABELLED = 'helm template web ./web-chart --set deploymentLabels.app=web';
+
+interface Manifest {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly spec?: { readonly postRenderers?: readonly { readonly kustomize: object }[] };
+}
+
+let server: ApiServer;
+let folder: string;
+
+async function run(script: string): Promise<string> {
+  const npx = `npx() { shift; ${resolve('dist/src/cli/main.js')} "$@"; }`;
+  const prelude = `cd ${folder}; export HELM_DATA_HOME=$PWD/helm; ${npx}`;
+  return (await server.run('bash', '-euo', 'pipefail', '-c', `${prelude}\n${script}`)).stdout;
+}
+
+const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
+const withOwnImage = (text: string) => text.replace(/\S+ # your image/, 'own.example.com/muster');
+const edit = (heading: string, page = PAGE) => editSettings({ folder, write }, page, heading, withOwnImage);
+const objectsOf = async (script: string) => parseAllDocuments(await run(script)).map((each) => each.toJS() as Manifest);
+
+/** The values at a JSONPath in objects that the API server has accepted. */
+const valuesIn = async (flags: string, path: string) =>
+  new Set((await run(`kubectl create -n shop --dry-run=server ${flags} -o 'jsonpath=${path}'`)).split(' '));
+
+/** The workloads that have the agent, as the API server would store them. */
+async function withAgent(build: string): Promise<readonly Manifest[]> {
+  const printed = await run(
+    `${build} | kubectl apply -n shop --server-side --dry-run=server --output json --filename -`,
+  );
+  return (JSON.parse(printed) as { items: Manifest[] }).items.filter((item) =>
+    JSON.stringify(item).includes('initContainers'),
+  );
+}
+
+function web(agent: object = {}): object {
+  const initContainers = [{ name: 'muster', image: expect.stringMatching(/^own\.example\.com\/muster:\d/), ...agent }];
+  return { metadata: { name: 'web' }, spec: { template: { spec: { containers: [{ name: 'web' }], initContainers } } } };
+}
+
+const REPEATING = { spec: { template: { spec: REPEATING_POD } } };
+
+async function repeatEntries(): Promise<void> {
+  const file = `${CLUSTER}/server.yaml`;
+  write(file, await run(`kubectl patch --local -f ${file} --type merge -p '${JSON.stringify(REPEATING)}' -o yaml`));
+}
+
+beforeAll(async () => {
+  server = await ApiServer.start();
+  for (const name of ['shop', 'renamed', 'patched', 'broad']) await server.run('kubectl', 'create', 'namespace', name);
+});
+afterAll(async () => server.stop());
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'muster-sidecar-'));
+  await run(`
+    ln -s ${resolve('deploy')} ${resolve('test/cluster/lab/web-chart')} .
+    ${codeBlock(PAGE, PREPARE, 'sh', 'mkdir')}
+    ${codeBlock(PAGE, PREPARE, 'sh', 'sample-server').replace(/^kubectl create namespace.*/, '')}`);
+  edit('Add the agent');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+test.each(['Deployment', 'StatefulSet', 'DaemonSet'])(
+  'component: a %s gets the agent and a variable, but no user',
+  async (kind) => {
+    await run(`sed -i 's/Deployment/${kind}/; /replicas/d' ${CLUSTER}/server.yaml`);
+    edit('Change labels and other settings', OPERATE_PAGE);
+    const env = expect.arrayContaining(
+      ['MUSTER_SUPERVISE', 'MUSTER_DEAD_RETENTION'].map((name): unknown => expect.objectContaining({ name })),
+    );
+    const workloads = await withAgent(BUILD);
+    expect(workloads).toMatchObject([{ kind, ...web({ env }) }]);
+    expect(workloads[0]).not.toHaveProperty('spec.template.spec.initContainers.0.securityContext.runAsUser');
+  },
+);
+
+test('component: a chart without a value for the label gets it from a second folder', async () => {
+  edit('Select the workload', REFERENCE);
+  await run(`${UNLABELLED} > ${CLUSTER}/server/server.yaml`);
+  expect(await withAgent(BUILD)).toMatchObject([web()]);
+});
+
+test('component: all references follow a prefix, the account has only its Secret, and applying again keeps the state', async () => {
+  await run(String.raw`sed -i 's/namespace: shop/namespace: renamed\nnamePrefix: eu-/' ${CLUSTER}/kustomization.yaml`);
+  expect((await run(BUILD)).match(/(?<!eu-)muster-agent.*/g)).toEqual(['muster-agent']);
+  const kubectl = 'kubectl --namespace renamed';
+  const [agent, anybody] = ['eu-muster-agent-state', 'default'].map(
+    (name) => `${kubectl} --as system:serviceaccount:renamed:${name}`,
+  );
+  await run(`kubectl apply --kustomize ${CLUSTER}`);
+  const rightsOf = async (who = '') => (await run(`${who} auth can-i --list | tr -s ' '`)).split('\n');
+  const ofAnybody = await rightsOf(anybody);
+  expect((await rightsOf(agent)).filter((line) => !ofAnybody.includes(line))).toEqual([
+    'secrets [] [eu-muster-agent-state] [get update]',
+  ]);
+
+  const stored = await run(`
+    ${kubectl} patch secret eu-muster-agent-state --field-manager muster --patch 'data: { state: a2VwdA== }' >&2
+    kubectl apply --kustomize ${CLUSTER} >&2
+    kubectl apply --kustomize ${CLUSTER} --server-side --force-conflicts >&2
+    ${agent} get secret eu-muster-agent-state --output jsonpath={.data.state}`);
+  expect(stored).toBe('a2VwdA==');
+});
+
+test('component: it takes over from kubectl patch, with the names of objects defined before their use', async () => {
+  const variables = await run(`
+    kubectl apply --namespace patched --filename deploy/sidecar/sample-server.yaml >&2
+    { ${codeBlock(REFERENCE, 'Use kubectl patch', 'sh').replaceAll('shop', 'patched')} } >&2
+    { ${codeBlock(REFERENCE, 'Calls between pods', 'sh').replaceAll('shop', 'patched')} } >&2
+    sed -i s/shop/patched/ ${CLUSTER}/kustomization.yaml
+    kubectl apply --kustomize ${CLUSTER} >&2
+    kubectl get deployment web --namespace patched --output 'jsonpath={..env[*].name}'`);
+  expect(variables).toContain(' STATE_SECRET MUSTER_STATE_SECRET ');
+  expect(variables).toContain('SIBLINGS_SERVICE MUSTER_SIBLINGS');
+});
+
+test.each([
+  ['Change labels and other settings', OPERATE_PAGE],
+  ['Roll a sidecar back to 0.3.0', 'operate/older-releases.md'],
+  ['Patch the agent', REFERENCE],
+  ['Select the workload', REFERENCE],
+  ["Use the pod's token for the state", 'install/sidecar-options.md'],
+])('the patch under "%s" keeps the repeated entries of the server', async (heading, page) => {
+  await repeatEntries();
+  await run(`mkdir ${CLUSTER}/server; cp ${CLUSTER}/server.yaml ${CLUSTER}/server`);
+  edit(heading, page);
+  expect((await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment')).toMatchObject(REPEATING);
+});
+
+test('a second server passes the preflight with its own namespace and invitation', async () => {
+  const heading = 'Add a second server to a cluster';
+  await run(`cp -R apps/web apps/login; sed -i s/shop/login/ apps/login/prod-ap/kustomization.yaml`);
+  edit(heading);
+  const printed = await run(`
+    export HOME=$PWD; npx muster init acme
+    kubectl create namespace login; kubectl create serviceaccount default --namespace login
+    ${codeBlock(PAGE, heading, 'sh')}`);
+  expect(printed).toMatch(/is for prod-ap-login.*deployment.apps\/web created/s);
+  expect(printed).not.toMatch(/^warning/m);
+});
+
+test('outbound: the load balancer goes, and the headless Service stays', async () => {
+  await run(`sed -i 's|- ../muster$|&\\n  &/outbound|' ${CLUSTER}/kustomization.yaml`);
+  expect((await objectsOf(BUILD)).filter(({ kind }) => kind === 'Service')).toMatchObject([
+    { metadata: { name: 'muster-agent-pods' }, spec: { clusterIP: 'None', publishNotReadyAddresses: true } },
+  ]);
+});
+
+test('the NetworkPolicy of the reference is valid, and selects the pods and the port of the headless Service', async () => {
+  write('policy.yaml', codeBlock(REFERENCE, 'Calls between pods', 'yaml'));
+  expect(await valuesIn('-f policy.yaml', '{..matchLabels} {..port}')).toEqual(
+    await valuesIn('-f deploy/sidecar/siblings/service.yaml', '{..selector} {..targetPort}'),
+  );
+});
+
+test('component: the documented patch replaces a variable and the requests, and keeps the memory limit', async () => {
+  edit('Patch the agent', REFERENCE);
+  const env = expect.arrayContaining([{ name: 'MUSTER_SUPERVISE', value: 'false' }]);
+  const resources = { requests: { cpu: '100m', memory: '192Mi' }, limits: { memory: '512Mi' } };
+  expect(await withAgent(BUILD)).toMatchObject([web({ resources, env })]);
+});
+
+test('component: the documented patch empties MUSTER_SIBLINGS', async () => {
+  editSettings({ folder, write }, REFERENCE, 'Patch the agent', (text) =>
+    text.replaceAll('env/2', 'env/1').replace('SUPERVISE', 'SIBLINGS').replace('false', ''),
+  );
+  expect(await withAgent(BUILD)).toMatchObject([web({ env: expect.arrayContaining([{ name: 'MUSTER_SIBLINGS' }]) })]);
+});
+
+test('component: a patch of all Services cannot expose the headless one, and a name in its target mends it', async () => {
+  const patch = stringify([
+    { op: 'add', path: '/spec/type', value: 'NodePort' },
+    { op: 'replace', path: '/spec/ports/0/port', value: 443 },
+  ]);
+  const apply = async (target: object) => {
+    write('kustomization.yaml', stringify({ namespace: 'broad', resources: [CLUSTER], patches: [{ target, patch }] }));
+    await run('kubectl apply --kustomize .');
+  };
+  const types = 'kubectl get services --namespace broad --output jsonpath={..spec.type}';
+  await expect(apply({ kind: 'Service' })).rejects.toThrow('"muster-agent-pods" is invalid');
+  expect(await run(types)).toBe('NodePort');
+  await apply({ kind: 'Service', name: 'muster-agent' });
+  expect(await run(types)).toBe('NodePort ClusterIP');
+});
+
+test.each([
+  ['"true"', 'siblings', { startupProbe: {} }],
+  ['root-pod', 'siblings', { securityContext: { runAsNonRoot: true, runAsUser: 65_532 } }],
+  ['"true"', 'siblings, ../muster/service-mesh', { lifecycle: { postStart: {} } }],
+])(
+  'Flux: a workload with the label %s gets the agent from the components flux and %s',
+  async (label, components, agent) => {
+    write(
+      `${CLUSTER}/server.yaml`,
+      stringify({ apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } }),
+    );
+    editSettings({ folder, write }, HELM_PAGE, 'Flux', (text) =>
+      withOwnImage(text).replace('siblings]', `${components}]`).replace('value: "true"', `value: ${label}`),
+    );
+    const objects = await objectsOf(BUILD);
+    expect(objects.map(({ metadata }) => metadata.name)).toEqual(
+      expect.arrayContaining(['muster-agent-state', 'muster-agent-pods']),
+    );
+    const env = expect.arrayContaining([{ name: 'MUSTER_SIBLINGS', value: 'muster-agent-pods' }]);
+    // Flux's helm-controller makes this kustomization of a post-renderer.
+    const [renderer] = objects.flatMap(({ spec }) => spec?.postRenderers ?? []);
+    write('kustomization.yaml', stringify({ resources: ['chart.yaml'], ...renderer?.kustomize }));
+    const workloads = await withAgent(`${UNLABELLED} > chart.yaml && kubectl kustomize`);
+    expect(workloads).toMatchObject([web({ ...agent, env })]);
+    expect(/startupProbe|livenessProbe/.test(JSON.stringify(workloads))).toBe(components === 'siblings');
+  },
+);
+
+test('service-mesh: the agent has a hook in place of its probes, and the server keeps its own', async () => {
+  edit('Istio and Linkerd', REFERENCE);
+  const workloads = await withAgent(BUILD);
+  expect(workloads).toMatchObject([web({ lifecycle: { postStart: {} } })]);
+  expect(JSON.stringify(workloads).match(/\w+Probe/g)).toEqual(['readinessProbe']);
+});
+
+test('component: it changes nothing in a workload that already has the agent', async () => {
+  const once = (await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment');
+  write(`${CLUSTER}/server.yaml`, stringify(once));
+  expect(await objectsOf(BUILD)).toContainEqual(once);
+});
+
+test('load balancer: the patch for AWS is valid, and reaches only the load balancer', async () => {
+  edit("The sidecar's load balancer", 'install/networking.md');
+  const classes = await run(`${BUILD} | kubectl create --dry-run=server -f - -o jsonpath={.spec.loadBalancerClass}`);
+  expect(classes).toBe('service.k8s.aws/nlb');
+});
+
+test('kubectl patch: it keeps repeated entries, and undoing it restores the workload', async () => {
+  const follow = async (heading: string, containing = '') =>
+    run(codeBlock(REFERENCE, heading, 'sh', containing).replaceAll('shop', 'undone'));
+  const spec = async () => run('kubectl get deployment web --namespace undone --output jsonpath={.spec}');
+  await repeatEntries();
+  await run(`kubectl create namespace undone; kubectl apply -n undone -f ${CLUSTER}/server.yaml`);
+  const before = await spec();
+  expect(JSON.parse(before)).toMatchObject(REPEATING.spec);
+  await follow('Use kubectl patch');
+  expect(await spec()).toContain('muster-account');
+  await follow('Calls between pods');
+  expect(await spec()).toContain('muster-agent-pods');
+  await follow('Readers in other pods', 'patch-file');
+  expect(await spec()).toContain('MUSTER_HTTP_READERS_BIND');
+  await run('kubectl set env deployment/web --namespace undone --containers muster MUSTER_LABELS=env=prod');
+  await follow('Undo the patch');
+  expect(await spec()).toBe(before);
+});
+
+describe('the post-renderer', () => {
+  const file = `${CLUSTER}/kustomization.yaml`;
+  const render = `apps/web/muster/helm/run ${CLUSTER}`;
+  beforeEach(async () => {
+    await run(`sed -i '/^namespace:/d; /^resources:/d; /server.yaml/d' ${file}`);
+    edit('Plain Helm', HELM_PAGE);
+  });
+
+  test.each(['helm3', 'helm4'])(
+    '%s: forgetting it removes only the agent, and a rollback restores that',
+    async (helm) => {
+      const path = `PATH=$(${resolve('scripts/install-kubernetes.sh')} ${helm}):$PATH`;
+      const renderer = helm === 'helm3' ? 'apps/web/muster/helm/run' : 'muster';
+      const follow = async (containing: string) => {
+        const block = codeBlock(HELM_PAGE, 'Plain Helm', 'sh', containing).replaceAll('shop', helm);
+        await run(`${path}\n${block.replace('--post-renderer muster', `--post-renderer ${renderer}`)}`);
+      };
+      const get = async (what: string, field: string) => run(`kubectl get -n ${helm} ${what} -o 'jsonpath={${field}}'`);
+      const agent = async () => get('deployment/web', '..initContainers[*].name');
+      await run(`kubectl create namespace ${helm}; ln -sfn ${resolve('test/cluster/lab/proxy-chart')} web-chart`);
+      await follow('preflight');
+      if (helm === 'helm4') await follow('plugin install');
+      await follow('helm upgrade');
+      expect(await agent()).toBe('muster');
+      const ids = await get(`--kustomize ${CLUSTER}`, '.items[*].metadata.uid');
+
+      await run(`${path}; helm upgrade web ./web-chart --namespace ${helm} --values values.yaml`);
+      expect(await agent()).toBe('');
+      await follow('rollback');
+      expect(await agent()).toBe('muster');
+      expect(await get(`--kustomize ${CLUSTER}`, '.items[*].metadata.uid')).toBe(ids);
+    },
+  );
+
+  test("it prints exactly the chart's objects, also with a label and a Secret from the folder", async () => {
+    edit('The post-renderer for Helm', REFERENCE);
+    await run(`echo 'secretGenerator: [{ name: cache, options: { disableNameSuffixHash: true } }]' >> ${file}`);
+    const [before, after] = [await objectsOf(UNLABELLED), await objectsOf(`${UNLABELLED} | ${render}`)];
+    expect(after).toHaveLength(before.length);
+    const changed = after.filter((object) => !before.some((each) => isDeepStrictEqual(each, object)));
+    expect(changed).toMatchObject([web()]);
+    expect(JSON.stringify(changed)).toContain('"muster.internal/siblings-service":"muster-agent-pods"');
+  });
+
+  test('Helm 3: an upgrade that adds the agent keeps repeated entries', async () => {
+    await repeatEntries();
+    const stored = await run(`
+      PATH=$(${resolve('scripts/install-kubernetes.sh')} helm3):$PATH
+      mkdir -p odd/templates; cp web-chart/Chart.yaml odd; cp ${CLUSTER}/server.yaml odd/templates
+      helm install web ./odd --namespace odd --create-namespace >&2
+      helm upgrade web ./odd --namespace odd --post-renderer apps/web/muster/helm/run --post-renderer-args ${CLUSTER} >&2
+      kubectl get deployment web --namespace odd --output json`);
+    expect(JSON.parse(stored)).toMatchObject(web());
+    expect(JSON.parse(stored)).toMatchObject(REPEATING);
+  });
+
+  test('Helm 4: it renders a repeated label, and a hook with the name of another object', async () => {
+    const account = 'apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: web\n';
+    await run('cp -RL web-chart odd; helm plugin install apps/web/muster/helm');
+    write('odd/templates/a-hook.yaml', `${account}  annotations: { helm.sh/hook: pre-install }`);
+    write('odd/templates/account.yaml', `${account}  labels: { team: first, team: last }`);
+    const objects = await objectsOf(
+      `helm template web ./odd -f values.yaml --post-renderer muster --post-renderer-args ${CLUSTER}`,
+    );
+    expect(objects.filter(({ metadata }) => metadata.name === 'web')).toMatchObject([
+      { kind: 'ServiceAccount', metadata: { labels: { team: 'last' } } },
+      { kind: 'Service' },
+      web(),
+      { kind: 'ServiceAccount', metadata: { annotations: { 'helm.sh/hook': 'pre-install' } } },
+    ]);
+  });
+
+  test('it names an object that the chart has twice', async () => {
+    const stderr = expect.stringContaining('the chart has the Service web twice');
+    await expect(run(`{ ${UNLABELLED}; ${UNLABELLED}; } | ${render}`)).rejects.toMatchObject({ stdout: '', stderr });
+  });
+
+  test.each([
+    ['a namespace', `echo 'namespace: shop' >> ${file}`, 'remove namespace'],
+    ['a prefix', `echo 'namePrefix: eu-' >> ${file}`, 'remove namespace'],
+    ['a folder that is no component', `sed -i /^kind:/d ${file}`, "expected kind 'Component'"],
+    ['a missing kustomization', `rm ${file}`, 'does not exist'],
+    ['a chart without the label', 'echo > values.yaml', 'no workload got the agent'],
+  ])('it refuses %s, and leaves no file behind', async (_what, mistake, message) => {
+    const rendering = run(
+      `${mistake}; mkdir tmp; ${UNLABELLED} -f values.yaml > chart.yaml; TMPDIR=$PWD/tmp ${render} < chart.yaml`,
+    );
+    await expect(rendering).rejects.toMatchObject({ stdout: '', stderr: expect.stringContaining(message) });
+    expect(await run('ls -A tmp')).toBe('');
+  });
+});
+
+test('Argo CD: Kustomize renders the chart, and adds the agent', async () => {
+  edit('Argo CD', HELM_PAGE);
+  // Kustomize downloads no chart that it finds here.
+  await run(`mkdir -p ${CLUSTER}/charts/web-chart-1.0.0 && cp -RL web-chart ${CLUSTER}/charts/web-chart-1.0.0`);
+  const helm = `$(${resolve('scripts/install-kubernetes.sh')} helm3)/helm`;
+  expect(await withAgent(`${BUILD} --enable-helm --helm-command "${helm}"`)).toMatchObject([web()]);
+});
+
+test('patch.yaml works in a kustomization once it has a kind and a name', async () => {
+  const head = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }\n';
+  write('patch.yaml', `${head}${readFileSync('deploy/sidecar/patch.yaml', 'utf8').replace('registry.', 'own.')}`);
+  const resources = [`${CLUSTER}/server.yaml`, 'apps/web/muster/objects.yaml'];
+  write('kustomization.yaml', stringify({ resources, patches: [{ path: 'patch.yaml' }] }));
+  expect(await withAgent('kubectl kustomize')).toMatchObject([web()]);
+});
+
+test('try-it.md: its files and commands give the sample server an agent with the built image, its Secret and its overrides', async () => {
+  const readme = readFileSync('docs/try-it.md', 'utf8').replaceAll(/(?<=namespace:? )shop/g, 'readme');
+  for (const [content, name = ''] of readme.matchAll(/^# (\w+\.yaml)\n[^`]*/gm)) write(name, content);
+  await run(`export HOME=$PWD\n${readme.match(/^npx muster (?:init|invite) .*/gm)?.join('\n')}`);
+  // Kustomize follows no link to a file outside its folder.
+  await run(`rm deploy; cp -R ${resolve('deploy')} .\n${readme.match(/^kubectl .*/gm)?.join('\n')}`);
+  const pod = async (path: string) =>
+    run(`kubectl get deployment/web -n readme -o 'jsonpath={.spec.template.spec.${path}}'`);
+  expect(await pod('initContainers[0].image')).toBe(/docker build --tag (\S+)/.exec(readme)?.[1]);
+  const names = await run('kubectl get -n readme secret/muster-agent configmap/muster-agent-overrides -o name');
+  for (const name of names.trim().split('\n')) expect(await pod('volumes')).toContain(`"${name.split('/')[1]}"`);
+});
