@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { type StandIn, StandInFleet } from '../test/helpers/stand-in-fleet.ts';
+import { type StandIn, StandInFleet } from '../test/helpers/sign-in/stand-in-fleet.ts';
 import type { Bench } from './harness/bench.ts';
 import { compare } from './harness/compare.ts';
 

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import pLimit from 'p-limit';
 import { nameFor } from '../src/sign-in/auth/sessions/sign-in.ts';
 import { signTicket } from '../src/sign-in/gateway/tunnel/ticket.ts';
-import { addOutbound, openTunnel, startPair } from '../test/helpers/gateway-pair.ts';
+import { addOutbound, openTunnel, startPair } from '../test/helpers/sign-in/gateway-pair.ts';
 import type { Bench } from './harness/bench.ts';
 import { type Figure, pair } from './harness/figure.ts';
 import { childrenOf, rssMiB } from './mesh/process-figures.ts';

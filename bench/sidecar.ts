@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { makeCa, makeNodeCertificate, selfSigned, tlsSettings } from '../test/helpers/certificates.ts';
+import { makeCa, makeNodeCertificate, selfSigned, tlsSettings } from '../test/helpers/platform/certificates.ts';
 import { secondsUntil } from './clusters/polling.ts';
 import { startApiServer } from './fleet/api-server.ts';
 import { serveStateSecret } from './fleet/state-secret.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { eventually } from '../test/helpers/eventually.ts';
+import { eventually } from '../test/helpers/general/eventually.ts';
 import { demoSvg, type Frame } from './demo-svg.ts';
 
 // Makes the recording of the documentation: plays `muster demo` in a terminal of tmux, presses keys, and looks at the screen ten times

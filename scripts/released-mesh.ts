@@ -3,11 +3,11 @@ import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, s
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { AuthProcess } from '../test/helpers/auth-process.ts';
-import { eventually } from '../test/helpers/eventually.ts';
-import { reservePorts } from '../test/helpers/ports.ts';
-import { runMuster } from '../test/helpers/program.ts';
-import { programIn } from '../test/helpers/release.ts';
+import { eventually } from '../test/helpers/general/eventually.ts';
+import { reservePorts } from '../test/helpers/general/ports.ts';
+import { runMuster } from '../test/helpers/general/program.ts';
+import { programIn } from '../test/helpers/released/release.ts';
+import { AuthProcess } from '../test/helpers/sign-in/auth-process.ts';
 import { ApiServer } from '../test/kubernetes/lab/api-server.ts';
 import { prepareForAuthServer } from '../test/kubernetes/lab/documented.ts';
 import installKubernetes from '../test/kubernetes/lab/tools.ts';

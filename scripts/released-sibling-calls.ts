@@ -5,12 +5,12 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect, createServer } from 'node:tls';
-import { AgentProcess } from '../test/helpers/agent-process.ts';
-import { Agents } from '../test/helpers/agents.ts';
-import { makeNodeCertificate, tlsSettings } from '../test/helpers/certificates.ts';
-import { eventually } from '../test/helpers/eventually.ts';
-import { reservePorts } from '../test/helpers/ports.ts';
-import type { ProgramOptions } from '../test/helpers/program.ts';
+import { AgentProcess } from '../test/helpers/agent/agent-process.ts';
+import { Agents } from '../test/helpers/agent/agents.ts';
+import { eventually } from '../test/helpers/general/eventually.ts';
+import { reservePorts } from '../test/helpers/general/ports.ts';
+import type { ProgramOptions } from '../test/helpers/general/program.ts';
+import { makeNodeCertificate, tlsSettings } from '../test/helpers/platform/certificates.ts';
 
 export async function writeReleasedSiblingCalls(program: ProgramOptions, target: string): Promise<void> {
   const [agents, [port = 0]] = [new Agents(), await reservePorts(1)];

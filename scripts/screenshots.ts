@@ -1,6 +1,6 @@
 import { sidecarFleet } from '../test/browser/lab/fleet.ts';
 import { Stage } from '../test/browser/lab/stage.ts';
-import { TestBrowser } from '../test/helpers/browser.ts';
+import { TestBrowser } from '../test/helpers/http/browser.ts';
 
 // Makes the pictures of the documentation: a fleet of 40 clusters, of which some have problems.
 

@@ -13,7 +13,7 @@ import type * as RunCase from '../sim/fuzz/run-case.ts';
 import type * as Run from '../sim/run/run.ts';
 import type * as Parse from '../sim/scenario/parse.ts';
 import type * as Recording from '../src/wire/recording.ts';
-import { buildRelease } from '../test/helpers/release.ts';
+import { buildRelease } from '../test/helpers/released/release.ts';
 import { RECORDED_SCENARIOS, type RecordedScenario, SEED } from './recorded-scenarios.ts';
 import { RULE_SCENARIOS } from './rule-scenarios.ts';
 

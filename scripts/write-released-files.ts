@@ -2,11 +2,11 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { AgentProcess, allHealthy } from '../test/helpers/agent-process.ts';
-import { RELEASED_ANNOTATION_FLAGS } from '../test/helpers/annotations.ts';
-import { HANG_MS } from '../test/helpers/patience.ts';
-import { runMuster } from '../test/helpers/program.ts';
-import { buildRelease, programIn } from '../test/helpers/release.ts';
+import { AgentProcess, allHealthy } from '../test/helpers/agent/agent-process.ts';
+import { HANG_MS } from '../test/helpers/general/patience.ts';
+import { runMuster } from '../test/helpers/general/program.ts';
+import { RELEASED_ANNOTATION_FLAGS } from '../test/helpers/memberlist/annotations.ts';
+import { buildRelease, programIn } from '../test/helpers/released/release.ts';
 import { writeReleasedMesh } from './released-mesh.ts';
 import { writeReleasedReaders } from './released-readers.ts';
 import { writeReleasedReplica } from './released-replica.ts';

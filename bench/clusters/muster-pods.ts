@@ -1,5 +1,5 @@
 import { SERVICES_PATH } from '../../src/memberlist/paths.ts';
-import { startHaproxy } from '../../test/helpers/haproxy.ts';
+import { startHaproxy } from '../../test/helpers/node/haproxy.ts';
 import { asInTheImage, issue } from '../mesh/muster.ts';
 import type { MeshNetwork, Servers } from './network.ts';
 import { idsOf, type Pod, type Pods, SLOTS } from './pods.ts';

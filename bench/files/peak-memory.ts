@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DIRECTIVES_PATH } from '../../src/directives/api.ts';
 import { directiveJson } from '../../src/directives/json.ts';
-import { MESH, PolicyAuthor } from '../../test/helpers/policy-author.ts';
+import { MESH, PolicyAuthor } from '../../test/helpers/directives/policy-author.ts';
 import { withoutSettings } from '../harness/environment.ts';
 import { asInTheImage } from '../mesh/muster.ts';
 

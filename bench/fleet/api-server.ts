@@ -3,8 +3,8 @@ import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { unixMillis } from '../../src/base/brands.ts';
-import type { Issued } from '../../test/helpers/certificates.ts';
-import { FakeCluster } from '../../test/helpers/fake-cluster.ts';
+import type { Issued } from '../../test/helpers/platform/certificates.ts';
+import { FakeCluster } from '../../test/helpers/sign-in/fake-cluster.ts';
 
 export interface StandInApiServer {
   readonly url: string;

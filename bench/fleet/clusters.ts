@@ -5,10 +5,10 @@ import { CLUSTER_LIST } from '../../src/admin/folder/files.ts';
 import { inviteCluster } from '../../src/admin/invitation/invite.ts';
 import { parseInviteFlags } from '../../src/cli/invite/flags.ts';
 import { newUserKey } from '../../src/platform/security/user-key.ts';
-import { makeCa, makeCertificate } from '../../test/helpers/certificates.ts';
-import { reservePorts } from '../../test/helpers/ports.ts';
-import { recordingInvocation } from '../../test/helpers/recording-invocation.ts';
-import { kubeconfigFor } from '../../test/helpers/server-process.ts';
+import { recordingInvocation } from '../../test/helpers/admin/recording-invocation.ts';
+import { reservePorts } from '../../test/helpers/general/ports.ts';
+import { kubeconfigFor } from '../../test/helpers/general/server-process.ts';
+import { makeCa, makeCertificate } from '../../test/helpers/platform/certificates.ts';
 import { type StandInApiServer, startApiServer } from './api-server.ts';
 
 export const MESH = 'acme';

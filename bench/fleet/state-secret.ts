@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import type { Issued } from '../../test/helpers/certificates.ts';
+import type { Issued } from '../../test/helpers/platform/certificates.ts';
 
 interface StateSecret {
   readonly port: number;

@@ -1,9 +1,9 @@
 /** A process that holds several outbound members. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MusterNode } from '../../src/node/muster-node.ts';
-import type { Issued } from '../../test/helpers/certificates.ts';
-import { MESH } from '../../test/helpers/linked-nodes.ts';
-import { localNode } from '../../test/helpers/local-node.ts';
+import { MESH } from '../../test/helpers/node/linked-nodes.ts';
+import { localNode } from '../../test/helpers/node/local-node.ts';
+import type { Issued } from '../../test/helpers/platform/certificates.ts';
 
 /** Starts more members, or none. The response is the number of members in this process that have a link. */
 export interface MembersRequest {

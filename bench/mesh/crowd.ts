@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { localNode } from '../../test/helpers/local-node.ts';
+import { localNode } from '../../test/helpers/node/local-node.ts';
 import type { Sight } from './sightings.ts';
 
 /** What a process that holds several nodes is asked for. */

@@ -3,7 +3,7 @@ import { BLOCK_KIND, blockContent } from '../../src/directives/block.ts';
 import { directiveJson } from '../../src/directives/json.ts';
 import type { Directive } from '../../src/store/directive.ts';
 import { DirectiveSet } from '../../src/store/directive-set.ts';
-import { PolicyAuthor } from '../../test/helpers/policy-author.ts';
+import { PolicyAuthor } from '../../test/helpers/directives/policy-author.ts';
 import { summarize } from '../harness/figure.ts';
 import { type Agent, crash } from './agent.ts';
 import { serveApart } from './apart.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { makeCa, makeNodeCertificate, tlsSettings } from '../../test/helpers/certificates.ts';
+import { makeCa, makeNodeCertificate, tlsSettings } from '../../test/helpers/platform/certificates.ts';
 import { withoutSettings } from '../harness/environment.ts';
 import type { Program } from './agent.ts';
 import type { CrowdMessage, CrowdRequest } from './crowd.ts';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { type Issued, makeNodeCertificate } from '../../test/helpers/certificates.ts';
+import { type Issued, makeNodeCertificate } from '../../test/helpers/platform/certificates.ts';
 
 /** Writes the files that `deploy/sidecar/patch.yaml` mounts, and returns the variables of the sidecar `node-1`. */
 export async function writeSidecarSettings(

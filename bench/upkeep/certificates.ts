@@ -1,6 +1,6 @@
 import { type NodeId, nodeId } from '../../src/base/brands.ts';
 import { createAuthority, issueCertificate, readAuthority, validityOf } from '../../src/platform/security/authority.ts';
-import type { Issued } from '../../test/helpers/certificates.ts';
+import type { Issued } from '../../test/helpers/platform/certificates.ts';
 import { MESH } from './member.ts';
 
 export interface PeerCertificate extends Issued {

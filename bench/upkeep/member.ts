@@ -8,7 +8,7 @@ import { signParts } from '../../src/platform/security/signature.ts';
 import { MemberRecord } from '../../src/store/record.ts';
 import { encodeMetadata } from '../../src/wire/metadata.ts';
 import { withReplicaNotes } from '../../src/wire/replica-notes.ts';
-import { type Issued, parsed } from '../../test/helpers/certificates.ts';
+import { type Issued, parsed } from '../../test/helpers/platform/certificates.ts';
 
 export const MESH = 'default';
 const READY: ApiServerHealth = { status: 'READY', since: unixMillis(Date.now()), message: '' };

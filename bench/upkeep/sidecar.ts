@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { type Issued, selfSigned } from '../../test/helpers/certificates.ts';
+import { type Issued, selfSigned } from '../../test/helpers/platform/certificates.ts';
 import { untilLogged } from '../clusters/polling.ts';
 import { startApiServer } from '../fleet/api-server.ts';
 import { serveStateSecret } from '../fleet/state-secret.ts';

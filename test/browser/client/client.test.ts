@@ -3,11 +3,11 @@ import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agents.ts';
-import { listen } from '../../helpers/auth-servers.ts';
-import { TestBrowser, type TestPage } from '../../helpers/browser.ts';
-import { PASSWORD, startMesh } from '../../helpers/cluster-mesh.ts';
-import { closedAddress } from '../../helpers/ports.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { closedAddress } from '../../helpers/general/ports.ts';
+import { TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
+import { listen } from '../../helpers/sign-in/auth-servers.ts';
+import { PASSWORD, startMesh } from '../../helpers/sign-in/cluster-mesh.ts';
 
 const TOKEN = 'read-token-of-the-page';
 

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { demoClusters } from '../../../src/cli/demo/clusters.ts';
 import { encodeMetadata, validMetadataOf } from '../../../src/wire/metadata.ts';
-import { AS_TYPED } from '../../helpers/annotations.ts';
-import { TestBrowser } from '../../helpers/browser.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
+import { AS_TYPED } from '../../helpers/memberlist/annotations.ts';
 import { MEMBERLIST, member } from '../../unit/http/fixture.ts';
 import { sidecarFleet } from '../lab/fleet.ts';
 import { Stage } from '../lab/stage.ts';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { type Look, TestBrowser, type TestPage } from '../../helpers/browser.ts';
+import { type Look, TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
 import { MEMBERLIST, member } from '../../unit/http/fixture.ts';
 import { fleet } from '../lab/fleet.ts';
 import { Stage } from '../lab/stage.ts';

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agents.ts';
-import { TestBrowser } from '../../helpers/browser.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
-import { untilMeshReady } from '../../helpers/ready-mesh.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
+import { untilMeshReady } from '../../helpers/sign-in/ready-mesh.ts';
 
 let browser: TestBrowser;
 

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
-import { TestBrowser } from '../../helpers/browser.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
 import { nodeStatus } from '../../unit/http/fixture.ts';
 import { fleet, sidecarFleet } from '../lab/fleet.ts';
 import { Stage } from '../lab/stage.ts';

@@ -1,9 +1,9 @@
 import { get, type RequestListener } from 'node:http';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { TestBrowser } from '../../helpers/browser.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { withServer } from '../../helpers/http-server.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { withServer } from '../../helpers/general/http-server.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
 import { MEMBERLIST, member } from '../../unit/http/fixture.ts';
 import { fleet } from '../lab/fleet.ts';
 import { Stage } from '../lab/stage.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agents.ts';
-import { TestBrowser } from '../../helpers/browser.ts';
-import { selfSigned } from '../../helpers/certificates.ts';
-import { startHaproxy } from '../../helpers/haproxy.ts';
-import { startWithReaders, TOKENS } from '../../helpers/readers-port.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
+import { startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
+import { startHaproxy } from '../../helpers/node/haproxy.ts';
+import { selfSigned } from '../../helpers/platform/certificates.ts';
 
 test("readers' port: one login through a TLS proxy holds at two pods, and the page outlasts its pod", {
   tags: 'full',

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { TestBrowser } from '../../helpers/browser.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
 import { member } from '../../unit/http/fixture.ts';
 import { Stage } from '../lab/stage.ts';
 

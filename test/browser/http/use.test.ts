@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { TestBrowser, type TestPage } from '../../helpers/browser.ts';
+import { TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
 import { member } from '../../unit/http/fixture.ts';
 import { fleet } from '../lab/fleet.ts';
 import { Stage } from '../lab/stage.ts';

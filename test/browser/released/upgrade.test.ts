@@ -1,12 +1,12 @@
 import { rm, writeFile } from 'node:fs/promises';
 import type { Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, type TestContext, test } from 'vitest';
-import { AgentProcess } from '../../helpers/agent-process.ts';
-import { agentsOf } from '../../helpers/agents.ts';
-import { TestBrowser } from '../../helpers/browser.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
-import { buildRelease, programOf, RELEASE_BUILD_MS } from '../../helpers/release.ts';
-import { startNginx } from '../../helpers/web-proxies.ts';
+import { AgentProcess } from '../../helpers/agent/agent-process.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
+import { startNginx } from '../../helpers/http/web-proxies.ts';
+import { buildRelease, programOf, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 
 /** Release 0.7.0 is the last that refuses the files of other releases, and whose page does not notice a missing script. */
 const OLD = '8a8eaa40';

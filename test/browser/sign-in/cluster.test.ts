@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { type Look, TestBrowser, type TestPage } from '../../helpers/browser.ts';
+import { type Look, TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
 import { Stage } from '../lab/stage.ts';
 
 const LOOKS: readonly Look[] = [

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { Frontend } from '../../../src/sign-in/gateway/headlamp/frontend.ts';
-import { type Look, TestBrowser, type TestPage } from '../../helpers/browser.ts';
-import { ALICE, audited, type Cluster, startMesh } from '../../helpers/cluster-mesh.ts';
+import { type Look, TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
+import { ALICE, audited, type Cluster, startMesh } from '../../helpers/sign-in/cluster-mesh.ts';
 import { MEMBERLIST, member } from '../../unit/http/fixture.ts';
 import { Stage } from '../lab/stage.ts';
 

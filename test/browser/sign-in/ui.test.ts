@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile, stat } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { TestBrowser } from '../../helpers/browser.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { startTunnelMesh } from '../../helpers/tunnel-mesh.ts';
-import { startUi } from '../../helpers/ui-process.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
+import { startTunnelMesh } from '../../helpers/sign-in/tunnel-mesh.ts';
+import { startUi } from '../../helpers/sign-in/ui-process.ts';
 
 const PAGE = 'api/v1alpha1/memberlist';
 const HTML = { accept: 'text/html' };

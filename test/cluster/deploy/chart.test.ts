@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import type { MemberJson } from '../../helpers/agent-process.ts';
-import { makeCa, makeCertificate } from '../../helpers/certificates.ts';
-import { startIdentityProvider } from '../../helpers/identity-provider.ts';
-import { procedure } from '../../helpers/procedure.ts';
-import { hasPolicy, mixedReleases } from '../../helpers/release.ts';
+import type { MemberJson } from '../../helpers/agent/agent-process.ts';
+import { procedure } from '../../helpers/general/procedure.ts';
+import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
+import { hasPolicy, mixedReleases } from '../../helpers/released/release.ts';
+import { startIdentityProvider } from '../../helpers/sign-in/identity-provider.ts';
 import { INSTALL_PAGE, Installation, SIGN_IN_PAGE } from '../lab/installation.ts';
 import { codeBlock, codeBlocks } from '../lab/manual.ts';
 import { addToDns, LAPTOP_ADDRESS, Node } from '../lab/node.ts';

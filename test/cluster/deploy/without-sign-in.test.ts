@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
-import { AgentProcess, type MemberJson } from '../../helpers/agent-process.ts';
-import { inviteBriefly } from '../../helpers/invite-briefly.ts';
-import { procedure } from '../../helpers/procedure.ts';
+import { inviteBriefly } from '../../helpers/admin/invite-briefly.ts';
+import { AgentProcess, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { procedure } from '../../helpers/general/procedure.ts';
 import { INSTALL_PAGE } from '../lab/installation.ts';
 import { codeBlock, commandsOf } from '../lab/manual.ts';
 import { Node } from '../lab/node.ts';

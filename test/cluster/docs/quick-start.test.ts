@@ -1,8 +1,8 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { TestBrowser } from '../../helpers/browser.ts';
-import { procedure } from '../../helpers/procedure.ts';
+import { procedure } from '../../helpers/general/procedure.ts';
+import { TestBrowser } from '../../helpers/http/browser.ts';
 import { type Fleet, testLabels, testRetirement, testTeam, testUpgrades } from '../lab/administration.ts';
 import { codeBlock, codeBlocks, commandsOf } from '../lab/manual.ts';
 import { Node } from '../lab/node.ts';

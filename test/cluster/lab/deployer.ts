@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from '../../helpers/eventually.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import { codeBlock } from './manual.ts';
 import type { Node } from './node.ts';
 import { editSettings } from './settings.ts';

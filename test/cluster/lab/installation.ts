@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MemberJson } from '../../helpers/agent-process.ts';
-import { eventually } from '../../helpers/eventually.ts';
+import type { MemberJson } from '../../helpers/agent/agent-process.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import { codeBlock } from './manual.ts';
 import type { Node } from './node.ts';
 import { DEADLINE_MS, type Terminal } from './terminal.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { reservePorts } from '../../helpers/ports.ts';
+import { reservePorts } from '../../helpers/general/ports.ts';
 import { codeBlock } from './manual.ts';
 import type { Node } from './node.ts';
 import type { Terminal } from './terminal.ts';

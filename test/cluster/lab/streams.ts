@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { expect } from 'vitest';
-import type { Step } from '../../helpers/procedure.ts';
+import type { Step } from '../../helpers/general/procedure.ts';
 import type { Terminal } from './terminal.ts';
 
 /** The arguments of `kubectl run` for the pod `web`. It logs what is written to /tmp/log, and echoes at port 7000. */

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { eventually } from '../../helpers/eventually.ts';
-import type { Step } from '../../helpers/procedure.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import type { Step } from '../../helpers/general/procedure.ts';
 import { type Deployer, hostOf } from './deployer.ts';
 import { DEADLINE_MS } from './terminal.ts';
 

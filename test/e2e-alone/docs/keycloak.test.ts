@@ -2,8 +2,8 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { codeBlock } from '../../cluster/lab/manual.ts';
 import { run } from '../../e2e/lab/command.ts';
 import { ADMIN, GUIDE, KeycloakSites, SHARED_NAME } from '../../e2e/lab/keycloak-sites.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { START_MS } from '../../helpers/patience.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
 
 // Two real Keycloaks share one PostgreSQL, with the settings of the failover guide. Every request passes the failover proxy.
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { labOf } from '../../e2e/lab/lab.ts';
 import { keepUp, lasting } from '../../e2e/lab/lengths.ts';
-import { keepBusy, lastCores } from '../../helpers/cores.ts';
-import { measured } from '../../helpers/measured.ts';
+import { keepBusy, lastCores } from '../../helpers/general/cores.ts';
+import { measured } from '../../helpers/general/measured.ts';
 
 const NODES = 10;
 /** Other programs, each of which could use the whole core. */

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { idsOf, labOf } from '../../e2e/lab/lab.ts';
-import type { AgentProcess } from '../../helpers/agent-process.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { measured } from '../../helpers/measured.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
+import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { measured } from '../../helpers/general/measured.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 
 const NODES = 30;
 /** Cold starts in a row: `E2E_STARTS=20`. */

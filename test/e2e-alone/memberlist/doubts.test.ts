@@ -5,8 +5,8 @@ import { keepUp, lasting, times } from '../../e2e/lab/lengths.ts';
 import { GOSSIP_PORT } from '../../e2e/lab/network.ts';
 import { BOTH_HEALTHY, DEMOTED, listsDuring, untilListed, WATCH_MS } from '../../e2e/lab/site-reader.ts';
 import { LARGE_LABELS, twoSites } from '../../e2e/lab/two-sites.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { START_MS } from '../../helpers/patience.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
 
 // This file runs alone. On an overloaded machine a short fault becomes a long silence, in which a primary may move.
 

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { MEMBERLIST } from '../../helpers/agent-process.ts';
-import { makeCa, makeNodeCertificate, tlsSettings, writeCertificate } from '../../helpers/certificates.ts';
-import { startSupervised, untilMatch } from '../../helpers/supervised.ts';
+import { MEMBERLIST } from '../../helpers/agent/agent-process.ts';
+import { startSupervised, untilMatch } from '../../helpers/agent/supervised.ts';
+import { makeCa, makeNodeCertificate, tlsSettings, writeCertificate } from '../../helpers/platform/certificates.ts';
 import { run } from '../lab/command.ts';
 import { makePod } from '../lab/pod.ts';
 

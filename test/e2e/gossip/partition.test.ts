@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { measured } from '../../helpers/measured.ts';
+import { measured } from '../../helpers/general/measured.ts';
 import { idsOf, labOf } from '../lab/lab.ts';
 import { AFTERMATH_MS, keepUp, lasting } from '../lab/lengths.ts';
 import { NOT_HEALTHY } from '../lab/record.ts';

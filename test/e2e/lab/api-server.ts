@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { unixMillis } from '../../../src/base/brands.ts';
-import { FakeCluster } from '../../helpers/fake-cluster.ts';
+import { FakeCluster } from '../../helpers/sign-in/fake-cluster.ts';
 
 export const ENDLESS_PATH = '/endless';
 const CHUNK = Buffer.alloc(64 * 1024);

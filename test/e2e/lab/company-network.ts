@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { eventually } from '../../helpers/eventually.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import { DnsServer } from './dns.ts';
 import type { Lab } from './lab.ts';
 import type { Host } from './network.ts';

@@ -1,4 +1,4 @@
-import buildOnce from '../../helpers/build-once.ts';
+import buildOnce from '../../helpers/general/build-once.ts';
 import { namespaceName, sweepNamespaces } from './namespaces.ts';
 import { whatIsMissing } from './preconditions.ts';
 

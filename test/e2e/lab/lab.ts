@@ -1,8 +1,8 @@
 import type { TestContext } from 'vitest';
-import type { AgentProcess } from '../../helpers/agent-process.ts';
-import { Agents } from '../../helpers/agents.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
+import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
+import { Agents } from '../../helpers/agent/agents.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 import { GOSSIP_PORT, type Host, Network } from './network.ts';
 import { MeshRecord, type Shown } from './record.ts';
 import { Relay } from './relay.ts';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { HANG_MS } from '../../helpers/patience.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 import { ip, run } from './command.ts';
 import { namespaceName } from './namespaces.ts';
 

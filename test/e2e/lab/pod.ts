@@ -1,5 +1,5 @@
 import { onTestFailed, onTestFinished } from 'vitest';
-import { exitOf, startMuster } from '../../helpers/program.ts';
+import { exitOf, startMuster } from '../../helpers/general/program.ts';
 import { ip, run } from './command.ts';
 import { namespaceName } from './namespaces.ts';
 

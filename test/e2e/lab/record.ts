@@ -1,6 +1,6 @@
-import type { AgentProcess, LogLine } from '../../helpers/agent-process.ts';
-import type { Agents } from '../../helpers/agents.ts';
-import type { Sighting, ViewRecorder } from '../../helpers/view-recorder.ts';
+import type { AgentProcess, LogLine } from '../../helpers/agent/agent-process.ts';
+import type { Agents } from '../../helpers/agent/agents.ts';
+import type { Sighting, ViewRecorder } from '../../helpers/gossip/view-recorder.ts';
 
 export type Shown = Sighting['state'];
 

@@ -2,7 +2,7 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import { type Adapter, type AdapterPayload, Provider } from 'oidc-provider';
 import * as client from 'openid-client';
-import { HANG_MS } from '../../helpers/patience.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 
 const CALLBACK = 'https://app.example.test/callback';
 export const CLIENT = { client_id: 'app', client_secret: 'secret-of-the-app' };

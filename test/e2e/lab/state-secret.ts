@@ -4,8 +4,8 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'vitest';
-import { makeCertificate } from '../../helpers/certificates.ts';
-import { receivedBody } from '../../helpers/http-messages.ts';
+import { receivedBody } from '../../helpers/general/http-messages.ts';
+import { makeCertificate } from '../../helpers/platform/certificates.ts';
 import type { Lab } from './lab.ts';
 
 /** Plays an API server with one state Secret until the test ends. @returns the variables with which pods use it */

@@ -1,7 +1,7 @@
 import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { responseOf } from '../../helpers/http-messages.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
+import { responseOf } from '../../helpers/general/http-messages.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 
 const MAX_REDIRECTS = 10;
 /** This is the limit of Chromium. That of fetch is 16 KiB. */

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { measured } from '../../helpers/measured.ts';
+import { measured } from '../../helpers/general/measured.ts';
 import {
   BOTH_HEALTHY,
   expectShown,

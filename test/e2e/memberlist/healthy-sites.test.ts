@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { eventually } from '../../helpers/eventually.ts';
-import { measured } from '../../helpers/measured.ts';
-import { SETTLED_MS } from '../../helpers/replicas.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { measured } from '../../helpers/general/measured.ts';
+import { SETTLED_MS } from '../../helpers/gossip/replicas.ts';
 import { BOTH_HEALTHY, ordersDuring, untilListed, untilPrimary, WATCH_MS } from '../lab/site-reader.ts';
 import { twoSites } from '../lab/two-sites.ts';
 

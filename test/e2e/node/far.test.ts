@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
-import { eventually } from '../../helpers/eventually.ts';
-import { measured } from '../../helpers/measured.ts';
-import { runMuster } from '../../helpers/program.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { measured } from '../../helpers/general/measured.ts';
+import { runMuster } from '../../helpers/general/program.ts';
 import { DnsServer } from '../lab/dns.ts';
 import { HTTP_PORT, type Lab, labOf } from '../lab/lab.ts';
 import { AFTERMATH_MS, keepUp, lasting } from '../lab/lengths.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { eventually } from '../../helpers/eventually.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import { labOf } from '../lab/lab.ts';
 import { keepUp, lasting } from '../lab/lengths.ts';
 import { isOverdue, socketsOf } from '../lab/sockets.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../helpers/eventually.ts';
-import { measured } from '../../helpers/measured.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { measured } from '../../helpers/general/measured.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 import { idsOf } from '../lab/lab.ts';
 import { AFTERMATH_MS, keepUp, lasting } from '../lab/lengths.ts';
 import type { Host } from '../lab/network.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { measured } from '../../helpers/measured.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
+import { measured } from '../../helpers/general/measured.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 import { idsOf } from '../lab/lab.ts';
 import { AFTERMATH_MS, keepUp, lasting } from '../lab/lengths.ts';
 import { type Layout, OutboundMesh } from '../lab/outbound-mesh.ts';

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type * as client from '../../../src/client/index.ts';
 import { SERVICES_PATH } from '../../../src/memberlist/paths.ts';
-import { MEMBERLIST } from '../../helpers/agent-process.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { measured } from '../../helpers/measured.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
-import { runMuster } from '../../helpers/program.ts';
-import { buildRelease, programIn } from '../../helpers/release.ts';
+import { MEMBERLIST } from '../../helpers/agent/agent-process.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { measured } from '../../helpers/general/measured.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { runMuster } from '../../helpers/general/program.ts';
+import { buildRelease, programIn } from '../../helpers/released/release.ts';
 import { run } from '../lab/command.ts';
 import { GOSSIP_PORT } from '../lab/network.ts';
 import { BOTH_HEALTHY, untilListed } from '../lab/site-reader.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { measured } from '../../helpers/measured.ts';
+import { measured } from '../../helpers/general/measured.ts';
 import { Site, stopPods, untilLogged } from '../lab/site.ts';
 import { BOTH_HEALTHY, FAILED_OVER, ordersDuring, untilDead, untilListed, WATCH_MS } from '../lab/site-reader.ts';
 import { blockPorts, RELEASE_0_5, twoSites } from '../lab/two-sites.ts';

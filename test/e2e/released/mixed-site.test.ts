@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { WITHOUT_ANNOTATIONS } from '../../helpers/annotations.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { lastRelease } from '../../helpers/release.ts';
-import { SETTLED_MS } from '../../helpers/replicas.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { SETTLED_MS } from '../../helpers/gossip/replicas.ts';
+import { WITHOUT_ANNOTATIONS } from '../../helpers/memberlist/annotations.ts';
+import { lastRelease } from '../../helpers/released/release.ts';
 import { stopPods } from '../lab/site.ts';
 import { BOTH_HEALTHY, ordersDuring, untilListed } from '../lab/site-reader.ts';
 import { twoSites } from '../lab/two-sites.ts';

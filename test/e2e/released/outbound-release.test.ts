@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../helpers/eventually.ts';
-import type { ProgramOptions } from '../../helpers/program.ts';
-import { buildRelease, programIn, RELEASE_BUILD_MS } from '../../helpers/release.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import type { ProgramOptions } from '../../helpers/general/program.ts';
+import { buildRelease, programIn, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 import { idsOf } from '../lab/lab.ts';
 import { AFTERMATH_MS, keepUp, lasting } from '../lab/lengths.ts';
 import { OutboundMesh } from '../lab/outbound-mesh.ts';

@@ -4,8 +4,8 @@ import { applyPolicy } from '../../../src/admin/directives/apply.ts';
 import { readMesh } from '../../../src/admin/directives/status.ts';
 import { newUserKey } from '../../../src/platform/security/user-key.ts';
 import { parsePolicy } from '../../../src/sign-in/auth/policy/file.ts';
-import { startAgent } from '../../helpers/policy-cluster.ts';
-import { recordingInvocation } from '../../helpers/recording-invocation.ts';
+import { recordingInvocation } from '../../helpers/admin/recording-invocation.ts';
+import { startAgent } from '../../helpers/sign-in/policy-cluster.ts';
 
 const { pem, publicKey } = newUserKey();
 const target = { folder: undefined, key: async () => createPrivateKey(pem), isConfirmed: true };

@@ -6,8 +6,8 @@ import { dialUrl } from '../../../src/platform/net/dial.ts';
 import { tlsTo } from '../../../src/platform/security/certificate.ts';
 import { fetchSignInInfo } from '../../../src/sign-in/api-client/auth-api.ts';
 import { connectWithTls } from '../../../src/sign-in/gateway/tunnel/remote.ts';
-import { type Issued, makeCa, makeCertificate } from '../../helpers/certificates.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 const IDENTITY = 'spiffe://acme/auth/eu';
 const root = await makeCa();

@@ -4,9 +4,9 @@ import { createServer as createTlsServer } from 'node:https';
 import { createServer as createTcpServer, Socket } from 'node:net';
 import { afterEach, expect, test, vi } from 'vitest';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
-import { listen } from '../../helpers/api-monitor.ts';
-import { makeCa, makeNodeCertificate } from '../../helpers/certificates.ts';
-import { useProxyVariables } from '../../helpers/proxy-variables.ts';
+import { listen } from '../../helpers/agent/api-monitor.ts';
+import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
+import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
 
 const outcomeOf = async (url: string, ownAddress = '127.0.0.1:7946') => (await probeUrl(url, ownAddress)).outcome;
 const peerOutcome = async () => outcomeOf('https://peer.test', 'eu.test:7946');

@@ -3,11 +3,11 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/agent-process.ts';
-import { agentsOf } from '../../helpers/agents.ts';
-import { makeCa } from '../../helpers/certificates.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { runMuster } from '../../helpers/program.ts';
+import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { runMuster } from '../../helpers/general/program.ts';
+import { makeCa } from '../../helpers/platform/certificates.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 const CHANGED_MS = 90_000;

@@ -1,12 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { AgentProcess, MEMBERLIST } from '../../helpers/agent-process.ts';
-import { AuthProcess } from '../../helpers/auth-process.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { InvitedMesh, outputOf } from '../../helpers/invited-mesh.ts';
-import { endProcess, type ProgramOptions } from '../../helpers/program.ts';
-import { buildRelease, programIn, RELEASE_BUILD_MS } from '../../helpers/release.ts';
+import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
+import { AgentProcess, MEMBERLIST } from '../../helpers/agent/agent-process.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { endProcess, type ProgramOptions } from '../../helpers/general/program.ts';
+import { buildRelease, programIn, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
+import { AuthProcess } from '../../helpers/sign-in/auth-process.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { prepareForAuthServer } from '../lab/documented.ts';
 

@@ -6,11 +6,11 @@ import { MESH_ANNOTATION, type Profile } from '../../../src/cli/sync/cluster-pro
 import { ProfileStore } from '../../../src/cli/sync/cluster-profiles/profile-store.ts';
 import { KubernetesClient } from '../../../src/platform/kubernetes/client.ts';
 import { findAccess } from '../../../src/platform/kubernetes/find-access.ts';
-import type { MemberJson } from '../../helpers/agent-process.ts';
-import { agentsOf } from '../../helpers/agents.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { exitOf, type ProgramOptions, startMuster } from '../../helpers/program.ts';
-import { programOf, RELEASE_BUILD_MS } from '../../helpers/release.ts';
+import type { MemberJson } from '../../helpers/agent/agent-process.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { exitOf, type ProgramOptions, startMuster } from '../../helpers/general/program.ts';
+import { programOf, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { describeSecretSync } from '../lab/secret-sync-cases.ts';
 

@@ -3,11 +3,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { allHealthy } from '../../helpers/agent-process.ts';
-import { type Agents, agentsOf } from '../../helpers/agents.ts';
-import { FakeHub, HUB_TOKEN } from '../../helpers/fake-hub.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
-import { runMuster } from '../../helpers/program.ts';
+import { allHealthy } from '../../helpers/agent/agent-process.ts';
+import { type Agents, agentsOf } from '../../helpers/agent/agents.ts';
+import { FakeHub, HUB_TOKEN } from '../../helpers/cli/fake-hub.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { runMuster } from '../../helpers/general/program.ts';
 
 const run = promisify(execFile);
 

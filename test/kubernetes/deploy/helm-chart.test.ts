@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agents.ts';
-import { eventually } from '../../helpers/eventually.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 // test/cluster runs the chart in real pods.

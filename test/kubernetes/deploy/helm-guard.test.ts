@@ -6,10 +6,10 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { parse } from 'yaml';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { AuthProcess } from '../../helpers/auth-process.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { reservePorts } from '../../helpers/ports.ts';
-import { procedure } from '../../helpers/procedure.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { reservePorts } from '../../helpers/general/ports.ts';
+import { procedure } from '../../helpers/general/procedure.ts';
+import { AuthProcess } from '../../helpers/sign-in/auth-process.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { GuideCluster } from '../lab/guide-cluster.ts';
 

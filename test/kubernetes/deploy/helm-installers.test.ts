@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { runMuster } from '../../helpers/program.ts';
-import { upgradedReleases } from '../../helpers/release.ts';
+import { runMuster } from '../../helpers/general/program.ts';
+import { upgradedReleases } from '../../helpers/released/release.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 // The chart as tools install it: what Helm accepts gives objects that the API server admits, and all else is refused before the first one.

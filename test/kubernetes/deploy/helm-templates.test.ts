@@ -8,9 +8,9 @@ import { parse, parseAllDocuments } from 'yaml';
 import { ALL_SETTING_LIST } from '../../../src/platform/config/auth-settings.ts';
 import type { Shape } from '../../../src/platform/config/kind.ts';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { AS_TYPED, numbered } from '../../helpers/annotations.ts';
-import { runMuster } from '../../helpers/program.ts';
-import { buildRelease, programIn, RELEASE_BUILD_MS, upgradedReleases } from '../../helpers/release.ts';
+import { runMuster } from '../../helpers/general/program.ts';
+import { AS_TYPED, numbered } from '../../helpers/memberlist/annotations.ts';
+import { buildRelease, programIn, RELEASE_BUILD_MS, upgradedReleases } from '../../helpers/released/release.ts';
 import { configOf, linesOf } from '../../unit/platform/config/inputs.ts';
 
 const CHART = 'deploy/helm/muster';

@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { isRecord } from '../../../src/base/json.ts';
-import { SEED } from '../../helpers/seed.ts';
+import { SEED } from '../../helpers/general/seed.ts';
 
 // docs/install/sidecar-options.md names what these pods lack: unquoted dates, and repeated entries in init containers.
 

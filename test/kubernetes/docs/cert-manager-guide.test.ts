@@ -5,10 +5,10 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { AgentProcess, allHealthy } from '../../helpers/agent-process.ts';
-import { type Agents, agentsOf } from '../../helpers/agents.ts';
-import { type Issued, makeCa, makeCertificate } from '../../helpers/certificates.ts';
-import { HANG_MS, PATIENT } from '../../helpers/patience.ts';
+import { AgentProcess, allHealthy } from '../../helpers/agent/agent-process.ts';
+import { type Agents, agentsOf } from '../../helpers/agent/agents.ts';
+import { HANG_MS, PATIENT } from '../../helpers/general/patience.ts';
+import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 // Kustomize and Helm render the text of the docs, and real agents run on it. The test plays cert-manager and kubelet.
 

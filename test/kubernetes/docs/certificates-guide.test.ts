@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { type Issued, makeCa, makeCertificate } from '../../helpers/certificates.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { procedure } from '../../helpers/procedure.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { procedure } from '../../helpers/general/procedure.ts';
+import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 import type { ClusterFile } from '../lab/guide-cluster.ts';
 import { GuideMesh } from '../lab/guide-mesh.ts';
 import { GuidePage } from '../lab/guide-page.ts';

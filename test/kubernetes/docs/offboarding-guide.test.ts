@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { procedure } from '../../helpers/procedure.ts';
+import { procedure } from '../../helpers/general/procedure.ts';
 import { GuideMesh } from '../lab/guide-mesh.ts';
 import { GuidePage } from '../lab/guide-page.ts';
 

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { eventually } from '../../helpers/eventually.ts';
-import { responseOf } from '../../helpers/http-messages.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
-import { reservePorts } from '../../helpers/ports.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { responseOf } from '../../helpers/general/http-messages.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { reservePorts } from '../../helpers/general/ports.ts';
 
 const run = promisify(execFile);
 const READY_MS = 240_000;

@@ -7,7 +7,7 @@ import { directiveJson } from '../../../src/directives/json.ts';
 import { signDirective, type UnsignedDirective } from '../../../src/directives/signature.ts';
 import { publicKeyOf } from '../../../src/platform/security/user-key.ts';
 import { PolicyServer } from '../../../src/sign-in/api-client/policy-server.ts';
-import { eventually } from '../../helpers/eventually.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import type { GuideMesh } from './guide-mesh.ts';
 
 export const publicKeyIn = (pem: string): string => publicKeyOf(createPrivateKey(pem));

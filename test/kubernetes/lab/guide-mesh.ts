@@ -9,9 +9,9 @@ import { parse, stringify } from 'yaml';
 import { nodeId } from '../../../src/base/brands.ts';
 import { issueCertificate, readAuthority } from '../../../src/platform/security/authority.ts';
 import type { ListedMember } from '../../../src/remote/agent-api.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
-import { untilMeshReady } from '../../helpers/ready-mesh.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { untilMeshReady } from '../../helpers/sign-in/ready-mesh.ts';
 import { type ClusterFile, GuideCluster } from './guide-cluster.ts';
 
 const PROGRAM = resolve(process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js');

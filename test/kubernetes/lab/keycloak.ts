@@ -5,10 +5,10 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { makeCa, makeCertificate } from '../../helpers/certificates.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { responseOf } from '../../helpers/http-messages.ts';
-import { reservePorts } from '../../helpers/ports.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { responseOf } from '../../helpers/general/http-messages.ts';
+import { reservePorts } from '../../helpers/general/ports.ts';
+import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 const READY_MS = 240_000;
 const ADMIN = { username: 'admin', password: 'admin' };

@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer } from 'ws';
-import { selfSigned } from '../../helpers/certificates.ts';
+import { selfSigned } from '../../helpers/platform/certificates.ts';
 import type { ApiServer } from './api-server.ts';
 
 const STDOUT = 1;

@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
-import { makeCa, makeCertificate } from '../../helpers/certificates.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { receivedBody } from '../../helpers/http-messages.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { receivedBody } from '../../helpers/general/http-messages.ts';
+import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 import type { ApiServer } from './api-server.ts';
 
 interface Review {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { renderManifest } from '../../../src/sign-in/auth/operator/manifest.ts';
-import { eventually } from '../../helpers/eventually.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import type { ApiServer } from './api-server.ts';
 
 interface ManifestOptions {

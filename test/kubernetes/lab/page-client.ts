@@ -4,8 +4,8 @@ import { request as httpsRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
 import { jsonIn } from '../../../src/platform/net/json-client.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { responseOf } from '../../helpers/http-messages.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { responseOf } from '../../helpers/general/http-messages.ts';
 
 interface Sent {
   readonly method?: string;

@@ -4,7 +4,7 @@ import { createServer, request as send } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream';
 import { onTestFinished } from 'vitest';
-import { selfSigned } from '../../helpers/certificates.ts';
+import { selfSigned } from '../../helpers/platform/certificates.ts';
 import type { ApiServer } from './api-server.ts';
 
 /** These requests store nothing, although they are no GET. */

@@ -9,15 +9,15 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { stringify } from 'yaml';
 import { KubernetesClient } from '../../../src/platform/kubernetes/client.ts';
 import { findAccess } from '../../../src/platform/kubernetes/find-access.ts';
-import { AuthProcess } from '../../helpers/auth-process.ts';
-import { type Issued, makeCa, makeCertificate } from '../../helpers/certificates.ts';
-import { certificateStatus, credentialPlugin, EXEC_V1 } from '../../helpers/credential-plugin.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { startForwardProxy } from '../../helpers/forward-proxy.ts';
-import { type Haproxy, startHaproxy } from '../../helpers/haproxy.ts';
-import { closedAddress } from '../../helpers/ports.ts';
-import { SEED } from '../../helpers/seed.ts';
-import { kubeconfigFor } from '../../helpers/server-process.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { closedAddress } from '../../helpers/general/ports.ts';
+import { SEED } from '../../helpers/general/seed.ts';
+import { kubeconfigFor } from '../../helpers/general/server-process.ts';
+import { type Haproxy, startHaproxy } from '../../helpers/node/haproxy.ts';
+import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
+import { certificateStatus, credentialPlugin, EXEC_V1 } from '../../helpers/platform/credential-plugin.ts';
+import { startForwardProxy } from '../../helpers/platform/forward-proxy.ts';
+import { AuthProcess } from '../../helpers/sign-in/auth-process.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 const REVIEWS = '/apis/authentication.k8s.io/v1/selfsubjectreviews';

@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { unixMillis } from '../../../src/base/brands.ts';
 import type { Profile } from '../../../src/sign-in/login/profile/profile.ts';
-import { allHealthy } from '../../helpers/agent-process.ts';
-import { listen } from '../../helpers/auth-servers.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { FakeCluster } from '../../helpers/fake-cluster.ts';
-import { startPair } from '../../helpers/gateway-pair.ts';
-import { InvitedMesh, outputOf } from '../../helpers/invited-mesh.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
-import { closedAddress } from '../../helpers/ports.ts';
-import { type ProgramOptions, runMuster } from '../../helpers/program.ts';
-import { buildRelease, programIn, RELEASE_BUILD_MS } from '../../helpers/release.ts';
-import { kubeconfigFor, startServer } from '../../helpers/server-process.ts';
+import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
+import { allHealthy } from '../../helpers/agent/agent-process.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { closedAddress } from '../../helpers/general/ports.ts';
+import { type ProgramOptions, runMuster } from '../../helpers/general/program.ts';
+import { kubeconfigFor, startServer } from '../../helpers/general/server-process.ts';
+import { buildRelease, programIn, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
+import { listen } from '../../helpers/sign-in/auth-servers.ts';
+import { FakeCluster } from '../../helpers/sign-in/fake-cluster.ts';
+import { startPair } from '../../helpers/sign-in/gateway-pair.ts';
 
 // What deddb0c did and ae4f214 refused. Each test runs with deddb0c too, which shows that it expects what that release did.
 

@@ -1,9 +1,9 @@
 // The policy of the installed revision judges the hooks of the next one. So each must understand those of the other release.
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { eventually } from '../../helpers/eventually.ts';
-import { procedure } from '../../helpers/procedure.ts';
-import { ReleasedMesh, type ReleasedObject } from '../../helpers/released-mesh.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { procedure } from '../../helpers/general/procedure.ts';
+import { ReleasedMesh, type ReleasedObject } from '../../helpers/released/released-mesh.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 const SESSION = 'system:serviceaccount:muster-sessions:any';

@@ -10,8 +10,8 @@ import { CHECK_SPEC, checkAdmission } from '../../../src/sign-in/auth/operator/a
 import { causeOf } from '../../../src/sign-in/auth/operator/causes.ts';
 import type { SessionSettings } from '../../../src/sign-in/auth/sessions/draft.ts';
 import { SessionStore } from '../../../src/sign-in/auth/sessions/store.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { responseOf } from '../../helpers/http-messages.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { responseOf } from '../../helpers/general/http-messages.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { startLabellingWebhook } from '../lab/labelling-webhook.ts';
 import { applyManifest } from '../lab/manifest.ts';

@@ -6,11 +6,11 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ListedMember } from '../../../src/remote/agent-api.ts';
-import { AuthProcess } from '../../helpers/auth-process.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { outputOf } from '../../helpers/invited-mesh.ts';
-import { closedAddress, reservePorts } from '../../helpers/ports.ts';
-import { runMuster } from '../../helpers/program.ts';
+import { outputOf } from '../../helpers/admin/invited-mesh.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { closedAddress, reservePorts } from '../../helpers/general/ports.ts';
+import { runMuster } from '../../helpers/general/program.ts';
+import { AuthProcess } from '../../helpers/sign-in/auth-process.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { prepareForAuthServer } from '../lab/documented.ts';
 

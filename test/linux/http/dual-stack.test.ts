@@ -8,7 +8,7 @@ import { connectionKey } from '../../../src/http/middleware/connections.ts';
 import { createServer, listen } from '../../../src/http/middleware/server.ts';
 import { parseHostPort } from '../../../src/platform/net/address.ts';
 import { Connections } from '../../../src/platform/net/connections.ts';
-import { selfSigned } from '../../helpers/certificates.ts';
+import { selfSigned } from '../../helpers/platform/certificates.ts';
 
 it('[::]: the TLS connection of an IPv4 client counts once, and has its plain address', async () => {
   const certificate = await selfSigned('dual-stack');

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { serveLoopback } from '../../../src/sign-in/login/credentials/loopback.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { reservePorts } from '../../helpers/ports.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { reservePorts } from '../../helpers/general/ports.ts';
 import { GET, sent } from '../../unit/http/middleware/raw-requests.ts';
 
 const isServed = async (socket: Socket): Promise<boolean> =>

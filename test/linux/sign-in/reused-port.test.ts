@@ -7,10 +7,10 @@ import { expect, it, onTestFinished } from 'vitest';
 import { GossipServer } from '../../../src/node/grpc/gossip-server.ts';
 import { gossipService } from '../../../src/node/grpc/service.ts';
 import { ESTABLISHED, splice } from '../../../src/sign-in/gateway/forwarding.ts';
-import { listen } from '../../helpers/auth-servers.ts';
-import { selfSigned } from '../../helpers/certificates.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { reservePorts } from '../../helpers/ports.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { reservePorts } from '../../helpers/general/ports.ts';
+import { selfSigned } from '../../helpers/platform/certificates.ts';
+import { listen } from '../../helpers/sign-in/auth-servers.ts';
 import { setUpSecured } from '../../unit/http/secured.ts';
 
 it('a client is served from the port of a tunnel that it has reset, and whose other side has not ended yet', async () => {

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { REVOCATION, type Revocation, revocationContent } from '../../../src/directives/revocation.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
-import { makeCa } from '../../helpers/certificates.ts';
-import { startNode, type TestNode, untilAllList } from '../../helpers/directive-nodes.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { PolicyAuthor } from '../../helpers/policy-author.ts';
+import { startNode, type TestNode, untilAllList } from '../../helpers/directives/directive-nodes.ts';
+import { PolicyAuthor } from '../../helpers/directives/policy-author.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { makeCa } from '../../helpers/platform/certificates.ts';
 
 const author = new PolicyAuthor();
 const keys = [author];

@@ -5,12 +5,12 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agents.ts';
-import { asPairs, WITHOUT_ANNOTATIONS } from '../../helpers/annotations.ts';
-import { eventually } from '../../helpers/eventually.ts';
-import { BUILD_MS, CONSUMERS, Example, Examples } from '../../helpers/examples.ts';
-import { START_MS } from '../../helpers/patience.ts';
-import { closedAddress, reservePorts } from '../../helpers/ports.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { BUILD_MS, CONSUMERS, Example, Examples } from '../../helpers/docs/examples.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
+import { closedAddress, reservePorts } from '../../helpers/general/ports.ts';
+import { asPairs, WITHOUT_ANNOTATIONS } from '../../helpers/memberlist/annotations.ts';
 
 const URLS = ['https://z.example.com/a?b=*&c=%20', 'http://[::1]:8080'];
 const NOTES = { id: 'wiki', url: 'https://wiki.example.com', labels: '{' };

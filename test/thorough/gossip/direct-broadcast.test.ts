@@ -2,9 +2,9 @@ import { assert, describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
 import type { Diff } from '../../../src/gossip/contract/messages.ts';
 import type { MemberRecord } from '../../../src/store/record.ts';
-import { diffFrom, type NodeEffect, ofKind } from '../../helpers/inputs.ts';
-import { type RecordOptions, recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, type VirtualMesh, vanish } from '../../helpers/virtual-mesh.ts';
+import { diffFrom, type NodeEffect, ofKind } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, type VirtualMesh, vanish } from '../../helpers/gossip/virtual-mesh.ts';
+import { type RecordOptions, recordOf } from '../../helpers/store/records.ts';
 
 /** A mesh in which each node has contacted all others. */
 function connectedMesh(nodes = 12): VirtualMesh {

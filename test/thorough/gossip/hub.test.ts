@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const HUB = 'hub:1';
 

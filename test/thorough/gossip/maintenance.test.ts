@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../src/base/brands.ts';
 import { type NodeMetadata, shownService } from '../../../src/base/metadata.ts';
-import { Pods } from '../../helpers/sim-pods.ts';
+import { Pods } from '../../helpers/sim/sim-pods.ts';
 
 const READY = { service: { status: 'READY', since: unixMillis(1), message: '' } } as const;
 const FAILING = { service: { ...READY.service, status: 'UNREACHABLE' } } as const;

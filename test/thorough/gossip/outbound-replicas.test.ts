@@ -5,8 +5,8 @@ import type { World } from '../../../sim/engine/world.ts';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import type { ClusterObservations } from '../../../src/base/metadata.ts';
 import { encodeMetadata, validMetadataOf } from '../../../src/wire/metadata.ts';
-import { RelayedMesh } from '../../helpers/relayed-mesh.ts';
-import { heldCounts, meshWithKeys, publishBlocks } from '../../helpers/sim-directives.ts';
+import { RelayedMesh } from '../../helpers/gossip/relayed-mesh.ts';
+import { heldCounts, meshWithKeys, publishBlocks } from '../../helpers/sim/sim-directives.ts';
 
 const SHOP = nodeId('shop');
 const JOIN = ['n0:7946'];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
 import type { Effect } from '../../../src/gossip/contract/effect.ts';
 import { recordBytes } from '../../../src/store/delta.ts';
-import { metadataWith, RelayedMesh } from '../../helpers/relayed-mesh.ts';
+import { metadataWith, RelayedMesh } from '../../helpers/gossip/relayed-mesh.ts';
 
 function effectsOf(mesh: RelayedMesh): { readonly name: string; readonly effect: Effect; readonly at: number }[] {
   const effects: { name: string; effect: Effect; at: number }[] = [];

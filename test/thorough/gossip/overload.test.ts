@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { millis, nodeId } from '../../../src/base/brands.ts';
 import type { Input } from '../../../src/gossip/contract/input.ts';
-import { diffFrom, effectsDuring, effectsOf, ofKind } from '../../helpers/inputs.ts';
-import { recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, type VirtualMesh, vanish } from '../../helpers/virtual-mesh.ts';
+import { diffFrom, effectsDuring, effectsOf, ofKind } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, type VirtualMesh, vanish } from '../../helpers/gossip/virtual-mesh.ts';
+import { recordOf } from '../../helpers/store/records.ts';
 
 const SEEDS = [1, 2, 3];
 

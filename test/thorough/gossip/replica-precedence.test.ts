@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../src/base/brands.ts';
 import type { ApiServerStatus, NodeMetadata } from '../../../src/base/metadata.ts';
 import { PRECEDENCE_RULES } from '../../../src/wire/replica-precedence.ts';
-import { labelsOf, Pods, type PodsKind } from '../../helpers/sim-pods.ts';
+import { labelsOf, Pods, type PodsKind } from '../../helpers/sim/sim-pods.ts';
 
 const service = (status: ApiServerStatus, since = 1): Partial<NodeMetadata> => ({
   service: { status, since: unixMillis(since), message: '' },

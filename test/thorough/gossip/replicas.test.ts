@@ -4,7 +4,7 @@ import type { ApiServerStatus, NodeMetadata } from '../../../src/base/metadata.t
 import { seededRandom } from '../../../src/base/random.ts';
 import { MemberRecord } from '../../../src/store/record.ts';
 import { decodeMetadata, encodeMetadata } from '../../../src/wire/metadata.ts';
-import { type NodeOptions, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { type NodeOptions, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const SERVICE = 'service:1';
 const MINUTE = 60_000;

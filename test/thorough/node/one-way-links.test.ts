@@ -3,7 +3,7 @@ import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { seededRandom } from '../../../src/base/random.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../../src/gossip/contract/config.ts';
 import { OneWayLinks } from '../../../src/node/one-way-links.ts';
-import { EPOCH, formedMesh, vanish } from '../../helpers/virtual-mesh.ts';
+import { EPOCH, formedMesh, vanish } from '../../helpers/gossip/virtual-mesh.ts';
 
 /** Forms a mesh whose nodes look for one-way links, as the runtime does. */
 function watchedMesh(size: number, seed: number) {

@@ -1,7 +1,7 @@
 import { createServer, type RequestListener } from 'node:http';
 import { expect, test } from 'vitest';
 import { SteadyVersion, versionIn } from '../../../src/agent/api-server/version.ts';
-import { listen, monitor } from '../../helpers/api-monitor.ts';
+import { listen, monitor } from '../../helpers/agent/api-monitor.ts';
 
 const [OLD, NEW] = ['v1.30.9', 'v1.30.10'];
 

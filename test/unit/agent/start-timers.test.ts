@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import { timersForStart } from '../../../src/agent/service/start-timers.ts';
-import { freeze } from '../../helpers/fake-time.ts';
+import { freeze } from '../../helpers/general/fake-time.ts';
 
 test('start timers: a stall of the process does not use up a time limit', async () => {
   const order: string[] = [];

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { renderTable } from '../../../sim/report/table.ts';
 import { err } from '../../../src/base/result.ts';
 import { PolicyServer } from '../../../src/sign-in/api-client/policy-server.ts';
-import { runInProcess } from '../../helpers/in-process.ts';
+import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { exampleRun } from '../sim/report/example-run.ts';
 
 const { argv } = process;

@@ -7,7 +7,7 @@ import { checkOutboundSignIn } from '../../../src/cli/doctor/auth-server.ts';
 import { checkProviderClock } from '../../../src/cli/doctor/clock.ts';
 import { readSettings } from '../../../src/platform/config/read.ts';
 import { newUserKey } from '../../../src/platform/security/user-key.ts';
-import { listen } from '../../helpers/auth-servers.ts';
+import { listen } from '../../helpers/sign-in/auth-servers.ts';
 import { inputOf } from '../platform/config/inputs.ts';
 
 it('muster doctor warns of an outbound cluster without a provider, unless a user has a key', async () => {

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { analyse } from '../../../src/cli/kubectl/arguments.ts';
 import { ContextFiles } from '../../../src/cli/kubectl/context-files.ts';
-import { afterLogin } from '../../helpers/kubeconfig-document.ts';
+import { afterLogin } from '../../helpers/platform/kubeconfig-document.ts';
 
 const entryOf = (name: string, ticket: string) => ({
   name,

@@ -6,7 +6,7 @@ import { memberChanges } from '../../../src/cli/members/changes.ts';
 import { memberJson } from '../../../src/memberlist/memberlist-json.ts';
 import type { ShownMember } from '../../../src/memberlist/port.ts';
 import { RECEIVED_MEMBER } from '../../../src/remote/shapes.ts';
-import { runInProcess } from '../../helpers/in-process.ts';
+import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { member, outboundMember, relayMember, setUp } from '../http/fixture.ts';
 import { changed, listOf } from './fixture.ts';
 

@@ -7,8 +7,8 @@ import { parseManifests } from '../../../src/cli/preflight/manifests.ts';
 import { POD } from '../../../src/cli/preflight/objects.ts';
 import { checkManifests } from '../../../src/cli/preflight/preflight.ts';
 import { amountOf, fittedResources, podAmount } from '../../../src/cli/preflight/resources.ts';
-import { type MadeCertificate, makeCertificate } from '../../helpers/certificates.ts';
-import { runInProcess } from '../../helpers/in-process.ts';
+import { runInProcess } from '../../helpers/cli/in-process.ts';
+import { type MadeCertificate, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 const PATCH = parse(readFileSync('deploy/sidecar/patch.yaml', 'utf8')) as {
   spec: { template: { metadata: object; spec: { initContainers: [{ env: object[] }] } } };

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type Client, ClusterError, createClient, type WatchEvent } from '../../../src/client/index.ts';
-import { withServer } from '../../helpers/http-server.ts';
+import { withServer } from '../../helpers/general/http-server.ts';
 
 const PODS = '/api/v1/pods';
 

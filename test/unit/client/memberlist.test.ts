@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { type Client, createClient, listServices, type Member, type MemberFilter } from '../../../src/client/index.ts';
-import { withServer } from '../../helpers/http-server.ts';
+import { withServer } from '../../helpers/general/http-server.ts';
 
 const SHORT = 'this agent has not reached any other yet, so its memberlist may lack members';
 const ISOLATED = 'no other agent answers this one, so its memberlist may be outdated';

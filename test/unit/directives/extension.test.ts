@@ -7,9 +7,9 @@ import { EXTENSION, extensionsOf, isExtensionOf, longestOf } from '../../../src/
 import { createAuthority, issueCertificate, readAuthority } from '../../../src/platform/security/authority.ts';
 import { readTicket, signTicket } from '../../../src/sign-in/gateway/tunnel/ticket.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
-import { parsed } from '../../helpers/certificates.ts';
-import { DAY_MS, renewal, TestAuthority } from '../../helpers/extensions.ts';
-import { MESH, PolicyAuthor } from '../../helpers/policy-author.ts';
+import { DAY_MS, renewal, TestAuthority } from '../../helpers/directives/extensions.ts';
+import { MESH, PolicyAuthor } from '../../helpers/directives/policy-author.ts';
+import { parsed } from '../../helpers/platform/certificates.ts';
 
 async function newAuthority() {
   const read = await readAuthority(await createAuthority(MESH, new Date(Date.now() - 9 * DAY_MS)));

@@ -10,7 +10,7 @@ import { ALL_SETTING_LIST } from '../../../src/platform/config/auth-settings.ts'
 import { CONFIG_PROBLEMS } from '../../../src/platform/config/problem.ts';
 import { createMetrics } from '../../../src/platform/observability/metrics.ts';
 import { version } from '../../../src/platform/process/version.ts';
-import { sourceFiles } from '../../helpers/source-files.ts';
+import { sourceFiles } from '../../helpers/general/source-files.ts';
 
 const page = (name: string): string => readFileSync(`docs/${name}`, 'utf8');
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { millis } from '../../../src/base/brands.ts';
 import type { GossipConfig } from '../../../src/gossip/contract/config.ts';
 import type { Input } from '../../../src/gossip/contract/input.ts';
-import { diffFrom, effectsDuring, type NodeEffect, ofKind, receivedBroadcast } from '../../helpers/inputs.ts';
-import { type RecordOptions, recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { diffFrom, effectsDuring, type NodeEffect, ofKind, receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { type RecordOptions, recordOf } from '../../helpers/store/records.ts';
 
 /** No cycle starts within an hour, so records spread by broadcasts only. */
 const BROADCASTS_ONLY: Partial<GossipConfig> = { gossipInterval: millis(3_600_000) };

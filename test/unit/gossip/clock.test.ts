@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Version } from '../../../src/base/brands.ts';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
-import { digestOf, recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { digestOf, recordOf } from '../../helpers/store/records.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { millis } from '../../../src/base/brands.ts';
 import type { GossipConfig } from '../../../src/gossip/contract/config.ts';
-import { effectsDuring, type NodeEffect, ofKind } from '../../helpers/inputs.ts';
-import { formedMesh, type VirtualMesh, vanish } from '../../helpers/virtual-mesh.ts';
+import { effectsDuring, type NodeEffect, ofKind } from '../../helpers/gossip/inputs.ts';
+import { formedMesh, type VirtualMesh, vanish } from '../../helpers/gossip/virtual-mesh.ts';
 
 const SEEDS = [1, 2, 3];
 const CYCLE = 1_000;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
-import { metadataWith, RelayedMesh } from '../../helpers/relayed-mesh.ts';
-import { formedMesh } from '../../helpers/virtual-mesh.ts';
+import { metadataWith, RelayedMesh } from '../../helpers/gossip/relayed-mesh.ts';
+import { formedMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const HOUR = 3_600_000;
 /** Only the first record of a delta fits. */

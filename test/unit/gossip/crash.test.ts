@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { effectsDuring, effectsOf, ofKind } from '../../helpers/inputs.ts';
-import type { Change, VirtualMesh } from '../../helpers/virtual-mesh.ts';
-import { formedMesh } from '../../helpers/virtual-mesh.ts';
+import { effectsDuring, effectsOf, ofKind } from '../../helpers/gossip/inputs.ts';
+import type { Change, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { formedMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const CASES = [
   [3, 1],

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { millis, nodeId } from '../../../src/base/brands.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../../src/gossip/contract/config.ts';
 import type { MemberRecord } from '../../../src/store/record.ts';
-import { effectsDuring, ofKind, receivedBroadcast } from '../../helpers/inputs.ts';
-import { recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { effectsDuring, ofKind, receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { recordOf } from '../../helpers/store/records.ts';
 
 const { deadRetention, leftRetention, tombstoneTtl } = DEFAULT_GOSSIP_CONFIG;
 /** The defaults, as in production. */

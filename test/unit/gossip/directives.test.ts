@@ -5,8 +5,8 @@ import { directTransport, type Transport } from '../../../sim/engine/transport.t
 import { trust } from '../../../sim/faults/directives.ts';
 import { DirectiveTable } from '../../../src/gossip/directives/directive-table.ts';
 import { type Directive, MAX_DIRECTIVES } from '../../../src/store/directive.ts';
-import { heldCounts, meshWithKeys, publishBlocks, trafficOf } from '../../helpers/sim-directives.ts';
-import { stepsOf, worldOf } from '../../helpers/sim-world.ts';
+import { heldCounts, meshWithKeys, publishBlocks, trafficOf } from '../../helpers/sim/sim-directives.ts';
+import { stepsOf, worldOf } from '../../helpers/sim/sim-world.ts';
 
 const OUTBOUND = ['a', 'outbound'] as const;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { millis, nodeId } from '../../../src/base/brands.ts';
 import { DuplicateMembers, OwnIdDuplicate } from '../../../src/gossip/members/duplicate-id.ts';
-import { recordOf } from '../../helpers/records.ts';
+import { recordOf } from '../../helpers/store/records.ts';
 
 const OWN = 'own:1';
 const duplicate = recordOf({ address: 'twin:1' });

@@ -3,8 +3,8 @@ import { runScenario } from '../../../sim/run/run.ts';
 import { parseScenario } from '../../../sim/scenario/parse.ts';
 import { millis } from '../../../src/base/brands.ts';
 import type { GossipConfig } from '../../../src/gossip/contract/config.ts';
-import { receivedBroadcast } from '../../helpers/inputs.ts';
-import { formedMesh, type VirtualMesh, vanish } from '../../helpers/virtual-mesh.ts';
+import { receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import { formedMesh, type VirtualMesh, vanish } from '../../helpers/gossip/virtual-mesh.ts';
 
 function settledMesh(config: Partial<GossipConfig> = {}): VirtualMesh {
   const mesh = formedMesh(5, 1, config);

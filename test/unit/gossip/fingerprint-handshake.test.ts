@@ -9,9 +9,9 @@ import {
   ofKind,
   receivedBroadcast,
   receivedHeartbeat,
-} from '../../helpers/inputs.ts';
-import { digestOf, recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, type VirtualMesh } from '../../helpers/virtual-mesh.ts';
+} from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, type VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { digestOf, recordOf } from '../../helpers/store/records.ts';
 
 /** No broadcast is sent, so records spread by handshakes only. */
 const NO_BROADCASTS = { eagerWindow: millis(3_600_000) };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 function meshWithAllAddresses(count: number, seed: number): VirtualMesh {
   const mesh = new VirtualMesh(seed);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { rejoinAddresses } from '../../../src/gossip/joining/reconnect.ts';
-import { effectsDuring, ofKind } from '../../helpers/inputs.ts';
-import { VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { effectsDuring, ofKind } from '../../helpers/gossip/inputs.ts';
+import { VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 /** The times at which each target was resolved, ms. */
 function lookups(mesh: VirtualMesh): Map<string, number[]> {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, type Version } from '../../../src/base/brands.ts';
 import type { MemberRecord } from '../../../src/store/record.ts';
-import { RelayedMesh } from '../../helpers/relayed-mesh.ts';
-import { formedMesh, type VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { RelayedMesh } from '../../helpers/gossip/relayed-mesh.ts';
+import { formedMesh, type VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const read = (mesh: VirtualMesh, name: string, remembered: readonly MemberRecord[]): void =>
   mesh.poke(name, { kind: 'snapshotRead', remembered, localDeaths: new Map() });

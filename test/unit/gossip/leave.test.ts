@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { VirtualMesh } from '../../helpers/virtual-mesh.ts';
-import { formedMesh } from '../../helpers/virtual-mesh.ts';
+import type { VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { formedMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const SEEDS = [1, 2, 3];
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../src/base/random.ts';
-import { formedMesh } from '../../helpers/virtual-mesh.ts';
+import { formedMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const SEEDS = [1, 2, 3];
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { compareClaims, type Digest, type HashedClaim, type MemberRecord } from '../../../src/store/record.ts';
-import { receivedBroadcast } from '../../helpers/inputs.ts';
-import { digestOf, type RecordOptions, recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, type VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, type VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { digestOf, type RecordOptions, recordOf } from '../../helpers/store/records.ts';
 
 /** A mesh of three whose `n0` has been cut off for 20 s and shows the others DEAD by a local verdict. */
 function cutOff(): VirtualMesh {

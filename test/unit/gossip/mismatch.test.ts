@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { millis, nodeId, type Version } from '../../../src/base/brands.ts';
 import type { MemberRecord } from '../../../src/store/record.ts';
-import { receivedBroadcast } from '../../helpers/inputs.ts';
-import { type RecordOptions, recordOf, textOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { type RecordOptions, recordOf, textOf } from '../../helpers/store/records.ts';
 
 const VERSION = EPOCH as Version;
 const NEWER = EPOCH + 1;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import type { Input } from '../../../src/gossip/contract/input.ts';
-import { effectsDuring, effectsOf, ofKind, receivedBroadcast } from '../../helpers/inputs.ts';
-import { recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { effectsDuring, effectsOf, ofKind, receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { recordOf } from '../../helpers/store/records.ts';
 
 const SEEDS = [1, 2, 3];
 

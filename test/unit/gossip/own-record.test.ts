@@ -4,9 +4,9 @@ import type { GossipConfig } from '../../../src/gossip/contract/config.ts';
 import type { GossipEvent } from '../../../src/gossip/contract/event.ts';
 import { Fingerprint } from '../../../src/store/fingerprint.ts';
 import { DigestEntry } from '../../../src/store/record.ts';
-import { receivedBroadcast } from '../../helpers/inputs.ts';
-import { digestOf, type RecordOptions, recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { digestOf, type RecordOptions, recordOf } from '../../helpers/store/records.ts';
 
 const DAY = 24 * 3_600_000;
 

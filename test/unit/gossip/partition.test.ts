@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { millis } from '../../../src/base/brands.ts';
-import type { Change, VirtualMesh } from '../../helpers/virtual-mesh.ts';
-import { formedMesh } from '../../helpers/virtual-mesh.ts';
+import type { Change, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { formedMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const SEEDS = [1, 2, 3];
 const allReachable = (): boolean => true;

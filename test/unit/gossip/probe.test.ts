@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
 import type { Effect } from '../../../src/gossip/contract/effect.ts';
 import type { Input } from '../../../src/gossip/contract/input.ts';
-import { effectsDuring, effectsOf, ofKind } from '../../helpers/inputs.ts';
-import { formedMesh, type VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { effectsDuring, effectsOf, ofKind } from '../../helpers/gossip/inputs.ts';
+import { formedMesh, type VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const SEEDS = [1, 2, 3];
 

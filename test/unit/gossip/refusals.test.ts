@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Input } from '../../../src/gossip/contract/input.ts';
 import type { MemberRecord } from '../../../src/store/record.ts';
-import { diffFrom, effectsOf, receivedBroadcast, receivedHeartbeat } from '../../helpers/inputs.ts';
-import { recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { diffFrom, effectsOf, receivedBroadcast, receivedHeartbeat } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { recordOf } from '../../helpers/store/records.ts';
 
 const DAY = 24 * 3_600_000;
 

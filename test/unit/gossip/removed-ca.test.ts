@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
-import { effectsDuring } from '../../helpers/inputs.ts';
-import { formedMesh, type VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { effectsDuring } from '../../helpers/gossip/inputs.ts';
+import { formedMesh, type VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 /** The messages that `n0` sends to `n1` within 5 s and that contain `n2`. */
 function messagesAboutN2(mesh: VirtualMesh): readonly unknown[] {

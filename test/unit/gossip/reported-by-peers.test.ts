@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { millis } from '../../../src/base/brands.ts';
-import { receivedBroadcast, receivedHeartbeat } from '../../helpers/inputs.ts';
-import { type RecordOptions, recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, type VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { receivedBroadcast, receivedHeartbeat } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, type VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { type RecordOptions, recordOf } from '../../helpers/store/records.ts';
 
 /** `to` receives a broadcast with this record. */
 function report(mesh: VirtualMesh, to: string, options: RecordOptions, source = 'rumour'): void {

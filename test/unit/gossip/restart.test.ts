@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Version } from '../../../src/base/brands.ts';
-import { receivedBroadcast } from '../../helpers/inputs.ts';
-import { recordOf } from '../../helpers/records.ts';
-import type { VirtualMesh } from '../../helpers/virtual-mesh.ts';
-import { EPOCH, formedMesh } from '../../helpers/virtual-mesh.ts';
+import { receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import type { VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { EPOCH, formedMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { recordOf } from '../../helpers/store/records.ts';
 
 const SEEDS = [1, 2, 3];
 

@@ -4,8 +4,8 @@ import type { World } from '../../../sim/engine/world.ts';
 import { nodeId } from '../../../src/base/brands.ts';
 import { seededRandom } from '../../../src/base/random.ts';
 import { GossipCore } from '../../../src/gossip/core.ts';
-import { meshWithKeys, trafficOf } from '../../helpers/sim-directives.ts';
-import { shownBy, stepsOf } from '../../helpers/sim-world.ts';
+import { meshWithKeys, trafficOf } from '../../helpers/sim/sim-directives.ts';
+import { shownBy, stepsOf } from '../../helpers/sim/sim-world.ts';
 
 function revoke(world: World, at: readonly string[], id: string, list: 'revoked' | 'readmitted' = 'revoked'): void {
   for (const name of at)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Pods } from '../../helpers/sim-pods.ts';
+import { Pods } from '../../helpers/sim/sim-pods.ts';
 
 it("a silent replica makes no call, and notes a peer's heartbeat, until its silence ends", () => {
   const pods = new Pods('reachable', 1).start('a', 'v1').run(10);

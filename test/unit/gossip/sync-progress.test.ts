@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formedMesh, type VirtualMesh, vanish } from '../../helpers/virtual-mesh.ts';
+import { formedMesh, type VirtualMesh, vanish } from '../../helpers/gossip/virtual-mesh.ts';
 
 const LARGE = 'x'.repeat(2_000);
 

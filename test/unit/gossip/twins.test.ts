@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { receivedBroadcast } from '../../helpers/inputs.ts';
-import { recordOf } from '../../helpers/records.ts';
-import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/virtual-mesh.ts';
+import { receivedBroadcast } from '../../helpers/gossip/inputs.ts';
+import { EPOCH, formedMesh, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { recordOf } from '../../helpers/store/records.ts';
 
 function withDuplicateId(seed: number, clockAhead = 0): VirtualMesh {
   const mesh = new VirtualMesh(seed);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { RelayedMesh } from '../../helpers/relayed-mesh.ts';
-import { formedMesh, type NodeOptions, VirtualMesh, vanish } from '../../helpers/virtual-mesh.ts';
+import { RelayedMesh } from '../../helpers/gossip/relayed-mesh.ts';
+import { formedMesh, type NodeOptions, VirtualMesh, vanish } from '../../helpers/gossip/virtual-mesh.ts';
 
 const isWhole = (mesh: VirtualMesh, name: string): boolean => mesh.status(name).incomplete === undefined;
 

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { millis } from '../../../src/base/brands.ts';
 import { GrpcConnection } from '../../../src/node/grpc/connection.ts';
-import { freeze } from '../../helpers/fake-time.ts';
+import { freeze } from '../../helpers/general/fake-time.ts';
 
 const expire = (): unknown => vi.advanceTimersByTime(20);
 

@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { millis, unixMillis, type Version } from '../../../src/base/brands.ts';
 import type { PodRuntime, ServerFinding, SiblingResponse } from '../../../src/pod/contract.ts';
 import { Pod } from '../../../src/pod/pod.ts';
-import { freeze } from '../../helpers/fake-time.ts';
+import { freeze } from '../../helpers/general/fake-time.ts';
 
 const READY: ServerFinding = { status: 'READY', message: '' };
 const BUSY: ServerFinding = { status: 'NOT_READY', message: 'the health check returned 503' };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { replay } from '../../../sim/replay/replay.ts';
-import { faultRecordings, recordedLines } from '../../helpers/fault-recordings.ts';
+import { faultRecordings, recordedLines } from '../../helpers/released/fault-recordings.ts';
 
 describe('a long recording of a release, with faults,', () => {
   it.each(faultRecordings())('replays with the same effects: %s', (file) => {

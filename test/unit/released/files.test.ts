@@ -16,8 +16,8 @@ import { renderEffectiveConfig } from '../../../src/platform/config/render.ts';
 import { encodeMetadata, validMetadataOf } from '../../../src/wire/metadata.ts';
 import { readHeader, readInput } from '../../../src/wire/recording.ts';
 import { PRECEDENCE_RULES } from '../../../src/wire/replica-precedence.ts';
-import { RELEASED_ANNOTATIONS } from '../../helpers/annotations.ts';
-import { visibleFiles } from '../../helpers/visible-files.ts';
+import { visibleFiles } from '../../helpers/general/visible-files.ts';
+import { RELEASED_ANNOTATIONS } from '../../helpers/memberlist/annotations.ts';
 import { configOf } from '../platform/config/inputs.ts';
 
 const FOLDER = 'test/released';

@@ -15,7 +15,7 @@ import { parseReceipt } from '../../../src/sign-in/login/standing/receipt.ts';
 import { type Shared, StandingCluster } from '../../../src/sign-in/login/standing/standing-cluster.ts';
 import { KnownAddresses } from '../../../src/sign-in/server/known-addresses.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
-import { ReleasedMesh } from '../../helpers/released-mesh.ts';
+import { ReleasedMesh } from '../../helpers/released/released-mesh.ts';
 
 describe.for(ReleasedMesh.since020)('objects of release $release', (mesh) => {
   it('value-addresses gives a new pod the address of a member, and stays as it is', async () => {

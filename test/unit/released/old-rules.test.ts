@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { replay } from '../../../sim/replay/replay.ts';
 import { type Rules, rulesOf } from '../../../src/gossip/contract/rules.ts';
 import { readHeader } from '../../../src/wire/recording.ts';
-import { faultRecordings, recordedLines } from '../../helpers/fault-recordings.ts';
+import { faultRecordings, recordedLines } from '../../helpers/released/fault-recordings.ts';
 
 /** No recording notices if the old branches of these rules are removed. */
 const UNTESTED = [

@@ -29,9 +29,9 @@ import { ENDED, NO_LONGER_GRANTED } from '../../../src/sign-in/auth/sessions/sta
 import { RelayLinks } from '../../../src/sign-in/gateway/dial-back/relay-links.ts';
 import { BLOCKED_MESSAGE } from '../../../src/sign-in/protocol/paths.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
-import { makeCa, makeNodeCertificate } from '../../helpers/certificates.ts';
-import { openMeshTls } from '../../helpers/mesh-tls.ts';
-import { MESH, PolicyAuthor } from '../../helpers/policy-author.ts';
+import { MESH, PolicyAuthor } from '../../helpers/directives/policy-author.ts';
+import { openMeshTls } from '../../helpers/node/mesh-tls.ts';
+import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 import { MEMBERLIST, nodeStatus, setUp } from '../http/fixture.ts';
 import { configOf, inputOf, runningConfigOf } from '../platform/config/inputs.ts';
 

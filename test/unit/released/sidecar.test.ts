@@ -4,7 +4,7 @@ import { assert, describe, expect, it } from 'vitest';
 import { replay } from '../../../sim/replay/replay.ts';
 import { decodeState, encodeState } from '../../../src/node/snapshot/stored-state.ts';
 import { validMetadataOf } from '../../../src/wire/metadata.ts';
-import { ReleasedSidecar } from '../../helpers/released-sidecar.ts';
+import { ReleasedSidecar } from '../../helpers/released/released-sidecar.ts';
 
 describe.for(ReleasedSidecar.all)('the sidecar of release $release', (sidecar) => {
   it('its state Secret has the services and a maintenance, and loses nothing when it is written again', async () => {

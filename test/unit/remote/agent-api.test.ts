@@ -3,9 +3,9 @@ import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { isPermanent, type RequestError } from '../../../src/platform/net/json-client.ts';
 import { fetchMemberlist } from '../../../src/remote/agent-api.ts';
-import { listen } from '../../helpers/auth-servers.ts';
-import { HANG_MS } from '../../helpers/patience.ts';
-import { closedAddress } from '../../helpers/ports.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
+import { closedAddress } from '../../helpers/general/ports.ts';
+import { listen } from '../../helpers/sign-in/auth-servers.ts';
 import { listed, NOON } from '../cli/fixture.ts';
 
 interface Head {

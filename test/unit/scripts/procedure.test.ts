@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { procedure } from '../../helpers/procedure.ts';
+import { procedure } from '../../helpers/general/procedure.ts';
 
 function stepsOf(...names: readonly string[]) {
   const ran: string[] = [];

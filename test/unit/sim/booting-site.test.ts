@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { apply } from '../../../sim/faults/apply.ts';
-import { worldOf } from '../../helpers/sim-world.ts';
+import { worldOf } from '../../helpers/sim/sim-world.ts';
 
 const JOIN = { join: ['service-of-app:7946', 'service-of-web:7946'] };
 

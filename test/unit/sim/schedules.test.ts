@@ -8,8 +8,8 @@ import { parseCase } from '../../../sim/fuzz/parse-case.ts';
 import { runCase } from '../../../sim/fuzz/run-case.ts';
 import { drawCases } from '../../../sim/fuzz/search.ts';
 import { settle } from '../../../sim/run/settle.ts';
-import { play } from '../../helpers/sim-scenario.ts';
-import { shownBy, startNodes, stepsOf, worldOf } from '../../helpers/sim-world.ts';
+import { play } from '../../helpers/sim/sim-scenario.ts';
+import { shownBy, startNodes, stepsOf, worldOf } from '../../helpers/sim/sim-world.ts';
 
 const CYCLE = 1_000;
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { millis, nodeId } from '../../../src/base/brands.ts';
 import { type Delta, DeltaBuilder, firstThatFit, lackingRecords, recordBytes } from '../../../src/store/delta.ts';
 import type { RecordStore } from '../../../src/store/record-store.ts';
-import { digestOf, type RecordOptions, recordOf, storeOf } from '../../helpers/records.ts';
+import { digestOf, type RecordOptions, recordOf, storeOf } from '../../helpers/store/records.ts';
 
 const noneWithheld = (): boolean => false;
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { millis, nodeId } from '../../../src/base/brands.ts';
 import { digestFor } from '../../../src/store/digest.ts';
 import { hashMetadata } from '../../../src/store/record.ts';
-import { recordOf, storeOf } from '../../helpers/records.ts';
+import { recordOf, storeOf } from '../../helpers/store/records.ts';
 
 const noneWithheld = (): boolean => false;
 

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Directive, MAX_DIRECTIVES } from '../../../src/store/directive.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
-import { SEED } from '../../helpers/seed.ts';
+import { SEED } from '../../helpers/general/seed.ts';
 
 const block = (name: string, version: number, changes: Partial<Directive> = {}): Directive => ({
   kind: 'block',

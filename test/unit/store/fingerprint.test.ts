@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { BUCKETS, bucketOf, Fingerprint, inScope, WHOLE } from '../../../src/store/fingerprint.ts';
 import { FingerprintIndex } from '../../../src/store/fingerprint-index.ts';
 import type { MemberRecord } from '../../../src/store/record.ts';
-import { type RecordOptions, recordOf } from '../../helpers/records.ts';
+import { type RecordOptions, recordOf } from '../../helpers/store/records.ts';
 
 function hex({ high, low }: Fingerprint): string {
   return high.toString(16).padStart(8, '0') + low.toString(16).padStart(8, '0');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { millis, nodeId } from '../../../src/base/brands.ts';
 import type { RecordStore } from '../../../src/store/record-store.ts';
-import { contentsOf, recordOf, storeOf, textOf } from '../../helpers/records.ts';
+import { contentsOf, recordOf, storeOf, textOf } from '../../helpers/store/records.ts';
 
 const M = nodeId('m');
 

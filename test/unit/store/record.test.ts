@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../src/base/brands.ts';
 import { compareClaims, compareRecords, severity } from '../../../src/store/record.ts';
-import { recordOf, textOf } from '../../helpers/records.ts';
+import { recordOf, textOf } from '../../helpers/store/records.ts';
 
 describe('the order of records', () => {
   it.each([

@@ -6,8 +6,8 @@ import { decodeMetadata, encodeMetadata, validMetadataOf } from '../../../src/wi
 import { METADATA_RULES } from '../../../src/wire/replica-metadata.ts';
 import { notesOf, withReplicaNotes } from '../../../src/wire/replica-notes.ts';
 import { SETTINGS } from '../../../src/wire/replica-precedence.ts';
-import { AS_TYPED, NO_LINES, numbered } from '../../helpers/annotations.ts';
-import { Pods } from '../../helpers/sim-pods.ts';
+import { AS_TYPED, NO_LINES, numbered } from '../../helpers/memberlist/annotations.ts';
+import { Pods } from '../../helpers/sim/sim-pods.ts';
 
 const PLAIN = { apiEndpoint: '', apiPort: 443, labels: {} };
 const READY = { status: 'READY', since: unixMillis(1), message: '' } as const;

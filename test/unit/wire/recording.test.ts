@@ -11,7 +11,7 @@ import {
   stepLine,
   toJson,
 } from '../../../src/wire/recording.ts';
-import { digestOf, recordOf } from '../../helpers/records.ts';
+import { digestOf, recordOf } from '../../helpers/store/records.ts';
 
 const now = { monotonic: millis(1_234.567_890_123), wall: unixMillis(1_790_000_000_000) };
 const header: RecordingHeader = {

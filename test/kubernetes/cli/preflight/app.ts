@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { PodManifest } from '../../../../src/cli/preflight/objects.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { START_MS } from '../../../helpers/patience.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { START_MS } from '../../../helpers/general/patience.ts';
 import type { ApiServer } from '../../lab/api-server.ts';
 
 export interface Report {

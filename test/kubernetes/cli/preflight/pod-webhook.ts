@@ -3,9 +3,9 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
 import type { PodManifest } from '../../../../src/cli/preflight/objects.ts';
-import { makeCa, makeCertificate } from '../../../helpers/certificates.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { receivedBody } from '../../../helpers/http-messages.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { receivedBody } from '../../../helpers/general/http-messages.ts';
+import { makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
 import type { App } from './app.ts';
 
 /** Returns a JSON patch, or the reason for a refusal. */

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { SERVICE_ACCOUNT } from '../../../../src/platform/kubernetes/access.ts';
 import { codeBlock } from '../../../cluster/lab/manual.ts';
-import { makeCa, makeNodeCertificate } from '../../../helpers/certificates.ts';
+import { makeCa, makeNodeCertificate } from '../../../helpers/platform/certificates.ts';
 import { ApiServer } from '../../lab/api-server.ts';
 import { REPEATING_POD } from '../../lab/repeating-pod.ts';
 import { App } from './app.ts';

@@ -1,10 +1,10 @@
 import { rename } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DAY_MS } from '../../../../src/base/duration.ts';
-import { type AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../../helpers/agent-process.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
-import { runMuster } from '../../../helpers/program.ts';
+import { type AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../../helpers/agent/agent-process.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { runMuster } from '../../../helpers/general/program.ts';
 import { ApiServer } from '../../lab/api-server.ts';
 import { SidecarMesh } from './sidecar-mesh.ts';
 import { SYNC_MS } from './stored-secret.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { allHealthy } from '../../../helpers/agent-process.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
+import { allHealthy } from '../../../helpers/agent/agent-process.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
 import { ApiServer } from '../../lab/api-server.ts';
 import { SidecarMesh } from './sidecar-mesh.ts';
 

@@ -2,9 +2,9 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { SERVICE_ACCOUNT } from '../../../../src/platform/kubernetes/access.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { InvitedMesh } from '../../../helpers/invited-mesh.ts';
-import { runMuster } from '../../../helpers/program.ts';
+import { InvitedMesh } from '../../../helpers/admin/invited-mesh.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { runMuster } from '../../../helpers/general/program.ts';
 import { ApiServer } from '../../lab/api-server.ts';
 import { NAME, SYNC_MS } from './stored-secret.ts';
 

@@ -9,10 +9,16 @@ import { signRecord } from '../../../../src/node/signing/record-signature.ts';
 import { encodeState, NO_STATE, type StoredState } from '../../../../src/node/snapshot/stored-state.ts';
 import { MemberRecord } from '../../../../src/store/record.ts';
 import { encodeMetadata } from '../../../../src/wire/metadata.ts';
-import { type Issued, makeCa, makeCertificate, makeNodeCertificate, parsed } from '../../../helpers/certificates.ts';
-import { localNode } from '../../../helpers/local-node.ts';
-import { PolicyAuthor } from '../../../helpers/policy-author.ts';
-import { reservePorts } from '../../../helpers/ports.ts';
+import { PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
+import { reservePorts } from '../../../helpers/general/ports.ts';
+import { localNode } from '../../../helpers/node/local-node.ts';
+import {
+  type Issued,
+  makeCa,
+  makeCertificate,
+  makeNodeCertificate,
+  parsed,
+} from '../../../helpers/platform/certificates.ts';
 import { ApiServer } from '../../lab/api-server.ts';
 import { NAME, StoredSecret, SYNC_MS } from './stored-secret.ts';
 

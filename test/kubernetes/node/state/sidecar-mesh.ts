@@ -3,12 +3,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
-import { AgentProcess, allHealthy } from '../../../helpers/agent-process.ts';
-import { Balancer } from '../../../helpers/balancer.ts';
-import { InvitedMesh, outputOf } from '../../../helpers/invited-mesh.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
-import { reservePorts } from '../../../helpers/ports.ts';
-import { type Finished, runMuster } from '../../../helpers/program.ts';
+import { InvitedMesh, outputOf } from '../../../helpers/admin/invited-mesh.ts';
+import { AgentProcess, allHealthy } from '../../../helpers/agent/agent-process.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { reservePorts } from '../../../helpers/general/ports.ts';
+import { type Finished, runMuster } from '../../../helpers/general/program.ts';
+import { Balancer } from '../../../helpers/node/balancer.ts';
 import type { ApiServer } from '../../lab/api-server.ts';
 import { StoredSecret } from './stored-secret.ts';
 
@@ -66,7 +66,7 @@ export class SidecarMesh {
       MUSTER_DATA_DIR: this.files.path(`disk-${port}`),
       MUSTER_REPLICATED: String(role !== 'relay'),
       MUSTER_SERVICE_CHECK_URL: `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`,
-      NODE_OPTIONS: `--import=${pathToFileURL('test/helpers/shift-clock.mjs').href}`,
+      NODE_OPTIONS: `--import=${pathToFileURL('test/helpers/general/shift-clock.mjs').href}`,
       CLOCK_FILE: this.files.path('clock'),
     };
     const agent = new AgentProcess(id, [`--gossip-bind=127.0.0.1:${port}`, ...more], { env });

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { decodeState, type StoredState } from '../../../../src/node/snapshot/stored-state.ts';
-import { eventually } from '../../../helpers/eventually.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
 import type { ApiServer } from '../../lab/api-server.ts';
 
 export const NAME = 'muster-agent-state';

@@ -12,7 +12,7 @@ import { inviteCluster } from '../../../../src/admin/invitation/invite.ts';
 import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/flags.ts';
 import { createAuthority } from '../../../../src/platform/security/authority.ts';
 import { newUserKey } from '../../../../src/platform/security/user-key.ts';
-import { invokedAt } from '../../../helpers/recording-invocation.ts';
+import { invokedAt } from '../../../helpers/admin/recording-invocation.ts';
 
 const NOW = Date.parse('2026-11-21T12:00:00Z');
 const HOUR_MS = 3_600_000;

@@ -9,7 +9,7 @@ import { inviteCluster } from '../../../../src/admin/invitation/invite.ts';
 import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/flags.ts';
 import { createAuthority } from '../../../../src/platform/security/authority.ts';
 import { newUserKey } from '../../../../src/platform/security/user-key.ts';
-import { recordingInvocation } from '../../../helpers/recording-invocation.ts';
+import { recordingInvocation } from '../../../helpers/admin/recording-invocation.ts';
 
 const [OLD, NEW, OTHER] = [newUserKey(), newUserKey(), newUserKey()];
 const REFUSAL = /^eu would lose the policy key \S{8}, .*--policy-key.*--drop-policy-keys$/;

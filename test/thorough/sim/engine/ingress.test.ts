@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Ingress } from '../../../../sim/engine/ingress.ts';
 import { invariant } from '../../../../src/base/invariant.ts';
 import type { UrlOutcome } from '../../../../src/platform/net/url-probe.ts';
-import { Clusters } from '../../../helpers/sim-clusters.ts';
+import { Clusters } from '../../../helpers/sim/sim-clusters.ts';
 
 /** Sends requests from `web` to the working server of `app`. */
 function request(count: number, share: number, firewall: Ingress['firewall'] = 'passes') {

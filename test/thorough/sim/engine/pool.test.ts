@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Pool } from '../../../../sim/engine/pool.ts';
 import { MAX_CONNECTIONS } from '../../../../src/gossip/contract/config.ts';
-import { worldOf } from '../../../helpers/sim-world.ts';
+import { worldOf } from '../../../helpers/sim/sim-world.ts';
 
 it('the least recently used connection makes room', () => {
   const pool = new Pool<number>();

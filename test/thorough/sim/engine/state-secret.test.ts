@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { serviceOf } from '../../../../src/memberlist/service.ts';
 import { validMetadataOf } from '../../../../src/wire/metadata.ts';
-import { play } from '../../../helpers/sim-scenario.ts';
+import { play } from '../../../helpers/sim/sim-scenario.ts';
 
 const N0 = nodeId('n0');
 

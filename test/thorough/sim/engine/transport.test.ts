@@ -3,8 +3,8 @@ import { directTransport, wireTransport } from '../../../../sim/engine/transport
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { Heartbeat } from '../../../../src/gossip/contract/messages.ts';
 import { Fingerprint } from '../../../../src/store/fingerprint.ts';
-import { digestOf, recordOf } from '../../../helpers/records.ts';
-import { EPOCH } from '../../../helpers/virtual-mesh.ts';
+import { EPOCH } from '../../../helpers/gossip/virtual-mesh.ts';
+import { digestOf, recordOf } from '../../../helpers/store/records.ts';
 
 function heartbeat(entries: number): Heartbeat {
   const ids = Array.from({ length: entries }, (_, index) => `node-${100 + index}`);

@@ -3,7 +3,7 @@ import { LAN, type LatencyModel } from '../../../../sim/engine/latency.ts';
 import { EPOCH } from '../../../../sim/engine/node-clock.ts';
 import { directTransport, wireTransport } from '../../../../sim/engine/transport.ts';
 import type { Step, World } from '../../../../sim/engine/world.ts';
-import { shownBy, startNodes, stepsOf, type TestWorld, worldOf } from '../../../helpers/sim-world.ts';
+import { shownBy, startNodes, stepsOf, type TestWorld, worldOf } from '../../../helpers/sim/sim-world.ts';
 
 /** Exactly 10 ms one way, so that times are predictable. */
 const EXACT: LatencyModel = { name: 'exact', regions: ['here'], between: () => ({ base: 10, jitter: 0 }) };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Expectation } from '../../../../sim/scenario/expectation.ts';
-import { play } from '../../../helpers/sim-scenario.ts';
+import { play } from '../../../helpers/sim/sim-scenario.ts';
 
 /** An expectation about the host app1, steps with which it holds, and steps with which it fails. */
 const CASES: Readonly<Record<Expectation['kind'], readonly [string, string, string]>> = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lists } from '../../../../sim/checkers/service.ts';
 import { nodeId } from '../../../../src/base/brands.ts';
-import { play } from '../../../helpers/sim-scenario.ts';
+import { play } from '../../../helpers/sim/sim-scenario.ts';
 
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
 

@@ -4,7 +4,7 @@ import { watch } from '../../../../sim/checkers/index.ts';
 import type { World } from '../../../../sim/engine/world.ts';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { sameBytes } from '../../../../src/store/record.ts';
-import { Clusters } from '../../../helpers/sim-clusters.ts';
+import { Clusters } from '../../../helpers/sim/sim-clusters.ts';
 
 /** A version of `app` that two nodes hold with different contents. */
 function tiedVersion(world: World): number | undefined {

@@ -5,8 +5,8 @@ import { err, ok } from '../../../../src/base/result.ts';
 import { PolicyServer } from '../../../../src/sign-in/api-client/policy-server.ts';
 import type { Directive } from '../../../../src/store/directive.ts';
 import { DirectiveSet } from '../../../../src/store/directive-set.ts';
-import { MESH, PolicyAuthor } from '../../../helpers/policy-author.ts';
-import { recordingInvocation } from '../../../helpers/recording-invocation.ts';
+import { recordingInvocation } from '../../../helpers/admin/recording-invocation.ts';
+import { MESH, PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
 
 const author = new PolicyAuthor();
 const [earlier, later] = [author.sign('alice', { version: 1 }), author.sign('alice', { version: 2 })];

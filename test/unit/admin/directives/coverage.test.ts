@@ -7,7 +7,7 @@ import { revocationContent } from '../../../../src/directives/revocation.ts';
 import { newUserKey } from '../../../../src/platform/security/user-key.ts';
 import { RECEIVED_MEMBER } from '../../../../src/remote/shapes.ts';
 import { DirectiveSet } from '../../../../src/store/directive-set.ts';
-import { PolicyAuthor } from '../../../helpers/policy-author.ts';
+import { PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
 
 const author = new PolicyAuthor();
 const { publicKey } = newUserKey();

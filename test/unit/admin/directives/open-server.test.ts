@@ -6,9 +6,9 @@ import * as signature from '../../../../src/directives/signature.ts';
 import { newUserKey } from '../../../../src/platform/security/user-key.ts';
 import { PolicyServer } from '../../../../src/sign-in/api-client/policy-server.ts';
 import type { Directive } from '../../../../src/store/directive.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
-import { MESH, PolicyAuthor } from '../../../helpers/policy-author.ts';
-import { recordingInvocation } from '../../../helpers/recording-invocation.ts';
+import { recordingInvocation } from '../../../helpers/admin/recording-invocation.ts';
+import { MESH, PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
 
 const author = new PolicyAuthor();
 const genuine = author.sign('alice');

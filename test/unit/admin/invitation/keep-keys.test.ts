@@ -14,7 +14,7 @@ import { type InviteFlags, parseInviteFlags } from '../../../../src/cli/invite/f
 import { createAuthority, extendCertificate } from '../../../../src/platform/security/authority.ts';
 import type { PemCredentials } from '../../../../src/platform/security/credentials.ts';
 import { newUserKey } from '../../../../src/platform/security/user-key.ts';
-import { invokedAt } from '../../../helpers/recording-invocation.ts';
+import { invokedAt } from '../../../helpers/admin/recording-invocation.ts';
 
 type Settings = Record<'gossip' | 'auth', { readonly tls: PemCredentials }> & Record<string, unknown>;
 

@@ -21,8 +21,8 @@ import { renewalDueAt, validityOf } from '../../../../src/platform/security/cert
 import { RECEIVED_MEMBER } from '../../../../src/remote/shapes.ts';
 import { routeToAuthServer } from '../../../../src/sign-in/api-client/client.ts';
 import { DirectiveSet } from '../../../../src/store/directive-set.ts';
-import { PolicyAuthor } from '../../../helpers/policy-author.ts';
-import { invokedAt, recordingInvocation } from '../../../helpers/recording-invocation.ts';
+import { invokedAt, recordingInvocation } from '../../../helpers/admin/recording-invocation.ts';
+import { PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
 
 const START = Date.parse('2030-01-01T12:00:00Z');
 const day = (count: number): number => START + count * DAY_MS;

@@ -7,9 +7,9 @@ import { type AuthFinding, probeAuthServer } from '../../../../src/agent/sign-in
 import { millis, nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { ClusterObservations } from '../../../../src/base/metadata.ts';
 import { OwnMetadata } from '../../../../src/node/own-metadata.ts';
-import { listen } from '../../../helpers/api-monitor.ts';
-import { makeCa, makeCertificate } from '../../../helpers/certificates.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { listen } from '../../../helpers/agent/api-monitor.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
 
 const CLUSTER = {
   apiEndpoint: '',

@@ -12,7 +12,7 @@ import type { ListedMember } from '../../../../src/remote/agent-api.ts';
 import { DEFAULT_WIRE_LIMITS } from '../../../../src/wire/limits.ts';
 import { decodeMetadata, encodeMetadata } from '../../../../src/wire/metadata.ts';
 import { METADATA_RULES } from '../../../../src/wire/replica-metadata.ts';
-import { makeCa } from '../../../helpers/certificates.ts';
+import { makeCa } from '../../../helpers/platform/certificates.ts';
 import { configOf } from '../../platform/config/inputs.ts';
 
 const KEY = 'MCowBQYDK2VwAyEAGb9ECWmEzf6FQbrBZ9w7lshQhqowtrbLDFw4rXAxZuE=';

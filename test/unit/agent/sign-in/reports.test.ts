@@ -17,11 +17,11 @@ import {
 import { statementKind } from '../../../../src/platform/security/statement.ts';
 import { signTicket } from '../../../../src/sign-in/gateway/tunnel/ticket.ts';
 import { ReportSender } from '../../../../src/sign-in/server/report-sender.ts';
-import { type AuthCertificates, issueAuthCertificates } from '../../../helpers/auth-servers.ts';
-import { makeNodeCertificate, selfSigned } from '../../../helpers/certificates.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
-import { fileWith } from '../../../helpers/saved-as.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { makeNodeCertificate, selfSigned } from '../../../helpers/platform/certificates.ts';
+import { fileWith } from '../../../helpers/platform/saved-as.ts';
+import { type AuthCertificates, issueAuthCertificates } from '../../../helpers/sign-in/auth-servers.ts';
 import { setUp } from '../../http/fixture.ts';
 import { READ_TOKEN, setUpSecured } from '../../http/secured.ts';
 

@@ -4,7 +4,7 @@ import { certificatesIn, inspect, ownerIn } from '../../../../src/cli/cert/inspe
 import { readFileLayer } from '../../../../src/platform/config/file.ts';
 import { SETTING_LIST } from '../../../../src/platform/config/settings.ts';
 import { parseCertificates } from '../../../../src/platform/security/credentials.ts';
-import { type Issued, makeCa, makeCertificate } from '../../../helpers/certificates.ts';
+import { type Issued, makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
 
 const NOW = new Date('2026-11-21T12:00:00Z');
 const VALIDITY = { from: new Date('2026-11-01T12:00:00Z'), to: new Date('2026-12-03T12:00:00Z') };

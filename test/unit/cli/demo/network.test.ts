@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { DemoNetwork } from '../../../../src/cli/demo/network.ts';
 import { type HostPort, parseHostPort } from '../../../../src/platform/net/address.ts';
 import { dial } from '../../../../src/platform/net/dial.ts';
-import { closedAddress } from '../../../helpers/ports.ts';
+import { closedAddress } from '../../../helpers/general/ports.ts';
 
 it('an agent of the demo reports a killed peer with "connection refused", and does not blame the proxy', async () => {
   const network = new DemoNetwork();

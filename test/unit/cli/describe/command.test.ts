@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { runInProcess } from '../../../helpers/in-process.ts';
+import { runInProcess } from '../../../helpers/cli/in-process.ts';
 import { member, setUp } from '../../http/fixture.ts';
 
 async function agent(): Promise<Record<string, string>> {

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { millis, nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { OutageHistory } from '../../../../src/memberlist/outages.ts';
 import { OUTAGES_PATH } from '../../../../src/memberlist/paths.ts';
-import { runInProcess } from '../../../helpers/in-process.ts';
+import { runInProcess } from '../../../helpers/cli/in-process.ts';
 import { member, NOON, setUp } from '../../http/fixture.ts';
 
 /** Serves a history in which `us` has failed for a minute with each cause. */

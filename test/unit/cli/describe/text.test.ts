@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { descriptionLines } from '../../../../src/cli/describe/text.ts';
 import { dateTime } from '../../../../src/cli/terminal/time.ts';
 import type { ListedMember } from '../../../../src/remote/agent-api.ts';
-import { selfSigned } from '../../../helpers/certificates.ts';
+import { selfSigned } from '../../../helpers/platform/certificates.ts';
 import { changed, FORBIDDEN, HOSTILE, judgedAlone, listOf, NOON } from '../fixture.ts';
 
 const PLAIN = { asOf: NOON, color: false, relays: listOf().relays };

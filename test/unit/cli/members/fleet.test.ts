@@ -8,8 +8,8 @@ import { membersTable } from '../../../../src/cli/members/table.ts';
 import { judged } from '../../../../src/memberlist/fleet.ts';
 import { judgedJson } from '../../../../src/memberlist/memberlist-json.ts';
 import { RECEIVED_MEMBER } from '../../../../src/remote/shapes.ts';
-import { FakeAgent } from '../../../helpers/fake-agent.ts';
-import { runInProcess } from '../../../helpers/in-process.ts';
+import { FakeAgent } from '../../../helpers/cli/fake-agent.ts';
+import { runInProcess } from '../../../helpers/cli/in-process.ts';
 import { TROUBLED_FLEET } from '../../http/troubled-fleet.ts';
 import { FORBIDDEN, HOSTILE, listed, listOf, NOON } from '../fixture.ts';
 

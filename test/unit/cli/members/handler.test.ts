@@ -2,9 +2,9 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseMembersFlags } from '../../../../src/cli/members/flags.ts';
 import { listHandler } from '../../../../src/cli/members/handler.ts';
 import { judgedList } from '../../../../src/remote/judged-list.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { FakeAgent } from '../../../helpers/fake-agent.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { FakeAgent } from '../../../helpers/cli/fake-agent.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
 import { listed } from '../fixture.ts';
 
 test('members --exec: a command that hangs causes a warning every 30 s, until it ends', async () => {

@@ -6,8 +6,8 @@ import { membersTable } from '../../../../src/cli/members/table.ts';
 import { asLines, wrapped } from '../../../../src/cli/terminal/text.ts';
 import type { ListedMember } from '../../../../src/remote/agent-api.ts';
 import { fetchJudged, type JudgedList } from '../../../../src/remote/judged-list.ts';
-import { FakeAgent } from '../../../helpers/fake-agent.ts';
-import { runInProcess } from '../../../helpers/in-process.ts';
+import { FakeAgent } from '../../../helpers/cli/fake-agent.ts';
+import { runInProcess } from '../../../helpers/cli/in-process.ts';
 import { info, listed, listOf } from '../fixture.ts';
 
 type Changes = Parameters<typeof listed>[1];

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { newUserKey } from '../../../../src/platform/security/user-key.ts';
-import { runInProcess } from '../../../helpers/in-process.ts';
+import { runInProcess } from '../../../helpers/cli/in-process.ts';
 
 it.each([
   [['wren@example.com\u200b'], 'the user has the invisible character U+200B'],

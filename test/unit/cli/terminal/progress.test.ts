@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { awaitClusters, withProgress } from '../../../../src/cli/terminal/progress.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

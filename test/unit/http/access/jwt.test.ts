@@ -1,7 +1,7 @@
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { freeze } from '../../../helpers/fake-time.ts';
-import { type Claims, Issuer } from '../../../helpers/issuer.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { type Claims, Issuer } from '../../../helpers/sign-in/issuer.ts';
 import { MEMBERLIST } from '../fixture.ts';
 import { authentications, bearer, setUpSecured, WRITE_PATH } from '../secured.ts';
 

@@ -4,10 +4,10 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { IdentitySources } from '../../../../src/sign-in/auth/identity/identity.ts';
 import { UsersFileSource } from '../../../../src/sign-in/auth/identity/users-file.ts';
-import { startAuthApp, usersOf } from '../../../helpers/auth-app.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
-import { WatchSocket } from '../../../helpers/watch-socket.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { WatchSocket } from '../../../helpers/http/watch-socket.ts';
+import { startAuthApp, usersOf } from '../../../helpers/sign-in/auth-app.ts';
 import { served } from '../api/watch/served.ts';
 import { member } from '../fixture.ts';
 

@@ -6,9 +6,9 @@ import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { HttpAppOptions } from '../../../../src/http/app.ts';
 import { TokenBucket } from '../../../../src/http/middleware/rate-limit.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
 import { FakePort, MEMBERLIST, member, setUp } from '../fixture.ts';
 import { bearer, setUpSecured, WRITE_PATH, WRITE_TOKEN } from '../secured.ts';
 

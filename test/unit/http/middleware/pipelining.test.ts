@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { Connections } from '../../../../src/platform/net/connections.ts';
-import { eventually } from '../../../helpers/eventually.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
 import { served, toldBy } from '../api/watch/served.ts';
 import { MEMBERLIST, member } from '../fixture.ts';
 import { GET, sent } from './raw-requests.ts';

@@ -1,7 +1,7 @@
 import type { AddressInfo } from 'node:net';
 import { connect } from 'node:tls';
 import { describe, expect, it } from 'vitest';
-import { selfSigned } from '../../../helpers/certificates.ts';
+import { selfSigned } from '../../../helpers/platform/certificates.ts';
 import { MEMBERLIST } from '../fixture.ts';
 import { READ_TOKEN, setUpSecured } from '../secured.ts';
 

@@ -4,7 +4,7 @@ import type { Input } from '../../../../src/gossip/contract/input.ts';
 import { DirectiveVerifier } from '../../../../src/node/signing/directive-verifier.ts';
 import type { Directive } from '../../../../src/store/directive.ts';
 import { DirectiveSet } from '../../../../src/store/directive-set.ts';
-import { MESH, PolicyAuthor } from '../../../helpers/policy-author.ts';
+import { MESH, PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
 
 const author = new PolicyAuthor();
 const VALID = author.sign('alice');

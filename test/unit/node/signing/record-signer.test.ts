@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { RecordSigner } from '../../../../src/node/signing/signing.ts';
-import { makeCa, makeNodeCertificate, parsed } from '../../../helpers/certificates.ts';
-import { openMeshTls } from '../../../helpers/mesh-tls.ts';
-import { recordOf } from '../../../helpers/records.ts';
+import { openMeshTls } from '../../../helpers/node/mesh-tls.ts';
+import { makeCa, makeNodeCertificate, parsed } from '../../../helpers/platform/certificates.ts';
+import { recordOf } from '../../../helpers/store/records.ts';
 
 it('a replica signs the versions that it has published, and not those of a sibling', async () => {
   const ca = await makeCa();

@@ -6,12 +6,12 @@ import { signRecord } from '../../../../src/node/signing/record-signature.ts';
 import { RecordVerifier, type UnprovenRecord } from '../../../../src/node/signing/record-verifier.ts';
 import type { Delta } from '../../../../src/store/delta.ts';
 import type { MemberRecord } from '../../../../src/store/record.ts';
-import { type Issued, makeCa, makeCertificate, parsed } from '../../../helpers/certificates.ts';
-import { sourcesOf } from '../../../helpers/linked-nodes.ts';
-import { openMeshTls } from '../../../helpers/mesh-tls.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
-import { type RecordOptions, recordOf } from '../../../helpers/records.ts';
-import { SLOW_CERTIFICATE } from '../../../helpers/slow-certificate.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { sourcesOf } from '../../../helpers/node/linked-nodes.ts';
+import { openMeshTls } from '../../../helpers/node/mesh-tls.ts';
+import { SLOW_CERTIFICATE } from '../../../helpers/node/slow-certificate.ts';
+import { type Issued, makeCa, makeCertificate, parsed } from '../../../helpers/platform/certificates.ts';
+import { type RecordOptions, recordOf } from '../../../helpers/store/records.ts';
 
 const HOUR = 3_600_000;
 const NOW = Date.now();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { EssentialChanges } from '../../../../src/node/snapshot/essential-changes.ts';
 import { MemberRecord } from '../../../../src/store/record.ts';
-import { type RecordOptions, recordOf } from '../../../helpers/records.ts';
+import { type RecordOptions, recordOf } from '../../../helpers/store/records.ts';
 
 function signed(options: RecordOptions = {}, certificate = 1): MemberRecord {
   const record = recordOf(options);

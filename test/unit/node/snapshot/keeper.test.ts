@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeId, type Version } from '../../../../src/base/brands.ts';
 import { SnapshotKeeper } from '../../../../src/node/snapshot/keeper.ts';
 import { createMetrics } from '../../../../src/platform/observability/metrics.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
 
 /** Runs for three minutes and stops. Returns the seconds at which the snapshot was written. */
 async function writesWith(act: (keeper: SnapshotKeeper, second: number) => void): Promise<number[]> {

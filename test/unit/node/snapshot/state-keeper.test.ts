@@ -12,8 +12,8 @@ import { createLogger } from '../../../../src/platform/observability/logger.ts';
 import { createMetrics } from '../../../../src/platform/observability/metrics.ts';
 import { MemberRecord } from '../../../../src/store/record.ts';
 import { encodeMetadata } from '../../../../src/wire/metadata.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
-import { PolicyAuthor } from '../../../helpers/policy-author.ts';
+import { PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
 
 const MINUTE_MS = 60_000;
 const author = new PolicyAuthor();

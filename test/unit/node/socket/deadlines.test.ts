@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { Deadlines } from '../../../../src/node/socket/deadlines.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
 
 const TIMEOUT_MS = 900;
 

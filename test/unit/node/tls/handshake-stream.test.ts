@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { HandshakeStream } from '../../../../src/node/tls/handshake-stream.ts';
 import { Turns } from '../../../../src/node/turns.ts';
-import { freezeCpuTime } from '../../../helpers/fake-time.ts';
+import { freezeCpuTime } from '../../../helpers/general/fake-time.ts';
 
 /** A TLS record with this length, its head included. */
 function record(length: number): Buffer {

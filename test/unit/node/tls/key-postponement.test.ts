@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { MeshTls } from '../../../../src/node/tls/mesh-tls.ts';
 import { stopEverySecond } from '../../../../src/platform/net/every-second.ts';
-import { type Issued, makeCa, makeCertificate, parsed } from '../../../helpers/certificates.ts';
-import { openMeshTls } from '../../../helpers/mesh-tls.ts';
+import { openMeshTls } from '../../../helpers/node/mesh-tls.ts';
+import { type Issued, makeCa, makeCertificate, parsed } from '../../../helpers/platform/certificates.ts';
 
 const HOUR = 3_600_000;
 const [ca, otherCa] = await Promise.all([makeCa(), makeCa()]);

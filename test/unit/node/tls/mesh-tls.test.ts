@@ -1,9 +1,15 @@
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../../../src/base/node-identity.ts';
-import { type Issued, makeCa, makeCertificate, makeNodeCertificate, parsed } from '../../../helpers/certificates.ts';
-import { openMeshTls } from '../../../helpers/mesh-tls.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { openMeshTls } from '../../../helpers/node/mesh-tls.ts';
+import {
+  type Issued,
+  makeCa,
+  makeCertificate,
+  makeNodeCertificate,
+  parsed,
+} from '../../../helpers/platform/certificates.ts';
 
 let ca: Issued;
 beforeAll(async () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { overridesWarnings, readOverrides, withOverrides } from '../../../../src/platform/config/overrides.ts';
 import { formatProblem } from '../../../../src/platform/config/problem.ts';
 import { renderEffectiveConfig } from '../../../../src/platform/config/render.ts';
-import { AS_TYPED, asPairs, numbered } from '../../../helpers/annotations.ts';
+import { AS_TYPED, asPairs, numbered } from '../../../helpers/memberlist/annotations.ts';
 import { configOf, inputOf, linesOf } from './inputs.ts';
 
 function overridden(text: string) {

@@ -5,8 +5,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ok } from '../../../../src/base/result.ts';
 import { whenFree } from '../../../../src/platform/files/in-use.ts';
 import { whileLocked } from '../../../../src/platform/files/lock.ts';
-import { eventually } from '../../../helpers/eventually.ts';
-import { runTimersFor } from '../../../helpers/fake-time.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
+import { runTimersFor } from '../../../helpers/general/fake-time.ts';
 
 let [folder, path, lock] = ['', '', ''];
 beforeEach(async () => {

@@ -12,7 +12,7 @@ import { tokenIn } from '../../../../src/platform/files/token.ts';
 import { decodeText } from '../../../../src/platform/net/decode-text.ts';
 import { configInput } from '../../../../src/platform/process/config-input.ts';
 import { firstTokenIn } from '../../../../src/platform/security/tokens.ts';
-import { fileWith, SAVED_AS } from '../../../helpers/saved-as.ts';
+import { fileWith, SAVED_AS } from '../../../helpers/platform/saved-as.ts';
 import { configOf, linesOf } from '../config/inputs.ts';
 
 const TOKEN = 'secret-0123456789abcdef';

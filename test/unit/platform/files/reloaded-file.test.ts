@@ -3,9 +3,9 @@ import { pino } from 'pino';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { err, ok } from '../../../../src/base/result.ts';
 import { Reloaded, ReloadedFile } from '../../../../src/platform/files/reloaded-file.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
-import { fileWith } from '../../../helpers/saved-as.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { fileWith } from '../../../helpers/platform/saved-as.ts';
 
 /** A value that begins as `first`. Its source loads `state.next`, or throws it. */
 function reloaded() {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readIfExists } from '../../../../src/platform/files/read.ts';
 import { replaceFile, replaceLocked } from '../../../../src/platform/files/write.ts';
-import { asOrdinaryUser } from '../../../helpers/ordinary-user.ts';
+import { asOrdinaryUser } from '../../../helpers/general/ordinary-user.ts';
 
 let folder = '';
 beforeEach(async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Credentials } from '../../../../src/platform/kubernetes/access.ts';
 import { KubernetesClient } from '../../../../src/platform/kubernetes/client.ts';
-import { withServer } from '../../../helpers/http-server.ts';
+import { withServer } from '../../../helpers/general/http-server.ts';
 
 type Response = readonly [status: number, retryAfter?: string];
 

@@ -10,10 +10,10 @@ import { createServer as createTlsServer } from 'node:tls';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { HostPort } from '../../../../src/platform/net/address.ts';
 import { addressOf, dial, Overdue } from '../../../../src/platform/net/dial.ts';
-import { listen } from '../../../helpers/auth-servers.ts';
-import { type Issued, selfSigned } from '../../../helpers/certificates.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
-import { closedAddress } from '../../../helpers/ports.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { closedAddress } from '../../../helpers/general/ports.ts';
+import { type Issued, selfSigned } from '../../../helpers/platform/certificates.ts';
+import { listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 const ESTABLISHED = 'HTTP/1.1 200 OK\r\n\r\n';
 const toLoopback: LookupFunction = (_name, _options, found) => found(null, [{ address: '127.0.0.1', family: 4 }]);

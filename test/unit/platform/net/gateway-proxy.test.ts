@@ -5,8 +5,8 @@ import { createServer as createTlsServer } from 'node:tls';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { enableDirectFallback } from '../../../../src/platform/net/direct-fallback.ts';
 import { connectToCluster } from '../../../../src/sign-in/gateway/tunnel/connect.ts';
-import { issueAuthCertificates, listen } from '../../../helpers/auth-servers.ts';
-import { useProxyVariables } from '../../../helpers/proxy-variables.ts';
+import { useProxyVariables } from '../../../helpers/platform/proxy-variables.ts';
+import { issueAuthCertificates, listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 /** Connects from `eu` to `us.test`, which resolves to loopback, while the proxy of the environment refuses it. */
 async function connectFrom(ownHost: string) {

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { failureReason } from '../../../../src/platform/net/failure-reason.ts';
 import { boundedFetch, sendRequest } from '../../../../src/platform/net/http-client.ts';
-import { listen } from '../../../helpers/auth-servers.ts';
+import { listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 const LIMITS = { maxBytes: 1_000, timeoutMs: 60_000 };
 

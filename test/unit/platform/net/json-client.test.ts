@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { JsonClient } from '../../../../src/platform/net/json-client.ts';
 import { AuthApi } from '../../../../src/sign-in/api-client/auth-api.ts';
-import { listen } from '../../../helpers/auth-servers.ts';
+import { listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -9,10 +9,10 @@ import { failureReason } from '../../../../src/platform/net/failure-reason.ts';
 import { sendRequest } from '../../../../src/platform/net/http-client.ts';
 import { JsonClient } from '../../../../src/platform/net/json-client.ts';
 import { memberlistOf } from '../../../../src/sign-in/gateway/agent.ts';
-import { listen } from '../../../helpers/auth-servers.ts';
-import { makeCa, selfSigned } from '../../../helpers/certificates.ts';
-import { closedAddress } from '../../../helpers/ports.ts';
-import { useProxyVariables } from '../../../helpers/proxy-variables.ts';
+import { closedAddress } from '../../../helpers/general/ports.ts';
+import { makeCa, selfSigned } from '../../../helpers/platform/certificates.ts';
+import { useProxyVariables } from '../../../helpers/platform/proxy-variables.ts';
+import { listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 const LIMITS = { maxBytes: 100, timeoutMs: 60_000 };
 const toLoopback: LookupFunction = (_name, _options, found) => found(null, [{ address: '127.0.0.1', family: 4 }]);

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { dialUrl } from '../../../../src/platform/net/dial.ts';
 import { ConnectionPool, rawRequest } from '../../../../src/platform/net/raw-http.ts';
 import { webSocketOver } from '../../../../src/sign-in/gateway/web-socket.ts';
-import { listen } from '../../../helpers/auth-servers.ts';
+import { listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 const OPTIONS = { headers: { host: 'server' } };
 

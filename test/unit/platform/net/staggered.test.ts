@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import { describe, expect, it, vi } from 'vitest';
 import { err, ok, type Result } from '../../../../src/base/result.ts';
 import { staggered } from '../../../../src/platform/net/staggered.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
 
 interface Started {
   readonly signal: AbortSignal;

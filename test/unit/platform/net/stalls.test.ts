@@ -8,9 +8,9 @@ import { GrpcConnection } from '../../../../src/node/grpc/connection.ts';
 import { addressOf, type DialOptions, dial, withinLimits } from '../../../../src/platform/net/dial.ts';
 import { sendRequest } from '../../../../src/platform/net/http-client.ts';
 import { JsonClient } from '../../../../src/platform/net/json-client.ts';
-import { listen } from '../../../helpers/auth-servers.ts';
-import { selfSigned } from '../../../helpers/certificates.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { selfSigned } from '../../../helpers/platform/certificates.ts';
+import { listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 const LIMIT_MS = 1_000;
 const expire = (): void => void vi.advanceTimersByTime(LIMIT_MS);

@@ -4,8 +4,8 @@ import { delimiter, join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
 import { findAuthorities } from '../../../../src/platform/net/system-authorities.ts';
-import { makeCa } from '../../../helpers/certificates.ts';
-import { fileWith, SAVED_AS } from '../../../helpers/saved-as.ts';
+import { makeCa } from '../../../helpers/platform/certificates.ts';
+import { fileWith, SAVED_AS } from '../../../helpers/platform/saved-as.ts';
 
 const compact = (pem: string): string => pem.replaceAll(/\s/g, '');
 

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { RefusalRecords, writeAudit } from '../../../../src/platform/observability/audit.ts';
 import { withoutWaiting } from '../../../../src/platform/observability/logger.ts';
-import { auditLog } from '../../../helpers/audit-log.ts';
+import { auditLog } from '../../../helpers/platform/audit-log.ts';
 
 it('an audit record is written at every log level but silent, also after a reload', () => {
   const { logger, records } = auditLog();

@@ -6,7 +6,7 @@ import type { GossipEvent } from '../../../../src/gossip/contract/event.ts';
 import { CertificateSource } from '../../../../src/http/middleware/certificate.ts';
 import { recordGossipEvent } from '../../../../src/node/count-events.ts';
 import { createMetrics, type NodeFigures } from '../../../../src/platform/observability/metrics.ts';
-import { makeCertificate } from '../../../helpers/certificates.ts';
+import { makeCertificate } from '../../../helpers/platform/certificates.ts';
 import { EVENTS } from './fixture.ts';
 
 /** The samples of a scrape: series to value. */

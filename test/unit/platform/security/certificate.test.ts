@@ -4,7 +4,13 @@ import { parse } from 'yaml';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../../../src/base/node-identity.ts';
 import { type CertificateDemands, checkNodeCertificate } from '../../../../src/platform/security/certificate.ts';
-import { type Issued, type MadeCertificate, makeCa, makeCertificate, parsed } from '../../../helpers/certificates.ts';
+import {
+  type Issued,
+  type MadeCertificate,
+  makeCa,
+  makeCertificate,
+  parsed,
+} from '../../../helpers/platform/certificates.ts';
 
 const HOUR_MS = 3_600_000;
 const now = Date.now();

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { AUTH_IDENTITY, nodeIdentity } from '../../../../src/base/node-identity.ts';
 import { statementKind } from '../../../../src/platform/security/statement.ts';
-import { makeCa, makeCertificate } from '../../../helpers/certificates.ts';
+import { makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
 
 const DAY_MS = 86_400_000;
 

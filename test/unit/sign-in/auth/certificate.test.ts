@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { authCertificateProblem } from '../../../../src/sign-in/auth/certificate.ts';
-import { makeCa, makeCertificate } from '../../../helpers/certificates.ts';
+import { makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
 
 it('the certificate of an auth server: says what keeps people from signing in', async () => {
   const issuer = await makeCa();

@@ -6,9 +6,9 @@ import type { PolicyInForce } from '../../../../src/sign-in/auth/policy/effectiv
 import { HeldDirectives } from '../../../../src/sign-in/auth/policy/held.ts';
 import { DirectiveStorage } from '../../../../src/sign-in/auth/policy/storage.ts';
 import { type Directive, MAX_DIRECTIVE_BYTES } from '../../../../src/store/directive.ts';
-import { auditLog } from '../../../helpers/audit-log.ts';
-import { FakeCluster } from '../../../helpers/fake-cluster.ts';
-import { MESH, PolicyAuthor } from '../../../helpers/policy-author.ts';
+import { MESH, PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
+import { auditLog } from '../../../helpers/platform/audit-log.ts';
+import { FakeCluster } from '../../../helpers/sign-in/fake-cluster.ts';
 
 const [author, other] = [new PolicyAuthor(), new PolicyAuthor()];
 

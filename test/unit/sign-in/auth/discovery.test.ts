@@ -1,7 +1,7 @@
 import Fastify from 'fastify';
 import { expect, it } from 'vitest';
 import { registerDiscovery } from '../../../../src/sign-in/auth/discovery.ts';
-import { makeCa } from '../../../helpers/certificates.ts';
+import { makeCa } from '../../../helpers/platform/certificates.ts';
 
 it('discovery publishes the CA of the mesh without a key in the same file', async () => {
   const { cert, key } = await makeCa();

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { memberlistOf } from '../../../../src/sign-in/gateway/agent.ts';
 import { connectToAgent } from '../../../../src/sign-in/gateway/proxy/agent-forward.ts';
-import { selfSigned } from '../../../helpers/certificates.ts';
+import { selfSigned } from '../../../helpers/platform/certificates.ts';
 import { setUp } from '../../http/fixture.ts';
 
 test('an auth server reaches its agent with TLS on loopback, and verifies one at another URL', async () => {

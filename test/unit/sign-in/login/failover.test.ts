@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { type Profile, Profiles } from '../../../../src/sign-in/login/profile/profile.ts';
 import { checkTunnel } from '../../../../src/sign-in/login/routes/failover.ts';
-import { listen } from '../../../helpers/auth-servers.ts';
-import { type Issued, makeCa, makeCertificate } from '../../../helpers/certificates.ts';
-import { closedAddress } from '../../../helpers/ports.ts';
+import { closedAddress } from '../../../helpers/general/ports.ts';
+import { type Issued, makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
+import { listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 const NEVER = new AbortController().signal;
 

@@ -8,9 +8,9 @@ import { searchGateways } from '../../../../src/sign-in/login/routes/gateway-sea
 import { LoginRoutes, type ServerRoute } from '../../../../src/sign-in/login/routes/login-routes.ts';
 import { proxyTo } from '../../../../src/sign-in/login/routes/tunnel.ts';
 import { LOGIN_HEADER } from '../../../../src/sign-in/protocol/paths.ts';
-import { issueAuthCertificates, listen } from '../../../helpers/auth-servers.ts';
-import { makeCa } from '../../../helpers/certificates.ts';
-import { freeze } from '../../../helpers/fake-time.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { makeCa } from '../../../helpers/platform/certificates.ts';
+import { issueAuthCertificates, listen } from '../../../helpers/sign-in/auth-servers.ts';
 
 const { ca, credentials } = await issueAuthCertificates();
 const TOKEN = { type: 'token', token: 'of-login' } as const;

@@ -13,9 +13,9 @@ import { credentialFile, storedCredential } from '../../../../src/sign-in/login/
 import { type Profile, Profiles } from '../../../../src/sign-in/login/profile/profile.ts';
 import { signIn } from '../../../../src/sign-in/login/sign-in.ts';
 import { authoritiesOfFile, findServer } from '../../../../src/sign-in/login/trust/trust.ts';
-import { makeCa, makeCertificate, makeNodeCertificate, selfSigned } from '../../../helpers/certificates.ts';
-import { recordedInvocation } from '../../../helpers/invocation.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
+import { recordedInvocation } from '../../../helpers/cli/invocation.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { makeCa, makeCertificate, makeNodeCertificate, selfSigned } from '../../../helpers/platform/certificates.ts';
 import { listed } from '../../cli/fixture.ts';
 
 const CREDENTIAL = JSON.stringify({ status: { expirationTimestamp: '9999-01-01T00:00:00Z' } });

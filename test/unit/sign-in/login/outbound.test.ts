@@ -28,12 +28,12 @@ import { signIn } from '../../../../src/sign-in/login/sign-in.ts';
 import { checkGateway } from '../../../../src/sign-in/login/trust/trust.ts';
 import { LOGIN_HEADER, OWN_SESSION } from '../../../../src/sign-in/protocol/paths.ts';
 import { outboundAddress } from '../../../../src/store/outbound-address.ts';
-import { issueAuthCertificates, listen } from '../../../helpers/auth-servers.ts';
-import { recordedInvocation } from '../../../helpers/invocation.ts';
-import { afterLogin, documentOf } from '../../../helpers/kubeconfig-document.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
-import { closedAddress } from '../../../helpers/ports.ts';
-import { useProxyVariables } from '../../../helpers/proxy-variables.ts';
+import { recordedInvocation } from '../../../helpers/cli/invocation.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { closedAddress } from '../../../helpers/general/ports.ts';
+import { afterLogin, documentOf } from '../../../helpers/platform/kubeconfig-document.ts';
+import { useProxyVariables } from '../../../helpers/platform/proxy-variables.ts';
+import { issueAuthCertificates, listen } from '../../../helpers/sign-in/auth-servers.ts';
 import { listed } from '../../cli/fixture.ts';
 
 const { ca, credentials } = await issueAuthCertificates();

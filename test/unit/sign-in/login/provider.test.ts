@@ -6,9 +6,9 @@ import { AuthApi } from '../../../../src/sign-in/api-client/auth-api.ts';
 import { signInWithBrowser } from '../../../../src/sign-in/login/credentials/browser-sign-in.ts';
 import { flowAt, readProvider } from '../../../../src/sign-in/login/credentials/provider.ts';
 import { accountPrompt } from '../../../../src/sign-in/protocol/code-flow.ts';
-import { makeCa, makeCertificate } from '../../../helpers/certificates.ts';
-import { describedProvider } from '../../../helpers/described-provider.ts';
-import { recordedInvocation } from '../../../helpers/invocation.ts';
+import { recordedInvocation } from '../../../helpers/cli/invocation.ts';
+import { makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
+import { describedProvider } from '../../../helpers/sign-in/described-provider.ts';
 
 it.each([
   { issuer: 'http://login.test' },

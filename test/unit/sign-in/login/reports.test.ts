@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LoginRoutes } from '../../../../src/sign-in/login/routes/login-routes.ts';
 import { askForRevocations } from '../../../../src/sign-in/login/trust/learn-revocations.ts';
-import { freeze, runTimersFor } from '../../../helpers/fake-time.ts';
+import { freeze, runTimersFor } from '../../../helpers/general/fake-time.ts';
 
 const SILENT = 60_000;
 

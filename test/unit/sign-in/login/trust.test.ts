@@ -7,9 +7,9 @@ import { onTerminal } from '../../../../src/cli/login/terminal.ts';
 import { attempt } from '../../../../src/cli/terminal/complain.ts';
 import type { Consent } from '../../../../src/cli/terminal/confirm.ts';
 import { checkHost, findServer } from '../../../../src/sign-in/login/trust/trust.ts';
-import { type Issued, makeCa, makeCertificate } from '../../../helpers/certificates.ts';
-import { recordedInvocation } from '../../../helpers/invocation.ts';
-import { HANG_MS } from '../../../helpers/patience.ts';
+import { recordedInvocation } from '../../../helpers/cli/invocation.ts';
+import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { type Issued, makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
 
 const confirm = vi.fn<() => Promise<Consent>>();
 const invocation = { ...onTerminal('muster login', new AbortController().signal), confirm };

@@ -2,8 +2,8 @@ import { text } from 'node:stream/consumers';
 import { generateKeyPair, SignJWT } from 'jose';
 import { describe, expect, it } from 'vitest';
 import { CodeFlow } from '../../../../src/sign-in/protocol/code-flow.ts';
-import { describedProvider } from '../../../helpers/described-provider.ts';
-import { reservePorts } from '../../../helpers/ports.ts';
+import { reservePorts } from '../../../helpers/general/ports.ts';
+import { describedProvider } from '../../../helpers/sign-in/described-provider.ts';
 
 it('a sign-in names the identity provider that can not be reached', async () => {
   const [port] = await reservePorts(1);

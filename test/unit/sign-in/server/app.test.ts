@@ -4,9 +4,9 @@ import { IdentitySources } from '../../../../src/sign-in/auth/identity/identity.
 import { UsersFileSource } from '../../../../src/sign-in/auth/identity/users-file.ts';
 import { Sessions } from '../../../../src/sign-in/auth/sessions/sessions.ts';
 import { SessionStore } from '../../../../src/sign-in/auth/sessions/store.ts';
-import { startAuthApp, usersOf } from '../../../helpers/auth-app.ts';
-import { FakeCluster } from '../../../helpers/fake-cluster.ts';
-import { Replica } from '../../../helpers/session-cases.ts';
+import { startAuthApp, usersOf } from '../../../helpers/sign-in/auth-app.ts';
+import { FakeCluster } from '../../../helpers/sign-in/fake-cluster.ts';
+import { Replica } from '../../../helpers/sign-in/session-cases.ts';
 
 const GRANTS = [
   { role: 'view', period: '4h', priority: 1 },

@@ -12,7 +12,7 @@ import { Profiles } from '../../../../src/sign-in/login/profile/profile.ts';
 import { FollowedLogin } from '../../../../src/sign-in/ui/login.ts';
 import { shownMember } from '../../../../src/sign-in/ui/remote-fleet.ts';
 import { fleet } from '../../../browser/lab/fleet.ts';
-import { recordedInvocation } from '../../../helpers/invocation.ts';
+import { recordedInvocation } from '../../../helpers/cli/invocation.ts';
 import { FakePort, NOON } from '../../http/fixture.ts';
 
 test('muster ui: the page that is made from the JSON of a fleet with problems is the page of the agent', () => {

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { accuracy } from '../../../../sim/checkers/accuracy.ts';
 import type { Checker } from '../../../../sim/checkers/checker.ts';
 import type { Step } from '../../../../sim/engine/world.ts';
-import { Stage } from '../../../helpers/sim-stage.ts';
+import { Stage } from '../../../helpers/sim/sim-stage.ts';
 
 let stage: Stage;
 let checker: Checker;

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { agreement } from '../../../../sim/checkers/agreement.ts';
 import type { Checker } from '../../../../sim/checkers/checker.ts';
-import { Stage } from '../../../helpers/sim-stage.ts';
+import { Stage } from '../../../helpers/sim/sim-stage.ts';
 
 let stage: Stage;
 let checker: Checker;

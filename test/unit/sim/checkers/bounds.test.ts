@@ -4,9 +4,9 @@ import type { Checker } from '../../../../sim/checkers/checker.ts';
 import type { Step } from '../../../../sim/engine/world.ts';
 import { millis, nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { Connection, Effect } from '../../../../src/gossip/contract/effect.ts';
-import { receivedBroadcast } from '../../../helpers/inputs.ts';
-import { recordOf } from '../../../helpers/records.ts';
-import { Stage } from '../../../helpers/sim-stage.ts';
+import { receivedBroadcast } from '../../../helpers/gossip/inputs.ts';
+import { Stage } from '../../../helpers/sim/sim-stage.ts';
+import { recordOf } from '../../../helpers/store/records.ts';
 
 let stage: Stage;
 let checker: Checker;

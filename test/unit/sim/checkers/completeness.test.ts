@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Checker } from '../../../../sim/checkers/checker.ts';
 import { completeness } from '../../../../sim/checkers/completeness.ts';
-import { Stage } from '../../../helpers/sim-stage.ts';
+import { Stage } from '../../../helpers/sim/sim-stage.ts';
 
 let stage: Stage;
 let checker: Checker;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { directives } from '../../../../sim/checkers/directives.ts';
 import { Forger } from '../../../../sim/engine/forger.ts';
 import { seededRandom } from '../../../../src/base/random.ts';
-import { Stage } from '../../../helpers/sim-stage.ts';
+import { Stage } from '../../../helpers/sim/sim-stage.ts';
 
 /** Runs the final check `age` ms after only n0 has got a directive. */
 function settleAfter(age: number, hasForger: boolean): void {

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Checker } from '../../../../sim/checkers/checker.ts';
 import { noGhosts } from '../../../../sim/checkers/ghosts.ts';
 import type { Step } from '../../../../sim/engine/world.ts';
-import { Stage } from '../../../helpers/sim-stage.ts';
+import { Stage } from '../../../helpers/sim/sim-stage.ts';
 
 let stage: Stage;
 let checker: Checker;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CHECKER_OF } from '../../../../sim/checkers/index.ts';
-import { Stage } from '../../../helpers/sim-stage.ts';
+import { Stage } from '../../../helpers/sim/sim-stage.ts';
 
 describe('every checker', () => {
   it('is listed under the name of its invariant', () => {

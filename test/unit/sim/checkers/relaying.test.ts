@@ -5,7 +5,7 @@ import { nodeId } from '../../../../src/base/brands.ts';
 import type { Effect } from '../../../../src/gossip/contract/effect.ts';
 import { outboundAddress } from '../../../../src/store/outbound-address.ts';
 import { encodeMetadata } from '../../../../src/wire/metadata.ts';
-import { Stage } from '../../../helpers/sim-stage.ts';
+import { Stage } from '../../../helpers/sim/sim-stage.ts';
 
 const CLUSTER = { apiEndpoint: '', apiPort: 443, labels: {} };
 /** n2 is outbound, and n0 its relay. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { World } from '../../../../sim/engine/world.ts';
 import type { Action } from '../../../../sim/faults/action.ts';
 import { apply } from '../../../../sim/faults/apply.ts';
-import { shownBy, startNodes, stepsOf, worldOf } from '../../../helpers/sim-world.ts';
+import { shownBy, startNodes, stepsOf, worldOf } from '../../../helpers/sim/sim-world.ts';
 
 const join = ['n0:7946'];
 

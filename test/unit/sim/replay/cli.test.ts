@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { linesOf, runReplay } from '../../../../sim/replay/cli.ts';
-import { recordedRun } from '../../../helpers/recorded-run.ts';
+import { recordedRun } from '../../../helpers/sim/recorded-run.ts';
 
 let directory = '';
 let lines: readonly string[] = [];

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { replay } from '../../../../sim/replay/replay.ts';
-import { recordedRun } from '../../../helpers/recorded-run.ts';
+import { recordedRun } from '../../../helpers/sim/recorded-run.ts';
 
 type Json = { [field: string]: unknown };
 type Line = { n: number; now: { monotonic: number }; input: { kind: string }; effects: Json[] };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { Entry } from '../../../../../src/platform/kubernetes/kubeconfig/document.ts';
 import { removeMembers } from '../../../../../src/platform/kubernetes/kubeconfig/merge.ts';
-import { afterLogin, documentOf } from '../../../../helpers/kubeconfig-document.ts';
+import { afterLogin, documentOf } from '../../../../helpers/platform/kubeconfig-document.ts';
 
 const EU: Entry = { name: 'eu', server: 'https://eu', mesh: 'acme' };
 const MOVED = { ...EU, server: 'https://moved' };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { eventually } from '../../../../helpers/eventually.ts';
+import { eventually } from '../../../../helpers/general/eventually.ts';
 import { member } from '../../fixture.ts';
 import { served, toldBy } from './served.ts';
 

@@ -1,8 +1,8 @@
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
 import type { HttpAppOptions } from '../../../../../src/http/app.ts';
-import { EventSourceClient } from '../../../../helpers/event-source.ts';
-import { eventually } from '../../../../helpers/eventually.ts';
+import { eventually } from '../../../../helpers/general/eventually.ts';
+import { EventSourceClient } from '../../../../helpers/http/event-source.ts';
 import { MEMBERLIST, setUp } from '../../fixture.ts';
 
 /** The app of {@link setUp}, listening on loopback, and a function that starts watch clients. Closed after the test. */

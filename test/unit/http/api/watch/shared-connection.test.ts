@@ -6,7 +6,7 @@ import { WatchHub } from '../../../../../src/http/api/watch/hub.ts';
 import { SharedFrames } from '../../../../../src/http/api/watch/watch-event.ts';
 import { memberWatches } from '../../../../../src/http/api/watch/websocket.ts';
 import { createMetrics } from '../../../../../src/platform/observability/metrics.ts';
-import { freeze } from '../../../../helpers/fake-time.ts';
+import { freeze } from '../../../../helpers/general/fake-time.ts';
 import { FakePort, member, NOON } from '../../fixture.ts';
 
 const CHANNELS = ['watch:1', 'watch:2', 'watch:3', 'watch:4'];

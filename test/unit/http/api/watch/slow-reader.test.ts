@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Metrics } from '../../../../../src/platform/observability/metrics.ts';
-import type { EventSourceClient } from '../../../../helpers/event-source.ts';
-import { eventually } from '../../../../helpers/eventually.ts';
-import { freeze } from '../../../../helpers/fake-time.ts';
+import { eventually } from '../../../../helpers/general/eventually.ts';
+import { freeze } from '../../../../helpers/general/fake-time.ts';
+import type { EventSourceClient } from '../../../../helpers/http/event-source.ts';
 import { member } from '../../fixture.ts';
 import { served, toldBy } from './served.ts';
 

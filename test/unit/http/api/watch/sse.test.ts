@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { eventually } from '../../../../helpers/eventually.ts';
-import { freeze } from '../../../../helpers/fake-time.ts';
+import { eventually } from '../../../../helpers/general/eventually.ts';
+import { freeze } from '../../../../helpers/general/fake-time.ts';
 import { MEMBERLIST, member, NOON } from '../../fixture.ts';
 import { served, toldBy } from './served.ts';
 

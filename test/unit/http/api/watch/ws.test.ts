@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { eventually } from '../../../../helpers/eventually.ts';
-import { freeze } from '../../../../helpers/fake-time.ts';
-import { WatchSocket } from '../../../../helpers/watch-socket.ts';
+import { eventually } from '../../../../helpers/general/eventually.ts';
+import { freeze } from '../../../../helpers/general/fake-time.ts';
+import { WatchSocket } from '../../../../helpers/http/watch-socket.ts';
 import { MEMBERLIST, member } from '../../fixture.ts';
 import { served, toldBy } from './served.ts';
 

@@ -4,8 +4,8 @@ import { delimiter, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { findAccess } from '../../../../../src/platform/kubernetes/find-access.ts';
-import { makeCertificate } from '../../../../helpers/certificates.ts';
-import { EXEC_V1 } from '../../../../helpers/credential-plugin.ts';
+import { makeCertificate } from '../../../../helpers/platform/certificates.ts';
+import { EXEC_V1 } from '../../../../helpers/platform/credential-plugin.ts';
 
 const ended = new AbortController().signal;
 const [mine, other] = await Promise.all([makeCertificate(), makeCertificate()]);

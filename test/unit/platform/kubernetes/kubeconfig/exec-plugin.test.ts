@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findAccess } from '../../../../../src/platform/kubernetes/find-access.ts';
 import { commandLine } from '../../../../../src/platform/kubernetes/kubeconfig/plugin-process.ts';
-import { makeCertificate } from '../../../../helpers/certificates.ts';
-import { certificateStatus, credentialPlugin, EXEC_V1 } from '../../../../helpers/credential-plugin.ts';
-import { kubeconfigFor } from '../../../../helpers/server-process.ts';
+import { kubeconfigFor } from '../../../../helpers/general/server-process.ts';
+import { makeCertificate } from '../../../../helpers/platform/certificates.ts';
+import { certificateStatus, credentialPlugin, EXEC_V1 } from '../../../../helpers/platform/credential-plugin.ts';
 
 const HOUR_MS = 3_600_000;
 const ended = new AbortController().signal;

@@ -8,8 +8,8 @@ import { KubeconfigFiles } from '../../../../../src/platform/kubernetes/kubeconf
 import { removeMembers } from '../../../../../src/platform/kubernetes/kubeconfig/merge.ts';
 import { usualKubeconfigs, windowsHome } from '../../../../../src/platform/kubernetes/kubeconfig/paths.ts';
 import { writeContexts } from '../../../../../src/sign-in/login/profile/contexts.ts';
-import { afterLogin, documentOf } from '../../../../helpers/kubeconfig-document.ts';
-import { asOrdinaryUser } from '../../../../helpers/ordinary-user.ts';
+import { asOrdinaryUser } from '../../../../helpers/general/ordinary-user.ts';
+import { afterLogin, documentOf } from '../../../../helpers/platform/kubeconfig-document.ts';
 
 const EU: Entry = { name: 'eu', server: 'https://eu', mesh: 'acme' };
 const MOVED = { ...EU, server: 'https://moved' };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Entry, variablesIn } from '../../../../../src/platform/kubernetes/kubeconfig/document.ts';
 import { profileFolder } from '../../../../../src/sign-in/login/profile/credential-file.ts';
-import { afterLogin, documentOf } from '../../../../helpers/kubeconfig-document.ts';
+import { afterLogin, documentOf } from '../../../../helpers/platform/kubeconfig-document.ts';
 
 const EU: Entry = { name: 'eu', server: 'https://eu', mesh: 'acme' };
 const PLAIN = afterLogin('', EU);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { Entry } from '../../../../../src/platform/kubernetes/kubeconfig/document.ts';
 import { applyEntries, planMerge } from '../../../../../src/platform/kubernetes/kubeconfig/merge.ts';
-import { documentOf as read } from '../../../../helpers/kubeconfig-document.ts';
+import { documentOf as read } from '../../../../helpers/platform/kubeconfig-document.ts';
 
 const MINE = `# my clusters
 apiVersion: v1

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../../../src/platform/kubernetes/kubeconfig/document.ts';
 import { freshDocument, planMerge, removeMembers } from '../../../../../src/platform/kubernetes/kubeconfig/merge.ts';
-import { afterLogin, documentOf } from '../../../../helpers/kubeconfig-document.ts';
+import { afterLogin, documentOf } from '../../../../helpers/platform/kubeconfig-document.ts';
 
 const EU: Entry = { name: 'eu', server: 'https://eu', mesh: 'acme' };
 const MARK = 'extensions: [{name: muster, extension: {mesh: acme, member: eu}}]';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { freshDocument, removeMembers } from '../../../../../src/platform/kubernetes/kubeconfig/merge.ts';
-import { documentOf } from '../../../../helpers/kubeconfig-document.ts';
+import { documentOf } from '../../../../helpers/platform/kubeconfig-document.ts';
 
 const ENTRIES = ['a', 'old'].map((name) => ({ name, server: `https://${name}`, mesh: 'acme' }));
 const TEXT = freshDocument(ENTRIES).toString();

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { startAppWithSources } from '../../../../helpers/auth-app.ts';
+import { startAppWithSources } from '../../../../helpers/sign-in/auth-app.ts';
 import { setUpSecured } from '../../../http/secured.ts';
 
 const SAYS = {

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { err } from '../../../../../src/base/result.ts';
 import type { KubernetesApi } from '../../../../../src/platform/kubernetes/client.ts';
 import { StoredPersons } from '../../../../../src/sign-in/auth/browser/stored-persons.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
 
 const BOB = { name: 'bob@example.com', groups: ['shop'] };
 const loginOf = (id: string) => ({

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { basisOf, grantsFor } from '../../../../../src/sign-in/auth/identity/claim-rules.ts';
 import { claimsForRules, personOf, subjectOf, whyNotMore } from '../../../../../src/sign-in/auth/identity/claims.ts';
-import { usersOf } from '../../../../helpers/auth-app.ts';
+import { usersOf } from '../../../../helpers/sign-in/auth-app.ts';
 
 const EMAIL = { email: 'bob@corp.example', email_verified: true };
 const rulesFor = (groups: readonly string[]) =>

@@ -8,7 +8,7 @@ import {
 } from '../../../../../src/sign-in/auth/identity/requested-access.ts';
 import { usersFileFor } from '../../../../../src/sign-in/auth/identity/users-file.ts';
 import { draftSession, type SessionSettings, specOf } from '../../../../../src/sign-in/auth/sessions/draft.ts';
-import { user } from '../../../../helpers/session-cases.ts';
+import { user } from '../../../../helpers/sign-in/session-cases.ts';
 
 const VIEW = GRANT.parse({ role: 'view', period: '4h' });
 const EDIT = GRANT.parse({ role: 'edit', period: '1h', namespaces: ['shop', 'pay', 'shop'] });

@@ -9,9 +9,9 @@ import { Sessions } from '../../../../../src/sign-in/auth/sessions/sessions.ts';
 import { SessionStore } from '../../../../../src/sign-in/auth/sessions/store.ts';
 import { signAssertion } from '../../../../../src/sign-in/protocol/key-assertion.ts';
 import { createProof, createProofKey } from '../../../../../src/sign-in/protocol/request-proof.ts';
-import { auditLog } from '../../../../helpers/audit-log.ts';
-import { startAuthApp, usersOf } from '../../../../helpers/auth-app.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
+import { auditLog } from '../../../../helpers/platform/audit-log.ts';
+import { startAuthApp, usersOf } from '../../../../helpers/sign-in/auth-app.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
 
 const SERVER = 'spiffe://acme/auth/prod-eu';
 const API = '/api/v1alpha1';

@@ -7,9 +7,9 @@ import { usersFileFor } from '../../../../../src/sign-in/auth/identity/users-fil
 import { Sessions } from '../../../../../src/sign-in/auth/sessions/sessions.ts';
 import { SessionStore } from '../../../../../src/sign-in/auth/sessions/store.ts';
 import { createProof, type ProofKey } from '../../../../../src/sign-in/protocol/request-proof.ts';
-import { startAuthApp, usersOf } from '../../../../helpers/auth-app.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { type Claims, Issuer } from '../../../../helpers/issuer.ts';
+import { startAuthApp, usersOf } from '../../../../helpers/sign-in/auth-app.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { type Claims, Issuer } from '../../../../helpers/sign-in/issuer.ts';
 
 const SERVER = 'spiffe://acme/auth/prod-eu';
 const LOGIN = '/api/v1alpha1/login';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { providerProblem } from '../../../../../src/sign-in/auth/identity/provider-check.ts';
-import { describedProvider } from '../../../../helpers/described-provider.ts';
+import { describedProvider } from '../../../../helpers/sign-in/described-provider.ts';
 
 it('the check of a provider accepts one that lists no PKCE methods, also with a slash at the end of its issuer', async () => {
   const url = await describedProvider({ metadata: (issuer) => ({ issuer: `${issuer}/` }) });

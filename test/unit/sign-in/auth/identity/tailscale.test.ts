@@ -8,8 +8,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { IdentitySources } from '../../../../../src/sign-in/auth/identity/identity.ts';
 import { chooseGrants } from '../../../../../src/sign-in/auth/identity/requested-access.ts';
 import { TailscaleSource } from '../../../../../src/sign-in/auth/identity/tailscale.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { Replica, user } from '../../../../helpers/session-cases.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { Replica, user } from '../../../../helpers/sign-in/session-cases.ts';
 
 const CAPABILITY = 'muster.internal/cap/grants';
 const ALICE = {

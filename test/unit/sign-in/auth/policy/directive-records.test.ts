@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { recordDirectives } from '../../../../../src/sign-in/auth/policy/directive-records.ts';
 import { HeldDirectives } from '../../../../../src/sign-in/auth/policy/held.ts';
 import type { Directive } from '../../../../../src/store/directive.ts';
-import { auditLog } from '../../../../helpers/audit-log.ts';
-import { MESH, PolicyAuthor } from '../../../../helpers/policy-author.ts';
+import { MESH, PolicyAuthor } from '../../../../helpers/directives/policy-author.ts';
+import { auditLog } from '../../../../helpers/platform/audit-log.ts';
 
 const author = new PolicyAuthor();
 const SIGNED_AT = '2026-03-01T10:00:00.000Z';

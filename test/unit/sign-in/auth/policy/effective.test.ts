@@ -14,9 +14,9 @@ import { Sessions } from '../../../../../src/sign-in/auth/sessions/sessions.ts';
 import { SessionStore } from '../../../../../src/sign-in/auth/sessions/store.ts';
 import { signAssertion } from '../../../../../src/sign-in/protocol/key-assertion.ts';
 import { createProof, createProofKey } from '../../../../../src/sign-in/protocol/request-proof.ts';
-import { startAuthApp, usersOf } from '../../../../helpers/auth-app.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { closedAddress } from '../../../../helpers/ports.ts';
+import { closedAddress } from '../../../../helpers/general/ports.ts';
+import { startAuthApp, usersOf } from '../../../../helpers/sign-in/auth-app.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
 
 const [POLICY_KEY, USER_KEY] = [generateKeyPairSync('ed25519').privateKey, generateKeyPairSync('ed25519').privateKey];
 const ISSUER = `http://${await closedAddress()}`;

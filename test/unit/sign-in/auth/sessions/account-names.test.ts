@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ACCOUNTS, accountInToken, accountOf } from '../../../../../src/sign-in/auth/sessions/objects.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { EDIT, Replica, user, VIEW } from '../../../../helpers/session-cases.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { EDIT, Replica, user, VIEW } from '../../../../helpers/sign-in/session-cases.ts';
 
 const PLAIN = /^signin-[0-9a-f]{32}$/;
 const READABLE = /^signin-alice-[0-9a-f]{32}$/;

@@ -6,11 +6,11 @@ import { IdentitySources } from '../../../../../src/sign-in/auth/identity/identi
 import { UsersFileSource } from '../../../../../src/sign-in/auth/identity/users-file.ts';
 import { Operator } from '../../../../../src/sign-in/auth/operator/operator.ts';
 import { accountInToken } from '../../../../../src/sign-in/auth/sessions/objects.ts';
-import { auditLog } from '../../../../helpers/audit-log.ts';
-import { startAuthApp, usersOf } from '../../../../helpers/auth-app.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { IMPERSONATING } from '../../../../helpers/impersonation-cases.ts';
-import { Replica } from '../../../../helpers/session-cases.ts';
+import { auditLog } from '../../../../helpers/platform/audit-log.ts';
+import { startAuthApp, usersOf } from '../../../../helpers/sign-in/auth-app.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { IMPERSONATING } from '../../../../helpers/sign-in/impersonation-cases.ts';
+import { Replica } from '../../../../helpers/sign-in/session-cases.ts';
 
 const TOKEN = 'alice-0123456789';
 const GRANTS = [

@@ -13,9 +13,9 @@ import { OidcSource } from '../../../../../src/sign-in/auth/identity/oidc.ts';
 import { HeldDirectives } from '../../../../../src/sign-in/auth/policy/held.ts';
 import { Blocks } from '../../../../../src/sign-in/auth/sessions/blocks.ts';
 import { nameFor } from '../../../../../src/sign-in/auth/sessions/sign-in.ts';
-import { block, POLICY_TRUST } from '../../../../helpers/blocks.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { Replica } from '../../../../helpers/session-cases.ts';
+import { block, POLICY_TRUST } from '../../../../helpers/directives/blocks.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { Replica } from '../../../../helpers/sign-in/session-cases.ts';
 
 const SUBJECT = 'https://login.example.com#42';
 const grants = [GRANT.parse({ role: 'view', period: '1h' })];

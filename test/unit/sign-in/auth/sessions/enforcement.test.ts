@@ -4,10 +4,10 @@ import { createLogger } from '../../../../../src/platform/observability/logger.t
 import { allows, type Grant } from '../../../../../src/sign-in/auth/identity/grants.ts';
 import { CreationCheck } from '../../../../../src/sign-in/auth/operator/creation-check.ts';
 import type { Rules } from '../../../../../src/sign-in/auth/operator/verdicts.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { IMPERSONATING, named } from '../../../../helpers/impersonation-cases.ts';
-import { HANG_MS } from '../../../../helpers/patience.ts';
-import { EDIT, loggedIn, Replica, user, VIEW } from '../../../../helpers/session-cases.ts';
+import { HANG_MS } from '../../../../helpers/general/patience.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { IMPERSONATING, named } from '../../../../helpers/sign-in/impersonation-cases.ts';
+import { EDIT, loggedIn, Replica, user, VIEW } from '../../../../helpers/sign-in/session-cases.ts';
 
 const WEBHOOK = 'failed calling webhook "guard.example.com"';
 const DOWN = { status: 500, message: `https://10.0.0.1 returned 500: ${WEBHOOK}: Post "https://10.0.0.2": refused` };

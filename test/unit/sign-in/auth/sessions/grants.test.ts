@@ -5,9 +5,9 @@ import { type Identity, IdentitySources } from '../../../../../src/sign-in/auth/
 import { described } from '../../../../../src/sign-in/auth/sessions/description.ts';
 import type { SessionSettings } from '../../../../../src/sign-in/auth/sessions/draft.ts';
 import { SessionWatch } from '../../../../../src/sign-in/auth/sessions/session-watch.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { describeImpersonation, IMPERSONATING, named } from '../../../../helpers/impersonation-cases.ts';
-import { EDIT, loggedIn, Replica, user, VIEW } from '../../../../helpers/session-cases.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { describeImpersonation, IMPERSONATING, named } from '../../../../helpers/sign-in/impersonation-cases.ts';
+import { EDIT, loggedIn, Replica, user, VIEW } from '../../../../helpers/sign-in/session-cases.ts';
 
 const MINUTE = 60_000;
 const TEAMS: Grant = { ...EDIT, period: millis(30 * MINUTE), namespaces: ['pay', 'shop'] };

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { rawMessageOf, shortMessage } from '../../../../../src/base/text.ts';
 import { checkAdmission } from '../../../../../src/sign-in/auth/operator/admission.ts';
 import { causeOf } from '../../../../../src/sign-in/auth/operator/causes.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { Replica, user, VIEW } from '../../../../helpers/session-cases.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { Replica, user, VIEW } from '../../../../helpers/sign-in/session-cases.ts';
 
 const POLICY = `clusterrolebindings.rbac.authorization.k8s.io "x" is forbidden: ValidatingAdmissionPolicy 'muster-auth-server' denied request: the auth server grants`;
 

@@ -7,8 +7,8 @@ import { SessionWatch } from '../../../../../src/sign-in/auth/sessions/session-w
 import { Sessions } from '../../../../../src/sign-in/auth/sessions/sessions.ts';
 import { nameFor } from '../../../../../src/sign-in/auth/sessions/sign-in.ts';
 import { SessionStore } from '../../../../../src/sign-in/auth/sessions/store.ts';
-import { FakeCluster } from '../../../../helpers/fake-cluster.ts';
-import { describeSessions, EDIT, loggedIn, Replica, user, VIEW } from '../../../../helpers/session-cases.ts';
+import { FakeCluster } from '../../../../helpers/sign-in/fake-cluster.ts';
+import { describeSessions, EDIT, loggedIn, Replica, user, VIEW } from '../../../../helpers/sign-in/session-cases.ts';
 
 const HOUR = 3_600_000;
 

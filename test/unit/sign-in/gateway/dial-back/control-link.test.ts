@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
 import { ControlLink } from '../../../../../src/sign-in/gateway/dial-back/control-link.ts';
-import { freeze } from '../../../../helpers/fake-time.ts';
+import { freeze } from '../../../../helpers/general/fake-time.ts';
 
 async function pass(ms: number): Promise<void> {
   vi.advanceTimersByTime(ms);

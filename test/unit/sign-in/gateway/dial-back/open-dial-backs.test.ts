@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
 import { OpenDialBacks } from '../../../../../src/sign-in/gateway/dial-back/open-dial-backs.ts';
-import { freeze } from '../../../../helpers/fake-time.ts';
+import { freeze } from '../../../../helpers/general/fake-time.ts';
 
 const OWNER = { client: 'store', process: 'first' };
 const HOUR_MS = 3_600_000;

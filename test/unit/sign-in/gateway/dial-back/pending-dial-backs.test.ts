@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import { describe, expect, it, vi } from 'vitest';
 import type { HttpError } from '../../../../../src/http/middleware/errors.ts';
 import { PendingDialBacks } from '../../../../../src/sign-in/gateway/dial-back/pending-dial-backs.ts';
-import { freeze } from '../../../../helpers/fake-time.ts';
+import { freeze } from '../../../../helpers/general/fake-time.ts';
 
 function setUp() {
   freeze('setTimeout', 'clearTimeout');

@@ -6,9 +6,9 @@ import { WebSocketServer } from 'ws';
 import { batchesOf } from '../../../../../src/sign-in/gateway/proxy/batches.ts';
 import { ClusterClient } from '../../../../../src/sign-in/gateway/proxy/client.ts';
 import { openTerminal } from '../../../../../src/sign-in/gateway/streams/terminal.ts';
-import { listen } from '../../../../helpers/auth-servers.ts';
-import { untilStill } from '../../../../helpers/eventually.ts';
-import { HANG_MS } from '../../../../helpers/patience.ts';
+import { untilStill } from '../../../../helpers/general/eventually.ts';
+import { HANG_MS } from '../../../../helpers/general/patience.ts';
+import { listen } from '../../../../helpers/sign-in/auth-servers.ts';
 
 const CHUNKS = 20_000;
 

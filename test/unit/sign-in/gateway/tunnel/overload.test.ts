@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { HttpError } from '../../../../../src/http/middleware/errors.ts';
 import { OverloadRetries } from '../../../../../src/sign-in/gateway/tunnel/overload.ts';
-import { freeze, runTimersFor } from '../../../../helpers/fake-time.ts';
+import { freeze, runTimersFor } from '../../../../helpers/general/fake-time.ts';
 
 /**
  * Connects so many times at once. Each attempt takes 5 s.

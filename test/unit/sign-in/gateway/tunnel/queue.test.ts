@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type QueuedTunnel, TunnelQueue } from '../../../../../src/sign-in/gateway/tunnel/queue.ts';
-import { runTimersFor } from '../../../../helpers/fake-time.ts';
+import { runTimersFor } from '../../../../helpers/general/fake-time.ts';
 
 const WAIT_MS = 50_000;
 /** After this time client-go closes an idle connection. */

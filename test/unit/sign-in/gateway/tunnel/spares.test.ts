@@ -1,7 +1,7 @@
 import { Socket } from 'node:net';
 import { describe, expect, it, vi } from 'vitest';
 import { SpareConnections } from '../../../../../src/sign-in/gateway/tunnel/spares.ts';
-import { freeze } from '../../../../helpers/fake-time.ts';
+import { freeze } from '../../../../helpers/general/fake-time.ts';
 
 /** Takes so many connections to `store`, 100 ms apart. */
 async function afterTunnels(count: number) {

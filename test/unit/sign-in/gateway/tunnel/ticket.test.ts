@@ -1,7 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../../src/base/brands.ts';
 import { readTicket, signTicket } from '../../../../../src/sign-in/gateway/tunnel/ticket.ts';
-import { type Issued, makeCa, makeCertificate, makeNodeCertificate } from '../../../../helpers/certificates.ts';
+import {
+  type Issued,
+  makeCa,
+  makeCertificate,
+  makeNodeCertificate,
+} from '../../../../helpers/platform/certificates.ts';
 
 const NOW = unixMillis(Date.now());
 const TICKET = { person: 'signin-1', username: 'alice@example.com', until: NOW + 1_000 };

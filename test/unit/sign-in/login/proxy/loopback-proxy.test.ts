@@ -12,9 +12,9 @@ import { writeWhole } from '../../../../../src/platform/files/write.ts';
 import { MAX_CONNECTIONS } from '../../../../../src/sign-in/login/proxy/forwarder.ts';
 import { LoopbackKubeconfig } from '../../../../../src/sign-in/login/proxy/loopback-kubeconfig.ts';
 import { LoopbackProxy } from '../../../../../src/sign-in/login/proxy/loopback-proxy.ts';
-import { type Issued, selfSigned } from '../../../../helpers/certificates.ts';
-import { eventually } from '../../../../helpers/eventually.ts';
-import { closedAddress, reservePorts } from '../../../../helpers/ports.ts';
+import { eventually } from '../../../../helpers/general/eventually.ts';
+import { closedAddress, reservePorts } from '../../../../helpers/general/ports.ts';
+import { type Issued, selfSigned } from '../../../../helpers/platform/certificates.ts';
 
 const API_CA = 'the CA of the API server\n';
 const EXEC = { apiVersion: 'client.authentication.k8s.io/v1', command: 'muster', args: ['credential'] };

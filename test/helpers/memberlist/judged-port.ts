@@ -1,0 +1,9 @@
+import { judgedListOf } from '../../../src/agent/membership-port.ts';
+import type { MusterNode } from '../../../src/node/muster-node.ts';
+import { configOf } from '../../unit/platform/config/inputs.ts';
+
+/** The list that an agent without a service would give the readers of this node. The node must not have started. */
+export function judgedPortOf(node: MusterNode) {
+  const service = { isFirstCheckOpen: false, lastFailure: undefined, copyProblem: undefined };
+  return judgedListOf(node, configOf({ flags: { nodeId: node.id } }), service, { warnings: () => [] }).port;
+}
