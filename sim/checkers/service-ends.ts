@@ -52,6 +52,11 @@ class ServiceEnds implements Checker {
   readonly #history: History;
   readonly #limit: number;
   readonly #seen = new WeakMap<NodeProcess, Map<NodeId, Seen>>();
+  /**
+   * When a server last worked in a copy of each member that runs 0.4.0. That release cannot detect that it is a copy, so it rightly
+   * publishes `READY`. `History` ignores the servers of copies, and would make fewer demands if it counted them.
+   */
+  readonly #oldCopyServedAt = new Map<NodeId, number>();
 
   constructor(world: World) {
     this.#world = world;
@@ -82,6 +87,9 @@ class ServiceEnds implements Checker {
   onCycle(): void {
     const [world, history] = [this.#world, this.#history];
     history.look();
+    for (const pod of world.live()) {
+      if (pod.isCopy && pod.isOld && pod.serves) this.#oldCopyServedAt.set(pod.id, world.now);
+    }
     for (const id of history.served) {
       if (history.unreadyFor(id) === 0 && history.closedFor(id) === 0) continue;
       for (const observer of world.live()) {
@@ -134,7 +142,8 @@ class ServiceEnds implements Checker {
     const [{ now }, seen] = [this.#world, this.#seenBy(observer, id)];
     if (seen?.withdrawnAt === undefined || observer.id === id) return false;
     if (seen.isReady === false && now - seen.withdrawnAt <= this.#history.unreadyFor(id)) seen.endedAt = now;
-    return seen.endedAt !== undefined && now - seen.endedAt < unready - NOTICED_WITHIN;
+    if (seen.endedAt === undefined || seen.endedAt < (this.#oldCopyServedAt.get(id) ?? 0)) return false;
+    return now - seen.endedAt < unready - NOTICED_WITHIN;
   }
 
   /** Whether the observer has found the member dead after its last server had gone. The age of its new pods is then no excuse. */
