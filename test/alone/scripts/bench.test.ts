@@ -33,8 +33,14 @@ test('the benchmark of upkeep brings its versions to the reader, and gives ratio
   const short = ['--runs', '1', '--nodes', '8', '--settle', '1', '--idle', '1', '--update', '2', '--rollout', '3'];
   const { stdout } = await run(process.execPath, [...BENCH, 'upkeep', ...short, '--rival', 'dist/src/cli/main.js']);
   expect(stdout).toMatch(/^upkeep +8, rollout: CPU +[1-9].* millicores +1 +\d.* the rival/m);
-  expect(stdout).toMatch(/^upkeep +8, rollout: relayed messages +[0.]*[1-9]/m);
+  expect(stdout).toMatch(/^upkeep +8, updates: relayed messages +0\.00 /m);
   expect(stdout.match(/: members whose last version the reader lacks +0\.00 /g)).toHaveLength(3);
+});
+
+test('the benchmark of upkeep makes the agent relay changes in a mesh that is too large for direct broadcasts', async () => {
+  const short = ['--runs', '1', '--nodes', '66', '--settle', '1', '--idle', '1', '--update', '2', '--rollout', '3'];
+  const { stdout } = await run(process.execPath, [...BENCH, 'upkeep', ...short]);
+  expect(stdout).toMatch(/^upkeep +66, rollout: relayed messages +[0.]*[1-9]/m);
 });
 
 test("a soak logs in at the readers' port, and reports the live heap", async () => {
