@@ -58,7 +58,7 @@ export class MessageBuilder {
   detailFor(peer: NodeId | undefined): Detail {
     const known = peer === undefined ? undefined : this.#table.peers.get(peer);
     if (known === undefined || known.localVerdict !== undefined) return 'digest';
-    return this.#fingerprint.equals(this.#agreed) || !this.mayCompareFurther() ? 'fingerprint' : this.fullDetail();
+    return this.#fingerprint.equals(this.#agreed) || !this.reserveComparison() ? 'fingerprint' : this.fullDetail();
   }
 
   /** Content of a heartbeat to a peer that holds other records. */
@@ -67,10 +67,10 @@ export class MessageBuilder {
   }
 
   /**
-   * Whether to continue with a peer that holds other records. While broadcasts are under way in a large mesh, nearly all peers do, and the
-   * broadcasts remove the differences. One handshake per cycle is then enough to repair what they miss.
+   * Reserves a detailed comparison with a peer that holds other records, or returns false. While broadcasts are under way in a large mesh,
+   * nearly all peers do, and the broadcasts remove the differences. One comparison per cycle is then enough to repair what they miss.
    */
-  mayCompareFurther(): boolean {
+  reserveComparison(): boolean {
     const { cycle, rules } = this.#context;
     const isBusy = this.#queue.isBusy || (rules.pacedLinkPushes && this.#table.changes.isBusy);
     if (this.#isLarge && isBusy && this.#lastDetailedCycle === cycle) return false;
@@ -93,7 +93,8 @@ export class MessageBuilder {
   /** Second step, B → A: the shortest answer to a heartbeat. */
   answer(heartbeat: Heartbeat): Diff {
     const { fingerprint, buckets, digest, source } = heartbeat;
-    if (fingerprint !== undefined && this.agreesWith(heartbeat)) return { ...this.#empty(), fingerprint, inSync: true };
+    if (fingerprint !== undefined && this.rememberIfEqual(heartbeat))
+      return { ...this.#empty(), fingerprint, inSync: true };
     if (digest.size > 0 || fingerprint === undefined) return this.diff(digest, source, WHOLE);
     // The heartbeat has only a fingerprint, so A must send more.
     if (buckets?.length !== BUCKETS) return this.#empty();
@@ -198,7 +199,7 @@ export class MessageBuilder {
 
   /** True if a peer has responded with another fingerprint only because it lists revoked members. */
   differsByRevoked(answer: Diff): boolean {
-    return !this.holds(answer.fingerprint) && this.agreesWith(answer);
+    return !this.holds(answer.fingerprint) && this.rememberIfEqual(answer);
   }
 
   /** True if this node's records still have this fingerprint. */
@@ -206,8 +207,8 @@ export class MessageBuilder {
     return this.#fingerprint.equals(then);
   }
 
-  /** True if a peer holds the same records, apart from those of revoked members. Remembers that for {@link detailFor}. */
-  agreesWith({ source, fingerprint }: Heartbeat | Diff): boolean {
+  /** Returns true if a peer holds the same records, apart from those of revoked members, and remembers that for {@link detailFor}. */
+  rememberIfEqual({ source, fingerprint }: Heartbeat | Diff): boolean {
     if (fingerprint === undefined) return false;
     if (!this.holds(fingerprint) && !this.holds(this.#table.revoked.subtractFrom(fingerprint, source))) return false;
     this.#agreed = this.#fingerprint;

@@ -6,6 +6,7 @@
 //       | <- 2. diff: the records that you lack, and my digest -------- |
 //       | -- 3. diff: the records that you lack, and my digest -------> |  diffReceived
 //       | <- 4. delta: the records that you still lack, usually none -- |
+//       |     (calls/message-builder.ts builds these messages)          |
 //
 // Most stores are equal already, so the first heartbeat usually has only a fingerprint, which is a hash of the store. If it matches, the
 // handshake ends after step 2. Otherwise the initiator repeats step 1 with its digest. In a large mesh it sends one fingerprint for each
@@ -50,7 +51,7 @@ export class Initiator {
 
     // Records of revoked members do not count as a difference, because this node would refuse them.
     if (response.inSync === true || messages.differsByRevoked(response)) {
-      this.#rememberIfEqual(response);
+      messages.rememberIfEqual(response);
       outcomes.succeeded(exchange, response, true);
     } else if (asksForDetail(exchange, response)) {
       this.#repeatHeartbeat(exchange, response);
@@ -98,7 +99,7 @@ export class Initiator {
     // A member that responds again after a failure needs the digest at once, so that it can refute what this node holds about it.
     const isBack = exchange.purpose.kind === 'reconnect' || exchange.purpose.kind === 'redial';
     if (isBack || exchange.detail === 'buckets') exchanges.sendHeartbeat(exchange, 'pooled', 'digest');
-    else if (messages.mayCompareFurther()) exchanges.sendHeartbeat(exchange, 'pooled', messages.fullDetail());
+    else if (messages.reserveComparison()) exchanges.sendHeartbeat(exchange, 'pooled', messages.fullDetail());
     // In a large, busy mesh only one handshake per cycle goes into detail. The others end here, and leave the difference to broadcasts.
     else outcomes.succeeded(exchange, response);
   }
@@ -111,7 +112,7 @@ export class Initiator {
     if (diff.delta.length > 0 || exchange.detail !== 'digest') {
       exchanges.sendDiff(exchange, diff);
     } else {
-      this.#rememberIfEqual(response);
+      messages.rememberIfEqual(response);
       this.#finishOrContinue(exchange, response);
     }
   }
@@ -129,11 +130,6 @@ export class Initiator {
   #wasTruncated(exchange: Exchange, { delta, digest }: Diff): boolean {
     const { context, messages } = this.#parts;
     return (exchange.more || isNearlyFull(delta, context.config.maxDeltaBytes)) && messages.isBehind(digest);
-  }
-
-  /** `agreesWith` remembers a match. New handshakes then begin with only a fingerprint, until the store changes. */
-  #rememberIfEqual(response: Diff): void {
-    this.#parts.messages.agreesWith(response);
   }
 
   /** Measures the round trip, and lets a node that has just started find out whether it now knows all members. */
