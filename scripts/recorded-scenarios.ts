@@ -1,5 +1,7 @@
-// The runs that write-fault-recordings.ts records. They need the simulator of 0.5.0 or later.
+// The runs that write-fault-recordings.ts records. They need the simulator of 0.8.0 or later.
+import { EPOCH } from '../sim/engine/node-clock.ts';
 import type { FuzzCase } from '../sim/fuzz/case.ts';
+import { unixMillis } from '../src/base/brands.ts';
 import type { Input } from '../src/gossip/contract/input.ts';
 
 export const SEED = 1;
@@ -94,6 +96,31 @@ at 281s service app3 failing
 at 330s join new1 as relay
 `;
 
+/** One of two nodes crashes right after it has published a version. */
+const SUDDEN_CRASH = `
+nodes 2
+run 240s
+at 200s relabel n1
+at 200100ms crash n1
+`;
+
+/** A node joins a mesh whose members are mostly outbound, and do not fit one message. */
+const SMALL_MESSAGES_CASE: FuzzCase = {
+  seed: SEED,
+  latency: 'lan',
+  nodes: 5,
+  outbound: 3,
+  bootstraps: 1,
+  drift: 0,
+  startSpread: 0,
+  deadRetention: 604_800_000,
+  maxDeltaBytes: 500,
+  actions: [
+    { at: 3_000, action: { kind: 'join', host: 'x0' } },
+    { at: 60_000, action: { kind: 'crash', host: 'x0', withMachine: false } },
+  ],
+};
+
 type Actions = FuzzCase['actions'];
 
 function servers(second: number, state: 'ready' | 'failing', ...hosts: readonly string[]): Actions {
@@ -146,4 +173,12 @@ export const RECORDED_SCENARIOS: readonly RecordedScenario[] = [
   { run: MESH_OF_TWO, recorded: { n0: 'only-peer', app2: 'only-pod' } },
   { run: `set fixedSchedule${FAULTS}`, recorded: { n0: 'fixed-schedule' } },
   { run: SIBLINGS_CASE, recorded: { app1: 'sibling', app4: 'copy' } },
+  { run: SUDDEN_CRASH, recorded: { n0: 'sudden-crash' } },
+  { run: SMALL_MESSAGES_CASE, recorded: { n0: 'small-messages' } },
+  {
+    run: SIBLINGS_CASE,
+    recorded: { app1: 'old-key' },
+    // The pod learns of a sibling's newer key just before its server fails.
+    inputs: [{ at: 49_000, host: 'app1', input: { kind: 'siblingKeyShown', issuedAt: unixMillis(EPOCH) } }],
+  },
 ];

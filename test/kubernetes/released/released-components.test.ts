@@ -54,6 +54,9 @@ const SINCE_060 = {
   readers: { components: ['muster', 'muster/readers'], namePrefix: 'eu-' },
   'readers with Flux': { components: ['muster', 'muster/flux', 'muster/readers'], resources: ['release.yaml'] },
 };
+const SINCE_080 = {
+  gateway: { components: ['muster', 'muster/gateway'], namePrefix: 'eu-' },
+};
 
 /** Each value with its path, as in `Service/muster-agent/spec/ports/0/port=7946`. A null counts as absent. */
 function valuesIn(value: unknown, path: string): readonly string[] {
@@ -104,7 +107,9 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
 
   const isSince050 = ReleasedSidecar.since050.includes(sidecar);
   const isSince060 = isSince050 && sidecar.release !== '87b8278';
-  test.for(Object.entries({ ...KUSTOMIZATIONS, ...(isSince050 && SINCE_050), ...(isSince060 && SINCE_060) }))(
+  const isSince080 = ReleasedSidecar.since070.includes(sidecar) && sidecar.release !== '8a8eaa4';
+  const added = { ...(isSince050 && SINCE_050), ...(isSince060 && SINCE_060), ...(isSince080 && SINCE_080) };
+  test.for(Object.entries({ ...KUSTOMIZATIONS, ...added }))(
     "%s: a kustomization keeps every value in its place with today's components",
     async ([, kustomization], context) => {
       const before = await render(context, sidecar.path('component'), kustomization);

@@ -23,6 +23,22 @@ describe('a long recording of a release, with faults,', () => {
     expect(differsUnderEarlierRules).toBe(true);
   });
 
+  it.each([
+    ['reachableFirst', 'ddd84b8-small-messages.br'],
+    ['suspectsFirst', 'ddd84b8-sudden-crash.br'],
+  ])('of ddd84b8 depends on the rule %s of its rulesVersion 5', (rule, file) => {
+    const lines = recordedLines(file);
+    expect(lines[0]).toContain('"rulesVersion":5');
+    expect(replay(lines, { [rule]: false }).kind).toBe('different');
+  });
+
+  it("of ddd84b8 depends on the input that reports a sibling's newer key", () => {
+    const withOlderKey = recordedLines('ddd84b8-old-key.br').map((line) =>
+      line.replace(/(?<="siblingKeyShown","issuedAt":)\d+/, '1'),
+    );
+    expect(replay(withOlderKey).kind).toBe('different');
+  });
+
   it.each(['ee5a96e', '9c8081c'])('of %s gets an explanation if it differs', (release) => {
     const [header = '', ...steps] = recordedLines(`${release}-relay.br`);
     const { kind, text } = replay([header.replace('"gossipFactor":3', '"gossipFactor":1'), ...steps]);

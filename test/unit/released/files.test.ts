@@ -84,8 +84,11 @@ describe.each(RELEASES)('files of release %s', (release) => {
 
   it('the example configuration is valid, if plaintext gossip on a public address is allowed', () => {
     const file = textOf(release, 'example.yaml');
-    // An empty reason means that there is no maintenance, and durations are read as milliseconds.
-    const effective = file.replace('serviceMaintenance: ""', '').replace('Tolerance: 10s', 'Tolerance: 10000');
+    // An empty reason means that there is no maintenance. Durations are read as milliseconds, and header names in lower case.
+    const effective = file
+      .replace('serviceMaintenance: ""', '')
+      .replace('Tolerance: 10s', 'Tolerance: 10000')
+      .replaceAll('X-Forwarded-Proto', 'x-forwarded-proto');
     const { nodeId: id, cluster, http } = parse(effective) as EffectiveConfig;
     const expected = { nodeId: id, cluster, http: { tokenFile: http.tokenFile, rate: http.rate } };
     expect(configOf({ file, flags: { gossipInsecure: release === 'eb0c813' } })).toMatchObject(expected);
