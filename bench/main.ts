@@ -24,6 +24,7 @@ const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   mesh: async () => (await import('./mesh.ts')).mesh,
   'open-tunnels': async () => (await import('./open-tunnels.ts')).openTunnels,
   outages: async () => (await import('./outages.ts')).outages,
+  reads: async () => (await import('./upkeep.ts')).reads,
   reconnect: async () => (await import('./reconnect.ts')).reconnect,
   relays: async () => (await import('./relays.ts')).relays,
   service: async () => (await import('./service.ts')).service,
@@ -62,6 +63,7 @@ two-sites is the second part of service alone. Both take --losses (default 5) an
 standby is its third part alone, and needs no consul. It takes --losses (rounds of each fault), --settle, --rival and --program.
 two-pods takes the options of service, with 120 as the default of --failures and --idle, and needs no consul. service --rival includes it.
 outages takes --rival (the main.js of another build, inside its checkout).
+reads takes --nodes, --settle, --rival and --program as upkeep does, and --idle (the reads of each list; default 65).
 reconnect takes --nodes (default 100) and --program.
 sidecar takes --rival (the main.js of another build), --settle (default 900) and --program.
 sync takes --nodes (default 200), --idle (default 70) and --program.
@@ -113,7 +115,18 @@ const problems = [
     ? []
     : ['--rival: must be serf, plaintext or the main.js of another build']),
   ...(values.rival === 'serf' || values.rival === 'plaintext'
-    ? ['directives', 'open-tunnels', 'outages', 'service', 'sidecar', 'standby', 'two-pods', 'two-sites', 'upkeep']
+    ? [
+        'directives',
+        'open-tunnels',
+        'outages',
+        'reads',
+        'service',
+        'sidecar',
+        'standby',
+        'two-pods',
+        'two-sites',
+        'upkeep',
+      ]
     : []
   )
     .filter((name) => positionals.includes(name))

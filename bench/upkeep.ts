@@ -12,15 +12,20 @@ const ROLLOUT_S = 80;
 const INSIDE = new URL('./upkeep/inside.ts', import.meta.url);
 
 /** What it costs one real sidecar to stay a member of a mesh, whose other clusters are stand-ins. */
-export const upkeep: Bench = async (options) => {
+export const upkeep: Bench = async (options) => measureSizes(options, false);
+
+/** What one read of the memberlist, or of `/services`, costs that sidecar. */
+export const reads: Bench = async (options) => measureSizes(options, true);
+
+async function measureSizes(options: BenchOptions, onlyReads: boolean): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const nodes of options.nodes === undefined ? SIZES : [options.nodes]) {
-    figures.push(...(await measureAmong(nodes, options)));
+    figures.push(...(await measureAmong(nodes, options, onlyReads)));
   }
   return figures;
-};
+}
 
-async function measureAmong(nodes: number, options: BenchOptions): Promise<Figure[]> {
+async function measureAmong(nodes: number, options: BenchOptions, onlyReads: boolean): Promise<Figure[]> {
   if (nodes < 4) throw new Error('upkeep needs at least 4 nodes');
   const { runs, program, rival, nodeOptions = [], note } = options;
   const { settle = warmUpSeconds(nodes), idle = PHASE_S, update = PHASE_S, rollout = ROLLOUT_S, soak } = options;
@@ -32,6 +37,7 @@ async function measureAmong(nodes: number, options: BenchOptions): Promise<Figur
       certificates,
       seconds: { settle, idle, update, rollout },
       soakMinutes: soak,
+      onlyReads,
     } satisfies UpkeepRequest);
   const ours: (readonly Reading[])[] = [];
   const theirs: (readonly Reading[])[] = [];

@@ -15,9 +15,10 @@ export class PollingReader {
   readonly unhealthy = new Set<string>();
   failures = 0;
   #versions = new Map<string, number>();
+  readonly #timer = setInterval(() => void this.#poll(), 1_000);
 
-  constructor() {
-    setInterval(() => void this.#poll(), 1_000);
+  stop(): void {
+    clearInterval(this.#timer);
   }
 
   /** Those of the records that the last response lacked. */

@@ -1,17 +1,15 @@
-import type { ShownMember } from '../memberlist/port.ts';
-import { hasCheckedService, serviceOf } from '../memberlist/service.ts';
+import type { JudgedMember } from '../memberlist/member-facts.ts';
 import type { MemberFigures } from '../platform/observability/metrics.ts';
 
 /** What the metrics show of a member of the judged list. */
-export function memberFigures(member: ShownMember): MemberFigures {
-  const { id, state, left, decoded, isLocal, unconfirmed, certificateIssuedAt: issuedAt } = member;
-  const { apiServer, authServer, kubernetesVersion, musterVersion } = decoded;
-  const isUp = state !== 'DEAD';
-  const service = serviceOf(member);
+export function memberFigures(member: JudgedMember): MemberFigures {
+  const { id, state, isLocal, apiServer, service, verdict, certificateIssuedAt: issuedAt } = member;
+  const isUp = member.peerState !== 'DEAD';
   const isInMaintenance = service?.maintenance !== undefined;
-  const shouldPass = isUp && hasCheckedService(member) && unconfirmed !== true && !isInMaintenance;
-  const [isApiReady, isAuthReady, isServiceReady] = [apiServer, authServer, service].map((health) =>
-    isUp && health !== undefined && health.status !== 'UNKNOWN' ? health.status === 'READY' : undefined,
+  const isChecked = service?.url !== undefined && state.lacksServiceCheck !== true;
+  const shouldPass = isUp && isChecked && service.unconfirmed !== true && !isInMaintenance;
+  const [isApiReady, isAuthReady, isServiceReady] = [apiServer, verdict.authServer, service].map((server) =>
+    server === undefined || ['UNKNOWN', 'NONE'].includes(server.status) ? undefined : server.status === 'READY',
   );
   const expiry = isUp && !isLocal ? member.certificateExpiresAt : undefined;
   return {
@@ -20,18 +18,18 @@ export function memberFigures(member: ShownMember): MemberFigures {
     isUp,
     isOutbound: member.outbound === true,
     isUnreachable: isUp && !isLocal && member.outbound !== true ? member.unreachable === true : undefined,
-    hasLeft: left,
+    hasLeft: member.left === true,
     isApiReady,
     isAuthReady,
     isServiceReady,
     isServicePassing: shouldPass ? isServiceReady === true : isServiceReady,
     responds: service?.responds,
     isInMaintenance,
-    kubernetesVersion,
-    musterVersion,
+    kubernetesVersion: state.kubernetesVersion,
+    musterVersion: state.musterVersion,
     certificateExpiry: expiry,
     certificateLifetimeMs: expiry === undefined || issuedAt === undefined ? undefined : expiry - issuedAt,
-    refusesOverrides: isUp && decoded.overridesRefused === true,
-    risksLockout: isUp && (decoded.restartProblem ?? member.refusedCertificate) !== undefined,
+    refusesOverrides: isUp && state.overridesRefused === true,
+    risksLockout: isUp && (state.restartProblem ?? member.refusedCertificate) !== undefined,
   };
 }

@@ -1,4 +1,5 @@
 import type { NodeId, UnixMillis } from './brands.ts';
+import type { FIELDS } from './member-fields.ts';
 
 /** What an operator publishes about a cluster. */
 export interface ClusterSettings {
@@ -68,18 +69,30 @@ export function shortKey(publicKey: string): string {
 
 export const CHECKSUM = /^[0-9a-f]{16}$/;
 
+/** The value of each `type` in the table of fields. */
+interface FieldValues {
+  text: string;
+  url: string;
+  certificates: string;
+  flag: boolean;
+  mark: true;
+  port: number;
+  ids: readonly NodeId[];
+  labels: ClusterSettings['labels'];
+  annotations: ClusterSettings['labels'];
+  policy: PolicyState;
+}
+
+type Fields = { readonly [Key in keyof typeof FIELDS]?: FieldValues[(typeof FIELDS)[Key]['type']] };
+
 /** What an agent publishes beside its settings: mostly what it finds out. A field is absent if it is unknown. */
-export interface ClusterObservations {
-  /** Links and notes from the configuration. Unlike {@link ClusterSettings}, they cannot be changed over HTTP. */
-  readonly annotations?: Readonly<Record<string, string>>;
+export interface ClusterObservations extends Omit<Fields, keyof ClusterSettings> {
   readonly apiServer?: ApiServerHealth;
   /**
    * In place of `apiServer` if the API server refuses the checks: why, and the remedy. It is not a status of `apiServer`, because agents
    * of deddb0c drop a record, and set aside a snapshot, with a status that they do not know.
    */
   readonly apiServerUnknown?: string;
-  /** `gitVersion` of the API server's `/version`, such as `v1.31.1+k3s1`. The last known one while the API server is down. */
-  readonly kubernetesVersion?: string;
   /** Absent if the member has no auth server, or does not know. An auth server without a certificate has this key, but no `authUrl`. */
   readonly authServer?: AuthServerHealth;
   /** The address of the server beside the agent, as its operator has configured it. */
@@ -88,38 +101,6 @@ export interface ClusterObservations {
   readonly service?: ApiServerHealth;
   /** Why the operator has taken the service out of use. Readers then ignore `service`: see {@link shownService}. */
   readonly serviceMaintenance?: string;
-  /** It has a `serviceUrl` and no check, so its service never becomes usable. */
-  readonly lacksServiceCheck?: true;
-  /** Its overrides are invalid. The cause stays in its log, because it may quote the file. */
-  readonly overridesRefused?: true;
-  /** URL at which the cluster's auth server has the certificate of the mesh. */
-  readonly authUrl?: string;
-  /** URL at which it has a public certificate, for browsers. */
-  readonly authPublicUrl?: string;
-  /** Only of an outbound member, which has no `authUrl`: whether it is configured with an auth server. */
-  readonly hasAuthServer?: boolean;
-  /** The certificates that clients need to verify the API server, in PEM. */
-  readonly certificateAuthority?: string;
-  /** Another running agent has the same id and the same address, which no other node can detect. */
-  readonly hasDuplicate?: true;
-  /** Why the agent would fail or be refused if it started with its files as they are now, in printable ASCII. */
-  readonly restartProblem?: string;
-  /** Its agent keeps its state in a Secret, so its directives outlast all pods. */
-  readonly keepsState?: true;
-  /** The version of Muster that the member runs. */
-  readonly musterVersion?: string;
-  /** The name in the certificate of the API server, if it is not the host of the endpoint. */
-  readonly tlsServerName?: string;
-  /** Whether the member accepts the gossip links of outbound members. Absent if it is outbound, has no certificate, or is too old to know them. */
-  readonly relaysGossip?: boolean;
-  /** Its auth server accepts their control links, and relays tunnels to them. */
-  readonly relaysTunnels?: true;
-  /** Only of an outbound member: the relays that gossip with it and detect its failure. The core sets them. */
-  readonly relays?: readonly NodeId[];
-  /** Only of an outbound member: the relays to which its auth server has a control link. */
-  readonly tunnelRelays?: readonly NodeId[];
-  /** Absent if the member has no `policy.keys`, or is too old to know them. */
-  readonly policy?: PolicyState;
 }
 
 /** What a member publishes about its cluster (docs/internals/wire.md, "Metadata"). */

@@ -1,10 +1,10 @@
-import type { Member } from './member.ts';
+import { LISTED_FIELDS, type ListedField, type Member } from './member.ts';
 
 type AnyOf<Value> = Value | readonly Value[] | undefined;
 type Field<Key extends keyof Member> = NonNullable<Member[Key]>;
 
 /** The filters of the memberlist (docs/reference/http-api.md#filters). A member must match all of them, and one value of each list. */
-export interface MemberFilter {
+export interface MemberFilter extends Readonly<Partial<Record<ListedField, AnyOf<string>>>> {
   /** In Kubernetes syntax, such as `env=prod,tier!=edge`. */
   readonly labelSelector?: string | undefined;
   readonly id?: AnyOf<string>;
@@ -18,9 +18,6 @@ export interface MemberFilter {
   readonly authServer?: AnyOf<Field<'authServer'>['status'] | 'works' | 'down'>;
   readonly policy?: AnyOf<Field<'policy'>['status']>;
   readonly path?: AnyOf<Field<'path'>['kind']>;
-  /** The beginning of a version, such as `1.30`, or `unknown`. */
-  readonly kubernetesVersion?: AnyOf<string>;
-  readonly musterVersion?: AnyOf<string>;
   /** A duration, such as `30d`. */
   readonly certificateExpiresWithin?: string | undefined;
 }
@@ -37,8 +34,7 @@ const FIELD_OF_FILTER: Readonly<Record<keyof MemberFilter, keyof Member>> = {
   authServer: 'health',
   policy: 'health',
   path: 'health',
-  kubernetesVersion: 'health',
-  musterVersion: 'health',
+  ...(Object.fromEntries(LISTED_FIELDS.map((name) => [name, 'health'])) as Record<ListedField, 'health'>),
   certificateExpiresWithin: 'health',
 };
 

@@ -1,3 +1,7 @@
+/** The texts in `state` that are also filters. For a version, the filter takes its beginning, such as `1.30`, or `unknown`. */
+export const LISTED_FIELDS = ['kubernetesVersion', 'musterVersion'] as const;
+export type ListedField = (typeof LISTED_FIELDS)[number];
+
 type ServerStatus = 'READY' | 'NOT_READY' | 'UNREACHABLE' | 'UNKNOWN';
 
 interface Server<Status> {

@@ -1,5 +1,5 @@
 import { API_SERVER_STATUSES, type ApiServerStatus } from '../base/metadata.ts';
-import type { ShownMember } from './port.ts';
+import type { SourceMember } from './source-member.ts';
 
 /** The status of a cluster's API server in the memberlist. It is `UNKNOWN` if the member has published none. */
 export type ShownApiStatus = ApiServerStatus | 'UNKNOWN';
@@ -18,13 +18,13 @@ export interface ServerFacts<Status = ShownApiStatus> {
  * The health that a member has published. It is `UNKNOWN` if the agent is dead, because then nobody checks the API server. If a live agent
  * can not check it, the message gives the cause and the remedy.
  */
-export function apiServerOf({ state, decoded }: ShownMember): ServerFacts {
+export function apiServerOf({ state, decoded }: SourceMember): ServerFacts {
   if (state === 'DEAD') return { status: 'UNKNOWN' };
   return decoded.apiServer ?? { status: 'UNKNOWN', message: decoded.apiServerUnknown || undefined };
 }
 
 /** Whether a cluster counts for `muster wait`: its agent responds and has not found its API server failing. */
-export function isHealthy(agent: ShownMember['state'], apiServer: ShownApiStatus): boolean {
+export function isHealthy(agent: SourceMember['state'], apiServer: ShownApiStatus): boolean {
   return agent === 'HEALTHY' && isServing(apiServer);
 }
 

@@ -1,7 +1,8 @@
 /** Which optional features a member uses. Pages and commands leave out the others. */
+
+import type { ListedValues } from '../base/member-fields.ts';
 import type { ServerFacts } from './api-server.ts';
 import type { Judged } from './category.ts';
-import type { ListedValues } from './fields.ts';
 
 export function usesKubernetes(
   { apiEndpoint, kubernetesVersion }: ListedValues & { readonly apiEndpoint: string },

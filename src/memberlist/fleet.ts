@@ -1,9 +1,7 @@
 import { authServerPresence } from './auth-server.ts';
-import type { Judged } from './category.ts';
 import { linkProblem, missingLinks, ownLinks, pathOf } from './links.ts';
-import { factsOf, type MemberFacts } from './member-facts.ts';
+import type { JudgedMember, MemberFacts } from './member-facts.ts';
 import { policyProblem, policyVerdict } from './policy.ts';
-import type { ShownMember } from './port.ts';
 import {
   agentProblem,
   apiServerProblem,
@@ -18,8 +16,6 @@ import {
 import { Relays, TRAFFICS } from './relays.ts';
 import { serviceNoteOf } from './service.ts';
 import type { Health, Problem, Verdict } from './verdict.ts';
-
-export interface JudgedMember extends ShownMember, Judged {}
 
 /** Judges the members of a memberlist. A verdict depends on the member, the time, the local member and the relays. */
 export class Fleet {
@@ -53,9 +49,9 @@ export class Fleet {
   }
 
   /** @param now in milliseconds since 1970 */
-  judge(member: MemberFacts, now: number): Verdict {
+  judge(member: MemberFacts, now: number): JudgedMember {
     const [{ relays }, local] = [this, this.#local];
-    const { peerState, left, outbound, orphaned, certificateExpiresAt: expiry } = member;
+    const { peerState, left, outbound, orphaned } = member;
     const presence = authServerPresence(member);
     const authServer = checkedAuthServer(member) ?? { status: presence === 'none' ? 'NONE' : 'UNKNOWN' };
     const policy = policyVerdict(member, local, presence !== 'none');
@@ -82,7 +78,7 @@ export class Fleet {
     ].filter((problem) => problem !== undefined);
     const agent = agentProblem(member, relays);
     const problems = [...(agent === undefined ? [] : [agent]), ...found.toSorted(bySeverity)];
-    return {
+    const verdict = {
       health: healthOf(member, problems),
       problems,
       authServer,
@@ -91,31 +87,10 @@ export class Fleet {
       policy,
       path,
       brokenLinks: [...gossip, ...tunnels, ...ownLinks(member, local?.id ?? 'this agent', path)],
-      certificateLeftMs: expiry === undefined ? undefined : expiry - now,
+      judgedAt: now,
     };
+    return { ...member, verdict };
   }
-}
-
-/**
- * Adds a verdict to each member.
- *
- * @param members the whole memberlist
- * @param ids the only members to judge and return, unless it is empty
- */
-export function judged(
-  members: readonly ShownMember[],
-  now: number,
-  ids: ReadonlySet<string> = new Set(),
-): readonly JudgedMember[] {
-  const pairs = members.map((member) => ({ member, facts: factsOf(member) }));
-  const fleet = new Fleet(pairs.map(({ facts }) => facts));
-  const wanted = ids.size === 0 ? pairs : pairs.filter(({ member }) => ids.has(member.id));
-  return wanted.map(({ member, facts }) => withVerdict(member, fleet.judge(facts, now)));
-}
-
-/** With so many fields, `Object.assign` would make V8 store the result as a hash table, which is large and slow. */
-function withVerdict(member: ShownMember, verdict: Verdict): JudgedMember {
-  return { verdict, ...member };
 }
 
 /** Nobody checks the auth server of a dead agent. */

@@ -1,66 +1,83 @@
+import type * as z from 'zod';
+import type { UnixMillis } from '../base/brands.ts';
+import type { Reachability } from '../gossip/contract/view.ts';
 import { apiServerOf, type ServerFacts } from './api-server.ts';
-import type { AuthServerSigns } from './auth-server.ts';
-import type { ListedValues } from './fields.ts';
-import type { ShownMember } from './port.ts';
-import type { RelayFacts } from './relays.ts';
+import type { PeerState } from './member-state.ts';
+import type { CLUSTER } from './response-shapes.ts';
 import { type ServiceFacts, serviceOf } from './service.ts';
+import type { SourceMember } from './source-member.ts';
+import type { Verdict } from './verdict.ts';
 
-interface PublishedPolicy {
-  readonly keys: readonly string[];
-  readonly held: string;
-  readonly enforced?: string | undefined;
-  readonly problem?: string | undefined;
-}
+type DeepReadonly<Value> = { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 
 /**
- * The facts from which a verdict on a member is computed. An agent takes them from its node, and a command from the JSON of an agent of any
- * release. Times are milliseconds since 1970.
+ * What is known of a member before it is judged. The fields have the names and meanings of the JSON (`MEMBER` in response-shapes.ts),
+ * but times are numbers. An agent takes them from its node, and a command from the JSON of an agent of any release.
  */
-export interface MemberFacts extends RelayFacts {
-  readonly state: RelayFacts['state'] &
-    AuthServerSigns['state'] &
-    ListedValues & {
-      readonly policy?: PublishedPolicy | undefined;
-      readonly hasDuplicate?: boolean | undefined;
-      readonly lacksServiceCheck?: boolean | undefined;
-      readonly overridesRefused?: boolean | undefined;
-      readonly restartProblem?: string | undefined;
-    };
-  readonly since?: number | undefined;
-  readonly reachability?: ShownMember['reachability'] | undefined;
-  readonly unreachable?: boolean | undefined;
-  readonly via?: string | undefined;
-  readonly lastError?: string | undefined;
-  readonly refusedCertificate?: string | undefined;
-  readonly isCopy?: boolean | undefined;
+export interface MemberFacts {
+  readonly id: string;
+  readonly address: string;
+  readonly lastSeen: UnixMillis;
+  readonly version: number;
+  readonly state: DeepReadonly<z.infer<typeof CLUSTER>>;
+  readonly peerState: PeerState;
+  readonly since?: UnixMillis | undefined;
   readonly apiServer: ServerFacts;
   /** Absent if the member publishes nothing about it. */
   readonly authServer?: ServerFacts | undefined;
   readonly service?: ServiceFacts | undefined;
-  readonly certificateIssuedAt?: number | undefined;
-  readonly certificateExpiresAt?: number | undefined;
+  readonly isLocal: boolean;
+  readonly isCopy?: boolean | undefined;
+  readonly reachability?: Reachability | undefined;
+  /** The peer through which this agent last reached an indirect member. */
+  readonly via?: string | undefined;
+  readonly lastError?: string | undefined;
+  readonly refusedCertificate?: string | undefined;
+  readonly verified?: boolean | undefined;
+  readonly left?: boolean | undefined;
+  readonly outbound?: boolean | undefined;
+  readonly unreachable?: boolean | undefined;
+  readonly orphaned?: boolean | undefined;
+  readonly certificateIssuedAt?: UnixMillis | undefined;
+  readonly certificateExpiresAt?: UnixMillis | undefined;
+  /** The certificate in DER. Only an agent has this field and the next, since the JSON lacks them. */
+  readonly certificate?: Uint8Array | undefined;
+  readonly metadataBytes?: number;
 }
 
-export function factsOf(member: ShownMember): MemberFacts {
+/** The one shape that all views take: the JSON, watches, pages, metrics and commands. */
+export interface JudgedMember extends MemberFacts {
+  readonly verdict: Verdict;
+}
+
+export function factsOf(member: SourceMember): MemberFacts {
+  const { apiServer: _, apiServerUnknown: __, authServer, ...others } = member.decoded;
+  const { service: _health, serviceUrl: _url, serviceMaintenance: _reason, ...state } = others;
   return {
     id: member.id,
+    address: member.address,
+    lastSeen: member.lastSeen,
+    version: member.version,
+    state,
     peerState: member.state,
-    isLocal: member.isLocal,
-    left: member.left,
-    outbound: member.outbound,
-    orphaned: member.orphaned,
-    state: member.decoded,
     since: member.since,
+    apiServer: apiServerOf(member),
+    authServer,
+    service: serviceOf(member),
+    isLocal: member.isLocal,
+    isCopy: member.isCopy,
     reachability: member.reachability,
-    unreachable: member.unreachable,
     via: member.via,
     lastError: member.lastError,
     refusedCertificate: member.refusedCertificate,
-    isCopy: member.isCopy,
-    apiServer: apiServerOf(member),
-    authServer: member.decoded.authServer,
-    service: serviceOf(member),
+    verified: member.verified,
+    left: member.left,
+    outbound: member.outbound,
+    unreachable: member.unreachable,
+    orphaned: member.orphaned,
     certificateIssuedAt: member.certificateIssuedAt,
     certificateExpiresAt: member.certificateExpiresAt,
+    certificate: member.certificate,
+    metadataBytes: member.metadata.length,
   };
 }

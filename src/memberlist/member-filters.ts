@@ -1,25 +1,15 @@
 import { durationSpelling, parseDuration } from '../base/duration.ts';
+import { choiceFilter, type Filter } from '../base/filter.ts';
+import { perListedField } from '../base/member-fields.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { API_STATUSES } from './api-server.ts';
-import { type ListedValues, perListedField } from './fields.ts';
-import { choiceFilter, type Filter } from './filter.ts';
-import {
-  AUTH_STATUSES,
-  HEALTHS,
-  PATH_KINDS,
-  POLICY_STATUSES,
-  PROBLEM_KINDS,
-  signInWord,
-  type Verdict,
-} from './verdict.ts';
+import type { JudgedMember } from './member-facts.ts';
+import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS, signInWord } from './verdict.ts';
 
 /** The most values that one filter may have, because each is compared with each member. */
 const MAX_VALUES = 32;
 
-interface Subject {
-  readonly verdict: Verdict;
-  readonly state: ListedValues;
-}
+type Subject = Pick<JudgedMember, 'verdict' | 'state' | 'certificateExpiresAt'> & { readonly now: number };
 
 /** All filters, in display order. */
 export const FILTERS = {
@@ -83,9 +73,9 @@ export const FILTERS = {
       const form = spelling === undefined ? 'such as 30d or 12h' : `written as ${spelling}`;
       return err(`must be a duration with a unit (d, h, m or s), ${form}`);
     },
-    matches(value, { verdict: { certificateLeftMs } }) {
+    matches(value, { certificateExpiresAt: expiry, now }) {
       const limit = parseDuration(value);
-      return limit.ok && certificateLeftMs !== undefined && certificateLeftMs <= limit.value;
+      return limit.ok && expiry !== undefined && expiry - now <= limit.value;
     },
   },
 } satisfies Record<string, Filter<Subject>>;
@@ -133,10 +123,10 @@ export function filterEntries(filters: Filters = {}): readonly (readonly [Filter
   return FILTER_NAMES.flatMap((name) => (filters[name] ?? []).map((value) => [name, value] as const));
 }
 
-export function passes(filters: Filters, verdict: Verdict, state: ListedValues): boolean {
+export function passes(filters: Filters, { verdict, state, certificateExpiresAt }: JudgedMember, now: number): boolean {
   return FILTER_NAMES.every((name) => {
     const values = filters[name];
     if (values === undefined || values.length === 0) return true;
-    return values.some((value) => FILTERS[name].matches(value, { verdict, state }));
+    return values.some((value) => FILTERS[name].matches(value, { verdict, state, certificateExpiresAt, now }));
   });
 }

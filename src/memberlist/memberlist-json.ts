@@ -1,12 +1,32 @@
-import { apiServerOf, type ServerFacts } from './api-server.ts';
-import { type JudgedMember, judged } from './fleet.ts';
-import type { MembershipPort, ShownMember } from './port.ts';
-import { type ServiceFacts, serviceOf } from './service.ts';
+import type { ServerFacts } from './api-server.ts';
+import type { JudgedMember } from './member-facts.ts';
+import type { MembershipPort } from './port.ts';
+import type { ServiceFacts } from './service.ts';
 
-/** A member in the JSON form of the memberlist. */
+/** A member in the JSON form of the memberlist. `JSON.stringify` leaves out the fields that are undefined. */
 export function judgedJson(member: JudgedMember) {
   const { health, problems, authServer, policy, path, brokenLinks } = member.verdict;
-  return Object.assign(memberJson(member), {
+  return {
+    id: member.id,
+    address: member.address,
+    lastSeen: timeJson(member.lastSeen),
+    version: member.version,
+    state: member.state,
+    peerState: member.peerState,
+    since: timeJson(member.since),
+    apiServer: serverJson(member.apiServer),
+    service: member.service && serviceJson(member.service),
+    serviceMaintenance: member.service?.maintenance,
+    isLocal: member.isLocal,
+    isCopy: member.isCopy || undefined,
+    reachability: member.reachability,
+    lastError: member.lastError,
+    refusedCertificate: member.refusedCertificate,
+    verified: member.verified,
+    left: member.left || undefined,
+    outbound: member.outbound,
+    unreachable: member.unreachable,
+    orphaned: member.orphaned,
     certificateIssuedAt: timeJson(member.certificateIssuedAt),
     certificateExpiresAt: timeJson(member.certificateExpiresAt),
     authServer: serverJson(authServer),
@@ -15,40 +35,11 @@ export function judgedJson(member: JudgedMember) {
     health,
     problems: problems.map(({ since, ...problem }) => Object.assign(problem, { since: timeJson(since) })),
     brokenLinks: brokenLinks.length === 0 ? undefined : brokenLinks,
-  });
-}
-
-/** The fields that depend neither on other members nor on the time. */
-export function memberJson(member: ShownMember) {
-  const { apiServer: _, apiServerUnknown: __, authServer: ___, ...others } = member.decoded;
-  const { service: _health, serviceUrl: _url, serviceMaintenance, ...state } = others;
-  const service = serviceOf(member);
-  return {
-    id: member.id,
-    address: member.address,
-    lastSeen: new Date(member.lastSeen).toISOString(),
-    version: member.version,
-    state,
-    peerState: member.state,
-    since: new Date(member.since).toISOString(),
-    apiServer: serverJson(apiServerOf(member)),
-    ...(service === undefined ? {} : { service: serviceJson(service) }),
-    ...(serviceMaintenance === undefined ? {} : { serviceMaintenance }),
-    isLocal: member.isLocal,
-    ...(member.isCopy === true ? { isCopy: true } : {}),
-    reachability: member.reachability,
-    ...(member.lastError === undefined ? {} : { lastError: member.lastError }),
-    ...(member.refusedCertificate === undefined ? {} : { refusedCertificate: member.refusedCertificate }),
-    verified: member.verified,
-    ...(member.left ? { left: true } : {}),
-    ...(member.outbound === true ? { outbound: true } : {}),
-    ...(member.unreachable === true ? { unreachable: true } : {}),
-    ...(member.orphaned === true ? { orphaned: true } : {}),
   };
 }
 
-export function localMemberJson(port: MembershipPort, now: number) {
-  const local = judged(port.members(), now).find(({ isLocal }) => isLocal);
+export function localMemberJson(port: MembershipPort) {
+  const local = port.members().find(({ isLocal }) => isLocal);
   if (local === undefined) throw new Error('the node does not show itself');
   return judgedJson(local);
 }

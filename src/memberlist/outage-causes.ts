@@ -1,9 +1,9 @@
 import type { Condition } from './outages.ts';
-import type { ShownMember } from './port.ts';
 import { hasCheckedService, listedUrl, marksOf, serviceOf } from './service.ts';
+import type { SourceMember } from './source-member.ts';
 
 /** Says why readers do not get a member of the judged list as working. It is undefined if they do. */
-export function outageOf(member: ShownMember): Condition | undefined {
+export function outageOf(member: SourceMember): Condition | undefined {
   const { state, left, decoded } = member;
   const works = hasCheckedService(member)
     ? listedUrl(member) !== undefined && marksOf(member).responds !== false
@@ -13,7 +13,7 @@ export function outageOf(member: ShownMember): Condition | undefined {
   return left ? { kind: 'stopped', cause: 'its agent was shut down' } : { kind: 'failure', ...causeOf(member) };
 }
 
-function causeOf(member: ShownMember): Omit<Condition, 'kind'> {
+function causeOf(member: SourceMember): Omit<Condition, 'kind'> {
   const { state, lastKnown, orphaned, lastError, unconfirmed, failsUrlTest, isQuestioned, lastCheckFailure } = member;
   if (lastKnown !== undefined && !member.isLocal) return { cause: 'neither its agent nor its URL responded' };
   if (state === 'DEAD' || unconfirmed === true) {

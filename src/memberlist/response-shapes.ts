@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { MAX_ID_BYTES } from '../base/brands.ts';
+import { FIELDS, type FieldKey } from '../base/member-fields.ts';
 import {
   type ClusterSettings,
   isCertificates,
@@ -8,7 +9,6 @@ import {
   MAX_LABELS,
 } from '../base/metadata.ts';
 import { API_STATUSES } from './api-server.ts';
-import { FIELDS, type FieldKey } from './fields.ts';
 import { STATES } from './member-state.ts';
 import { TRAFFICS } from './relays.ts';
 import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS } from './verdict.ts';
@@ -31,6 +31,7 @@ const FIELD_TYPES = {
   text,
   ids,
   flag: z.boolean(),
+  mark: z.boolean(),
   url: z.string().max(MAX_ENDPOINT_BYTES),
   port: z.int().min(0).max(65_535),
   certificates: z.string().refine(isCertificates, { error: 'no certificates in PEM' }),

@@ -1,5 +1,5 @@
 import { isServing, type ServerFacts } from './api-server.ts';
-import type { ShownMember } from './port.ts';
+import type { SourceMember } from './source-member.ts';
 
 /** The server beside the agent of a member. */
 export interface ServiceFacts extends ServerFacts {
@@ -17,7 +17,7 @@ export interface ServiceFacts extends ServerFacts {
  * Undefined if the member publishes nothing about a service. Nobody checks the service of a dead agent, so it is `UNKNOWN`, as is
  * a status that may come from a snapshot. So `READY` alone means that the service is listed.
  */
-export function serviceOf(member: ShownMember): ServiceFacts | undefined {
+export function serviceOf(member: SourceMember): ServiceFacts | undefined {
   const { state, unconfirmed, lastCheckFailure, decoded } = member;
   const { serviceUrl: url, service, serviceMaintenance: maintenance } = decoded;
   if (maintenance !== undefined) return { url, status: 'UNKNOWN', maintenance };
@@ -29,7 +29,7 @@ export function serviceOf(member: ShownMember): ServiceFacts | undefined {
 }
 
 /** What this agent adds to a member's own word about its service. */
-export function marksOf({ lastKnown, failsUrlTest }: ShownMember): {
+export function marksOf({ lastKnown, failsUrlTest }: SourceMember): {
   lastKnown?: true;
   responds?: boolean | undefined;
 } {
@@ -42,24 +42,24 @@ export function isUsable({ status, url = '' }: Pick<ServiceFacts, 'status' | 'ur
   return status === 'READY' && URL.canParse(url);
 }
 
-export function usableUrl(member: ShownMember): string | undefined {
+export function usableUrl(member: SourceMember): string | undefined {
   const service = serviceOf(member);
   return service !== undefined && isUsable(service) ? service.url : undefined;
 }
 
 /** The URL that was usable when the member was last alive. */
-export function lastUsableUrl(member: ShownMember): string | undefined {
+export function lastUsableUrl(member: SourceMember): string | undefined {
   const { unconfirmed: _, ...others } = member;
   // A pod that stops asks whether a sibling still works. If the member died with that question open, its last pod has stopped.
   return usableUrl(member.isQuestioned === true ? member : { ...others, state: 'HEALTHY' });
 }
 
 /** The URL with which `/services` lists a member, if it does. */
-export function listedUrl(member: ShownMember): string | undefined {
+export function listedUrl(member: SourceMember): string | undefined {
   return member.lastKnown === undefined ? usableUrl(member) : lastUsableUrl(member);
 }
 
-export function hasCheckedService({ decoded }: ShownMember): boolean {
+export function hasCheckedService({ decoded }: SourceMember): boolean {
   return decoded.serviceUrl !== undefined && decoded.lacksServiceCheck !== true;
 }
 
@@ -80,7 +80,7 @@ export interface ServiceNote {
 }
 
 interface ServiceOwner {
-  readonly peerState: ShownMember['state'];
+  readonly peerState: SourceMember['state'];
   readonly service?: Omit<ServiceFacts, 'since'> | undefined;
   readonly state: { readonly [Flag in 'lacksServiceCheck' | 'overridesRefused']?: boolean | undefined };
 }

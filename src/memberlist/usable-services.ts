@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { type LabelSelector, selects } from '../base/label-selector.ts';
 import { textOrder } from './order.ts';
-import type { ShownMember } from './port.ts';
 import { listedUrl, marksOf } from './service.ts';
+import type { SourceMember } from './source-member.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -29,7 +29,7 @@ export interface ServiceQuery {
 
 /** The usable and last known services that a query selects, in the order that it prefers (docs/reference/http-api.md, "Services"). */
 export function preferredServices(
-  members: readonly ShownMember[],
+  members: readonly SourceMember[],
   ownId: string,
   { selector, prefer }: ServiceQuery,
 ): readonly UsableService[] {

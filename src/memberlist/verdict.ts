@@ -81,8 +81,8 @@ export interface Verdict {
   readonly policy: PolicyVerdict;
   readonly path: Path;
   readonly brokenLinks: readonly BrokenLink[];
-  /** Milliseconds until its certificate expires; negative afterwards. */
-  readonly certificateLeftMs: number | undefined;
+  /** In milliseconds since 1970. An agent keeps a verdict for as long as it holds, so this may be long ago. */
+  readonly judgedAt: number;
 }
 
 /** What tables show for the status of a policy. The filter accepts these words. */

@@ -1,5 +1,6 @@
 import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../gossip/contract/view.ts';
 import type { GossipCore } from '../gossip/core.ts';
+import { countAgents } from '../memberlist/member-state.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
 import { given } from '../platform/config/read.ts';
 import type { MemberFigures, NodeFigures } from '../platform/observability/metrics.ts';
@@ -15,12 +16,7 @@ export function figuresOf(
   tls: MeshTls | undefined,
   eachMember: () => readonly MemberFigures[],
 ): NodeFigures {
-  const members = { HEALTHY: 0, SUSPECTED_DEAD: 0, DEAD: 0, LEFT: 0 };
-  let indirect = 0;
-  for (const { state, left, reachability, outbound } of views) {
-    members[left ? 'LEFT' : state] += 1;
-    if (state !== 'DEAD' && reachability === 'indirect' && outbound !== true) indirect += 1;
-  }
+  const { indirect, ...members } = countAgents(views, ({ state }) => state);
   // A node that has left no longer learns who is alive, and its old knowledge would silence the alerts.
   const status = core.status();
   const isTold = views.length <= config.metrics.members && !status.leaving;

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MAX_ID_BYTES } from '../base/brands.ts';
+import { FIELDS } from '../base/member-fields.ts';
 import {
   type AuthServerHealth,
   type ClusterObservations,
@@ -50,6 +51,9 @@ export const WITHOUT_ENDPOINT: ObservationChanges = Object.fromEntries(
   keysFrom('endpoint').map((key) => [key, undefined]),
 );
 
+/** A setting `cluster.NAME` is published as the field of that name. Whether a cluster has an auth server also depends on other settings. */
+const NAMED_SETTINGS = keysFrom('setting').filter((key) => key in FIELDS && key !== 'hasAuthServer');
+
 /**
  * Returns the metadata to publish under a new configuration, or after a restart: a value that was changed over HTTP stays until its setting
  * changes.
@@ -79,6 +83,7 @@ export class OwnMetadata {
   #configured: ClusterSettings;
   #published: ClusterSettings;
   #observations: ClusterObservations = {};
+  #settings: ObservationChanges = {};
 
   constructor(configured: ClusterSettings, role: Role = 'plaintext') {
     this.#role = role;
@@ -170,6 +175,14 @@ export class OwnMetadata {
     const isChanged = !isDeepStrictEqual(observations, this.#observations);
     this.#observations = observations;
     return isChanged;
+  }
+
+  /** Observes the {@link NAMED_SETTINGS} that have changed. Others stay, because the agent may have found a value where none is set. */
+  observeSettings({ annotations = {}, ...others }: ObservationChanges): boolean {
+    const settings = { ...others, annotations: Object.keys(annotations).length > 0 ? annotations : undefined };
+    const changed = NAMED_SETTINGS.filter((key) => settings[key] !== this.#settings[key]);
+    this.#settings = settings;
+    return this.observe(Object.fromEntries(changed.map((key) => [key, settings[key]])));
   }
 
   /** Restores after a restart what the node published before, as far as its configuration is the same. */

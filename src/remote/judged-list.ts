@@ -1,29 +1,25 @@
+import { type UnixMillis, unixMillis } from '../base/brands.ts';
 import { API_SERVER_STATUSES } from '../base/metadata.ts';
 import { err, ok } from '../base/result.ts';
 import { categoryOf } from '../memberlist/category.ts';
 import { saysCopy } from '../memberlist/earlier-sentences.ts';
 import { Fleet } from '../memberlist/fleet.ts';
-import type { MemberFacts } from '../memberlist/member-facts.ts';
+import type { JudgedMember, MemberFacts } from '../memberlist/member-facts.ts';
 import { type Filters, passes } from '../memberlist/member-filters.ts';
 import { isInState, type ShownState } from '../memberlist/member-state.ts';
 import type { Relays } from '../memberlist/relays.ts';
-import type { Verdict } from '../memberlist/verdict.ts';
 import type { Requested } from '../platform/net/json-client.ts';
 import { fetchInfo, fetchMemberlist, type ListedMember, type Memberlist, type MemberlistQuery } from './agent-api.ts';
 import { type NodeAccess, nodeName } from './node-access.ts';
 import type { RequestOptions } from './request.ts';
 
-export interface JudgedListedMember extends ListedMember {
-  readonly verdict: Verdict;
-}
-
 /** Selected members, and the whole list in which they were judged. */
-export interface JudgedList extends Memberlist {
-  readonly members: readonly JudgedListedMember[];
-  readonly all: readonly JudgedListedMember[];
+export interface JudgedList extends Omit<Memberlist, 'members'> {
+  readonly members: readonly JudgedMember[];
+  readonly all: readonly JudgedMember[];
   readonly relays: Relays;
   /** The members that `--problems` leaves out although their service is unusable. They pass all other filters. */
-  readonly unusable?: readonly JudgedListedMember[];
+  readonly unusable?: readonly JudgedMember[];
 }
 
 interface JudgedQuery extends Omit<MemberlistQuery, 'states'> {
@@ -50,10 +46,8 @@ export async function fetchJudged(
     return err({ message, respondent: 'server', failure: 'invalid_response' });
   }
   const { members, ...judged } = judgedList(list.value, whole.value.members);
-  const matches = (member: JudgedListedMember, given: Filters): boolean =>
-    (ids.length === 0 || ids.includes(member.id)) &&
-    isInState(member, shown) &&
-    passes(given, member.verdict, member.state);
+  const matches = (member: JudgedMember, given: Filters): boolean =>
+    (ids.length === 0 || ids.includes(member.id)) && isInState(member, shown) && passes(given, member, judged.asOf);
   const wanted = members.map((member) => matches(member, filters));
   const unusable = (filters.problem?.includes('any') === true ? members : []).filter(
     (member, at) => !wanted[at] && categoryOf(member) === 'UNUSABLE' && matches(member, { ...filters, problem: [] }),
@@ -76,19 +70,18 @@ async function predatesServices(node: NodeAccess, { members }: Memberlist, optio
 /** @param whole the memberlist without filters */
 export function judgedList(list: Memberlist, whole = list.members): JudgedList {
   const fleet = new Fleet(whole.map(factsOf));
-  const judge = (member: ListedMember): JudgedListedMember => ({
-    ...member,
-    verdict: fleet.judge(factsOf(member), list.asOf),
-  });
+  const judge = (member: ListedMember): JudgedMember => fleet.judge(factsOf(member), list.asOf);
   const all = whole.map(judge);
   return { ...list, members: whole === list.members ? all : list.members.map(judge), all, relays: fleet.relays };
 }
 
+/** The inverse of `judgedJson`, without the verdict. */
 function factsOf(member: ListedMember): MemberFacts {
   const { apiServer, authServer, service, path, state } = member;
   const status = API_SERVER_STATUSES.find((published) => published === authServer?.status);
   return {
     ...member,
+    lastSeen: unixMillis(Date.parse(member.lastSeen)),
     since: timeOf(member.since),
     isCopy: saysCopy(member),
     via: path?.kind === 'indirect' ? path.via?.[0] : undefined,
@@ -102,6 +95,6 @@ function factsOf(member: ListedMember): MemberFacts {
   };
 }
 
-function timeOf(text: string | undefined): number | undefined {
-  return text === undefined ? undefined : Date.parse(text);
+function timeOf(text: string | undefined): UnixMillis | undefined {
+  return text === undefined ? undefined : unixMillis(Date.parse(text));
 }

@@ -61,9 +61,10 @@ interface WireField<Value> {
    * - `setting`: it follows from the configuration or the program, so the replicas of a member must agree on it.
    * - `endpoint`: it was found at the API server, and is forgotten when the endpoint changes.
    * - `links`: it names the relays to which a process has links. Outbound replicas may have different ones.
+   * - `pod`: each pod knows it of itself from its start, so its absence is a finding too.
    * - `agent`: it is another finding of the agent.
    */
-  readonly source: 'setting' | 'endpoint' | 'links' | 'agent';
+  readonly source: 'setting' | 'endpoint' | 'links' | 'pod' | 'agent';
   /** Returns undefined for an invalid value. */
   readonly read: (content: unknown) => Value | undefined;
   /** By default the value is written as it is. */
@@ -86,10 +87,10 @@ const OBSERVATIONS: { readonly [Key in keyof Observed]: WireField<Observed[Key]>
   hasAuthServer: { source: 'setting', read: readBoolean },
   relaysTunnels: { source: 'setting', read: readTrue },
   hasDuplicate: { source: 'agent', read: readTrue },
-  restartProblem: { source: 'agent', read: textReader(isApiMessage) },
-  lacksServiceCheck: { source: 'agent', read: readTrue },
-  overridesRefused: { source: 'agent', read: readTrue },
-  keepsState: { source: 'agent', read: readTrue },
+  restartProblem: { source: 'pod', read: textReader(isApiMessage) },
+  lacksServiceCheck: { source: 'pod', read: readTrue },
+  overridesRefused: { source: 'pod', read: readTrue },
+  keepsState: { source: 'pod', read: readTrue },
   relays: { source: 'links', read: readRelays, write: unlessEmpty },
   tunnelRelays: { source: 'links', read: readRelays, write: unlessEmpty },
   authPublicUrl: { source: 'setting', read: textReader(isWebUrl) },

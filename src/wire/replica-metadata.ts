@@ -10,8 +10,7 @@ import { differingIn, heldWording, PRECEDENCE_RULES, SETTINGS, saysTheSame } fro
 /** The fields by which others reach an outbound member and sign in to it. Any of its replicas may provide them. */
 const PATHS = ['relays', 'tunnelRelays', 'authServer'] as const;
 
-/** A replica knows these of itself, so their absence is a finding too. */
-const ALWAYS_KNOWN = ['restartProblem', 'keepsState', 'lacksServiceCheck', 'overridesRefused'] as const;
+const OF_POD = keysFrom('pod');
 
 /** All that the core knows of metadata: the relays, and how replicas compare and combine theirs (docs/internals/replicas.md). */
 export const METADATA_RULES: MetadataRules & RelayRules = {
@@ -32,7 +31,7 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
     if (own === undefined) return false;
     // The single agent that these replicas have replaced may have reported them.
     if (held?.hasDuplicate === true && own.hasDuplicate === undefined) return true;
-    if (ALWAYS_KNOWN.some((name) => !saysTheSame(name, own, held))) return true;
+    if (OF_POD.some((name) => !saysTheSame(name, own, held))) return true;
     if (own.authServer !== undefined && own.authServer.status !== held?.authServer?.status) return true;
     if (statusOf(own) === undefined) return false;
     if (own.kubernetesVersion !== undefined && own.kubernetesVersion !== held?.kubernetesVersion) return true;

@@ -55,8 +55,8 @@ export function monitorApiServer(
   logger: Logger,
 ): ApiServerMonitor {
   const { cluster, hasAuthServer } = current();
-  const { apiTlsServerName: tlsServerName, authUrl, authPublicUrl } = cluster;
-  node.observe({ musterVersion: version, ...given({ authUrl, authPublicUrl, hasAuthServer, tlsServerName }) });
+  const tlsServerName = cluster.apiTlsServerName;
+  node.observe({ musterVersion: version, ...given({ hasAuthServer, tlsServerName }) });
   return new ApiServerMonitor({
     endpoint: () => node.metadata.apiEndpoint,
     configuredEndpoint: () => current().cluster.apiEndpoint,

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { dashed, LISTED_FIELDS } from '../../memberlist/fields.ts';
+import { dashed, LISTED_FIELDS } from '../../base/member-fields.ts';
 import { FILTER_NAMES, FILTERS, type FilterName } from '../../memberlist/member-filters.ts';
 import { groupFlags } from './flag-groups.ts';
 import { collect, lazily, TOKEN_HELP, withNode } from './options.ts';

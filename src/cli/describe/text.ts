@@ -1,18 +1,18 @@
 import { X509Certificate } from 'node:crypto';
+import { LISTED_FIELDS } from '../../base/member-fields.ts';
 import type { ServerFacts } from '../../memberlist/api-server.ts';
 import { whyNoTunnels } from '../../memberlist/auth-server.ts';
 import { categoryOf } from '../../memberlist/category.ts';
 import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../memberlist/features.ts';
-import { LISTED_FIELDS } from '../../memberlist/fields.ts';
 import { linkSentences, pathText } from '../../memberlist/links.ts';
+import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { agentText, shownState } from '../../memberlist/member-state.ts';
 import { type MemberOutages, outageLines } from '../../memberlist/outage-text.ts';
 import { policyStatusOf } from '../../memberlist/policy.ts';
 import { timeLeftText } from '../../memberlist/problems.ts';
 import { RECORD_MISSING } from '../../memberlist/readiness.ts';
 import { firstOf, type Relays, shownAddress } from '../../memberlist/relays.ts';
-import type { ListedEvent, ListedMember } from '../../remote/agent-api.ts';
-import type { JudgedListedMember } from '../../remote/judged-list.ts';
+import type { ListedEvent } from '../../remote/agent-api.ts';
 import { eventLine, newest } from '../events/text.ts';
 import type { Person } from '../members/roles.ts';
 import { HEALTH_STYLES } from '../members/table.ts';
@@ -44,7 +44,7 @@ interface DescriptionOptions {
  * @param events about this member, oldest first
  */
 export function descriptionLines(
-  member: JudgedListedMember,
+  member: JudgedMember,
   events: readonly ListedEvent[],
   { asOf, color, relays, person, isOutdated, history }: DescriptionOptions,
 ): string[] {
@@ -69,7 +69,7 @@ export function descriptionLines(
     ...(member.outbound === true ? outboundFacts(member, relays) : reachableFacts(member, relays)),
     ...(showsPolicy(member) ? policyFacts(member) : []),
     ['Verified', [member.verified === true ? 'yes, signed by the member' : 'no']],
-    ['Certificate', [expiryText(member)]],
+    ['Certificate', [expiryText(member, asOf)]],
     ['Path', [pathText(verdict.path)]],
     ['Broken links', linkSentences(verdict.brokenLinks).map(({ text }) => text)],
     ['Last seen', [pastTime(member.lastSeen, asOf)]],
@@ -99,12 +99,12 @@ function outageTexts(history: MemberOutages): readonly string[] {
   ];
 }
 
-function listedFacts({ state }: ListedMember, areProminent: boolean): readonly Fact[] {
+function listedFacts({ state }: JudgedMember, areProminent: boolean): readonly Fact[] {
   const fields = LISTED_FIELDS.filter(({ isProminent }) => isProminent === areProminent);
   return fields.flatMap(({ key, label }) => ifPresent(label, state[key]));
 }
 
-function kubernetesFacts({ state, apiServer }: ListedMember, asOf: number): readonly Fact[] {
+function kubernetesFacts({ state, apiServer }: JudgedMember, asOf: number): readonly Fact[] {
   return [
     ['API server', [statusText(apiServer, asOf)]],
     ['API endpoint', [state.apiEndpoint || 'none']],
@@ -113,7 +113,7 @@ function kubernetesFacts({ state, apiServer }: ListedMember, asOf: number): read
   ];
 }
 
-function authFacts(member: JudgedListedMember, asOf: number): readonly Fact[] {
+function authFacts(member: JudgedMember, asOf: number): readonly Fact[] {
   const { state, verdict, outbound } = member;
   const server: Fact = ['Sign-in server', usesSignIn(member) ? [statusText(verdict.authServer, asOf)] : []];
   const title = portTitle(state.apiPort, usesSignIn(member));
@@ -132,12 +132,12 @@ function roleText(id: string, { names, roles }: Person): string {
   return name === undefined ? 'unknown: its sign-in server does not respond' : `${role}, as ${name}`;
 }
 
-function statusText({ status, since, message }: ListedMember['apiServer'] | ServerFacts<string>, asOf: number): string {
+function statusText({ status, since, message }: ServerFacts<string>, asOf: number): string {
   const time = since === undefined ? '' : ` since ${pastTime(since, asOf)}`;
   return `${status}${time}${message === undefined ? '' : ` (${message})`}`;
 }
 
-function serviceFacts({ service, verdict: { serviceNote } }: JudgedListedMember, asOf: number): readonly Fact[] {
+function serviceFacts({ service, verdict: { serviceNote } }: JudgedMember, asOf: number): readonly Fact[] {
   if (service === undefined) return [];
   // The time of a failure is that of the first failed check, which is before the status changed.
   const status = statusText(service, asOf).replace(/^(NOT_READY|UNREACHABLE) since/, '$1, failing since');
@@ -145,17 +145,13 @@ function serviceFacts({ service, verdict: { serviceNote } }: JudgedListedMember,
   return [['Service', [text]], ...ifPresent('Service URL', service.url)];
 }
 
-function expiryText({
-  certificateExpiresAt,
-  verified,
-  verdict: { certificateLeftMs = 0 },
-}: JudgedListedMember): string {
+function expiryText({ certificateExpiresAt, verified }: JudgedMember, asOf: number): string {
   if (certificateExpiresAt === undefined) return verified === true ? 'expiry unknown' : 'none';
-  const time = dateTime(new Date(certificateExpiresAt));
-  return certificateLeftMs > 0 ? `valid until ${time} (${timeLeftText(certificateLeftMs)} left)` : `expired on ${time}`;
+  const [time, leftMs] = [dateTime(new Date(certificateExpiresAt)), certificateExpiresAt - asOf];
+  return leftMs > 0 ? `valid until ${time} (${timeLeftText(leftMs)} left)` : `expired on ${time}`;
 }
 
-function policyFacts({ state, peerState, verdict: { policy } }: JudgedListedMember): readonly Fact[] {
+function policyFacts({ state, peerState, verdict: { policy } }: JudgedMember): readonly Fact[] {
   const status = policyStatusOf(state);
   if (status === undefined) return [];
   if (peerState === 'DEAD') return [['Policy', [`when last seen: ${status.text}`]]];
@@ -164,7 +160,7 @@ function policyFacts({ state, peerState, verdict: { policy } }: JudgedListedMemb
   return [['Policy', [text], isBehind || status.isLagging ? 'warning' : undefined]];
 }
 
-function outboundFacts(member: JudgedListedMember, relays: Relays): readonly Fact[] {
+function outboundFacts(member: JudgedMember, relays: Relays): readonly Fact[] {
   const { id, state, verdict } = member;
   const tunnels = state.tunnelRelays === undefined ? `no relay: ${whyNoTunnels(member)}` : relays.via(id, 'tunnels');
   const lacks = (traffic: string): Style | undefined =>
@@ -175,7 +171,7 @@ function outboundFacts(member: JudgedListedMember, relays: Relays): readonly Fac
   ];
 }
 
-function reachableFacts({ id, address }: ListedMember, relays: Relays): readonly Fact[] {
+function reachableFacts({ id, address }: JudgedMember, relays: Relays): readonly Fact[] {
   const served = relays.servedBy(id);
   const text = `${counted(served.length, 'outbound member')}: ${firstOf(served, MAX_SERVED)}`;
   return [

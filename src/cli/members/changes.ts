@@ -1,11 +1,11 @@
-import { LISTED_FIELDS } from '../../memberlist/fields.ts';
+import { LISTED_FIELDS } from '../../base/member-fields.ts';
+import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { shownState } from '../../memberlist/member-state.ts';
 import { shownAddress } from '../../memberlist/relays.ts';
 import type { Problem } from '../../memberlist/verdict.ts';
 import { describeChange, type ReportedField } from '../../platform/observability/change-text.ts';
 import { entryChanges } from '../../platform/observability/field-changes.ts';
 import { kindOfState } from '../../platform/observability/journal.ts';
-import type { JudgedListedMember } from '../../remote/judged-list.ts';
 import { visible } from '../terminal/text.ts';
 import { labelsText } from './table.ts';
 
@@ -16,8 +16,8 @@ import { labelsText } from './table.ts';
  * @param before the previous list; empty at the beginning, so that every member is reported once
  */
 export function memberChanges(
-  before: readonly JudgedListedMember[],
-  after: readonly JudgedListedMember[],
+  before: readonly JudgedMember[],
+  after: readonly JudgedMember[],
   explains = false,
 ): string[] {
   const known = new Map(before.map((member) => [member.id, member]));
@@ -33,7 +33,7 @@ export function memberChanges(
 }
 
 /** Scripts match these lines, such as `prod-eu HEALTHY -> DEAD`, so their words must stay. */
-function changesOf(before: JudgedListedMember, after: JudgedListedMember): string[] {
+function changesOf(before: JudgedMember, after: JudgedMember): string[] {
   const previous = facts(before);
   return facts(after).flatMap(([name, value], at) => {
     const old = previous[at]?.[1];
@@ -42,7 +42,7 @@ function changesOf(before: JudgedListedMember, after: JudgedListedMember): strin
 }
 
 /** The properties of a member that are compared, each with its prefix in the output. */
-function facts(member: JudgedListedMember): [string, string][] {
+function facts(member: JudgedMember): [string, string][] {
   const { apiEndpoint, apiPort, labels, relays = [] } = member.state;
   const { authServer, problems } = member.verdict;
   return [
@@ -58,13 +58,13 @@ function facts(member: JudgedListedMember): [string, string][] {
     ['auth server ', authServer.status],
     ['service ', member.service?.status ?? ''],
     ['service URL ', member.service?.url ?? ''],
-    ['maintenance ', member.serviceMaintenance ?? ''],
+    ['maintenance ', member.service?.maintenance ?? ''],
     ['problems ', problemsText(problems)],
   ];
 }
 
 /** Words the changes as the log does: `prod-eu is DEAD (connection refused)`. */
-function sentencesOf(before: JudgedListedMember, after: JudgedListedMember): string[] {
+function sentencesOf(before: JudgedMember, after: JudgedMember): string[] {
   const was = fields(before).map(({ to }) => to);
   const changes = [
     ...fields(after).flatMap(({ field, to, cause }, at) => (to === was[at] ? [] : { field, from: was[at], to, cause })),
@@ -78,14 +78,14 @@ function sentencesOf(before: JudgedListedMember, after: JudgedListedMember): str
 }
 
 /** The test of a URL moves an entry of `/services` without a change of its status. */
-function placeChanges({ service: was }: JudgedListedMember, { service: is }: JudgedListedMember): ReportedField[] {
+function placeChanges({ service: was }: JudgedMember, { service: is }: JudgedMember): ReportedField[] {
   if ((was?.responds === false) === (is?.responds === false)) return [];
   if (is?.responds === false) return [{ field: 'place', to: 'last' }];
   return is?.status === 'READY' || is?.lastKnown === true ? [{ field: 'place' }] : [];
 }
 
 /** The values of a member that are compared. */
-function fields({ state, verdict, apiServer, service, ...member }: JudgedListedMember): ReportedField[] {
+function fields({ state, verdict, apiServer, service, ...member }: JudgedMember): ReportedField[] {
   return [
     { field: 'apiServer', to: apiServer.status, cause: apiServer.message },
     { field: 'apiEndpoint', to: state.apiEndpoint },
@@ -94,7 +94,7 @@ function fields({ state, verdict, apiServer, service, ...member }: JudgedListedM
     { field: 'relays', to: state.relays?.join(', ') ?? '' },
     ...LISTED_FIELDS.map(({ key }) => ({ field: key, to: state[key] })),
     { field: 'authServer', to: verdict.authServer.status, cause: verdict.authServer.message },
-    { field: 'serviceMaintenance', to: member.serviceMaintenance },
+    { field: 'serviceMaintenance', to: service?.maintenance },
     { field: 'service', to: service?.status, cause: service?.message },
     { field: 'serviceUrl', to: service?.url },
     { field: 'problems', to: problemsText(verdict.problems) },
@@ -108,6 +108,6 @@ function problemsText(problems: readonly Problem[]): string {
     .join(', ');
 }
 
-function stateText(member: JudgedListedMember): string {
+function stateText(member: JudgedMember): string {
   return `${shownState(member)}${member.orphaned === true ? ' (relays down)' : ''}`;
 }

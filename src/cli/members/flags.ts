@@ -1,6 +1,6 @@
+import { dashed } from '../../base/member-fields.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import { dashed } from '../../memberlist/fields.ts';
 import { FILTER_NAMES, type FilterName, type Filters, parseFilters } from '../../memberlist/member-filters.ts';
 import type { ShownState } from '../../memberlist/member-state.ts';
 import { type NodeAccess, type NodeVariables, nodeAccess } from '../../remote/node-access.ts';

@@ -44,7 +44,7 @@ export interface Person {
 export async function fetchPerson(
   node: NodeAccess,
   mesh: string | undefined,
-  members: readonly ListedMember[],
+  members: readonly Pick<ListedMember, 'id' | 'peerState'>[],
 ): Promise<Person | undefined> {
   if (node.read === undefined) return undefined;
   const profile = await profileOf(mesh);

@@ -1,5 +1,6 @@
 import { saysIncomplete } from '../../memberlist/earlier-sentences.ts';
-import { fetchInfo, type Memberlist } from '../../remote/agent-api.ts';
+import { fetchInfo } from '../../remote/agent-api.ts';
+import type { JudgedList } from '../../remote/judged-list.ts';
 import type { NodeAccess } from '../../remote/node-access.ts';
 
 /**
@@ -9,7 +10,7 @@ import type { NodeAccess } from '../../remote/node-access.ts';
 const UNMARKED_MS = 15_000;
 
 /** Whether a list that has just been fetched may lack members. It may cost a request, so ask only before acting on a change. */
-export async function mayBeShort(node: NodeAccess, list: Memberlist, signal: AbortSignal): Promise<boolean> {
+export async function mayBeShort(node: NodeAccess, list: JudgedList, signal: AbortSignal): Promise<boolean> {
   if (saysIncomplete(list)) return true;
   const info = await fetchInfo(node, { signal });
   if (!info.ok) return true;

@@ -1,14 +1,15 @@
+import { dashed, LISTED_FIELDS } from '../../base/member-fields.ts';
 import { labelKeyProblem } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
-import { dashed, LISTED_FIELDS } from '../../memberlist/fields.ts';
+import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { type ShownState, shownState } from '../../memberlist/member-state.ts';
 import { numericOrder, textOrder, valueOrder } from '../../memberlist/order.ts';
 import { HEALTHS } from '../../memberlist/verdict.ts';
-import type { JudgedList, JudgedListedMember } from '../../remote/judged-list.ts';
+import type { JudgedList } from '../../remote/judged-list.ts';
 
 /** A comparator for `sort`. */
-export type MemberOrder = (a: JudgedListedMember, b: JudgedListedMember) => number;
+export type MemberOrder = (a: JudgedMember, b: JudgedMember) => number;
 
 const LABEL = 'label:';
 const DESCENDING = '-';
@@ -22,7 +23,7 @@ const ORDERS: Readonly<Record<string, MemberOrder>> = {
   name: byName,
   id: byName,
   state: (a, b) => GRAVITY[shownState(a)] - GRAVITY[shownState(b)],
-  'last-seen': (a, b) => Date.parse(a.lastSeen) - Date.parse(b.lastSeen),
+  'last-seen': (a, b) => a.lastSeen - b.lastSeen,
   endpoint: (a, b) => textOrder(a.state.apiEndpoint, b.state.apiEndpoint),
   address: (a, b) => numericOrder(a.address, b.address),
   version: (a, b) => a.version - b.version,
@@ -34,7 +35,7 @@ const ORDERS: Readonly<Record<string, MemberOrder>> = {
   policy: byRank(['BEHIND', 'UNKNOWN', 'NONE', 'IN_FORCE'], ({ verdict }) => verdict.policy.status),
   path: byRank(['none', 'indirect', 'relay', 'direct', 'local'], ({ verdict }) => verdict.path.kind),
   ...Object.fromEntries(LISTED_FIELDS.map(({ key }) => [dashed(key), byText(({ state }) => state[key])])),
-  'certificate-expiry': byText(({ certificateExpiresAt }) => certificateExpiresAt),
+  'certificate-expiry': byText(({ certificateExpiresAt }) => certificateExpiresAt?.toString()),
 };
 
 /**
@@ -72,14 +73,14 @@ function orderBy(name: string): Result<MemberOrder, string> {
 }
 
 /** @param ranks the worst first */
-function byRank<Value>(ranks: readonly Value[], keyOf: (member: JudgedListedMember) => Value): MemberOrder {
+function byRank<Value>(ranks: readonly Value[], keyOf: (member: JudgedMember) => Value): MemberOrder {
   return (a, b) => ranks.indexOf(keyOf(a)) - ranks.indexOf(keyOf(b));
 }
 
-function byText(keyOf: (member: JudgedListedMember) => string | undefined, order?: typeof textOrder): MemberOrder {
+function byText(keyOf: (member: JudgedMember) => string | undefined, order?: typeof textOrder): MemberOrder {
   return (a, b) => valueOrder(keyOf(a), keyOf(b), order);
 }
 
-function labelOf({ state }: JudgedListedMember, key: string): string | undefined {
+function labelOf({ state }: JudgedMember, key: string): string | undefined {
   return Object.hasOwn(state.labels, key) ? state.labels[key] : undefined;
 }

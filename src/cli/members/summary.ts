@@ -2,10 +2,11 @@ import { age } from '../../base/duration.ts';
 import { nearest, quote } from '../../base/text.ts';
 import { countText } from '../../memberlist/category.ts';
 import { causeText, linkSentences } from '../../memberlist/links.ts';
+import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { COPY_PROBLEM, DUPLICATE_PROBLEM, NOT_RESPONDING } from '../../memberlist/problems.ts';
 import { firstOf } from '../../memberlist/relays.ts';
 import type { BrokenLink } from '../../memberlist/verdict.ts';
-import type { JudgedList, JudgedListedMember } from '../../remote/judged-list.ts';
+import type { JudgedList } from '../../remote/judged-list.ts';
 import type { Style } from '../terminal/table.ts';
 import { visible } from '../terminal/text.ts';
 import type { Person } from './roles.ts';
@@ -47,7 +48,7 @@ export function noteLines({ members, unusable = [], asOf }: JudgedList, person?:
 }
 
 /** The problems, broken links and maintenance of members, the worst first. Members with the same problem share a line. Durations need `asOf`. */
-export function detailLines(members: readonly JudgedListedMember[], asOf?: number): readonly Line[] {
+export function detailLines(members: readonly JudgedMember[], asOf?: number): readonly Line[] {
   const groups = new Map<string, Group>();
   const groupOf = (severity: Group['severity'], message: string): Group => {
     const group = groups.get(`${severity} ${message}`) ?? { severity, message, ids: [], causes: new Set() };
@@ -113,6 +114,6 @@ export function countLine({ all, members, warning }: JudgedList): Line {
 }
 
 /** Whether a live member may have an auth server of which nothing is known, as with agents up to deddb0c. */
-function isUnchecked({ peerState, verdict }: JudgedListedMember): boolean {
+function isUnchecked({ peerState, verdict }: JudgedMember): boolean {
   return peerState !== 'DEAD' && verdict.authServer.status === 'UNKNOWN';
 }

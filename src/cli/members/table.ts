@@ -1,14 +1,14 @@
 import { age } from '../../base/duration.ts';
+import { LISTED_FIELDS, type ListedField } from '../../base/member-fields.ts';
 import { type Category, categoryOf } from '../../memberlist/category.ts';
 import { usesKubernetes, usesSignIn } from '../../memberlist/features.ts';
-import { LISTED_FIELDS, type ListedField } from '../../memberlist/fields.ts';
 import { pathText } from '../../memberlist/links.ts';
+import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { agentText, shownState } from '../../memberlist/member-state.ts';
 import { timeLeftText } from '../../memberlist/problems.ts';
 import { type Relays, shownAddress } from '../../memberlist/relays.ts';
 import { POLICY_WORDS, type SignInWord, signInWord } from '../../memberlist/verdict.ts';
-import type { ListedMember } from '../../remote/agent-api.ts';
-import type { JudgedList, JudgedListedMember } from '../../remote/judged-list.ts';
+import type { JudgedList } from '../../remote/judged-list.ts';
 import { type Cell, type Column, renderTable, type Style, stateStyle } from '../terminal/table.ts';
 import type { Person } from './roles.ts';
 import { SEVERITY_STYLES } from './summary.ts';
@@ -26,7 +26,7 @@ interface MembersTableOptions {
 }
 
 interface MemberColumn extends Column {
-  readonly cell: (member: JudgedListedMember, list: List) => Cell | string;
+  readonly cell: (member: JudgedMember, list: List) => Cell | string;
 }
 
 export const HEALTH_STYLES: Readonly<Record<Category, Style>> = {
@@ -80,7 +80,7 @@ const SCRIPT: readonly MemberColumn[] = [
   API_SERVER,
   { title: 'API ENDPOINT', least: 20, cell: ({ state }) => state.apiEndpoint },
   LABELS,
-  { title: 'LAST SEEN', cell: ({ lastSeen }, { asOf }) => age(asOf - Date.parse(lastSeen)) },
+  { title: 'LAST SEEN', cell: ({ lastSeen }, { asOf }) => age(asOf - lastSeen) },
 ];
 const SCRIPT_WIDE: readonly MemberColumn[] = [
   ADDRESS,
@@ -91,7 +91,7 @@ const SCRIPT_WIDE: readonly MemberColumn[] = [
 ];
 const WIDE: readonly MemberColumn[] = [
   ...LISTED_FIELDS.filter(({ isProminent }) => !isProminent).map(listedColumn),
-  { title: 'EXPIRES', cell: ({ verdict }) => expiryText(verdict.certificateLeftMs) },
+  { title: 'EXPIRES', cell: ({ certificateExpiresAt }, { asOf }) => expiryText(certificateExpiresAt, asOf) },
   { title: 'POLICY', cell: ({ verdict: { policy } }) => POLICY_WORDS[policy.status] },
   { title: 'PATH', cell: ({ verdict }) => pathText(verdict.path) },
 ];
@@ -151,19 +151,19 @@ function listedColumn({ key, title, isProminent }: ListedField): MemberColumn {
   return { title: title.toUpperCase(), ...shrinking, cell: ({ state }) => state[key] ?? '-' };
 }
 
-function problemCell({ verdict: { problems, serviceNote } }: JudgedListedMember): Cell {
+function problemCell({ verdict: { problems, serviceNote } }: JudgedMember): Cell {
   const causes = serviceNote?.kind === 'unusable' ? [...problems, serviceNote] : problems;
   if (causes.length === 0) return { text: '-' };
   const style = SEVERITY_STYLES[problems[0]?.severity ?? 'warning'];
   return { text: causes.map(({ summary }) => summary).join(', '), style };
 }
 
-function expiryText(leftMs: number | undefined): string {
-  if (leftMs === undefined) return '-';
-  return leftMs <= 0 ? 'expired' : timeLeftText(leftMs);
+function expiryText(expiry: number | undefined, asOf: number): string {
+  if (expiry === undefined) return '-';
+  return expiry <= asOf ? 'expired' : timeLeftText(expiry - asOf);
 }
 
-function relaysCell({ id, outbound, orphaned }: ListedMember, relays: Relays): Cell {
+function relaysCell({ id, outbound, orphaned }: JudgedMember, relays: Relays): Cell {
   if (outbound !== true) return { text: '-' };
   const text = relays.via(id);
   if (orphaned === true) {
@@ -174,25 +174,25 @@ function relaysCell({ id, outbound, orphaned }: ListedMember, relays: Relays): C
 }
 
 /** Nobody knows the API server of a cluster whose agent does not respond. */
-function apiServerCell({ peerState, apiServer: { status, message } }: ListedMember): Cell {
+function apiServerCell({ peerState, apiServer: { status, message } }: JudgedMember): Cell {
   if (peerState === 'DEAD') return { text: '-' };
   if (status === 'UNKNOWN') return message === undefined ? { text: '-' } : { text: status, style: 'warning' };
   return { text: status, style: status === 'READY' ? 'good' : 'bad' };
 }
 
-function serviceCell(member: JudgedListedMember): Cell {
+function serviceCell(member: JudgedMember): Cell {
   const note = member.verdict.serviceNote;
   return note === undefined || note.kind === 'unusable' ? serviceStatusCell(member) : { text: note.summary };
 }
 
-function serviceStatusCell({ service }: ListedMember): Cell {
+function serviceStatusCell({ service }: JudgedMember): Cell {
   if (service === undefined) return { text: '-' };
   const { status } = service;
   return status === 'UNKNOWN' ? { text: status } : { text: status, style: status === 'READY' ? 'good' : 'bad' };
 }
 
 /** Whether the node reaches a member directly. Empty for the node itself and for dead members. */
-function reachCell(member: ListedMember, relays: Relays): Cell {
+function reachCell(member: JudgedMember, relays: Relays): Cell {
   const { id, isLocal, peerState, reachability, outbound, unreachable } = member;
   if (isLocal || peerState === 'DEAD' || reachability === undefined) return { text: '-' };
   if (outbound === true || relays.isBeyondOwnRelays(id)) return { text: 'relayed' };

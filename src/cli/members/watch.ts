@@ -1,5 +1,6 @@
+import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
-import { fetchJudged, type JudgedList, type JudgedListedMember } from '../../remote/judged-list.ts';
+import { fetchJudged, type JudgedList } from '../../remote/judged-list.ts';
 import { failed } from '../terminal/complain.ts';
 import { FullScreen } from '../terminal/full-screen.ts';
 import { endSignal, note, type PollDisplay, poll } from '../terminal/poll.ts';
@@ -92,7 +93,7 @@ function tableDisplay(request: MembersRequest, output: StandardOutput): Display 
 
 /** For a pipe: a line per change. A member that is missing in a short list keeps its last state. */
 function changePrinter({ node, explain }: MembersRequest, output: StandardOutput, ended: AbortSignal) {
-  let last: readonly JudgedListedMember[] = [];
+  let last: readonly JudgedMember[] = [];
   return async (list: JudgedList): Promise<void> => {
     const listed = new Set(list.members.map(({ id }) => id));
     const missing = last.filter(({ id }) => !listed.has(id));

@@ -1,6 +1,6 @@
 import { formatSelector, type LabelSelector, parseLabelSelector, selects } from '../../base/label-selector.ts';
-import { API_STATUSES, apiServerOf, type ShownApiStatus } from '../../memberlist/api-server.ts';
-import type { JudgedMember } from '../../memberlist/fleet.ts';
+import { API_STATUSES, type ShownApiStatus } from '../../memberlist/api-server.ts';
+import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { type Filters, filterEntries, parseFilters, passes } from '../../memberlist/member-filters.ts';
 import { type PeerState, STATES } from '../../memberlist/member-state.ts';
 import { HttpError, type HttpErrorCode } from '../middleware/errors.ts';
@@ -60,20 +60,21 @@ export function queryKey(query: MemberQuery): string {
 }
 
 /** The members that match a query, in the same order. */
-export function selected(members: readonly JudgedMember[], query: MemberQuery): readonly JudgedMember[] {
-  return isUnfiltered(query) ? members : members.filter((member) => matches(member, query));
+export function selected(members: readonly JudgedMember[], query: MemberQuery, now: number): readonly JudgedMember[] {
+  return isUnfiltered(query) ? members : members.filter((member) => matches(member, query, now));
 }
 
 export function matches(
   member: JudgedMember,
   { selector, ids, states, apiStatuses, filters = {} }: MemberQuery,
+  now: number,
 ): boolean {
   return (
     (ids.size === 0 || ids.has(member.id)) &&
-    (states.length === 0 || states.includes(member.state)) &&
-    (apiStatuses.length === 0 || apiStatuses.includes(apiServerOf(member).status)) &&
-    selects(selector, member.decoded.labels) &&
-    passes(filters, member.verdict, member.decoded)
+    (states.length === 0 || states.includes(member.peerState)) &&
+    (apiStatuses.length === 0 || apiStatuses.includes(member.apiServer.status)) &&
+    selects(selector, member.state.labels) &&
+    passes(filters, member, now)
   );
 }
 

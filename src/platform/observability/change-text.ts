@@ -45,11 +45,8 @@ const DESCRIPTIONS: Readonly<Record<JournalKind, Pick<ChangeDescription, 'icon' 
 /** The checksum of no directives, or no checksum. */
 const NO_POLICY = /^0*$/;
 
-/** A field has a name, if its values speak for themselves, or a phrase for its new value, which is empty if there is none. */
-const WORDS: Readonly<Record<FieldChange['field'] | 'problems' | 'place', string | ((to: string) => string)>> = {
-  address: 'address',
-  label: 'label',
-  annotation: 'annotation',
+/** A field has a name, by default its key, or a phrase for its new value, which is empty if there is none. */
+const WORDS: { readonly [Field in FieldChange['field'] | 'problems' | 'place']?: string | ((to: string) => string) } = {
   musterVersion: 'Muster version',
   certificateExpiresAt: (to) => (to ? `certificate now expires on ${to.slice(0, 10)}` : 'no longer has a certificate'),
   problems: (to) => (to ? `needs attention (${to})` : 'an earlier problem is no longer reported'),
@@ -111,7 +108,7 @@ function isBadNews({ field, to = '' }: ReportedField): boolean {
 }
 
 function fieldText({ field, key, from, to }: ReportedField): string {
-  const words = Object.hasOwn(WORDS, field) ? WORDS[field as FieldChange['field']] : field;
+  const words = (Object.hasOwn(WORDS, field) ? WORDS[field as FieldChange['field']] : undefined) ?? field;
   if (typeof words !== 'string') return words(to ?? '');
   // A label may have an empty value. For other fields, empty means absent.
   const shown = (value: string | undefined): string | undefined => {

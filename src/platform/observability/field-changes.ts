@@ -1,4 +1,5 @@
 import type { UnixMillis } from '../../base/brands.ts';
+import { FIELDS, type FieldKey } from '../../base/member-fields.ts';
 import { type NodeMetadata, shownService } from '../../base/metadata.ts';
 
 /** The address, metadata and certificate that a member publishes. */
@@ -10,12 +11,12 @@ export interface Facts {
 
 type Published = NodeMetadata & Omit<Facts, 'metadata'>;
 
-/** These fields are reported in parts or under another name, except `hasDuplicate`, which is shown as a problem, and `keepsState`, which only commands read. */
-type ReportedOtherwise = 'labels' | 'annotations' | 'policy' | 'apiServerUnknown' | 'hasDuplicate' | 'keepsState';
+/** These fields are reported in parts, except `hasDuplicate`, which is shown as a problem, and `keepsState`, which only commands read. */
+const REPORTED_OTHERWISE = ['labels', 'annotations', 'policy', 'hasDuplicate', 'keepsState'];
 
 type TextOf = (published: Published) => string | undefined;
 
-/** The text by which each field is compared and shown, in the order in which changes are reported. */
+/** The text by which each field is compared and shown, in the order in which changes are reported. Other {@link FIELDS} follow. */
 const TEXTS = {
   apiEndpoint: ({ apiEndpoint }) => apiEndpoint,
   apiPort: ({ apiPort }) => String(apiPort),
@@ -47,18 +48,25 @@ const TEXTS = {
   relaysTunnels: ({ relaysTunnels }) => String(relaysTunnels === true),
   relays: ({ relays }) => relays?.join(', '),
   tunnelRelays: ({ tunnelRelays }) => tunnelRelays?.join(', '),
-} satisfies Record<Exclude<keyof Published, ReportedOtherwise>, TextOf> & Record<string, TextOf>;
+} satisfies Record<Exclude<keyof Published, FieldKey | 'apiServerUnknown'>, TextOf> & Record<string, TextOf>;
 
-const COMPARED = Object.entries(TEXTS) as [keyof typeof TEXTS, TextOf][];
+type Compared = keyof typeof TEXTS | FieldKey;
 
-const STATUS_OF_MESSAGE: Partial<Record<keyof typeof TEXTS, TextOf>> = {
+const COMPARED = [
+  ...Object.entries(TEXTS),
+  ...(Object.keys(FIELDS) as FieldKey[])
+    .filter((key) => !(key in TEXTS || REPORTED_OTHERWISE.includes(key)))
+    .map((key) => [key, (published: Published) => (published[key] as string | undefined)?.toString()]),
+] as [Compared, TextOf][];
+
+const STATUS_OF_MESSAGE: Partial<Record<Compared, TextOf>> = {
   apiServerMessage: TEXTS.apiServer,
   serviceMessage: TEXTS.service,
 };
 
 /** A value that has changed. `from` is absent for a new label, `to` for a removed one. */
 export interface FieldChange {
-  readonly field: keyof typeof TEXTS | 'label' | 'annotation';
+  readonly field: Compared | 'label' | 'annotation';
   /** The key of a label or an annotation; absent for other fields. */
   readonly key?: string;
   readonly from?: string;
@@ -83,7 +91,7 @@ export function fieldChanges(before: Facts, now: Facts): readonly FieldChange[] 
   return [...changes, ...entryChanges('label', was.labels, is.labels), ...ofAnnotations];
 }
 
-function causeOf(field: keyof typeof TEXTS, from: string, now: Published): string | undefined {
+function causeOf(field: Compared, from: string, now: Published): string | undefined {
   if (field === 'apiServer') return TEXTS.apiServerMessage(now);
   if (field !== 'service' || now.serviceMaintenance !== undefined) return undefined;
   // A member publishes no message while its server may only be stopping.

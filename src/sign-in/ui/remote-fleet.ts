@@ -1,21 +1,15 @@
 import { nodeId, type UnixMillis, unixMillis, type Version } from '../../base/brands.ts';
-import { API_SERVER_STATUSES, type ApiServerHealth, type NodeMetadata } from '../../base/metadata.ts';
 import { ok } from '../../base/result.ts';
 import type { NodeStatus } from '../../gossip/contract/view.ts';
 import { HttpError } from '../../http/middleware/errors.ts';
-import { saysCopy, saysIncomplete } from '../../memberlist/earlier-sentences.ts';
-import type { MembershipPort, ShownMember } from '../../memberlist/port.ts';
+import { saysIncomplete } from '../../memberlist/earlier-sentences.ts';
+import type { JudgedMember } from '../../memberlist/member-facts.ts';
+import type { MembershipPort } from '../../memberlist/port.ts';
 import type { Requested } from '../../platform/net/json-client.ts';
 import type { JournalEntry } from '../../platform/observability/journal.ts';
 import { CLOCK_NOISE_MS } from '../../platform/security/clock.ts';
-import {
-  fetchEvents,
-  fetchInfo,
-  fetchMemberlist,
-  type ListedEvent,
-  type ListedMember,
-  type NodeInfo,
-} from '../../remote/agent-api.ts';
+import { fetchEvents, fetchInfo, fetchMemberlist, type ListedEvent, type NodeInfo } from '../../remote/agent-api.ts';
+import { judgedList } from '../../remote/judged-list.ts';
 import type { Profile } from '../login/profile/profile.ts';
 import { SignedInNode } from '../login/signed-in-node.ts';
 import type { FollowedLogin } from './login.ts';
@@ -34,7 +28,7 @@ export class RemoteFleet implements MembershipPort {
   #source: { readonly profile: string; readonly node: SignedInNode } | undefined;
   #refreshing: Promise<void> | undefined;
   #info: NodeInfo | undefined;
-  #members: readonly ShownMember[] = [];
+  #members: readonly JudgedMember[] = [];
   #history: readonly JournalEntry[] = [];
   #isIncomplete = false;
   #revision = 0;
@@ -74,7 +68,7 @@ export class RemoteFleet implements MembershipPort {
     return this.#info?.id ?? '';
   }
 
-  members(): readonly ShownMember[] {
+  members(): readonly JudgedMember[] {
     return this.#members;
   }
 
@@ -135,7 +129,7 @@ export class RemoteFleet implements MembershipPort {
     this.#clockLeadMs = Math.abs(lead) > CLOCK_NOISE_MS ? lead : 0;
     this.#info = info;
     this.#isIncomplete = saysIncomplete(list);
-    this.#members = list.members.map(shownMember);
+    this.#members = judgedList(list).all;
     this.#history = events.map(({ event }) => journalEntry(event));
     this.#revision += 1;
   }
@@ -161,64 +155,8 @@ export class RemoteFleet implements MembershipPort {
   }
 }
 
-/** The inverse of `judgedJson`. The JSON lacks the encoded metadata. */
-export function shownMember(member: ListedMember): ShownMember {
-  const { apiServer, authServer, path, lastSeen, since = lastSeen, certificateIssuedAt, certificateExpiresAt } = member;
-  // Only the status shows that a dead member has an auth server on loopback.
-  const hidesAuthServer = authServer?.status === 'UNKNOWN' && member.outbound !== true;
-  const decoded = {
-    ...member.state,
-    relays: member.state.relays?.map(nodeId),
-    tunnelRelays: member.state.tunnelRelays?.map(nodeId),
-    apiServer: healthOf(apiServer, since),
-    apiServerUnknown: apiServer.status === 'UNKNOWN' ? apiServer.message : undefined,
-    authServer: authServer && healthOf(authServer, since),
-    serviceUrl: member.service?.url,
-    serviceMaintenance: member.serviceMaintenance,
-    service: member.service && healthOf(member.service, since),
-    ...(hidesAuthServer ? { hasAuthServer: true } : {}),
-  };
-  const via = path?.kind === 'indirect' ? path.via?.[0] : undefined;
-  return {
-    id: nodeId(member.id),
-    address: member.address,
-    lastSeen: timeOf(lastSeen),
-    since: timeOf(since),
-    version: member.version as Version,
-    state: member.peerState,
-    left: member.left === true,
-    isLocal: member.isLocal,
-    reachability: member.reachability ?? 'direct',
-    via: via === undefined ? undefined : nodeId(via),
-    ...(member.outbound === true ? { outbound: true } : {}),
-    ...(member.unreachable === true ? { unreachable: true } : {}),
-    ...(member.orphaned === true ? { orphaned: true } : {}),
-    verified: member.verified === true,
-    metadata: Uint8Array.of(),
-    decoded: decoded as NodeMetadata,
-    ...(saysCopy(member) && { isCopy: true }),
-    ...(member.service?.unconfirmed === true && { unconfirmed: true }),
-    ...(member.service?.lastKnown === true && { lastKnown: { responds: member.service.responds } }),
-    failsUrlTest: member.service?.responds === false,
-    ...(member.service?.status === 'UNKNOWN' && { lastCheckFailure: member.service.message }),
-    lastError: member.lastError,
-    refusedCertificate: member.refusedCertificate,
-    certificateIssuedAt: certificateIssuedAt === undefined ? undefined : timeOf(certificateIssuedAt),
-    certificateExpiresAt: certificateExpiresAt === undefined ? undefined : timeOf(certificateExpiresAt),
-  };
-}
-
-/** Undefined for a status that the member has not published itself. */
-function healthOf(server: NonNullable<ListedMember['authServer']>, memberSince: string): ApiServerHealth | undefined {
-  const status = API_SERVER_STATUSES.find((published) => published === server.status);
-  return status && { status, since: timeOf(server.since ?? memberSince), message: server.message ?? '' };
-}
-
 /** The pages show a kind or a field of a later release as it is. */
 function journalEntry(event: ListedEvent): JournalEntry {
-  return { ...event, id: nodeId(event.id), version: event.version as Version, at: timeOf(event.at) } as JournalEntry;
-}
-
-function timeOf(text: string): UnixMillis {
-  return unixMillis(Date.parse(text));
+  const at = unixMillis(Date.parse(event.at));
+  return { ...event, id: nodeId(event.id), version: event.version as Version, at } as JournalEntry;
 }

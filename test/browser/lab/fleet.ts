@@ -1,7 +1,7 @@
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { outageOf } from '../../../src/memberlist/outage-causes.ts';
 import type { Condition, OutageHistory } from '../../../src/memberlist/outages.ts';
-import type { ShownMember } from '../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../src/memberlist/source-member.ts';
 import { version } from '../../../src/platform/process/version.ts';
 import { member, NOON, outboundMember } from '../../unit/http/fixture.ts';
 import { historyOf, type Note } from '../../unit/http/outage-history.ts';
@@ -54,14 +54,14 @@ const TROUBLES: Readonly<Record<number, Changes>> = {
 export function fleet(
   size: number,
   troubles: (index: number) => Changes | undefined = (index) => TROUBLES[index % 170],
-): ShownMember[] {
+): SourceMember[] {
   return Array.from({ length: size }, (_, index) => cluster(index, troubles(index) ?? {})).toSorted((a, b) =>
     a.id < b.id ? -1 : 1,
   );
 }
 
 /** The fleet of 40 as sidecars without sign-in. One service fails, and one is in maintenance. */
-export function sidecarFleet(): ShownMember[] {
+export function sidecarFleet(): SourceMember[] {
   return fleet(40).map((each, index) => {
     const { authServer = READY, authUrl: _, policy: __, tunnelRelays: ___, ...decoded } = each.decoded;
     const service = { serviceUrl: `https://login-${index + 1}.example.com`, service: authServer };
@@ -88,7 +88,7 @@ const INCIDENTS: Readonly<Record<number, readonly (readonly [number, number, Con
 };
 
 /** What an agent of this age has seen of the members: some earlier outages, and those that their states show. */
-export function pastOf(members: readonly ShownMember[], ageMs: number): OutageHistory {
+export function pastOf(members: readonly SourceMember[], ageMs: number): OutageHistory {
   const notes = members.flatMap((each, index): Note[] => {
     const { id, state, since, decoded } = each;
     const earlier = (INCIDENTS[index % 23] ?? []).flatMap(([minutes, seconds, condition]): Note[] => [
@@ -103,7 +103,7 @@ export function pastOf(members: readonly ShownMember[], ageMs: number): OutageHi
   return historyOf(notes);
 }
 
-function cluster(index: number, changes: Changes): ShownMember {
+function cluster(index: number, changes: Changes): SourceMember {
   const region = REGIONS[index % REGIONS.length] ?? '';
   const team = TEAMS[Math.floor(index / REGIONS.length) % TEAMS.length] ?? '';
   const env = index % 4 === 3 ? 'staging' : 'prod';

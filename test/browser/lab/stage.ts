@@ -6,7 +6,7 @@ import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { demoClusters } from '../../../src/cli/demo/clusters.ts';
 import { VISITOR_HEADER } from '../../../src/http/middleware/access.ts';
-import type { ShownMember } from '../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../src/memberlist/source-member.ts';
 import type { JournalEntry, JournalKind } from '../../../src/platform/observability/journal.ts';
 import { type FakePort, member, nodeStatus, outboundMember, relayMember, setUp } from '../../unit/http/fixture.ts';
 import { pastOf } from './fleet.ts';
@@ -102,7 +102,7 @@ export class Stage {
   }
 
   /** Shows these members, as the local one of them sees them. */
-  showFleet(members: readonly ShownMember[]): void {
+  showFleet(members: readonly SourceMember[]): void {
     Object.assign(this.port, { nodeId: members.find(({ isLocal }) => isLocal)?.id });
     this.port.list = members;
     this.port.past = members
@@ -128,7 +128,7 @@ export class Stage {
 function fleetMember(
   { name, apiEndpoint, apiPort, labels }: ReturnType<typeof demoClusters>[number],
   index: number,
-): ShownMember {
+): SourceMember {
   const many = index > 4;
   return member(name, {
     isLocal: index === 0,

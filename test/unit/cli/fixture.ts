@@ -1,6 +1,7 @@
 import type { StandardOutput } from '../../../src/cli/terminal/standard-output.ts';
+import type { JudgedMember } from '../../../src/memberlist/member-facts.ts';
 import type { ListedEvent, ListedMember, NodeInfo } from '../../../src/remote/agent-api.ts';
-import { type JudgedList, type JudgedListedMember, judgedList } from '../../../src/remote/judged-list.ts';
+import { type JudgedList, judgedList } from '../../../src/remote/judged-list.ts';
 
 export const NOON = Date.UTC(2026, 10, 21, 12);
 
@@ -39,7 +40,7 @@ export function listOf(...members: readonly ListedMember[]): JudgedList {
 }
 
 /** Like {@link listed}, with the verdict that it gets as the only member. */
-export function judgedAlone(...given: Parameters<typeof listed>): JudgedListedMember {
+export function judgedAlone(...given: Parameters<typeof listed>): JudgedMember {
   const [member] = listOf(listed(...given)).members;
   if (member === undefined) throw new Error('the list is empty');
   return member;

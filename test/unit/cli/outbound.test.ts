@@ -3,11 +3,11 @@ import { nodeId } from '../../../src/base/brands.ts';
 import { checkRelays } from '../../../src/cli/doctor/relays.ts';
 import { eventLine } from '../../../src/cli/events/text.ts';
 import { memberChanges } from '../../../src/cli/members/changes.ts';
-import { memberJson } from '../../../src/memberlist/memberlist-json.ts';
-import type { ShownMember } from '../../../src/memberlist/port.ts';
+import { judgedJson } from '../../../src/memberlist/memberlist-json.ts';
+import type { SourceMember } from '../../../src/memberlist/source-member.ts';
 import { RECEIVED_MEMBER } from '../../../src/remote/shapes.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
-import { member, outboundMember, relayMember, setUp } from '../http/fixture.ts';
+import { judged, member, NOON, outboundMember, relayMember, setUp } from '../http/fixture.ts';
 import { changed, listOf } from './fixture.ts';
 
 const DEAD = { state: 'DEAD' } as const;
@@ -16,10 +16,11 @@ const SHOP = outboundMember('shop', ['eu', 'us'], { decoded: { labels: { kind: '
 const shops = (count: number, relaysOf: (at: number) => readonly string[]) =>
   Array.from({ length: count }, (_, at) => outboundMember(`shop-${at}`, relaysOf(at)));
 const own = (changes = {}) => outboundMember('shop', ['eu', 'us'], { isLocal: true, ...changes });
-const received = (members: readonly ShownMember[]) => members.map((each) => RECEIVED_MEMBER.parse(memberJson(each)));
+const received = (members: readonly SourceMember[]) =>
+  judged(members, NOON).map((each) => RECEIVED_MEMBER.parse(judgedJson(each)));
 
 /** Runs commands against an agent with these members. None may print a placeholder. */
-async function agentWith(...members: readonly ShownMember[]) {
+async function agentWith(...members: readonly SourceMember[]) {
   const { app, port } = setUp();
   port.list = members;
   const MUSTER_HTTP = await app.listen({ host: '127.0.0.1', port: 0 });
@@ -71,7 +72,7 @@ test('the commands say of an orphan that its relays are down', async () => {
 
 describe('muster doctor', () => {
   const HOST = { outbound: false, relays: [], replicated: false, hasAuthServer: true, isRunning: true };
-  const found = (members: readonly ShownMember[], host: Partial<Parameters<typeof checkRelays>[1]> = {}): string[] =>
+  const found = (members: readonly SourceMember[], host: Partial<Parameters<typeof checkRelays>[1]> = {}): string[] =>
     checkRelays(received(members), { ...HOST, ...host }).map(
       ({ isProblem, isWarning, text }) => `${isProblem ? 'problem' : isWarning ? 'warning' : 'ok'} ${text}`,
     );

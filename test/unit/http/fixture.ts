@@ -14,7 +14,10 @@ import type { NodeStatus } from '../../../src/gossip/contract/view.ts';
 import type { ControlPort } from '../../../src/http/api/control/control-port.ts';
 import { createHttpApp, type HttpAppOptions } from '../../../src/http/app.ts';
 import { JudgedMemberlist } from '../../../src/memberlist/judged-list.ts';
-import type { MemberSource, MembershipPort, ShownMember } from '../../../src/memberlist/port.ts';
+import { KeptVerdicts } from '../../../src/memberlist/kept-verdicts.ts';
+import { factsOf, type JudgedMember, type MemberFacts } from '../../../src/memberlist/member-facts.ts';
+import type { MemberSource, MembershipPort } from '../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../src/memberlist/source-member.ts';
 import type { JournalEntry } from '../../../src/platform/observability/journal.ts';
 import { createMetrics } from '../../../src/platform/observability/metrics.ts';
 import {
@@ -32,13 +35,13 @@ export const NOON = Date.UTC(2026, 10, 21, 12);
 /** A member with a default for everything. */
 export function member(
   id: string,
-  changes: Partial<Omit<ShownMember, 'id' | 'version' | 'lastSeen' | 'since' | 'decoded'>> & {
+  changes: Partial<Omit<SourceMember, 'id' | 'version' | 'lastSeen' | 'since' | 'decoded'>> & {
     version?: number;
     lastSeen?: number;
     since?: number;
     decoded?: Partial<NodeMetadata>;
   } = {},
-): ShownMember {
+): SourceMember {
   return {
     address: '10.0.3.7:7946',
     state: 'HEALTHY',
@@ -56,6 +59,11 @@ export function member(
   };
 }
 
+/** The members as views get them, without any verdict of an earlier read. */
+export function judged(members: readonly SourceMember[], now: number): readonly JudgedMember[] {
+  return new KeptVerdicts().judge(members, now);
+}
+
 export function nodeStatus(changes: Partial<NodeStatus> = {}): NodeStatus {
   return {
     firstRoundTried: true,
@@ -69,14 +77,14 @@ export function nodeStatus(changes: Partial<NodeStatus> = {}): NodeStatus {
 }
 
 /** The list for `/services`, which takes the members of a port as they are. */
-function judgedListOf(port: MembershipPort, clock: () => Now): JudgedMemberlist {
+function judgedListOf(port: FakePort, clock: () => Now): JudgedMemberlist {
   const source: MemberSource = {
     get nodeId() {
       return port.nodeId;
     },
     mesh: port.mesh,
-    members: () => port.members(),
-    member: (id) => port.members().find((each) => each.id === id),
+    members: () => port.list,
+    member: (id) => port.list.find((each) => each.id === id),
     findings: () => new Map(),
     revision: () => port.revision(),
     status: () => port.status(),
@@ -94,22 +102,25 @@ export class FakePort implements MembershipPort {
   readonly nodeId = 'prod-eu';
   readonly mesh = 'fleet';
   at = 1;
-  #list: readonly ShownMember[] = [member('prod-eu', { isLocal: true })];
+  #list: readonly SourceMember[] = [member('prod-eu', { isLocal: true })];
   currentStatus = nodeStatus();
   #past: readonly JournalEntry[] = [];
   listens = true;
   problems: readonly string[] = [];
-  readonly listeners = new Set<(id: NodeId, member: ShownMember | undefined) => void>();
+  readonly listeners = new Set<(id: NodeId, member: MemberFacts | undefined) => void>();
   readonly #statusListeners = new Set<() => void>();
   /** How often the members were asked for. */
   asked = 0;
+  readonly clock = { wall: NOON };
+  declare expiry?: () => string | undefined;
+  readonly #verdicts = new KeptVerdicts();
 
-  get list(): readonly ShownMember[] {
+  get list(): readonly SourceMember[] {
     return this.#list;
   }
 
   /** As with a real node, a changed list or history has a new revision. */
-  set list(members: readonly ShownMember[]) {
+  set list(members: readonly SourceMember[]) {
     this.#list = members;
     this.at += 1;
   }
@@ -119,14 +130,14 @@ export class FakePort implements MembershipPort {
     this.at += 1;
   }
 
-  members(): readonly ShownMember[] {
+  members(): readonly JudgedMember[] {
     this.asked += 1;
-    return this.list;
+    return this.#verdicts.judge(this.list, this.clock.wall);
   }
 
   /** Reports the members that it has, as a node does at its start. */
-  subscribe(listener: (id: NodeId, member: ShownMember | undefined) => void): () => void {
-    for (const present of this.#list) listener(present.id, present);
+  subscribe(listener: (id: NodeId, member: MemberFacts | undefined) => void): () => void {
+    for (const present of this.#list) listener(present.id, factsOf(present));
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
@@ -143,14 +154,14 @@ export class FakePort implements MembershipPort {
   }
 
   /** Adds or replaces a member and notifies the listeners. */
-  put(changed: ShownMember): void {
+  put(changed: SourceMember): void {
     const others = this.list.filter(({ id }) => id !== changed.id);
     this.list = [...others, changed].toSorted((a, b) => (a.id < b.id ? -1 : 1));
     this.#notify(changed.id, changed);
   }
 
   /** Replaces all members and notifies the listeners. */
-  putAll(members: readonly ShownMember[]): void {
+  putAll(members: readonly SourceMember[]): void {
     for (const { id } of this.list) this.remove(id);
     this.list = members;
     for (const each of members) this.#notify(each.id, each);
@@ -162,8 +173,8 @@ export class FakePort implements MembershipPort {
     this.#notify(nodeId(id), undefined);
   }
 
-  #notify(id: NodeId, changed: ShownMember | undefined): void {
-    for (const listener of this.listeners) listener(id, changed);
+  #notify(id: NodeId, changed: SourceMember | undefined): void {
+    for (const listener of this.listeners) listener(id, changed && factsOf(changed));
   }
 
   isRevoked(): boolean {
@@ -230,7 +241,7 @@ export function setUp(options: Partial<HttpAppOptions> = {}) {
 export function fakeSurroundings(options: Partial<HttpAppOptions> = {}) {
   const port = new FakePort();
   const control = new FakeControl();
-  const clock = { wall: NOON };
+  const { clock } = port;
   const lines: Record<string, unknown>[] = [];
   const sink: DestinationStream = { write: (line) => lines.push(JSON.parse(line)) };
   const metrics = createMetrics({ version: '1.2.3', process: false });
@@ -245,7 +256,7 @@ export function fakeSurroundings(options: Partial<HttpAppOptions> = {}) {
       checksum: () => new DirectiveSet().checksum,
     },
     port,
-    services: judgedListOf(options.port ?? port, () => ({
+    services: judgedListOf(options.port instanceof FakePort ? options.port : port, () => ({
       wall: unixMillis(clock.wall),
       monotonic: millis(performance.now()),
     })),
@@ -271,7 +282,7 @@ export function outboundMember(
   id: string,
   named: readonly string[],
   changes: Parameters<typeof member>[1] = {},
-): ShownMember {
+): SourceMember {
   const relays = named.map(nodeId);
   const decoded = {
     apiEndpoint: '',
@@ -282,7 +293,7 @@ export function outboundMember(
 }
 
 /** A member that relays gossip and tunnels. */
-export function relayMember(id: string, changes: Parameters<typeof member>[1] = {}): ShownMember {
+export function relayMember(id: string, changes: Parameters<typeof member>[1] = {}): SourceMember {
   const authUrl = `https://muster.${id}.example.com:8443`;
   return member(id, { ...changes, decoded: { relaysGossip: true, relaysTunnels: true, authUrl, ...changes.decoded } });
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { JudgedMemberlist } from '../../../src/memberlist/judged-list.ts';
-import { memberJson } from '../../../src/memberlist/memberlist-json.ts';
+import { judgedJson } from '../../../src/memberlist/memberlist-json.ts';
 import { UrlChecks } from '../../../src/memberlist/url-checks.ts';
 import type { UrlOutcome } from '../../../src/platform/net/url-probe.ts';
 import { member, NOON, nodeStatus } from '../http/fixture.ts';
@@ -85,7 +85,7 @@ describe('doubted services', () => {
     expect(run(1.5, { question: true, outcome: 'gatewayError' })).toBe('eu us');
     const last = { id: 'eu', url: 'https://eu.example', labels: { role: 'primary' }, responds: false };
     expect(read()).toEqual({ services: [expect.anything(), last] });
-    expect(list.port.members().map(memberJson)[0]?.service).toMatchObject({ status: 'READY', responds: false });
+    expect(list.port.members().map(judgedJson)[0]?.service).toMatchObject({ status: 'READY', responds: false });
     expect(run(4, { outcome: 'response' })).toBe('us eu');
     expect(read().services[0]).not.toHaveProperty('responds');
   });

@@ -1,19 +1,18 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import type * as z from 'zod';
+import { dashed, LISTED_FIELDS, type ListedKey } from '../../../src/base/member-fields.ts';
 import { descriptionLines } from '../../../src/cli/describe/text.ts';
 import { memberChanges } from '../../../src/cli/members/changes.ts';
 import { parseOrder, sortedMembers } from '../../../src/cli/members/sort.ts';
 import { membersTable } from '../../../src/cli/members/table.ts';
 import { buildProgram } from '../../../src/cli/program.ts';
 import type { Member } from '../../../src/client/index.ts';
-import { dashed, LISTED_FIELDS, type ListedKey } from '../../../src/memberlist/fields.ts';
-import { judged } from '../../../src/memberlist/fleet.ts';
 import { judgedJson } from '../../../src/memberlist/memberlist-json.ts';
 import { MEMBER } from '../../../src/memberlist/response-shapes.ts';
 import { fieldChanges } from '../../../src/platform/observability/field-changes.ts';
 import { decodeMetadata, encodeMetadata } from '../../../src/wire/metadata.ts';
 import { listOf } from '../cli/fixture.ts';
-import { MEMBERLIST, member, NOON, setUp } from '../http/fixture.ts';
+import { judged, MEMBERLIST, member, NOON, setUp } from '../http/fixture.ts';
 
 type Documented = z.infer<typeof MEMBER>;
 type Sent = ReturnType<typeof judgedJson>;

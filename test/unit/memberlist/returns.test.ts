@@ -6,7 +6,7 @@ import { metadataOf, named, REPLICATED, Stage } from './reader-stage.ts';
 const UNCHECKED = encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {}, serviceUrl: 'https://r1.example.com' });
 
 function untilQuestioned(stage: Stage, isWanted = true): void {
-  const isQuestioned = () => stage.watched.get('r1')?.isQuestioned === true;
+  const isQuestioned = () => stage.questioned.has('r1');
   for (let step = 0; step < 60 && isQuestioned() !== isWanted; step += 1) stage.wait(0.25);
   expect(isQuestioned()).toBe(isWanted);
 }
@@ -40,7 +40,7 @@ describe('the service of the only other member', () => {
     stage.wait(60);
     stage.start('r1', { metadata: UNCHECKED });
     untilQuestioned(stage);
-    expect(stage.watched.get('r1')?.decoded.service).toBeUndefined();
+    expect(stage.watched.get('r1')?.service?.status).toBe('UNKNOWN');
     expect(stage.read(30)).toEqual(['r0']);
   });
 

@@ -2,12 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../src/base/brands.ts';
 import { descriptionLines } from '../../../src/cli/describe/text.ts';
 import { membersTable } from '../../../src/cli/members/table.ts';
-import { judged } from '../../../src/memberlist/fleet.ts';
 import { judgedJson } from '../../../src/memberlist/memberlist-json.ts';
 import { MEMBER } from '../../../src/memberlist/response-shapes.ts';
-import { shownMember } from '../../../src/sign-in/ui/remote-fleet.ts';
 import { listed, listOf } from '../cli/fixture.ts';
-import { MEMBERLIST, member, NOON, setUp } from '../http/fixture.ts';
+import { judged, MEMBERLIST, member, NOON, setUp } from '../http/fixture.ts';
 
 const since = unixMillis(NOON - 60_000);
 const SINCE = new Date(since).toISOString();
@@ -62,7 +60,7 @@ describe('the service of a member', () => {
   });
 
   it('survives the way through the JSON to the pages of muster ui', () => {
-    const again = judged(JSON_LIST.map(shownMember), NOON).map(judgedJson);
+    const again = listOf(...JSON_LIST).all.map(judgedJson);
     expect(again.map(({ service }) => service)).toEqual(JSON_LIST.map(({ service }) => service));
   });
 
@@ -73,7 +71,7 @@ describe('the service of a member', () => {
   ] as const)('has the same note at the agent, in commands and in muster ui: %j', (facts, words) => {
     const atAgent = judged([{ ...member('a', { decoded: { serviceUrl: url } }), ...facts }], NOON);
     const json = atAgent.map((each) => MEMBER.parse(judgedJson(each)));
-    for (const [each] of [atAgent, listOf(...json).members, judged(json.map(shownMember), NOON)])
+    for (const [each] of [atAgent, listOf(...json).members])
       expect(each?.verdict.serviceNote?.message).toContain(words);
   });
 

@@ -1,15 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { countText } from '../../../src/memberlist/category.ts';
-import { judged } from '../../../src/memberlist/fleet.ts';
 import { linkSentences } from '../../../src/memberlist/links.ts';
-import type { ShownMember } from '../../../src/memberlist/port.ts';
-import { member, NOON, outboundMember, relayMember } from '../http/fixture.ts';
+import type { SourceMember } from '../../../src/memberlist/source-member.ts';
+import { judged, member, NOON, outboundMember, relayMember } from '../http/fixture.ts';
 import { DAY_MS, expiring, holding } from '../http/troubled-fleet.ts';
 
 const DEAD = { state: 'DEAD' } as const;
-const verdictOf = (...members: readonly ShownMember[]) => judged(members, NOON).at(-1)?.verdict;
-const linksOf = (...members: readonly ShownMember[]) =>
+const verdictOf = (...members: readonly SourceMember[]) => judged(members, NOON).at(-1)?.verdict;
+const linksOf = (...members: readonly SourceMember[]) =>
   linkSentences(judged(members, NOON).flatMap(({ verdict }) => verdict.brokenLinks)).map(({ text }) => text);
 
 /** A member whose certificate lasts a day, of which this part is left. */

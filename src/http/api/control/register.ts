@@ -27,7 +27,6 @@ interface ControlOptions {
   readonly port: MembershipPort;
   readonly control: ControlPort;
   readonly logger: Logger;
-  readonly now: () => number;
 }
 
 /** Routes that change the node: its metadata, joining and leaving the mesh, and forgetting dead members. */
@@ -38,7 +37,7 @@ export function registerControl(app: FastifyInstance, options: ControlOptions): 
   });
 }
 
-function addRoutes(scope: FastifyInstance, { port, control, logger, now }: ControlOptions): void {
+function addRoutes(scope: FastifyInstance, { port, control, logger }: ControlOptions): void {
   const write = { config: { access: 'write' } } as const;
   const unlessReplica = (refusal: string) =>
     ({ config: { access: 'write', refusal: control.isReplica === true ? refusal : undefined } }) as const;
@@ -55,7 +54,7 @@ function addRoutes(scope: FastifyInstance, { port, control, logger, now }: Contr
     if (problem !== undefined) throw new HttpError('INVALID_INPUT', `labels: ${problem}`);
     control.setMetadata(metadata);
     note(request, 'metadata');
-    return localMemberJson(port, now());
+    return localMemberJson(port);
   }
 
   scope.get(LOCAL_METADATA_PATH, { config: { access: 'read' }, schema: SCHEMAS.read }, async (_request, reply) =>

@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
+import { countAgents } from '../../../memberlist/member-state.ts';
 import { localMemberJson } from '../../../memberlist/memberlist-json.ts';
 import { LOCAL_INFO_PATH } from '../../../memberlist/paths.ts';
-import type { ShownMember } from '../../../memberlist/port.ts';
 import { listState, readinessOf } from '../../../memberlist/readiness.ts';
 import { INFO } from '../../../memberlist/response-shapes.ts';
 import { formatHostPort } from '../../../platform/net/address.ts';
@@ -16,7 +16,15 @@ export function registerInfo(app: FastifyInstance, { port, now, version, respons
   });
 
   function infoOf() {
-    const local = localMemberJson(port, now());
+    const local = localMemberJson(port);
+    const all = port.members();
+    const {
+      HEALTHY: healthy,
+      SUSPECTED_DEAD: suspected,
+      DEAD: dead,
+      LEFT: left,
+      indirect,
+    } = countAgents(all, ({ peerState }) => peerState);
     return {
       id: port.nodeId,
       mesh: port.mesh,
@@ -36,21 +44,11 @@ export function registerInfo(app: FastifyInstance, { port, now, version, respons
       passesServiceCheck: local.service && port.passesServiceCheck?.(),
       checksLastKnown: port.checksLastKnown,
       warningsByCode: port.warningsByCode?.(),
-      members: countAgents(port.members()),
+      members: { total: all.length, healthy, suspected, dead, left, indirect },
       startedAt,
       software: { muster: version, node: process.version },
     };
   }
-}
-
-function countAgents(members: readonly ShownMember[]) {
-  const counts = { total: members.length, healthy: 0, suspected: 0, dead: 0, left: 0, indirect: 0 };
-  const kinds = { HEALTHY: 'healthy', SUSPECTED_DEAD: 'suspected', DEAD: 'dead' } as const;
-  for (const { state, left, isLocal, outbound, reachability } of members) {
-    counts[left ? 'left' : kinds[state]] += 1;
-    if (!isLocal && outbound !== true && state !== 'DEAD' && reachability === 'indirect') counts.indirect += 1;
-  }
-  return counts;
 }
 
 /** The bound address of the HTTP server; empty if it does not listen. */

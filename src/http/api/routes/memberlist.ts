@@ -1,5 +1,4 @@
 import type { FastifyInstance } from 'fastify';
-import { judged } from '../../../memberlist/fleet.ts';
 import { MEMBERLIST_PATH } from '../../../memberlist/paths.ts';
 import { listWarning, warningHeaders } from '../../../memberlist/readiness.ts';
 import { HttpError } from '../../middleware/errors.ts';
@@ -8,7 +7,7 @@ import { makePage, sendMadePage } from '../../ui/page.ts';
 import { memberlistPage } from '../../ui/pages/memberlist-page.ts';
 import { pageHref, parsePageQuery } from '../../ui/pages/page-query.ts';
 import { parseMemberQuery, queryKey, selected } from '../member-query.ts';
-import { MemberlistEncoder } from '../memberlist-encoder.ts';
+import { encodeMemberlist } from '../memberlist-encoder.ts';
 import { MEMBERLIST_SCHEMA } from '../memberlist-schema.ts';
 import { nearMisses, warnOfNearMisses } from '../near-misses.ts';
 import { encodedJsonResponse, entityTag, namesTag, type RouteContext, sendShared } from '../shared-responses.ts';
@@ -24,7 +23,6 @@ interface MemberlistOptions extends RouteContext {
 /** Serves the memberlist as JSON and as a page. If the client has the current response, it gets a 304 and no response is made. */
 export function registerMemberlist(app: FastifyInstance, options: MemberlistOptions): void {
   const { port, now, version, etagNonce: nonce, watch, responses } = options;
-  const encoder = new MemberlistEncoder(port);
 
   app.get(MEMBERLIST_PATH, { schema: MEMBERLIST_SCHEMA, onSend: warnOfNearMisses }, (request, reply) => {
     addVary(reply, 'Accept');
@@ -59,7 +57,7 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
     // A cache keeps the headers that a 304 lacks, so the end of a warning must change the tag.
     if (isCurrent(warning === undefined ? name : `${name} ${warning}`)) return reply.code(304).send();
     const list = responses.get(request, `list ${name}`, () =>
-      encodedJsonResponse(encoder.encode(selected(judged(port.members(), now(), query.ids), query))),
+      encodedJsonResponse(encodeMemberlist(selected(port.members(), query, now()))),
     );
     return sendShared(request, reply, list);
   });

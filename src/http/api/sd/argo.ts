@@ -1,8 +1,7 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
 import { endpointProblem } from '../../../base/metadata.ts';
-import { judged } from '../../../memberlist/fleet.ts';
-import type { ShownMember } from '../../../memberlist/port.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { listState } from '../../../memberlist/readiness.ts';
 import { PLAIN_LABELS } from '../../../memberlist/response-shapes.ts';
 import { objectName } from '../../../platform/kubernetes/object-name.ts';
@@ -32,7 +31,7 @@ export function registerArgoGenerator(app: FastifyInstance, { port, now, respons
       if (problem !== undefined) throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${problem}.`);
       const query = parseMemberQuery(request.body.input.parameters);
       const clusters = responses.get(request, `argo ${queryKey(query)}`, () =>
-        jsonResponse({ output: { parameters: selected(judged(port.members(), now()), query).map(parametersOf) } }),
+        jsonResponse({ output: { parameters: selected(port.members(), query, now()).map(parametersOf) } }),
       );
       return sendShared(request, reply, clusters);
     },
@@ -40,7 +39,7 @@ export function registerArgoGenerator(app: FastifyInstance, { port, now, respons
 }
 
 /** The same names as in Argo CD's own cluster generator, so that templates work with both. */
-function parametersOf({ id, outbound, decoded: { apiEndpoint, labels } }: ShownMember): z.infer<typeof PARAMETERS> {
+function parametersOf({ id, outbound, state: { apiEndpoint, labels } }: JudgedMember): z.infer<typeof PARAMETERS> {
   return {
     name: id,
     nameNormalized: objectName(id),

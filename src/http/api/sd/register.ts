@@ -2,11 +2,10 @@ import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
 import type { UnixMillis } from '../../../base/brands.ts';
 import { endpointProblem } from '../../../base/metadata.ts';
-import { judged } from '../../../memberlist/fleet.ts';
-import type { MembershipPort, ShownMember } from '../../../memberlist/port.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
+import type { MembershipPort } from '../../../memberlist/port.ts';
 import { listState } from '../../../memberlist/readiness.ts';
 import { PLAIN_LABELS } from '../../../memberlist/response-shapes.ts';
-import { serviceOf } from '../../../memberlist/service.ts';
 import { given } from '../../../platform/config/read.ts';
 import { HttpError } from '../../middleware/errors.ts';
 import { ALL_MEMBERS, type MemberQuery, parseMemberQuery, queryKey, selected } from '../member-query.ts';
@@ -29,7 +28,7 @@ export function registerServiceDiscovery(app: FastifyInstance, { port, now, resp
         throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${warning}.`);
       }
       const targets = responses.get(request, `targets ${queryKey(query)}`, () =>
-        jsonResponse(selected(judged(port.members(), now()), query).flatMap((member) => targetOf(member) ?? [])),
+        jsonResponse(selected(port.members(), query, now()).flatMap((member) => targetOf(member) ?? [])),
       );
       return sendShared(request, reply.header('cache-control', 'no-store'), targets);
     },
@@ -42,8 +41,8 @@ export function registerServiceDiscovery(app: FastifyInstance, { port, now, resp
  */
 function hasAllTargets(port: MembershipPort, query: MemberQuery, now: UnixMillis): boolean {
   if (port.status().leaving || port.members().length === 1) return false;
-  const named = selected(judged(port.members(), now), { ...ALL_MEMBERS, selector: query.selector, ids: query.ids });
-  return selected(named, query).length === named.length;
+  const named = selected(port.members(), { ...ALL_MEMBERS, selector: query.selector, ids: query.ids }, now);
+  return selected(named, query, now).length === named.length;
 }
 
 /** One entry of Prometheus' http_sd format. */
@@ -63,16 +62,16 @@ const META = '__meta_muster_';
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
 /** The host and port of a member's API endpoint as a target. Undefined if the endpoint is missing or invalid. */
-function targetOf(member: ShownMember): z.infer<typeof TARGET_GROUP> | undefined {
-  const { apiEndpoint, apiPort, labels } = member.decoded;
+function targetOf(member: JudgedMember): z.infer<typeof TARGET_GROUP> | undefined {
+  const { apiEndpoint, apiPort, labels } = member.state;
   if (endpointProblem(apiEndpoint) !== undefined || !URL.canParse(apiEndpoint)) return undefined;
   const { hostname, port, protocol, pathname } = new URL(apiEndpoint);
-  const service = serviceOf(member);
+  const { service } = member;
   const fixed = {
     id: member.id,
     // Its address is a placeholder, which a relabelling must not turn into a target.
     ...(member.outbound === true ? { outbound: 'true' } : { address: member.address }),
-    peer_state: member.state,
+    peer_state: member.peerState,
     api_endpoint: apiEndpoint,
     api_port: String(apiPort),
     ...given({ service_url: service?.url, service_status: service?.status }),

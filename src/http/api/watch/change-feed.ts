@@ -1,11 +1,10 @@
-import type { NodeId, UnixMillis } from '../../../base/brands.ts';
+import type { UnixMillis } from '../../../base/brands.ts';
 import { HOUR_MS } from '../../../base/duration.ts';
-import { Fleet, type JudgedMember } from '../../../memberlist/fleet.ts';
+import { Fleet } from '../../../memberlist/fleet.ts';
 import { isOwnLink } from '../../../memberlist/links.ts';
-import { factsOf } from '../../../memberlist/member-facts.ts';
-import type { MembershipPort, ShownMember } from '../../../memberlist/port.ts';
+import type { JudgedMember, MemberFacts } from '../../../memberlist/member-facts.ts';
+import type { MembershipPort } from '../../../memberlist/port.ts';
 import { type ListState, listState } from '../../../memberlist/readiness.ts';
-import { serviceOf } from '../../../memberlist/service.ts';
 import type { Verdict } from '../../../memberlist/verdict.ts';
 import { RESOLUTION_MS } from '../shared-responses.ts';
 
@@ -166,12 +165,12 @@ export class ChangeFeed {
     for (const { id } of this.#known.values()) if (!members.has(id)) this.#take(id, undefined);
   }
 
-  #take(id: NodeId, member: ShownMember | undefined): void {
+  #take(id: string, member: MemberFacts | undefined): void {
     const before = this.#known.get(id);
     if (isSame(before, member)) return;
     // A warning comes before the changes to which it applies, and its end after those that the same step has made.
     if (this.#state.warning === undefined) this.#takeState();
-    const affected = this.#fleet.update(id, member && factsOf(member));
+    const affected = this.#fleet.update(id, member);
     this.#put(id, member && this.#judge(member));
     for (const each of affected === 'all' ? this.#known.keys() : affected) {
       const other = this.#known.get(each);
@@ -188,15 +187,15 @@ export class ChangeFeed {
     });
   }
 
-  #present(): ReadonlyMap<NodeId, ShownMember> {
+  #present(): ReadonlyMap<string, MemberFacts> {
     return new Map(this.#port.members().map((member) => [member.id, member]));
   }
 
-  #judge(member: ShownMember): JudgedMember {
-    return { ...member, verdict: this.#fleet.judge(factsOf(member), this.#now()) };
+  #judge(member: MemberFacts): JudgedMember {
+    return this.#fleet.judge(member, this.#now());
   }
 
-  #put(id: NodeId, after: JudgedMember | undefined): void {
+  #put(id: string, after: JudgedMember | undefined): void {
     const before = this.#known.get(id);
     const member = after ?? before;
     if (member === undefined) return;
@@ -210,7 +209,7 @@ export class ChangeFeed {
     this.onChange?.();
   }
 
-  #replaceInList(id: NodeId, after: JudgedMember | undefined): void {
+  #replaceInList(id: string, after: JudgedMember | undefined): void {
     const { members } = this.#list;
     const end = indexAfter(members, id);
     const isListed = members[end - 1]?.id === id;
@@ -229,7 +228,7 @@ export class ChangeFeed {
 }
 
 /** Binary search for the first member with a greater id. */
-function indexAfter(members: readonly ShownMember[], id: string): number {
+function indexAfter(members: readonly MemberFacts[], id: string): number {
   let low = 0;
   let high = members.length;
   while (low < high) {
@@ -247,20 +246,20 @@ function indexAfter(members: readonly ShownMember[], id: string): number {
  */
 function weightOf(change: MemberChange | StateChange): number {
   if ('state' in change || change.before === undefined) return CHANGE_BYTES;
-  const { metadata, decoded, certificate, verdict } = change.before;
+  const { metadataBytes = 0, state, certificate, verdict } = change.before;
   const weight = CHANGE_BYTES + PROBLEM_BYTES * (verdict.problems.length + verdict.brokenLinks.length);
-  if (metadata === change.after?.metadata) return weight;
-  // The metadata are held as MessagePack and decoded.
-  const entries = Object.keys(decoded.labels).length + Object.keys(decoded.annotations ?? {}).length;
-  const content = 2 * metadata.length + LABEL_BYTES * entries;
+  // All states of one version share its decoded metadata.
+  if (state.labels === change.after?.state.labels) return weight;
+  const entries = Object.keys(state.labels).length + Object.keys(state.annotations ?? {}).length;
+  const content = 2 * metadataBytes + LABEL_BYTES * entries;
   return weight + VERSION_BYTES + content + (certificate?.length ?? 0);
 }
 
-function isSame(a: ShownMember | undefined, b: ShownMember | undefined): boolean {
+function isSame(a: MemberFacts | undefined, b: MemberFacts | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return (
     a.version === b.version &&
-    a.state === b.state &&
+    a.peerState === b.peerState &&
     a.left === b.left &&
     a.orphaned === b.orphaned &&
     a.address === b.address &&
@@ -270,7 +269,7 @@ function isSame(a: ShownMember | undefined, b: ShownMember | undefined): boolean
     a.verified === b.verified &&
     a.refusedCertificate === b.refusedCertificate &&
     (a.isCopy === true) === (b.isCopy === true) &&
-    JSON.stringify(serviceOf(a)) === JSON.stringify(serviceOf(b))
+    JSON.stringify(a.service) === JSON.stringify(b.service)
   );
 }
 
@@ -283,5 +282,6 @@ function shownOf(verdict: Verdict | undefined): string {
 }
 
 function hoursLeft(member: JudgedMember | undefined): number {
-  return Math.max(0, Math.ceil((member?.verdict.certificateLeftMs ?? 0) / HOUR_MS));
+  if (member?.certificateExpiresAt === undefined) return 0;
+  return Math.max(0, Math.ceil((member.certificateExpiresAt - member.verdict.judgedAt) / HOUR_MS));
 }

@@ -1,4 +1,4 @@
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { type MemberQuery, matches } from '../member-query.ts';
 import type { ChangeFeed, MemberChange, StateChange } from './change-feed.ts';
 import type { ChangeType, EndReason, SharedFrames } from './watch-event.ts';
@@ -152,7 +152,7 @@ export class WatchCursor {
   }
 
   #shows(member: JudgedMember | undefined): boolean {
-    return member !== undefined && matches(member, this.#query);
+    return member !== undefined && matches(member, this.#query, member.verdict.judgedAt);
   }
 
   #resumeId(): string {

@@ -1,6 +1,6 @@
 import { ownMemory } from '../../../base/own-memory.ts';
 import { portableJson } from '../../../base/text.ts';
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { judgedJson } from '../../../memberlist/memberlist-json.ts';
 import type { ListState } from '../../../memberlist/readiness.ts';
 import type { MemberChange } from './change-feed.ts';

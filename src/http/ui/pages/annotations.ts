@@ -1,5 +1,5 @@
 import { isWebUrl } from '../../../base/metadata.ts';
-import type { ShownMember } from '../../../memberlist/port.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 
 const MAX_LINKS_IN_ROW = 3;
 
@@ -9,12 +9,12 @@ function isPastedUrl(value: string): boolean {
   return !/\s/.test(value) && isWebUrl(origin.replaceAll(/(?!\w)[\p{L}\p{M}]/gu, 'x'));
 }
 
-export function shownAnnotations({ decoded: { annotations = {} } }: ShownMember) {
+export function shownAnnotations({ state: { annotations = {} } }: JudgedMember) {
   return Object.entries(annotations).map(([key, value]) => ({ key, value, isLinked: isPastedUrl(value) }));
 }
 
 /** A row has little room, so the name of a link lacks the prefix of its key, such as `example.com/`. */
-export function rowLinks(member: ShownMember) {
+export function rowLinks(member: JudgedMember) {
   return shownAnnotations(member)
     .filter(({ isLinked }) => isLinked)
     .slice(0, MAX_LINKS_IN_ROW)

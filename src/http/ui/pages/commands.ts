@@ -1,7 +1,7 @@
 import { PLAIN_NAME } from '../../../base/brands.ts';
 import { endpointProblem } from '../../../base/metadata.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { MEMBERLIST_PATH } from '../../../memberlist/paths.ts';
-import type { ShownMember } from '../../../memberlist/port.ts';
 
 /** A shell command and its purpose. */
 export interface Command {
@@ -30,13 +30,13 @@ const PLAIN_SERVER = /^https?:\/\/[A-Za-z0-9.:[\]/_~-]+$/;
  * @param isPublic whether `login` is a public URL, whose certificate needs no confirmation
  */
 export function commandsFor(
-  { id, decoded, outbound }: ShownMember,
+  { id, state, outbound }: JudgedMember,
   server: CommandServer = { url: '' },
   login = '',
   isPublic = false,
 ): readonly Command[] {
   if (!PLAIN_NAME.test(id)) return [];
-  const { apiEndpoint } = decoded;
+  const { apiEndpoint } = state;
   const lawful = outbound !== true && apiEndpoint !== '' && endpointProblem(apiEndpoint) === undefined;
   const [hasLogin, hasServer] = [PLAIN_SERVER.test(login), PLAIN_SERVER.test(server.url)];
   return [

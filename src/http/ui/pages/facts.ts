@@ -1,7 +1,7 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import { LISTED_FIELDS } from '../../../base/member-fields.ts';
 import { showsPolicy } from '../../../memberlist/features.ts';
-import { LISTED_FIELDS } from '../../../memberlist/fields.ts';
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { timeLeftText } from '../../../memberlist/problems.ts';
 import { marksText } from '../../../memberlist/service.ts';
 import { signInWord } from '../../../memberlist/verdict.ts';
@@ -33,7 +33,7 @@ const COLUMNS: readonly FactColumn[] = [
       key: title.toLowerCase().replaceAll(/\W+/g, '-'),
       title,
       sort: key,
-      of: ({ decoded }) => valueFact(decoded[key]),
+      of: ({ state }) => valueFact(state[key]),
     }),
   ),
   { key: 'signIn', title: 'Sign-in', of: signInFact },

@@ -1,6 +1,6 @@
 import { formatSelector } from '../../../base/label-selector.ts';
 import { showsPolicy } from '../../../memberlist/features.ts';
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { FILTERS, type FilterName, type Filters, filterEntries } from '../../../memberlist/member-filters.ts';
 import { PATH_KINDS, POLICY_WORDS, signInWord } from '../../../memberlist/verdict.ts';
 import { SERVICE_WORDS } from './facts.ts';

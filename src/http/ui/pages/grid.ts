@@ -1,4 +1,4 @@
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { memberHref, plainName } from './frame.ts';
 import { type Group, grouped, MAX_GROUPS } from './groups.ts';
 import { shownState } from './member-state.ts';

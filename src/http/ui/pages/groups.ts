@@ -1,5 +1,5 @@
 import { labelKeyProblem } from '../../../base/metadata.ts';
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { textOrder, valueOrder } from '../../../memberlist/order.ts';
 
 /** Label keys offered for grouping. */
@@ -27,7 +27,7 @@ export function grouped(members: readonly JudgedMember[], key: string): readonly
   if (key === '') return members.length === 0 ? [] : [{ key: '', name: undefined, members }];
   const groups = new Map<string | undefined, JudgedMember[]>();
   for (const member of members) {
-    const { labels } = member.decoded;
+    const { labels } = member.state;
     const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
     const inGroup = groups.get(value);
     if (inGroup === undefined) groups.set(value, [member]);
@@ -51,8 +51,8 @@ export interface GroupKeys {
 
 export function groupKeys(members: readonly JudgedMember[]): GroupKeys {
   const uses = new Map<string, { count: number; readonly values: Set<string> }>();
-  for (const { decoded } of members) {
-    for (const [key, value] of Object.entries(decoded.labels)) {
+  for (const { state } of members) {
+    for (const [key, value] of Object.entries(state.labels)) {
       const use = uses.get(key) ?? { count: 0, values: new Set<string>() };
       use.count += 1;
       use.values.add(value);

@@ -1,14 +1,13 @@
 import { PLAIN_NAME, type UnixMillis } from '../../../base/brands.ts';
+import { LISTED_FIELDS } from '../../../base/member-fields.ts';
 import { isWebUrl } from '../../../base/metadata.ts';
 import { offersSignIn, whyNoTunnels } from '../../../memberlist/auth-server.ts';
 import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../../memberlist/features.ts';
-import { LISTED_FIELDS } from '../../../memberlist/fields.ts';
-import { type JudgedMember, judged } from '../../../memberlist/fleet.ts';
 import { isOwnLink, linkSentences } from '../../../memberlist/links.ts';
-import { factsOf } from '../../../memberlist/member-facts.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { agentText } from '../../../memberlist/member-state.ts';
-import { memberJson } from '../../../memberlist/memberlist-json.ts';
-import type { MembershipPort, ShownMember } from '../../../memberlist/port.ts';
+import { judgedJson } from '../../../memberlist/memberlist-json.ts';
+import type { MembershipPort } from '../../../memberlist/port.ts';
 import { Relays } from '../../../memberlist/relays.ts';
 import { shownAnnotations } from './annotations.ts';
 import { changeLines } from './change-description.ts';
@@ -34,44 +33,37 @@ export interface PageSurroundings {
 }
 
 /** Data for the page of one member. */
-export function memberPage(
-  port: MembershipPort,
-  { id: wanted }: ShownMember,
-  { now, version, server }: PageSurroundings,
-) {
-  const members = judged(port.members(), now);
-  const member = members.find(({ id }) => id === wanted);
-  if (member === undefined) throw new Error('the member is not in the memberlist');
+export function memberPage(port: MembershipPort, member: JudgedMember, { now, version, server }: PageSurroundings) {
+  const members = port.members();
   const since = stateSince(member);
-  const relays = new Relays(members.map(factsOf));
+  const relays = new Relays(members);
   const gateway = member.outbound === true ? gatewayOf(member, members) : undefined;
   // An auth server that forwards this request exists, whatever its agent knows.
   const lacksAuthServer = member.verdict.authServer.status === 'NONE' && !(member.isLocal && server === undefined);
   const login = loginUrlOf(member, members, server === undefined);
-  const isPublic = members.some(({ decoded }) => decoded.authPublicUrl?.replace(/\/$/, '') === login);
+  const isPublic = members.some(({ state }) => state.authPublicUrl?.replace(/\/$/, '') === login);
   const hasSignIn = server === undefined || members.some(usesSignIn);
-  const facts = factsOf(member);
-  const published = LISTED_FIELDS.filter(({ key }) => members.some(({ decoded }) => decoded[key] !== undefined));
+  const published = LISTED_FIELDS.filter(({ key }) => members.some(({ state }) => state[key] !== undefined));
   return {
     ...frame(port, now, version),
     title: plainName(member.id),
     isForwarded: server === undefined,
     hasSignIn,
     hasPolicy: hasSignIn || showsPolicy(member),
-    hasKubernetes: hasSignIn || usesKubernetes(member.decoded, facts.apiServer),
+    hasKubernetes: hasSignIn || usesKubernetes(member.state, member.apiServer),
     member: {
       id: member.id,
       isLocal: member.isLocal,
       state: shownState(member),
-      agent: agentText(facts),
+      agent: agentText(member),
       since: since === undefined ? undefined : sinceText(since, now),
       problems: causesOf(member),
       otherLinks: linkSentences(member.verdict.brokenLinks.filter(isOwnLink)).map(({ text }) => text),
-      listed: published.map(({ key, title }) => ({ title, text: member.decoded[key] ?? 'unknown' })),
+      listed: published.map(({ key, title }) => ({ title, text: member.state[key] ?? 'unknown' })),
       certificate: certificateFact(member, now),
       signIn: lacksAuthServer ? { text: 'none', note: 'It has no sign-in server.' } : signInFact(member),
       lacksAuthServer,
-      portTitle: portTitle(member.decoded.apiPort, !lacksAuthServer),
+      portTitle: portTitle(member.state.apiPort, !lacksAuthServer),
       path: pathFact(member),
       isOrphan: member.orphaned === true,
       outbound: member.outbound === true ? outboundFacts(member, relays) : undefined,
@@ -79,10 +71,10 @@ export function memberPage(
       gateway: server === undefined ? undefined : gateway,
       relay: relayFacts(member, relays),
       policy: policyFact(member),
-      policyKeys: member.decoded.policy?.keys.join(', '),
-      apiServer: memberJson(member).apiServer,
+      policyKeys: member.state.policy?.keys.join(', '),
+      apiServer: judgedJson(member).apiServer,
       service: serviceFacts(member),
-      hasAuthority: member.decoded.certificateAuthority !== undefined,
+      hasAuthority: member.state.certificateAuthority !== undefined,
       ...endpoint(member),
       ownPage: ownPageOf(member),
       labels: labelChips(UNFILTERED)(member),
@@ -91,7 +83,7 @@ export function memberPage(
       version: member.version,
       verified: member.verified,
       address: member.address,
-      metadataBytes: member.metadata.length,
+      metadataBytes: member.metadataBytes ?? 0,
     },
     past: port.outages && outageStrips(port.outages(), 168),
     changes: changeLines(
@@ -104,8 +96,8 @@ export function memberPage(
 }
 
 /** Where people sign in to a member. A visitor of an auth server gets that one, and may reach no other. */
-function loginUrlOf(member: ShownMember, members: readonly ShownMember[], isForwarded: boolean): string | undefined {
-  if (member.outbound === true && !offersSignIn(factsOf(member))) return undefined;
+function loginUrlOf(member: JudgedMember, members: readonly JudgedMember[], isForwarded: boolean): string | undefined {
+  if (member.outbound === true && !offersSignIn(member)) return undefined;
   const own = member.outbound === true ? gatewayOf(member, members)?.url : authUrlOf(member);
   if (own === undefined) return undefined;
   const local = isForwarded ? members.find(({ isLocal }) => isLocal) : undefined;
@@ -114,24 +106,24 @@ function loginUrlOf(member: ShownMember, members: readonly ShownMember[], isForw
 
 /** Undefined if the member has no service. */
 function serviceFacts(member: JudgedMember) {
-  const { service } = memberJson(member);
+  const { service } = judgedJson(member);
   if (service === undefined) return undefined;
   const { url, since } = service;
   return { status: serviceFact(member), since, url, isLinked: url !== undefined && isWebUrl(url) };
 }
 
-function outboundFacts(member: ShownMember, relays: Relays) {
-  const { id, decoded } = member;
+function outboundFacts(member: JudgedMember, relays: Relays) {
+  const { id, state } = member;
   return {
     gossip: relayLinks(relays, id),
-    tunnels: decoded.tunnelRelays === undefined ? undefined : relayLinks(relays, id, 'tunnels'),
-    whyNoTunnels: whyNoTunnels(factsOf(member)),
+    tunnels: state.tunnelRelays === undefined ? undefined : relayLinks(relays, id, 'tunnels'),
+    whyNoTunnels: whyNoTunnels(member),
     lacksRelay: relays.lacksRelay(id),
   };
 }
 
 /** Undefined if the member relays for nobody. */
-function relayFacts({ id }: ShownMember, relays: Relays) {
+function relayFacts({ id }: JudgedMember, relays: Relays) {
   const served = relays.servedBy(id);
   if (served.length === 0) return undefined;
   return {
@@ -143,8 +135,8 @@ function relayFacts({ id }: ShownMember, relays: Relays) {
 }
 
 /** A live auth server through which people reach an outbound member: if possible one of its relays, which saves a hop. */
-function gatewayOf({ id, decoded: { tunnelRelays = [] } }: ShownMember, members: readonly ShownMember[]) {
-  const gateways = members.filter((member) => member.state === 'HEALTHY' && ownPageOf(member) !== undefined);
+function gatewayOf({ id, state: { tunnelRelays = [] } }: JudgedMember, members: readonly JudgedMember[]) {
+  const gateways = members.filter((member) => member.peerState === 'HEALTHY' && ownPageOf(member) !== undefined);
   const gateway = gateways.find((member) => tunnelRelays.includes(member.id)) ?? gateways[0];
   const url = gateway && authUrlOf(gateway)?.replace(/\/$/, '');
   if (gateway === undefined || url === undefined) return undefined;

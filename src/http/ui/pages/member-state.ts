@@ -1,6 +1,6 @@
 import { type UnixMillis, unixMillis } from '../../../base/brands.ts';
 import { CATEGORIES, type Category, categoryOf } from '../../../memberlist/category.ts';
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 
 /** A state for display. `kind` selects the style and the icon. */
 export interface ShownState {
@@ -25,11 +25,11 @@ export function shownState(member: JudgedMember): ShownState {
 
 /** When a cluster got its present state; undefined if that is not known. */
 export function stateSince(member: JudgedMember): UnixMillis | undefined {
-  const { since, decoded, verdict } = member;
+  const { lastSeen, since = lastSeen, apiServer, verdict } = member;
   if (categoryOf(member) !== verdict.health) return undefined;
   const { authServer, service, problems } = verdict;
   const [worst] = problems;
-  const recoveries = [decoded.apiServer, authServer, service].map((server) => server?.since ?? 0);
+  const recoveries = [apiServer, authServer, service].map((server) => server?.since ?? 0);
   const at = worst === undefined ? Math.max(since, ...recoveries) : worst.since;
   return at === undefined ? undefined : unixMillis(at);
 }

@@ -1,12 +1,11 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import type { LabelSelector } from '../../../base/label-selector.ts';
+import { LISTED_FIELDS, perListedField } from '../../../base/member-fields.ts';
 import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
 import { categoryOf, unhealthySummary } from '../../../memberlist/category.ts';
-import { LISTED_FIELDS, perListedField } from '../../../memberlist/fields.ts';
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { agentText } from '../../../memberlist/member-state.ts';
 import { textOrder, valueOrder } from '../../../memberlist/order.ts';
-import type { ShownMember } from '../../../memberlist/port.ts';
 import type { Relays, Traffic } from '../../../memberlist/relays.ts';
 import { selected } from '../../api/member-query.ts';
 import { rowLinks } from './annotations.ts';
@@ -22,9 +21,14 @@ import { shownTime } from './time.ts';
 const MAX_REPEATED_CHARACTERS = 256;
 
 /** The members that match a query and its search. */
-export function found(members: readonly JudgedMember[], relays: Relays, query: PageQuery): readonly JudgedMember[] {
+export function found(
+  members: readonly JudgedMember[],
+  relays: Relays,
+  query: PageQuery,
+  now: UnixMillis,
+): readonly JudgedMember[] {
   const wanted = words(query.search);
-  return selected(members, query).filter((member) => isFound(member, relays, wanted));
+  return selected(members, query, now).filter((member) => isFound(member, relays, wanted));
 }
 
 /**
@@ -44,7 +48,7 @@ export function memberTable(
   return {
     shown: shown.length,
     columns: columns.map(({ key, title, sort }) => ({ key, title, sorting: sort && sortLink(query, sort) })),
-    hasLabels: members.some(({ decoded }) => Object.keys(decoded.labels).length > 0),
+    hasLabels: members.some(({ state }) => Object.keys(state.labels).length > 0),
     groups: grouped(shown.toSorted(ORDERS[query.sort]), query.group).map(({ key, name, members: inGroup }) => ({
       key,
       name,
@@ -70,11 +74,11 @@ const ORDERS: Readonly<Record<Sort, Order>> = {
   state: (a, b) => byHealth(a, b) || byName(a, b),
   seen: (a, b) => a.lastSeen - b.lastSeen || byName(a, b),
   '-seen': (a, b) => b.lastSeen - a.lastSeen || byName(a, b),
-  endpoint: (a, b) => textOrder(a.decoded.apiEndpoint, b.decoded.apiEndpoint) || byName(a, b),
+  endpoint: (a, b) => textOrder(a.state.apiEndpoint, b.state.apiEndpoint) || byName(a, b),
   ...perListedField<Order>(
     ({ key }) =>
       (a, b) =>
-        valueOrder(a.decoded[key], b.decoded[key]) || byName(a, b),
+        valueOrder(a.state[key], b.state[key]) || byName(a, b),
   ),
   certificateExpiresAt: (a, b) =>
     (a.certificateExpiresAt ?? Number.MAX_VALUE) - (b.certificateExpiresAt ?? Number.MAX_VALUE) || byName(a, b),
@@ -87,19 +91,17 @@ function words(search: string): readonly string[] {
 
 function isFound(member: JudgedMember, relays: Relays, wanted: readonly string[]): boolean {
   if (wanted.length === 0) return true;
-  const { id, address, decoded, outbound } = member;
-  const entries = [...Object.entries(decoded.labels), ...Object.entries(decoded.annotations ?? {})];
+  const { id, address, state, service, outbound } = member;
+  const entries = [...Object.entries(state.labels), ...Object.entries(state.annotations ?? {})];
   const pairs = entries.map(([key, value]) => `${key}=${value}`);
   const route = outbound === true ? `outbound ${relays.via(id)}` : address;
-  const maintenance = decoded.serviceMaintenance === undefined ? '' : `maintenance ${decoded.serviceMaintenance}`;
-  const text = [id, route, decoded.apiEndpoint, decoded.serviceUrl ?? '', maintenance, ...pairs]
-    .join('\n')
-    .toLowerCase();
-  const values = LISTED_FIELDS.flatMap(({ key }) => decoded[key] ?? []);
+  const maintenance = service?.maintenance === undefined ? '' : `maintenance ${service.maintenance}`;
+  const text = [id, route, state.apiEndpoint, service?.url ?? '', maintenance, ...pairs].join('\n').toLowerCase();
+  const values = LISTED_FIELDS.flatMap(({ key }) => state[key] ?? []);
   // Only the whole word counts, or a search for the region `us` would find it.
-  const state = categoryOf(member) === 'UNUSABLE' ? 'unusable' : undefined;
+  const category = categoryOf(member) === 'UNUSABLE' ? 'unusable' : undefined;
   return wanted.every(
-    (word) => word === state || text.includes(word) || values.some((value) => isInValue(word, value)),
+    (word) => word === category || text.includes(word) || values.some((value) => isInValue(word, value)),
   );
 }
 
@@ -132,7 +134,7 @@ function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
 
 /** What the health of a member does not say, and no other column does. A row has room for one such line. */
 function noteOf(member: JudgedMember): { readonly summary: string; readonly message?: string } | undefined {
-  const { state: peerState, left, orphaned, verdict } = member;
+  const { peerState, left, orphaned, verdict } = member;
   if (peerState !== 'HEALTHY')
     return { summary: orphaned === true ? `${peerState}, relays down` : `agent ${agentText({ peerState, left })}` };
   if (categoryOf(member) === 'UNUSABLE') return verdict.serviceNote;
@@ -150,20 +152,20 @@ export function relayLinks(relays: Relays, id: string, traffic?: Traffic) {
 }
 
 /** A member's API endpoint and auth port. `linked` is false if a browser should not follow the endpoint. */
-export function endpoint({ decoded: { apiEndpoint, apiPort } }: ShownMember) {
+export function endpoint({ state: { apiEndpoint, apiPort } }: JudgedMember) {
   return { apiEndpoint, apiPort, linked: apiEndpoint !== '' && endpointProblem(apiEndpoint) === undefined };
 }
 
 /** The URL of a member's auth server, if a browser may follow it. */
-export function authUrlOf({ decoded, outbound }: ShownMember): string | undefined {
+export function authUrlOf({ state, outbound }: JudgedMember): string | undefined {
   if (outbound === true) return undefined;
-  const authUrl = decoded.authPublicUrl ?? decoded.authUrl;
+  const authUrl = state.authPublicUrl ?? state.authUrl;
   return authUrl !== undefined && isWebUrl(authUrl) ? authUrl : undefined;
 }
 
 /** The URL of a member's page, unless that is known to fail. It needs both the auth server and the agent. */
-export function ownPageOf(member: ShownMember): string | undefined {
-  const isDown = member.state === 'DEAD' || member.decoded.authServer?.status === 'UNREACHABLE';
+export function ownPageOf(member: JudgedMember): string | undefined {
+  const isDown = member.peerState === 'DEAD' || member.authServer?.status === 'UNREACHABLE';
   return isDown ? undefined : authUrlOf(member);
 }
 
@@ -181,7 +183,7 @@ interface Chip {
  * Creates the function that makes a member's labels. Each label links to the current query with that label added. There are no links if the
  * query is long, because the page would repeat it thousands of times.
  */
-export function labelChips(query: PageQuery): (member: ShownMember) => readonly Chip[] {
+export function labelChips(query: PageQuery): (member: JudgedMember) => readonly Chip[] {
   const isRepeated = pageHref(query).length <= MAX_REPEATED_CHARACTERS;
   // Most labels occur on many members.
   const made = new Map<string, Chip>();
@@ -192,7 +194,7 @@ export function labelChips(query: PageQuery): (member: ShownMember) => readonly 
       : [...query.selector, { operator: 'in', key, values: [value] }];
     return { key, value, active, href: isRepeated ? pageHref(query, { selector }) : undefined };
   };
-  return ({ decoded: { labels } }) =>
+  return ({ state: { labels } }) =>
     Object.entries(labels).map(([key, value]) => {
       const id = `${key.length} ${key}${value}`;
       const chip = made.get(id) ?? make(key, value);

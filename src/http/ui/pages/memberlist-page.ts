@@ -1,7 +1,5 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { DAY_MS } from '../../../base/duration.ts';
-import { judged } from '../../../memberlist/fleet.ts';
-import { factsOf } from '../../../memberlist/member-facts.ts';
 import type { MembershipPort } from '../../../memberlist/port.ts';
 import { Relays } from '../../../memberlist/relays.ts';
 import { isUnfiltered } from '../../api/member-query.ts';
@@ -36,9 +34,9 @@ export function memberlistPage(
   version: string,
   misses: readonly NearMiss[] = [],
 ) {
-  const members = judged(port.members(), now);
-  const relays = new Relays(members.map(factsOf));
-  const shown = found(members, relays, query);
+  const members = port.members();
+  const relays = new Relays(members);
+  const shown = found(members, relays, query, now);
   const keys = groupKeys(members);
   const local = members.find(({ isLocal }) => isLocal);
   const history = port.history();

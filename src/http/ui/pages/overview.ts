@@ -2,8 +2,8 @@ import type { UnixMillis } from '../../../base/brands.ts';
 import { counted } from '../../../base/text.ts';
 import type { NodeStatus } from '../../../gossip/contract/view.ts';
 import { type Category, categoryOf, unhealthyCounts } from '../../../memberlist/category.ts';
-import type { JudgedMember } from '../../../memberlist/fleet.ts';
 import { isOwnLink, linkSentences } from '../../../memberlist/links.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { valueOrder } from '../../../memberlist/order.ts';
 import { isUsable, marksText } from '../../../memberlist/service.ts';
 import { memberHref } from './frame.ts';
@@ -16,7 +16,7 @@ export function headline(members: readonly JudgedMember[], status: NodeStatus, q
   const { isolated, stalled = false, waitingFor } = status;
   const healthy = members.filter((member) => categoryOf(member) === 'HEALTHY').length;
   const others = members.filter(({ isLocal, left }) => !isLocal && !left);
-  const hasLostAll = others.length > 0 && others.every(({ state }) => state === 'DEAD');
+  const hasLostAll = others.length > 0 && others.every(({ peerState }) => peerState === 'DEAD');
   const hasNotice = isolated || waitingFor.length > 0;
   return {
     sentence: sentence(healthy, members.length, (isolated || stalled) && !hasLostAll),
@@ -109,7 +109,7 @@ export function versions(members: readonly JudgedMember[], query: PageQuery) {
     { name: 'Muster', filter: 'musterVersion', release: /^v?(\d+\.\d+\.\d+)(?=$|[.+-])/ },
   ] as const;
   return products.flatMap(({ name, filter, release }) => {
-    const published = members.flatMap(({ decoded }) => decoded[filter] ?? []);
+    const published = members.flatMap(({ state }) => state[filter] ?? []);
     if (published.length === 0) return [];
     const counts = new Map<string, number>();
     for (const version of published.flatMap((text) => release.exec(text)?.[1] ?? [])) {

@@ -1,5 +1,5 @@
+import { perListedField } from '../../../base/member-fields.ts';
 import { labelKeyProblem } from '../../../base/metadata.ts';
-import { perListedField } from '../../../memberlist/fields.ts';
 import type { FilterName } from '../../../memberlist/member-filters.ts';
 import { ALL_MEMBERS, type MemberQuery, parameter, parseMemberQuery, queryParameters } from '../../api/member-query.ts';
 import { HttpError } from '../../middleware/errors.ts';

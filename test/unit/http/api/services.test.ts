@@ -2,18 +2,18 @@ import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import type { NodeMetadata } from '../../../../src/base/metadata.ts';
 import { SERVICES_PATH } from '../../../../src/memberlist/paths.ts';
-import type { ShownMember } from '../../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../../src/memberlist/source-member.ts';
 import { member, NOON, setUp } from '../fixture.ts';
 import { bearer, READ_TOKEN, setUpSecured } from '../secured.ts';
 
 const READY = { status: 'READY', since: unixMillis(NOON), message: '' } as const;
 
-function serving(id: string, decoded: Partial<NodeMetadata> = {}): ShownMember {
+function serving(id: string, decoded: Partial<NodeMetadata> = {}): SourceMember {
   return member(id, { decoded: { serviceUrl: `https://${id}.example.com`, service: READY, ...decoded } });
 }
 
 /** The ids that the agent of the first member lists. */
-async function listed(members: readonly ShownMember[], query = ''): Promise<readonly string[]> {
+async function listed(members: readonly SourceMember[], query = ''): Promise<readonly string[]> {
   const { app, port } = setUp();
   Object.assign(port, { nodeId: members[0]?.id });
   port.list = members.map((each, index) => ({ ...each, isLocal: index === 0 })).toReversed();

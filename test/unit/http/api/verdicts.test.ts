@@ -7,11 +7,10 @@ import { WatchCursor } from '../../../../src/http/api/watch/cursor.ts';
 import { SharedFrames } from '../../../../src/http/api/watch/watch-event.ts';
 import { MEMBER_WATCH } from '../../../../src/http/middleware/channel-messages.ts';
 import { countText } from '../../../../src/memberlist/category.ts';
-import { judged } from '../../../../src/memberlist/fleet.ts';
 import { FILTER_NAMES } from '../../../../src/memberlist/member-filters.ts';
-import type { ShownMember } from '../../../../src/memberlist/port.ts';
 import { MEMBER } from '../../../../src/memberlist/response-shapes.ts';
-import { FakePort, MEMBERLIST, member, NOON, outboundMember, relayMember, setUp } from '../fixture.ts';
+import type { SourceMember } from '../../../../src/memberlist/source-member.ts';
+import { FakePort, judged, MEMBERLIST, member, NOON, outboundMember, relayMember, setUp } from '../fixture.ts';
 import { DAY_MS, expiring, holding, TROUBLED_FLEET } from '../troubled-fleet.ts';
 
 const DEAD = { state: 'DEAD' } as const;
@@ -100,8 +99,9 @@ describe('the verdict in the memberlist', () => {
 const localHolding = (checksum: string, version: number) =>
   member('eu', { isLocal: true, version, decoded: holding(checksum) });
 
-function watching(query: object, ...members: readonly ShownMember[]) {
-  const [port, clock] = [new FakePort(), { wall: NOON }];
+function watching(query: object, ...members: readonly SourceMember[]) {
+  const port = new FakePort();
+  const { clock } = port;
   port.list = [];
   const feed = new ChangeFeed({ port, epoch: 'e', now: () => unixMillis(clock.wall) });
   for (const each of members) port.put(each);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { MEMBERS_PATH } from '../../../../src/memberlist/paths.ts';
-import type { ShownMember } from '../../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../../src/memberlist/source-member.ts';
 import { BASE_PATH } from '../../../../src/platform/config/kinds.ts';
 import { member, NOON, setUp } from '../fixture.ts';
 import { READ_TOKEN, setUpSecured, WRITE_PATH } from '../secured.ts';
@@ -29,7 +29,7 @@ async function browse() {
     member('a/b', { decoded: { labels: { env: 'prod' } }, state: 'DEAD' }),
     member('c', { reachability: 'indirect' }),
   ];
-  const [{ id }] = made.port.list as [ShownMember];
+  const [{ id }] = made.port.list as [SourceMember];
   // More than the memberlist shows, so that it has a link to the others.
   made.port.past = [1, 2, 3, 4].map((seq) => ({ seq, at: unixMillis(NOON), kind: 'joined', id, changes: [] }));
   const login = await made.app.inject({ method: 'POST', url: `${BASE}/login`, payload: { token: READ_TOKEN } });

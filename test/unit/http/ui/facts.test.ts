@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { VISITOR_HEADER } from '../../../../src/http/middleware/access.ts';
-import type { ShownMember } from '../../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../../src/memberlist/source-member.ts';
 import type { FieldChange } from '../../../../src/platform/observability/field-changes.ts';
 import { MEMBERLIST, member, NOON, outboundMember, setUp } from '../fixture.ts';
 import { names, text, textOf } from '../html.ts';
@@ -11,7 +11,7 @@ const AUTH = { authUrl: 'https://auth.example' };
 const SELF = member('self', { isLocal: true });
 const DOWN = member('down', { decoded: { ...AUTH, authServer: { status: 'UNREACHABLE', since: SINCE, message: '' } } });
 
-async function visit(url: string, members: readonly ShownMember[], changes: readonly FieldChange[] = []) {
+async function visit(url: string, members: readonly SourceMember[], changes: readonly FieldChange[] = []) {
   const { app, port } = setUp();
   port.list = [...members];
   port.past = [{ seq: 1, at: SINCE, kind: 'changed', id: nodeId('self'), changes }];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import type { ShownMember } from '../../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../../src/memberlist/source-member.ts';
 import { member, NOON, nodeStatus, setUp } from '../fixture.ts';
 import { getList, hrefs, names, rows, text, textOf } from '../html.ts';
 
@@ -14,7 +14,7 @@ const EXPIRING = member('expiring', { certificateExpiresAt: unixMillis(NOON + 5 
 
 const { app, port } = setUp();
 
-async function pageOf(members: readonly ShownMember[], query = '', isolated = false): Promise<string> {
+async function pageOf(members: readonly SourceMember[], query = '', isolated = false): Promise<string> {
   port.currentStatus = nodeStatus({ isolated });
   port.list = members;
   return (await getList(app, query)).body;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { VISITOR_HEADER } from '../../../../src/http/middleware/access.ts';
-import type { ShownMember } from '../../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../../src/memberlist/source-member.ts';
 import { member, NOON, nodeStatus, outboundMember, relayMember, setUp } from '../fixture.ts';
 import { getList, getPage, hrefs, names, rows, text, textOf } from '../html.ts';
 
@@ -11,13 +11,13 @@ const DEAD = { state: 'DEAD' } as const;
 const SHOP = outboundMember('shop', ['eu', 'us']);
 const ORPHAN = outboundMember('shop', ['eu', 'us'], { ...DEAD, orphaned: true });
 
-function showing(...members: readonly ShownMember[]) {
+function showing(...members: readonly SourceMember[]) {
   const made = setUp();
   made.port.list = members;
   return made;
 }
 
-const attention = async (...members: readonly ShownMember[]) =>
+const attention = async (...members: readonly SourceMember[]) =>
   textOf((await getList(showing(SELF, ...members).app)).body, 'section', 'class="attention"');
 
 /** Tags leave blanks behind. */

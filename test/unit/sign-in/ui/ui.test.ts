@@ -5,21 +5,20 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { memberlistPage } from '../../../../src/http/ui/pages/memberlist-page.ts';
 import { UNFILTERED } from '../../../../src/http/ui/pages/page-query.ts';
-import { judged } from '../../../../src/memberlist/fleet.ts';
 import { judgedJson } from '../../../../src/memberlist/memberlist-json.ts';
 import { RECEIVED_MEMBER } from '../../../../src/remote/shapes.ts';
 import { Profiles } from '../../../../src/sign-in/login/profile/profile.ts';
 import { FollowedLogin } from '../../../../src/sign-in/ui/login.ts';
-import { shownMember } from '../../../../src/sign-in/ui/remote-fleet.ts';
 import { fleet } from '../../../browser/lab/fleet.ts';
 import { recordedInvocation } from '../../../helpers/cli/invocation.ts';
-import { FakePort, NOON } from '../../http/fixture.ts';
+import { listOf } from '../../cli/fixture.ts';
+import { FakePort, judged, NOON } from '../../http/fixture.ts';
 
 test('muster ui: the page that is made from the JSON of a fleet with problems is the page of the agent', () => {
   const [agent, laptop] = [new FakePort(), new FakePort()];
   agent.list = fleet(40);
   const json: readonly unknown[] = JSON.parse(JSON.stringify(judged(agent.list, NOON).map(judgedJson)));
-  laptop.list = json.map((each) => shownMember(RECEIVED_MEMBER.parse(each)));
+  laptop.members = () => listOf(...json.map((each) => RECEIVED_MEMBER.parse(each))).all;
   const [expected, shown] = [agent, laptop].map((port) => memberlistPage(port, UNFILTERED, unixMillis(NOON), '1.2.3'));
   expect(expected?.attention.items.length).toBeGreaterThan(3);
   expect(shown).toEqual(expected);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ShownMember } from '../../../../../src/memberlist/port.ts';
+import type { SourceMember } from '../../../../../src/memberlist/source-member.ts';
 import { member, nodeStatus, setUp } from '../../fixture.ts';
 import { bearer, READ_TOKEN, setUpSecured } from '../../secured.ts';
 
@@ -8,7 +8,7 @@ const ids = (answer: { json: () => { output: { parameters: { name: string }[] } 
   answer.json().output.parameters.map(({ name }) => name);
 
 /** An agent that started half a minute ago, and a request as Argo CD sends it. */
-async function setUpGenerator(list?: readonly ShownMember[]) {
+async function setUpGenerator(list?: readonly SourceMember[]) {
   const { app, port, clock } = setUp();
   if (list !== undefined) port.list = list;
   await app.ready();

@@ -2,12 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { unixMillis } from '../../../../../src/base/brands.ts';
 import { ChangeFeed } from '../../../../../src/http/api/watch/change-feed.ts';
 import { encodeServerSent, SharedFrames } from '../../../../../src/http/api/watch/watch-event.ts';
-import { judged } from '../../../../../src/memberlist/fleet.ts';
-import type { ShownMember } from '../../../../../src/memberlist/port.ts';
-import { FakePort, member, NOON } from '../../fixture.ts';
+import type { SourceMember } from '../../../../../src/memberlist/source-member.ts';
+import { FakePort, judged, member, NOON } from '../../fixture.ts';
 
 /** How many of 5,000 changes of one member the journal keeps. */
-function keptChanges(memberAt: (step: number) => ShownMember): number {
+function keptChanges(memberAt: (step: number) => SourceMember): number {
   const port = new FakePort();
   const feed = new ChangeFeed({ port, epoch: 'life1', now: () => unixMillis(NOON) });
   const steps = Array.from({ length: 5_000 }, (_, step) => step);
@@ -25,8 +24,8 @@ describe('the memory of watches', () => {
   });
 
   it('journal: metadata that a change shares with the memberlist do not count', () => {
-    const metadata = new Uint8Array(8_000);
-    const kept = keptChanges((step) => member('b', { metadata, state: step % 2 === 0 ? 'HEALTHY' : 'DEAD' }));
+    const [metadata, decoded] = [new Uint8Array(8_000), { labels: {} }];
+    const kept = keptChanges((step) => member('b', { metadata, decoded, state: step % 2 === 0 ? 'HEALTHY' : 'DEAD' }));
     expect(kept).toBeGreaterThan(3_000);
   });
 

@@ -1,4 +1,4 @@
-import { err, ok, type Result } from '../base/result.ts';
+import { err, ok, type Result } from './result.ts';
 
 const UNKNOWN_VERSION = 'unknown';
 const VERSION_PATTERN = /^(?:unknown|v?[0-9][0-9A-Za-z._+-]{0,63})$/;

@@ -1,15 +1,9 @@
 /**
- * The table of what a member publishes about its cluster. The JSON's shape and schema, the filters, the sort orders, the pages and the
- * commands are derived from it (docs/internals/architecture.md, "Add a field of a member"). Every command loads this file, so it must not import Zod.
+ * The table of what a member publishes about its cluster. Its type, the JSON's shape and schema, the filters, the sort orders, the
+ * reports of changes, the pages and the commands are derived from it (docs/internals/architecture.md, "Add a field of a member").
+ * The service, and the health of the other two servers, are not in `state` in the JSON, so metadata.ts declares those.
  */
-import type { NodeMetadata } from '../base/metadata.ts';
 import { type Filter, versionFilter } from './filter.ts';
-
-/** The `state` of a member in the JSON. The service, and the health of the other two servers, have fields of their own there. */
-type ClusterState = Omit<
-  NodeMetadata,
-  'apiServer' | 'apiServerUnknown' | 'authServer' | 'service' | 'serviceUrl' | 'serviceMaintenance'
->;
 
 /** How lists of members show a text. It gets a filter, a sort order, a column in each table, and a line in each description. */
 interface Listing {
@@ -25,75 +19,60 @@ interface Listing {
   readonly isVersion: boolean;
 }
 
-interface Field<Value> {
-  /** The name of its shape in response-shapes.ts. */
-  readonly type: [Value] extends [string]
-    ? 'text' | 'url' | 'certificates'
-    : [Value] extends [boolean]
-      ? 'flag'
-      : 'port' | 'ids' | 'labels' | 'annotations' | 'policy';
-  /** The description in the OpenAPI document. */
-  readonly description: string;
-  readonly listing: 'unlisted' | ([Value] extends [string] ? Listing : never);
-}
+/** `type` names a shape in response-shapes.ts. A `mark` is a flag that is published only while it is true. */
+type Field = { readonly description: string } & (
+  | { readonly type: 'text'; readonly listing?: Listing }
+  | { readonly type: 'url' | 'certificates' | 'flag' | 'mark' | 'port' | 'ids' | 'labels' | 'annotations' | 'policy' }
+);
 
-/** The order is that of the OpenAPI document. */
+/** The OpenAPI document has these descriptions, in this order. */
 export const FIELDS = {
   apiEndpoint: {
     type: 'url',
-    listing: 'unlisted',
     description: 'The URL of the Kubernetes API server. Empty if none is configured.',
   },
-  apiPort: { type: 'port', listing: 'unlisted', description: "The sign-in server's port." },
+  apiPort: { type: 'port', description: "The sign-in server's port." },
   authUrl: {
     type: 'url',
-    listing: 'unlisted',
     description: 'The URL of the sign-in server. Absent if the member has none that others can reach.',
   },
   authPublicUrl: {
     type: 'url',
-    listing: 'unlisted',
     description: 'The URL at which the sign-in server presents a public certificate, for browsers.',
   },
   hasAuthServer: {
     type: 'flag',
-    listing: 'unlisted',
     description: 'Whether an outbound cluster, which has no `authUrl`, runs a sign-in server.',
   },
-  labels: { type: 'labels', listing: 'unlisted', description: 'The labels that you gave the member.' },
+  labels: { type: 'labels', description: 'The labels that you gave the member.' },
+  /** Unlike the labels, they cannot be changed over HTTP. */
   annotations: {
     type: 'annotations',
-    listing: 'unlisted',
     description: "Links and notes from the member's settings, each one line of free text.",
   },
   certificateAuthority: {
     type: 'certificates',
-    listing: 'unlisted',
     description: 'The CA certificates, in PEM, that clients need to verify the API server.',
   },
   hasDuplicate: {
-    type: 'flag',
-    listing: 'unlisted',
+    type: 'mark',
     description: 'True while another live agent has the same id and address.',
   },
   restartProblem: {
     type: 'text',
-    listing: 'unlisted',
     description: 'Why the agent would fail or be refused if it restarted with its current files.',
   },
   lacksServiceCheck: {
-    type: 'flag',
-    listing: 'unlisted',
+    type: 'mark',
     description: 'True if `serviceUrl` is set without `serviceCheckUrl`, so the service is never usable.',
   },
+  /** The cause stays in the member's log, because it may quote the file. */
   overridesRefused: {
-    type: 'flag',
-    listing: 'unlisted',
+    type: 'mark',
     description: "True while the member's overrides file is invalid.",
   },
   keepsState: {
-    type: 'flag',
-    listing: 'unlisted',
+    type: 'mark',
     description: 'True while the agent saves revocations, renewals and members in a Secret, which outlasts its pods.',
   },
   musterVersion: {
@@ -120,39 +99,35 @@ export const FIELDS = {
   },
   tlsServerName: {
     type: 'text',
-    listing: 'unlisted',
     description: "The name in the API server's certificate, if it differs from the host of `apiEndpoint`.",
   },
+  /** Absent if the member is outbound, has no certificate, or is too old to know relays. */
   relaysGossip: {
     type: 'flag',
-    listing: 'unlisted',
     description: 'Whether the member acts as a relay for outbound clusters.',
   },
   relaysTunnels: {
-    type: 'flag',
-    listing: 'unlisted',
+    type: 'mark',
     description: 'True if the sign-in server relays tunnels to outbound clusters.',
   },
+  /** The core sets them. */
   relays: {
     type: 'ids',
-    listing: 'unlisted',
     description: 'The relays that gossip with this outbound cluster and detect its failure.',
   },
   tunnelRelays: {
     type: 'ids',
-    listing: 'unlisted',
     description: 'The relays to which the sign-in server of this outbound cluster is connected.',
   },
   policy: {
     type: 'policy',
-    listing: 'unlisted',
     description: 'The revocations and policies that the member reports. Absent without the setting `policy.keys`.',
   },
-} as const satisfies { readonly [Key in keyof Required<ClusterState>]: Field<NonNullable<ClusterState[Key]>> };
+} as const satisfies Record<string, Field>;
 
 export type FieldKey = keyof typeof FIELDS;
 export type ListedKey = {
-  [Key in FieldKey]: (typeof FIELDS)[Key]['listing'] extends 'unlisted' ? never : Key;
+  [Key in FieldKey]: (typeof FIELDS)[Key] extends { listing: Listing } ? Key : never;
 }[FieldKey];
 export type ListedValues = { readonly [Key in ListedKey]?: string | undefined };
 
@@ -162,8 +137,8 @@ export interface ListedField extends Listing {
 }
 
 export const LISTED_FIELDS: readonly ListedField[] = Object.entries(FIELDS)
-  .flatMap(([key, { listing }]) =>
-    listing === 'unlisted' ? [] : [{ ...listing, key: key as ListedKey, title: listing.filter.title }],
+  .flatMap(([key, field]) =>
+    'listing' in field ? [{ ...field.listing, key: key as ListedKey, title: field.listing.filter.title }] : [],
   )
   .toSorted((a, b) => a.position - b.position);
 
