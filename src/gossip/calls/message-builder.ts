@@ -55,7 +55,7 @@ export class MessageBuilder {
    * Content of the first heartbeat to a peer. If this node has been in sync with any peer since its last change, it expects to be in sync
    * with the others too.
    */
-  detailFor(peer: NodeId | undefined): Detail {
+  chooseDetail(peer: NodeId | undefined): Detail {
     const known = peer === undefined ? undefined : this.#table.peers.get(peer);
     if (known === undefined || known.localVerdict !== undefined) return 'digest';
     return this.#fingerprint.equals(this.#agreed) || !this.reserveComparison() ? 'fingerprint' : this.fullDetail();
@@ -197,8 +197,8 @@ export class MessageBuilder {
     return false;
   }
 
-  /** True if a peer has responded with another fingerprint only because it lists revoked members. */
-  differsByRevoked(answer: Diff): boolean {
+  /** Returns true if a peer has responded with another fingerprint only because it lists revoked members, and remembers that. */
+  rememberIfOnlyRevokedDiffer(answer: Diff): boolean {
     return !this.holds(answer.fingerprint) && this.rememberIfEqual(answer);
   }
 
@@ -207,7 +207,7 @@ export class MessageBuilder {
     return this.#fingerprint.equals(then);
   }
 
-  /** Returns true if a peer holds the same records, apart from those of revoked members, and remembers that for {@link detailFor}. */
+  /** Returns true if a peer holds the same records, apart from those of revoked members, and remembers that for {@link chooseDetail}. */
   rememberIfEqual({ source, fingerprint }: Heartbeat | Diff): boolean {
     if (fingerprint === undefined) return false;
     if (!this.holds(fingerprint) && !this.holds(this.#table.revoked.subtractFrom(fingerprint, source))) return false;

@@ -50,7 +50,7 @@ export class Initiator {
     this.#noteResponse(exchange, response);
 
     // Records of revoked members do not count as a difference, because this node would refuse them.
-    if (response.inSync === true || messages.differsByRevoked(response)) {
+    if (response.inSync === true || messages.rememberIfOnlyRevokedDiffer(response)) {
       messages.rememberIfEqual(response);
       outcomes.succeeded(exchange, response, true);
     } else if (asksForDetail(exchange, response)) {
