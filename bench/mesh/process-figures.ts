@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 /** Kernel ticks a second, as `getconf CLK_TCK` has it on Linux everywhere. */
 const TICKS = 100;
@@ -8,6 +8,13 @@ export function cpuMs(pid: number): number {
   const afterName = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1) ?? '';
   const [user, system] = afterName.split(' ').slice(11, 13).map(Number);
   return (((user ?? 0) + (system ?? 0)) * 1_000) / TICKS;
+}
+
+/** The same to the nanosecond, without threads that have ended. */
+export function exactCpuMs(pid: number): number {
+  const ofThread = (id: string): number =>
+    Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, 'utf8'), 10);
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, id) => sum + ofThread(id), 0) / 1e6;
 }
 
 /** Memory that a process has resident, MiB. */

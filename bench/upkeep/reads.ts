@@ -1,34 +1,33 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { MEMBERLIST_PATH, SERVICES_PATH } from '../../src/memberlist/paths.ts';
 import { readJson } from '../clusters/polling.ts';
-import { cpuMs } from '../mesh/process-figures.ts';
-import { repeat } from './loads.ts';
+import { exactCpuMs } from '../mesh/process-figures.ts';
 import type { Reading, Setup } from './phase.ts';
 import { SIDECAR_HTTP } from './sidecar.ts';
 
-/** Reads in a row, before the next load takes its turn. Short turns spread the drift of a machine over all loads. */
-const READS_A_TURN = 10;
+/** The time after a response in which the agent may still clean up. */
+const AFTERMATH_MS = 30;
+/** The dearest reads have probably met other work, such as a write of the state. */
+const KEPT_SHARE = 0.9;
 
-/** The CPU time of one read: what a reader that polls every second adds to a sidecar at rest, including its garbage. */
+/** The CPU time that a sidecar at rest uses from a request until just after its response. Each list is read once a second. */
 export async function measureReads({ mesh, sidecar, reader }: Setup, { idle }: { idle: number }): Promise<Reading[]> {
   reader.stop();
-  const turns = Math.ceil(idle / READS_A_TURN);
-  const loads = [undefined, MEMBERLIST_PATH, SERVICES_PATH].map((path) => ({ path, cpuMs: 0, failures: 0 }));
-  for (let turn = 0; turn < turns; turn += 1) {
-    for (const load of loads) {
-      const read = async (): Promise<void> => {
-        const list = load.path && (await readJson<readonly unknown[]>(`http://${SIDECAR_HTTP}${load.path}`));
-        if (load.path !== undefined && (list?.length ?? 0) < mesh.peers.length) load.failures += 1;
-      };
-      const before = sidecar.total(cpuMs);
-      await repeat(1_000, READS_A_TURN * 1_000, () => void read());
-      await delay(500);
-      load.cpuMs += sidecar.total(cpuMs) - before;
+  const readings: Reading[] = [];
+  for (const path of [MEMBERLIST_PATH, SERVICES_PATH]) {
+    const costs: number[] = [];
+    let failures = 0;
+    while (costs.length < idle) {
+      await delay(1_000);
+      const before = sidecar.total(exactCpuMs);
+      const list = await readJson<readonly unknown[]>(`http://${SIDECAR_HTTP}${path}`);
+      await delay(AFTERMATH_MS);
+      costs.push(sidecar.total(exactCpuMs) - before);
+      if ((list?.length ?? 0) < mesh.peers.length) failures += 1;
     }
+    const kept = costs.toSorted((a, b) => a - b).slice(0, Math.ceil(KEPT_SHARE * idle));
+    const mean = kept.reduce((sum, cost) => sum + cost) / kept.length;
+    readings.push([`${path}: CPU time of a read`, 'ms', mean], [`${path}: failed or short reads`, 'reads', failures]);
   }
-  const [rest, ...lists] = loads;
-  return lists.flatMap((load): Reading[] => [
-    [`${load.path}: CPU time of a read`, 'ms', (load.cpuMs - (rest?.cpuMs ?? 0)) / (turns * READS_A_TURN)],
-    [`${load.path}: failed or short reads`, 'reads', load.failures],
-  ]);
+  return readings;
 }

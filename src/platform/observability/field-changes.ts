@@ -12,7 +12,7 @@ export interface Facts {
 type Published = NodeMetadata & Omit<Facts, 'metadata'>;
 
 /** These fields are reported in parts, except `hasDuplicate`, which is shown as a problem, and `keepsState`, which only commands read. */
-const REPORTED_OTHERWISE = ['labels', 'annotations', 'policy', 'hasDuplicate', 'keepsState'];
+const REPORTED_OTHERWISE = new Set(['labels', 'annotations', 'policy', 'hasDuplicate', 'keepsState']);
 
 type TextOf = (published: Published) => string | undefined;
 
@@ -55,7 +55,7 @@ type Compared = keyof typeof TEXTS | FieldKey;
 const COMPARED = [
   ...Object.entries(TEXTS),
   ...(Object.keys(FIELDS) as FieldKey[])
-    .filter((key) => !(key in TEXTS || REPORTED_OTHERWISE.includes(key)))
+    .filter((key) => !(key in TEXTS || REPORTED_OTHERWISE.has(key)))
     .map((key) => [key, (published: Published) => (published[key] as string | undefined)?.toString()]),
 ] as [Compared, TextOf][];
 
