@@ -1,9 +1,9 @@
 import { isBackend } from '../engine/balancer.ts';
-import type { Host } from '../engine/host.ts';
+import type { Host, NodeProcess } from '../engine/host.ts';
 import type { Step, World } from '../engine/world.ts';
 import { changesOf } from './changes.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
-import { History } from './history.ts';
+import { History, looksLikeCopy, timeOf } from './history.ts';
 import { Links } from './links.ts';
 
 /** Cycles beyond the dead threshold for which a member must have been reachable. Only then a DEAD verdict is a violation. */
@@ -19,11 +19,13 @@ const TELLS_SUSPICION = { loss: 0.1, slowness: 0.1 };
 const LINGERS = 60;
 /** A member must stay alive while one in so many pods behind its balancer responds. */
 const ONE_POD_IN = 3;
+/** Cycles in which a silent pod ends its open call, gets a response to the next one, and hears from a peer again. */
+const RESUMES_WITHIN = 5;
 
 /**
  * A node must not show a live member as DEAD if most of the mesh reaches both of them and they reach each other. Such a member may be
  * suspected only if some live node had a reason: it received messages from others but not from the member. A compromised node needs none.
- * An outbound member reaches others through its relays.
+ * An outbound member reaches others through its relays. A pod that must stay silent reaches nobody, and may have local verdicts.
  */
 export const accuracy: CheckerFactory = (world) => {
   const { gossipInterval, deadThreshold } = world.config;
@@ -33,6 +35,7 @@ export const accuracy: CheckerFactory = (world) => {
   const history = new History(world);
   let sample = 0;
   const reasons = new Reasons(world, forSuspicion);
+  const silences = new Silences(world, forSuspicion);
 
   /** Whether the host has run without interruption, is reachable at its advertised address, and has been reached by most of the mesh. */
   const isSettled = (host: Host, links: Links): boolean =>
@@ -92,10 +95,13 @@ export const accuracy: CheckerFactory = (world) => {
       if (observer && member && observer.id !== member.id && wronged(observer, member.id, forDeath)) this.demands += 1;
     },
     onStep(step: Step) {
-      const { at, host } = step;
+      const { at, host, life } = step;
       history.stepped(step);
+      silences.stepped(step);
       for (const { id, from, to } of changesOf(step)) {
         if (id === host.id) continue;
+        // Only a local verdict differs from the record, and it is never gossiped.
+        if (silences.isRecent(life) && life.core.record(id)?.state !== to) continue;
         if (to === 'DEAD' && from !== 'DEAD' && wronged(host, id, forDeath) !== undefined) {
           throw new Violation(
             'accuracy',
@@ -151,6 +157,38 @@ class Reasons {
         !network.calm && hearing.some((host) => host !== suspected && this.#links.since(host, suspected) > now);
       if (isCompromised || parted || (this.given(suspected) && isKept(suspected))) this.#lastGiven.set(suspected, now);
     }
+  }
+}
+
+/**
+ * Records when a pod last had to stay silent. With two sites behind one address, a new pod cannot tell itself from a copy. If its call to
+ * that address gets no response, it stops gossiping as a copy must, and is then isolated (docs/internals/replicas.md, "Copies").
+ */
+class Silences {
+  readonly #world: World;
+  readonly #links: Links;
+  readonly #silent = new WeakSet<NodeProcess>();
+  readonly #justifiedAt = new WeakMap<NodeProcess, number>();
+
+  constructor(world: World, links: Links) {
+    this.#world = world;
+    this.#links = links;
+  }
+
+  isRecent(life: NodeProcess): boolean {
+    const last = this.#justifiedAt.get(life);
+    return last !== undefined && this.#world.now - last < timeOf(this.#world, RESUMES_WITHIN);
+  }
+
+  stepped({ at, host, life, input }: Step): void {
+    if (input.kind === 'followingChanged') {
+      if (input.isSilent) this.#silent.add(life);
+      else this.#silent.delete(life);
+    }
+    if (!this.#silent.has(life) || !looksLikeCopy(this.#world, host)) return;
+    const missesCalls = (pod: Host): boolean =>
+      pod !== host && isBackend(pod, at) && (!pod.live || this.#links.since(host, pod) > at);
+    if (this.#world.hostsOf(host.id).some(missesCalls)) this.#justifiedAt.set(life, at);
   }
 }
 

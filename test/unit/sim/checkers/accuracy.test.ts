@@ -21,6 +21,13 @@ const lose = (share: number): void =>
   stage.world.changeNetwork((network) => {
     network.conditions = { loss: share, hosts: new Set(), duplication: 0 };
   });
+const setSilent = (isSilent: boolean): void =>
+  check(stage.step('c2', [], { kind: 'followingChanged', isFollowing: true, ...(isSilent && { isSilent }) }));
+const pauseFirstSite = (): void => stage.world.pause('c1');
+const showLocally = (state: 'SUSPECTED_DEAD' | 'DEAD'): void => {
+  stage.core('c2').verdicts.set('n1', state);
+  check(stage.step('c2', [stage.changed('c2', 'n1', 'HEALTHY')]));
+};
 
 describe('accuracy', () => {
   beforeEach(() => {
@@ -134,5 +141,55 @@ describe('accuracy', () => {
     stage.wait(20);
     stage.add('t', 'n1');
     expect(() => show('DEAD')).not.toThrow();
+  });
+
+  describe('a silent pod at a second site', () => {
+    beforeEach(() => {
+      Object.assign(stage.add('c1', 'c'), { isReplica: true, sidecar: {} });
+      Object.assign(stage.add('c2', 'c'), { isReplica: true, sidecar: { site: 'second' } });
+      stage.setRecord('c2', 'n1');
+      checker.onCycle?.();
+      stage.wait(20);
+    });
+
+    it.each([
+      ['paused', pauseFirstSite],
+      ['cut off from it', () => cut('c1', 'c2')],
+    ])('may have local verdicts while a pod behind its address is %s', (_, fault) => {
+      fault();
+      setSilent(true);
+      stage.wait(20);
+      expect(() => showLocally('SUSPECTED_DEAD')).not.toThrow();
+      expect(() => showLocally('DEAD')).not.toThrow();
+    });
+
+    it('must not report a member', () => {
+      pauseFirstSite();
+      setSilent(true);
+      expect(() => show('SUSPECTED_DEAD', 'c2')).toThrow(/no node had a reason/);
+      expect(() => show('DEAD', 'c2')).toThrow(/shown DEAD/);
+    });
+
+    it('has no excuse 5 s after its silence', () => {
+      pauseFirstSite();
+      setSilent(true);
+      setSilent(false);
+      stage.wait(4);
+      expect(() => showLocally('SUSPECTED_DEAD')).not.toThrow();
+      stage.wait(1);
+      expect(() => showLocally('SUSPECTED_DEAD')).toThrow(/no node had a reason/);
+    });
+
+    it('has no excuse while all pods behind its address respond', () => {
+      setSilent(true);
+      expect(() => showLocally('SUSPECTED_DEAD')).toThrow(/no node had a reason/);
+    });
+
+    it('has no excuse once its address has led to it', () => {
+      pauseFirstSite();
+      stage.processOf('c2').hasFoundAddress = true;
+      setSilent(true);
+      expect(() => showLocally('SUSPECTED_DEAD')).toThrow(/no node had a reason/);
+    });
   });
 });
