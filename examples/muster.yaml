@@ -207,6 +207,9 @@ cluster:
   # Whether that check verifies the server's certificate. Default: false.
   serviceCheckVerify: false
 
+  # Path at which the agent also checks that server from outside, on the host of serviceUrl. Default: none.
+  servicePublicCheck: /healthz
+
   # How long the checks may fail before the server is no longer READY, from 0s to 2m. Default: 10s.
   serviceTolerance: 10s
 

@@ -515,3 +515,29 @@ tests:
       - expr: count by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[20m]))
         eval_time: 20m
         exp_samples: [{ labels: '{alertname="MusterHandshakesFail",instance="bad-pod"}', value: 1 }]
+
+  - name: the certificate at a service URL warns in its last 14 days, unless a third of its lifetime is left
+    interval: 1m
+    input_series:
+      - { series: 'muster_service_certificate_expiry_timestamp_seconds{job="muster",instance="soon"}', values: 87000x10 }
+      - { series: 'muster_service_certificate_lifetime_seconds{job="muster",instance="soon"}', values: 7776000x10 }
+      - { series: 'muster_service_certificate_expiry_timestamp_seconds{job="muster",instance="expired"}', values: 1x10 }
+      - { series: 'muster_service_certificate_lifetime_seconds{job="muster",instance="expired"}', values: 7776000x10 }
+      - { series: 'muster_service_certificate_expiry_timestamp_seconds{job="muster",instance="later"}', values: 1296000x10 }
+      - { series: 'muster_service_certificate_lifetime_seconds{job="muster",instance="later"}', values: 7776000x10 }
+      - { series: 'muster_service_certificate_expiry_timestamp_seconds{job="muster",instance="short-lived"}', values: 259200x10 }
+      - { series: 'muster_service_certificate_lifetime_seconds{job="muster",instance="short-lived"}', values: 518400x10 }
+      - { series: 'muster_service_certificate_expiry_timestamp_seconds{job="muster",instance="unchecked"}', values: 0x10 }
+      - { series: 'muster_service_certificate_lifetime_seconds{job="muster",instance="unchecked"}', values: 0x10 }
+    alert_rule_test:
+      - alertname: ClusterServiceCertificateExpires
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: muster, instance: soon }
+            exp_annotations:
+              summary: The certificate at the service URL of soon expires in 1d 0h 0m 0s
+              description: Renew the certificate of your ingress. A cluster leaves `/services` while its certificate has expired.
+          - exp_labels: { severity: warning, job: muster, instance: expired }
+            exp_annotations:
+              summary: The certificate at the service URL of expired has expired
+              description: Renew the certificate of your ingress. A cluster leaves `/services` while its certificate has expired.

@@ -162,6 +162,8 @@ export class Host {
   labelsSet = 0;
   service: ServiceResult = 'unknown';
   serviceSince: UnixMillis | undefined;
+  /** The message of a single agent's `READY`. */
+  serviceDoubt = '';
   /** Without it, actions set {@link service} directly. */
   sidecar: SidecarSpec | undefined;
   /** The simulated server, since when it is in this state, and for how long it had worked just before, ms. */

@@ -23,7 +23,13 @@ export function metadataOf(host: Host, service = host.service, since = host.serv
     labels: { region, revision: String(labelsSet) },
     ...(service === 'unknown'
       ? {}
-      : { service: { status: STATUSES[service], since: since ?? unixMillis(EPOCH), message: '' } }),
+      : {
+          service: {
+            status: STATUSES[service],
+            since: since ?? unixMillis(EPOCH),
+            message: service === 'ready' ? host.serviceDoubt : '',
+          },
+        }),
     ...(host.sidecar && { serviceUrl: serviceUrlOf(host) }),
     ...(host.isInMaintenance && { serviceMaintenance: 'planned' }),
     ...(host.role === 'relay' ? { relaysGossip: true } : {}),

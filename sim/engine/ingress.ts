@@ -64,7 +64,11 @@ export class Ingress {
       const outcome = wasLost ? 'timeout' : this.outcome(host, url);
       const found = this.#pods.has(url) ? outcome : 'unknown';
       for (const listener of this.#listeners) listener({ life, url, wasLost });
-      this.#setup.within(host, life, outcome === 'timeout' ? TIMEOUT_MS : took, () => done(found));
+      const hangs = !wasLost && [...(this.#pods.get(url) ?? [])].some(({ server }) => server.state === 'hanging');
+      // A server that has hung responds to the requests that still wait.
+      const end = (): void =>
+        done(hangs && found === 'timeout' && this.outcome(host, url) === 'response' ? 'response' : found);
+      this.#setup.within(host, life, outcome === 'timeout' ? TIMEOUT_MS : took, end);
     };
   }
 

@@ -1,5 +1,5 @@
 import type { Input } from '../../src/gossip/contract/input.ts';
-import type { Check, PodRuntime } from '../../src/pod/contract.ts';
+import type { Check, PodRuntime, ServerFinding } from '../../src/pod/contract.ts';
 import { Pod } from '../../src/pod/pod.ts';
 import type { Host, NodeProcess } from './host.ts';
 import { metadataOf } from './identity.ts';
@@ -9,6 +9,11 @@ import { PodNetwork, type PodNetworkSetup } from './pod-network.ts';
 const DRAIN_TIMEOUT_MS = 25_000;
 /** The time of a check on loopback. */
 const CHECK_MS = 2;
+/** A server that has hung responds to the checks that still wait within this time. */
+const WAKE_MS = 250;
+const PASSED: ServerFinding = { status: 'READY', message: '' };
+const FAILED: ServerFinding = { status: 'NOT_READY', message: 'the health check returned 503' };
+const TIMED_OUT: ServerFinding = { status: 'UNREACHABLE', message: 'timed out', isTimeout: true };
 
 interface SidecarsSetup extends PodNetworkSetup {
   readonly takeIn: (host: Host, life: NodeProcess, input: Input) => void;
@@ -80,7 +85,9 @@ export class Sidecars {
       publish: (health) => {
         const known = health?.status === 'READY' ? 'ready' : 'failing';
         const result = health === undefined ? 'unknown' : known;
-        if (result === host.service) return;
+        const doubt = health?.status === 'READY' ? health.message : '';
+        if (result === host.service && doubt === host.serviceDoubt) return;
+        host.serviceDoubt = doubt;
         host.service = result;
         host.serviceSince = health?.since;
         this.#input(host, life, { kind: 'metadataChanged', metadata: metadataOf(host) });
@@ -95,12 +102,12 @@ export class Sidecars {
 
   #checkOf(host: Host, life: NodeProcess): Check {
     const { within } = this.#setup;
-    return (timeoutMs, done) => {
+    const check: Check = (timeoutMs, done) => {
       const { state } = host.server;
-      if (state === 'hanging') {
-        within(host, life, timeoutMs, () => done({ status: 'UNREACHABLE', message: '', isTimeout: true }));
-      } else
-        within(host, life, CHECK_MS, () => done({ status: state === 'ready' ? 'READY' : 'NOT_READY', message: '' }));
+      if (state !== 'hanging') within(host, life, CHECK_MS, () => done(state === 'ready' ? PASSED : FAILED));
+      else if (timeoutMs <= WAKE_MS) within(host, life, timeoutMs, () => done(TIMED_OUT));
+      else within(host, life, WAKE_MS, () => check(timeoutMs - WAKE_MS, done));
     };
+    return check;
   }
 }

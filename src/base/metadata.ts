@@ -212,6 +212,11 @@ export function shownService({ service, serviceMaintenance }: ClusterObservation
   return serviceMaintenance === undefined ? service : undefined;
 }
 
+/** Whether the check of a single agent has begun to fail or is overdue. Its `READY` then has the cause as its message. */
+export function hasServiceDoubt({ service }: ClusterObservations): boolean {
+  return service?.status === 'READY' && service.message !== '';
+}
+
 const MAX_CERTIFICATE_BYTES = 4_096;
 const CERTIFICATES = /^(?:-----BEGIN CERTIFICATE-----\n(?:[A-Za-z0-9+/=]{1,76}\n)+-----END CERTIFICATE-----\n)+$/;
 

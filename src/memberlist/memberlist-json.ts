@@ -49,7 +49,7 @@ function serviceJson(facts: ServiceFacts) {
   return { ...service, ...serverJson(service) };
 }
 
-function timeJson(time: number | undefined): string | undefined {
+export function timeJson(time: number | undefined): string | undefined {
   return time === undefined ? undefined : new Date(time).toISOString();
 }
 

@@ -261,6 +261,15 @@ export const INFO = z.object({
     .boolean()
     .describe('Whether the server beside this agent passes its check, whatever other pods find.')
     .optional(),
+  publicCheck: z
+    .object({
+      verdict: text.describe('`passed`, `failed`, or `inconclusive` if the request says nothing about the server.'),
+      cause: text.describe('What the request found. The wording may change.'),
+      certificateIssuedAt: time.optional(),
+      certificateExpiresAt: time.optional(),
+    })
+    .describe("The last request of this agent's public check. Absent without the setting cluster.servicePublicCheck.")
+    .optional(),
   checksLastKnown: z.boolean().describe('The setting cluster.checkLastKnown.').optional(),
   warningsByCode: z
     .object({ copy: text, overridesRefused: text, siblingsUnlisted: text, selfCheck: text })

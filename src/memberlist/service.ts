@@ -25,6 +25,8 @@ export function serviceOf(member: SourceMember): ServiceFacts | undefined {
   const unknown = { url, status: 'UNKNOWN', ...marksOf(member) } as const;
   if (state === 'DEAD') return unknown;
   if (unconfirmed === true) return { ...unknown, unconfirmed };
+  // Most doubts end by themselves, so the cause of one shows only once it has moved the service.
+  if (service?.status === 'READY' && unknown.responds !== false) return { ...unknown, ...service, message: '' };
   return { ...unknown, ...(service ?? { message: lastCheckFailure }) };
 }
 

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { NodeId, Now } from '../base/brands.ts';
 import type { UrlOutcome } from '../platform/net/url-probe.ts';
 
@@ -11,10 +12,14 @@ const MAX_OPEN = 4;
 const PROBATION_CYCLES = 5;
 /** Each member has this much credit for requests, and regains it in real time. A new doubt or a new URL does not renew it. */
 const BUDGET_MS = 120_000;
+/** The least time between two first requests, so that a member that keeps changing its URL gets few. */
+const GREETING_MS = 10_000;
+const MAX_KNOWN_URLS = 1_024;
 
 /**
  * For each reason to test a URL, this table says which outcomes count as a failure, and how much of the member's budget a request takes.
  * While gossip works, a timeout or a refusal may come from this agent's own firewall or MTU, and must not demote a working server.
+ * They count during a question only if the URL has responded to this agent before.
  * A question is expensive because every agent reacts to it, and one bad pod may repeat it for days.
  */
 const RULES = {
@@ -46,6 +51,8 @@ interface Checked {
   /** The outcome of the last failure that has counted. */
   failedWith?: UrlOutcome;
   responds?: boolean;
+  /** The last request was the member's first for a while, and one question has been open since it began. */
+  isQuestionOpen?: boolean;
   /** The last result contradicts the verdict. It takes a second one to move readers. */
   isChanging: boolean;
   /** The verdict decides which service a reader gets first. */
@@ -66,6 +73,11 @@ export class UrlChecks {
   readonly #spentUntil = new Map<NodeId, number>();
   #checked: ReadonlyMap<string, Checked> = new Map();
   #open = 0;
+  /** Whether a URL has ever responded to this agent. It is false for one that was requested in vain. */
+  readonly #reached = new LRUCache<string, boolean>({ max: MAX_KNOWN_URLS });
+  /** A URL that has led a list, and was never requested. */
+  #toGreet: string | undefined;
+  #greetedAt = Number.NEGATIVE_INFINITY;
 
   constructor(probe: UrlProbe, clock: () => Now, cycleMs: number, onVerdict: () => void) {
     this.#probe = probe;
@@ -87,6 +99,7 @@ export class UrlChecks {
     for (const target of targets.toSorted((a, b) => RULES[b.doubt].failsOn.length - RULES[a.doubt].failsOn.length)) {
       if (next.has(target.url)) continue;
       const checked = this.#checked.get(target.url) ?? { target, isChanging: false, isUrgent: false, dueAt: now };
+      checked.isQuestionOpen &&= target.doubt === 'question';
       if (target.doubt === 'none') {
         checked.keptUntil ??= now + PROBATION_CYCLES * this.#cycleMs;
         if (checked.responds !== false || now > checked.keptUntil) continue;
@@ -102,6 +115,9 @@ export class UrlChecks {
   /** Takes URLs in the order that a reader prefers. Those that lead, or would if they responded, are checked first. */
   prioritize(urls: readonly string[]): void {
     const leader = urls.findIndex((url) => this.responds(url) !== false);
+    const first = urls[leader];
+    if (first !== undefined && this.#reached.get(first) === undefined && !this.#checked.has(first))
+      this.#toGreet = first;
     for (const url of urls.slice(0, leader + MAX_OPEN)) {
       const checked = this.#checked.get(url);
       if (checked !== undefined) checked.isUrgent = true;
@@ -110,24 +126,53 @@ export class UrlChecks {
 
   /** Starts the requests that are due. */
   run(): void {
+    this.#greet();
     if (this.#checked.size === 0 || this.#open === MAX_OPEN) return;
     const now = this.#clock().monotonic;
     const due = [...this.#checked.values()].filter((each) => isDue(each, now) && this.#isAffordable(each, now));
     for (const checked of due.toSorted(byUrgency).slice(0, MAX_OPEN - this.#open)) {
       const { id, url, doubt } = checked.target;
+      // One bad pod keeps asking, and over a lossy link one of those many requests would time out.
+      checked.isQuestionOpen = doubt === 'question' && (this.#spentUntil.get(id) ?? now) <= now;
       this.#spentUntil.set(id, Math.max(now, this.#spentUntil.get(id) ?? now) + RULES[doubt].costMs);
-      this.#open += 1;
       checked.dueAt = Number.POSITIVE_INFINITY;
       checked.startedUnder = doubt;
-      this.#probe(url, (outcome) => {
-        this.#open -= 1;
+      this.#request(url, (outcome) => {
         // The doubt may have changed during the request. A failure must count under both.
-        const hasFailed = [doubt, checked.target.doubt].every((each) => RULES[each].failsOn.some((x) => x === outcome));
+        const hasFailed = [doubt, checked.target.doubt].every((each) => this.#counts(outcome, each, url));
         if (hasFailed) checked.failedWith = outcome;
+        // The member's own check has not passed during this long request either, which stands for the second failure.
+        if (hasFailed && outcome === 'timeout' && checked.isQuestionOpen === true)
+          checked.isChanging ||= checked.responds !== false;
         this.#take(checked, hasFailed || outcome === 'response' ? !hasFailed : undefined, now);
         this.run();
       });
     }
+  }
+
+  /** Finds out whether a firewall is in the way, before a doubt needs to know that. */
+  #greet(): void {
+    const url = this.#toGreet;
+    if (url === undefined || this.#clock().monotonic - this.#greetedAt < GREETING_MS) return;
+    this.#toGreet = undefined;
+    if (this.#reached.has(url) || this.#open === MAX_OPEN) return;
+    this.#greetedAt = this.#clock().monotonic;
+    this.#request(url, () => undefined);
+  }
+
+  #request(url: string, done: (outcome: UrlOutcome) => void): void {
+    this.#reached.set(url, this.#reached.get(url) ?? false);
+    this.#open += 1;
+    this.#probe(url, (outcome) => {
+      this.#open -= 1;
+      if (outcome === 'response' || outcome === 'gatewayError') this.#reached.set(url, true);
+      done(outcome);
+    });
+  }
+
+  #counts(outcome: UrlOutcome, doubt: Doubt, url: string): boolean {
+    const { failsOn } = RULES[doubt === 'question' && this.#reached.get(url) === true ? 'lostContact' : doubt];
+    return failsOn.some((each) => each === outcome);
   }
 
   /** A first request leaves enough credit for the one that confirms it. */

@@ -66,6 +66,11 @@ export class Pod {
     this.#checks.configure(check, toleranceMs);
   }
 
+  /** See {@link ServerChecks.hasten}. */
+  checkNow(): void {
+    this.#checks.hasten();
+  }
+
   /** Must be called when the core has started. */
   start(): void {
     this.#isRunning = true;
@@ -79,6 +84,7 @@ export class Pod {
     const record = this.#isRunning ? this.#runtime.record() : undefined;
     if (record === undefined) return;
     this.#poll?.noteRecord(record);
+    this.#checks.noteMemberFailure(record.failingSince);
     if (record.isCalledInSilence === true) this.#copy?.noteOwnAddress();
     const mayAsk = this.#role === 'member' || this.#role === 'starting';
     if (!mayAsk || !record.hasReadyService || this.#checks.service === 'ready') this.#reliance = undefined;

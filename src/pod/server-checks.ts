@@ -1,3 +1,4 @@
+import type { UnixMillis } from '../base/brands.ts';
 import type { ApiServerHealth } from '../base/metadata.ts';
 import type { Check, PodService, PodTime } from './contract.ts';
 import { SteadyServiceHealth } from './service-health.ts';
@@ -7,6 +8,10 @@ const INTERVAL_MS = 2_000;
 /** The interval while the server is starting, or its last result differs from the published health. */
 const UNSETTLED_INTERVAL_MS = 1_000;
 const TIMEOUT_MS = 5_000;
+/** A check is overdue after this time, plus three times as long as checks have lately taken. So a slow server raises few doubts. */
+const OVERDUE_MS = 500;
+/** How much of a slow check each later check remembers. */
+const MEMORY = 0.9;
 /** The timeout of a repeated check, for which a sibling or the shutdown waits. */
 const REPEAT_TIMEOUT_MS = 300;
 /** The pause between two repeated checks, so that no number of calls can flood the server. */
@@ -30,6 +35,9 @@ export class ServerChecks {
   #cancelNext: (() => void) | undefined;
   #calledAt = Number.NEGATIVE_INFINITY;
   #hasTimedOut = false;
+  #tookMs = 0;
+  /** This replica has given up `READY` only because its check is overdue. */
+  #isInDoubt = false;
   #isStopping = false;
   /** Those who wait for the next repeated check. */
   #waiting: ((service: PodService) => void)[] = [];
@@ -45,7 +53,8 @@ export class ServerChecks {
 
   /** By the regular checks. A pod that stops needs no tolerance, so for it {@link confirm} alone decides. */
   get service(): PodService {
-    return this.#isStopping ? 'failed' : this.#health.forSiblings;
+    if (this.#isStopping) return 'failed';
+    return this.#isInDoubt ? 'unsure' : this.#health.forSiblings;
   }
 
   /** The status outlasts a change of the check, as it does a few failed checks, so that a new path causes no gap. */
@@ -53,6 +62,7 @@ export class ServerChecks {
     if (this.#isStopping) return;
     const { drainTimeoutMs, isReplica } = this.#settings;
     if (check === undefined) this.#health = new SteadyServiceHealth(drainTimeoutMs, isReplica);
+    this.#isInDoubt &&= check !== undefined;
     this.#health.toleranceMs = toleranceMs;
     if (check === this.#target?.check) return;
     this.#cancelNext?.();
@@ -64,7 +74,19 @@ export class ServerChecks {
   noteCall(): void {
     const isFirst = this.#timers.now - this.#calledAt > INTERVAL_MS;
     this.#calledAt = this.#timers.now;
-    if (!isFirst || this.service !== 'ready' || this.#cancelNext === undefined) return;
+    if (isFirst && this.service === 'ready') this.hasten();
+  }
+
+  /** See {@link SteadyServiceHealth.memberFailingSince}. */
+  noteMemberFailure(since: UnixMillis | undefined): void {
+    const isNew = since !== undefined && this.#health.memberFailingSince === undefined;
+    this.#health.memberFailingSince = since;
+    if (isNew && this.service !== 'ready') this.hasten();
+  }
+
+  /** Starts the next regular check now, unless one is running. */
+  hasten(): void {
+    if (this.#isStopping || this.#cancelNext === undefined) return;
     this.#cancelNext();
     this.#check();
   }
@@ -108,10 +130,24 @@ export class ServerChecks {
   #check(): void {
     const target = this.#target;
     this.#cancelNext = undefined;
-    target?.check(TIMEOUT_MS, (found) => {
-      if (this.#isStopping || target !== this.#target) return;
+    if (target === undefined) return;
+    const startedAt = this.#timers.now;
+    const isCurrent = (): boolean => !this.#isStopping && target === this.#target;
+    const cancelDoubt = this.#timers.after(OVERDUE_MS + 3 * this.#tookMs, () => {
+      if (!isCurrent()) return;
+      this.#isInDoubt ||= this.service === 'ready' && this.#health.whileOverdue === undefined;
+      this.#publish(this.#health.whileOverdue);
+    });
+    target.check(TIMEOUT_MS, (found) => {
+      cancelDoubt();
+      if (!isCurrent()) return;
+      const wasInDoubt = this.#isInDoubt;
+      this.#isInDoubt = false;
+      // The tolerance begins with the first failed check, so the question must begin anew.
+      if (wasInDoubt) this.#publish(this.#health.current);
       const { monotonic, wall } = this.#time.now();
       this.#hasTimedOut = found.isTimeout === true;
+      if (found.status === 'READY') this.#tookMs = Math.max(monotonic - startedAt, MEMORY * this.#tookMs);
       const health = this.#health.take(found, monotonic, wall);
       const pause = this.#health.isSettled ? INTERVAL_MS : UNSETTLED_INTERVAL_MS;
       this.#cancelNext = this.#timers.after(this.#hasTimedOut ? 0 : pause, () => this.#check());

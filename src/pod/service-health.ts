@@ -22,12 +22,16 @@ const AFTER_DRAIN_MS = 7_000;
 export class SteadyServiceHealth {
   /** Checks must fail for this long before `READY` is withdrawn, so that a lost request changes nothing. */
   toleranceMs = DEFAULT_TOLERANCE_MS;
+  /** Since when the member's service fails, if another agent says so. A restart must not clear that, so the server gets no time to start. */
+  memberFailingSince: UnixMillis | undefined;
   readonly #stopMs: number;
   /** The part of the tolerance that passes in a question to the siblings. */
   readonly #questionMs: number;
   #isPastTolerance = false;
   #current: ApiServerHealth | undefined;
   #hasPassed = false;
+  /** The server has neither passed nor used up its time to start. */
+  #isStarting = true;
   #passes = 0;
   #causeAt = 0;
   /** The checks that have failed since the service was last `READY`. */
@@ -45,26 +49,48 @@ export class SteadyServiceHealth {
 
   /** Whether the latest results agree with the published health. */
   get isSettled(): boolean {
-    if (this.#current === undefined) return false;
+    if (this.#current === undefined || this.#isStarting) return false;
     return this.#current.status === 'READY' ? this.#failing === undefined : this.#passes === 0;
   }
 
   /**
+   * @param found is `UNKNOWN` if it is no result yet
    * @param at monotonic time
    * @returns undefined while the server may be starting or stopping
    */
   take(found: CheckResult, at: number, wall: UnixMillis): ApiServerHealth | undefined {
+    if (found.status === 'UNKNOWN') return this.#current;
     this.#passes = found.status === 'READY' ? this.#passes + 1 : 0;
-    const isStarting = !this.#hasPassed && this.#current === undefined;
+    if (this.#passes > 0 && this.#current?.status === 'READY') this.#current = { ...this.#current, message: '' };
     if (this.#passes === 0) this.#fail(found, at, wall);
-    else if (isStarting || this.#passes >= RECOVERY_PASSES) this.#pass(wall);
+    else if (this.#isStarting || this.#passes >= RECOVERY_PASSES) this.#pass(wall);
     // A replica has given up `READY` only to ask its siblings. Three slow passes would outlast that question.
     else if (!this.#isPastTolerance) this.#current ??= { status: 'READY', message: '', since: wall };
     return this.#current;
   }
 
+  /**
+   * The health while a check takes far longer than usual. That raises a doubt, unless the tolerance was raised, but is no failed check.
+   * So it changes nothing here, and ends with the check.
+   */
+  get whileOverdue(): ApiServerHealth | undefined {
+    const isDoubted = this.#current?.status === 'READY' && this.toleranceMs <= QUESTION_MS;
+    return isDoubted ? this.#doubted('the health check is not responding') : this.#current;
+  }
+
+  get current(): ApiServerHealth | undefined {
+    return this.#current;
+  }
+
+  /** Makes readers test the URL. A replica asks its siblings. A single agent has none, so its `READY` carries the first cause. */
+  #doubted(message: string): ApiServerHealth | undefined {
+    if (this.#questionMs > 0) return undefined;
+    return this.#current?.message === '' ? { ...this.#current, message } : this.#current;
+  }
+
   #pass(wall: UnixMillis): void {
     this.#hasPassed = true;
+    this.#isStarting = false;
     this.#failing = undefined;
     if (this.#current?.status !== 'READY') this.#current = { status: 'READY', message: '', since: wall };
   }
@@ -76,8 +102,12 @@ export class SteadyServiceHealth {
     if (this.#current !== undefined && this.#current.status !== 'READY' && at - this.#causeAt < CAUSE_MS) return;
     this.#causeAt = at;
     const { status, message, since } = this.#failing.health.take(found, wall);
-    if (lasted >= (this.#hasPassed ? Math.max(this.#stopMs, this.toleranceMs) : START_MS)) {
-      this.#current = { status: status === 'NOT_READY' ? status : 'UNREACHABLE', message, since };
-    } else if (lasted >= this.toleranceMs - this.#questionMs) this.#current = undefined;
+    const inherited = this.#hasPassed ? undefined : this.memberFailingSince;
+    const isLasting = lasted >= (this.#hasPassed ? Math.max(this.#stopMs, this.toleranceMs) : START_MS);
+    this.#isStarting &&= !isLasting;
+    if (isLasting || inherited !== undefined) {
+      this.#current = { status: status === 'NOT_READY' ? status : 'UNREACHABLE', message, since: inherited ?? since };
+    } else if (lasted >= this.toleranceMs || this.#current?.status !== 'READY') this.#current = undefined;
+    else if (lasted >= this.toleranceMs - QUESTION_MS) this.#current = this.#doubted(message);
   }
 }

@@ -1,4 +1,4 @@
-import type { NodeMetadata } from '../base/metadata.ts';
+import { hasServiceDoubt, type NodeMetadata } from '../base/metadata.ts';
 import type { PrecedenceRules, Rank } from '../gossip/contract/precedence-rules.ts';
 import { Fingerprint } from '../store/fingerprint.ts';
 import { sameBytes } from '../store/record.ts';
@@ -44,6 +44,11 @@ export const PRECEDENCE_RULES: PrecedenceRules = {
 
   hasReadyService: (bytes) => validMetadataOf(bytes)?.service?.status === 'READY',
 
+  failingSince(bytes) {
+    const { service } = validMetadataOf(bytes) ?? {};
+    return service?.status === 'READY' ? undefined : service?.since;
+  },
+
   hasNotes(bytes) {
     const { balanced, replaced, questions } = notesOf(bytes);
     return balanced === true || replaced.length + questions.length > 0;
@@ -55,7 +60,8 @@ export const PRECEDENCE_RULES: PrecedenceRules = {
     const [before, after] = [validMetadataOf(beforeBytes), validMetadataOf(afterBytes)];
     if (before === undefined || after === undefined) return false;
     const hasQuestion = notesOf(beforeBytes).questions.length + notesOf(afterBytes).questions.length > 0;
-    return hasQuestion && sameBytes(encodeMetadata(before), encodeMetadata(after));
+    const hasDoubt = hasServiceDoubt(before) || hasServiceDoubt(after);
+    return (hasQuestion || hasDoubt) && sameBytes(withoutDoubt(before), withoutDoubt(after));
   },
 
   withNotes(bytes, heldBytes, questions) {
@@ -104,6 +110,11 @@ function inCurrentTerms(value: NodeMetadata[Setting]): string {
   // The problem of a policy ends in the cause of a failed request, which those releases word in many other ways.
   const text = String(comparable(value)).replace(/("problem","[^:]*): .*/, '$1');
   return text.replaceAll('can not', 'cannot').replaceAll('auth server', 'sign-in server');
+}
+
+function withoutDoubt(metadata: NodeMetadata): Uint8Array {
+  const { service } = metadata;
+  return encodeMetadata(service?.status === 'READY' ? { ...metadata, service: { ...service, message: '' } } : metadata);
 }
 
 function serviceRank(own: string | undefined, held: string | undefined): Rank {

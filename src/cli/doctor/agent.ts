@@ -64,15 +64,20 @@ function aboutAgent(info: NodeInfo): readonly Finding[] {
   if (readiness.status !== 'ready') found.push(problem('agent', 'is not ready: see /readyz'));
   const ready: readonly Finding[] = found.length > 0 ? [] : [{ what: 'agent', text: 'is running and ready' }];
   const ofApiServer = state.apiEndpoint === '' ? aboutInnerApiServer(info) : aboutApiServer(apiServer, state);
-  const ofService = info.service && aboutService(info.service, ownServiceNote(info));
+  const ofService = info.service && aboutService(info.service, ownServiceNote(info), info);
   return [...ready, ...found, ofApiServer, ofService].filter((each) => each !== undefined);
 }
 
-function aboutService({ status, message }: NonNullable<NodeInfo['service']>, note: ServiceNote | undefined): Finding {
+function aboutService(
+  { status, message }: NonNullable<NodeInfo['service']>,
+  note: ServiceNote | undefined,
+  { publicCheck }: NodeInfo,
+): Finding {
   const what = 'service';
   if (note?.kind === 'unusable') return warning(what, `is ${note.text}`);
   if (note !== undefined || status === 'READY') return { what, text: note ? `is ${note.text}` : 'is listed as READY' };
-  return problem(what, `is failing its health check (${message ?? status})`, 'Check your server and serviceCheckUrl');
+  const remedy = `Check your server and serviceCheckUrl${publicCheck?.verdict === 'failed' ? ', and the public check below' : ''}`;
+  return problem(what, `is failing its health check (${message ?? status})`, remedy);
 }
 
 /** Some names of `muster info` do not say what was checked. */

@@ -6,7 +6,7 @@ import { type Finding, markOf, STATUSES, statusOf } from './finding.ts';
 const OWN = 'This agent';
 /** The checks under each further heading. */
 const SECTIONS: Readonly<Record<string, readonly string[]>> = {
-  'Your server': ['service', 'service URL'],
+  'Your server': ['service', 'service URL', 'public check'],
   Kubernetes: ['API server', 'health token'],
   'Pods of this cluster': ['siblings'],
   'Sign-in server': ['auth server', 'provider', 'users file', 'tunnels'],

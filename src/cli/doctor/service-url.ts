@@ -1,10 +1,15 @@
+import { DAY_MS } from '../../base/duration.ts';
 import { failureReason, NOT_HTTP } from '../../platform/net/failure-reason.ts';
 import { sendRequest } from '../../platform/net/http-client.ts';
+import { requestPublicUrl } from '../../platform/net/public-url.ts';
 import { GATEWAY_ERRORS, probeUrl } from '../../platform/net/url-probe.ts';
-import type { ListedMember } from '../../remote/agent-api.ts';
+import type { ListedMember, NodeInfo } from '../../remote/agent-api.ts';
 import { type Finding, warning } from './finding.ts';
 
 const WHAT = 'service URL';
+const PUBLIC = 'public check';
+/** As in the alert `ClusterServiceCertificateExpires`. */
+const CERTIFICATE_WARNING_MS = 14 * DAY_MS;
 const TIMEOUT_MS = 5_000;
 const MAX_PEER_URLS = 3;
 const REMEDY = 'Check its ingress, and try it from another cluster: some pods cannot reach their own public address';
@@ -29,6 +34,38 @@ export async function checkServiceUrl(
     const cause = failureReason(error, '');
     return [cause === NOT_HTTP ? { what: WHAT, text: `${url} responds, but not with HTTP/1.1` } : failed(cause)];
   }
+}
+
+/** Reports the agent's public check. Without one, it recommends the setting if that would not take the cluster out of use. */
+export async function checkPublicUrl(info: NodeInfo | undefined, now = Date.now()): Promise<readonly Finding[]> {
+  if (info?.publicCheck === undefined) return info === undefined ? [] : recommendPublicCheck(info);
+  const { verdict, cause, certificateIssuedAt: from = '', certificateExpiresAt: to = '' } = info.publicCheck;
+  const remedy =
+    verdict === 'failed'
+      ? 'Check the path, the ingress and DNS. If this pod cannot reach its own public name, remove servicePublicCheck'
+      : 'That counts as a pass, so a broken ingress may go unnoticed. Let this pod request that path';
+  const text = `the URL ${cause}`;
+  const found = verdict === 'passed' ? { what: PUBLIC, text } : warning(PUBLIC, text, remedy);
+  const [leftMs, lifetimeMs] = [Date.parse(to) - now, Date.parse(to) - Date.parse(from)];
+  if (!(leftMs > 0 && leftMs < Math.min(CERTIFICATE_WARNING_MS, lifetimeMs / 3))) return [found];
+  return [
+    found,
+    warning(
+      PUBLIC,
+      `the certificate of the URL expires on ${to.slice(0, 10)}`,
+      'Renew it, or this cluster then leaves /services',
+    ),
+  ];
+}
+
+async function recommendPublicCheck({ service, software }: NodeInfo): Promise<readonly Finding[]> {
+  // Agents up to 0.8.0 refuse the key.
+  if (service?.status !== 'READY' || !URL.canParse(service.url ?? '') || /^0\.[1-8]\./.test(software.muster)) return [];
+  const { status, cause } = await requestPublicUrl(new URL(service.url ?? ''));
+  if (status === undefined || GATEWAY_ERRORS.has(status))
+    return [{ what: PUBLIC, text: `is off. Leave it off for now, because from here the URL ${cause}` }];
+  const remedy = 'To notice a broken ingress or certificate too, set servicePublicCheck to a path that returns 2xx';
+  return [{ what: PUBLIC, text: 'is off, and the URL responds from here', remedy }];
 }
 
 /** Tries a few working services of other clusters, as the agent will once it is cut off. */

@@ -1,3 +1,5 @@
+import type { UnixMillis } from '../../base/brands.ts';
+
 /** The parts of the metadata that a replica does not overwrite while a sibling stands for them. */
 export type Topic = 'settings' | 'service';
 
@@ -26,10 +28,12 @@ export interface PrecedenceRules {
   /** The own metadata with the values of `held` on a topic. */
   yielding(topic: Topic, own: Uint8Array, held: Uint8Array): Uint8Array;
   hasReadyService(metadata: Uint8Array): boolean;
+  /** Undefined unless the metadata report a failure of the service. */
+  failingSince(metadata: Uint8Array): UnixMillis | undefined;
   /** False for every version that a replica of 0.2.0 has published. */
   hasNotes(metadata: Uint8Array): boolean;
   questionsIn(metadata: Uint8Array): readonly Question[];
-  /** True if one of two versions has a question, and readers see no difference between them. */
+  /** True if one of two versions has a question or a single agent's doubt, and readers see no difference between them. */
   isQuestionOrAnswer(before: Uint8Array, after: Uint8Array): boolean;
   /** The metadata that follow `held`, with the questions and the settings that have been replaced. Both are left out if there is no room. */
   withNotes(metadata: Uint8Array, held: Uint8Array, questions: readonly Question[]): Uint8Array;

@@ -95,6 +95,8 @@ export interface SharedRecord {
   /** Whether another process has published this version. */
   readonly isAdopted: boolean;
   readonly hasReadyService: boolean;
+  /** Since when the service fails, by the latest version that a peer or a sibling has sent, even as that of a dead member. */
+  readonly failingSince?: UnixMillis | undefined;
   /** Another member's heartbeat has reached this replica while it is silent, so the advertised address leads here. */
   readonly isCalledInSilence?: boolean;
 }

@@ -2,7 +2,7 @@ import { millis } from '../../base/brands.ts';
 import { CHECK_HEADERS } from './check-headers.ts';
 import { duration, orNone, wholeNumber, YES_NO } from './kind.ts';
 import { ANNOTATIONS, ENDPOINT, HTTPS_ORIGIN, LABELS, PUBLIC_URL, SECRET_FILE, SERVER_NAME } from './kinds.ts';
-import { CHECK_URL, HOST_HEADER, REASON } from './service-kinds.ts';
+import { CHECK_PATH, CHECK_URL, HOST_HEADER, REASON } from './service-kinds.ts';
 import type { SettingTable } from './setting.ts';
 
 /** The settings that describe the cluster: its API server, its auth server, its service and its labels. */
@@ -116,6 +116,13 @@ export const CLUSTER_SETTINGS = {
     advice: 'For a check at the public address. Name the file of a private authority in NODE_EXTRA_CA_CERTS.',
     reloadable: ['agent'],
   },
+  'cluster.servicePublicCheck': {
+    flag: '--service-public-check',
+    kind: orNone(CHECK_PATH),
+    summary: 'Path at which the agent also checks your own server from outside, on the host of --service-url.',
+    advice: 'The worse result counts, so first let muster doctor confirm that the pod reaches that URL.',
+    reloadable: ['agent'],
+  },
   'cluster.serviceTolerance': {
     flag: '--service-tolerance',
     kind: duration(millis(0), millis(120_000)),
@@ -135,7 +142,7 @@ export const CLUSTER_SETTINGS = {
     flag: '--check-last-known',
     kind: YES_NO,
     defaultText: 'true',
-    summary: 'Whether the agent tests the URL of a service whose status is in doubt or only last known.',
+    summary: 'Whether the agent tests the URL of a service that leads a list, or is in doubt or only last known.',
     advice: 'Services that do not respond are listed last. Turn it off if the agent must not call those URLs.',
   },
   'cluster.labels': {

@@ -19,6 +19,7 @@ const KEYS = [
   'cluster.serviceCheckHost',
   'cluster.serviceMaintenance',
   'cluster.serviceCheckVerify',
+  'cluster.servicePublicCheck',
   'cluster.serviceTolerance',
   'cluster.annotations',
 ] as const;
@@ -27,13 +28,15 @@ type OverrideKey = (typeof KEYS)[number];
 export const OVERRIDABLE = SETTING_LIST.filter(({ key }) => KEYS.some((each) => each === key));
 
 /**
- * What a new agent takes from an invalid file: the check, which no record has, and a maintenance. Neither gives access. Each line is read
+ * What a new agent takes from an invalid file: the checks, which no record has, and a maintenance. None gives access. Each line is read
  * alone, because a wrong indentation elsewhere makes the whole document unreadable. The typo may also be in the key.
  */
 const RESCUED: Readonly<Record<string, RegExp>> = {
-  'cluster.serviceCheckUrl': /^[ \t]*[\w-]{0,20}check[\w-]{0,20}:[ \t]*(["']?(?:https?|tcp|grpcs?):.*)$/im,
+  'cluster.serviceCheckUrl':
+    /^[ \t]*(?![\w-]*public)[\w-]{0,20}check[\w-]{0,20}:[ \t]*(["']?(?:https?|tcp|grpcs?):.*)$/im,
   'cluster.serviceCheckHost': /^[ \t]*[\w-]{0,20}check[_-]?host:(.*)$/im,
   'cluster.serviceCheckVerify': /^[ \t]*[\w-]{0,20}check[_-]?verify:(.*)$/im,
+  'cluster.servicePublicCheck': /^[ \t]*[\w-]{0,20}publ[\w-]{0,20}:[ \t]*(["']?\/.*)$/im,
   'cluster.serviceTolerance': /^[ \t]*service[_-]?tol\w{0,20}:(.*)$/im,
   'cluster.serviceMaintenance': /^[ \t]*service[_-]?maint\w{0,20}:(.*)$/im,
 };
@@ -176,7 +179,7 @@ function commentSlips({ slips }: Layer, path: string, text: string): readonly Co
 
 /** These are no errors, because releases start with them, also with a URL such as `http://10.0.0.256`. */
 function urlWarnings(config: EffectiveConfig): readonly ConfigProblem[] {
-  const { serviceUrl, serviceCheckUrl } = config.cluster;
+  const { serviceUrl, serviceCheckUrl, servicePublicCheck } = config.cluster;
   const badHost = 'has a host that is neither an IP address nor a name';
   const effect = 'so /services leaves this cluster out';
   const warnings: ConfigProblem[] = [];
@@ -186,6 +189,8 @@ function urlWarnings(config: EffectiveConfig): readonly ConfigProblem[] {
     const message = `has no check, ${effect}; set cluster.serviceCheckUrl or --service-check-url`;
     warnings.push(misread(config, 'cluster.serviceUrl', message));
   }
+  if (serviceUrl === undefined && servicePublicCheck !== undefined)
+    warnings.push(misread(config, 'cluster.servicePublicCheck', 'has no effect without cluster.serviceUrl'));
   // The parser takes nearly any host after tcp:// or grpc://. The URL is not quoted, since its query may be secret.
   if (serviceCheckUrl !== undefined && !URL.canParse(serviceCheckUrl.replace(/^\w+/, 'http')))
     warnings.push(misread(config, 'cluster.serviceCheckUrl', `${badHost}, so every check fails`));

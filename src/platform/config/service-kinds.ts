@@ -23,6 +23,18 @@ export const CHECK_URL: Kind<string> = single({
   mask: maskCredentials,
 });
 
+const PATH_RULE = 'a path without a scheme and host, such as /healthz, of at most 256 characters that a URL allows';
+
+export const CHECK_PATH: Kind<string> = single({
+  shape: 'text',
+  placeholder: 'path',
+  expects: PATH_RULE,
+  parse: (given) =>
+    /^\/(?!\/)[^#]{0,255}$/.test(given) && isWebUrl(`http://a${given}`) ? ok(given) : err(`must be ${PATH_RULE}`),
+  show: (path) => path,
+  mask: maskCredentials,
+});
+
 const HOST_RULE = 'a host with an optional port, such as login.example.com';
 
 export const HOST_HEADER: Kind<string> = single({

@@ -46,6 +46,8 @@ const systemLookup: LookupFunction = callbackify(async (name: string, _options: 
 export type TlsOptions = Omit<ConnectionOptions, 'host' | 'port' | 'path' | 'socket' | 'lookup' | 'timeout'> & {
   /** Decides on the certificate of a server in place of all other checks if it has expired. Default: it is refused. */
   readonly acceptsExpired?: ((certificate: X509Certificate) => boolean) | undefined;
+  /** Gets the certificate of a server after the handshake, even without verification, and may throw to refuse it. */
+  readonly inspect?: (certificate: X509Certificate) => void;
 };
 
 /** How a server is reached. */
@@ -180,16 +182,22 @@ async function open(address: HostPort, route: Route, signal: AbortSignal, hop?: 
 }
 
 async function secured(connection: Socket, host: string, tls: TlsOptions, signal: AbortSignal): Promise<Socket> {
-  const { acceptsExpired } = tls;
-  if (acceptsExpired === undefined) return ready(startTls(connection, host, tls), 'secureConnect', signal);
-  // Node.js calls no hook for a certificate that OpenSSL refuses. Nothing is sent before the check below.
-  const socket = startTls(connection, host, { ...tls, rejectUnauthorized: false });
+  const { acceptsExpired, inspect } = tls;
+  // Node.js calls no hook for a certificate that OpenSSL refuses. Nothing is sent before the checks below.
+  const socket = startTls(connection, host, acceptsExpired === undefined ? tls : { ...tls, rejectUnauthorized: false });
   await ready(socket, 'secureConnect', signal);
-  if (socket.authorized) return socket;
+  if (inspect === undefined && (acceptsExpired === undefined || socket.authorized)) return socket;
   const [code, certificate] = [String(socket.authorizationError), socket.getPeerX509Certificate()];
-  if (code === 'CERT_HAS_EXPIRED' && certificate !== undefined && acceptsExpired(certificate)) return socket;
-  socket.destroy();
-  throw Object.assign(new Error(code), { code });
+  try {
+    const isAccepted = acceptsExpired === undefined || socket.authorized;
+    if (certificate === undefined || !(isAccepted || (code === 'CERT_HAS_EXPIRED' && acceptsExpired(certificate))))
+      throw Object.assign(new Error(code), { code });
+    inspect?.(certificate);
+    return socket;
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  }
 }
 
 /** Races the addresses of a name. `autoSelectFamily` of Node.js ends each attempt when the next one begins, so it never reaches a far server. */

@@ -79,7 +79,7 @@ export function isLocalTarget(address: string, ownAddress: string): boolean {
   return ip?.range() === 'linkLocal' || ip?.range() === 'unspecified' || METADATA_ADDRESSES.has(ip?.toString() ?? '');
 }
 
-function outcomeOf(error: unknown, { protocol }: URL): UrlOutcome {
+export function outcomeOf(error: unknown, { protocol }: URL): UrlOutcome {
   if (error instanceof ProxyRefusal) {
     // tinyproxy says 500 if it reaches no server. Without a tunnel, that may be the server's own response.
     const isUnreached = GATEWAY_ERRORS.has(error.status) || (error.status === 500 && protocol === 'https:');

@@ -1,6 +1,6 @@
 import type { UnixMillis } from '../../base/brands.ts';
 import { FIELDS, type FieldKey } from '../../base/member-fields.ts';
-import { type NodeMetadata, shownService } from '../../base/metadata.ts';
+import { hasServiceDoubt, type NodeMetadata, shownService } from '../../base/metadata.ts';
 
 /** The address, metadata and certificate that a member publishes. */
 export interface Facts {
@@ -28,7 +28,7 @@ const TEXTS = {
   serviceUrl: ({ serviceUrl }) => serviceUrl,
   serviceMaintenance: ({ serviceMaintenance }) => serviceMaintenance,
   service: (published) => shownService(published)?.status ?? 'UNKNOWN',
-  serviceMessage: (published) => shownService(published)?.message,
+  serviceMessage: (published) => (hasServiceDoubt(published) ? '' : shownService(published)?.message),
   hasAuthServer: ({ hasAuthServer }) => hasAuthServer?.toString(),
   authUrl: ({ authUrl }) => authUrl,
   authPublicUrl: ({ authPublicUrl }) => authPublicUrl,

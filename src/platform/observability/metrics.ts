@@ -144,6 +144,14 @@ export function createMetrics(options: MetricsOptions) {
     'muster_last_contact_timestamp_seconds',
     'When this agent last received something from another agent, in seconds since 1970; 0 before the first time.',
   );
+  const serviceExpiry = gauge(
+    'muster_service_certificate_expiry_timestamp_seconds',
+    "When the certificate at the public URL of this agent's service expires, in seconds since 1970; 0 without a public check over TLS.",
+  );
+  const serviceLifetime = gauge(
+    'muster_service_certificate_lifetime_seconds',
+    "The time from the start to the end of the certificate at the public URL of this agent's service; 0 without a public check over TLS.",
+  );
   const certificateExpiry = gauge(
     'muster_gossip_certificate_expiry_timestamp_seconds',
     'When the certificate of this agent for gossip expires, in seconds since 1970; 0 without certificates.',
@@ -228,6 +236,10 @@ export function createMetrics(options: MetricsOptions) {
       'muster_refutations_total',
       'Times this agent published a higher version to correct what others reported about it.',
     ),
+    showServiceCertificate(validity: { readonly from: number; readonly to: number } | undefined): void {
+      serviceExpiry.set((validity?.to ?? 0) / 1_000);
+      serviceLifetime.set(validity === undefined ? 0 : (validity.to - validity.from) / 1_000);
+    },
     waitingCopy: gauge('muster_waiting_copy', '1 while this agent is a copy of its cluster and waits, else 0.'),
     lateCycles: counter('muster_late_cycles_total', 'Rounds of gossip that began more than half an interval late.'),
     eventLoopDelay: histogram(

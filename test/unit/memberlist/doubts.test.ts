@@ -10,7 +10,7 @@ import { READY } from './reader-stage.ts';
 /** The agent of the standby `us`. The test decides what it hears of the primary `eu`, and what that URL does. */
 function standby(stalenessThreshold = 5) {
   const calm = { question: false, stall: false, silence: false, isolation: false };
-  const state = { ...calm, outcome: 'response' as UrlOutcome, url: 'https://eu.example', clockStep: 0 };
+  const state = { ...calm, outcome: 'response' as UrlOutcome, url: 'https://eu.example', clockStep: 0, message: '' };
   const open = new Set<{ at: number; end: () => void }>();
   const requests: string[] = [];
   let [now, heardAt] = [0, unixMillis(NOON)];
@@ -18,7 +18,7 @@ function standby(stalenessThreshold = 5) {
   const members = () => [
     member('eu', {
       isQuestioned: state.question,
-      decoded: { service: READY, serviceUrl: state.url, labels: { role: 'primary' } },
+      decoded: { service: { ...READY, message: state.message }, serviceUrl: state.url, labels: { role: 'primary' } },
     }),
     member('us', { isLocal: true, decoded: { service: READY, serviceUrl: 'https://us.example' } }),
   ];
@@ -51,7 +51,7 @@ function standby(stalenessThreshold = 5) {
   /** Applies a change, lets time pass, and returns the sites that have led one after the other. */
   const run = (seconds: number, change: Partial<typeof state> = {}) => {
     Object.assign(state, change);
-    if ('question' in change || 'url' in change) list.memberChanged(nodeId('eu'));
+    if ('question' in change || 'url' in change || 'message' in change) list.memberChanged(nodeId('eu'));
     const leaders: unknown[] = [];
     for (const end = now + seconds * 1_000; now < end; now += 250) {
       if (!state.silence) heardAt = clock().wall;
@@ -74,6 +74,57 @@ describe('doubted services', () => {
   ])('during %s, only %j moves an entry last', (doubt, moving) => {
     const outcomes = ['response', 'gatewayError', 'timeout', 'noConnection', 'unknown'] as const;
     expect(outcomes.filter((outcome) => standby().run(20, { [doubt]: true, outcome }) !== 'eu')).toEqual(moving);
+  });
+
+  it.each(['timeout', 'noConnection'] as const)(
+    'during a question, %s counts only if the URL has responded before',
+    (outcome) => {
+      const [open, firewalled] = [standby(), standby()];
+      open.run(1);
+      firewalled.run(1, { outcome });
+      expect(open.run(2.25, { question: true, outcome })).toBe('eu us');
+      expect(firewalled.run(20, { question: true })).toBe('eu');
+    },
+  );
+
+  it('one timeout moves nothing if the question was answered meanwhile', () => {
+    const { run } = standby();
+    run(1);
+    run(1.5, { question: true, outcome: 'gatewayError' });
+    expect(run(10, { question: false, outcome: 'response' })).toBe('us eu');
+    run(1, { question: true, outcome: 'timeout' });
+    run(0.25, { question: false });
+    expect(run(1.5, { question: true })).toBe('eu');
+  });
+
+  it('one timeout moves nothing soon after another question, but two do', () => {
+    const { run } = standby();
+    run(1);
+    run(1, { question: true });
+    run(4, { question: false });
+    expect(run(3.75, { question: true, outcome: 'timeout' })).toBe('eu');
+    expect(run(0.5)).toBe('eu us');
+  });
+
+  it("a single agent's doubt is a question, and its cause shows once the entry has moved", () => {
+    const { run, list } = standby();
+    const service = () => list.port.members().map(judgedJson)[0]?.service;
+    expect(run(5, { message: 'the health check returned 503' })).toBe('eu');
+    expect(service()).toEqual({ url: 'https://eu.example', status: 'READY', since: expect.any(String) });
+    expect(run(4, { outcome: 'gatewayError' })).toBe('eu us');
+    expect(service()).toMatchObject({ status: 'READY', responds: false, message: 'the health check returned 503' });
+  });
+
+  it.each(['response', 'timeout'] as const)('the leader gets one request, whose outcome is %s', (outcome) => {
+    const { run, requests } = standby();
+    expect(run(600, { outcome })).toBe('eu');
+    expect(requests).toEqual(['https://eu.example']);
+  });
+
+  it('a leader that keeps changing its URL gets a request in 10 s', () => {
+    const { run, requests } = standby();
+    for (let at = 0; at < 200; at += 1) run(0.5, { url: `https://eu.example/${at}` });
+    expect(requests).toHaveLength(10);
   });
 
   it('a timeout does not count while a stalled agent also hears nobody', () => {
@@ -130,8 +181,8 @@ describe('doubted services', () => {
 
   it('a timeout does not count if the silence has ended meanwhile', () => {
     const { run } = standby();
-    run(1);
-    run(6, { silence: true, outcome: 'timeout' });
+    run(1, { outcome: 'timeout' });
+    run(6, { silence: true });
     expect(run(5, { silence: false, question: true })).toBe('eu');
   });
 
@@ -202,6 +253,7 @@ describe('doubted services', () => {
     (threshold, seconds) => {
       const { run, requests } = standby(threshold);
       run(60);
+      requests.length = 0;
       run(seconds, { silence: true, clockStep: 3_600_000 });
       expect(requests).toEqual([]);
       run(0.5);

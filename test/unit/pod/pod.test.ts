@@ -90,7 +90,7 @@ describe('a settled pod whose server fails', () => {
     ['all siblings have failed', 'withdraw', {}],
     ['it has no sibling', 'withdraw', { listed: ['A'], advertised: undefined }],
     ['a failed sibling has published', 'withdraw', { version: 7, sibling: { ...SIBLING, versions: [7] } }],
-    ['its server hangs', 'withdraw', { server: () => TIMEOUT }],
+    ['its server hangs', 'ask,withdraw', { server: () => TIMEOUT }],
     ['an unknown pod has published', 'ask', { version: 7 }],
     ['a sibling is unsure', 'ask', { sibling: { ...SIBLING, service: 'unsure' } }],
     ['a sibling is silent', 'ask', { sibling: undefined }],

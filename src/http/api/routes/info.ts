@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import { countAgents } from '../../../memberlist/member-state.ts';
-import { localMemberJson } from '../../../memberlist/memberlist-json.ts';
+import { localMemberJson, timeJson } from '../../../memberlist/memberlist-json.ts';
 import { LOCAL_INFO_PATH } from '../../../memberlist/paths.ts';
 import { listState, readinessOf } from '../../../memberlist/readiness.ts';
 import { INFO } from '../../../memberlist/response-shapes.ts';
@@ -17,7 +17,7 @@ export function registerInfo(app: FastifyInstance, { port, now, version, respons
 
   function infoOf() {
     const local = localMemberJson(port);
-    const all = port.members();
+    const [all, outside] = [port.members(), port.publicCheck?.()];
     const {
       HEALTHY: healthy,
       SUSPECTED_DEAD: suspected,
@@ -42,6 +42,12 @@ export function registerInfo(app: FastifyInstance, { port, now, version, respons
       readiness: readinessOf(port),
       incomplete: listState(port).incomplete === true,
       passesServiceCheck: local.service && port.passesServiceCheck?.(),
+      publicCheck: outside && {
+        verdict: outside.verdict,
+        cause: outside.cause,
+        certificateIssuedAt: timeJson(outside.validity?.from),
+        certificateExpiresAt: timeJson(outside.validity?.to),
+      },
       checksLastKnown: port.checksLastKnown,
       warningsByCode: port.warningsByCode?.(),
       members: { total: all.length, healthy, suspected, dead, left, indirect },

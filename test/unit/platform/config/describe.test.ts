@@ -68,6 +68,7 @@ describe('the table of settings', () => {
       '--service-check-host MUSTER_SERVICE_CHECK_HOST cluster.serviceCheckHost',
       '--service-check-header MUSTER_SERVICE_CHECK_HEADERS cluster.serviceCheckHeaders',
       '--service-check-verify MUSTER_SERVICE_CHECK_VERIFY cluster.serviceCheckVerify',
+      '--service-public-check MUSTER_SERVICE_PUBLIC_CHECK cluster.servicePublicCheck',
       '--service-tolerance MUSTER_SERVICE_TOLERANCE cluster.serviceTolerance',
       '--service-maintenance MUSTER_SERVICE_MAINTENANCE cluster.serviceMaintenance',
       '--check-last-known MUSTER_CHECK_LAST_KNOWN cluster.checkLastKnown',

@@ -33,6 +33,7 @@ cluster:
       apiPort: 6443,
       checkLastKnown: true,
       serviceCheckVerify: false,
+      servicePublicCheck: '/healthz',
       serviceTolerance: 10_000,
       labels: { env: 'prod', 1: '' },
     });

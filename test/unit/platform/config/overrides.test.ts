@@ -72,6 +72,18 @@ describe('overrides', () => {
     expect(values).toEqual({ ...INVITED, serviceTolerance: 0, serviceCheckVerify: true });
   });
 
+  it.each(['\tservicePublicCheck', '  servicePublicChek', '  publicCheck'])(
+    'give the public check despite %j',
+    (key) => {
+      expect(read(`cluster:\n${key}: /dex/healthz`).values).toEqual({ ...INVITED, servicePublicCheck: '/dex/healthz' });
+    },
+  );
+
+  it('do not take a whole URL in the public check for that of the local check', () => {
+    const { values } = read('cluster:\n\tservicePublicCheck: https://a.example/up\n\tserviceCheckUrl: tcp://dex:1');
+    expect(values).toEqual({ ...INVITED, serviceCheckUrl: 'tcp://dex:1' });
+  });
+
   it('yield to a variable', () => {
     expect(read('cluster: { labels: { env: prod } }', { MUSTER_LABELS: 'a=b' }).values.labels).toEqual({ a: 'b' });
   });

@@ -93,6 +93,7 @@ describe.each<[string, ConfigReader<object>, readonly string[]]>([
       'cluster.serviceCheckHost',
       'cluster.serviceCheckHeaders',
       'cluster.serviceCheckVerify',
+      'cluster.servicePublicCheck',
       'cluster.serviceTolerance',
       'cluster.serviceMaintenance',
       'cluster.annotations',

@@ -1,0 +1,78 @@
+import { toApiMessage } from '../../base/metadata.ts';
+import { type PublicResult, requestPublicUrl } from '../../platform/net/public-url.ts';
+import type { Finding } from '../api-server/probe.ts';
+
+const INTERVAL_MS = 5_000;
+/** Without a pass, the next request starts after this time, even if the last one still waits. So a hang is found as soon as a 503. */
+const RETRY_MS = 1_000;
+/** The ingress may lead a request to a sibling's bad pod. */
+const FAILURES = 3;
+const PENDING: Finding = { status: 'UNKNOWN', message: 'its public URL has not been checked yet' };
+
+interface PublicCheckOptions {
+  /** Whether the service is in use, which a new check interrupts only by failing. Otherwise it must pass first. */
+  readonly isReady: boolean;
+  readonly onResult: (result: PublicResult, hasChanged: boolean) => void;
+  readonly request?: typeof requestPublicUrl | undefined;
+}
+
+/** Requests the server at its public URL, beside the local check (docs/reference/health.md, "The public check"). */
+export class PublicCheck {
+  readonly url: string;
+  /** What the check adds to a local check that has passed. It is undefined while the URL works. */
+  finding: Finding | undefined;
+  latest: PublicResult | undefined;
+  readonly #options: PublicCheckOptions;
+  #timer: NodeJS.Timeout | undefined;
+  #failures = 0;
+  #hasReached = false;
+  /** Requests that have started before this time no longer count. */
+  #passedAt = 0;
+  /** How long the last pass took. A slow health path gets that much longer, so that it is not requested several times at once. */
+  #tookMs = 0;
+
+  constructor(url: string, options: PublicCheckOptions) {
+    this.url = url;
+    this.#options = options;
+    this.finding = options.isReady ? undefined : PENDING;
+    void this.#request();
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+    this.#passedAt = Number.POSITIVE_INFINITY;
+  }
+
+  #requestAfter(ms: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => void this.#request(), ms).unref();
+  }
+
+  async #request(): Promise<void> {
+    const { request = requestPublicUrl, onResult } = this.#options;
+    const startedAt = performance.now();
+    this.#requestAfter(RETRY_MS + this.#tookMs);
+    const result = await request(new URL(this.url));
+    if (startedAt < this.#passedAt) return;
+    const before = this.finding;
+    this.latest = result;
+    this.#hasReached ||= (result.status ?? result.validity) !== undefined;
+    if (result.verdict === 'failed') this.#fail(result);
+    else {
+      [this.finding, this.#failures, this.#passedAt] = [undefined, 0, performance.now()];
+      this.#tookMs = Math.min(this.#passedAt - startedAt, INTERVAL_MS - RETRY_MS);
+      this.#requestAfter(INTERVAL_MS - this.#tookMs);
+    }
+    onResult(result, before?.status !== this.finding?.status);
+  }
+
+  #fail({ cause, status }: PublicResult): void {
+    [this.#failures, this.#tookMs] = [this.#failures + 1, 0];
+    if (this.finding === undefined && this.#failures < FAILURES) return;
+    const subject = this.#hasReached ? 'its public URL' : 'its public URL, which this pod has never reached,';
+    this.finding = {
+      status: status === undefined ? 'UNREACHABLE' : 'NOT_READY',
+      message: toApiMessage(`${subject} ${cause}`),
+    };
+  }
+}

@@ -1,0 +1,66 @@
+/** One request to a server at its own public URL, for the agent and for `muster doctor` (docs/reference/health.md, "The public check"). */
+import type { X509Certificate } from 'node:crypto';
+import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls';
+import { addressOf } from './address.ts';
+import { timeoutReason } from './dial-step.ts';
+import { connectionFailure, NOT_HTTP, REASONS } from './failure-reason.ts';
+import { sendRequest } from './http-client.ts';
+import { Overdue } from './limits.ts';
+import { ProxyError } from './proxy.ts';
+import { outcomeOf } from './url-probe.ts';
+
+/** As long as the local check waits, so that a slow health path fails neither. */
+const REQUEST = { maxBytes: 0, timeoutMs: 5_000, headers: { accept: '*/*' } };
+/** An ingress or a proxy turns this client away. Users may still get through, and one new rule could hit all clusters at once. */
+const REFUSALS: ReadonlySet<number> = new Set([401, 403, 407, 429]);
+
+export interface PublicResult {
+  /** An `inconclusive` request says nothing about the server. */
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
+  /** Continues "its public URL". All members can read it, so it has no part of the URL and does not name the proxy. */
+  readonly cause: string;
+  readonly status?: number;
+  /** When the server's certificate is valid, in milliseconds since 1970. */
+  readonly validity?: { readonly from: number; readonly to: number } | undefined;
+}
+
+class BadCertificate extends Error {}
+
+/** Making one for each request would double its cost. */
+let secureContext: SecureContext | undefined;
+
+/** Judges the dates and the name of the certificate, but not its issuer: clients may trust a CA that this pod lacks. Never rejects. */
+export async function requestPublicUrl(url: URL): Promise<PublicResult> {
+  let validity: PublicResult['validity'];
+  const inspect = (certificate: X509Certificate): void => {
+    validity = { from: Date.parse(certificate.validFrom), to: Date.parse(certificate.validTo) };
+    if (validity.to < Date.now()) throw new BadCertificate('has an expired certificate');
+    if (validity.from > Date.now()) throw new BadCertificate('has a certificate that is not valid yet');
+    if (checkServerIdentity(addressOf(url).host, certificate.toLegacyObject()) !== undefined)
+      throw new BadCertificate('has a certificate for another host name');
+  };
+  try {
+    secureContext ??= createSecureContext({ ca: [] });
+    const { status } = await sendRequest(url, REQUEST, { tls: { rejectUnauthorized: false, secureContext, inspect } });
+    const failure = REFUSALS.has(status) ? 'inconclusive' : 'failed';
+    const hint = status >= 300 && status < 400 ? ', and redirects are not followed' : '';
+    return { verdict: status < 300 ? 'passed' : failure, cause: `returned ${status}${hint}`, status, validity };
+  } catch (error) {
+    return { ...failureOf(error, url), validity };
+  }
+}
+
+function failureOf(error: unknown, url: URL): PublicResult {
+  if (error instanceof BadCertificate) return { verdict: 'failed', cause: error.message };
+  if (outcomeOf(error, url) === 'unknown')
+    return { verdict: 'inconclusive', cause: "cannot be checked, because this pod's proxy fails or refuses" };
+  const { code, syscall }: Readonly<Record<string, unknown>> = Object(error);
+  const step = error instanceof Overdue ? error.step : undefined;
+  // Only a name that does not exist is an answer of the name servers.
+  if (step?.kind === 'resolving' || (syscall === 'getaddrinfo' && code !== 'ENOTFOUND'))
+    return { verdict: 'inconclusive', cause: "cannot be checked, because this pod's name servers do not respond" };
+  if (error instanceof Overdue) return { verdict: 'failed', cause: `failed: ${timeoutReason(step)}` };
+  if (error instanceof ProxyError) return { verdict: 'failed', cause: "failed: this pod's proxy cannot reach it" };
+  const reason = connectionFailure(error, false) === 'not_http' ? NOT_HTTP : REASONS.get(code);
+  return { verdict: 'failed', cause: `failed: ${reason ?? (typeof code === 'string' ? code : 'unknown error')}` };
+}

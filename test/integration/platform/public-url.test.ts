@@ -1,0 +1,128 @@
+import dns from 'node:dns';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { DAY_MS } from '../../../src/base/duration.ts';
+import { checkPublicUrl } from '../../../src/cli/doctor/service-url.ts';
+import { requestPublicUrl } from '../../../src/platform/net/public-url.ts';
+import { listen } from '../../helpers/agent/api-monitor.ts';
+import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
+import { info, NOON } from '../../unit/cli/fixture.ts';
+
+const byPath: RequestListener = (request, response) => response.writeHead(Number(request.url?.slice(1))).end();
+const request = async (url: string) => requestPublicUrl(new URL(url));
+
+/** No lookup leaves the process. */
+function failLookups(code: string): void {
+  const error = Object.assign(new Error(code), { code, syscall: 'getaddrinfo' });
+  const lookup = vi.spyOn(dns, 'lookup').mockImplementation(((...args: Function[]) => args.at(-1)?.(error)) as never);
+  onTestFinished(() => lookup.mockRestore());
+}
+
+function useProxy(url: string): void {
+  for (const name of ['http_proxy', 'https_proxy']) vi.stubEnv(name, url);
+  for (const name of ['no_proxy', 'NO_PROXY']) vi.stubEnv(name, '');
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+describe('the request to the public URL', () => {
+  test.each([
+    ['passed', [200, 204]],
+    ['failed', [302, 400, 404, 500, 503]],
+    ['inconclusive', [401, 403, 407, 429]],
+  ])('has %s with the statuses %j', async (verdict, statuses) => {
+    const { url } = await listen(createServer(byPath));
+    for (const status of statuses) expect(await request(`${url}/${status}`)).toMatchObject({ verdict, status });
+  });
+
+  test('fails if the connection is refused', async () => {
+    const { url, stop } = await listen(createServer(byPath));
+    stop();
+    expect(await request(url)).toEqual({ verdict: 'failed', cause: 'failed: connection refused' });
+  });
+
+  test.each([
+    ['ENOTFOUND', 'failed', 'failed: no such host'],
+    ['EAI_AGAIN', 'inconclusive', "cannot be checked, because this pod's name servers do not respond"],
+  ])('a lookup with %s has %s', async (code, verdict, cause) => {
+    useProxy('');
+    failLookups(code);
+    expect(await request('https://shop.invalid/')).toEqual({ verdict, cause });
+  });
+
+  test('judges the dates and the name of the certificate, but not its issuer', async () => {
+    const ca = await makeCa();
+    const serve = async (name: { type: 2; value: string } | { type: 7; ip: string }) =>
+      `${(await listen(createTlsServer(await makeCertificate({ issuer: ca, names: [name] }), byPath), 'https')).url}/200`;
+    const [right, wrong] = [await serve({ type: 7, ip: '127.0.0.1' }), await serve({ type: 2, value: 'shop.example' })];
+    expect(await request(wrong)).toMatchObject({ verdict: 'failed', cause: 'has a certificate for another host name' });
+    const { verdict, validity = { from: 0, to: 0 } } = await request(right);
+    expect(verdict).toBe('passed');
+    vi.useFakeTimers({ toFake: ['Date'], now: validity.to + 1 });
+    onTestFinished(() => void vi.useRealTimers());
+    expect(await request(right)).toEqual({ verdict: 'failed', cause: 'has an expired certificate', validity });
+    vi.setSystemTime(validity.from - 1);
+    expect((await request(right)).cause).toBe('has a certificate that is not valid yet');
+  });
+
+  test.each([
+    [403, 'inconclusive'],
+    [407, 'inconclusive'],
+    [502, 'failed'],
+  ])('a proxy that responds with %i has %s, and is not named', async (status, verdict) => {
+    failLookups('ENOTFOUND');
+    const proxy = createServer().on('connect', (_, socket) =>
+      socket.on('error', () => undefined).end(`HTTP/1.1 ${status} No\r\n\r\n`),
+    );
+    useProxy((await listen(proxy)).url);
+    const found = await request('https://shop.invalid/');
+    expect(found.verdict).toBe(verdict);
+    expect(found.cause).not.toMatch(/127|shop/);
+  });
+
+  test('a proxy that is down says nothing about the server', async () => {
+    failLookups('ENOTFOUND');
+    const { url, stop } = await listen(createServer());
+    stop();
+    useProxy(url);
+    expect((await request('https://shop.invalid/')).verdict).toBe('inconclusive');
+  });
+});
+
+const off = async (url: string, muster = '0.9.0') =>
+  checkPublicUrl(info({ service: { url, status: 'READY' }, software: { muster, node: 'v20' } }));
+const day = (days: number) => new Date(NOON + days * DAY_MS).toISOString();
+
+describe('doctor: the public check', () => {
+  test('is recommended only if the URL responds, and the agent knows the key', async () => {
+    const { url, stop } = await listen(createServer(byPath));
+    expect(await off(`${url}/302`)).toMatchObject([{ remedy: expect.stringContaining('set servicePublicCheck') }]);
+    expect(await off(`${url}/302`, '0.8.0')).toEqual([]);
+    const discouraged = [{ what: 'public check', text: expect.stringContaining('Leave it off') }];
+    expect(await off(`${url}/503`)).toEqual(discouraged);
+    stop();
+    expect(await off(url)).toEqual(discouraged);
+  });
+
+  test.each([
+    ['passed', undefined],
+    ['failed', true],
+    ['inconclusive', true],
+  ])('if it has %s, the warning is %s', async (verdict, isWarning) => {
+    const found = await checkPublicUrl(info({ publicCheck: { verdict, cause: 'returned 999' } }));
+    expect(found.map((each) => [each.text, each.isWarning, each.isProblem])).toEqual([
+      ['the URL returned 999', isWarning, undefined],
+    ]);
+  });
+
+  test.each([
+    [-77, 13, true],
+    [-75, 15, false],
+    [-3, 3, false],
+    [-5, 1, true],
+  ])('a certificate from day %i to day %i gets a warning: %s', async (from, to, isWarned) => {
+    const publicCheck = { verdict: 'passed', cause: '', certificateIssuedAt: day(from), certificateExpiresAt: day(to) };
+    const found = await checkPublicUrl(info({ publicCheck }), NOON);
+    expect(found.some(({ isWarning }) => isWarning)).toBe(isWarned);
+  });
+});
