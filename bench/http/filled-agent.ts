@@ -29,8 +29,9 @@ export interface FilledAgent {
 export async function filledAgent(program: string, count: number, hasServices = false): Promise<FilledAgent> {
   const flags = ['--node-id', 'measured', '--gossip-bind', ANY_PORT, '--http-bind', ANY_PORT, '--log-format', 'json'];
   const child = spawn(process.execPath, [program, 'agent', ...flags, ...NO_CYCLES, ...NO_LIMIT], {
+    // The service URLs of its members are made up.
+    env: { ...withoutSettings(), ...(hasServices && { MUSTER_CHECK_LAST_KNOWN: 'false' }) },
     // It ends with this process, by its channel.
-    env: withoutSettings(),
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
   });
   const { gossip, http } = await new Promise<{ gossip: string; http: string }>((resolve, reject) => {

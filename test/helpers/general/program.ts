@@ -1,6 +1,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
 import { HANG_MS } from './patience.ts';
 
 /** The built command, or a deliberately broken one. */
@@ -8,6 +9,8 @@ const MUSTER = process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js';
 /** Where `npm run coverage` collects what the processes ran. The flag makes V8 ignore the code cache, whose functions it can not measure. */
 const COVERAGE = process.env['TESTED_COVERAGE'];
 const NODE = COVERAGE === undefined ? [process.execPath] : [process.execPath, '--no-flush-bytecode'];
+/** The option of Node.js that keeps the program from asking DNS for names such as `shop.example.com`. */
+const WITHOUT_MADE_UP_NAMES = `--require=${fileURLToPath(new URL('made-up-names.cjs', import.meta.url))}`;
 /** Timeout for commands that end by themselves. */
 const RUN_MS = 2 * HANG_MS;
 
@@ -43,9 +46,12 @@ export function startMuster(
   options: ProgramOptions = {},
 ): ChildProcessByStdio<null, Readable, Readable> {
   const inherited = ['PATH', 'HOME', 'TMPDIR'].map((name) => [name, process.env[name]]);
+  const { inside = [] } = options;
   const command = [
-    ...(options.inside ?? []),
+    ...inside,
     ...(options.node === undefined ? NODE : [options.node]),
+    // A network namespace may have a DNS server that knows such names.
+    ...(inside.some((word) => /^(?:netns|nsenter|unshare)$/.test(word)) ? [] : [WITHOUT_MADE_UP_NAMES]),
     options.program ?? MUSTER,
     ...args,
   ];
