@@ -7,23 +7,20 @@ import { checkPublicUrl } from '../../../src/cli/doctor/service-url.ts';
 import { requestPublicUrl } from '../../../src/platform/net/public-url.ts';
 import { listen } from '../../helpers/agent/api-monitor.ts';
 import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
+import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
 import { info, NOON } from '../../unit/cli/fixture.ts';
 
 const byPath: RequestListener = (request, response) => response.writeHead(Number(request.url?.slice(1))).end();
 const request = async (url: string) => requestPublicUrl(new URL(url));
 
-/** No lookup leaves the process. */
+/** No lookup leaves the process. A server cannot start to listen after this, because it looks up its address. */
 function failLookups(code: string): void {
   const error = Object.assign(new Error(code), { code, syscall: 'getaddrinfo' });
   const lookup = vi.spyOn(dns, 'lookup').mockImplementation(((...args: Function[]) => args.at(-1)?.(error)) as never);
   onTestFinished(() => lookup.mockRestore());
 }
 
-function useProxy(url: string): void {
-  for (const name of ['http_proxy', 'https_proxy']) vi.stubEnv(name, url);
-  for (const name of ['no_proxy', 'NO_PROXY']) vi.stubEnv(name, '');
-  onTestFinished(() => void vi.unstubAllEnvs());
-}
+const useProxy = (url: string): void => useProxyVariables({ HTTPS_PROXY: url });
 
 describe('the request to the public URL', () => {
   test.each([
@@ -70,21 +67,21 @@ describe('the request to the public URL', () => {
     [407, 'inconclusive'],
     [502, 'failed'],
   ])('a proxy that responds with %i has %s, and is not named', async (status, verdict) => {
-    failLookups('ENOTFOUND');
     const proxy = createServer().on('connect', (_, socket) =>
       socket.on('error', () => undefined).end(`HTTP/1.1 ${status} No\r\n\r\n`),
     );
     useProxy((await listen(proxy)).url);
+    failLookups('ENOTFOUND');
     const found = await request('https://shop.invalid/');
     expect(found.verdict).toBe(verdict);
     expect(found.cause).not.toMatch(/127|shop/);
   });
 
   test('a proxy that is down says nothing about the server', async () => {
-    failLookups('ENOTFOUND');
     const { url, stop } = await listen(createServer());
     stop();
     useProxy(url);
+    failLookups('ENOTFOUND');
     expect((await request('https://shop.invalid/')).verdict).toBe('inconclusive');
   });
 });

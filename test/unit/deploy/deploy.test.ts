@@ -43,7 +43,7 @@ describe('the Prometheus rules and the Grafana dashboard', () => {
     const rules = readFileSync(`deploy/prometheus/${file}.rules.yaml`, 'utf8');
     const tests = readFileSync(`deploy/prometheus/${file}.rules.test.yaml`, 'utf8');
     const alerts = [...rules.matchAll(/- alert: (\w+)/g)].map(([, name = '']) => name);
-    expect(alerts.filter((name) => !tests.includes(`alertname="${name}"`))).toEqual([]);
+    expect(alerts.filter((name) => !new RegExp(`alertname(?:="|: )${name}\\b`).test(tests))).toEqual([]);
   });
 });
 
