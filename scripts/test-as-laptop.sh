@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a command in a copy of the checkout with no more than a laptop offers: a user who is not root, the address 127.0.0.1 alone, as on
 # macOS, and no programs but Node.js, sh and mkfifo. It needs root to take the rest away. What the command writes to artifacts/ is
-# copied back.
+# copied back. It fails if a packet tries to leave the machine.
 #
 # Usage: scripts/test-as-laptop.sh [COMMAND...]   The default is `npm test`.
 set -euo pipefail
@@ -26,8 +26,7 @@ ln -s private "$laptop/a-temporary-folder-of-macOS"
 chown -hR nobody: "$laptop"
 
 status=0
-(cd "$laptop/muster" && unshare --net bash -es "$laptop" "$@" <<'INSIDE') || status=$?
-ip link set lo up
+(cd "$laptop/muster" && scripts/without-network.sh bash -es "$laptop" "$@" <<'INSIDE') || status=$?
 ip address flush dev lo
 ip address add 127.0.0.1/32 dev lo
 exec setpriv --reuid nobody --regid nogroup --clear-groups env -i PATH="$1/bin" HOME="$1/home" CI=true NO_COLOR=1 \
