@@ -60,7 +60,7 @@ fleet takes --nodes (default 300; each run also has a tenth of them), --settle (
 and --program. It needs kubectl.
 service takes --nodes (sites; default 5), --failures (default 40), --settle (default 90), --idle (default 60) and --program. It needs consul.
 two-sites is the second part of service alone. Both take --losses (default 5) and --rival (the main.js of another build, for the idle traffic).
-standby is its third part alone, and needs no consul. It takes --losses (rounds of each fault), --settle, --rival and --program.
+standby is its third part alone, and needs no consul. It takes --losses (rounds of each fault), --settle, --idle (default 120), --rival and --program.
 two-pods takes the options of service, with 120 as the default of --failures and --idle, and needs no consul. service --rival includes it.
 outages takes --rival (the main.js of another build, inside its checkout).
 reads takes --nodes, --settle, --rival and --program as upkeep does, and --idle (the reads of each list; default 65).

@@ -2,7 +2,7 @@ import type { Bench } from './harness/bench.ts';
 import { type Figure, pair, ratios } from './harness/figure.ts';
 import { runApart } from './mesh/apart.ts';
 import type { ServiceFigures, ServiceRequest, ServiceResults } from './service/inside.ts';
-import type { StandbyRequest } from './service/inside-standby.ts';
+import type { StandbyRequest, StandbyResults } from './service/inside-standby.ts';
 import type { TwoPodsRequest, TwoPodsResults } from './service/inside-two-pods.ts';
 import type { TwoSitesFigures, TwoSitesRequest, TwoSitesResults } from './service/inside-two-sites.ts';
 
@@ -115,16 +115,28 @@ export const twoPods: Bench = async (options) => {
   return sideBySide(results);
 };
 
-/** When the standby comes first, with two pods in each site and default settings. A rival runs at the same time. */
-export const standby: Bench = async ({ runs, program, rival, note, losses = LOSSES, settle = SETTLE_S }) => {
+/** When the standby comes first with default settings, and what the public check costs. A rival runs at the same time. */
+export const standby: Bench = async ({
+  runs,
+  program,
+  rival,
+  note,
+  losses = LOSSES,
+  settle = SETTLE_S,
+  idle = 2 * IDLE_S,
+}) => {
   const builds = rival === undefined ? [program] : [program, rival];
-  const request: StandbyRequest = { builds, rounds: losses, settleMs: settle * 1_000 };
-  const results: TwoPodsResults[] = [];
+  const request: StandbyRequest = { builds, rounds: losses, settleMs: settle * 1_000, idleMs: idle * 1_000 };
+  const results: StandbyResults[] = [];
   for (let run = 0; run < runs; run += 1) {
-    note(`run ${run + 1} of ${runs}, 2 sites of two pods, ${losses} rounds`);
+    note(`run ${run + 1} of ${runs}, 2 sites, ${losses} rounds`);
     results.push(await runApart(INSIDE_STANDBY, request));
   }
-  return sideBySide(results);
+  const [checked, unchecked] = [results.map(({ cpu }) => cpu.checked), results.map(({ cpu }) => cpu.unchecked)];
+  return [
+    ...sideBySide(results.map(({ times }) => times)),
+    ...pair('idle CPU time of a sidecar with the public check', 'no public check', 'ms/s', checked, unchecked),
+  ];
 };
 
 export const service: Bench = async (options) => [

@@ -1,13 +1,14 @@
+import { writeFile } from 'node:fs/promises';
 import { SERVICES_PATH } from '../../src/memberlist/paths.ts';
 import { startHaproxy } from '../../test/helpers/node/haproxy.ts';
+import { makeCa, makeCertificate } from '../../test/helpers/platform/certificates.ts';
 import { asInTheImage, issue } from '../mesh/muster.ts';
-import type { MeshNetwork, Servers } from './network.ts';
+import { INGRESS_PORT, type MeshNetwork, SCRATCH, type Servers } from './network.ts';
 import { idsOf, type Pod, type Pods, SLOTS } from './pods.ts';
 import { readJson, secondsUntil, untilLogged } from './polling.ts';
 
 const GOSSIP_PORT = 7_946;
 const HTTP_PORT = 7_980;
-const INGRESS_PORT = 8_080;
 
 interface MusterPodsOptions {
   /** The file of the command `muster`. */
@@ -18,13 +19,15 @@ interface MusterPodsOptions {
   readonly tolerance?: string | undefined;
   /** The cluster with the label `role=primary`. */
   readonly primary?: number | undefined;
+  /** The ingresses serve TLS, and the agents check them. */
+  readonly hasPublicCheck?: boolean | undefined;
 }
 
 /** Agents with certificates, and haproxy in front of each cluster. */
 export async function musterPods(
   network: MeshNetwork,
   servers: Servers,
-  { program, isReplicated, isSupervised = false, tolerance, primary }: MusterPodsOptions,
+  { program, isReplicated, isSupervised = false, tolerance, primary, hasPublicCheck = false }: MusterPodsOptions,
 ): Promise<Pods> {
   const { clusters } = network;
   const certificates = await issue(clusters.length);
@@ -42,10 +45,11 @@ export async function musterPods(
   for (const cluster of clusters) {
     const pods = Array.from({ length: SLOTS }, (_, slot) => network.addressOf(cluster, slot));
     const { host, pathname } = new URL(servers.urlOf(...pods));
+    const tls = hasPublicCheck ? ` ssl crt ${await writeChain(network.balancerOf(cluster))}` : '';
     sections.push(
       `listen ingress${cluster}`,
       'mode http',
-      `bind ${ingressOf(cluster)}`,
+      `bind ${ingressOf(cluster)}${tls}`,
       `http-request set-path ${pathname}`,
       `server pods ${host}`,
     );
@@ -73,7 +77,8 @@ export async function musterPods(
         // The reader is outside the pod, in a network that has no way in or out.
         MUSTER_HTTP_INSECURE: 'true',
         MUSTER_LABELS: `release=${Math.floor(slot / 2)}${cluster === primary ? ',role=primary' : ''}`,
-        MUSTER_SERVICE_URL: `http://${ingressOf(cluster)}`,
+        MUSTER_SERVICE_URL: `${hasPublicCheck ? 'https' : 'http'}://${ingressOf(cluster)}`,
+        ...(hasPublicCheck && { MUSTER_SERVICE_PUBLIC_CHECK: '/healthz' }),
         MUSTER_SERVICE_CHECK_URL: servers.urlOf(address),
         MUSTER_SERVICE_TOLERANCE: tolerance,
       });
@@ -90,6 +95,14 @@ export async function musterPods(
     untilDropped: async (pods, observers) => untilAllList(observers, pods, false),
     trafficDuring: async (work) => network.trafficDuring(work),
   };
+}
+
+/** @returns the file with a certificate for this address, its issuer and its key */
+async function writeChain(ip: string): Promise<string> {
+  const [issuer, file] = [await makeCa(), `${SCRATCH}/${ip}.pem`];
+  const { cert, key } = await makeCertificate({ issuer, names: [{ type: 7, ip }] });
+  await writeFile(file, [cert, issuer.cert, key].join('\n'));
+  return file;
 }
 
 /** The ids that a reader of `/services` gets in a pod; undefined without a list. */

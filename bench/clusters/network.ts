@@ -8,6 +8,7 @@ import { untilLogged } from './polling.ts';
 const ROUTER = '10.255.0.1';
 const SERVERS = fileURLToPath(new URL('./servers.ts', import.meta.url));
 const SERVERS_PORT = 9_999;
+export const INGRESS_PORT = 8_080;
 /** The last byte of a balancer's address. Those of the pods are lower. */
 const BALANCER = 128;
 /** A folder in memory that ends with the namespaces. */
@@ -25,6 +26,7 @@ export interface Servers {
   /** The URL responds with 200 while any of these servers works. */
   urlOf(...pods: readonly string[]): string;
   set(pod: string, works: boolean): void;
+  setHanging(pod: string, hangs: boolean): void;
 }
 
 /** Prepares the namespaces of `serveApart` for {@link MeshNetwork}s. Never call it outside of them. */
@@ -38,10 +40,12 @@ export async function startRouter(): Promise<Servers> {
   writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
   const servers = fork(SERVERS, [ROUTER, String(SERVERS_PORT), SCRATCH], { silent: true, detached: true });
   await untilLogged(servers, 'listening');
+  const setFile = (name: string, exists: boolean): void =>
+    exists ? writeFileSync(`${SCRATCH}/${name}`, '') : rmSync(`${SCRATCH}/${name}`, { force: true });
   return {
     urlOf: (...pods) => `http://${ROUTER}:${SERVERS_PORT}/${pods.join()}`,
-    set: (pod, works) =>
-      works ? writeFileSync(`${SCRATCH}/${pod}`, '') : rmSync(`${SCRATCH}/${pod}`, { force: true }),
+    set: setFile,
+    setHanging: (pod, hangs) => setFile(`${pod}.hangs`, hangs),
   };
 }
 
@@ -61,6 +65,7 @@ export class MeshNetwork {
       counter betweenClusters {}
       counter betweenPods {}
       chain cuts {}
+      chain refusals { type filter hook input priority 1; }
       chain mesh {
         ${siblings.map((match) => `${match} counter name betweenPods return`).join('\n')}
         counter name betweenClusters jump cuts
@@ -121,9 +126,20 @@ export class MeshNetwork {
     ]);
   }
 
-  /** Undoes every {@link cutOff}. */
+  /** Refuses connections to the servers of a cluster, both from its agents and at its public URL. */
+  async refuse(cluster: number): Promise<void> {
+    const matches = [
+      `ip saddr ${this.#prefix}.${cluster}.0/24 tcp dport ${SERVERS_PORT}`,
+      `ip daddr ${this.balancerOf(cluster)} tcp dport ${INGRESS_PORT}`,
+    ];
+    await run('nft', [
+      matches.map((match) => `add rule ip ${this.#name} refusals ${match} reject with tcp reset`).join(';'),
+    ]);
+  }
+
+  /** Undoes every {@link cutOff} and {@link refuse}. */
   async reconnect(): Promise<void> {
-    await run('nft', [`flush chain ip ${this.#name} cuts`]);
+    await run('nft', [`flush chain ip ${this.#name} cuts; flush chain ip ${this.#name} refusals`]);
   }
 
   async trafficDuring(work: () => Promise<unknown>): Promise<Traffic> {

@@ -49,6 +49,18 @@ export async function timeOutage(mesh: Mesh, workingMs: number): Promise<number>
   return timeFailover(mesh, workingMs, async () => mesh.setServers(PRIMARY, false));
 }
 
+/** Like {@link timeOutage}, but the servers accept connections and never respond. */
+export async function timeHang(mesh: Mesh, workingMs: number): Promise<number> {
+  mesh.setHanging(PRIMARY, false);
+  return timeFailover(mesh, workingMs, async () => mesh.setHanging(PRIMARY, true));
+}
+
+/** Like {@link timeOutage}, but connections are refused, as by a host whose server has ended. */
+export async function timeRefusal(mesh: Mesh, workingMs: number): Promise<number> {
+  await mesh.network.reconnect();
+  return timeFailover(mesh, workingMs, async () => mesh.network.refuse(PRIMARY));
+}
+
 async function timeFailover({ name, leader }: Mesh, workingMs: number, fail: () => Promise<void>): Promise<number> {
   const untilLeads = async (site: number): Promise<number> =>
     secondsUntil(`site ${site} leads for the reader of ${name}`, async () => (await leader()) === site);

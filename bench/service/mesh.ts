@@ -5,6 +5,7 @@ import type { Setup, Sites } from './sites.ts';
 export interface Mesh extends Sites, Setup {
   readonly network: MeshNetwork;
   readonly setServers: (site: number, works: boolean) => void;
+  readonly setHanging: (site: number, hangs: boolean) => void;
 }
 
 export async function form(
@@ -16,8 +17,11 @@ export async function form(
   const setServers = (site: number, works: boolean): void => {
     for (let slot = 0; slot < setup.pods; slot += 1) servers.set(network.addressOf(site, slot), works);
   };
+  const setHanging = (site: number, hangs: boolean): void => {
+    for (let slot = 0; slot < setup.pods; slot += 1) servers.setHanging(network.addressOf(site, slot), hangs);
+  };
   for (const site of network.clusters) setServers(site, true);
-  const mesh = { ...setup, ...(await started), network, setServers };
+  const mesh = { ...setup, ...(await started), network, setServers, setHanging };
   for (const site of network.clusters) await untilOffered(mesh, site, true);
   return mesh;
 }

@@ -23,18 +23,20 @@ export interface Setup {
   readonly tolerance?: string;
   /** The site with the label `role=primary`. */
   readonly primary?: number;
+  readonly hasPublicCheck?: boolean;
 }
 
 export async function musterSites(
   network: MeshNetwork,
   servers: Servers,
   program: string,
-  { pods, tolerance, primary }: Setup,
+  { pods, tolerance, primary, hasPublicCheck }: Setup,
 ): Promise<Sites> {
   const mesh = await musterPods(network, servers, {
     program,
     tolerance,
     primary,
+    hasPublicCheck,
     isReplicated: pods > 1,
     isSupervised: true,
   });
