@@ -17,15 +17,23 @@ const FIREWALLS = ['drop', 'reject with tcp reset', 'accept'];
 async function firewalledReaders(context: TestContext) {
   const { lab, primary, standby } = await twoSites(context);
   const hosts = [...standby.hosts, lab.host(4)];
+  /** Replaces the firewalls, which resets their counters. */
+  const raiseFirewalls = (): void => {
+    for (const [index, { inside }] of hosts.entries()) {
+      const rule = `tcp dport ${primary.ingress.port} counter ${FIREWALLS[index]}`;
+      const table = `table ip firewall { chain out { type filter hook output priority 0; ${rule}; }; }`;
+      run([...inside, 'nft', `flush ruleset; ${table}`]);
+    }
+  };
+  raiseFirewalls();
+  // The URL has responded to the first pods, so for them a timeout or a refusal would count.
+  for (const index of [0, 1] as const) await standby.replace(index);
   const readers = [...standby.pods, await standby.site.start(lab.host(4), standby.key, standby.flags, 200)];
   standby.routeTo(hosts);
   await untilListed(readers, BOTH_HEALTHY);
   // A pod that has only just heard of the primary does not yet trust a READY that is in question.
   await Promise.all(readers.map(async ({ agent }) => agent.handshakes(8)));
-  for (const [index, { inside }] of hosts.entries()) {
-    const rule = `tcp dport ${primary.ingress.port} counter ${FIREWALLS[index]}`;
-    run([...inside, 'nft', `table ip firewall { chain out { type filter hook output priority 0; ${rule}; }; }`]);
-  }
+  raiseFirewalls();
   const ports = `{ ${GOSSIP_PORT}, ${primary.gossipPort}, ${primary.ingress.port} }`;
   const addresses = `{ ${hosts.map(({ management }) => management).join()} }`;
   const paths = ['saddr', 'daddr'].flatMap((end) =>

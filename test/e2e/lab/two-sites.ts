@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import type { TestContext } from 'vitest';
 import { Balancer } from '../../helpers/node/balancer.ts';
 import { makeNodeCertificate, selfSigned } from '../../helpers/platform/certificates.ts';
@@ -30,12 +30,18 @@ export function blockPorts(hosts: readonly Host[], ports: readonly number[]): vo
 
 /** The server at a service's URL. No agent trusts its certificate, and its responses fill a packet. */
 async function startIngress({ network }: Lab, context: TestContext) {
-  const ingress = { status: 200, connections: 0, methods: new Set<string | undefined>() };
+  const ingress = {
+    status: 200,
+    connections: 0,
+    methods: new Set<string | undefined>(),
+    clients: new Set<string | undefined>(),
+  };
   const server = createServer(await selfSigned('ingress'), ({ method }, response) => {
     ingress.methods.add(method);
     response.writeHead(ingress.status, { padding: 'x'.repeat(1_500) }).end();
   });
-  server.on('connection', () => {
+  server.on('connection', ({ remoteAddress }: Socket) => {
+    ingress.clients.add(remoteAddress);
     ingress.connections += 1;
   });
   await once(server.listen(0, network.observer), 'listening');
@@ -48,12 +54,19 @@ interface MemberOptions {
   readonly hosts: readonly [Host, Host];
   readonly build: string;
   readonly flags: readonly string[];
+  /** A command that starts each agent within its pod. */
+  readonly inside?: readonly string[];
 }
 
 /** Two signed replicas with a balancer, an ingress and a state Secret. */
-async function startMember(lab: Lab, context: TestContext, { id, hosts, build, flags: more }: MemberOptions) {
+export async function startMember(lab: Lab, context: TestContext, options: MemberOptions) {
+  const { id, hosts, build, flags: more, inside = [] } = options;
   const { agents, network } = lab;
-  const site = new Site(lab, hosts, id, { ...(await programOf(build)), env: await serveStateSecret(lab, context) });
+  const site = new Site(lab, hosts, id, {
+    ...(await programOf(build)),
+    inside,
+    env: await serveStateSecret(lab, context),
+  });
   const key = await makeNodeCertificate(agents.mesh, id, await agents.ca);
   const ingress = await startIngress(lab, context);
   const balancer = new Balancer();
