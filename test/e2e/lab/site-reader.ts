@@ -46,6 +46,16 @@ export async function untilListed(pods: readonly SitePod[], wanted: string): Pro
   });
 }
 
+/** @returns how long it took until the standby came first in all pods, in milliseconds */
+export async function untilStandbyLeads(pods: readonly SitePod[]): Promise<number> {
+  return eventually({
+    what: 'the standby comes first in all pods',
+    deadlineMs: VERDICT_MS,
+    read: async () => Promise.all(pods.map(listAt)),
+    until: (lists) => lists.every((list) => list.startsWith('standby')),
+  });
+}
+
 /** All orders, without the notes of {@link listAt}, that readers get until some work has ended. */
 export async function ordersDuring(pods: readonly SitePod[], work: Promise<unknown>): Promise<readonly string[]> {
   const seen = new Set<string>();
