@@ -77,8 +77,7 @@ export async function nginxSites(context: TestContext, flags: readonly string[],
   dns.answer = [lab.host(6).management];
   const resolver = join(await agents.directory(), 'resolv.conf');
   writeFileSync(resolver, `nameserver ${network.observer}\n`);
-  // Linux may divide CPU time by session. So each pod gets its own share, as in Kubernetes, and none starves the servers in this process.
-  const inside = ['setsid', 'sh', '-ec', 'mount --bind "$0" /etc/resolv.conf; exec "$@"', resolver];
+  const inside = ['sh', '-ec', 'mount --bind "$0" /etc/resolv.conf; exec "$@"', resolver];
 
   const service = new Balancer();
   context.onTestFinished(() => service.close());
