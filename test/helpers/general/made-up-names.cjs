@@ -16,7 +16,7 @@ function notFound(syscall, hostname) {
 
 const { lookup } = dns;
 dns.lookup = (name, ...rest) =>
-  isMadeUp(name) ? void setImmediate(rest.at(-1), notFound('getaddrinfo', name)) : lookup(name, ...rest);
+  isMadeUp(name) ? void setImmediate(() => rest.at(-1)(notFound('getaddrinfo', name))) : lookup(name, ...rest);
 
 for (const [method, syscall] of Object.entries({ lookup: 'getaddrinfo', resolveSrv: 'querySrv' })) {
   const original = dns.promises[method];
