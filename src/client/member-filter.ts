@@ -18,6 +18,9 @@ export interface MemberFilter extends Readonly<Partial<Record<ListedField, AnyOf
   readonly authServer?: AnyOf<Field<'authServer'>['status'] | 'works' | 'down'>;
   readonly policy?: AnyOf<Field<'policy'>['status']>;
   readonly path?: AnyOf<Field<'path'>['kind']>;
+  /** The beginning of a version, such as `1.30`, or `unknown`. */
+  readonly kubernetesVersion?: AnyOf<string>;
+  readonly musterVersion?: AnyOf<string>;
   /** A duration, such as `30d`. */
   readonly certificateExpiresWithin?: string | undefined;
 }
