@@ -81,3 +81,9 @@ export function age(span: number, { s, m, h, d } = { s: 's', m: 'm', h: 'h', d: 
   if (span < 2 * HOUR_MS) return `${Math.floor(span / MINUTE_MS)}${m} ago`;
   return span < 2 * DAY_MS ? `${Math.floor(span / HOUR_MS)}${h} ago` : `${Math.floor(span / DAY_MS)}${d} ago`;
 }
+
+/** Rounds a duration to seconds, or a long one to minutes: `42s`, `3h5m`. */
+export function lengthText(ms: number): string {
+  const unit = ms < HOUR_MS ? 1_000 : 60_000;
+  return formatDuration(millis(Math.max(1, Math.round(ms / unit)) * unit));
+}

@@ -12,6 +12,7 @@ export interface MemberFilter extends Readonly<Partial<Record<ListedField, AnyOf
   readonly apiServer?: AnyOf<Field<'apiServer'>['status']>;
   /** `READY` selects the members whose service is usable. */
   readonly service?: AnyOf<Field<'service'>['status'] | 'NONE'>;
+  readonly category?: AnyOf<Field<'category'>>;
   readonly health?: AnyOf<Field<'health'>>;
   /** The kind of a problem, or `any`. */
   readonly problem?: AnyOf<string>;
@@ -32,6 +33,7 @@ const FIELD_OF_FILTER: Readonly<Record<keyof MemberFilter, keyof Member>> = {
   peerState: 'peerState',
   apiServer: 'apiServer',
   service: 'service',
+  category: 'category',
   health: 'health',
   problem: 'health',
   authServer: 'health',

@@ -94,6 +94,14 @@ export interface Member {
     readonly via?: readonly string[] | undefined;
   };
   readonly health?: 'FAILED' | 'DEGRADED' | 'SUSPECTED' | 'WARNING' | 'STOPPED' | 'HEALTHY';
+  /** What the page shows. Agents up to 0.8.0 lack it, and later ones may add values. */
+  readonly category?:
+    | NonNullable<Member['health']>
+    | 'UNUSABLE'
+    | 'UNKNOWN'
+    | 'MAINTENANCE'
+    | (string & {})
+    | undefined;
   /** The worst first. */
   readonly problems?: readonly {
     readonly kind: string;

@@ -14,8 +14,8 @@ import {
   signInProblem,
 } from './problems.ts';
 import { Relays, TRAFFICS } from './relays.ts';
-import { serviceNoteOf } from './service.ts';
-import type { Health, Problem, Verdict } from './verdict.ts';
+import { type ServiceNote, serviceNoteOf } from './service.ts';
+import type { Category, Health, Problem, Verdict } from './verdict.ts';
 
 /** Judges the members of a memberlist. A verdict depends on the member, the time, the local member and the relays. */
 export class Fleet {
@@ -78,12 +78,14 @@ export class Fleet {
     ].filter((problem) => problem !== undefined);
     const agent = agentProblem(member, relays);
     const problems = [...(agent === undefined ? [] : [agent]), ...found.toSorted(bySeverity)];
+    const [health, serviceNote] = [healthOf(member, problems), serviceNoteOf(member)];
     const verdict = {
-      health: healthOf(member, problems),
+      category: categoryOf(member, health, serviceNote),
+      health,
       problems,
       authServer,
       service: member.service,
-      serviceNote: serviceNoteOf(member),
+      serviceNote,
       policy,
       path,
       brokenLinks: [...gossip, ...tunnels, ...ownLinks(member, local?.id ?? 'this agent', path)],
@@ -101,6 +103,17 @@ function checkedAuthServer({ authServer, peerState }: MemberFacts): Verdict['aut
 
 function bySeverity(a: Problem, b: Problem): number {
   return Number(b.severity === 'error') - Number(a.severity === 'error');
+}
+
+/** `health` is released with its meaning, so it cannot say what this agent is unsure of, or that a service is out of use. */
+function categoryOf({ isUnjudged, unreachable, service }: MemberFacts, health: Health, note?: ServiceNote): Category {
+  if (isUnjudged === true) return 'UNKNOWN';
+  // An isolated agent lists a last known service in its usual place.
+  const isUnusable = note?.kind === 'unusable' || service?.responds === false;
+  if (isUnusable && (health === 'HEALTHY' || health === 'WARNING')) return 'UNUSABLE';
+  if (health !== 'HEALTHY') return health;
+  if (note?.kind === 'maintenance') return 'MAINTENANCE';
+  return unreachable === true ? 'WARNING' : health;
 }
 
 function healthOf({ peerState, left }: MemberFacts, [worst]: readonly Problem[]): Health {

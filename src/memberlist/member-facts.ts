@@ -28,6 +28,8 @@ export interface MemberFacts {
   readonly service?: ServiceFacts | undefined;
   readonly isLocal: boolean;
   readonly isCopy?: boolean | undefined;
+  /** The agent has lost contact, and cannot tell whether the member has failed. */
+  readonly isUnjudged?: boolean | undefined;
   readonly reachability?: Reachability | undefined;
   /** The peer through which this agent last reached an indirect member. */
   readonly via?: string | undefined;
@@ -66,6 +68,7 @@ export function factsOf(member: SourceMember): MemberFacts {
     service: serviceOf(member),
     isLocal: member.isLocal,
     isCopy: member.isCopy,
+    isUnjudged: member.isUnjudged,
     reachability: member.reachability,
     via: member.via,
     lastError: member.lastError,

@@ -4,7 +4,15 @@ import { perListedField } from '../base/member-fields.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { API_STATUSES } from './api-server.ts';
 import type { JudgedMember } from './member-facts.ts';
-import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS, signInWord } from './verdict.ts';
+import {
+  AUTH_STATUSES,
+  CATEGORIES,
+  HEALTHS,
+  PATH_KINDS,
+  POLICY_STATUSES,
+  PROBLEM_KINDS,
+  signInWord,
+} from './verdict.ts';
 
 /** The most values that one filter may have, because each is compared with each member. */
 const MAX_VALUES = 32;
@@ -13,9 +21,16 @@ type Subject = Pick<JudgedMember, 'verdict' | 'state' | 'certificateExpiresAt'> 
 
 /** All filters, in display order. */
 export const FILTERS = {
+  category: choiceFilter<Subject>({
+    title: 'Category',
+    description: 'Only members in these categories, as the page shows them.',
+    help: 'only members in this category, as the page and the terminal show it',
+    choices: CATEGORIES,
+    matches: (value, { verdict }) => verdict.category === value,
+  }),
   health: choiceFilter<Subject>({
     title: 'Health',
-    description: 'Only members in these categories.',
+    description: 'Only members with one of these values of `health`.',
     help: 'only members with this health; HEALTHY includes UNUSABLE and MAINTENANCE',
     choices: HEALTHS,
     matches: (value, { verdict }) => verdict.health === value,

@@ -5,7 +5,7 @@ import type { ServiceFacts } from './service.ts';
 
 /** A member in the JSON form of the memberlist. `JSON.stringify` leaves out the fields that are undefined. */
 export function judgedJson(member: JudgedMember) {
-  const { health, problems, authServer, policy, path, brokenLinks } = member.verdict;
+  const { category, health, problems, authServer, policy, path, brokenLinks } = member.verdict;
   return {
     id: member.id,
     address: member.address,
@@ -33,6 +33,7 @@ export function judgedJson(member: JudgedMember) {
     policy,
     path,
     health,
+    category,
     problems: problems.map(({ since, ...problem }) => Object.assign(problem, { since: timeJson(since) })),
     brokenLinks: brokenLinks.length === 0 ? undefined : brokenLinks,
   };

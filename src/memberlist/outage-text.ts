@@ -1,9 +1,8 @@
 /** The outages of a member as the API serves them, and in the words of the page and `muster describe`. */
 import type * as z from 'zod';
-import { millis } from '../base/brands.ts';
-import { formatDuration, HOUR_MS } from '../base/duration.ts';
-import { lengthOf, type Timeline } from './outages.ts';
+import { lengthText } from '../base/duration.ts';
 import type { OUTAGES } from './response-shapes.ts';
+import { lengthOf, type Timeline } from './timeline.ts';
 
 export type MemberOutages = z.infer<typeof OUTAGES>['members'][number];
 
@@ -43,10 +42,4 @@ export function outageLines({ since, outages, notObserved }: MemberOutages) {
     };
   });
   return lines.toSorted((a, b) => a.start - b.start);
-}
-
-/** Rounds a duration to seconds, or a long one to minutes: `42s`, `3h5m`. */
-export function lengthText(ms: number): string {
-  const unit = ms < HOUR_MS ? 1_000 : 60_000;
-  return formatDuration(millis(Math.max(1, Math.round(ms / unit)) * unit));
 }

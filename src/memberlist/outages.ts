@@ -1,36 +1,19 @@
-import type { NodeId, Now } from '../base/brands.ts';
-import { DAY_MS } from '../base/duration.ts';
+import type { Now } from '../base/brands.ts';
+import {
+  type Condition,
+  distance,
+  filled,
+  gap,
+  HISTORY_MS,
+  joined,
+  MAX_PERIODS,
+  makeRoom,
+  merged,
+  type Timeline,
+} from './timeline.ts';
 
-const HISTORY_MS = 7 * DAY_MS;
-/** Each member has its own limit, so one that flaps pushes out nothing of the others. */
-export const MAX_PERIODS = 32;
 /** A shorter recovery does not end an outage. A cluster that returns can be listed for a moment before its server works. */
-const MIN_RECOVERY_MS = 3_000;
-
-/** Why a member does not count as working. `unobserved` is no outage: this agent could not tell. */
-export interface Condition {
-  readonly kind: 'failure' | 'maintenance' | 'stopped' | 'unobserved';
-  /** This text may come from a peer. */
-  readonly cause: string;
-  /** A period keeps the first of its least vague causes. The default is 0. */
-  readonly vagueness?: number;
-}
-
-/** The time in which a member had one kind of condition, by the wall clock. */
-export interface Period extends Required<Condition> {
-  start: number;
-  /** It is undefined while the period lasts. */
-  end: number | undefined;
-  /** A merged period stands for this many, and the member worked for `workedMs` between them. */
-  readonly count: number;
-  readonly workedMs: number;
-}
-
-/** From `since` on, the member has worked except in these periods. They are in order and do not overlap. */
-export interface Timeline {
-  since: number;
-  readonly periods: Period[];
-}
+export const MIN_RECOVERY_MS = 3_000;
 
 /** What an agent has observed up to its last step. */
 export interface Observed {
@@ -41,15 +24,23 @@ export interface Observed {
 
 /** Remembers when each member was out (docs/reference/http-api.md, "Outages"). The judged list feeds it. */
 export class OutageHistory {
-  readonly #timelines = new Map<NodeId, Timeline>();
+  readonly #timelines = new Map<string, Timeline>();
   readonly #maxPauseMs: number;
   #since: number | undefined;
   #now = 0;
   #monotonic = 0;
+  #hasAdopted = false;
+  /** Increases when an outage begins, ends or gets a better cause. */
+  revision = 0;
 
   constructor(cycleMs: number) {
     // The node takes a step in every cycle, and a busy one is a little late.
     this.#maxPauseMs = 2 * cycleMs + 3_000;
+  }
+
+  /** The wall time of the last step. */
+  get now(): number {
+    return this.#now;
   }
 
   /** Sets the time of the next notes. Returns true if the agent was suspended, so that all members must be noted again. */
@@ -67,7 +58,21 @@ export class OutageHistory {
   }
 
   /** @param condition is undefined if the member works */
-  note(id: NodeId, condition: Condition | undefined): void {
+  note(id: string, condition: Condition | undefined): void {
+    const before = this.outageOf(id);
+    this.#note(id, condition);
+    const after = this.outageOf(id);
+    if (before?.kind !== after?.kind || before?.cause !== after?.cause) this.revision += 1;
+  }
+
+  /** The outage that lasts, if it has done so for `minMs`. */
+  outageOf(id: string, minMs = 0): Condition | undefined {
+    const last = this.#timelines.get(id)?.periods.at(-1);
+    const lasts = last !== undefined && last.end === undefined && this.#now - last.start >= minMs;
+    return lasts && last.kind !== 'unobserved' ? last : undefined;
+  }
+
+  #note(id: string, condition: Condition | undefined): void {
     if (condition?.kind === 'unobserved' && !this.#timelines.has(id)) return;
     const now = this.#now;
     const timeline: Timeline = this.#timelines.get(id) ?? { since: now, periods: [] };
@@ -77,7 +82,7 @@ export class OutageHistory {
     const open = periods.at(-1);
     if (open !== undefined && open.end === undefined) {
       // A stop lasts until the restarted agent has the first result of its check.
-      if (open.kind === 'stopped' && condition?.vagueness !== undefined) return;
+      if (open.kind === 'stopped' && (condition?.vagueness ?? 0) > 0) return;
       open.end = now;
       if (now === open.start && open.kind !== condition?.kind) periods.pop();
       else if (condition === undefined) dropFirstCheck(timeline, now);
@@ -86,22 +91,49 @@ export class OutageHistory {
     const { kind, cause, vagueness = 0 } = condition;
     const next = { kind, cause, vagueness, start: now, end: undefined, count: 1, workedMs: 0 };
     const last = periods.at(-1);
-    if (last !== undefined && distance(last, next) < MIN_RECOVERY_MS)
-      periods.splice(-1, 1, merged(last, next, last.count));
+    if (last !== undefined && distance(last, next) < MIN_RECOVERY_MS) periods.splice(-1, 1, merged(last, next));
     else if (periods.push(next) > MAX_PERIODS) makeRoom(timeline, now);
   }
 
-  forget(id: NodeId): void {
+  forget(id: string): void {
     this.#timelines.delete(id);
   }
 
   /** Returns the periods that reach into the last `spanMs`. */
   read(spanMs = HISTORY_MS): Observed {
-    const [until, from] = [this.#now, this.#now - spanMs];
-    const members = new Map<string, Timeline>();
-    for (const [id, { since, periods }] of this.#timelines)
-      members.set(id, { since: Math.max(since, from), periods: periods.filter(({ end = until }) => end > from) });
-    return { since: Math.max(this.#since ?? until, from), until, members };
+    const members = new Map([...this.#timelines].map(([id, each]) => [id, { ...each, periods: joined(each.periods) }]));
+    return lastPart({ since: this.#since ?? this.#now, until: this.#now, members }, this.#now - spanMs);
+  }
+
+  timelineOf(id: string): Timeline | undefined {
+    const timeline = this.#timelines.get(id);
+    return timeline && { ...timeline, periods: joined(timeline.periods) };
+  }
+
+  /** Unlike {@link read}, it keeps short gaps, which a sibling may still fill. Members that nobody has seen for a week are left out. */
+  toStore(): Observed {
+    const from = this.#now - HISTORY_MS;
+    const members = [...this.#timelines].filter(([, { periods }]) => {
+      const last = periods.at(-1);
+      return last?.kind !== 'unobserved' || (last.end ?? last.start) > from;
+    });
+    return lastPart({ since: this.#since ?? this.#now, until: this.#now, members: new Map(members) }, from);
+  }
+
+  /**
+   * Takes from a stored history the time that this agent has not observed: before its start, and while it was cut off. Only the first
+   * one adds members, since a later one may still have those that were removed meanwhile.
+   */
+  adopt({ since, until: storedUntil, members }: Observed): void {
+    const now = this.#now;
+    const until = Math.min(storedUntil, now);
+    if (since >= until) return;
+    for (const [id, stored] of members) {
+      const own = this.#timelines.get(id) ?? (this.#hasAdopted ? undefined : { since: now, periods: [gap(now)] });
+      if (own !== undefined && stored.since < until) this.#timelines.set(id, filled(own, stored, until, now));
+    }
+    this.#hasAdopted = true;
+    this.#since = Math.min(this.#since ?? since, since);
   }
 
   /** When the clock is set back, the past moves with it, and keeps its ages and durations. */
@@ -118,43 +150,20 @@ export class OutageHistory {
   }
 }
 
-/** How long a period has lasted, without the recoveries in it. */
-export function lengthOf({ start, end, workedMs }: Period, until: number): number {
-  return (end ?? until) - start - workedMs;
+/** Leaves out all that has ended before a time. */
+export function lastPart({ since, until, members }: Observed, from: number): Observed {
+  const part = new Map<string, Timeline>();
+  for (const [id, { since: start, periods }] of members)
+    part.set(id, { since: Math.max(start, from), periods: periods.filter(({ end = until }) => end > from) });
+  return { since: Math.max(since, from), until, members: part };
 }
 
 /** A member that appears needs a moment to publish the result of its first check. That is no failure, but part of the unobserved time. */
 function dropFirstCheck(timeline: Timeline, now: number): void {
-  const [gap, last] = [timeline.periods.at(-2), timeline.periods.at(-1)];
-  if (last === undefined || last.vagueness === 0 || now - last.start >= MIN_RECOVERY_MS) return;
+  const [unseen, last] = [timeline.periods.at(-2), timeline.periods.at(-1)];
+  if (last === undefined || last.vagueness <= 0 || now - last.start >= MIN_RECOVERY_MS) return;
   if (last.start === timeline.since) timeline.since = now;
-  else if (gap?.kind === 'unobserved' && gap.end === last.start) gap.end = now;
+  else if (unseen?.kind === 'unobserved' && unseen.end === last.start) unseen.end = now;
   else return;
   timeline.periods.pop();
-}
-
-/** Periods of different kinds never merge, so they are infinitely far apart. */
-function distance(first: Period, second: Period | undefined): number {
-  return first.kind === second?.kind ? second.start - (first.end ?? second.start) : Number.POSITIVE_INFINITY;
-}
-
-function merged(first: Period, second: Period, count = first.count + second.count): Period {
-  const workedMs = first.workedMs + distance(first, second) + second.workedMs;
-  const { kind, cause, vagueness } = second.vagueness < first.vagueness ? second : first;
-  return { kind, cause, vagueness, start: first.start, end: second.end, count, workedMs };
-}
-
-/** Merges the two closest periods. If none can merge, or the oldest has expired, the timeline begins after that one instead. */
-function makeRoom(timeline: Timeline, now: number): void {
-  const { periods } = timeline;
-  // A merged period is kept until its end expires, so it must not grow for ever.
-  const distances = periods.map((each, at) =>
-    (periods[at + 1]?.start ?? now) - each.start < DAY_MS ? distance(each, periods[at + 1]) : Number.POSITIVE_INFINITY,
-  );
-  const least = Math.min(...distances);
-  const at = distances.indexOf(least);
-  const [first, second] = periods.slice(at);
-  const hasExpired = (periods[0]?.end ?? now) <= now - HISTORY_MS;
-  if (first && second && Number.isFinite(least) && !hasExpired) periods.splice(at, 2, merged(first, second));
-  else timeline.since = periods.shift()?.end ?? now;
 }

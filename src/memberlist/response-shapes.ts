@@ -11,7 +11,7 @@ import {
 import { API_STATUSES } from './api-server.ts';
 import { STATES } from './member-state.ts';
 import { TRAFFICS } from './relays.ts';
-import { AUTH_STATUSES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS } from './verdict.ts';
+import { AUTH_STATUSES, CATEGORIES, HEALTHS, PATH_KINDS, POLICY_STATUSES, PROBLEM_KINDS } from './verdict.ts';
 
 /*
  * The responses of the API. The OpenAPI document describes them by these shapes, and the commands check by them what they receive
@@ -135,7 +135,8 @@ const VERDICT = z.object({
       via: ids.describe('The members in between, as far as they are known.').optional(),
     })
     .describe('How gossip travels from this agent to the member.'),
-  health: z.enum(HEALTHS).describe('Sums up the agent, the servers and all problems of the member.'),
+  health: z.enum(HEALTHS).describe('Sums up the agent, the servers and all problems of the member. Prefer `category`.'),
+  category: text.describe(`The one word that the page shows: ${CATEGORIES.join(', ')}. Later releases may add more.`),
   problems: z
     .array(
       z.object({
@@ -303,7 +304,13 @@ export const EVENT = z.object({
     .describe('True if the member is suspected or dead only because no relay leads to it.')
     .optional(),
   lastError: text.describe('Why this agent could not reach a member that became suspected or dead.').optional(),
-  version: count.describe("The member's version. Absent if the change is about this agent itself.").optional(),
+  outage: text.describe('The kind of an outage that has begun or ended: failure, maintenance or stopped.').optional(),
+  cause: z.string().max(1_024).describe('Why a member is or was out, or unreachable.').optional(),
+  seconds: z.number().min(0).describe('How long a member was out, or unreachable.').optional(),
+  suppressed: count.describe('How many such periods of a flapping member were left out before this event.').optional(),
+  version: count
+    .describe("The member's version. Absent for an outage, and if the change is about this agent itself.")
+    .optional(),
   changes: z
     .array(z.object({ field: text, key: value, from: value, to: value, cause: value }))
     .describe('Changes of the address and the metadata.'),
@@ -321,7 +328,7 @@ const PERIOD = z.object({
 /** The response of `/outages`. */
 export const OUTAGES = z.object({
   observer: id.describe('The member whose agent has observed this.'),
-  since: time.describe('When the history of this process begins.'),
+  since: time.describe('When the history begins.'),
   members: z.array(
     z.object({
       id,

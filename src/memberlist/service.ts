@@ -31,7 +31,7 @@ export function serviceOf(member: SourceMember): ServiceFacts | undefined {
 }
 
 /** What this agent adds to a member's own word about its service. */
-export function marksOf({ lastKnown, failsUrlTest }: SourceMember): {
+export function marksOf({ lastKnown, failsUrlTest }: Pick<SourceMember, 'lastKnown' | 'failsUrlTest'>): {
   lastKnown?: true;
   responds?: boolean | undefined;
 } {

@@ -25,6 +25,8 @@ export interface SourceMember extends MemberView, LocalFindings {
   readonly lastKnown?: { readonly responds?: boolean | undefined } | undefined;
   /** Its `READY` is in doubt and its URL has failed, so `/services` has it last. A last known service has `lastKnown.responds` instead. */
   readonly failsUrlTest?: boolean | undefined;
+  /** This agent has lost contact, and cannot tell whether the member has failed. */
+  readonly isUnjudged?: boolean | undefined;
   readonly via?: NodeId | undefined;
   /** Its certificate for gossip, in DER. */
   readonly certificate?: Uint8Array | undefined;

@@ -3,19 +3,24 @@ import type { ServerFacts } from './api-server.ts';
 import type { Traffic } from './relays.ts';
 import type { ServiceFacts, ServiceNote } from './service.ts';
 
-/** The categories of members, the worst first (docs/reference/memberlist.md, "Health and problems"). Each member is in one. */
+/** The values of `health`, the worst first (docs/reference/memberlist.md, "Health and problems"). */
 export const HEALTHS = ['FAILED', 'DEGRADED', 'SUSPECTED', 'WARNING', 'STOPPED', 'HEALTHY'] as const;
 export type Health = (typeof HEALTHS)[number];
 
-/** The words for each category, which follow a number: `3 with warnings`. */
-export const HEALTH_NAMES: Readonly<Record<Health, string>> = {
+/** The one word that every view shows for a member, the worst first. In a sentence, its name follows a number: `3 with warnings`. */
+export const CATEGORY_NAMES = {
   FAILED: 'failed',
   DEGRADED: 'degraded',
   SUSPECTED: 'suspected',
+  UNUSABLE: 'unusable',
+  UNKNOWN: 'unknown',
   WARNING: 'with warnings',
   STOPPED: 'stopped',
+  MAINTENANCE: 'in maintenance',
   HEALTHY: 'healthy',
-};
+} as const;
+export type Category = keyof typeof CATEGORY_NAMES;
+export const CATEGORIES = Object.keys(CATEGORY_NAMES) as readonly Category[];
 
 export const PROBLEM_KINDS = [
   'failed',
@@ -71,6 +76,7 @@ export interface PolicyVerdict {
 
 /** What one node concludes about a member at one time. JSON, pages and commands show it, and filters select by it. */
 export interface Verdict {
+  readonly category: Category;
   readonly health: Health;
   /** The worst problem is first. The list is empty exactly if the member is HEALTHY. */
   readonly problems: readonly Problem[];

@@ -3,7 +3,7 @@ import type { Millis, NodeId } from '../base/brands.ts';
 import { unreachable } from '../base/invariant.ts';
 import type { GossipEvent } from '../gossip/contract/event.ts';
 import type { FieldChange } from '../platform/observability/field-changes.ts';
-import { isMereRenewal } from '../platform/observability/journal.ts';
+import { isMereRenewal, type OutageEntry } from '../platform/observability/journal.ts';
 import { LineLimiter, logAdmitted } from '../platform/observability/line-limiter.ts';
 
 /** The `code` field in the log line of each gossip event. Stable, since alerts and searches rely on it. */
@@ -170,6 +170,23 @@ export function createEventLog(
     const [level, message, fields] = lineOf(event, changes);
     const code = GOSSIP_LOG_CODES[event.kind];
     logAdmitted(logger, level, admit(limiter, event, changes), { code, ...fields }, message);
+  };
+}
+
+const OUTAGE_LINES = {
+  outageBegan: ['OUTAGE_BEGAN', 'an outage of a member has begun'],
+  outageEnded: ['OUTAGE_ENDED', 'an outage of a member has ended'],
+  unreachable: ['UNREACHABLE_BEGAN', 'a member calls this agent, but cannot be reached'],
+  unreachableEnded: ['UNREACHABLE_ENDED', 'a member is no longer unreachable'],
+} as const satisfies Record<OutageEntry['kind'], readonly [code: string, message: string]>;
+
+/** The entries of each member are already limited. An attacker may invent members, so their number is too. */
+export function createOutageLog(logger: Logger, monotonic: () => Millis): (entry: OutageEntry) => void {
+  const limiter = new LineLimiter(monotonic);
+  return ({ kind, id, ...fields }) => {
+    const [code, message] = OUTAGE_LINES[kind];
+    const level = fields.seconds === undefined && (fields.outage ?? 'failure') === 'failure' ? 'warn' : 'info';
+    logAdmitted(logger, level, limiter.admitEach(code), { code, member: shown(id), ...fields }, message);
   };
 }
 

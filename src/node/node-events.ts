@@ -2,14 +2,14 @@ import type { Logger } from 'pino';
 import type { NodeId } from '../base/brands.ts';
 import { Listeners } from '../base/listeners.ts';
 import type { GossipEvent } from '../gossip/contract/event.ts';
-import { Journal } from '../platform/observability/journal.ts';
+import { Journal, type OutageEntry } from '../platform/observability/journal.ts';
 import type { Metrics } from '../platform/observability/metrics.ts';
 import { validMetadataOf } from '../wire/metadata.ts';
 import type { BootstrapAddresses } from './bootstrap-addresses.ts';
 import type { Clock } from './clock.ts';
 import type { CoreDriver } from './core-driver.ts';
 import { recordGossipEvent } from './count-events.ts';
-import { createEventLog } from './log-events.ts';
+import { createEventLog, createOutageLog } from './log-events.ts';
 import type { Peers } from './peers.ts';
 import type { Signing } from './signing/signing.ts';
 import type { Sender, Turns } from './turns.ts';
@@ -37,6 +37,7 @@ export class NodeEvents {
   readonly #options: NodeEventsOptions;
   readonly #sender: Sender;
   readonly #log: ReturnType<typeof createEventLog>;
+  readonly #logOutage: ReturnType<typeof createOutageLog>;
 
   constructor(options: NodeEventsOptions) {
     const { id, logger, clock, driver, bootstrap, peers } = options;
@@ -44,6 +45,7 @@ export class NodeEvents {
     const lastErrorOf = (member: NodeId) => peers.lastErrorOf(driver.core?.member(member, clock().wall));
     this.journal = new Journal(id, lastErrorOf);
     this.#sender = { node: id, untakenBytes: 0, waiting: new Set() };
+    this.#logOutage = createOutageLog(logger, () => clock().monotonic);
     this.#log = createEventLog(
       logger,
       () => clock().monotonic,
@@ -57,6 +59,14 @@ export class NodeEvents {
     this.inTurn(() => this.#report(event));
     if (kind !== 'memberChanged' && kind !== 'reachabilityChanged' && kind !== 'proofChanged') return;
     this.memberChanged(event.id);
+  }
+
+  /** It keeps its place among the events of the core, so that `removed` stays the last one of a member. */
+  takeOutage(entry: OutageEntry): void {
+    this.inTurn(() => {
+      this.journal.noteOutage(entry, this.#options.clock().wall);
+      this.#logOutage(entry);
+    });
   }
 
   memberChanged(id: NodeId): void {

@@ -1,7 +1,6 @@
 import { type UnixMillis, unixMillis } from '../base/brands.ts';
 import { API_SERVER_STATUSES } from '../base/metadata.ts';
 import { err, ok } from '../base/result.ts';
-import { categoryOf } from '../memberlist/category.ts';
 import { saysCopy } from '../memberlist/earlier-sentences.ts';
 import { Fleet } from '../memberlist/fleet.ts';
 import type { JudgedMember, MemberFacts } from '../memberlist/member-facts.ts';
@@ -50,7 +49,8 @@ export async function fetchJudged(
     (ids.length === 0 || ids.includes(member.id)) && isInState(member, shown) && passes(given, member, judged.asOf);
   const wanted = members.map((member) => matches(member, filters));
   const unusable = (filters.problem?.includes('any') === true ? members : []).filter(
-    (member, at) => !wanted[at] && categoryOf(member) === 'UNUSABLE' && matches(member, { ...filters, problem: [] }),
+    (member, at) =>
+      !wanted[at] && member.verdict.category === 'UNUSABLE' && matches(member, { ...filters, problem: [] }),
   );
   const isWanted = (_: unknown, at: number): boolean => wanted[at] === true;
   return ok({ ...judged, members: members.filter(isWanted), raw: judged.raw.filter(isWanted), unusable });
@@ -84,6 +84,7 @@ function factsOf(member: ListedMember): MemberFacts {
     lastSeen: unixMillis(Date.parse(member.lastSeen)),
     since: timeOf(member.since),
     isCopy: saysCopy(member),
+    isUnjudged: member.category === 'UNKNOWN',
     via: path?.kind === 'indirect' ? path.via?.[0] : undefined,
     apiServer: { ...apiServer, since: timeOf(apiServer.since) },
     authServer: status && { status, since: timeOf(authServer?.since), message: authServer?.message },

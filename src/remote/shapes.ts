@@ -13,6 +13,7 @@ const authServer = MEMBER.shape.authServer.optional().catch(undefined);
 /** The commands judge members themselves, so that they show the same for agents of all releases. */
 export const RECEIVED_MEMBER = MEMBER.omit({ policy: true, health: true, brokenLinks: true }).extend({
   since: MEMBER.shape.since.optional(),
+  category: MEMBER.shape.category.optional(),
   apiServer,
   authServer,
   // Only for `saysCopy`.

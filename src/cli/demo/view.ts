@@ -1,4 +1,5 @@
 import { type ShownState, shownState } from '../../memberlist/member-state.ts';
+import { CATEGORIES } from '../../memberlist/verdict.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
 import { type Cell, type Column, renderTable, type Style, stateStyle } from '../terminal/table.ts';
 import type { DemoCluster } from './clusters.ts';
@@ -28,16 +29,13 @@ export function allSeeAll(views: readonly View[]): boolean {
   );
 }
 
-/** The memberlist in words, with the names of members that are not healthy: `4 HEALTHY, 1 SUSPECTED_DEAD (prod-us-east)`. */
+/** The memberlist in words, with the names of members that are not healthy: `4 HEALTHY, 1 SUSPECTED (prod-us-east)`. */
 export function viewText({ condition, members }: View): string {
   if (condition === 'ended') return 'has ended';
   if (condition === 'silent') return 'not responding';
   if (condition === 'asked') return 'is asked';
-  const groups = ORDER.map((state) => ({ state, names: namesIn(state, members) })).filter(
-    ({ names }) => names.length > 0,
-  );
-  const words = groups.map(({ state, names }) =>
-    state === 'HEALTHY' ? `${names.length} HEALTHY` : `${names.length} ${state} (${names.join(', ')})`,
+  const words = groupsOf(members).map(({ category, names }) =>
+    category === 'HEALTHY' ? `${names.length} HEALTHY` : `${names.length} ${category} (${names.join(', ')})`,
   );
   return `shows ${words.join(', ')}`;
 }
@@ -157,11 +155,10 @@ function showsCell(view: View, all: number): Cell {
   if (view.process === 'paused') return { text: 'not responding', style: 'bad' };
   if (view.condition === 'silent') return { text: 'not responding', style: 'bad' };
   if (view.condition === 'asked') return { text: '…', style: 'faint' };
-  const groups = ORDER.map((state) => ({ state, count: namesIn(state, view.members).length }));
-  const present = groups.filter(({ count }) => count > 0);
-  const isWhole = present.every(({ state, count }) => state === 'HEALTHY' && count === all);
+  const groups = groupsOf(view.members);
+  const isWhole = groups.every(({ category, names }) => category === 'HEALTHY' && names.length === all);
   return {
-    text: present.map(({ state, count }) => `${count} ${state}`).join(', '),
+    text: groups.map(({ category, names }) => `${names.length} ${category}`).join(', '),
     style: isWhole ? 'good' : 'warning',
   };
 }
@@ -170,6 +167,9 @@ function styleOf(state: ShownState | 'not listed'): Style {
   return state === 'not listed' ? 'faint' : stateStyle(state);
 }
 
-function namesIn(state: ShownState, members: readonly ListedMember[]): string[] {
-  return members.filter((member) => shownState(member) === state).map(({ id }) => id);
+/** The members of each category, as the agent's page counts them, the best first. */
+function groupsOf(members: readonly ListedMember[]) {
+  return CATEGORIES.toReversed()
+    .map((category) => ({ category, names: members.flatMap((each) => (each.category === category ? each.id : [])) }))
+    .filter(({ names }) => names.length > 0);
 }

@@ -2,7 +2,6 @@ import { X509Certificate } from 'node:crypto';
 import { LISTED_FIELDS } from '../../base/member-fields.ts';
 import type { ServerFacts } from '../../memberlist/api-server.ts';
 import { whyNoTunnels } from '../../memberlist/auth-server.ts';
-import { categoryOf } from '../../memberlist/category.ts';
 import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../memberlist/features.ts';
 import { linkSentences, pathText } from '../../memberlist/links.ts';
 import type { JudgedMember } from '../../memberlist/member-facts.ts';
@@ -18,7 +17,7 @@ import type { Person } from '../members/roles.ts';
 import { HEALTH_STYLES } from '../members/table.ts';
 import { type Style, stateStyle, styled } from '../terminal/table.ts';
 import { counted, visible } from '../terminal/text.ts';
-import { dateTime, pastTime } from '../terminal/time.ts';
+import { pastTime, zonedTime } from '../terminal/time.ts';
 
 const MAX_EVENTS = 20;
 const MAX_OUTAGES = 5;
@@ -49,17 +48,21 @@ export function descriptionLines(
   { asOf, color, relays, person, isOutdated, history }: DescriptionOptions,
 ): string[] {
   const { state, verdict } = member;
-  const health = categoryOf(member);
-  const agent = agentText(member) + (member.since === undefined ? '' : ` since ${pastTime(member.since, asOf)}`);
+  const health = member.verdict.category;
+  // The check, gossip and the history notice a failure at different moments. People get one start, that of the outage.
+  const outSince = history?.outages.find(({ end }) => end === undefined)?.start;
+  const since = (at?: string | number): string => (at === undefined ? '' : ` since ${pastTime(at, asOf)}`);
+  const isAgentOut = outSince !== undefined && member.peerState !== 'HEALTHY';
+  const agent = agentText(member) + since(isAgentOut ? undefined : member.since);
   const labels = Object.entries(state.labels).map(([key, value]) => `${key}=${value}`);
   const facts: readonly Fact[] = [
     ['Name', [member.isLocal ? `${member.id} (the cluster of this agent)` : member.id], 'title'],
-    ['Health', [health], HEALTH_STYLES[health]],
+    ['Health', [health + (outSince === undefined ? '' : `, out${since(outSince)}`)], HEALTH_STYLES[health]],
     ['Problems', verdict.problems.map(({ message }) => message), HEALTH_STYLES[health]],
     ['Warning', isOutdated === true ? [`this entry is outdated: ${RECORD_MISSING}`] : [], 'warning'],
     ['Agent', [agent], stateStyle(shownState(member))],
     ...ifPresent('Last error', member.lastError),
-    ...serviceFacts(member, asOf),
+    ...serviceFacts(member, asOf, outSince === undefined),
     ...(person === undefined ? [] : [['Your role', [roleText(member.id, person)]] as const]),
     ...listedFacts(member, true),
     ...(usesKubernetes(state, member.apiServer) ? kubernetesFacts(member, asOf) : []),
@@ -89,10 +92,10 @@ export function descriptionLines(
 
 function outageTexts(history: MemberOutages): readonly string[] {
   const lines = outageLines(history).map(
-    ({ start, length, name, cause }) => `${dateTime(new Date(start))}  ${name} (${length}): ${cause}`,
+    ({ start, length, name, cause }) => `${zonedTime(new Date(start))}  ${name} (${length}): ${cause}`,
   );
   const total = history.outages.reduce((sum, { count }) => sum + count, 0);
-  const seen = `${total === 0 ? 'none' : total} seen by this agent since ${dateTime(new Date(history.since))}`;
+  const seen = `${total === 0 ? 'none' : total} seen by this agent since ${zonedTime(new Date(history.since))}`;
   return [
     lines.length > MAX_OUTAGES ? `${seen}; the latest entries (-o json has all):` : seen,
     ...lines.slice(-MAX_OUTAGES),
@@ -137,17 +140,24 @@ function statusText({ status, since, message }: ServerFacts<string>, asOf: numbe
   return `${status}${time}${message === undefined ? '' : ` (${message})`}`;
 }
 
-function serviceFacts({ service, verdict: { serviceNote } }: JudgedMember, asOf: number): readonly Fact[] {
+function serviceFacts(
+  { service, verdict: { serviceNote } }: JudgedMember,
+  asOf: number,
+  hasTime: boolean,
+): readonly Fact[] {
   if (service === undefined) return [];
   // The time of a failure is that of the first failed check, which is before the status changed.
-  const status = statusText(service, asOf).replace(/^(NOT_READY|UNREACHABLE) since/, '$1, failing since');
+  const status = statusText(hasTime ? service : { ...service, since: undefined }, asOf).replace(
+    /^(NOT_READY|UNREACHABLE) since/,
+    '$1, failing since',
+  );
   const text = serviceNote === undefined ? status : `${service.status}, ${serviceNote.text}`;
   return [['Service', [text]], ...ifPresent('Service URL', service.url)];
 }
 
 function expiryText({ certificateExpiresAt, verified }: JudgedMember, asOf: number): string {
   if (certificateExpiresAt === undefined) return verified === true ? 'expiry unknown' : 'none';
-  const [time, leftMs] = [dateTime(new Date(certificateExpiresAt)), certificateExpiresAt - asOf];
+  const [time, leftMs] = [zonedTime(new Date(certificateExpiresAt)), certificateExpiresAt - asOf];
   return leftMs > 0 ? `valid until ${time} (${timeLeftText(leftMs)} left)` : `expired on ${time}`;
 }
 
@@ -188,7 +198,7 @@ export function certificateTexts(pem: string | undefined): readonly string[] {
 function certificateText(pem: string): string {
   try {
     const { subject, validTo } = new X509Certificate(pem);
-    return `${subject.replaceAll('\n', ', ')}; valid until ${dateTime(new Date(validTo))}`;
+    return `${subject.replaceAll('\n', ', ')}; valid until ${zonedTime(new Date(validTo))}`;
   } catch {
     return 'not a valid certificate';
   }

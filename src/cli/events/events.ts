@@ -11,6 +11,7 @@ import { allValid, parseOutput } from '../terminal/flags.ts';
 import { endSignal, note, poll } from '../terminal/poll.ts';
 import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
 import { asLines } from '../terminal/text.ts';
+import { dateTime, zonedTime } from '../terminal/time.ts';
 import { EventTail, eventLine, newest } from './text.ts';
 
 /** The unparsed flags of `muster events`. */
@@ -90,8 +91,10 @@ async function followEvents(request: EventsRequest, output: StandardOutput): Pro
 }
 
 function print(events: readonly ReceivedEvent[], { form }: EventsRequest, output: StandardOutput): void {
+  // Scripts rely on the columns of a line.
+  const timeText = output.terminal ? zonedTime : dateTime;
   const lines = events.map(({ event, raw }) =>
-    form === 'json' ? escapedJson(JSON.stringify(raw)) : eventLine(event, output.color),
+    form === 'json' ? escapedJson(JSON.stringify(raw)) : eventLine(event, output.color, timeText),
   );
   output.write(asLines(lines));
 }

@@ -1,7 +1,7 @@
 import { type ChangeDescription, describeChange } from '../../platform/observability/change-text.ts';
 import type { ListedEvent, ReceivedEvent } from '../../remote/agent-api.ts';
 import { type Style, styled } from '../terminal/table.ts';
-import { dateTime } from '../terminal/time.ts';
+import { zonedTime } from '../terminal/time.ts';
 
 const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
   healthy: 'good',
@@ -11,10 +11,10 @@ const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
   note: undefined,
 };
 
-/** Formats an event as one line, safe to print: `2026-11-21 12:30:01 prod-eu is DEAD (connection refused)`. */
-export function eventLine(event: ListedEvent, color: boolean): string {
+/** Formats an event as one line, safe to print: `2026-11-21 12:30:01 UTC prod-eu is DEAD (connection refused)`. */
+export function eventLine(event: ListedEvent, color: boolean, timeText = zonedTime): string {
   const { icon, line } = describeChange(event);
-  return `${dateTime(new Date(event.at))} ${styled(line, STYLES[icon], color)}`;
+  return `${timeText(new Date(event.at))} ${styled(line, STYLES[icon], color)}`;
 }
 
 /** The events that were added since the last request. */

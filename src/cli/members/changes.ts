@@ -25,7 +25,8 @@ export function memberChanges(
   for (const member of after) {
     const previous = known.get(member.id);
     known.delete(member.id);
-    if (previous === undefined) lines.push(`${member.id} listed ${stateText(member)}`);
+    if (previous === undefined)
+      lines.push(`${member.id} listed ${explains ? member.verdict.category : stateText(member)}`);
     else lines.push(...(explains ? sentencesOf : changesOf)(previous, member));
   }
   for (const gone of known.values()) lines.push(`${gone.id} no longer listed, was ${shownState(gone)}`);

@@ -1,13 +1,12 @@
 import { age } from '../../base/duration.ts';
 import { LISTED_FIELDS, type ListedField } from '../../base/member-fields.ts';
-import { type Category, categoryOf } from '../../memberlist/category.ts';
 import { usesKubernetes, usesSignIn } from '../../memberlist/features.ts';
 import { pathText } from '../../memberlist/links.ts';
 import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { agentText, shownState } from '../../memberlist/member-state.ts';
 import { timeLeftText } from '../../memberlist/problems.ts';
 import { type Relays, shownAddress } from '../../memberlist/relays.ts';
-import { POLICY_WORDS, type SignInWord, signInWord } from '../../memberlist/verdict.ts';
+import { type Category, POLICY_WORDS, type SignInWord, signInWord } from '../../memberlist/verdict.ts';
 import type { JudgedList } from '../../remote/judged-list.ts';
 import { type Cell, type Column, renderTable, type Style, stateStyle } from '../terminal/table.ts';
 import type { Person } from './roles.ts';
@@ -35,6 +34,7 @@ export const HEALTH_STYLES: Readonly<Record<Category, Style>> = {
   SUSPECTED: 'warning',
   WARNING: 'warning',
   UNUSABLE: 'warning',
+  UNKNOWN: 'faint',
   STOPPED: 'faint',
   MAINTENANCE: 'faint',
   HEALTHY: 'good',
@@ -69,7 +69,10 @@ const ADDRESS: MemberColumn = { title: 'ADDRESS', least: 24, cell: ({ address })
 /** A terminal shows these first, however narrow it is. They replace {@link HEALTH} and {@link STATE}, whose values scripts rely on. */
 const LEADING: readonly MemberColumn[] = [
   NAME,
-  { title: 'HEALTH', cell: (member) => ({ text: categoryOf(member), style: HEALTH_STYLES[categoryOf(member)] }) },
+  {
+    title: 'HEALTH',
+    cell: (member) => ({ text: member.verdict.category, style: HEALTH_STYLES[member.verdict.category] }),
+  },
   { title: 'AGENT', cell: (member) => ({ text: agentText(member), style: stateStyle(shownState(member)) }) },
 ];
 

@@ -1,13 +1,13 @@
 import { age } from '../../base/duration.ts';
-import { dateTime } from '../../memberlist/local-time.ts';
+import { zonedTime } from '../../memberlist/local-time.ts';
 
-export { dateTime, timeOfDay } from '../../memberlist/local-time.ts';
+export { dateTime, timeOfDay, zonedTime } from '../../memberlist/local-time.ts';
 
 /**
- * A time and its age: `2026-11-21 12:30:01, 5m ago`.
+ * A time and its age: `2026-11-21 12:30:01 UTC, 5m ago`.
  *
  * @param asOf reference time for the age, in milliseconds since 1970
  */
 export function pastTime(at: string | number, asOf: number): string {
-  return `${dateTime(new Date(at))}, ${age(asOf - new Date(at).getTime())}`;
+  return `${zonedTime(new Date(at))}, ${age(asOf - new Date(at).getTime())}`;
 }

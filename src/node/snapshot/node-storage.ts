@@ -9,8 +9,10 @@ import { SnapshotKeeper } from './keeper.ts';
 import { type Restored, restore } from './restore.ts';
 import { StateExchange, type StateParts } from './state-exchange.ts';
 import { StateKeeper } from './state-keeper.ts';
+import { HISTORY_KEY, MAX_BYTES_BESIDE_HISTORY } from './state-rules.ts';
 
 const STATE_KEY = 'state';
+const HISTORY = { key: HISTORY_KEY, beyondBytes: MAX_BYTES_BESIDE_HISTORY };
 
 interface NodeStorageOptions extends Pick<NodeOptions, 'config' | 'logger' | 'metrics'>, StateParts {
   readonly metadata: OwnMetadata;
@@ -36,7 +38,8 @@ export class NodeStorage {
       this.#secret = new StateKeeper({
         ...options,
         name,
-        read: async (ended) => readSecretEntry({ name, key: STATE_KEY, tokenFile, env: process.env }, ended),
+        read: async (ended) =>
+          readSecretEntry({ name, key: STATE_KEY, yielding: HISTORY, tokenFile, env: process.env }, ended),
         owner: this.#exchange,
         now: () => clock().wall,
       });

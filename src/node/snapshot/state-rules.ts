@@ -11,6 +11,10 @@ import { NO_STATE, type StoredState } from './stored-state.ts';
 /** The least time between two writes for changes of members, by all replicas together. */
 export const MEMBERS_GAP_MS = 60_000;
 
+/** The history of outages has a key of its own, which earlier releases keep. They cannot remove it, so it gives way long before the Secret is full. */
+export const HISTORY_KEY = 'history';
+export const MAX_BYTES_BESIDE_HISTORY = 768 << 10;
+
 export type KnownMembers = Pick<StoredState, 'records' | 'localDeaths'>;
 
 /** Keeps the greater record of each member. A local death belongs to one version, and the earlier one wins, so the order does not matter. */

@@ -50,11 +50,9 @@ const contentShape = z.object({
 /** Never rejects. */
 export async function decodeState(bytes: Uint8Array, mesh: string): Promise<StateReading> {
   if (bytes.length === 0) return { kind: 'empty' };
-  const json = await promisify(gunzip)(bytes, { maxOutputLength: MAX_JSON_BYTES }).catch(() => undefined);
-  if (json === undefined || !isWithinLimits(json)) {
+  const content = await unpacked(bytes);
+  if (content === null)
     return { kind: 'damaged', problem: 'its content is not gzip, or is too large when it is unpacked' };
-  }
-  const content = parseJson(json.toString());
   const format = headShape.safeParse(content).data?.format;
   if (format !== undefined && format > FORMAT) {
     return { kind: 'foreign', problem: `a later release has written it, in format ${format}` };
@@ -64,6 +62,12 @@ export async function decodeState(bytes: Uint8Array, mesh: string): Promise<Stat
   const { mesh: owner, writtenAt, ...state } = parsed.data;
   if (owner !== mesh) return { kind: 'foreign', problem: `it belongs to the mesh ${quote(owner)}` };
   return { kind: 'found', state, writtenAt };
+}
+
+/** Reads gzipped JSON that anybody may have written. Returns null if it is not gzip or is too large, and undefined if it is not JSON. */
+export async function unpacked(bytes: Uint8Array): Promise<unknown> {
+  const json = await promisify(gunzip)(bytes, { maxOutputLength: MAX_JSON_BYTES }).catch(() => undefined);
+  return json === undefined || !isWithinLimits(json) ? null : (parseJson(json.toString()) ?? undefined);
 }
 
 /** Returns undefined if {@link decodeState} would refuse the state for its size. */

@@ -6,7 +6,7 @@ import { podAccess } from './access.ts';
 import { type Answered, allowing, CONFLICT, KubernetesClient, parsed } from './client.ts';
 
 /** The API server's limit for the values of a Secret together. */
-const MAX_SECRET_BYTES = 1 << 20;
+export const MAX_SECRET_BYTES = 1 << 20;
 
 /** An update replaces the whole object, so all other fields go back as they came. */
 const SECRET = z.looseObject({
@@ -19,13 +19,15 @@ export interface SecretEntry {
   readonly value: Uint8Array;
   /** The most bytes that the value may have beside the other keys. */
   readonly room: number;
-  /** Resolves with `conflict`, and changes nothing, if somebody has written the Secret since it was read. */
+  /** An empty value removes the key. Resolves with `conflict`, and changes nothing, if somebody has written the Secret since it was read. */
   replace(value: Uint8Array): Answered<'written' | 'conflict'>;
 }
 
 export interface SecretEntryAddress {
   readonly name: string;
   readonly key: string;
+  /** Another key, which takes no room: a write removes it if the rest of the Secret then has more than `beyondBytes`. */
+  readonly yielding?: { readonly key: string; readonly beyondBytes: number };
   /** Of a service account, with `ca.crt` and `namespace` beside it. */
   readonly tokenFile: string;
   /** Has the address of the API server, as in a pod. */
@@ -39,7 +41,7 @@ export interface SecretEntryAddress {
  * @returns undefined if the token file does not exist
  */
 export async function readSecretEntry(
-  { name, key, tokenFile, env }: SecretEntryAddress,
+  { name, key, yielding, tokenFile, env }: SecretEntryAddress,
   ended: AbortSignal,
 ): Answered<SecretEntry | undefined> {
   if (!existsSync(tokenFile)) return ok(undefined);
@@ -51,12 +53,15 @@ export async function readSecretEntry(
   const path = `/api/v1/namespaces/${encodeURIComponent(access.value.namespace)}/secrets/${name}`;
   const secret = parsed(SECRET, await client.send({ method: 'GET', path }));
   if (!secret.ok) return secret;
-  const { [key]: own = '', ...others } = secret.value.data ?? {};
+  const { [key]: own = '', ...all } = secret.value.data ?? {};
+  const { [yielding?.key ?? '']: _, ...others } = all;
+  const taken = Object.values(others).reduce((sum, text) => sum + Buffer.byteLength(text, 'base64'), 0);
   return ok({
     value: Buffer.from(own, 'base64'),
-    room: Object.values(others).reduce((room, text) => room - Buffer.byteLength(text, 'base64'), MAX_SECRET_BYTES),
+    room: MAX_SECRET_BYTES - taken,
     replace: async (value) => {
-      const body = { ...secret.value, data: { ...others, [key]: Buffer.from(value).toString('base64') } };
+      const kept = taken + value.length > (yielding?.beyondBytes ?? 0) ? others : all;
+      const body = { ...secret.value, data: { ...kept, [key]: Buffer.from(value).toString('base64') || undefined } };
       const written = allowing(
         CONFLICT,
         await client.send({ method: 'PUT', path: `${path}?fieldManager=muster`, body }),

@@ -1,4 +1,5 @@
 /** The words for a change of a member, in the log on a terminal, `muster events`, `muster members --watch` and the page. */
+import { lengthText } from '../../base/duration.ts';
 import { visible } from '../../base/text.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import type { FieldChange } from './field-changes.ts';
@@ -15,6 +16,10 @@ interface ReportedChange {
   readonly address?: string | undefined;
   readonly orphaned?: boolean | undefined;
   readonly lastError?: string | undefined;
+  readonly outage?: string | undefined;
+  readonly cause?: string | undefined;
+  readonly seconds?: number | undefined;
+  readonly suppressed?: number | undefined;
   readonly changes: readonly ReportedField[];
 }
 
@@ -40,6 +45,10 @@ const DESCRIPTIONS: Readonly<Record<JournalKind, Pick<ChangeDescription, 'icon' 
   removed: { icon: 'note', text: 'is no longer listed' },
   isolated: { icon: 'suspected', text: 'lost contact with all other agents' },
   reconnected: { icon: 'healthy', text: 'is back in contact with the mesh' },
+  outageBegan: { icon: 'dead', text: 'is out' },
+  outageEnded: { icon: 'healthy', text: 'was out' },
+  unreachable: { icon: 'suspected', text: 'is unreachable from here' },
+  unreachableEnded: { icon: 'healthy', text: 'was unreachable from here' },
 };
 
 /** The checksum of no directives, or no checksum. */
@@ -85,15 +94,19 @@ export function describeChange(change: ReportedChange): ChangeDescription {
   const { id, kind, address, orphaned, lastError } = change;
   const known = Object.hasOwn(DESCRIPTIONS, kind) ? DESCRIPTIONS[kind as JournalKind] : undefined;
   const origin = kind === 'joined' && address !== undefined && !isOutboundAddress(address) ? ` from ${address}` : '';
-  const text = visible(`${known?.text ?? kind}${origin}`);
+  const length = change.seconds === undefined ? '' : ` for ${lengthText(change.seconds * 1_000)}, until now`;
+  const isPlanned = change.outage !== undefined && change.outage !== 'failure';
+  const text = visible(`${known?.text ?? kind}${origin}${isPlanned ? ' on purpose' : ''}${length}`);
   const error = orphaned === true ? 'its relays are down' : lastError && visible(lastError);
-  const cause = kind === 'suspected' || kind === 'died' ? withCause('', error) : '';
+  const omitted = change.suppressed === undefined ? '' : `; ${change.suppressed} more before it were left out`;
+  const why = kind === 'suspected' || kind === 'died' ? error : change.cause && visible(change.cause);
+  const cause = withCause('', why) + (change.cause === undefined ? '' : omitted);
   const fields = change.changes.filter((field) => !isImplied(field, change.changes));
   const details = fields.map((field) => visible(withCause(fieldText(field), field.cause)));
   const head = kind === 'changed' && details.length > 0 ? '' : ` ${text}${cause}`;
   const line = `${visible(id)}${head}${details.length > 0 ? ': ' : ''}${details.join('; ')}`;
   const icon = kind === 'changed' && fields.some(isBadNews) ? 'suspected' : (known?.icon ?? 'note');
-  return { icon, text, cause, details, line };
+  return { icon: isPlanned && icon === 'dead' ? 'left' : icon, text, cause, details, line };
 }
 
 /** A renewal also changes the checksum of the directives, and maintenance makes the service `UNKNOWN`. */

@@ -27,9 +27,23 @@ export type JournalKind =
   | 'renewed'
   | 'removed'
   | 'isolated'
-  | 'reconnected';
+  | 'reconnected'
+  | OutageEntry['kind'];
 
-export interface JournalEntry {
+/** The start or the end of an outage, or of a time in which a member was unreachable. */
+export interface OutageEntry {
+  readonly kind: 'outageBegan' | 'outageEnded' | 'unreachable' | 'unreachableEnded';
+  readonly id: NodeId;
+  /** The kind of an outage. */
+  readonly outage?: string;
+  readonly cause: string;
+  /** Only at the end. */
+  readonly seconds?: number;
+  /** How many earlier ones of a flapping member were left out. */
+  readonly suppressed?: number;
+}
+
+export interface JournalEntry extends Partial<Omit<OutageEntry, 'kind' | 'id'>> {
   /** Starts at 1 in each process. A gap shows that entries were replaced. */
   readonly seq: number;
   /** When this node noticed the change. */
@@ -100,6 +114,10 @@ export class Journal {
       this.#add({ at, kind: event.kind, id: this.#self, changes: [] });
     }
     return [];
+  }
+
+  noteOutage(entry: OutageEntry, at: UnixMillis): void {
+    this.#add({ at, ...entry, changes: [] });
   }
 
   #noteMember(event: MemberChanged, at: UnixMillis, now: Facts | undefined): readonly FieldChange[] {

@@ -1,8 +1,4 @@
-import { get, type RequestListener } from 'node:http';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../helpers/general/eventually.ts';
-import { withServer } from '../../helpers/general/http-server.ts';
-import { HANG_MS } from '../../helpers/general/patience.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { MEMBERLIST, member } from '../../unit/http/fixture.ts';
 import { fleet } from '../lab/fleet.ts';
@@ -13,13 +9,12 @@ const OUTAGE = { name: '1 outage, 10s in all' };
 
 let browser: TestBrowser;
 let old: Stage;
-let young: Stage;
 
 beforeAll(async () => {
-  [browser, old, young] = await Promise.all([TestBrowser.start(), Stage.start(), Stage.start(60_000)]);
+  [browser, old] = await Promise.all([TestBrowser.start(), Stage.start()]);
 });
 afterEach(async () => browser.closePages());
-afterAll(async () => Promise.all([browser.close(), old.close(), young.close()]));
+afterAll(async () => Promise.all([browser.close(), old.close()]));
 
 function show(stage: Stage, mark = 'start'): void {
   stage.showFleet([member('eu', { isLocal: true }), member('us', { decoded: { labels: { mark } } })]);
@@ -57,42 +52,3 @@ test('the strips fit beside the columns of a person who has signed in', async ({
     expect(await tab.tooWide()).toEqual([]);
   }
 });
-
-test.each([MEMBERLIST, '/members/us'])(
-  'behind an ingress, %s keeps the outages of the oldest pod until it is gone',
-  async (path) => {
-    let pod = young;
-    const ingress: RequestListener = ({ url = '', headers }, response) => {
-      get(pod.url(url), { headers }, (upstream) =>
-        upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers)),
-      ).on('error', () => response.destroy());
-    };
-    show(young);
-    await withServer(ingress, async (base) => {
-      const { page } = await browser.open('about:blank');
-      await page.clock.install();
-      await page.goto(base + path);
-      let turn = 0;
-      /** Waits until the page shows a new label that only this pod has, and returns the history on the page. */
-      const refreshFrom = async (next: Stage): Promise<string> => {
-        pod = next;
-        turn += 1;
-        show(pod, `turn-${turn}`);
-        await page.clock.fastForward(5_000);
-        await eventually({
-          what: 'the new label',
-          deadlineMs: HANG_MS,
-          read: async () => page.locator('.chips', { hasText: `turn-${turn}` }).count(),
-          until: (count) => count > 0,
-        });
-        return page.evaluate(`[...document.querySelectorAll('[data-past]')].map((part) => part.outerHTML).join()`);
-      };
-      const [short, long] = [await refreshFrom(young), await refreshFrom(old)];
-      expect(short).not.toContain(OUTAGE.name);
-      expect(long).toContain(OUTAGE.name);
-      for (const next of [young, old, young, young, old]) expect(await refreshFrom(next)).toBe(long);
-      for (let missed = 0; missed < 12; missed += 1) await refreshFrom(young);
-      expect(await refreshFrom(young)).toBe(short);
-    });
-  },
-);

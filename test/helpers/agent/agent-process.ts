@@ -23,6 +23,7 @@ export interface MemberJson {
     readonly relays?: readonly string[];
     readonly tunnelRelays?: readonly string[];
   };
+  readonly category?: string;
   readonly peerState: 'HEALTHY' | 'SUSPECTED_DEAD' | 'DEAD';
   readonly since: string;
   readonly apiServer: { readonly status: string; readonly since?: string; readonly message?: string };

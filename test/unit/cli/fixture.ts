@@ -3,6 +3,8 @@ import type { JudgedMember } from '../../../src/memberlist/member-facts.ts';
 import type { ListedEvent, ListedMember, NodeInfo } from '../../../src/remote/agent-api.ts';
 import { type JudgedList, judgedList } from '../../../src/remote/judged-list.ts';
 
+const CATEGORY_OF_STATE = { HEALTHY: 'HEALTHY', SUSPECTED_DEAD: 'SUSPECTED', DEAD: 'FAILED' } as const;
+
 export const NOON = Date.UTC(2026, 10, 21, 12);
 
 /** Text with characters that must not reach a terminal: escape sequences, a bell, bidirectional controls and invisible ones. */
@@ -24,6 +26,7 @@ export function listed(
     since: new Date(NOON - 60_000).toISOString(),
     apiServer: { status: 'READY' },
     isLocal: false,
+    category: changes.left === true ? 'STOPPED' : CATEGORY_OF_STATE[changes.peerState ?? 'HEALTHY'],
     ...changes,
     state: {
       apiEndpoint: `https://api.${id}.example.com:6443`,

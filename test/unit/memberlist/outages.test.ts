@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { outageOf } from '../../../src/memberlist/outage-causes.ts';
 import { outageLines, outagesJson } from '../../../src/memberlist/outage-text.ts';
-import { MAX_PERIODS, OutageHistory } from '../../../src/memberlist/outages.ts';
+import { OutageHistory } from '../../../src/memberlist/outages.ts';
+import { MAX_PERIODS } from '../../../src/memberlist/timeline.ts';
 import { member, NOON } from '../http/fixture.ts';
 
 const serviceUrl = 'https://eu.example';
@@ -12,7 +13,9 @@ const STATES = {
   works: { decoded: ready },
   silent: { decoded: ready, failsUrlTest: true },
   withdrawn: { decoded: { serviceUrl } },
-  failed: { decoded: { serviceUrl, service: health('NOT_READY', 'returned 503') } },
+  failed: { decoded: { serviceUrl, service: health('NOT_READY', 'the health check returned 503') } },
+  refused: { decoded: { serviceUrl, service: health('NOT_READY', 'connection refused') } },
+  untrusted: { decoded: { serviceUrl, service: health('NOT_READY', 'unknown issuer (set serviceCheckCa)') } },
   dead: { decoded: ready, state: 'DEAD', lastError: 'connection refused' },
   lost: { decoded: ready, state: 'DEAD', lastKnown: { responds: false } },
   left: { decoded: ready, state: 'DEAD', left: true },
@@ -44,14 +47,17 @@ function observer(cycleMs = 10 * DAY * 1_000) {
 describe('the history of outages', () => {
   it.each([
     [['silent'], ['Failure (10s): its URL did not respond']],
-    [['silent', 'withdrawn'], ['Failure (20s): failed its health check']],
-    [['withdrawn', 'failed', 'withdrawn'], ['Failure (30s): returned 503']],
-    [['dead', 'withdrawn', 'failed'], ['Failure (30s): its agent did not respond (connection refused)']],
+    [['silent', 'withdrawn'], ['Failure (20s): its server failed the health check']],
+    [['withdrawn', 'failed', 'withdrawn'], ['Failure (30s): its server returned 503']],
+    [['dead', 'withdrawn'], ['Failure (20s): its agent did not respond: connection refused']],
+    [['dead', 'withdrawn', 'failed'], ['Failure (30s): its server returned 503']],
+    [['refused'], ['Failure (10s): its server failed the health check: connection refused']],
+    [['untrusted'], ['Failure (10s): its server failed the health check: unknown issuer']],
     [['silent', 'lost'], ['Failure (20s): neither its agent nor its URL responded']],
     [['left', 'withdrawn'], ['Stopped (20s): its agent was shut down']],
     [
       ['closed', 'failed'],
-      ['Maintenance (10s): new database', 'Failure (10s): returned 503'],
+      ['Maintenance (10s): new database', 'Failure (10s): its server returned 503'],
     ],
     [['unchecked', 'bareSuspected'], []],
     [['bareDead'], ['Failure (10s): its agent did not respond']],
@@ -66,7 +72,7 @@ describe('the history of outages', () => {
     see('failed');
     see('works', 1);
     see('withdrawn');
-    expect(lines()).toEqual(['Failure (at least 20s, ongoing): returned 503']);
+    expect(lines()).toEqual(['Failure (at least 20s, ongoing): its server returned 503']);
   });
 
   it('takes the moment before a first result for no failure, at the start and after a gap', () => {
@@ -87,7 +93,7 @@ describe('the history of outages', () => {
     see('failed', 0);
     see('works');
     expect(lines()).toEqual([
-      'Failure (at least 10s): returned 503',
+      'Failure (at least 10s): its server returned 503',
       'Not observed (1h): this agent was suspended, or its clock jumped',
     ]);
   });
@@ -96,7 +102,10 @@ describe('the history of outages', () => {
     const { see, json, lines } = observer();
     for (const id of ['eu', 'us']) for (const state of ['works', 'failed', 'works'] as const) see(state, 600, id);
     for (let round = 0; round < 1_000; round += 1) for (const state of ['withdrawn', 'works'] as const) see(state);
-    expect([lines()[0], ...lines('us')]).toEqual(['Failure (10m): returned 503', 'Failure (10m): returned 503']);
+    expect([lines()[0], ...lines('us')]).toEqual([
+      'Failure (10m): its server returned 503',
+      'Failure (10m): its server returned 503',
+    ]);
     expect(json().outages).toHaveLength(MAX_PERIODS);
     expect(json().outages.reduce((sum, { count }) => sum + count, 0)).toBe(1_001);
   });

@@ -267,6 +267,7 @@ function isSame(a: MemberFacts | undefined, b: MemberFacts | undefined): boolean
     a.reachability === b.reachability &&
     a.certificateExpiresAt === b.certificateExpiresAt &&
     a.verified === b.verified &&
+    a.isUnjudged === b.isUnjudged &&
     a.refusedCertificate === b.refusedCertificate &&
     (a.isCopy === true) === (b.isCopy === true) &&
     JSON.stringify(a.service) === JSON.stringify(b.service)

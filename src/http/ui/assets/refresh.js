@@ -1,5 +1,4 @@
 import { addCopyButtons } from './copy.js';
-import { keepLongestHistory } from './past.js';
 import { patch } from './patch.js';
 
 /** Shortest time between two requests, so that many events cause only one. */
@@ -104,7 +103,6 @@ function reload(message) {
  */
 function take(fresh, byPerson) {
   addCopyButtons(fresh);
-  keepLongestHistory(fresh);
   const before = new Set(keysOfChanges());
   const focused = document.activeElement;
   for (const part of document.querySelectorAll('[data-live]')) {

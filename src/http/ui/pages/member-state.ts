@@ -1,6 +1,6 @@
 import { type UnixMillis, unixMillis } from '../../../base/brands.ts';
-import { CATEGORIES, type Category, categoryOf } from '../../../memberlist/category.ts';
 import type { JudgedMember } from '../../../memberlist/member-facts.ts';
+import { CATEGORIES, type Category } from '../../../memberlist/verdict.ts';
 
 /** A state for display. `kind` selects the style and the icon. */
 export interface ShownState {
@@ -13,6 +13,7 @@ export const SHOWN_STATES: Readonly<Record<Category, ShownState>> = {
   DEGRADED: { kind: 'degraded', name: 'Degraded' },
   SUSPECTED: { kind: 'suspected', name: 'Suspected' },
   UNUSABLE: { kind: 'warning', name: 'Unusable' },
+  UNKNOWN: { kind: 'left', name: 'Unknown' },
   WARNING: { kind: 'warning', name: 'Warning' },
   STOPPED: { kind: 'left', name: 'Stopped' },
   MAINTENANCE: { kind: 'left', name: 'Maintenance' },
@@ -20,13 +21,13 @@ export const SHOWN_STATES: Readonly<Record<Category, ShownState>> = {
 };
 
 export function shownState(member: JudgedMember): ShownState {
-  return SHOWN_STATES[categoryOf(member)];
+  return SHOWN_STATES[member.verdict.category];
 }
 
 /** When a cluster got its present state; undefined if that is not known. */
 export function stateSince(member: JudgedMember): UnixMillis | undefined {
   const { lastSeen, since = lastSeen, apiServer, verdict } = member;
-  if (categoryOf(member) !== verdict.health) return undefined;
+  if (member.verdict.category !== verdict.health) return undefined;
   const { authServer, service, problems } = verdict;
   const [worst] = problems;
   const recoveries = [apiServer, authServer, service].map((server) => server?.since ?? 0);
@@ -42,7 +43,7 @@ export function causesOf(member: JudgedMember): readonly string[] {
     return isOfCalls ? `${message}: ${lastError}` : message;
   });
   return problems
-    .concat(verdict.serviceNote?.message ?? [])
+    .concat(verdict.serviceNote?.message ?? [], member.unreachable === true ? 'this agent cannot connect to it' : [])
     .map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`);
 }
 
@@ -51,9 +52,6 @@ export function byHealth(a: JudgedMember, b: JudgedMember): number {
   return rankOf(a) - rankOf(b);
 }
 
-/** A warning must not move an unusable service down the list. */
-function rankOf(member: JudgedMember): number {
-  const { health, serviceNote } = member.verdict;
-  const isUnusable = health === 'WARNING' && serviceNote?.kind === 'unusable';
-  return CATEGORIES.indexOf(isUnusable ? 'UNUSABLE' : categoryOf(member));
+function rankOf({ verdict }: JudgedMember): number {
+  return CATEGORIES.indexOf(verdict.category);
 }

@@ -2,7 +2,7 @@ import type { UnixMillis } from '../../../base/brands.ts';
 import type { LabelSelector } from '../../../base/label-selector.ts';
 import { LISTED_FIELDS, perListedField } from '../../../base/member-fields.ts';
 import { endpointProblem, isWebUrl } from '../../../base/metadata.ts';
-import { categoryOf, unhealthySummary } from '../../../memberlist/category.ts';
+import { unhealthySummary } from '../../../memberlist/category.ts';
 import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { agentText } from '../../../memberlist/member-state.ts';
 import { textOrder, valueOrder } from '../../../memberlist/order.ts';
@@ -99,7 +99,7 @@ function isFound(member: JudgedMember, relays: Relays, wanted: readonly string[]
   const text = [id, route, state.apiEndpoint, service?.url ?? '', maintenance, ...pairs].join('\n').toLowerCase();
   const values = LISTED_FIELDS.flatMap(({ key }) => state[key] ?? []);
   // Only the whole word counts, or a search for the region `us` would find it.
-  const category = categoryOf(member) === 'UNUSABLE' ? 'unusable' : undefined;
+  const category = member.verdict.category === 'UNUSABLE' ? 'unusable' : undefined;
   return wanted.every(
     (word) => word === category || text.includes(word) || values.some((value) => isInValue(word, value)),
   );
@@ -137,7 +137,7 @@ function noteOf(member: JudgedMember): { readonly summary: string; readonly mess
   const { peerState, left, orphaned, verdict } = member;
   if (peerState !== 'HEALTHY')
     return { summary: orphaned === true ? `${peerState}, relays down` : `agent ${agentText({ peerState, left })}` };
-  if (categoryOf(member) === 'UNUSABLE') return verdict.serviceNote;
+  if (member.verdict.category === 'UNUSABLE') return verdict.serviceNote;
   return verdict.problems.find(
     ({ kind, severity }) => kind === 'api-server' || kind === 'link' || (kind === 'service' && severity === 'warning'),
   );

@@ -1,7 +1,9 @@
 import { unixMillis } from '../../../base/brands.ts';
+import { lengthText } from '../../../base/duration.ts';
 import { counted } from '../../../base/text.ts';
-import { lengthText, outageLines, outagesJson } from '../../../memberlist/outage-text.ts';
-import { lengthOf, type Observed, type Timeline } from '../../../memberlist/outages.ts';
+import { outageLines, outagesJson } from '../../../memberlist/outage-text.ts';
+import type { Observed } from '../../../memberlist/outages.ts';
+import { lengthOf, type Timeline } from '../../../memberlist/timeline.ts';
 import { sinceText } from './time.ts';
 
 /** A strip spans the first of these that holds all the observed time, so its scale rarely changes. */
@@ -17,7 +19,6 @@ export function outageStrips({ since, until, members }: Observed, width: number)
   const stepOf = (at: number): number => Math.max(0, width - ((until - at) * width) / spanMs);
   const timelineOf = (id: string): Timeline => members.get(id) ?? { since: until, periods: [] };
   return {
-    observedMs: until - since,
     since: sinceText(unixMillis(since), unixMillis(until)),
     span: lengthText(spanMs).replace('1d', '24h'),
     stripOf: (id: string) => ({
@@ -26,6 +27,7 @@ export function outageStrips({ since, until, members }: Observed, width: number)
       label: labelOf(timelineOf(id), since, until),
       paths: pathsOf(timelineOf(id), stepOf, width),
     }),
+    sinceOf: (id: string) => sinceText(unixMillis(timelineOf(id).since), unixMillis(until)),
     linesOf: (id: string) =>
       outageLines(outagesJson(id, timelineOf(id), until))
         .map((line) =>

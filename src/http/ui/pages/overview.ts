@@ -1,7 +1,7 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { counted } from '../../../base/text.ts';
 import type { NodeStatus } from '../../../gossip/contract/view.ts';
-import { type Category, categoryOf, unhealthyCounts } from '../../../memberlist/category.ts';
+import { unhealthyCounts } from '../../../memberlist/category.ts';
 import { isOwnLink, linkSentences } from '../../../memberlist/links.ts';
 import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { valueOrder } from '../../../memberlist/order.ts';
@@ -14,7 +14,7 @@ import { sinceText } from './time.ts';
 /** The headline counts the healthy clusters, and the tally all others. So each cluster is counted once. */
 export function headline(members: readonly JudgedMember[], status: NodeStatus, query: PageQuery) {
   const { isolated, stalled = false, waitingFor } = status;
-  const healthy = members.filter((member) => categoryOf(member) === 'HEALTHY').length;
+  const healthy = members.filter((member) => member.verdict.category === 'HEALTHY').length;
   const others = members.filter(({ isLocal, left }) => !isLocal && !left);
   const hasLostAll = others.length > 0 && others.every(({ peerState }) => peerState === 'DEAD');
   const hasNotice = isolated || waitingFor.length > 0;
@@ -26,18 +26,9 @@ export function headline(members: readonly JudgedMember[], status: NodeStatus, q
       kind: SHOWN_STATES[category].kind,
       name,
       count,
-      link: categoryLink(query, category),
+      link: filterLink(query, 'category', category),
     })),
   };
-}
-
-/** The search finds the categories that are no value of `health`. */
-function categoryLink(query: PageQuery, category: Category): ReturnType<typeof filterLink> {
-  if (category !== 'UNUSABLE' && category !== 'MAINTENANCE') return filterLink(query, 'health', category);
-  const { search, sort, group } = query;
-  const word = category.toLowerCase();
-  const active = search === word;
-  return { active, href: `${pageHref(UNFILTERED, { sort, group, search: active ? '' : word })}#members` };
 }
 
 /** Undefined if no member has a service. */
@@ -70,7 +61,7 @@ const MAX_LINK_SENTENCES = 3;
 
 /** The members that are not healthy with their causes, the worst first, and the broken links that those causes do not name. */
 export function attention(members: readonly JudgedMember[], query: PageQuery, now: UnixMillis) {
-  const troubled = members.filter((member) => categoryOf(member) !== 'HEALTHY').toSorted(byHealth);
+  const troubled = members.filter((member) => member.verdict.category !== 'HEALTHY').toSorted(byHealth);
   const listed = new Set(troubled.slice(0, MAX_LISTED));
   const links = linkSentences(
     members.flatMap((member) => member.verdict.brokenLinks.filter((link) => isOwnLink(link) || !listed.has(member))),

@@ -9,6 +9,7 @@ import { HANG_MS } from '../../../helpers/general/patience.ts';
 import { reservePorts } from '../../../helpers/general/ports.ts';
 import { type Finished, runMuster } from '../../../helpers/general/program.ts';
 import { Balancer } from '../../../helpers/node/balancer.ts';
+import { programOf } from '../../../helpers/released/release.ts';
 import type { ApiServer } from '../../lab/api-server.ts';
 import { StoredSecret } from './stored-secret.ts';
 
@@ -21,9 +22,15 @@ interface Cluster {
 /** A mesh without sign-in, whose agents are signed replicas behind balancers. No pod has the disk of another. */
 export class SidecarMesh {
   readonly files: InvitedMesh;
+  /** The clusters whose servers return 503. */
+  readonly failing = new Set<string>();
+  /** The release that new pods run. */
+  build = 'today';
   readonly #api: ApiServer;
   readonly #clusters = new Map<string, Cluster>();
-  readonly #server = createServer((_, response) => response.end());
+  readonly #server = createServer(({ url = '' }, response) =>
+    response.writeHead(this.failing.has(url.slice(1)) ? 503 : 200).end(),
+  );
 
   private constructor(api: ApiServer, files: InvitedMesh) {
     this.#api = api;
@@ -56,6 +63,10 @@ export class SidecarMesh {
     return this.#cluster(id).secret;
   }
 
+  serverUrl(id: string): string {
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/${id}`;
+  }
+
   /** Starts a new pod. */
   async start(id: string, ...more: readonly string[]): Promise<AgentProcess> {
     const { secret, balancer, role } = this.#cluster(id);
@@ -65,11 +76,14 @@ export class SidecarMesh {
       MUSTER_CONFIG: this.files.path(`${id}.yaml`),
       MUSTER_DATA_DIR: this.files.path(`disk-${port}`),
       MUSTER_REPLICATED: String(role !== 'relay'),
-      MUSTER_SERVICE_CHECK_URL: `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`,
+      MUSTER_SERVICE_CHECK_URL: this.serverUrl(id),
       NODE_OPTIONS: `--import=${pathToFileURL('test/helpers/general/shift-clock.mjs').href}`,
       CLOCK_FILE: this.files.path('clock'),
     };
-    const agent = new AgentProcess(id, [`--gossip-bind=127.0.0.1:${port}`, ...more], { env });
+    const agent = new AgentProcess(id, [`--gossip-bind=127.0.0.1:${port}`, ...more], {
+      ...(await programOf(this.build)),
+      env,
+    });
     this.files.started.push(agent);
     balancer.backends.add(port);
     void agent.exited.then(() => balancer.backends.delete(port));

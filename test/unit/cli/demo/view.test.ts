@@ -54,8 +54,9 @@ describe('allSeeAll', () => {
 describe("the summary of an agent's memberlist", () => {
   it('names the members that are not healthy', () => {
     expect(viewText(view(A, both))).toBe('shows 2 HEALTHY');
-    expect(viewText(view(A, oneDead))).toBe('shows 1 HEALTHY, 1 DEAD (prod-us-east)');
-    expect(viewText(view(A, [listed('x', { peerState: 'DEAD', left: true })]))).toBe('shows 1 LEFT (x)');
+    expect(viewText(view(A, oneDead))).toBe('shows 1 HEALTHY, 1 FAILED (prod-us-east)');
+    expect(viewText(view(A, [listed('x', { peerState: 'DEAD', left: true })]))).toBe('shows 1 STOPPED (x)');
+    expect(viewText(view(A, [listed('x', { category: 'UNUSABLE' })]))).toBe('shows 1 UNUSABLE (x)');
     expect(viewText(view(A, both, 'silent'))).toBe('not responding');
   });
 });
@@ -75,6 +76,6 @@ describe('the table of the demo', () => {
       chosen: 0,
     });
     expect(after[2]).toMatch(/prod-us-east .* ended +DEAD +-$/);
-    expect(after[1]).toMatch(/prod-eu-west .* HEALTHY +2 HEALTHY, 1 DEAD$/);
+    expect(after[1]).toMatch(/prod-eu-west .* HEALTHY +2 HEALTHY, 1 FAILED$/);
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { descriptionLines } from '../../../../src/cli/describe/text.ts';
-import { dateTime } from '../../../../src/cli/terminal/time.ts';
+import { zonedTime } from '../../../../src/cli/terminal/time.ts';
 import type { ListedMember } from '../../../../src/remote/agent-api.ts';
 import { selfSigned } from '../../../helpers/platform/certificates.ts';
 import { changed, FORBIDDEN, HOSTILE, judgedAlone, listOf, NOON } from '../fixture.ts';
 
 const PLAIN = { asOf: NOON, color: false, relays: listOf().relays };
 const minutesAgo = (minutes: number): string => new Date(NOON - minutes * 60_000).toISOString();
-const shown = (minutes: number): string => `${dateTime(new Date(NOON - minutes * 60_000))}, ${minutes}m ago`;
+const shown = (minutes: number): string => `${zonedTime(new Date(NOON - minutes * 60_000))}, ${minutes}m ago`;
 
 /** The value of a line, without its name. */
 function valueOf(name: string, changes: Parameters<typeof judgedAlone>[1]): string | undefined {
@@ -42,7 +42,7 @@ describe('the description of a member', () => {
       'Path:              direct',
       `Last seen:         ${shown(3)}`,
       'Events:',
-      `  ${dateTime(new Date(NOON))} prod-eu joined`,
+      `  ${zonedTime(new Date(NOON))} prod-eu joined`,
     ]);
   });
 

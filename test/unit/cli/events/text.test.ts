@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { eventLine } from '../../../../src/cli/events/text.ts';
-import { dateTime } from '../../../../src/cli/terminal/time.ts';
+import { zonedTime } from '../../../../src/cli/terminal/time.ts';
 import { changed, FORBIDDEN, HOSTILE, NOON } from '../fixture.ts';
 
-const AT = dateTime(new Date(NOON));
+const AT = zonedTime(new Date(NOON));
 
 describe('an event as a line of text', () => {
   it.each([

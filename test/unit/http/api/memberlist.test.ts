@@ -88,6 +88,7 @@ describe('the memberlist as JSON', () => {
         authServer: { status: 'NONE' },
         policy: { status: 'NONE' },
         path: { kind: 'local' },
+        category: 'HEALTHY',
         health: 'HEALTHY',
         problems: [],
       },
@@ -106,6 +107,7 @@ describe('the memberlist as JSON', () => {
         authServer: { status: 'NONE' },
         policy: { status: 'NONE' },
         path: { kind: 'none' },
+        category: 'SUSPECTED',
         health: 'SUSPECTED',
         problems: [
           {

@@ -103,9 +103,13 @@ test.each([
   expect(names(body)).toEqual(['z', 'a this agent']);
   expect(text(body)).toContain(cause);
   expect(text((await getPage(app, '/members/z')).body)).toContain(cause);
-  expect(body).toContain(`href="?q=${word}#members"`);
-  expect(names((await getList(app, `?q=${word}`)).body)).toEqual(['z']);
-  expect((await app.inject(`${MEMBERLIST}?id=z`)).json()).toMatchObject([{ health: 'HEALTHY', problems: [] }]);
+  const category = word.toUpperCase();
+  expect(body).toContain(`href="?category=${category}#members"`);
+  for (const query of [`?q=${word}`, `?category=${category}`])
+    expect(names((await getList(app, query)).body)).toEqual(['z']);
+  expect((await app.inject(`${MEMBERLIST}?category=${category}`)).json()).toMatchObject([
+    { id: 'z', category, health: 'HEALTHY', problems: [] },
+  ]);
 });
 
 test('among members with warnings, one whose service is not usable comes first', async () => {

@@ -1,0 +1,171 @@
+import { gzipSync } from 'node:zlib';
+import { pino } from 'pino';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { HistoryKeeper } from '../../../../src/agent/history/keeper.ts';
+import { millis, unixMillis } from '../../../../src/base/brands.ts';
+import { outageLines, outagesJson } from '../../../../src/memberlist/outage-text.ts';
+import { OutageHistory } from '../../../../src/memberlist/outages.ts';
+import type { Condition } from '../../../../src/memberlist/timeline.ts';
+import { NOON } from '../../http/fixture.ts';
+
+// The real functions use threads, which a fake clock does not wait for.
+vi.mock('node:zlib', async (original) => {
+  const zlib = await original<typeof import('node:zlib')>();
+  return {
+    ...zlib,
+    gzip: (data: string, done: (error: null, result: Buffer) => void) => done(null, zlib.gzipSync(data)),
+    gunzip: (data: Buffer, _options: unknown, done: (error: null, result: Buffer) => void) =>
+      done(null, zlib.gunzipSync(data)),
+  };
+});
+
+const FAILED: Condition = { kind: 'failure', cause: 'its server returned 503' };
+
+beforeEach(() => void vi.useFakeTimers({ now: NOON, toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] }));
+afterEach(() => void vi.useRealTimers());
+
+/** The pods of one cluster, which share a store and watch the member `eu`. */
+function cluster(value: Uint8Array = Uint8Array.of()) {
+  const secret = { value, maxBytes: 65_536, writes: 0, fails: false };
+  const store = async () => {
+    const seen = secret.writes;
+    const replace = async (next: Uint8Array) => {
+      if (secret.fails) throw new Error('the disk is full');
+      if (seen === secret.writes) Object.assign(secret, { value: next, writes: seen + 1 });
+      return secret.value === next;
+    };
+    return { ...secret, replace };
+  };
+  const running = new Set<OutageHistory>();
+  const logged: string[] = [];
+  const start = (mayWrite = true) => {
+    const history = new OutageHistory(1_000);
+    const logger = pino({}, { write: (line) => logged.push(JSON.parse(line).code) });
+    const keeper = new HistoryKeeper({ history, store, mesh: 'shop', mayWrite: () => mayWrite, logger });
+    running.add(history);
+    keeper.start();
+    const lines = () => {
+      const { members, until } = history.read();
+      const json = outagesJson('eu', members.get('eu') ?? { since: 0, periods: [] }, until);
+      return outageLines(json).map(({ name, length, cause }) => `${name} (${length}): ${cause}`);
+    };
+    const stop = async () => {
+      running.delete(history);
+      await keeper.close(2_000);
+    };
+    return { lines, stop };
+  };
+  const pass = async (seconds: number, condition?: Condition) => {
+    for (let second = 0; second < seconds; second += 1) {
+      for (const history of running) {
+        history.advance({ monotonic: millis(performance.now()), wall: unixMillis(Date.now()) });
+        history.note('eu', condition);
+      }
+      await vi.advanceTimersByTimeAsync(1_000);
+    }
+  };
+  return { secret, start, pass, logged };
+}
+
+describe('the keeper of the history', () => {
+  it('gives a new pod the outage that ended just before the rollout', async () => {
+    const { start, pass } = cluster();
+    const old = start();
+    await pass(70);
+    await pass(20, FAILED);
+    await pass(5);
+    const young = start();
+    await pass(15);
+    await old.stop();
+    await pass(15);
+    expect(young.lines()).toEqual(['Failure (20s): its server returned 503']);
+  });
+
+  it('makes one outage of one that outlasts all pods, and keeps its cause', async () => {
+    const { start, pass } = cluster();
+    const old = start();
+    await pass(10);
+    await pass(40, FAILED);
+    await old.stop();
+    await pass(15);
+    const young = start();
+    await pass(4, { kind: 'failure', cause: 'its server failed the health check', vagueness: 1 });
+    await pass(10);
+    expect(young.lines()).toEqual(['Failure (59s): its server returned 503']);
+  });
+
+  it('marks the time without a pod as not observed', async () => {
+    const { start, pass } = cluster();
+    const old = start();
+    await pass(10);
+    await old.stop();
+    await pass(599);
+    const young = start();
+    await pass(5);
+    expect(young.lines()).toEqual(['Not observed (10m): this agent was not running']);
+  });
+
+  it('lets a pod that was cut off keep the outage that its sibling has seen', async () => {
+    const { start, pass } = cluster();
+    const first = start();
+    await pass(10);
+    await pass(20, FAILED);
+    await pass(10);
+    await first.stop();
+    const second = start();
+    await pass(20, { kind: 'unobserved', cause: 'this agent had lost contact with the others' });
+    await second.stop();
+    const third = start();
+    await pass(5);
+    expect(third.lines()).toContain('Failure (20s): its server returned 503');
+  });
+
+  it('writes once an hour for all pods of an idle mesh, and once a minute while a member flaps', async () => {
+    const { start, pass, secret } = cluster();
+    for (let count = 0; count < 3; count += 1) start();
+    await pass(120);
+    secret.writes = 0;
+    await pass(7_300);
+    expect(secret.writes).toBe(2);
+    for (let round = 0; round < 60; round += 1) for (const condition of [FAILED, undefined]) await pass(5, condition);
+    expect(secret.writes - 2).toBeGreaterThanOrEqual(5);
+    expect(secret.writes - 2).toBeLessThanOrEqual(10);
+  });
+
+  it.each([
+    ['as a copy', false, Uint8Array.of()],
+    ['over the history of a later release', true, gzipSync('{"format":2,"mesh":"shop"}')],
+  ])('does not write %s', async (_what, mayWrite, value) => {
+    const { start, pass, secret } = cluster(value);
+    const pod = start(mayWrite);
+    await pass(200, FAILED);
+    await pod.stop();
+    expect(secret.writes).toBe(0);
+  });
+
+  it('does not write if it stops before its first step', async () => {
+    const { start, secret } = cluster();
+    await start().stop();
+    expect(secret.writes).toBe(0);
+  });
+
+  it('replaces a damaged history, and removes it once there is no room', async () => {
+    const { start, pass, secret } = cluster(Buffer.from('damaged'));
+    start();
+    await pass(70);
+    expect(secret.writes).toBe(1);
+    secret.maxBytes = 0;
+    await pass(4_000, FAILED);
+    expect(secret).toMatchObject({ writes: 2, value: Uint8Array.of() });
+  });
+
+  it('logs once that it cannot write, and goes on', async () => {
+    const { start, pass, secret, logged } = cluster();
+    secret.fails = true;
+    start();
+    await pass(400);
+    secret.fails = false;
+    await pass(61);
+    expect([logged, secret.writes]).toEqual([['HISTORY_NOT_STORED'], 1]);
+  });
+});
