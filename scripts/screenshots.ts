@@ -13,7 +13,7 @@ try {
   await page.live();
   await page.page.screenshot({ path: `${FOLDER}/memberlist.png` });
   await page.page.setViewportSize({ width: 1_100, height: 815 });
-  await page.page.locator('.attention li.degraded a').click();
+  await page.page.locator('.attention li.degraded a.name').click();
   await page.page.locator('#member').waitFor();
   await page.page.emulateMedia({ colorScheme: 'dark' });
   await page.live();

@@ -1,8 +1,10 @@
 import { formatSelector, type LabelSelector, parseLabelSelector, selects } from '../../base/label-selector.ts';
+import { labelKeyProblem, labelValueProblem } from '../../base/metadata.ts';
 import { API_STATUSES, type ShownApiStatus } from '../../memberlist/api-server.ts';
 import type { JudgedMember } from '../../memberlist/member-facts.ts';
 import { type Filters, filterEntries, parseFilters, passes } from '../../memberlist/member-filters.ts';
 import { type PeerState, STATES } from '../../memberlist/member-state.ts';
+import type { Preference } from '../../memberlist/usable-services.ts';
 import { HttpError, type HttpErrorCode } from '../middleware/errors.ts';
 
 /** Filter of a memberlist request. */
@@ -94,6 +96,31 @@ export function selectorOf(values: readonly string[]): LabelSelector {
   if (parsed.ok) return parsed.value;
   const { at, message } = parsed.error;
   throw new HttpError('BAD_LABEL_SELECTOR', `labelSelector: at character ${at}: ${message}`);
+}
+
+/** Each term is compared with each member. */
+const MAX_PREFERRED = 32;
+
+/** Reads the parameter `prefer` of `/services` and the page. */
+export function preferOf(query: unknown): readonly Preference[] {
+  const terms = parameter(query, 'prefer')
+    .flatMap((list) => list.split(','))
+    .filter((term) => term.trim() !== '');
+  if (terms.length > MAX_PREFERRED)
+    throw new HttpError('INVALID_INPUT', `prefer: may have at most ${MAX_PREFERRED} keys`);
+  return terms.map(parsePreference);
+}
+
+function parsePreference(term: string, index: number): Preference {
+  const [key = '', value] = term.split(/=(.*)/s, 2).map((part) => part.trim());
+  const refusal = (subject: string, problem: string): HttpError =>
+    new HttpError('INVALID_INPUT', `prefer: ${subject} number ${index + 1} ${problem}`);
+  const keyProblem = labelKeyProblem(key);
+  if (keyProblem !== undefined) throw refusal('key', keyProblem);
+  if (value === undefined) return { key };
+  const valueProblem = labelValueProblem(value);
+  if (valueProblem !== undefined) throw refusal('the value of key', valueProblem);
+  return { key, value };
 }
 
 /** The values of a repeatable parameter that has a fixed set of them, in the order of that set. */

@@ -105,7 +105,7 @@ export function describeChange(change: ReportedChange): ChangeDescription {
   const details = fields.map((field) => visible(withCause(fieldText(field), field.cause)));
   const head = kind === 'changed' && details.length > 0 ? '' : ` ${text}${cause}`;
   const line = `${visible(id)}${head}${details.length > 0 ? ': ' : ''}${details.join('; ')}`;
-  const icon = kind === 'changed' && fields.some(isBadNews) ? 'suspected' : (known?.icon ?? 'note');
+  const icon = (kind === 'changed' ? worstNews(fields) : known?.icon) ?? 'note';
   return { icon: isPlanned && icon === 'dead' ? 'left' : icon, text, cause, details, line };
 }
 
@@ -115,9 +115,18 @@ function isImplied({ field }: ReportedField, all: readonly ReportedField[]): boo
   return (field === 'policyHeld' && has('certificateExpiresAt')) || (field === 'service' && has('serviceMaintenance'));
 }
 
-function isBadNews({ field, to = '' }: ReportedField): boolean {
-  if (['service', 'apiServer', 'authServer'].includes(field)) return to !== 'READY';
-  return ['restartProblem', 'policyProblem', 'overridesRefused'].includes(field) && to !== '' && to !== 'false';
+function worstNews(fields: readonly ReportedField[]): ChangeDescription['icon'] | undefined {
+  const news = new Set(fields.map(newsOf));
+  return (['dead', 'suspected', 'left', 'healthy'] as const).find((icon) => news.has(icon));
+}
+
+function newsOf({ field, to = '' }: ReportedField): ChangeDescription['icon'] {
+  if (field === 'serviceMaintenance') return to === '' ? 'note' : 'left';
+  if (['restartProblem', 'policyProblem', 'overridesRefused'].includes(field))
+    return to === '' || to === 'false' ? 'healthy' : 'suspected';
+  if (!['service', 'apiServer', 'authServer'].includes(field) || to === '' || to === 'NONE') return 'note';
+  // Clients do not get a service whose status is unknown, whereas an unchecked API server may still be used.
+  return to === 'READY' ? 'healthy' : to === 'UNKNOWN' && field !== 'service' ? 'suspected' : 'dead';
 }
 
 function fieldText({ field, key, from, to }: ReportedField): string {

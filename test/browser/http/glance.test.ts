@@ -39,7 +39,7 @@ async function sum({ page }: TestPage, selector: string): Promise<number> {
 }
 
 test.each([
-  [3, 'All 3 clusters healthy', 320],
+  [13, '10 of 13 clusters healthy', 320],
   [40, '33 of 40 clusters healthy', 390],
   [40, '33 of 40 clusters healthy', 900],
   [500, '479 of 500 clusters healthy', 320],

@@ -50,7 +50,7 @@ test('the memberlist page shows that a member is killed and returns, without a r
   expect(await page.page.evaluate('window.states')).toEqual(['Healthy', 'Suspected', 'Failed']);
   await page.until(`document.querySelector('h1').textContent === '2 of 3 clusters healthy'`);
   expect(await page.page.locator('.attention li').textContent()).toMatch(
-    /^prod-ap: Failed.Its agent is not responding/,
+    /^prod-ap: Failed. for \d+ s, since [\d :-]+ UTCIts agent is not responding/,
   );
   await page.until(`document.getElementById('spoken').textContent.includes('prod-ap is DEAD')`);
   await page.keep('killed', false);

@@ -78,10 +78,10 @@ describe('the memberlist page', () => {
     expect(await page.members()).toHaveLength(12);
   });
 
-  test('has two lines for a member on a phone, however long its endpoint is', async () => {
+  test('has two lines for the name of a member on a phone, however long its endpoint is', async () => {
     stage.show(12);
     const page = await browser.open(stage.url(LIST), { width: 375, height: 812 });
-    const heights = `[...new Set([...document.querySelectorAll('tbody tr')].map((row) => Math.round(row.offsetHeight)))]`;
+    const heights = `[...new Set([...document.querySelectorAll('tbody th')].map((name) => Math.round(name.offsetHeight)))]`;
     expect(await page.page.evaluate(heights)).toHaveLength(1);
   });
 

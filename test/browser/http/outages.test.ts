@@ -5,7 +5,7 @@ import { fleet } from '../lab/fleet.ts';
 import { Stage } from '../lab/stage.ts';
 
 /** The second member of a stage was out for ten seconds last night. */
-const OUTAGE = { name: '1 outage, 10s in all' };
+const OUTAGE = { name: '1 outage, 10 s in all' };
 
 let browser: TestBrowser;
 let old: Stage;
@@ -26,8 +26,8 @@ test.each([375, 900])(
     show(old);
     const { page } = await browser.open('about:blank', { width, scripts: false });
     for (const [path, span] of [
-      [MEMBERLIST, '24h'],
-      ['/members/us', '7d'],
+      [MEMBERLIST, '24 h'],
+      ['/members/us', '7 d'],
     ] as const) {
       await page.goto(old.url(path));
       await page.getByRole('img', OUTAGE).waitFor();
@@ -37,7 +37,7 @@ test.each([375, 900])(
       expect(await page.getByText(`Outages in the last ${span}`).isVisible()).toBe(true);
     }
     const cells = await page.getByRole('table', { name: 'Outages' }).getByRole('cell').allInnerTexts();
-    expect(cells).toEqual(['Sat, 21 Nov 03:12:00 UTC', '10s', 'Failure: failed its health check']);
+    expect(cells).toEqual(['03:12:00 UTC', '10 s', 'Failure: failed its health check']);
   },
 );
 

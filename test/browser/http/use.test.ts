@@ -72,7 +72,7 @@ describe('searching members', () => {
       .click();
     await untilShown(page, 2);
     await page.page.getByRole('link', { name: '1 suspected' }).click();
-    await page.until(`location.search === '?health=SUSPECTED'`);
+    await page.until(`location.search === '?category=SUSPECTED'`);
     await untilShown(page, 1);
     await page.page.goBack();
     await page.page.goBack();
@@ -81,7 +81,7 @@ describe('searching members', () => {
   });
 
   test('an invalid selector gives an error at its field, and the list stays', async () => {
-    const page = await openList(5);
+    const page = await openList(5, '?q=example');
     await page.page.getByLabel('Label selector').fill('env=prod,=');
     const problem = page.page.locator('#find-problem');
     await page.until(`document.getElementById('find-problem').textContent !== ''`);
@@ -95,23 +95,13 @@ describe('searching members', () => {
     expect(page.complaints.filter((complaint) => !/status of 400/.test(complaint))).toEqual([]);
   });
 
-  test.each([
-    { scripts: true, width: 1_440 },
-    { scripts: false, width: 375 },
-  ])('more filters select by sign-in and by certificate: %o', async (look) => {
+  test('the form keeps the filters and the preference of the URL that it has no field for', async () => {
     stage.showFleet(fleet(40));
-    const page = await browser.open(stage.url(LIST), look);
-    const choose = async (name: string, label: string, shown: number): Promise<void> => {
-      await page.page.getByRole('combobox', { name: new RegExp(`^${name}`) }).selectOption({ label });
-      if (!look.scripts) await page.page.getByRole('button', { name: 'Find' }).click();
-      await expect.poll(async () => page.page.locator('tbody tr').count(), { timeout: 30_000 }).toBe(shown);
-    };
-    await page.page.getByText('More filters').click();
-    await choose('Sign-in', 'down', 1);
-    await choose('Certificate', '≤ 7 days left', 0);
-    await choose('Sign-in', 'any', 1);
-    expect(await page.members()).toEqual(['identity-prod-eu-central-1']);
-    await page.keep(`more-filters-${look.width}`);
+    const page = await browser.open(stage.url(`${LIST}?authServer=down&prefer=env=prod`), { scripts: false });
+    await page.page.getByRole('searchbox').fill('prod');
+    await page.page.getByRole('button', { name: 'Find' }).click();
+    await page.page.waitForURL(/q=prod.*authServer=.*prefer=env%3Dprod/);
+    expect(await page.members()).toHaveLength(1);
   });
 
   test('the form works without scripts', async () => {
@@ -149,7 +139,7 @@ describe('with the keyboard alone', () => {
   });
 
   test('every control can be reached, in document order', async () => {
-    const page = await openList(2);
+    const page = await openList(13);
     const wanted = await page.page.evaluate<string[]>(
       `[...document.querySelectorAll('a[href], button, summary, input:not([type=hidden]), select')].filter((one) => one.checkVisibility() && one.tabIndex >= 0).map((one) => one.textContent + (one.name ?? ''))`,
     );
@@ -222,7 +212,7 @@ describe('a live page', () => {
   });
 
   test('keeps the text that the user is typing', async () => {
-    const page = await openList(5);
+    const page = await openList(5, '?q=example');
     await page.page.getByLabel('Label selector').pressSequentially('env', { delay: 20 });
     stage.port.put(member('a-new-one', { decoded: { labels: { env: 'x' } } }));
     await untilShown(page, 6);

@@ -18,6 +18,7 @@ import { KeptVerdicts } from '../../../src/memberlist/kept-verdicts.ts';
 import { factsOf, type JudgedMember, type MemberFacts } from '../../../src/memberlist/member-facts.ts';
 import type { MemberSource, MembershipPort } from '../../../src/memberlist/port.ts';
 import type { SourceMember } from '../../../src/memberlist/source-member.ts';
+import type { UrlProbe } from '../../../src/memberlist/url-checks.ts';
 import type { JournalEntry } from '../../../src/platform/observability/journal.ts';
 import { createMetrics } from '../../../src/platform/observability/metrics.ts';
 import {
@@ -77,7 +78,7 @@ export function nodeStatus(changes: Partial<NodeStatus> = {}): NodeStatus {
 }
 
 /** The list for `/services`, which takes the members of a port as they are. */
-function judgedListOf(port: FakePort, clock: () => Now): JudgedMemberlist {
+export function judgedListOf(port: FakePort, clock: () => Now, probe?: UrlProbe): JudgedMemberlist {
   const source: MemberSource = {
     get nodeId() {
       return port.nodeId;
@@ -94,7 +95,7 @@ function judgedListOf(port: FakePort, clock: () => Now): JudgedMemberlist {
     isRevoked: () => port.isRevoked(),
     expiry: () => port.expiry?.(),
   };
-  return new JudgedMemberlist(source, { clock });
+  return new JudgedMemberlist(source, { clock, probe });
 }
 
 /** A node whose state a test sets. */

@@ -100,12 +100,11 @@ describe('the service of a member', () => {
   it('is on the pages, as text, and the page of a member has its apiPort', async () => {
     const [list, own] = [await page(MEMBERLIST), await page('/members/failing')];
     expect(list).toMatch(/class="c-service"><bdi class="failing"[^>]*>not ready/);
-    expect(list).toContain('name="service"');
     expect(own).toContain('href="https://shop.example/a?b=1&amp;c=2"');
     expect(own).toMatch(/Published port<\/dt><dd[^>]*>6443/);
     expect(list + own).not.toContain('<b>503');
     const without = await setUp().app.inject({ url: MEMBERLIST, headers: { accept: 'text/html' } });
-    expect(without.body).not.toMatch(/c-service|name="service"/);
+    expect(without.body).not.toMatch(/c-service/);
   });
 
   it("is a label in Prometheus' discovery", async () => {

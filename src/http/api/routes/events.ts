@@ -21,7 +21,7 @@ export function registerEvents(app: FastifyInstance, { port, now, version, respo
     }
     if (representation === 'html') {
       const page = responses.get(request, 'changes', async () => {
-        const changes = changeLines(port.history(), now());
+        const changes = changeLines(port, port.members(), now());
         return makePage(app, 'changes', { ...frame(port, now(), version), changes, capacity: JOURNAL_CAPACITY });
       });
       return sendMadePage(reply, page);

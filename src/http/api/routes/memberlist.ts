@@ -1,4 +1,5 @@
 import type { FastifyInstance } from 'fastify';
+import type { JudgedMemberlist } from '../../../memberlist/judged-list.ts';
 import { MEMBERLIST_PATH } from '../../../memberlist/paths.ts';
 import { listWarning, warningHeaders } from '../../../memberlist/readiness.ts';
 import { HttpError } from '../../middleware/errors.ts';
@@ -18,6 +19,8 @@ interface MemberlistOptions extends RouteContext {
   readonly etagNonce: string;
   /** Serves requests with `watch=true`. */
   readonly watch: ServeWatch;
+  /** Only an agent has clients of `/services`. */
+  readonly services?: JudgedMemberlist;
 }
 
 /** Serves the memberlist as JSON and as a page. If the client has the current response, it gets a 304 and no response is made. */
@@ -45,7 +48,7 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
       const surroundings = JSON.stringify([port.status(), request.principal?.id]);
       if (isCurrent(`${name} ${surroundings}`)) return reply.code(304).send();
       const page = responses.get(request, `page ${name}`, async () =>
-        makePage(app, 'memberlist', memberlistPage(port, query, now(), version, misses)),
+        makePage(app, 'memberlist', memberlistPage(port, query, now(), version, misses, options.services)),
       );
       return sendMadePage(reply, page);
     }

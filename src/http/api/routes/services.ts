@@ -1,18 +1,14 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
-import { labelKeyProblem, labelValueProblem } from '../../../base/metadata.ts';
 import { quote } from '../../../base/text.ts';
 import type { JudgedMemberlist } from '../../../memberlist/judged-list.ts';
 import { SERVICES_PATH } from '../../../memberlist/paths.ts';
 import { warningHeaders } from '../../../memberlist/readiness.ts';
 import { USABLE_SERVICES } from '../../../memberlist/response-shapes.ts';
-import type { Preference, ServiceQuery, UsableService } from '../../../memberlist/usable-services.ts';
+import type { ServiceQuery, UsableService } from '../../../memberlist/usable-services.ts';
 import { HttpError } from '../../middleware/errors.ts';
-import { parameter, selectorOf } from '../member-query.ts';
+import { parameter, preferOf, selectorOf } from '../member-query.ts';
 import { MEMBER_QUERY } from '../memberlist-schema.ts';
 import { encodedJsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
-
-/** Each term is compared with each member. */
-const MAX_PREFERRED = 32;
 
 const PARAMETERS = {
   labelSelector: MEMBER_QUERY.labelSelector,
@@ -72,22 +68,5 @@ function parseServiceQuery(query: unknown): ServiceQuery {
   if (unknown !== undefined) {
     throw new HttpError('INVALID_INPUT', `The parameter ${quote(unknown)} is unknown. Use labelSelector or prefer.`);
   }
-  const terms = parameter(query, 'prefer')
-    .flatMap((list) => list.split(','))
-    .filter((term) => term.trim() !== '');
-  if (terms.length > MAX_PREFERRED)
-    throw new HttpError('INVALID_INPUT', `prefer: may have at most ${MAX_PREFERRED} keys`);
-  return { prefer: terms.map(parsePreference), selector: selectorOf(parameter(query, 'labelSelector')) };
-}
-
-function parsePreference(term: string, index: number): Preference {
-  const [key = '', value] = term.split(/=(.*)/s, 2).map((part) => part.trim());
-  const refusal = (subject: string, problem: string): HttpError =>
-    new HttpError('INVALID_INPUT', `prefer: ${subject} number ${index + 1} ${problem}`);
-  const keyProblem = labelKeyProblem(key);
-  if (keyProblem !== undefined) throw refusal('key', keyProblem);
-  if (value === undefined) return { key };
-  const valueProblem = labelValueProblem(value);
-  if (valueProblem !== undefined) throw refusal('the value of key', valueProblem);
-  return { key, value };
+  return { prefer: preferOf(query), selector: selectorOf(parameter(query, 'labelSelector')) };
 }

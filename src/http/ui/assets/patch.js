@@ -25,7 +25,8 @@ export function patch(live, fresh, marking) {
  */
 function patchAttributes(live, fresh) {
   for (const { name } of Array.from(live.attributes)) {
-    if (name !== CHANGED && !fresh.hasAttribute(name)) live.removeAttribute(name);
+    // `open` is the reader's choice.
+    if (name !== CHANGED && name !== 'open' && !fresh.hasAttribute(name)) live.removeAttribute(name);
   }
   for (const { name, value } of fresh.attributes) {
     if (live.getAttribute(name) !== value) live.setAttribute(name, value);

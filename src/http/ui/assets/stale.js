@@ -11,8 +11,7 @@ export function markStale(/** @type {string} */ cause) {
   notices.prepend(notice);
   document.title = `Out of date · ${document.title}`;
   // An age such as "now" would stay.
-  for (const time of document.querySelectorAll('.c-seen time, #member .detail time')) {
-    time.textContent = `${time.getAttribute('datetime')?.slice(11, 19)} UTC`;
-  }
+  for (const time of document.querySelectorAll('.c-seen time, #member .detail time'))
+    time.textContent = time.getAttribute('title');
   for (const age of document.querySelectorAll('[data-live] .age')) age.textContent = '';
 }

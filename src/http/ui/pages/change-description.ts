@@ -1,15 +1,38 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import type { JudgedMember } from '../../../memberlist/member-facts.ts';
+import type { MembershipPort } from '../../../memberlist/port.ts';
 import { describeChange } from '../../../platform/observability/change-text.ts';
 import type { JournalEntry } from '../../../platform/observability/journal.ts';
 import { memberHref } from './frame.ts';
-import { shownTime } from './time.ts';
+import { isUnknown } from './member-state.ts';
+import { shownTime, withUnits } from './time.ts';
 
-/** Journal entries for display, the newest first. */
-export function changeLines(entries: readonly JournalEntry[], now: UnixMillis, limit = entries.length) {
-  const newest = entries.toReversed().slice(0, limit);
-  return newest.map((entry) => {
+/** Journal entries for display, the newest first. A line has the colour that its result has in the table. */
+export function changeLines(port: MembershipPort, members: readonly JudgedMember[], now: UnixMillis) {
+  const lostAt = new Map(members.filter(isUnknown).map(({ id, lastSeen }) => [id, lastSeen]));
+  const lines = withoutRelearning(port.history()).map((entry) => {
+    const { seq, id, kind, at, seconds } = entry;
     const { icon, text, cause, details } = describeChange(entry);
-    const { seq, id } = entry;
-    return { seq, id, href: memberHref(id), icon, text, cause, details, when: shownTime(entry.at, now) };
+    const line = { seq, id, href: memberHref(id), icon, text: ` ${text}`, cause, details, when: shownTime(at, now) };
+    if ((kind === 'died' || kind === 'suspected') && at >= (lostAt.get(id) ?? Number.POSITIVE_INFINITY))
+      return Object.assign(line, { icon: 'unknown', text: kind === 'died' ? ' is out of contact' : ' is silent' });
+    if (kind === 'changed' && details.length > 0)
+      return Object.assign(line, { text: `: ${details[0]}`, details: details.slice(1) });
+    return seconds === undefined ? line : Object.assign(line, { text: withUnits(line.text) });
+  });
+  return lines.toReversed();
+}
+
+/** A restarted agent withdraws the version of Kubernetes until it has asked for it again. Only another version is news. */
+function withoutRelearning(entries: readonly JournalEntry[]): readonly JournalEntry[] {
+  const versions = new Map<string, string>();
+  return entries.flatMap((entry) => {
+    const changes = entry.changes.flatMap((change) => {
+      if (change.field !== 'kubernetesVersion') return change;
+      const [from, to] = [change.from || versions.get(entry.id) || '', change.to ?? ''];
+      versions.set(entry.id, to || from);
+      return from === '' || to === '' || from === to ? [] : { ...change, from };
+    });
+    return entry.kind === 'changed' && changes.length === 0 && entry.changes.length > 0 ? [] : { ...entry, changes };
   });
 }

@@ -6,6 +6,7 @@ import { timeLeftText } from '../../../memberlist/problems.ts';
 import { marksText } from '../../../memberlist/service.ts';
 import { signInWord } from '../../../memberlist/verdict.ts';
 import type { Sort } from './page-query.ts';
+import { withUnits } from './time.ts';
 
 /** Data for the template `fact`. */
 interface Fact {
@@ -38,7 +39,7 @@ const COLUMNS: readonly FactColumn[] = [
   ),
   { key: 'signIn', title: 'Sign-in', of: signInFact },
   { key: 'service', title: 'Service', of: serviceCell },
-  { key: 'certificate', title: 'Certificate', sort: 'certificateExpiresAt', of: certificateFact },
+  { key: 'certificate', title: 'Gossip certificate', sort: 'certificateExpiresAt', of: certificateFact },
   { key: 'policy', title: 'Policy', of: policyFact },
 ];
 
@@ -64,8 +65,7 @@ export function signInFact({ verdict }: JudgedMember): Fact | undefined {
   return text === 'works' ? { text } : { text, title: verdict.authServer.message, tone: 'failing' };
 }
 
-/** The filter offers the same words. */
-export const SERVICE_WORDS = {
+const SERVICE_WORDS = {
   READY: 'ready',
   NOT_READY: 'not ready',
   UNREACHABLE: 'unreachable',
@@ -73,11 +73,12 @@ export const SERVICE_WORDS = {
   NONE: 'none',
 };
 
-export function serviceFact({ verdict: { service } }: JudgedMember): Fact {
+export function serviceFact({ verdict: { service, category } }: JudgedMember): Fact {
   if (service === undefined) return NONE;
   const { status, message, url, maintenance } = service;
   const marks = marksText(service);
-  if (marks !== undefined) return { text: marks, title: url, tone: service.responds === false ? 'failing' : 'lacking' };
+  const tone = service.responds === false ? 'failing' : 'lacking';
+  if (marks !== undefined) return { text: marks, title: url, tone: category === 'UNKNOWN' ? 'quiet' : tone };
   if (maintenance !== undefined) return { text: `maintenance: ${maintenance}`, title: maintenance };
   if (status === 'READY' && url !== undefined && !URL.canParse(url))
     return { text: 'invalid URL', title: url, tone: 'lacking' };
@@ -99,7 +100,7 @@ export function certificateFact(
   const note = new Date(at).toISOString().slice(0, 10);
   if (at <= now) return { text: 'expired', note, tone: 'failing' };
   if (refusedCertificate !== undefined) return { text: 'refused', tone: 'lacking' };
-  const text = `${timeLeftText(at - now)} left`;
+  const text = `${withUnits(timeLeftText(at - now))} left`;
   return { text, note, tone: verdict.problems.some(({ kind }) => kind === 'certificate') ? 'lacking' : undefined };
 }
 

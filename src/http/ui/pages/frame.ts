@@ -1,4 +1,5 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import type { NodeStatus } from '../../../gossip/contract/view.ts';
 import { MEMBERS_PATH } from '../../../memberlist/paths.ts';
 import type { MembershipPort } from '../../../memberlist/port.ts';
 import { listState, RECORD_MISSING } from '../../../memberlist/readiness.ts';
@@ -40,11 +41,22 @@ const STALLED: Notice = {
   advice: 'The path may drop large packets: check its MTU.',
 };
 
+export const ISOLATED =
+  'This agent is isolated: it has no contact with any other agent, so this page may be out of date.';
+
+export function isolationAdvice({ linkedRelays }: NodeStatus): string {
+  const paths =
+    linkedRelays === undefined
+      ? 'the others can reach its gossip port, and that it can reach theirs'
+      : 'its relays are running, and that it can reach them';
+  return `Run "muster doctor" beside this agent, and check that ${paths}.`;
+}
+
 /** Notices for the top of a page. */
 function notices(port: MembershipPort): readonly Notice[] {
   const { isStoppingReplica, stalled, outdatedIds = [], ...status } = port.status();
   if (isStoppingReplica === true) return [RECONNECTS];
-  const { isolated, leaving, firstRoundTried, waitingFor, duplicateIds, linkedRelays } = status;
+  const { isolated, leaving, firstRoundTried, waitingFor, duplicateIds } = status;
   const isJoining = !firstRoundTried || (listState(port).incomplete === true && waitingFor.length === 0);
   // A node that has never had a peer is better served by the addresses that it waits for.
   const hasLostContact = isolated && (waitingFor.length === 0 || port.members().length > 1);
@@ -52,21 +64,12 @@ function notices(port: MembershipPort): readonly Notice[] {
     what: `The entry of ${plainName(id)} is outdated, so its service and labels may have changed.`,
     advice: `Its agent responds, but ${RECORD_MISSING}.`,
   }));
-  const paths =
-    linkedRelays === undefined
-      ? 'the other agents can reach its gossip port, and that it can reach theirs'
-      : 'its relays are running, and that it can reach them';
   return [
     ...(leaving
       ? [{ what: 'This agent is leaving the mesh.', advice: 'Use the page of another cluster from now on.' }]
       : []),
     ...(hasLostContact
-      ? [
-          {
-            what: 'This agent is isolated: it has no contact with any other agent, so this page may be out of date.',
-            advice: `The others may be down. If they are not, check that ${paths}. "muster doctor" on its host checks this and its certificate.`,
-          },
-        ]
+      ? [{ what: ISOLATED, advice: `The others may be down, or only out of reach. ${isolationAdvice(port.status())}` }]
       : []),
     ...(waitingFor.length > 0 && !hasLostContact
       ? [

@@ -1,15 +1,13 @@
 import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { memberHref, plainName } from './frame.ts';
 import { type Group, grouped, MAX_GROUPS } from './groups.ts';
-import { shownState } from './member-state.ts';
+import { isUnknown, shownState } from './member-state.ts';
 import { type PageQuery, pageHref } from './page-query.ts';
 
-/** Up to this many cells show their names. */
-const MAX_NAMED = 12;
 /** With more members than this, the cells are small. */
 const MAX_LARGE = 120;
 /** A group with more cells takes the whole width. */
-const MAX_IN_COLUMN = { named: MAX_NAMED, large: 24, small: 110 } as const;
+const MAX_IN_COLUMN = { large: 24, small: 110 } as const;
 /** Label keys next to the grid. The form has the others. */
 const MAX_KEYS = 4;
 
@@ -27,7 +25,7 @@ export function grid(
 ) {
   const key = query.group === '' ? (keys[0] ?? '') : query.group;
   const offered = keys.slice(0, MAX_KEYS);
-  const size = sizeFor(members.length);
+  const size = members.length <= MAX_LARGE ? 'large' : 'small';
   const selected = new Set(shown);
   const groups = bounded(grouped(members, key)).map((group) => ({
     key: group.key,
@@ -46,11 +44,6 @@ export function grid(
     /** The id of the only cell that the Tab key reaches. */
     tabStop: groups.flatMap(({ cells }) => cells).find(({ href }) => href !== undefined)?.id,
   };
-}
-
-function sizeFor(count: number): 'named' | 'large' | 'small' {
-  if (count <= MAX_NAMED) return 'named';
-  return count <= MAX_LARGE ? 'large' : 'small';
 }
 
 /** Merges the smallest groups if there are too many. Members without the label stay apart. */
@@ -72,6 +65,6 @@ function cell(member: JudgedMember, isFilteredOut: boolean) {
     .flat()
     .map(({ summary }) => summary)
     .join(', ');
-  const label = `${plainName(id)}: ${problems === '' ? 'healthy' : problems}`;
+  const label = `${plainName(id)}: ${isUnknown(member) ? 'unknown' : problems || 'healthy'}`;
   return { id, href: memberHref(id), kind: shownState(member).kind, label, isFilteredOut };
 }

@@ -6,19 +6,19 @@ import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../../mem
 import { isOwnLink, linkSentences } from '../../../memberlist/links.ts';
 import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { agentText } from '../../../memberlist/member-state.ts';
-import { judgedJson } from '../../../memberlist/memberlist-json.ts';
 import type { MembershipPort } from '../../../memberlist/port.ts';
 import { Relays } from '../../../memberlist/relays.ts';
+import { isUsable } from '../../../memberlist/service.ts';
 import { shownAnnotations } from './annotations.ts';
 import { changeLines } from './change-description.ts';
 import { type CommandServer, commandsFor } from './commands.ts';
 import { certificateFact, pathFact, policyFact, serviceFact, signInFact } from './facts.ts';
 import { frame, memberHref, plainName } from './frame.ts';
-import { causesOf, shownState, stateSince } from './member-state.ts';
+import { causesOf, shownState, stateLength } from './member-state.ts';
 import { authUrlOf, endpoint, labelChips, ownPageOf, relayLinks } from './member-table.ts';
 import { outageStrips } from './outage-strips.ts';
 import { MAX_SEARCH_CHARACTERS, pageHref, UNFILTERED } from './page-query.ts';
-import { shownTime, sinceText } from './time.ts';
+import { shownTime } from './time.ts';
 
 /** Outbound members that the page of their relay names. */
 const MAX_SERVED = 20;
@@ -35,7 +35,7 @@ export interface PageSurroundings {
 /** Data for the page of one member. */
 export function memberPage(port: MembershipPort, member: JudgedMember, { now, version, server }: PageSurroundings) {
   const members = port.members();
-  const since = stateSince(member);
+  const past = port.outages?.();
   const relays = new Relays(members);
   const gateway = member.outbound === true ? gatewayOf(member, members) : undefined;
   // An auth server that forwards this request exists, whatever its agent knows.
@@ -56,7 +56,7 @@ export function memberPage(port: MembershipPort, member: JudgedMember, { now, ve
       isLocal: member.isLocal,
       state: shownState(member),
       agent: agentText(member),
-      since: since === undefined ? undefined : sinceText(since, now),
+      since: stateLength(member, past, now),
       problems: causesOf(member),
       otherLinks: linkSentences(member.verdict.brokenLinks.filter(isOwnLink)).map(({ text }) => text),
       listed: published.map(({ key, title }) => ({ title, text: member.state[key] ?? 'unknown' })),
@@ -72,8 +72,8 @@ export function memberPage(port: MembershipPort, member: JudgedMember, { now, ve
       relay: relayFacts(member, relays),
       policy: policyFact(member),
       policyKeys: member.state.policy?.keys.join(', '),
-      apiServer: judgedJson(member).apiServer,
-      service: serviceFacts(member),
+      apiServer: { ...member.apiServer, since: timeOf(member.apiServer.since, now) },
+      service: serviceFacts(member, now),
       hasAuthority: member.state.certificateAuthority !== undefined,
       ...endpoint(member),
       ownPage: ownPageOf(member),
@@ -85,11 +85,8 @@ export function memberPage(port: MembershipPort, member: JudgedMember, { now, ve
       address: member.address,
       metadataBytes: member.metadataBytes ?? 0,
     },
-    past: port.outages && outageStrips(port.outages(), 168),
-    changes: changeLines(
-      port.history().filter(({ id }) => id === member.id),
-      now,
-    ),
+    past: past && outageStrips(past, 168),
+    changes: changeLines(port, members, now).filter(({ id }) => id === member.id),
     commands: commandsFor(member, server, login, isPublic),
     hasPlainName: PLAIN_NAME.test(member.id),
   };
@@ -105,11 +102,20 @@ function loginUrlOf(member: JudgedMember, members: readonly JudgedMember[], isFo
 }
 
 /** Undefined if the member has no service. */
-function serviceFacts(member: JudgedMember) {
-  const { service } = judgedJson(member);
-  if (service === undefined) return undefined;
-  const { url, since } = service;
-  return { status: serviceFact(member), since, url, isLinked: url !== undefined && isWebUrl(url) };
+function serviceFacts(member: JudgedMember, now: UnixMillis) {
+  if (member.service === undefined) return undefined;
+  const { url } = member.service;
+  // `since` belongs to the member's own result, which may still be READY. A failure has its start at the top of the page.
+  const since =
+    member.service.status === 'READY' && member.service.responds !== false
+      ? timeOf(member.service.since, now)
+      : undefined;
+  const isLeftOut = !isUsable(member.service) && member.service.lastKnown !== true;
+  return { status: serviceFact(member), since, isLeftOut, url, isLinked: url !== undefined && isWebUrl(url) };
+}
+
+function timeOf(at: number | undefined, now: UnixMillis): string | undefined {
+  return at === undefined ? undefined : shownTime(at, now).clock;
 }
 
 function outboundFacts(member: JudgedMember, relays: Relays) {

@@ -1,10 +1,11 @@
-import { type UnixMillis, unixMillis } from '../../../base/brands.ts';
 import type { JudgedMember } from '../../../memberlist/member-facts.ts';
+import type { Observed } from '../../../memberlist/outages.ts';
 import { CATEGORIES, type Category } from '../../../memberlist/verdict.ts';
+import { lastingText } from './time.ts';
 
-/** A state for display. `kind` selects the style and the icon. */
+/** A state for display. `kind` selects the icon and the colour: red for what is out of use, amber for what is at risk. */
 export interface ShownState {
-  readonly kind: 'healthy' | 'suspected' | 'warning' | 'degraded' | 'dead' | 'left';
+  readonly kind: 'healthy' | 'suspected' | 'warning' | 'degraded' | 'dead' | 'left' | 'unknown';
   readonly name: string;
 }
 
@@ -12,8 +13,8 @@ export const SHOWN_STATES: Readonly<Record<Category, ShownState>> = {
   FAILED: { kind: 'dead', name: 'Failed' },
   DEGRADED: { kind: 'degraded', name: 'Degraded' },
   SUSPECTED: { kind: 'suspected', name: 'Suspected' },
-  UNUSABLE: { kind: 'warning', name: 'Unusable' },
-  UNKNOWN: { kind: 'left', name: 'Unknown' },
+  UNUSABLE: { kind: 'degraded', name: 'Unusable' },
+  UNKNOWN: { kind: 'unknown', name: 'Unknown' },
   WARNING: { kind: 'warning', name: 'Warning' },
   STOPPED: { kind: 'left', name: 'Stopped' },
   MAINTENANCE: { kind: 'left', name: 'Maintenance' },
@@ -24,15 +25,20 @@ export function shownState(member: JudgedMember): ShownState {
   return SHOWN_STATES[member.verdict.category];
 }
 
-/** When a cluster got its present state; undefined if that is not known. */
-export function stateSince(member: JudgedMember): UnixMillis | undefined {
-  const { lastSeen, since = lastSeen, apiServer, verdict } = member;
-  if (member.verdict.category !== verdict.health) return undefined;
-  const { authServer, service, problems } = verdict;
-  const [worst] = problems;
-  const recoveries = [apiServer, authServer, service].map((server) => server?.since ?? 0);
-  const at = worst === undefined ? Math.max(since, ...recoveries) : worst.since;
-  return at === undefined ? undefined : unixMillis(at);
+export function isUnknown({ verdict }: JudgedMember): boolean {
+  return verdict.category === 'UNKNOWN';
+}
+
+/** How long a cluster has had its present state; undefined if that is not known. */
+export function stateLength(member: JudgedMember, past: Observed | undefined, now: number): string | undefined {
+  const { id, lastSeen, since = lastSeen, apiServer, verdict } = member;
+  const { category, health, authServer, service, problems } = verdict;
+  const outage = past?.members.get(id)?.periods.findLast(({ kind }) => kind !== 'unobserved');
+  // The check, gossip and the history notice a failure at different moments. People get one start, that of the outage.
+  if (outage !== undefined && outage.end === undefined && category !== 'HEALTHY') return lastingText(outage.start, now);
+  const recoveries = [apiServer.since, authServer.since, service?.since, outage?.end].map((at) => at ?? 0);
+  const at = problems.length === 0 ? Math.max(since, ...recoveries) : problems[0]?.since;
+  return at === undefined || category !== health ? undefined : lastingText(at, now);
 }
 
 /** The problems of a member, and why its service is not usable, each as a sentence. */
@@ -40,10 +46,13 @@ export function causesOf(member: JudgedMember): readonly string[] {
   const { lastError, orphaned, verdict } = member;
   const problems = verdict.problems.map(({ kind, message }) => {
     const isOfCalls = (kind === 'failed' || kind === 'suspected') && orphaned !== true && lastError !== undefined;
-    return isOfCalls ? `${message}: ${lastError}` : message;
+    return isOfCalls ? `${message}: ${lastError}` : message.replace(/^its certificate/, 'its gossip certificate');
   });
+  const { lastKnown, responds } = member.service ?? {};
+  const tested = responds === true ? 'its server still responds' : 'its server does not respond';
+  const note = lastKnown === true && responds !== undefined ? tested : verdict.serviceNote?.message;
   return problems
-    .concat(verdict.serviceNote?.message ?? [], member.unreachable === true ? 'this agent cannot connect to it' : [])
+    .concat(note ?? [], member.unreachable === true ? 'this agent cannot connect to it' : [])
     .map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`);
 }
 

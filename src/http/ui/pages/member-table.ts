@@ -13,12 +13,15 @@ import { factColumns, pathFact } from './facts.ts';
 import { sortLink } from './filters.ts';
 import { memberHref } from './frame.ts';
 import { grouped } from './groups.ts';
-import { byHealth, shownState } from './member-state.ts';
+import { byHealth, isUnknown, shownState } from './member-state.ts';
 import { type PageQuery, pageHref, type Sort } from './page-query.ts';
 import { shownTime } from './time.ts';
 
 /** The longest query string that the links of all labels repeat. */
 const MAX_REPEATED_CHARACTERS = 256;
+
+/** A row counts the labels beyond these, and links to the page that has all. */
+const MAX_LABELS_IN_ROW = 6;
 
 /** The members that match a query and its search. */
 export function found(
@@ -57,7 +60,8 @@ export function memberTable(
       rows: inGroup.map((member) => ({
         ...row(member, relays, now),
         facts: columns.map(({ of }) => of(member, now)),
-        labels: chips(member),
+        labels: chips(member).slice(0, MAX_LABELS_IN_ROW),
+        moreLabels: Object.keys(member.state.labels).length - MAX_LABELS_IN_ROW,
         links: rowLinks(member),
       })),
     })),
@@ -135,6 +139,7 @@ function row(member: JudgedMember, relays: Relays, now: UnixMillis) {
 /** What the health of a member does not say, and no other column does. A row has room for one such line. */
 function noteOf(member: JudgedMember): { readonly summary: string; readonly message?: string } | undefined {
   const { peerState, left, orphaned, verdict } = member;
+  if (isUnknown(member)) return { summary: 'no contact' };
   if (peerState !== 'HEALTHY')
     return { summary: orphaned === true ? `${peerState}, relays down` : `agent ${agentText({ peerState, left })}` };
   if (member.verdict.category === 'UNUSABLE') return verdict.serviceNote;

@@ -1,24 +1,28 @@
 import type { UnixMillis } from '../../../base/brands.ts';
 import { DAY_MS } from '../../../base/duration.ts';
+import type { JudgedMemberlist } from '../../../memberlist/judged-list.ts';
 import type { MembershipPort } from '../../../memberlist/port.ts';
 import { Relays } from '../../../memberlist/relays.ts';
 import { isUnfiltered } from '../../api/member-query.ts';
 import type { NearMiss } from '../../api/near-misses.ts';
 import { changeLines } from './change-description.ts';
 import { activeFilters, finder, sortLink } from './filters.ts';
-import { frame } from './frame.ts';
+import { frame, ISOLATED } from './frame.ts';
 import { grid } from './grid.ts';
 import { groupKeys } from './groups.ts';
 import { found, memberTable } from './member-table.ts';
 import { outageStrips } from './outage-strips.ts';
-import { attention, headline, serviceSummary, versions } from './overview.ts';
+import { attention, clientsGet, headline, lastOutage, versions } from './overview.ts';
 import type { PageQuery } from './page-query.ts';
 
 /** Latest changes below the list. The page of changes has the rest. */
 const CHANGES_SHOWN = 3;
 
 /** Up to this many members the page refreshes often, to keep the ages current. Larger pages are too much to send that often. */
-const SMALL_MESH = 100;
+const MAX_OFTEN_REFRESHED = 100;
+
+/** Up to this many members fit on a screen, so the table needs no grid and no filters above it. */
+const SMALL_MESH = 12;
 
 /**
  * Data for the memberlist page.
@@ -33,42 +37,48 @@ export function memberlistPage(
   now: UnixMillis,
   version: string,
   misses: readonly NearMiss[] = [],
+  services?: JudgedMemberlist,
 ) {
   const members = port.members();
   const relays = new Relays(members);
   const shown = found(members, relays, query, now);
   const keys = groupKeys(members);
   const local = members.find(({ isLocal }) => isLocal);
-  const history = port.history();
+  const changes = changeLines(port, members, now);
   const shared = frame(port, now, version);
+  const past = port.outages?.(DAY_MS);
+  const head = headline(members, port.status(), query);
+  const isSmall = members.length <= SMALL_MESH;
+  const filtered = !isUnfiltered(query) || query.search !== '';
   const ignored = misses.map(({ written, meant }) => ({
     what: `The parameter ${written} in the address is ignored.`,
     advice: `Did you mean ${meant}?`,
   }));
   return {
     ...shared,
-    notices: [...shared.notices, ...ignored],
-    ...headline(members, port.status(), query),
-    services: serviceSummary(members),
+    notices: [...shared.notices.filter(({ what }) => what !== ISOLATED || head.detail === ''), ...ignored],
+    ...head,
+    clients: services && clientsGet(members, services, query),
+    lastOutage: past && lastOutage(past),
     // Nobody can join an outbound member.
     alone: members.length === 1 && local?.outbound !== true,
     ownAddress: local?.address,
     total: members.length,
-    attention: attention(members, query, now),
-    grid: grid(members, shown, keys.useful, query),
-    versions: versions(members, query),
-    changes: changeLines(history, now, CHANGES_SHOWN),
-    moreChanges: Math.max(0, history.length - CHANGES_SHOWN),
-    finder: finder(members, keys.all, query),
+    attention: attention(members, port.status(), past, query, now),
+    grid: isSmall ? undefined : grid(members, shown, keys.useful, query),
+    versions: isSmall ? [] : versions(members, query),
+    changes: changes.slice(0, CHANGES_SHOWN),
+    moreChanges: Math.max(0, changes.length - CHANGES_SHOWN),
+    finder: isSmall && !filtered && query.group === '' ? undefined : finder(keys.all, query),
     narrowings: activeFilters(query),
-    filtered: !isUnfiltered(query) || query.search !== '',
+    filtered,
     sorting: {
       name: sortLink(query, 'name'),
       state: sortLink(query, 'state'),
       seen: sortLink(query, '-seen', 'seen'),
     },
-    refreshSeconds: members.length <= SMALL_MESH ? 5 : 30,
-    past: port.outages && outageStrips(port.outages(DAY_MS), 48),
+    refreshSeconds: members.length <= MAX_OFTEN_REFRESHED ? 5 : 30,
+    past: past && outageStrips(past, 48),
     table: memberTable(members, shown, relays, query, now),
   };
 }

@@ -1,10 +1,9 @@
-import { unixMillis } from '../../../base/brands.ts';
 import { lengthText } from '../../../base/duration.ts';
 import { counted } from '../../../base/text.ts';
 import { outageLines, outagesJson } from '../../../memberlist/outage-text.ts';
 import type { Observed } from '../../../memberlist/outages.ts';
 import { lengthOf, type Timeline } from '../../../memberlist/timeline.ts';
-import { sinceText } from './time.ts';
+import { shownTime, withUnits } from './time.ts';
 
 /** A strip spans the first of these that holds all the observed time, so its scale rarely changes. */
 const SPANS_IN_MINUTES = [2, 5, 15, 30, 60, 180, 360, 720, 1_440, 2_880, 5_760, 10_080];
@@ -19,19 +18,19 @@ export function outageStrips({ since, until, members }: Observed, width: number)
   const stepOf = (at: number): number => Math.max(0, width - ((until - at) * width) / spanMs);
   const timelineOf = (id: string): Timeline => members.get(id) ?? { since: until, periods: [] };
   return {
-    since: sinceText(unixMillis(since), unixMillis(until)),
-    span: lengthText(spanMs).replace('1d', '24h'),
+    since: shownTime(since, until).clock,
+    span: withUnits(lengthText(spanMs).replace('1d', '24h')),
     stripOf: (id: string) => ({
       id,
       width,
-      label: labelOf(timelineOf(id), since, until),
+      label: withUnits(labelOf(timelineOf(id), since, until)),
       paths: pathsOf(timelineOf(id), stepOf, width),
     }),
-    sinceOf: (id: string) => sinceText(unixMillis(timelineOf(id).since), unixMillis(until)),
+    sinceOf: (id: string) => shownTime(timelineOf(id).since, until).clock,
     linesOf: (id: string) =>
       outageLines(outagesJson(id, timelineOf(id), until))
         .map((line) =>
-          Object.assign(line, { when: new Date(line.start).toUTCString().replace(/ \d{4}(.*)GMT/, '$1UTC') }),
+          Object.assign(line, { when: shownTime(line.start, until).clock, length: withUnits(line.length) }),
         )
         .toReversed(),
   };

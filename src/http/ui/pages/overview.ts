@@ -1,15 +1,20 @@
 import type { UnixMillis } from '../../../base/brands.ts';
+import { formatSelector, selects } from '../../../base/label-selector.ts';
 import { counted } from '../../../base/text.ts';
 import type { NodeStatus } from '../../../gossip/contract/view.ts';
 import { unhealthyCounts } from '../../../memberlist/category.ts';
-import { isOwnLink, linkSentences } from '../../../memberlist/links.ts';
+import type { JudgedMemberlist } from '../../../memberlist/judged-list.ts';
+import { causeText, isOwnLink, linkSentences } from '../../../memberlist/links.ts';
 import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import { valueOrder } from '../../../memberlist/order.ts';
-import { isUsable, marksText } from '../../../memberlist/service.ts';
-import { memberHref } from './frame.ts';
-import { byHealth, causesOf, SHOWN_STATES, shownState, stateSince } from './member-state.ts';
-import { filterLink, type PageQuery, pageHref, UNFILTERED } from './page-query.ts';
-import { sinceText } from './time.ts';
+import { outageLines, outagesJson } from '../../../memberlist/outage-text.ts';
+import type { Observed } from '../../../memberlist/outages.ts';
+import { firstOf } from '../../../memberlist/relays.ts';
+import { rowLinks } from './annotations.ts';
+import { isolationAdvice, memberHref, plainName } from './frame.ts';
+import { byHealth, causesOf, isUnknown, SHOWN_STATES, shownState, stateLength } from './member-state.ts';
+import { filterLink, type PageQuery, pageHref, preferText, UNFILTERED } from './page-query.ts';
+import { lastingText, shownTime, withUnits } from './time.ts';
 
 /** The headline counts the healthy clusters, and the tally all others. So each cluster is counted once. */
 export function headline(members: readonly JudgedMember[], status: NodeStatus, query: PageQuery) {
@@ -17,10 +22,15 @@ export function headline(members: readonly JudgedMember[], status: NodeStatus, q
   const healthy = members.filter((member) => member.verdict.category === 'HEALTHY').length;
   const others = members.filter(({ isLocal, left }) => !isLocal && !left);
   const hasLostAll = others.length > 0 && others.every(({ peerState }) => peerState === 'DEAD');
-  const hasNotice = isolated || waitingFor.length > 0;
+  const isCutOff = (isolated || hasLostAll) && others.some(isUnknown);
+  const isolation = isCutOff
+    ? 'This agent is isolated. The other clusters may be fine: open the page of one of them.'
+    : 'This agent is isolated. The others are down, or its own network is.';
+  const silence = waitingFor.length > 0 ? '' : 'No other cluster responds. They may be down, or this agent is cut off.';
+  const isOutdated = (isolated || stalled) && !hasLostAll;
   return {
-    sentence: sentence(healthy, members.length, (isolated || stalled) && !hasLostAll),
-    detail: hasLostAll && !hasNotice ? 'No other cluster responds. They may be down, or this agent is cut off.' : '',
+    sentence: isCutOff ? 'This agent has lost contact' : sentence(healthy, members.length, isOutdated),
+    detail: isCutOff || hasLostAll ? (isolated ? isolation : silence) : '',
     tally: unhealthyCounts(members).map(({ category, name, count }) => ({
       key: category,
       kind: SHOWN_STATES[category].kind,
@@ -31,21 +41,69 @@ export function headline(members: readonly JudgedMember[], status: NodeStatus, q
   };
 }
 
-/** Undefined if no member has a service. */
-export function serviceSummary(members: readonly JudgedMember[]): string | undefined {
-  const services = members.flatMap(({ verdict }) => verdict.service ?? []);
-  if (services.length === 0) return undefined;
-  const remembered = services.filter(({ lastKnown }) => lastKnown);
-  const usable = services.filter((service) => marksText(service) === undefined && isUsable(service)).length;
-  const others = {
-    'last known and responding': remembered.filter(({ responds }) => responds === true),
-    'last known': remembered.filter(({ responds }) => responds === undefined),
-    'last known and not responding': remembered.filter(({ responds }) => responds === false),
-    'not responding': services.filter(({ lastKnown, responds }) => lastKnown !== true && responds === false),
-    'in maintenance': services.filter(({ maintenance }) => maintenance !== undefined),
+/** More services than this are cut short. */
+const MAX_NAMED = 5;
+
+function namesOf(list: readonly { readonly id: string }[]): string {
+  const ids = list.map(({ id }) => plainName(id));
+  return firstOf(ids, ids.length > MAX_NAMED ? 1 : MAX_NAMED);
+}
+
+/** What `/services` returns for the selector and the preference of the page. Undefined if no member has a service. */
+export function clientsGet(members: readonly JudgedMember[], list: JudgedMemberlist, { selector, prefer }: PageQuery) {
+  const serving = members.filter(({ service }) => service !== undefined);
+  if (serving.length === 0) return undefined;
+  const wishes = Object.entries({ select: formatSelector(selector), prefer: preferText(prefer) });
+  const asked = wishes.flatMap(([verb, terms]) => (terms === '' ? [] : `${verb} ${terms}`)).join(' and ');
+  const who = asked === '' ? 'clients' : `clients that ${asked}`;
+  if ((list.outage() ?? list.joining()) !== undefined) return { who, rest: 'an error, and keep their last list.' };
+  const { services } = list.services({ selector, prefer }, true);
+  const listed = new Set(services.map(({ id }) => id));
+  const out = serving.filter(({ id, state }) => !listed.has(id) && selects(selector, state.labels));
+  const [first, ...others] = services;
+  const next = others.filter(({ responds }) => responds !== false);
+  const last = others.slice(next.length);
+  const about = (some: readonly { readonly id: string }[], one: string, several: string): string =>
+    some.length === 0 ? '' : ` ${namesOf(some)} ${some.length === 1 ? one : several}.`;
+  const rest = [
+    first === undefined ? 'no server' : '',
+    first?.responds === false ? ', although it does not respond' : '',
+    next.length === 0 ? '.' : `, then ${namesOf(next)}.`,
+    about(last, 'is last, because it does not respond', 'are last, because they do not respond'),
+    about(out, 'is left out', 'are left out'),
+  ];
+  return { who, first: first && { id: first.id, href: memberHref(first.id) }, rest: rest.join('') };
+}
+
+/** The failure that has ended last, and how many others have ended in the observed time. */
+export function lastOutage({ members, until }: Observed) {
+  const ended = [...members].flatMap(([id, { periods }]) =>
+    periods.flatMap(({ kind, start, end, count }) => (kind === 'failure' && end ? { id, start, end, count } : [])),
+  );
+  const [last] = ended.toSorted((a, b) => b.end - a.end);
+  const timeline = members.get(last?.id ?? '');
+  if (last === undefined || timeline === undefined) return undefined;
+  const { id, start, end, count } = last;
+  const { length = '', cause } =
+    outageLines(outagesJson(id, timeline, until)).find((line) => line.start === start) ?? {};
+  const when = `${count > 1 ? '' : 'for '}${withUnits(length)}, until ${shownTime(end, until).clock}`;
+  const more = ended.reduce((sum, each) => sum + each.count, -count);
+  return { id, href: memberHref(id)?.concat('#outages'), when, cause, more };
+}
+
+/** One entry for all members that this agent cannot judge, since they have one cause. */
+function lostContact(lost: readonly JudgedMember[], status: NodeStatus, now: UnixMillis) {
+  const count = (responds: boolean): number => lost.filter(({ service }) => service?.responds === responds).length;
+  const [one, all] = [lost.length === 1, count(true) === lost.length];
+  const servers = all
+    ? `${one ? 'Its server still responds' : 'Their servers still respond'} from here. `
+    : `Of their servers, ${count(true)} respond from here and ${count(false)} do not. `;
+  const errors = causeText(new Set(lost.flatMap(({ lastError }) => lastError ?? [])));
+  return {
+    title: `No contact with ${one ? namesOf(lost) : counted(lost.length, 'cluster')}`,
+    since: lastingText(Math.max(...lost.map(({ lastSeen }) => lastSeen)), now),
+    cause: `${count(true) + count(false) === 0 ? '' : servers}Gossip fails${errors}. ${isolationAdvice(status)}`,
   };
-  const counts = Object.entries(others).flatMap(([name, { length }]) => (length === 0 ? [] : `${length} ${name}`));
-  return [`${usable} of ${counted(services.length, 'service')} usable`, ...counts].join(', ');
 }
 
 /** Short enough for one line of a phone. */
@@ -60,23 +118,31 @@ const MAX_LISTED = 8;
 const MAX_LINK_SENTENCES = 3;
 
 /** The members that are not healthy with their causes, the worst first, and the broken links that those causes do not name. */
-export function attention(members: readonly JudgedMember[], query: PageQuery, now: UnixMillis) {
-  const troubled = members.filter((member) => member.verdict.category !== 'HEALTHY').toSorted(byHealth);
+export function attention(
+  members: readonly JudgedMember[],
+  status: NodeStatus,
+  past: Observed | undefined,
+  query: PageQuery,
+  now: UnixMillis,
+) {
+  const lost = members.filter(isUnknown);
+  const troubled = members.filter((each) => each.verdict.category !== 'HEALTHY' && !isUnknown(each)).toSorted(byHealth);
   const listed = new Set(troubled.slice(0, MAX_LISTED));
   const links = linkSentences(
     members.flatMap((member) => member.verdict.brokenLinks.filter((link) => isOwnLink(link) || !listed.has(member))),
   );
   return {
+    lost: lost.length === 0 ? undefined : lostContact(lost, status, now),
     items: [...listed].map((member) => {
       const { kind, name } = shownState(member);
-      const since = stateSince(member);
       return {
         id: member.id,
         href: memberHref(member.id),
         kind,
         state: name,
-        since: since === undefined ? undefined : sinceText(since, now),
+        since: stateLength(member, past, now),
         cause: causesOf(member).join(' '),
+        links: rowLinks(member),
       };
     }),
     more: troubled.length - listed.size,

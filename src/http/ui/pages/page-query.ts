@@ -1,7 +1,15 @@
 import { perListedField } from '../../../base/member-fields.ts';
 import { labelKeyProblem } from '../../../base/metadata.ts';
 import type { FilterName } from '../../../memberlist/member-filters.ts';
-import { ALL_MEMBERS, type MemberQuery, parameter, parseMemberQuery, queryParameters } from '../../api/member-query.ts';
+import type { Preference } from '../../../memberlist/usable-services.ts';
+import {
+  ALL_MEMBERS,
+  type MemberQuery,
+  parameter,
+  parseMemberQuery,
+  preferOf,
+  queryParameters,
+} from '../../api/member-query.ts';
 import { HttpError } from '../../middleware/errors.ts';
 
 /** Sort orders of the list, with their names for display. */
@@ -12,7 +20,7 @@ export const SORTS = {
   '-seen': 'Last seen, latest first',
   endpoint: 'API endpoint',
   ...perListedField(({ title, isVersion }) => (isVersion ? `${title}, oldest first` : title)),
-  certificateExpiresAt: 'Certificate, earliest expiry first',
+  certificateExpiresAt: 'Gossip certificate, earliest expiry first',
   '-version': 'Entry, newest first',
 } as const;
 
@@ -29,6 +37,8 @@ export interface PageQuery extends MemberQuery {
   readonly sort: Sort;
   /** The label key that groups the list and the grid; empty for one list, and the default of the grid. */
   readonly group: string;
+  /** As for `/services`. It orders only the line that says what clients get. */
+  readonly prefer: readonly Preference[];
 }
 
 export const UNFILTERED: PageQuery = {
@@ -36,10 +46,11 @@ export const UNFILTERED: PageQuery = {
   search: '',
   sort: DEFAULT_SORT,
   group: '',
+  prefer: [],
 };
 
 /**
- * Reads the parameters of the memberlist, and `q`, `sort` and `group`, from a decoded query string. Empty values count as missing, because
+ * Reads the parameters of the memberlist, and `q`, `sort`, `group` and `prefer`, from a decoded query string. Empty values count as missing, because
  * a form sends them.
  *
  * @throws {HttpError} BAD_LABEL_SELECTOR, BAD_PEER_STATE, BAD_API_SERVER, BAD_SEARCH, BAD_SORT or BAD_GROUP, with the place of the problem
@@ -50,29 +61,35 @@ export function parsePageQuery(query: unknown): PageQuery {
     search: searchOf(single(query, 'q').trim()),
     sort: sortOf(single(query, 'sort')),
     group: groupOf(single(query, 'group')),
+    prefer: preferOf(query),
   };
 }
 
 /** The query string for a page, without default values. Equal queries give equal strings. */
 export function pageHref(query: PageQuery, changes: Partial<PageQuery> = {}): string {
   const changed = { ...query, ...changes };
-  const { search, sort, group } = changed;
+  const { search, sort, group, prefer } = changed;
   const parameters = new URLSearchParams(search === '' ? {} : { q: search });
   for (const [name, value] of queryParameters(changed)) parameters.append(name, value);
   if (sort !== DEFAULT_SORT) parameters.set('sort', sort);
   if (group !== '') parameters.set('group', group);
+  if (prefer.length > 0) parameters.set('prefer', preferText(prefer));
   return `?${parameters.toString()}`;
+}
+
+export function preferText(prefer: readonly Preference[]): string {
+  return prefer.map(({ key, value }) => (value === undefined ? key : `${key}=${value}`)).join(',');
 }
 
 /**
  * The link of a count of the whole fleet. It drops all other conditions, so that the list has as many members as the count says. If the
  * query has this condition, the link removes it.
  */
-export function filterLink({ filters, sort, group }: PageQuery, name: FilterName, value: string) {
+export function filterLink({ filters, sort, group, prefer }: PageQuery, name: FilterName, value: string) {
   const active = filters?.[name]?.includes(value) === true;
   return {
     active,
-    href: `${pageHref(UNFILTERED, { sort, group, filters: active ? {} : { [name]: [value] } })}#members`,
+    href: `${pageHref(UNFILTERED, { sort, group, prefer, filters: active ? {} : { [name]: [value] } })}#members`,
   };
 }
 

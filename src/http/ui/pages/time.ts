@@ -1,30 +1,29 @@
-import type { UnixMillis } from '../../../base/brands.ts';
-import { age, DAY_MS } from '../../../base/duration.ts';
+/** The pages write a moment as `14:02:07 UTC`, and a length of time as `9 min`. */
+import { age, lengthText } from '../../../base/duration.ts';
 
-const AGE_UNITS = { s: ' s', m: ' min', h: ' h', d: ' d' };
-
-export interface ShownTime {
+interface ShownTime {
   /** ISO 8601 in UTC, to the millisecond. */
   readonly exact: string;
-  /** To the second; with the date if it is a day or more ago. */
+  /** To the second; with the date unless that is today's. */
   readonly clock: string;
   readonly age: string;
 }
 
 /** @param now wall time; the age is relative to it */
-export function shownTime(at: UnixMillis, now: UnixMillis): ShownTime {
+export function shownTime(at: number, now: number): ShownTime {
   const exact = new Date(at).toISOString();
-  const recent = Math.abs(now - at) < DAY_MS;
-  const clock = `${recent ? exact.slice(11, 19) : exact.slice(0, 19).replace('T', ' ')} UTC`;
-  return { exact, clock, age: age(now - at, AGE_UNITS) };
+  const isToday = exact.startsWith(new Date(now).toISOString().slice(0, 10));
+  const clock = `${exact.slice(isToday ? 11 : 0, 19).replace('T', ' ')} UTC`;
+  return { exact, clock, age: withUnits(age(now - at)) };
 }
 
-/** A past time in a sentence, as short as it is unambiguous: `14:02 UTC`, `Fri 18:02 UTC` or `14 Nov`. */
-export function sinceText(at: UnixMillis, now: UnixMillis): string {
-  const span = now - at;
-  const date = new Date(at);
-  const clock = `${date.toISOString().slice(11, 16)} UTC`;
-  if (span < DAY_MS / 2) return clock;
-  const [weekday = '', day, month] = date.toUTCString().split(/,? /);
-  return span < 6 * DAY_MS ? `${weekday} ${clock}` : `${Number(day)} ${month}`;
+/** Spells the `3h5m` of the commands as `3 h 5 min`. The text must not come from a member. */
+export function withUnits(text: string): string {
+  return text.replaceAll(/(?<=\d[dhm])(?=\d)|(?<=\d)(?=[dhms])/g, ' ').replaceAll(/(?<=\d )m\b/g, 'min');
+}
+
+/** For example `for 9 min, since 14:02:07 UTC`. The seconds are left out after two minutes. */
+export function lastingText(since: number, now: number): string {
+  const ms = now - since;
+  return `for ${withUnits(lengthText(ms < 120_000 ? ms : ms - (ms % 60_000)))}, since ${shownTime(since, now).clock}`;
 }

@@ -4,7 +4,7 @@ import { VISITOR_HEADER } from '../../../../src/http/middleware/access.ts';
 import type { SourceMember } from '../../../../src/memberlist/source-member.ts';
 import type { FieldChange } from '../../../../src/platform/observability/field-changes.ts';
 import { MEMBERLIST, member, NOON, outboundMember, setUp } from '../fixture.ts';
-import { names, text, textOf } from '../html.ts';
+import { names, text } from '../html.ts';
 
 const SINCE = unixMillis(NOON - 60_000);
 const AUTH = { authUrl: 'https://auth.example' };
@@ -49,15 +49,6 @@ describe('sign-in on the pages', () => {
   });
 });
 
-test('more filters offer what the fleet has and what the query asks for, and send each parameter once', async () => {
-  expect(textOf(await visit(MEMBERLIST, [DOWN, SELF]), 'details')).toMatch(
-    /^More filters Sign-in any down none (Policy any none unknown )?Path any local direct$/,
-  );
-  const page = await visit(`${MEMBERLIST}?authServer=works,none&certificateExpiresWithin=12h`, [DOWN, SELF]);
-  expect(page).toMatch(/<details open>.*"NONE,works" selected>none or works<.*"12h" selected>≤ 12h left</);
-  expect(page.split('name="authServer"')).toHaveLength(2);
-});
-
 test.each([
   ['1.34', ['a']],
   ['V1.34.3', ['a']],
@@ -84,5 +75,5 @@ test.each<[FieldChange, string]>([
   [{ field: 'relays', from: 'ap, eu', to: 'eu, us' }, 'relay list is now eu, us (was ap, eu)'],
   [{ field: 'label', key: 'env', from: 'dev' }, 'label env removed (was dev)'],
 ])('a change keeps its meaning as plain text: %o', async (change, expected) => {
-  expect(text(await visit(MEMBERLIST, [SELF], [change]))).toContain(`self changed ${expected}`);
+  expect(text(await visit(MEMBERLIST, [SELF], [change]))).toContain(`self : ${expected}`);
 });

@@ -12,6 +12,9 @@ const SUSPECTED = member('suspected', { state: 'SUSPECTED_DEAD' });
 const NO_SIGN_IN = member('closed', { decoded: { authServer: DOWN } });
 const EXPIRING = member('expiring', { certificateExpiresAt: unixMillis(NOON + 5 * 86_400_000) });
 
+/** These make a mesh large enough for the grid and the versions. */
+const CROWD = Array.from({ length: 12 }, (_, index) => member(`x${index}`));
+
 const { app, port } = setUp();
 
 async function pageOf(members: readonly SourceMember[], query = '', isolated = false): Promise<string> {
@@ -46,9 +49,9 @@ describe('the headline', () => {
 
 test('the problems come with cause and time, the worst first', async () => {
   expect(textOf(await pageOf([NO_SIGN_IN, EXPIRING, FAILED, SELF]), 'section', 'class="attention"')).toBe(
-    'Needs attention failed : Failed. Its agent is not responding: no route. Since Thu 10:00 UTC ' +
-      'closed : Degraded. Its sign-in server is unreachable: connection refused. Since 11:00 UTC ' +
-      'expiring : Warning. Its certificate expires on 2026-11-26.',
+    'Needs attention failed : Failed. for 2 d 2 h, since 2026-11-19 10:00:00 UTC Its agent is not responding: no route. ' +
+      'closed : Degraded. for 1 h, since 11:00:00 UTC Its sign-in server is unreachable: connection refused. ' +
+      'expiring : Warning. Its gossip certificate expires on 2026-11-26.',
   );
 });
 
@@ -80,9 +83,10 @@ describe('the grid', () => {
   });
 
   test('has a symbol for each state', async () => {
-    const page = await pageOf([NO_SIGN_IN, EXPIRING, FAILED, SELF, STOPPED, SUSPECTED]);
+    const page = await pageOf([NO_SIGN_IN, EXPIRING, FAILED, SELF, STOPPED, SUSPECTED, ...CROWD]);
     const symbols = [...page.matchAll(/<a class="cell[^>]*><svg[^>]*><use href="#([\w-]+)"/g)].map((match) => match[1]);
-    expect(new Set(symbols).size).toBe(6);
+    // A healthy cell is plain.
+    expect(new Set(symbols).size).toBe(5);
     for (const symbol of symbols) expect(page).toContain(`<symbol id="${symbol}"`);
   });
 });
@@ -95,8 +99,8 @@ const running = (...versions: readonly string[]) => [
 describe('versions', () => {
   test('are counted by minor version, the newest first, and each links to its members', async () => {
     const members = running('v1.30.1-eks-1', 'v1.9.2', 'v1.30.7+k3s1', 'v1.3.0');
-    const page = await pageOf(members);
-    expect(textOf(page, 'dl')).toBe('Kubernetes 1.30 × 2 1.9 × 1 1.3 × 1 unknown × 1');
+    const page = await pageOf([...members, ...CROWD]);
+    expect(textOf(page, 'dl')).toBe('Kubernetes 1.30 × 2 1.9 × 1 1.3 × 1 unknown × 13');
     expect(hrefs(page)).toContain('?kubernetesVersion=1.3#members');
     expect(names(await pageOf(members, '?kubernetesVersion=1.3'))).toEqual(['m3']);
     const byVersion = await pageOf(members, '?sort=kubernetesVersion');
@@ -104,18 +108,18 @@ describe('versions', () => {
   });
 
   test('add up although only eight are named', async () => {
-    const page = await pageOf(running(...Array.from({ length: 11 }, (_, minor) => `v1.${minor}.0`)));
-    expect(textOf(page, 'dl')).toMatch(/^Kubernetes (?:1\.\d+ × 1 ){8}other × 3 unknown × 1$/);
+    const page = await pageOf(running(...Array.from({ length: 12 }, (_, minor) => `v1.${minor}.0`)));
+    expect(textOf(page, 'dl')).toMatch(/^Kubernetes (?:1\.\d+ × 1 ){8}other × 4 unknown × 1$/);
   });
 });
 
 test('the table has only the columns that some member has a value for', async () => {
   expect(textOf(await pageOf([SELF]), 'thead')).toBe('Cluster Health Path Your role Last seen');
   const page = await pageOf([NO_SIGN_IN, EXPIRING, SELF]);
-  expect(textOf(page, 'thead')).toBe('Cluster Health Sign-in Certificate Path Your role Last seen');
+  expect(textOf(page, 'thead')).toBe('Cluster Health Sign-in Gossip certificate Path Your role Last seen');
   expect(rows(page).map((cells) => cells.slice(2, 4))).toEqual([
     ['down', '–'],
-    ['none', '5d left 2026-11-26'],
+    ['none', '5 d left 2026-11-26'],
     ['none', '–'],
   ]);
 });
@@ -126,9 +130,9 @@ test('a refused certificate is named once as the cause, and is not shown as one 
     certificateExpiresAt: unixMillis(NOON + 800 * 86_400_000),
     decoded: { restartProblem: 'its file is older' },
   });
-  expect(text(await pageOf([SELF, gone]))).toMatch(/its file is older.*800d left/);
+  expect(text(await pageOf([SELF, gone]))).toMatch(/its file is older.*800 d left/);
   const shown = text(await pageOf([SELF, { ...gone, refusedCertificate: 'certificate_replaced' }]));
   expect(shown).toContain('a later invitation has replaced');
-  expect(shown).not.toMatch(/its file is older|800d left/);
+  expect(shown).not.toMatch(/its file is older|800 d left/);
   expect(shown).toContain('Failed agent DEAD refused');
 });

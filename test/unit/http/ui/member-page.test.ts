@@ -18,13 +18,6 @@ function changes(html: string): string[] {
 }
 
 describe('the page of a member', () => {
-  it('shows the commands above the events', async () => {
-    const { app, port } = setUp();
-    port.list = [member('a')];
-    const { body } = await getPage(app, '/members/a');
-    expect(body.match(/(?<=<h2>)[^<]+/g)).toEqual(['Commands', 'Latest changes']);
-  });
-
   it('shows the record and the events of the member', async () => {
     const { app, port } = setUp();
     port.list = [
@@ -49,13 +42,15 @@ describe('the page of a member', () => {
     expect(textOf(body, 'title')).toBe('a · fleet · Muster');
     expect(textOf(body, 'h1')).toBe('a');
     expect(textOf(body, 'dl')).toBe(
-      'Agent HEALTHY Path direct ' +
-        'API endpoint https://api.a.example.com:6443 API server unknown Published port 6443 Gossip address 10.0.3.7:7946 ' +
-        'Entry version 42 CA of the API server not published, so clients use the CAs of their system Metadata size 77 bytes Labels env= prod',
+      'Agent HEALTHY Path direct API endpoint https://api.a.example.com:6443 API server unknown Labels env= prod',
+    );
+    expect(textOf(body, 'details')).toBe(
+      'Details for experts Published port 6443 Gossip address 10.0.3.7:7946 ' +
+        'Entry version 42 CA of the API server not published, so clients use the CAs of their system Metadata size 77 bytes',
     );
     expect(body).toContain('href="/api/v1alpha1/memberlist?labelSelector=env%3Dprod"');
     expect(changes(body)).toEqual([
-      '11:59:06 UTC a changed label env is now prod (was dev) API endpoint is now https://a 54 s ago',
+      '11:59:06 UTC a : label env is now prod (was dev) API endpoint is now https://a 54 s ago',
       '11:59:05 UTC a is HEALTHY again 55 s ago',
       '11:59:04 UTC a is HEALTHY again 56 s ago',
       '11:59:03 UTC a is SUSPECTED_DEAD 57 s ago',
@@ -76,10 +71,10 @@ describe('the page of a member', () => {
   it('says that the member has signed its record only if it is verified', async () => {
     const { app, port } = setUp();
     port.list = [member('a', { version: 42, verified: true }), member('b', { version: 42 })];
-    expect(textOf((await getPage(app, '/members/a')).body, 'dl')).toContain(
+    expect(textOf((await getPage(app, '/members/a')).body, 'details')).toContain(
       'Entry version 42, signed by the member CA',
     );
-    expect(textOf((await getPage(app, '/members/b')).body, 'dl')).not.toContain('signed');
+    expect(textOf((await getPage(app, '/members/b')).body, 'details')).not.toContain('signed');
   });
 
   it('says since when the API server is down, not since when the agent is alive', async () => {
@@ -87,11 +82,11 @@ describe('the page of a member', () => {
     const apiServer = { status: 'UNREACHABLE', since: unixMillis(NOON - 3_600_000), message: '' } as const;
     port.list = [member('a', { decoded: { apiServer } })];
     expect(text((await getPage(app, '/members/a')).body)).toContain(
-      'Degraded since 11:00 UTC, last seen 1 s ago . Its API server is unreachable.',
+      'Degraded for 1 h, since 11:00:00 UTC. Last seen 1 s ago . Its API server is unreachable.',
     );
     const back = { ...apiServer, status: 'READY' } as const;
     port.list = [member('a', { since: unixMillis(NOON - 7_200_000), decoded: { apiServer: back } })];
-    expect(text((await getPage(app, '/members/a')).body)).toContain('Healthy since 11:00 UTC, last seen');
+    expect(text((await getPage(app, '/members/a')).body)).toContain('Healthy for 1 h, since 11:00:00 UTC. Last seen');
   });
 
   it('gives advice only for a dead member, and names its certificate', async () => {

@@ -55,7 +55,9 @@ describe('the list of members', () => {
     const { app } = showing(SELF, member('ap'), relayMember('eu', DEAD), relayMember('us', DEAD), ORPHAN);
     const { body } = await getList(app, '?id=shop');
     expect(rows(body)[0]?.[1]).toBe('Failed DEAD, relays down');
-    expect(text(body)).toContain('shop : Failed. Its relays are down; it may still be running.');
+    expect(text(body)).toContain(
+      'shop : Failed. for 1 min, since 11:59:00 UTC Its relays are down; it may still be running.',
+    );
     const page = text((await getPage(app, '/members/shop')).body);
     expect(page).toContain('Its relays are down; it may still be running. It reconnects by itself');
     expect(page).not.toContain('Check that its agent is running');

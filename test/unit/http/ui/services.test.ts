@@ -11,11 +11,11 @@ const MEMBERS = [
   outboundMember('d', [], { decoded: { hasAuthServer: false } }),
 ];
 
-test('the pages count the usable services, and show URLs and the reason for a maintenance', async () => {
+test('the pages say which services clients get, and show URLs and the reason for a maintenance', async () => {
   const { app, port } = setUp();
   port.list = MEMBERS;
   const { body } = await getList(app, '?sort=name');
-  expect(body).toContain('1 of 3 services usable, 1 in maintenance');
+  expect(text(body)).toMatch(/clients get: a \. b, c are left out\./);
   expect(rows(body).map((cells) => cells[2])).toEqual([
     'ready https://a.example',
     'maintenance: &lt;b&gt;move https://b.example',
@@ -37,7 +37,7 @@ test('the page of a cut-off agent says so once, and which last known services re
   port.currentStatus = nodeStatus({ isolated: true, waitingFor: ['m0:7946'] });
   const { body } = await getList(app, '?sort=name');
   expect(text(body).match(/is isolated|is alone|No other cluster/g)).toEqual(['is isolated']);
-  expect(body).toContain('usable, 1 last known and responding, 1 last known, 1 last known and not responding');
+  expect(text(body)).toContain('m1 is last, because it does not respond.');
   expect(rows(body).map((cells) => cells[2]?.split(' https')[0])).toEqual([
     'ready',
     'last known, responds',
@@ -60,7 +60,7 @@ test('the pages show a READY service whose URL has failed as not responding, and
   const { app, port } = setUp();
   port.list = [member('m', { decoded: { service, serviceUrl: 'https://m.example' }, failsUrlTest: true })];
   const { body } = await getList(app, '?q=unusable');
-  expect(body).toContain('0 of 1 service usable, 1 not responding');
+  expect(text(body)).toContain('clients get: m , although it does not respond.');
   expect(rows(body)[0]?.[2]).toBe('does not respond https://m.example');
   expect(text((await getPage(app, '/members/m')).body)).toContain('listed last, because its URL does not respond');
 });
