@@ -29,6 +29,11 @@ const FLEET = [
 /** The fourth, so that a demo with an outbound cluster has two relays for it, and a third that can replace one. */
 const OUTBOUND = 'prod-sa-paulo';
 
+const ROLES: Readonly<Record<string, string>> = { 'prod-eu-west': 'primary', 'prod-us-east': 'standby' };
+
+/** The preference of the demo's imaginary clients. */
+export const DEMO_PREFER = 'role=primary,role=standby';
+
 /** What the API servers of each provider report. */
 const KUBERNETES_VERSIONS = {
   aws: 'v1.33.5-eks-113cf36',
@@ -50,7 +55,8 @@ export function demoClusters(wanted: number, endpointOf = fictitiousEndpoint): r
   return Array.from({ length: Math.ceil(wanted / FLEET.length) }, (_, round) =>
     FLEET.map(([baseName, env, region, provider, tier, apiPort]): DemoCluster => {
       const name = round === 0 ? baseName : `${baseName}-${round + 1}`;
-      const labels = { env, region, provider, tier };
+      const role = ROLES[name];
+      const labels = { env, region, provider, tier, ...(role && { role }) };
       const apiEndpoint = endpointOf(name);
       const annotations = {
         dashboard: `https://grafana.example.com/d/login?var-cluster=${name}`,

@@ -5,7 +5,7 @@ import { failed, misused } from '../terminal/complain.ts';
 import { endSignal, pause } from '../terminal/poll.ts';
 import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
 import { asLines, counted } from '../terminal/text.ts';
-import { demoClusters } from './clusters.ts';
+import { DEMO_PREFER, demoClusters } from './clusters.ts';
 import { type DemoDisplay, linesDisplay } from './display.ts';
 import { type DemoFlags, type DemoRequest, parseDemoFlags } from './flags.ts';
 import { Fleet } from './fleet.ts';
@@ -144,7 +144,8 @@ function introduction(nodes: readonly DemoNode[]): string {
   const hint = nodes.length > 1 ? ` To watch a crash being detected: kill -9 ${nodes.at(-1)?.pid}` : '';
   const usage = [
     `Press Ctrl-C to stop them.${hint}`,
-    `To make a login server fail (repeat to repair it): curl -X POST ${nodes.at(-1)?.cluster.serviceUrl}`,
+    `To make the primary's login server fail (repeat to repair it): curl -X POST ${nodes[0]?.cluster.serviceUrl}`,
+    `To see the failover: ${nodes.at(-1)?.addresses.http.href}?prefer=${DEMO_PREFER}`,
   ];
   return asLines(['', 'Each cluster serves a page:', '', ...pages, '', ...usage, '']);
 }

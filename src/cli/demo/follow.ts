@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { fetchMemberlist, fetchServices } from '../../remote/agent-api.ts';
 import { pause } from '../terminal/poll.ts';
+import { DEMO_PREFER } from './clusters.ts';
 import type { DemoNode } from './node.ts';
 import type { View } from './view.ts';
 
@@ -71,10 +72,10 @@ async function follow(
 }
 
 async function ask(node: DemoNode, isReader: boolean, signal: AbortSignal): Promise<PollResult | undefined> {
-  const request = [{ url: node.addresses.http }, {}, { timeout: RESPONSE_MS, signal }] as const;
+  const [agent, options] = [{ url: node.addresses.http }, { timeout: RESPONSE_MS, signal }];
   const [list, usable] = await Promise.all([
-    fetchMemberlist(...request),
-    isReader ? fetchServices(...request) : undefined,
+    fetchMemberlist(agent, {}, options),
+    isReader ? fetchServices(agent, { prefer: [DEMO_PREFER] }, options) : undefined,
   ]);
   const services = usable?.ok === true ? usable.value.value.map(({ id }) => id) : undefined;
   return list.ok ? { condition: 'answers', members: list.value.members, services } : undefined;

@@ -3,8 +3,11 @@ import type { HostPort } from '../../platform/net/address.ts';
 import { dial } from '../../platform/net/dial.ts';
 
 const ESTABLISHED = 'HTTP/1.1 200 Connection Established\r\n\r\n';
-/** On loopback a connection fails only if nothing listens. With this header, the caller reports that cause and not the proxy. */
-const REFUSED = 'HTTP/1.1 502 Bad Gateway\r\nProxy-Status: muster-demo; error=connection_refused\r\n\r\n';
+
+/** With this header, the caller reports the cause, and not a proxy that the visitor knows nothing of. */
+export function refusal(error: 'connection_refused' | 'destination_ip_unroutable'): string {
+  return `HTTP/1.1 502 Bad Gateway\r\nProxy-Status: muster-demo; error=${error}\r\n\r\n`;
+}
 
 /**
  * A proxied connection from an agent to a peer. While the link is cut, it forwards neither data nor the end of the connection, and reports
@@ -13,18 +16,17 @@ const REFUSED = 'HTTP/1.1 502 Bad Gateway\r\nProxy-Status: muster-demo; error=co
 export class Link {
   readonly #near: Socket;
   readonly #peer: HostPort;
-  #dialing: AbortController | undefined;
+  readonly #dialing = new AbortController();
   #far: Socket | undefined;
-  #isCut: boolean;
+  #isCut = false;
   #over = false;
 
   /** @param near the caller's socket, which waits for the response to its CONNECT request */
-  constructor(near: Socket, peer: HostPort, isCut: boolean) {
+  constructor(near: Socket, peer: HostPort) {
     this.#near = near;
     this.#peer = peer;
-    this.#isCut = isCut;
     this.#watch(near);
-    if (!isCut) void this.#call();
+    void this.#call();
   }
 
   /** Whether one of the two sockets has closed. */
@@ -41,23 +43,22 @@ export class Link {
     if (!this.#isCut) return;
     this.#isCut = false;
     if (this.#over) this.destroy();
-    else if (this.#dialing === undefined) void this.#call();
     else this.#pass();
   }
 
   destroy(): void {
-    this.#dialing?.abort();
+    this.#dialing.abort();
     this.#near.destroy();
     this.#far?.destroy();
   }
 
   async #call(): Promise<void> {
-    this.#dialing = new AbortController();
     try {
       this.#far = await dial(this.#peer, { signal: this.#dialing.signal });
     } catch {
       this.#over = true;
-      if (!this.#isCut) this.#near.end(REFUSED);
+      // On loopback a connection fails only if nothing listens.
+      this.#near.end(refusal('connection_refused'));
       return;
     }
     this.#watch(this.#far);

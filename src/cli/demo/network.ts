@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { formatHostPort, type HostPort, isLoopback, parseHostPort } from '../../platform/net/address.ts';
-import { Link } from './link.ts';
+import { Link, refusal } from './link.ts';
 
 const LOOPBACK = '127.0.0.1';
 
@@ -76,8 +76,8 @@ export class DemoNetwork {
 
   #open(from: string, target: HostPort, socket: Socket): void {
     const to = formatHostPort(target);
-    const isCut = this.#isBroken({ from, to });
-    const connection = { from, to, link: new Link(socket, target, isCut) };
+    if (this.#isBroken({ from, to })) return void socket.end(refusal('destination_ip_unroutable'));
+    const connection = { from, to, link: new Link(socket, target) };
     this.#connections.add(connection);
     socket.once('close', () => {
       // While the link is cut, the other end is still open and must be closed after the repair.

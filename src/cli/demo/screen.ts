@@ -1,5 +1,6 @@
 import { FullScreen } from '../terminal/full-screen.ts';
 import type { StandardOutput } from '../terminal/standard-output.ts';
+import { DEMO_PREFER } from './clusters.ts';
 import { type DemoDisplay, stamped } from './display.ts';
 import { frameLines } from './frame.ts';
 import { Choice } from './keys.ts';
@@ -62,8 +63,8 @@ export class DemoScreen implements DemoDisplay {
   draw(): void {
     if (!this.#isOpen || this.#views.length === 0) return;
     const { columns = 80, rows = 24 } = this.#output.size() ?? {};
-    const { cluster, pid, addresses } = this.chosen;
-    const details = `${cluster.name}: its page is ${addresses.http.href}, its pid ${pid}`;
+    const { pid, addresses } = this.chosen;
+    const details = `its page: ${addresses.http.href}?prefer=${DEMO_PREFER}  pid ${pid}`;
     const keys = { chosen: this.choice.at, details, help: this.showsHelp };
     const scene = { views: this.#views, events: this.#events, keys };
     this.#screen.draw(frameLines(scene, { columns, rows, color: this.#output.color }));

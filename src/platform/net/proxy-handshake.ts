@@ -8,9 +8,15 @@ import { failureReason, NOT_HTTP } from './failure-reason.ts';
 import { type HttpProxy, ProxyError, proxyName } from './proxy.ts';
 
 interface RefusalHead extends Pick<IncomingMessage, 'statusCode' | 'statusMessage'> {
-  /** Whether the proxy says in `Proxy-Status` (RFC 9209) that the server has refused its connection. */
-  readonly isRefused?: boolean;
+  /** The error in the header `Proxy-Status` (RFC 9209). */
+  readonly error?: string | undefined;
 }
+
+/** These errors are not the proxy's, so they get the words of a direct connection. */
+const SERVER_ERRORS: ReadonlyMap<string, string> = new Map([
+  ['connection_refused', 'connection refused'],
+  ['destination_ip_unroutable', 'no route to the host'],
+]);
 
 /** The response of an HTTP proxy that does not connect to the server. The message for a gateway of the mesh is its reason phrase. */
 export class ProxyRefusal extends ProxyError {
@@ -22,12 +28,12 @@ export class ProxyRefusal extends ProxyError {
   constructor(
     proxy: HttpProxy,
     server: HostPort,
-    { statusCode = 0, statusMessage = '', isRefused = false }: RefusalHead,
+    { statusCode = 0, statusMessage = '', error = '' }: RefusalHead,
     body?: Buffer,
   ) {
     const status = short(`${statusCode} ${statusMessage}`.trimEnd());
     const refusal = `the proxy ${proxyName(proxy)} returned ${status} for ${formatHostPort(server)}`;
-    const cause = isRefused ? 'connection refused' : `${refusal}; ${remedyFor(statusCode, proxy, server)}`;
+    const cause = SERVER_ERRORS.get(error) ?? `${refusal}; ${remedyFor(statusCode, proxy, server)}`;
     super(proxy.target === undefined ? cause : shortMessage(statusMessage));
     this.status = statusCode;
     this.isFromGateway = proxy.target !== undefined;
@@ -101,8 +107,8 @@ export async function connectHandshake(
   // An error of Muster has a few hundred bytes. A body whose length has more than four digits is not read.
   const length = proxy.target && /^content-length: *([1-9]\d{0,3})\r?$/im.exec(head)?.[1];
   const body = length ? await receive(socket, Number(length), signal).catch(() => undefined) : undefined;
-  const isRefused = /^proxy-status:.*; *error=connection_refused\b/im.test(head);
-  throw new ProxyRefusal(proxy, server, { statusCode: Number(status), statusMessage, isRefused }, body);
+  const error = /^proxy-status:.*?; *error=(\w+)/im.exec(head)?.[1];
+  throw new ProxyRefusal(proxy, server, { statusCode: Number(status), statusMessage, error }, body);
 }
 
 const SOCKS = { version: 5, noCredentials: 0, password: 2, connect: 1, ipv4: 1, name: 3, ipv6: 4 } as const;

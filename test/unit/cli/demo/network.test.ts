@@ -14,6 +14,17 @@ it('an agent of the demo reports a killed peer with "connection refused", and do
   await expect(dial(killed, { proxy, signal: new AbortController().signal })).rejects.toThrow(/^connection refused$/);
 });
 
+it.each(['eu', 'us'])('nobody blames the proxy when %s is cut off', async (cluster) => {
+  const network = new DemoNetwork();
+  onTestFinished(() => network.close());
+  const proxy = { address: parseHostPort(await network.attach('eu')) as HostPort };
+  const peer = await closedAddress();
+  network.register('us', peer);
+  network.cut(cluster);
+  const call = dial(parseHostPort(peer) as HostPort, { proxy, signal: new AbortController().signal });
+  await expect(call).rejects.toThrow(/^no route to the host$/);
+});
+
 it('the proxy of the demo outlives a client that resets its connection after a refusal', async () => {
   const network = new DemoNetwork();
   onTestFinished(() => network.close());

@@ -23,11 +23,16 @@ describe('the clusters of the demo', () => {
     }
   });
 
+  it('have one primary and one standby', () => {
+    const roles = demoClusters(50).flatMap(({ name, labels: { role } }) => (role ? `${name} ${role}` : []));
+    expect(roles).toEqual(['prod-eu-west primary', 'prod-us-east standby']);
+  });
+
   it('have valid metadata', () => {
     for (const { apiEndpoint, apiPort, labels } of demoClusters(50)) {
       expect(endpointProblem(apiEndpoint)).toBeUndefined();
       expect(isPort(apiPort)).toBe(true);
-      expect(Object.keys(labels)).toEqual(['env', 'region', 'provider', 'tier']);
+      expect(Object.keys(labels).slice(0, 4)).toEqual(['env', 'region', 'provider', 'tier']);
       for (const [key, value] of Object.entries(labels)) {
         expect(labelKeyProblem(key) ?? labelValueProblem(value)).toBeUndefined();
       }
