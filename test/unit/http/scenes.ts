@@ -42,7 +42,9 @@ export function showScene(port: FakePort, size: number, scene: Scene): void {
   Object.assign(port, { nodeId: 'us', outages: (spanMs?: number) => history.read(spanMs) });
   port.list = list.toSorted((a, b) => (a.id < b.id ? -1 : 1));
   port.currentStatus = nodeStatus({ isolated: scene === 'cutOff' || (scene === 'siteDown' && size === 2) });
-  port.past = eventsOf(scene, list, start, condition?.cause ?? '').map((each, at) => ({ seq: at + 1, ...each }));
+  port.past = eventsOf(scene, list, start, condition?.cause ?? '').map((each, at) =>
+    Object.assign({ seq: at + 1 }, each),
+  );
 }
 
 function site(at: number, changes: Changes): SourceMember {

@@ -207,7 +207,7 @@ test.each([MEMBERLIST, '/members/eu'])('%s has one format for moments, and one f
 async function changeLines(...changes: readonly FieldChange[]): Promise<string[]> {
   const { port, page } = showing(2, 'rest');
   const entry = { at: unixMillis(NOON), kind: 'changed', id: nodeId('eu') } as const;
-  port.past = changes.map((change, seq) => ({ ...entry, seq, changes: [change] }));
+  port.past = changes.map((change, seq) => Object.assign({ seq, changes: [change] }, entry));
   const lines = (await page('/api/v1alpha1/events')).matchAll(/class="icon (\w+)".*?class="told">(.*?)<\/span>/g);
   return [...lines].map(([, icon, told = '']) => `${icon} ${text(told)}`).toReversed();
 }
