@@ -33,9 +33,11 @@ export class Completeness {
   #ofSibling: readonly NodeId[] = [];
   /** Members that a peer has listed, and that this node lacked. They still count if that peer restarts without them. */
   #announced: readonly NodeId[] = [];
-  /** Announced members that had not arrived when all peers fell silent, and how long readers are told so. */
+  /** Announced members that had not arrived when the protocol stopped waiting, and how long readers are told so. */
   #missed: { readonly ids: readonly NodeId[]; until?: number } | undefined;
   #heardIn = 0;
+  /** The list counts as whole only because its other members are dead and no bootstrap address has responded. */
+  #isUnconfirmed = false;
   /** The most members that the node has listed, and since when. */
   #size = 0;
   #grownAt: Millis;
@@ -82,6 +84,10 @@ export class Completeness {
     const { self, cycle, config } = this.#parts.context;
     if (source !== self) {
       this.#heardIn = cycle;
+      if (this.#isUnconfirmed && digest.size > 0) {
+        this.#isUnconfirmed = false;
+        this.#missed = { ids: this.#lackingIn(digest) };
+      }
       if (this.#missed !== undefined) this.#missed.until ??= cycle + config.deadThreshold;
     }
     if (source !== self || !this.#isLoneReplica) return;
@@ -103,7 +109,7 @@ export class Completeness {
 
   /** Runs after each input. */
   review(): void {
-    const { context, table, remembered } = this.#parts;
+    const { context, table, remembered, joiner } = this.#parts;
     if (this.#missed !== undefined) {
       const { ids, until = context.cycle } = this.#missed;
       if (context.cycle > until || !ids.some((id) => this.#lacks(id))) this.#missed = undefined;
@@ -119,6 +125,7 @@ export class Completeness {
     }
     if (remembered.isAwaited || (this.#lacksAnnounced && !this.#isOverdue) || !this.#hasJoined()) return;
     this.#isWhole = true;
+    this.#isUnconfirmed = table.alone && joiner.waitingFor().length > 0;
     if (this.#lacksAnnounced && context.cycle - this.#heardIn >= context.config.stalenessThreshold)
       this.#missed = { ids: this.#announced };
     this.#stages.clear();
