@@ -1,3 +1,4 @@
+import type * as Zlib from 'node:zlib';
 import { gzipSync } from 'node:zlib';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -10,7 +11,7 @@ import { NOON } from '../../http/fixture.ts';
 
 // The real functions use threads, which a fake clock does not wait for.
 vi.mock('node:zlib', async (original) => {
-  const zlib = await original<typeof import('node:zlib')>();
+  const zlib = await original<typeof Zlib>();
   return {
     ...zlib,
     gzip: (data: string, done: (error: null, result: Buffer) => void) => done(null, zlib.gzipSync(data)),
