@@ -13,6 +13,7 @@ COPY src ./src
 COPY sim ./sim
 COPY proto ./proto
 COPY deploy/helm/muster/files/auth-server.yaml ./deploy/helm/muster/files/
+COPY deploy/sidecar ./deploy/sidecar
 ARG REVISION=unknown
 RUN npm run build -- "$REVISION"
 # V8 may crash on a code cache from another architecture. Without one, the program only starts more slowly.

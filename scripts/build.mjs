@@ -28,6 +28,7 @@ try {
     logLevel: 'warning',
   });
   cpSync('sim/scenarios', `${fresh}/sim/scenarios`, visible);
+  cpSync('deploy/sidecar', `${fresh}/deploy/sidecar`, visible);
   const manifest = 'deploy/helm/muster/files/auth-server.yaml';
   cpSync(manifest, `${fresh}/${manifest}`);
   const bundled = packagesOf(await bundleCommand(fresh, builtCommit('.', process.argv[2])));

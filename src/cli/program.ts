@@ -13,7 +13,7 @@ import {
   registerWait,
 } from './commands/inspect.ts';
 import { registerKeys } from './commands/keys.ts';
-import { registerKubeconfig, registerPreflight, registerSync } from './commands/kubernetes.ts';
+import { registerKubeconfig, registerPreflight, registerSidecar, registerSync } from './commands/kubernetes.ts';
 import { registerLogin, registerProxy, registerUi } from './commands/login.ts';
 import { registerPolicy } from './commands/policy.ts';
 import { registerRevoke } from './commands/revoke.ts';
@@ -29,6 +29,7 @@ export function buildProgram(): Command {
   registerAgent(program);
   registerUp(program);
   registerDoctor(program);
+  registerSidecar(program);
   registerPreflight(program);
   registerMembers(program);
   registerServices(program);

@@ -4,7 +4,7 @@ const OTHER = 'Other commands:';
 
 /** The headings of the help and of the manual page with their commands, both in the order in which a new user needs them. */
 const TASKS: Readonly<Record<string, readonly string[]>> = {
-  'First steps:': ['demo', 'init', 'invite', 'up', 'members', 'doctor'],
+  'First steps:': ['demo', 'init', 'invite', 'sidecar', 'up', 'members', 'doctor'],
   'Read the memberlist:': ['services', 'describe', 'events', 'wait', 'kubeconfig', 'sync'],
   'Run a mesh:': ['agent', 'preflight', 'info', 'label', 'join', 'renew', 'cert'],
   'Take a cluster out of the mesh:': ['remove', 'revoke', 'forget', 'leave'],

@@ -133,11 +133,11 @@ function readSecretTarget({ secretFile, secretName }: InviteFlags): Parsed<Secre
   });
 }
 
-function readIfGiven<Value>(kind: Kind<Value>, at: string, text: string | undefined): Parsed<Value | undefined> {
+export function readIfGiven<Value>(kind: Kind<Value>, at: string, text: string | undefined): Parsed<Value | undefined> {
   return text === undefined ? ok(undefined) : read(kind, at, text);
 }
 
-function read<Value>(kind: Kind<Value>, at: string, text: string): Parsed<Value> {
+export function read<Value>(kind: Kind<Value>, at: string, text: string): Parsed<Value> {
   const value = kind.read([{ at, text }], quote);
   return value.ok ? value : err(value.error.map(formatProblem));
 }

@@ -70,7 +70,7 @@ export async function checkSettings(
 }
 
 /** Nothing of this machine counts, and each file has this text. */
-function podInput(env: Environment, text = ''): ConfigInput {
+export function podInput(env: Environment, text = ''): ConfigInput {
   const interfaces = { eth0: [{ address: '10.0.0.1', family: 'IPv4', internal: false }] } as const;
   return { flags: {}, env, hostname: 'pod', interfaces, terminal: false, readFile: () => text };
 }
@@ -101,7 +101,7 @@ function checkOverrides(config: EffectiveConfig, file: MountedFile): readonly Fi
   return slips.length > 0 ? slips.map((text) => warning(what, text)) : [{ what, text: `${file.holder} is valid` }];
 }
 
-function overridesIn(text: string, config: EffectiveConfig): OverridesReading {
+export function overridesIn(text: string, config: EffectiveConfig): OverridesReading {
   return readOverrides({ ...config, overridesFile: 'overrides.yaml' }, podInput({}, text));
 }
 

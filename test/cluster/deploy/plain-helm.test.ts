@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
@@ -8,7 +7,7 @@ import { AgentProcess } from '../../helpers/agent/agent-process.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { LAPTOP_ADDRESS, Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { REFERENCE, SIDECAR_PAGE, WebServer } from '../lab/web-server.ts';
+import { REFERENCE, WebServer } from '../lab/web-server.ts';
 
 // The steps follow docs/install/helm-flux-argo.md, beside the real oauth2-proxy. test/kubernetes also runs Helm 3.
 const step = procedure();
@@ -99,13 +98,7 @@ afterAll(async () => {
 
 step('post-renderer: it adds the agent to a running release, and no request fails', async () => {
   await web.follow('Add the agent', 'create secret');
-  web.edit('Add the agent');
-  const guide = readFileSync(`docs/${SIDECAR_PAGE}`, 'utf8');
-  const [, checkUrl = ''] = /^\| \[oauth2-proxy\].*`(http:\S+)` \|$/m.exec(guide) ?? expect.unreachable();
-  await admin.run(`sed -i 's|serviceCheckUrl: .*|serviceCheckUrl: ${checkUrl}|' ${FOLDER}/overrides.yaml`);
-  await admin.run(`sed -i '/^namespace:/d; /^resources:/d; /server.yaml/d' ${FOLDER}/kustomization.yaml`);
-  web.edit('Plain Helm', PAGE);
-  for (const command of ['preflight', 'plugin install', 'helm upgrade']) await follow(command);
+  for (const command of ['muster sidecar', 'preflight', 'plugin install', 'helm upgrade']) await follow(command);
   node.assignLoadBalancer('login', 'muster-agent', LOAD_BALANCER);
   await expectListed();
   await admin.until(storedState, /10\.77\.0\.254/);
@@ -178,6 +171,7 @@ step('Istio, imitated: with the probes, the server does not start although the a
 
 step('service-mesh: the server starts, and its first read has the whole memberlist', async () => {
   web.edit('Istio and Linkerd', REFERENCE);
+  await admin.run(`sed -i 's|^components:$|&\\n  - label|' ${FOLDER}/kustomization.yaml`);
   expect(await startInIstio('hooked')).toMatch(/"id": ?"peer"/);
 });
 

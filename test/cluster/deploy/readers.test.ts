@@ -76,7 +76,7 @@ async function proxyLeadsTo(status: number): Promise<void> {
 
 step('readers: without a token the server rolls out, and doctor names the closed port', async () => {
   await web.follow('Add the agent', 'create secret');
-  web.edit('Add the agent');
+  web.writeFiles();
   web.edit(READ, READ_PAGE);
   web.edit('Order the sites', FAILOVER_PAGE);
   expect(await web.follow('Add the agent', 'preflight')).toMatch(/^warning +readers .*muster-readers does not exist/m);

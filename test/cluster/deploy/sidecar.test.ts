@@ -38,8 +38,9 @@ async function startPeer(): Promise<void> {
 beforeAll(async () => {
   node.addAddress('muster.ap.example.com', LOAD_BALANCER);
   node.addAddress('api.prod-ap.example.com', '10.77.0.122');
-  await web.prepare();
+  await web.install('web-chart', '');
   await admin.run(`
+    helm template web ./web-chart > server.yaml
     kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted
     ln -s ${resolve('examples')} examples
     muster invite peer --host ${LAPTOP_ADDRESS} > peer.yaml`);
@@ -86,7 +87,7 @@ let labelsAtStart: readonly unknown[];
 step('sidecar: the container beside the agent reads the memberlist on localhost', async () => {
   await web.follow('Add the agent', 'muster invite');
   await web.follow('Add the agent', 'create secret');
-  web.edit('Add the agent');
+  await web.follow('Add the agent', 'muster sidecar');
   await web.follow('Add the agent', 'preflight');
   await web.apply();
   node.assignLoadBalancer('shop', 'muster-agent', LOAD_BALANCER);

@@ -82,7 +82,7 @@ step('supervision: no request fails when the certificate expires, nor when pods 
   admin.write('store-17.yaml', await inviteBriefly(join(admin.folder, 'acme'), 'store-17', { outbound: true }, expiry));
   const [, createSecret = ''] = commandsOf(store.documented(OUTBOUND, '', REFERENCE));
   await admin.run(createSecret);
-  store.edit('Add the agent');
+  store.writeFiles();
   store.edit(OUTBOUND, REFERENCE);
   await store.apply();
   await delay(Math.max(0, expiry + 5_000 - Date.now()));

@@ -10,6 +10,7 @@ export const SIDECAR_PAGE = 'install/sidecar.md';
 export const OPERATE_PAGE = 'operate/everyday.md';
 export const REFERENCE = 'install/sidecar-options.md';
 const PREPARE = 'Prepare the image, the mesh and a server';
+const FILES = 'The files';
 const DOCUMENTED = { id: 'prod-ap', namespace: 'shop', workload: 'deployment/web' };
 
 /** A server from web-chart, with a client that asks its Service five times a second. It adapts the commands of the sidecar's guides. */
@@ -40,23 +41,28 @@ export class WebServer {
     return this.#admin.run(`kubectl --namespace ${this.#names.namespace} ${args}`);
   }
 
-  /** Installs the server with Helm, starts the client, and takes the guide's preparations. */
+  /** Writes the cluster's kustomization and overrides by hand. */
+  writeFiles(): void {
+    this.edit(FILES, REFERENCE);
+  }
+
+  /** Installs the server with Helm, starts the client, and prepares a folder for {@link writeFiles}. */
   async prepare(helmFlags = '', label = 'true'): Promise<void> {
     const { id, namespace } = this.#names;
     await this.install('web-chart', helmFlags);
     await this.#admin.run(`
+      ${this.documented(FILES, 'mkdir', REFERENCE)}
       helm template web ./web-chart --namespace ${namespace} ${helmFlags} \
         --set-json 'deploymentLabels={"muster.internal/sidecar":"${label}"}' > apps/web/${id}/server.yaml`);
   }
 
-  /** Like {@link prepare} for any chart in this folder, but writes no server.yaml. */
+  /** Like {@link prepare} for any chart in this folder, but prepares no folder. */
   async install(chart: string, helmFlags: string): Promise<void> {
     const { namespace } = this.#names;
     await this.#admin.run(`
       ln -s ${resolve('test/cluster/lab', chart)} web-chart
       helm install web ./web-chart --namespace ${namespace} --create-namespace ${helmFlags}
-      ${this.documented(PREPARE, 'muster init')}
-      ${this.documented(PREPARE, 'mkdir')}`);
+      ${this.documented(PREPARE, 'muster init')}`);
     const address = await this.kubectl('get service web --output jsonpath={.spec.clusterIP}');
     const request = `timeout 20 wget -qO /dev/null http://${address}/healthz && echo ok`;
     const loop = `until (${request}) 2>/dev/null; do usleep 200000; done; while usleep 200000; do (${request} || date) & done`;

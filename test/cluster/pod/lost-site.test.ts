@@ -63,7 +63,7 @@ async function untilLogged(server: WebServer, code: string): Promise<void> {
 
 async function install(server: WebServer, id: string, host: string): Promise<void> {
   await server.follow('Prepare the image, the mesh and a server', 'mkdir');
-  server.edit('Add the agent');
+  server.writeFiles();
   await admin.run(`
     kubectl create namespace ${id}
     helm template web ${import.meta.dirname}/../lab/web-chart \

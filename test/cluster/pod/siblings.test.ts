@@ -26,7 +26,6 @@ const RELEASE_0_3 = '9c8081c';
 const ID = 'prod-sa';
 const HOST = 'muster.market.example.com';
 const LOAD_BALANCER = '10.77.0.171';
-const SECOND = { host: 'muster.second.example.com', loadBalancer: '10.77.0.174' };
 const PUBLIC_NAME = 'market.ap.example.com';
 const SERVICE_URL = `https://${PUBLIC_NAME}`;
 const COPY_URL = 'https://drill.ap.example.com';
@@ -116,7 +115,7 @@ beforeAll(async () => {
   peer = await new AgentProcess('peer', flags).ready(DEADLINE_MS);
   await admin.run(`sed -i 's|/muster:.*|/muster:${RELEASE}|' apps/web/muster/kustomization.yaml`);
   await web.follow('Add the agent', 'create secret');
-  web.edit('Add the agent');
+  web.writeFiles();
   await admin.run(`sed -i /siblings/d apps/web/${ID}/kustomization.yaml`);
   await web.apply();
   node.assignLoadBalancer('market', 'muster-agent', LOAD_BALANCER);
@@ -304,17 +303,4 @@ step('rollback: the image of 0.3.0 has the labels and the service from variables
   await rollBack('0.3.0', RELEASE_0_3);
   await peerLists(COPY_URL);
   expect((await member())?.state.labels).toEqual({ env: 'prod' });
-});
-
-step('second cluster: a copy of the folder with its own invitation joins, and lists both servers', async () => {
-  const heading = 'Add a second cluster';
-  const second = new WebServer(admin, { id: ID, namespace: 'second', workload: 'deployment/web' });
-  await second.follow(heading, 'cp -R');
-  await admin.run(`
-    sed -i s/market/second/ apps/web/prod-eu/*
-    kubectl create namespace second
-    ${second.documented(heading, 'invite').replace('muster.eu.example.com', SECOND.host)}`);
-  node.assignLoadBalancer('second', 'muster-agent', SECOND.loadBalancer);
-  await second.follow(heading, 'muster wait');
-  await copy.responds(/https:\/\/second\.ap\.example\.com/);
 });

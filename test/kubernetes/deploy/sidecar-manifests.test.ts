@@ -15,7 +15,6 @@ const PAGE = 'install/sidecar.md';
 const HELM_PAGE = 'install/helm-flux-argo.md';
 const OPERATE_PAGE = 'operate/everyday.md';
 const REFERENCE = 'install/sidecar-options.md';
-const PREPARE = 'Prepare the image, the mesh and a server';
 const CLUSTER = 'apps/web/prod-ap';
 const BUILD = `kubectl kustomize ${CLUSTER}`;
 const UNLABELLED = 'helm template web ./web-chart --set deploymentLabels.app=web';
@@ -30,14 +29,14 @@ let server: ApiServer;
 let folder: string;
 
 async function run(script: string): Promise<string> {
-  const npx = `npx() { shift; ${resolve('dist/src/cli/main.js')} "$@"; }`;
+  const npx = `muster() { ${resolve('dist/src/cli/main.js')} "$@"; }; npx() { "$@"; }`;
   const prelude = `cd ${folder}; export HELM_DATA_HOME=$PWD/helm; ${npx}`;
   return (await server.run('bash', '-euo', 'pipefail', '-c', `${prelude}\n${script}`)).stdout;
 }
 
 const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
 const withOwnImage = (text: string) => text.replace(/\S+ # your image/, 'own.example.com/muster');
-const edit = (heading: string, page = PAGE) => editSettings({ folder, write }, page, heading, withOwnImage);
+const edit = (heading: string, page: string) => editSettings({ folder, write }, page, heading, withOwnImage);
 const objectsOf = async (script: string) => parseAllDocuments(await run(script)).map((each) => each.toJS() as Manifest);
 
 /** The values at a JSONPath in objects that the API server has accepted. */
@@ -75,9 +74,9 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'muster-sidecar-'));
   await run(`
     ln -s ${resolve('deploy')} ${resolve('test/cluster/lab/web-chart')} .
-    ${codeBlock(PAGE, PREPARE, 'sh', 'mkdir')}
-    ${codeBlock(PAGE, PREPARE, 'sh', 'sample-server').replace(/^kubectl create namespace.*/, '')}`);
-  edit('Add the agent');
+    ${codeBlock(REFERENCE, 'The files', 'sh')}
+    cp deploy/sidecar/sample-server.yaml ${CLUSTER}/server.yaml`);
+  edit('The files', REFERENCE);
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
@@ -95,9 +94,9 @@ test.each(['Deployment', 'StatefulSet', 'DaemonSet'])(
   },
 );
 
-test('component: a chart without a value for the label gets it from a second folder', async () => {
+test('component: a chart without a value for the label gets it from a component', async () => {
   edit('Select the workload', REFERENCE);
-  await run(`${UNLABELLED} > ${CLUSTER}/server/server.yaml`);
+  await run(`${UNLABELLED} > ${CLUSTER}/server.yaml`);
   expect(await withAgent(BUILD)).toMatchObject([web()]);
 });
 
@@ -143,19 +142,16 @@ test.each([
   ["Use the pod's token for the state", 'install/sidecar-options.md'],
 ])('the patch under "%s" keeps the repeated entries of the server', async (heading, page) => {
   await repeatEntries();
-  await run(`mkdir ${CLUSTER}/server; cp ${CLUSTER}/server.yaml ${CLUSTER}/server`);
   edit(heading, page);
   expect((await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment')).toMatchObject(REPEATING);
 });
 
 test('a second server passes the preflight with its own namespace and invitation', async () => {
   const heading = 'Add a second server to a cluster';
-  await run(`cp -R apps/web apps/login; sed -i s/shop/login/ apps/login/prod-ap/kustomization.yaml`);
-  edit(heading);
   const printed = await run(`
-    export HOME=$PWD; npx muster init acme
+    export HOME=$PWD; npx muster init acme; cp deploy/sidecar/sample-server.yaml login.yaml
     kubectl create namespace login; kubectl create serviceaccount default --namespace login
-    ${codeBlock(PAGE, heading, 'sh')}`);
+    ${codeBlock(PAGE, heading, 'sh').replace('--image registry.', '--image own.')}`);
   expect(printed).toMatch(/is for prod-ap-login.*deployment.apps\/web created/s);
   expect(printed).not.toMatch(/^warning/m);
 });
@@ -274,8 +270,8 @@ describe('the post-renderer', () => {
   const file = `${CLUSTER}/kustomization.yaml`;
   const render = `apps/web/muster/helm/run ${CLUSTER}`;
   beforeEach(async () => {
-    await run(`sed -i '/^namespace:/d; /^resources:/d; /server.yaml/d' ${file}`);
-    edit('Plain Helm', HELM_PAGE);
+    write('values.yaml', 'deploymentLabels: { muster.internal/sidecar: "true" }');
+    await run(`sed -i '/^namespace:/d; s/^resources:/kind: Component/; /server.yaml/d' ${file}`);
   });
 
   test.each(['helm3', 'helm4'])(
@@ -290,6 +286,11 @@ describe('the post-renderer', () => {
       const get = async (what: string, field: string) => run(`kubectl get -n ${helm} ${what} -o 'jsonpath={${field}}'`);
       const agent = async () => get('deployment/web', '..initContainers[*].name');
       await run(`kubectl create namespace ${helm}; ln -sfn ${resolve('test/cluster/lab/proxy-chart')} web-chart`);
+      write('values.yaml', '');
+      await run(
+        'rm -r apps; export HOME=$PWD; muster init acme; muster invite prod-ap --host ap.test --output prod-ap.yaml',
+      );
+      await follow('muster sidecar');
       await follow('preflight');
       if (helm === 'helm4') await follow('plugin install');
       await follow('helm upgrade');
@@ -305,7 +306,7 @@ describe('the post-renderer', () => {
   );
 
   test("it prints exactly the chart's objects, also with a label and a Secret from the folder", async () => {
-    edit('The post-renderer for Helm', REFERENCE);
+    edit('Select the workload', REFERENCE);
     await run(`echo 'secretGenerator: [{ name: cache, options: { disableNameSuffixHash: true } }]' >> ${file}`);
     const [before, after] = [await objectsOf(UNLABELLED), await objectsOf(`${UNLABELLED} | ${render}`)];
     expect(after).toHaveLength(before.length);

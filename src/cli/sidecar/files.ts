@@ -1,0 +1,138 @@
+/** The texts of a cluster's folder (docs/install/sidecar-options.md, "The files"). */
+import { stringifyYaml } from '../../platform/config/yaml-writer.ts';
+import type { HostPort } from '../../platform/net/address.ts';
+import { type Labels, SIDECAR_LABEL, type Workload } from '../preflight/objects.ts';
+import type { Check } from './server.ts';
+
+/** That of the component's Service. */
+const DEFAULT_GOSSIP_PORT = 7_946;
+
+export interface Plan {
+  readonly workload: Workload;
+  /** The user's manifest, and its name in the folder. A folder for Helm has none. */
+  readonly manifest: { readonly name: string; readonly text: string } | undefined;
+  readonly namespace: string | undefined;
+  /** Where other clusters reach the agent. An outbound cluster has no address. */
+  readonly address: HostPort | undefined;
+  readonly gateway: { readonly namespace: string; readonly name: string } | undefined;
+  /** An entry of Kustomize's `images`. */
+  readonly image: object;
+  readonly labels: Labels | undefined;
+  readonly serviceUrl: string;
+  readonly check: Check;
+}
+
+/** The folders of Muster's component that a cluster needs, in the order that Kustomize must run them. */
+export function optionsOf({ address, gateway }: Pick<Plan, 'address' | 'gateway'>): readonly string[] {
+  return [...(address === undefined ? ['outbound'] : []), ...(gateway === undefined ? [] : ['gateway']), 'siblings'];
+}
+
+/** @returns the texts by their paths in the folder */
+export function filesOf(plan: Plan): ReadonlyMap<string, string> {
+  const { manifest, namespace, address, gateway } = plan;
+  const [label, route] = [labelComponent(plan), address && gateway && tlsRoute(address, gateway)];
+  const resources = [...(manifest ? [manifest.name] : []), ...(route ? ['route.yaml'] : [])];
+  const components = [...(label ? ['label'] : []), '../muster', ...optionsOf(plan).map((name) => `../muster/${name}`)];
+  const options = { disableNameSuffixHash: true, annotations: { 'reloader.stakater.com/ignore': 'true' } };
+  const port = gateway === undefined && address?.port !== DEFAULT_GOSSIP_PORT ? address?.port : undefined;
+  const kustomization = [
+    manifest ? namespaceEntry(namespace, manifest.text) : entry({ kind: 'Component' }, "For Helm's post-renderer."),
+    resources.length > 0 ? entry({ resources }) : '',
+    entry({ components }, 'The agent and its options. Their order matters.'),
+    entry({ images: [plan.image] }, 'Without newTag or digest, the tag is the version of the component.'),
+    entry(
+      { configMapGenerator: [{ name: 'muster-agent-overrides', files: ['overrides.yaml'], options }] },
+      'With these options, a change of overrides.yaml restarts no pod.',
+    ),
+    port === undefined ? '' : portPatch(port),
+  ];
+  const files = new Map([
+    ['kustomization.yaml', kustomization.join('')],
+    ['overrides.yaml', overrides(plan)],
+  ]);
+  if (manifest) files.set(manifest.name, manifest.text);
+  if (label) files.set('label/kustomization.yaml', label);
+  return route ? files.set('route.yaml', route) : files;
+}
+
+/** Kustomize's `namespace` moves every object, also those that the manifest puts elsewhere. */
+function namespaceEntry(namespace: string | undefined, manifest: string): string {
+  if (namespace === undefined) return '';
+  const named = manifest.matchAll(/\bnamespace"?: *["']?([\w-]+)/g);
+  if ([...named].every(([, name]) => name === namespace)) return entry({ namespace });
+  const metadata = { name: 'namespace', namespace };
+  const transformer = entry({ apiVersion: 'builtin', kind: 'NamespaceTransformer', metadata, unsetOnly: true });
+  return `# Objects that name another namespace keep it.\ntransformers:\n  - |\n${indented(transformer, 4)}`;
+}
+
+function portPatch(port: number): string {
+  const change = patch('kind: Service, name: muster-agent', ['replace', '/spec/ports/0/port', port]);
+  return `# The load balancer listens on the port of the invitation.\npatches:\n${change}`;
+}
+
+function overrides({ labels, serviceUrl, check }: Plan): string {
+  const settings = [
+    labels ? entry({ labels }) : '# labels: { env: prod }\n',
+    entry({ serviceUrl }, 'Where other clusters reach your server, such as your ingress.'),
+    entry({ serviceCheckUrl: check.url }, 'Where the agent checks it inside the pod. Over HTTP, only 2xx passes.'),
+    check.host === undefined ? '' : entry({ serviceCheckHost: check.host }, 'The Host header of that check.'),
+  ];
+  return `cluster:\n${indented(settings.join(''), 2)}`;
+}
+
+/** Kustomize runs a folder's patches after its components, so these need a component of their own. Undefined if none is needed. */
+function labelComponent({ workload: { kind, metadata, spec }, manifest }: Plan): string | undefined {
+  const own = metadata.labels ?? {};
+  const isRoot = spec.template.spec.securityContext?.runAsUser === 0 || own[SIDECAR_LABEL] === 'root-pod';
+  const value = isRoot ? 'root-pod' : 'true';
+  const add: Operation = ['add', `/metadata/labels/${SIDECAR_LABEL.replace('/', '~1')}`, value];
+  // A merge patch would drop repeated ports of the server. The test keeps this one from erasing labels that the user adds later.
+  const create: Operation[] = Object.keys(own).length > 0 ? [] : [['add', '/metadata/labels', {}]];
+  if (metadata.labels === undefined) create.unshift(['test', '/metadata/labels', null]);
+  const patches =
+    own[SIDECAR_LABEL] === value ? [] : [patch(`kind: ${kind}, name: "${metadata.name}"`, ...create, add)];
+  const comments = ['Adds the label by which the component finds your workload.'];
+  if (create.length > 0)
+    comments.push('If you give the workload labels, delete the operations on /metadata/labels itself.');
+  if (/\bresourceVersion"?:/.test(manifest?.text ?? '')) {
+    const paths = ['/metadata/resourceVersion', '/metadata/uid'];
+    const removals = paths.flatMap((path): Operation[] => [
+      ['add', path, ''],
+      ['remove', path],
+    ]);
+    patches.push(patch('name: ".*"', ...removals));
+    comments.push('Removes two fields that "kubectl get" has printed, with which a later "kubectl apply" would fail.');
+  }
+  return patches.length === 0 ? undefined : `${entry({ kind: 'Component' }, ...comments)}patches:\n${patches.join('')}`;
+}
+
+function tlsRoute({ host, port }: HostPort, gateway: object): string {
+  const rules = [{ backendRefs: [{ name: 'muster-agent', port: DEFAULT_GOSSIP_PORT }] }];
+  const spec = { parentRefs: [{ ...gateway, port }], hostnames: [host.toLowerCase()], rules };
+  const route = {
+    apiVersion: 'gateway.networking.k8s.io/v1',
+    kind: 'TLSRoute',
+    metadata: { name: 'muster-agent' },
+    spec,
+  };
+  return entry(route, "Passes gossip from your gateway's TLS passthrough listener to the agent.");
+}
+
+type Operation = readonly [op: string, path: string, value?: unknown];
+
+/** An item of Kustomize's `patches`, in the form of the manual. */
+function patch(target: string, ...operations: readonly Operation[]): string {
+  const lines = operations.map(
+    ([op, path, value]) =>
+      `- { op: ${op}, path: ${path}${value === undefined ? '' : `, value: ${JSON.stringify(value)}`} }\n`,
+  );
+  return `  - target: { ${target} }\n    patch: |\n${indented(lines.join(''), 6)}`;
+}
+
+function indented(lines: string, spaces: number): string {
+  return lines.replaceAll(/^(?=.)/gm, ' '.repeat(spaces));
+}
+
+function entry(value: object, ...comments: readonly string[]): string {
+  return comments.map((comment) => `# ${comment}\n`).join('') + stringifyYaml(value);
+}

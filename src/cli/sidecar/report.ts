@@ -1,0 +1,65 @@
+/** What `muster sidecar` prints. All but the commands are comments, so the whole output can be pasted into a shell. */
+import { dirname, join } from 'node:path';
+import { shellWord } from '../../admin/invitation/advice.ts';
+import { asLines, printable, short } from '../../base/text.ts';
+import { optionsOf, type Plan } from './files.ts';
+import { titleOf } from './server.ts';
+
+export function reportOf(plan: Plan, invitation: string, output: string): string {
+  const { workload, namespace, check, address, gateway } = plan;
+  const [folder, title] = [wordOf(output), titleOf(workload)];
+  const inNamespace = namespace === undefined ? '' : ` --namespace ${namespace}`;
+  const source =
+    check.container === undefined ? '' : `, from the readiness probe of the container ${short(check.container)}`;
+  const notes = [
+    `Wrote ${folder} for ${title} in ${namespace === undefined ? "kubectl's current namespace" : `the namespace ${namespace}`}.`,
+    `Components: the agent, ${optionsOf(plan).join(', ')}.`,
+    `Check: ${check.url}${check.host === undefined ? '' : ` with the host ${check.host}`}${source}.`,
+    ...(check.url.startsWith('http') ? ["A redirect fails this check, although it passes the kubelet's."] : []),
+    ...(check.otherHeaders ?? [])
+      .slice(0, 10)
+      .map(
+        (name) =>
+          `The probe's header ${short(name)} was not copied. If your server needs it, set MUSTER_SERVICE_CHECK_HEADERS.`,
+      ),
+  ];
+  const renderer = wordOf(join(dirname(output), 'muster', 'helm'));
+  const deploy = plan.manifest
+    ? [
+        `kubectl kustomize ${folder} | muster preflight - --cluster &&`,
+        `  kubectl apply --kustomize ${folder} &&`,
+        `  kubectl rollout status ${title}${inNamespace}`,
+      ]
+    : [
+        `kubectl apply --kustomize ${folder}${inNamespace}`,
+        `helm plugin install ${renderer}`,
+        '# Run the preflight of docs/install/helm-flux-argo.md. Then add these flags to every "helm upgrade":',
+        `#   --post-renderer muster --post-renderer-args ${folder}`,
+        `# Helm 3 needs no plugin, and takes --post-renderer ${renderer}/run`,
+      ];
+  const reach =
+    gateway === undefined
+      ? [
+          `# Point ${address?.host} at the EXTERNAL-IP of the load balancer:`,
+          `kubectl get service muster-agent${inNamespace}`,
+        ]
+      : [`# Point ${address?.host} at your gateway, which needs a TLS passthrough listener on port ${address?.port}.`];
+  if (gateway !== undefined && address?.port === 443)
+    reach.push(
+      '# On Cilium and NGINX Gateway Fabric, such a listener on 443 disables your HTTPS listener. Use port 7946 there.',
+    );
+  const lines = [
+    ...notes.map((note) => `# ${note}`),
+    '',
+    '# Keep the invitation out of Git. Point kubectl at this cluster, and run:',
+    `kubectl create secret generic muster-agent${inNamespace} --from-file=muster.yaml=${wordOf(invitation)}`,
+    ...deploy,
+    ...(address === undefined ? [] : reach),
+  ];
+  return asLines(lines.map(printable));
+}
+
+/** A path that no program takes for a flag. */
+function wordOf(path: string): string {
+  return shellWord(path.startsWith('-') ? `./${path}` : path);
+}

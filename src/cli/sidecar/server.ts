@@ -1,0 +1,101 @@
+/** Finds the user's server in manifests, and the check that its readiness probe suggests. */
+import * as z from 'zod';
+import { quote, short } from '../../base/text.ts';
+import { formatHostPort } from '../../platform/net/address.ts';
+import { fieldsOf, InvalidManifests, type Manifest } from '../preflight/manifests.ts';
+import { type Container, containersOf, SIDECAR_LABEL, WORKLOAD, type Workload } from '../preflight/objects.ts';
+
+/** What a probe may have beside its port and path. */
+const PROBED = z.object({
+  host: z.string().catch(''),
+  scheme: z.string().catch(''),
+  service: z.string().catch(''),
+  httpHeaders: z.array(z.object({ name: z.string(), value: z.coerce.string() })).catch([]),
+});
+
+export interface Check {
+  readonly url: string;
+  readonly host?: string | undefined;
+  /** The container whose probe this is, unless the user has named the URL. */
+  readonly container?: string;
+  /** The names of the probe's headers other than `Host`. Their values may be secret, so they are not copied. */
+  readonly otherHeaders?: readonly string[];
+}
+
+/**
+ * @param name as `web` or `deployment/web`
+ * @throws {InvalidManifests} unless exactly one workload fits
+ */
+export function chooseWorkload(manifests: readonly Manifest[], name: string | undefined): Workload {
+  const kinds: readonly string[] = WORKLOAD.shape.kind.options;
+  const all = manifests.filter(({ kind }) => kinds.includes(kind)).map((each) => fieldsOf(WORKLOAD, each));
+  if (all.length === 0) {
+    const isFlux = manifests.some(({ kind }) => kind === 'HelmRelease');
+    const hint = isFlux ? '; for a HelmRelease, see docs/install/helm-flux-argo.md' : '';
+    throw new InvalidManifests(`it has no Deployment, StatefulSet or DaemonSet${hint}`);
+  }
+  const labelled = all.filter(({ metadata }) => ['true', 'root-pod'].includes(metadata.labels?.[SIDECAR_LABEL] ?? ''));
+  const probed = all.filter(({ spec }) => spec.template.spec.containers.some(isProbed));
+  const named = all.filter((each) => each.metadata.name === name || titleOf(each) === name?.toLowerCase());
+  const fitting = name === undefined ? ([labelled, probed].find(({ length }) => length > 0) ?? all) : named;
+  const [chosen, second] = fitting;
+  if (chosen === undefined || second !== undefined) {
+    const fact = chosen === undefined ? `it has no workload ${quote(name ?? '')}` : 'several workloads fit';
+    throw new InvalidManifests(`${fact}: add --name with one of ${listed((second ? fitting : all).map(titleOf))}`);
+  }
+  const other = labelled.find((each) => each !== chosen);
+  if (other === undefined) return chosen;
+  throw new InvalidManifests(`${titleOf(other)} would get the agent too: remove its label ${SIDECAR_LABEL}`);
+}
+
+/** As kubectl takes it: `deployment/web`. */
+export function titleOf({ kind, metadata }: Workload): string {
+  return `${kind.toLowerCase()}/${metadata.name}`;
+}
+
+/** @throws {InvalidManifests} unless exactly one container fits */
+export function checkOfProbe(workload: Workload, name: string | undefined): Check {
+  const { template } = workload.spec;
+  const all = name === undefined ? template.spec.containers : containersOf(template);
+  const fitting = all.filter((each) => (name ?? each.name) === each.name && isProbed(each));
+  const [container, second] = fitting;
+  if (second !== undefined) {
+    const names = listed(fitting.map((each) => short(each.name)));
+    throw new InvalidManifests(`several containers have a readiness probe: add --container with one of ${names}`);
+  }
+  const { httpGet, tcpSocket, grpc } = container?.readinessProbe ?? {};
+  const probe = httpGet ?? tcpSocket ?? grpc;
+  const remedy = 'add --service-check-url, such as http://127.0.0.1:8080/healthz';
+  if (container === undefined || probe === undefined) {
+    const which = name === undefined ? 'container' : `container ${quote(name)}`;
+    throw new InvalidManifests(
+      `${titleOf(workload)} has no ${which} with an HTTP, TCP or gRPC readiness probe: ${remedy}`,
+    );
+  }
+  const port = container.ports.find((each) => each.name === probe.port)?.containerPort ?? Number(probe.port);
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) {
+    const fact = `the container ${short(container.name)} has no port ${quote(String(probe.port))} for its probe`;
+    throw new InvalidManifests(`${fact}: ${remedy}`);
+  }
+  const { host, scheme, service, httpHeaders } = PROBED.parse(probe);
+  const address = formatHostPort({ host: host || '127.0.0.1', port });
+  const path = `/${(probe.path ?? '').replace(/^\/|#.*/gs, '')}`.replaceAll(/[^\x21-\x7e]+/g, (text) =>
+    Buffer.from(text).toString('hex').toUpperCase().replaceAll(/../g, '%$&'),
+  );
+  const other = tcpSocket === undefined ? `grpc://${address}${service && `/${service}`}` : `tcp://${address}`;
+  const isHost = (header: { readonly name: string }): boolean => header.name.toLowerCase() === 'host';
+  return {
+    url: httpGet === undefined ? other : `${scheme.toLowerCase() || 'http'}://${address}${path}`,
+    host: httpHeaders.find(isHost)?.value || undefined,
+    container: container.name,
+    otherHeaders: httpHeaders.filter((header) => !isHost(header)).map((header) => header.name),
+  };
+}
+
+function isProbed({ readinessProbe: probe }: Container): boolean {
+  return (probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc) !== undefined;
+}
+
+function listed(names: readonly string[]): string {
+  return names.slice(0, 10).join(', ') + (names.length > 10 ? ', …' : '');
+}

@@ -1,0 +1,190 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { runInProcess } from '../../helpers/cli/in-process.ts';
+import { CHARTS, container, documents, HEALTHZ, workload } from '../../helpers/cli/sidecar-manifests.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'muster-sidecar-'));
+const at = (...names: string[]) => join(root, ...names);
+const FOLDER = at('apps/prod');
+const read = (name: string) => readFileSync(join(FOLDER, name), 'utf8');
+const WEB = documents(workload([HEALTHZ]));
+
+async function sidecar(manifest: string, flags: readonly string[] = [], invitation = 'ap') {
+  writeFileSync(at('server.yaml'), manifest);
+  const usual = ['--service-url', 'https://shop.example.com', '--image', 'own.test/muster', '--output', FOLDER];
+  return runInProcess(['sidecar', at(`${invitation}.yaml`), '--workload', at('server.yaml'), ...usual, ...flags]);
+}
+
+beforeAll(async () => {
+  await runInProcess(['init', 'acme', '--dir', at('acme')]);
+  const invitations = {
+    ap: ['--host', 'ap.example.com', '--label', 'env=prod'],
+    high: ['--host', 'high.example.com', '--gossip-port', '9000'],
+    out: ['--outbound'],
+  };
+  for (const [id, flags] of Object.entries(invitations))
+    await runInProcess(['invite', id, '--dir', at('acme'), '--output', at(`${id}.yaml`), ...flags]);
+});
+beforeEach(() => rmSync(at('apps'), { recursive: true, force: true }));
+afterAll(() => rmSync(root, { recursive: true }));
+
+test('it copies the manifest and the component, writes no key, and can be repeated', async () => {
+  const first = await sidecar(`# mine\n${WEB}`, ['--namespace', 'shop']);
+  expect(first).toMatchObject({ code: 0, stderr: '' });
+  expect(first.stdout).toMatch(/readiness probe of the container web.\n# A redirect fails/);
+  expect(first.stdout).toContain('kubectl rollout status deployment/web --namespace shop\n');
+  expect(read('server.yaml')).toBe(`# mine\n${WEB}`);
+  expect(read('../muster/patch.yaml')).toBe(readFileSync('deploy/sidecar/patch.yaml', 'utf8'));
+  expect(statSync(at('apps/muster/helm/run')).mode & 0o100).toBe(0o100);
+  const files = readdirSync(at('apps'), { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
+  expect(files.map((each) => readFileSync(join(each.parentPath, each.name), 'utf8')).join()).not.toContain(
+    '-----BEGIN',
+  );
+  expect(await sidecar(`# mine\n${WEB}`, ['--namespace', 'shop'])).toEqual(first);
+});
+
+test.each(Object.entries(CHARTS))('the check of %s is that of the guide', async (name, manifest) => {
+  const row = readFileSync('docs/install/sidecar.md', 'utf8')
+    .split('\n')
+    .find((line) => line.includes(`[${name}](https`));
+  expect((await sidecar(manifest)).code).toBe(0);
+  expect(parse(read('overrides.yaml')).cluster.serviceCheckUrl).toBe(/`(http:\S+)`/.exec(row ?? '')?.[1]);
+});
+
+test.each([
+  [{ httpGet: { port: 8443, scheme: 'HTTPS' } }, 'https://127.0.0.1:8443/'],
+  [{ httpGet: { port: '81', path: 'up?full=1' } }, 'http://127.0.0.1:81/up?full=1'],
+  [{ httpGet: { port: 81, path: '//other.test/ü a' } }, 'http://127.0.0.1:81//other.test/%C3%BC%20a'],
+  [{ httpGet: { port: 81, path: '/', host: '::1' } }, 'http://[::1]:81/'],
+  [{ tcpSocket: { port: 389 } }, 'tcp://127.0.0.1:389'],
+  [{ grpc: { port: 5557 } }, 'grpc://127.0.0.1:5557'],
+  [{ grpc: { port: 5557, service: 'a.B' } }, 'grpc://127.0.0.1:5557/a.B'],
+])('the probe %j becomes %s', async (probe, url) => {
+  await sidecar(documents(workload([container(probe)])));
+  expect(parse(read('overrides.yaml'))).toEqual({
+    cluster: { serviceUrl: 'https://shop.example.com', serviceCheckUrl: url },
+  });
+});
+
+test('it copies the Host header, and only names the others', async () => {
+  const httpHeaders = [
+    { name: 'host', value: 'shop.test' },
+    { name: 'Authorization', value: 'hunter2' },
+  ];
+  const { stdout } = await sidecar(documents(workload([container({ httpGet: { port: 80, httpHeaders } })])));
+  expect(parse(read('overrides.yaml')).cluster.serviceCheckHost).toBe('shop.test');
+  expect(stdout).toContain('header Authorization was not copied');
+  expect(stdout + read('overrides.yaml')).not.toContain('hunter2');
+});
+
+const TWO = documents(workload([HEALTHZ]), workload([HEALTHZ], { metadata: { name: 'api' } }));
+const BOTH = documents(workload([HEALTHZ, container({ tcpSocket: { port: 81 } }, { name: 'proxy' })]));
+const UNPROBED = documents(workload([container(undefined)]));
+const KEY = Buffer.from('-----BEGIN EC PRIVATE KEY-----').toString('base64');
+const LABELLED = { name: 'api', labels: { 'muster.internal/sidecar': 'true' } };
+
+test.each<readonly [string, string, readonly string[], string?]>([
+  ['add --name with one of deployment/web, deployment/api', TWO, []],
+  ['no workload "db"', TWO, ['--name', 'db']],
+  [
+    'would get the agent too',
+    documents(workload([HEALTHZ]), workload([HEALTHZ], { metadata: LABELLED })),
+    ['--name', 'web'],
+  ],
+  ['add --container with one of web, proxy', BOTH, []],
+  ['add --service-check-url', UNPROBED, []],
+  ['has no port "http"', documents(workload([container({ tcpSocket: { port: 'http' } })])), []],
+  [
+    'serviceCheckHost',
+    documents(workload([container({ httpGet: { port: 1, httpHeaders: [{ name: 'Host', value: 'a\nb' }] } })])),
+    [],
+  ],
+  ['no Deployment', 'kind: Service\n', []],
+  ['private key', `${WEB}---\n${documents({ kind: 'Secret', data: { 'tls.key': KEY } })}`, []],
+  ['is in the namespace a', documents(workload([HEALTHZ], { metadata: { namespace: 'a' } })), ['--namespace', 'b']],
+  ['either --workload FILE or --helm', WEB, ['--helm']],
+  ['--service-url', WEB, ['--service-url', 'shop.example.com']],
+  ['--image: must be', WEB, ['--image', 'a b']],
+  ['--namespace: must be', WEB, ['--namespace', '$(id)']],
+  ['--gateway: must be', WEB, ['--gateway', 'main']],
+  ['--gateway needs an invitation with a DNS name', WEB, ['--gateway', 'a/b'], 'out'],
+  ['not an invitation', WEB, [], 'server'],
+])('it writes nothing, and says: %s', async (message, manifest, flags, invitation) => {
+  expect(await sidecar(manifest, flags, invitation)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(message),
+  });
+  expect(existsSync(at('apps'))).toBe(false);
+});
+
+test.each([
+  [TWO, ['--name', 'deployment/api'], 'for deployment/api'],
+  [BOTH, ['--container', 'proxy'], 'tcp://127.0.0.1:81'],
+  [UNPROBED, ['--service-check-url', 'tcp://127.0.0.1:1'], 'Check: tcp://127.0.0.1:1.'],
+])('the flag that it has named helps (%#)', async (manifest, flags, printed) => {
+  expect(await sidecar(manifest, flags)).toMatchObject({ code: 0, stdout: expect.stringContaining(printed) });
+});
+
+test("labels are texts, and keep the invitation's", async () => {
+  await sidecar(WEB, ['--label', 'zone=012', '--label', 'main=yes']);
+  expect(parse(read('overrides.yaml'), { version: '1.1' }).cluster.labels).toEqual({
+    env: 'prod',
+    zone: '012',
+    main: 'yes',
+  });
+});
+
+test('a path stays one word in the printed commands', async () => {
+  const { stdout } = await sidecar(WEB, ['--output', at("apps/a b'$(id)")]);
+  expect(stdout).toContain(String.raw`--kustomize '${at('apps')}/a b'\''$(id)' &&`);
+});
+
+function put(path: string, text: string): void {
+  mkdirSync(dirname(at(path)), { recursive: true });
+  writeFileSync(at(path), text);
+}
+
+test('it overwrites nothing, and then writes nothing', async () => {
+  put('apps/prod/overrides.yaml', 'mine');
+  expect(await sidecar(WEB)).toMatchObject({ code: 1, stderr: expect.stringContaining('overrides.yaml exists') });
+  expect(readdirSync(at('apps'), { recursive: true })).toEqual(['prod', join('prod', 'overrides.yaml')]);
+  expect(read('overrides.yaml')).toBe('mine');
+});
+
+test('it reuses the component of another release with its image, and says so', async () => {
+  put('apps/muster/kustomization.yaml', '- name: muster\n  image: ghcr.test/acme/muster:0.7.0\n');
+  expect(await sidecar(WEB)).toMatchObject({ code: 1, stderr: expect.stringContaining('has no folder siblings') });
+  put('apps/muster/siblings/kustomization.yaml', '');
+  const flags = ['--image', 'own.test:5000/muster:1.2'];
+  expect(await sidecar(WEB, flags)).toMatchObject({ code: 0, stderr: expect.stringContaining('is from 0.7.0') });
+  expect(readdirSync(at('apps/muster'))).toEqual(['kustomization.yaml', 'siblings']);
+  expect(parse(read('kustomization.yaml')).images).toEqual([
+    { name: 'ghcr.test/acme/muster', newName: 'own.test:5000/muster', newTag: '1.2' },
+  ]);
+});
+
+test.each([
+  ['out', [], ['../muster/outbound']],
+  ['high', ['--gateway', 'edge/main'], ['../muster/gateway']],
+  ['high', [], []],
+])('the invitation %s with %j gets the components %j', async (invitation, flags, options) => {
+  await sidecar(WEB, flags, invitation);
+  expect(parse(read('kustomization.yaml')).components).toEqual([
+    'label',
+    '../muster',
+    ...options,
+    '../muster/siblings',
+  ]);
+});
