@@ -1,10 +1,10 @@
-# Routes gossip to the agent of Muster's chart. It needs the listener muster-chart of gateway.yaml.
+# Routes gossip to the agent of Muster's chart. It needs the listener muster of gateway.yaml.
 apiVersion: gateway.networking.k8s.io/v1
 kind: TLSRoute
 metadata: { name: muster-gossip, namespace: muster }
 spec:
-  parentRefs: [{ name: main, namespace: gateway, sectionName: muster-chart }]
+  parentRefs: [{ name: main, namespace: gateway, port: 7946 }]
   hostnames: [relay.ap.example.com]
   rules:
     # Unlike the sidecar's Service, the chart's has the --gossip-port of the invitation.
-    - backendRefs: [{ name: muster-gossip, port: 443 }]
+    - backendRefs: [{ name: muster-gossip, port: 7946 }]

@@ -8,5 +8,5 @@ spec:
   hostnames: [clusters.example.com]
   rules:
     - backendRefs: [{ name: muster-readers, port: 7981 }]
-      # A watch is one endless response, and 0s turns the timeout off.
+      # A watch is one endless response, and 0s turns the timeout off. On GKE's own gateway, remove this, or it refuses the route.
       timeouts: { request: 0s }

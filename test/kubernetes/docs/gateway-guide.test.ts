@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
-import { codeBlock } from '../../cluster/lab/manual.ts';
 import { editSettings } from '../../cluster/lab/settings.ts';
 import { AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
 import { Agents } from '../../helpers/agent/agents.ts';
@@ -22,10 +21,8 @@ import { GuidePage } from '../lab/guide-page.ts';
 
 const PAGE = 'install/networking.md';
 const HEADING = 'Use your existing gateway';
-const SIDECAR = 'install/sidecar.md';
-const PREPARE = 'Prepare the image, the mesh and a server';
 const NAMESPACES = { 'prod-ap': 'shop', 'prod-eu': 'shop-eu', 'relay-ap': 'muster', 'store-17': 'store' };
-const NAMES = ['muster.ap', 'shop.eu', 'relay.ap', 'clusters'].map((name) => `${name}.example.com`);
+const NAMES = ['muster.ap', 'muster.eu', 'relay.ap', 'clusters'].map((name) => `${name}.example.com`);
 const TOKEN = '0123456789abcdef'.repeat(4);
 type Member = keyof typeof NAMESPACES;
 
@@ -79,11 +76,15 @@ async function servicesAt(path: string): Promise<readonly Service[]> {
   return (JSON.parse(await server.get(`/api/v1/${path}`)) as { items: Service[] }).items;
 }
 
-/** The Services have `publishNotReadyAddresses`, so a pod is an endpoint from before its agent starts until after it has ended. */
+/**
+ * The Services have `publishNotReadyAddresses`, so a pod is an endpoint from before its agent starts until after it has ended.
+ * The conditions are those of a pod whose server is unready.
+ */
 async function publishEndpoints(member: Member): Promise<void> {
   const namespace = NAMESPACES[member];
+  const conditions = { ready: true, serving: false };
   const endpoints = pods.flatMap(({ id, agent }, at) =>
-    id === member && agent?.isRunning !== false ? { addresses: [podAddress(at + 1)], conditions: { ready: true } } : [],
+    id === member && agent?.isRunning !== false ? { addresses: [podAddress(at + 1)], conditions } : [],
   );
   const items = (await servicesAt(`namespaces/${namespace}/services`)).map(({ metadata: { name }, spec }) => ({
     apiVersion: 'discovery.k8s.io/v1',
@@ -137,6 +138,12 @@ async function untilMoreHandshakes({ id, http }: AgentProcess): Promise<void> {
   await eventually({ what: `${id} goes on gossiping`, read, until: (now) => now >= before + 5 });
 }
 
+async function untilStatus(status: string): Promise<void> {
+  const flags = `--insecure --output /dev/null --write-out '%{http_code}' --header 'Authorization: Bearer ${TOKEN}'`;
+  const read = async () => curl(`${flags} https://clusters.example.com${MEMBERLIST}`);
+  await eventually({ what: `the list has the status ${status}`, read, until: (now) => now === status });
+}
+
 beforeAll(async () => {
   network = await startGatewayNetwork(folder, NAMES);
   server = await ApiServer.start(OUTSIDE);
@@ -169,12 +176,14 @@ kind: GatewayClass
 metadata: { name: traefik }
 spec: { controllerName: traefik.io/gateway-controller }
 ---
-${example('gateway').replace(/(?<=name: muster-7946.*)name: shop/s, 'name: shop-eu')}`);
+${example('gateway')}
+${example('port-443').replace('name: shop', '$&-eu').replaceAll(/^/gm, '    ')}`);
   traefikLog = startInside(
     `${(await run(`${resolve('scripts/install-server.sh')} traefik`)).trim()}/traefik`,
     '--global.checkNewVersion=false',
     '--global.sendAnonymousUsage=false',
     '--providers.kubernetesGateway',
+    '--providers.kubernetesIngress',
     `--entryPoints.https.address=${GATEWAY}:443`,
     `--entryPoints.gossip.address=${GATEWAY}:7946`,
   );
@@ -183,14 +192,18 @@ ${example('gateway').replace(/(?<=name: muster-7946.*)name: shop/s, 'name: shop-
 
 step('gateway: the component also removes a load balancer that exists', async () => {
   await run(`
-    ${codeBlock(SIDECAR, PREPARE, 'sh', 'muster init')}
-    ${codeBlock(SIDECAR, PREPARE, 'sh', 'mkdir')}
-    cp deploy/sidecar/sample-server.yaml apps/web/prod-ap/server.yaml
-    ${guide.block(HEADING)}
-    ${codeBlock(SIDECAR, 'Add the agent', 'sh', 'create secret')}`);
+    npx muster init acme
+    npx muster invite prod-ap --host muster.ap.example.com --output prod-ap.yaml
+    kubectl create secret generic muster-agent --namespace shop --from-file=muster.yaml=prod-ap.yaml
+    mkdir -p apps/web/prod-ap
+    cp -R deploy/sidecar/. apps/web/muster
+    cp deploy/sidecar/sample-server.yaml apps/web/prod-ap/server.yaml`);
+  write(
+    'apps/web/prod-ap/kustomization.yaml',
+    'namespace: shop\nresources: [server.yaml]\ncomponents: [../muster, ../muster/siblings]\n',
+  );
   const deploy = `kubectl apply --kustomize apps/web/prod-ap >&2
     kubectl get service muster-agent --namespace shop --output 'jsonpath={.spec.type} {.spec.publishNotReadyAddresses}'`;
-  editSettings({ folder, write }, SIDECAR, 'Add the agent');
   expect(await run(deploy)).toBe('LoadBalancer true');
   editSettings({ folder, write }, PAGE, HEADING);
   await run('kubectl kustomize apps/web/prod-ap | npx muster preflight -');
@@ -198,11 +211,12 @@ step('gateway: the component also removes a load balancer that exists', async ()
 });
 
 step('gateway: doctor names the missing route in the cluster at fault, until the route exists', async () => {
+  await run('kubectl delete tlsroute muster-agent --namespace shop');
   await startPod('prod-ap');
-  expect(await doctor('prod-ap')).toMatch(
-    /^warning +own address +muster\.ap\.example\.com:443 .*no route for this name/m,
+  await untilDoctor('prod-ap', 'the warning begins', (output) =>
+    /^warning +own address +muster\.ap\.example\.com:7946 .*no route for this name/m.test(output),
   );
-  await apply(codeBlock(PAGE, HEADING, 'yaml', 'TLSRoute'));
+  await run('kubectl apply --kustomize apps/web/prod-ap');
   await untilDoctor(
     'prod-ap',
     'the warning ends',
@@ -212,14 +226,16 @@ step('gateway: doctor names the missing route in the cluster at fault, until the
 
 step('gateway: a sidecar on port 443 and one on port 7946 form a mesh', async () => {
   await run(`
-    npx muster invite prod-eu ${guide.inline(HEADING, '--host')} --output prod-eu.yaml
+    ${guide.block('Share port 443 with HTTPS')}
     cp -R apps/web/prod-ap apps/web/prod-eu
     sed -i 's/namespace: shop/&-eu/' apps/web/prod-eu/kustomization.yaml
+    sed -i 's/muster.ap/muster.eu/; 0,/port: 7946/s//port: 443/' apps/web/prod-eu/route.yaml
     kubectl apply --kustomize apps/web/prod-eu`);
-  await apply(example('port-7946').replace('namespace: shop', '$&-eu'));
   for (const id of ['prod-eu', 'prod-ap', 'prod-eu'] as const) await startPod(id);
   await untilFormed('prod-ap', 'prod-eu');
-  await untilDoctor('prod-ap', 'both routes work', (output) => /^ok +peer .*shop\.eu\.example\.com:7946/m.test(output));
+  await untilDoctor('prod-ap', 'both routes work', (output) =>
+    /^ok +peer .*muster\.eu\.example\.com:443/m.test(output),
+  );
 });
 
 step('gateway: a rollout causes no suspicion', async () => {
@@ -287,5 +303,24 @@ step('gateway: the HTTPRoute serves the page and a watch, on the same port as go
   const { length } = read();
   running('relay-ap')[0]?.kill('SIGTERM');
   await eventually({ what: 'the watch has the change', read, until: (events) => events.includes('"DEAD"', length) });
-  expect(await doctor('prod-eu')).toMatch(/^ok +peer .*muster\.ap\.example\.com:443/m);
+  expect(await doctor('prod-ap')).toMatch(/^ok +peer .*muster\.eu\.example\.com:443/m);
+});
+
+step("gateway: Traefik's Ingress serves the list while the server is unready, thanks to the annotation", async () => {
+  const pod = podAddress(pods.findLastIndex(({ id }) => id === 'prod-ap') + 1);
+  const inside = network.inside.join(' ');
+  // The address and the rule stand for kube-proxy, which goes by the condition `ready`.
+  await run(`
+    kubectl delete httproute muster-readers --namespace shop
+    kubectl create secret tls clusters-tls --namespace shop --cert tls.crt --key tls.key
+    address=$(kubectl get service muster-readers --namespace shop --output 'jsonpath={.spec.clusterIP}')
+    ${inside} ip address add $address dev lo
+    ${inside} nft "add table ip proxy; add chain ip proxy out { type nat hook output priority -100; }; add rule ip proxy out ip daddr $address dnat to ${pod}"`);
+  await untilStatus('404');
+  await run(`
+    ${new GuidePage('use/page.md').block('Open the page').split('\n')[0]}
+    kubectl annotate ingress muster-readers --namespace shop traefik.ingress.kubernetes.io/router.tls=true`);
+  await untilStatus('200');
+  await run('kubectl annotate service muster-readers --namespace shop traefik.ingress.kubernetes.io/service.nativelb-');
+  await untilStatus('404');
 });
