@@ -62,9 +62,10 @@ export function endpointNotice(
   return `the API endpoint is ${quote(listed)} again, as in clusters.yaml; change it with --api-endpoint`;
 }
 
-function updateCommand(id: string, dir: string | undefined): string {
+/** The command that writes a cluster's file again with the keys that it has. */
+export function updateCommand(id: string, dir: string | undefined, output = `${id}.yaml`): string {
   const folder = dir === undefined ? '' : ` --dir ${shellWord(dir)}`;
-  return `muster invite ${id} --keep-keys${folder} --output ${id}.yaml`;
+  return `muster invite ${id} --keep-keys${folder} --output ${shellWord(output)}`;
 }
 
 /** Returns an error message, safe to print, if keys would go into values that had none, and that may be in git. */

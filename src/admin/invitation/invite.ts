@@ -22,7 +22,7 @@ import { newKeys } from './new-keys.ts';
 import { nobodyToDialProblem, outboundNotices } from './outbound-advice.ts';
 import { type Asked, askMesh, outdatedProblem } from './outdated.ts';
 import { withOwnSettings } from './own-settings.ts';
-import { changeOfKeys, offeredKeys } from './policy-keys.ts';
+import { changeOfKeys, lackingKeysNotice, offeredKeys } from './policy-keys.ts';
 import { readSharedValues } from './shared-values.ts';
 
 /** What an invitation may have written into the file of a removed cluster. A new cluster with its name must not inherit that. */
@@ -35,6 +35,8 @@ export interface Invited {
   readonly config: string;
   /** For the person, after the configuration. Safe to print. */
   readonly notices: readonly string[];
+  /** Print it as it is: the filter for secrets would hide its public keys. */
+  readonly keysWarning?: string | undefined;
 }
 
 type KeySource = (request: KeyRequest) => Promise<Result<InvitationKeys, string>>;
@@ -190,5 +192,6 @@ async function addCluster(
     return err(restored.ok ? saved.error : `${saved.error}; ${restored.error}`);
   }
   if (Object.keys(unrecorded).length > 0) notices.push(await recordCertificates(folder, id, unrecorded));
-  return ok({ cluster, config, notices: notices.filter((notice) => notice !== undefined) });
+  const keysWarning = lackingKeysNotice(folderKeys, given, cluster, before.clusters);
+  return ok({ cluster, config, keysWarning, notices: notices.filter((notice) => notice !== undefined) });
 }

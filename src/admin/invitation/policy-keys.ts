@@ -2,11 +2,15 @@
 
 import { shortKey } from '../../base/metadata.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import { withoutSecrets } from '../../base/secrets.ts';
 import { short } from '../../base/text.ts';
+import { parsePublicKey } from '../../platform/security/user-key.ts';
 import { type Admin, keyHolder } from '../folder/admins.ts';
 import type { InvitedCluster } from '../folder/cluster-list.ts';
-import { ADMINS, POLICY_KEY } from '../folder/files.ts';
+import { ADMINS, CLUSTER_LIST, POLICY_KEY } from '../folder/files.ts';
 import type { FolderKeys } from '../folder/keys.ts';
+import { withCommand } from '../invocation.ts';
+import { shellWord, updateCommand } from './advice.ts';
 import type { InviteArguments } from './arguments.ts';
 
 /** The keys that a cluster was given before. */
@@ -78,6 +82,32 @@ function changeInTeam(
     listed: { policyKeys: kept },
     notice: lost.length === 0 ? holders : `${holders}. ${lossNotice(id, lost)}`,
   });
+}
+
+/**
+ * The warning that a cluster lacks policy keys that others have, as when it is invited from a clone without `policy.key`. The keys are
+ * only suggested, because nobody signs the list. A team needs no warning: it has the signed admins.json.
+ *
+ * @param clusters the list before the invitation, without revoked clusters
+ * @returns text that is safe to print
+ */
+export function lackingKeysNotice(
+  { present, next, admins }: FolderKeys,
+  { id, dir, output, mayDropKeys }: InviteArguments,
+  { policyKeys: kept = [] }: Pick<InvitedCluster, 'policyKeys'>,
+  clusters: readonly InvitedCluster[],
+): string | undefined {
+  if (admins !== undefined || (mayDropKeys && kept.length > 0)) return undefined;
+  const ofOthers = clusters.flatMap((each) => (each.id === id ? [] : withoutReplaced(each.policyKeys ?? [], present)));
+  const lacking = [...new Set(ofOthers)].filter((key) => !kept.includes(key));
+  if (lacking.length === 0) return undefined;
+  const further = [...kept, ...lacking].filter((key) => key !== present && key !== next && parsePublicKey(key).ok);
+  return withCommand(
+    `warning: ${id} will ignore the revocations and renewals of the policy key ${namesOf(lacking)}, which ${CLUSTER_LIST} lists for other clusters. That file is not signed, so compare each key below with "muster key show" of the ${POLICY_KEY} in use. Then add it`,
+    [withoutSecrets(updateCommand(id, dir, output)), ...further.map((key) => `--policy-key ${shellWord(key)}`)].join(
+      ' ',
+    ),
+  );
 }
 
 function lossNotice(id: string, lost: readonly string[]): string {

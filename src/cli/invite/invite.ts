@@ -28,7 +28,7 @@ export async function runInvite(id: string, flags: InviteFlags): Promise<ExitCod
     adminTerminal(COMMAND),
   );
   if (!invited.ok) return failed(COMMAND, invited.error);
-  const { cluster, config, notices } = invited.value;
+  const { cluster, config, notices, keysWarning } = invited.value;
   if (parsed.value.output === undefined) {
     if (cluster.secretName === undefined) printWithKeys(id, config);
     else standardOutput().write(config);
@@ -37,6 +37,7 @@ export async function runInvite(id: string, flags: InviteFlags): Promise<ExitCod
   if (output !== undefined) reportFile(`the invitation for ${id}`, output, cluster.secretName === undefined);
   if (secret !== undefined) reportFile(`the Secret for ${id}`, secret.file, true);
   for (const notice of notices) warn(COMMAND, notice);
+  if (keysWarning !== undefined) process.stderr.write(`${COMMAND}: ${keysWarning}\n`);
   return ExitCode.ok;
 }
 
