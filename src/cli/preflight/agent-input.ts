@@ -7,7 +7,7 @@ import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { decodeText } from '../../platform/net/decode-text.ts';
 import { fieldsOf, type Manifest } from './manifests.ts';
 import { type LiveNamespace, refusalText } from './namespace.ts';
-import { FILE_HOLDER, type Sidecar } from './objects.ts';
+import { FILE_HOLDER, type FileHolder, type Sidecar } from './objects.ts';
 
 /** Where the pod's other objects may be. Those of the input replace those of the cluster. */
 export interface Surroundings {
@@ -55,19 +55,14 @@ export type MountedFile =
 export async function mountedFile(
   sidecar: Sidecar,
   path: string | undefined,
-  { manifests, live }: Surroundings,
+  around: Surroundings,
 ): Promise<MountedFile> {
   const source = path === undefined ? undefined : sourceOf(sidecar, path);
   if (source === undefined) return { status: 'unknown', reason: 'no Secret or ConfigMap gives the agent such a file' };
   const { kind, name, key } = source;
-  const holder = `the ${kind} ${short(name)}`;
-  const own = manifests.findLast((each) => each.kind === kind && each.name === name);
-  if (own?.content['sops'] !== undefined) return { status: 'unknown', reason: `${holder} is encrypted with SOPS` };
-  const found = own === undefined ? await live?.get(FILE_HOLDER, kind, name) : ok(fieldsOf(FILE_HOLDER, own));
-  if (found === undefined) return { status: 'unknown', reason: `${holder} is not in the input; --cluster reads it` };
-  if (!found.ok) return { status: 'refused', reason: refusalText(found.error) };
-  if (found.value === undefined) return { status: 'missing', reason: `${holder} does not exist` };
-  const { data, stringData, binaryData } = found.value;
+  const found = await findHolder(kind, name, around);
+  if (found.status !== 'found') return found;
+  const { holder, data, stringData, binaryData } = found;
   const [plain, encoded] = kind === 'Secret' ? [stringData?.[key], data?.[key]] : [data?.[key], binaryData?.[key]];
   const value = plain ?? encoded;
   if (typeof value !== 'string') {
@@ -76,6 +71,24 @@ export async function mountedFile(
   const text = decodeText(Buffer.from(value, plain === undefined ? 'base64' : 'utf8'));
   if (!text.ok) return { status: 'unusable', reason: `${short(key)} in ${holder} cannot be read: ${text.error}` };
   return { status: 'found', holder, text: text.value };
+}
+
+/** Looks up a Secret or a ConfigMap. `holder` is its name for messages. */
+export async function findHolder(
+  kind: string,
+  name: string,
+  { manifests, live }: Surroundings,
+): Promise<
+  (FileHolder & { readonly status: 'found'; readonly holder: string }) | Exclude<MountedFile, { status: 'found' }>
+> {
+  const holder = `the ${kind} ${short(name)}`;
+  const own = manifests.findLast((each) => each.kind === kind && each.name === name);
+  if (own?.content['sops'] !== undefined) return { status: 'unknown', reason: `${holder} is encrypted with SOPS` };
+  const found = own === undefined ? await live?.get(FILE_HOLDER, kind, name) : ok(fieldsOf(FILE_HOLDER, own));
+  if (found === undefined) return { status: 'unknown', reason: `${holder} is not in the input; --cluster reads it` };
+  if (!found.ok) return { status: 'refused', reason: refusalText(found.error) };
+  if (found.value === undefined) return { status: 'missing', reason: `${holder} does not exist` };
+  return { status: 'found', holder, ...found.value };
 }
 
 function sourceOf(

@@ -20,17 +20,30 @@ const METADATA = LABELLED.extend({ name: NAME, namespace: NAME.or(z.literal(''))
 const PROBED = z.looseObject({ port: NUMBER_OR_TEXT, path: z.string().optional() }).optional();
 const PROBE = z.looseObject({ httpGet: PROBED, tcpSocket: PROBED, grpc: PROBED }).optional();
 
+/** Names a Secret or a ConfigMap, in a variable or a volume. */
+const REFERENCE = z.looseObject({
+  name: z.string().optional(),
+  secretName: z.string().optional(),
+  key: z.string().optional(),
+  items: z.array(z.looseObject({ key: z.string(), path: z.string() })).optional(),
+  optional: z.unknown().optional(),
+});
+const FIELD = z.looseObject({ fieldPath: z.string() });
+
 const CONTAINER = z.looseObject({
   name: z.string(),
   image: z.string().optional(),
   restartPolicy: z.string().optional(),
   args: listOf(z.unknown()),
-  envFrom: listOf(z.unknown()),
+  envFrom: listOf(z.looseObject({ secretRef: REFERENCE, configMapRef: REFERENCE }).partial()),
   env: listOf(
     z.looseObject({
       name: z.string(),
       value: z.string().optional(),
-      valueFrom: z.looseObject({ fieldRef: z.looseObject({ fieldPath: z.string() }).optional() }).optional(),
+      valueFrom: z
+        .looseObject({ fieldRef: FIELD, secretKeyRef: REFERENCE, configMapKeyRef: REFERENCE })
+        .partial()
+        .optional(),
     }),
   ),
   ports: listOf(
@@ -44,12 +57,7 @@ const CONTAINER = z.looseObject({
   securityContext: SECURITY.optional(),
 });
 
-const FILES = z.looseObject({
-  name: z.string().optional(),
-  secretName: z.string().optional(),
-  items: z.array(z.looseObject({ key: z.string(), path: z.string() })).optional(),
-});
-const SOURCE = z.looseObject({ secret: FILES.optional(), configMap: FILES.optional() });
+const SOURCE = z.looseObject({ secret: REFERENCE.optional(), configMap: REFERENCE.optional() });
 
 export const POD = z.object({
   metadata: LABELLED.default({}),
@@ -133,6 +141,11 @@ const SERVICE = z.object({ type: z.string(), ports: z.array(z.unknown()), alloca
 /** Of any object, with what a quota counts of a Service. */
 export const OBJECT = z.object({ metadata: LABELLED, spec: SERVICE.partial().optional() });
 
+const SERVICE_PORT = z.object({ port: z.number(), targetPort: NUMBER_OR_TEXT, nodePort: z.number() }).partial();
+const ADDRESSING = z.object({ type: z.string(), clusterIP: z.string() }).partial();
+/** Of the `spec` of a Service. */
+export const SERVICE_PORTS = ADDRESSING.extend({ selector: TEXTS, ports: listOf(SERVICE_PORT) });
+
 const EXPRESSION = z.object({ key: z.string(), operator: z.string(), values: listOf(z.string()) });
 const SELECTOR = z.object({ matchLabels: TEXTS.optional(), matchExpressions: listOf(EXPRESSION) }).optional();
 const PEERS = listOf(z.object({ ipBlock: z.unknown().optional(), podSelector: SELECTOR, namespaceSelector: SELECTOR }));
@@ -144,6 +157,8 @@ export const NETWORK_POLICY = z.object({ metadata: METADATA, spec: z.object(POLI
 export type Labels = z.infer<typeof TEXTS>;
 export type Policy = z.infer<typeof NETWORK_POLICY>;
 export type Container = z.infer<typeof CONTAINER>;
+export type Reference = z.infer<typeof REFERENCE>;
+export type FileHolder = z.infer<typeof FILE_HOLDER>;
 export type Resources = z.infer<typeof RESOURCES>;
 export type PodManifest = z.infer<typeof POD>;
 export type Workload = z.infer<typeof WORKLOAD>;

@@ -20,6 +20,7 @@ import { agentFlows, checkIstio, checkPolicies, NAME_LABEL } from './network.ts'
 import { AUTOSCALER, agentIn, NETWORK_POLICY, OBJECT, SIDECAR_LABEL, type Sidecar, WORKLOAD } from './objects.ts';
 import { checkAutoscaler, checkPod } from './pod.ts';
 import { checkQuotas } from './quota.ts';
+import { checkReferences } from './references.ts';
 import { checkSettings } from './settings.ts';
 
 const COMMAND = 'muster preflight';
@@ -99,6 +100,7 @@ export async function checkManifests(text: string, { namespace: flag, cluster }:
   const { settings, url, findings: ofSettings } = await checkSettings(sidecar, { manifests, live });
   const place = cluster === undefined ? '' : `, in the namespace ${namespace} of ${cluster.name}`;
   const findings: Finding[] = [{ what: 'workload', text: `${titleOf(sidecar)} has the agent${place}` }, ...ofSettings];
+  findings.push(...(await checkReferences(sidecar, { manifests, live })));
   findings.push(...(await checkOtherWorkloads(sidecar, url, { manifests, live })));
   if (sidecar.isPatch === true) {
     const remedy = 'check the output of "helm template" with the post-renderer in deploy/sidecar/helm';

@@ -25,6 +25,7 @@ import { validityOf } from '../../platform/security/certificate.ts';
 import { parseCertificates, parseCredentials } from '../../platform/security/credentials.ts';
 import { type Finding, notChecked, problem, warning } from '../doctor/finding.ts';
 import { agentEnvironment, type MountedFile, mountedFile, type Surroundings } from './agent-input.ts';
+import { checkGossipPort } from './gossip-port.ts';
 import { unchecked } from './namespace.ts';
 import type { Sidecar } from './objects.ts';
 import { portsOfProbedPath, serverPorts } from './pod.ts';
@@ -53,7 +54,7 @@ export async function checkSettings(
     findings.push(aboutAbsence(what, file, 'the agent cannot run: create it from the file of "muster invite"'));
   } else if (config !== undefined) {
     findings.push({ what, text: `${file.holder} is for ${config.nodeId} in the mesh ${config.mesh}` });
-    findings.push(...checkCertificate(config));
+    findings.push(...checkCertificate(config), ...checkGossipPort(config, sidecar, surroundings.manifests));
   } else findings.push(notChecked('certificate', 'it needs complete and valid settings'));
   const overrides = await mountedFile(sidecar, settings.find('overridesFile'), surroundings);
   const known = config ?? partialConfig(env);

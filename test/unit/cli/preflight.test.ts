@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { DAY_MS } from '../../../src/base/duration.ts';
+import { err, ok } from '../../../src/base/result.ts';
 import { formatFinding } from '../../../src/cli/doctor/finding.ts';
 import { parseManifests } from '../../../src/cli/preflight/manifests.ts';
 import { POD } from '../../../src/cli/preflight/objects.ts';
 import { checkManifests } from '../../../src/cli/preflight/preflight.ts';
 import { amountOf, fittedResources, podAmount } from '../../../src/cli/preflight/resources.ts';
+import type { KubernetesClient } from '../../../src/platform/kubernetes/client.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { type MadeCertificate, makeCertificate } from '../../helpers/platform/certificates.ts';
 
@@ -196,6 +198,94 @@ test.each<[string, MadeCertificate, RegExp]>([
     expect(printed).toMatch(/^problem +settings/m);
     expect(printed).not.toContain(line.slice(0, 20));
   }
+});
+
+const holder = (data: object) => ({ kind: 'Secret', metadata: { name: 'check' }, data });
+
+const refusal = (status: number) => err({ respondent: 'server', status, message: 'refused' });
+
+describe('a reference of the agent', () => {
+  const HEADERS = { name: 'check', key: 'headers' };
+  const fromSecret = (more = {}) =>
+    web({ env: { MUSTER_SERVICE_CHECK_HEADERS: { secretKeyRef: { ...HEADERS, ...more } } } });
+  const volumeMounts = [{ name: 'ca', mountPath: '/ca' }];
+  const mounting = (source: object, server = {}) =>
+    web({ agent: { volumeMounts }, server, pod: { volumes: [{ name: 'ca', ...source }] } });
+
+  test.each<[string, object[]]>([
+    ['a variable', [fromSecret()]],
+    ['a variable whose Secret lacks the key', [fromSecret(), holder({})]],
+    ['a variable from a ConfigMap', [web({ env: { A: { configMapKeyRef: HEADERS } } })]],
+    ['envFrom', [web({ agent: { envFrom: [{ secretRef: { name: 'check' } }] } })]],
+    ['a volume', [mounting({ secret: { secretName: 'check' } })]],
+    ['a projected volume', [mounting({ projected: { sources: [{ configMap: { name: 'check' } }] } })]],
+    [
+      'a HelmRelease',
+      [{ ...RELEASE, spec: { postRenderers: [{ kustomize: { patches: [{ patch: yaml(fromSecret()) }] } }] } }],
+    ],
+  ])('gets a warning in %s', async (_name, objects) => {
+    expect(await alarms(...objects)).toEqual([expect.stringMatching(/^warning +reference .* check\b.*optional: true/)]);
+  });
+
+  test('gets none if it is optional, or if the server needs the volume too', async () => {
+    expect(await alarms(fromSecret({ optional: true }))).toEqual([]);
+    expect(await alarms(mounting({ secret: { secretName: 'check' } }, { volumeMounts }))).toEqual([]);
+  });
+
+  test.each<[string, object, object[], string]>([
+    ['is missing', refusal(404), [], 'problem'],
+    ['lacks the key', ok(holder({ other: 'aHVzaA==' })), [], 'problem'],
+    ['exists', ok(holder({ headers: 'aHVzaA==' })), [], 'warning'],
+    ['is about to be applied', refusal(404), [holder({ headers: '' })], 'warning'],
+    ['may not be read', refusal(403), [], 'warning'],
+  ])('is judged with --cluster by a Secret that %s', async (_name, response, objects, status) => {
+    const send = async ({ path }: { path: string }) => (path.endsWith('/secrets/check') ? response : refusal(403));
+    const cluster = { api: { send } as unknown as KubernetesClient, name: 'test', namespace: 'shop' };
+    const printed = (await checkManifests(yaml(fromSecret(), ...objects), { cluster })).map(formatFinding).join('');
+    expect(printed).toMatch(new RegExp(`^${status} +reference `, 'm'));
+    expect(printed).not.toMatch(/hush|aHVzaA/);
+  });
+});
+
+const service = (type: string, port: object = {}, more: object = {}) => ({
+  kind: 'Service',
+  metadata: { name: 'muster-agent' },
+  spec: {
+    type,
+    selector: { 'muster.internal/agent': 'true' },
+    ports: [{ port: 7946, targetPort: 7946, ...port }],
+    ...more,
+  },
+});
+
+describe('the advertised port', () => {
+  const balancer = service('LoadBalancer');
+  const ofServer = service('LoadBalancer', { port: 443, targetPort: 8443 });
+
+  test.each<[string, number, object[], string | undefined]>([
+    ['the default load balancer', 443, [balancer], 'warning'],
+    ["the server's load balancer", 443, [balancer, ofServer], 'warning'],
+    [
+      'the load balancer of other pods',
+      443,
+      [balancer, service('LoadBalancer', { port: 443 }, { selector: { a: 'b' } })],
+      'warning',
+    ],
+    ['a random NodePort', 7946, [service('NodePort')], 'warning'],
+    ['only the headless Service', 7946, [service('ClusterIP', {}, { clusterIP: 'None' })], 'warning'],
+    ['the Service for a gateway', 443, [service('ClusterIP')], 'skipped'],
+    ['a workload alone', 443, [], undefined],
+    ['its load balancer', 7946, [balancer], undefined],
+    ['a changed load balancer', 443, [service('LoadBalancer', { port: 443, targetPort: 'muster-gossip' })], undefined],
+    ['its NodePort', 30_946, [service('NodePort', { nodePort: 30_946 })], undefined],
+  ])('is compared with %s', async (_name, port, objects, status) => {
+    const issuer = await makeCertificate({ isCa: true, names: [] });
+    const tls = { ...(await makeCertificate({ issuer })), ca: issuer.cert };
+    const file = stringify({ mesh: 'acme', nodeId: 'c1', gossip: { advertise: `c1.example.com:${port}`, tls } });
+    const printed = await report(yaml(web(), secret(file), ...objects));
+    expect(printed).toContain('is for c1');
+    expect(/^(\w+) +gossip port /m.exec(printed)?.[1]).toBe(status);
+  });
 });
 
 describe('the input of preflight', () => {

@@ -1,0 +1,30 @@
+import type { EffectiveConfig } from '../../platform/config/effective.ts';
+import { type Finding, notChecked, warning } from '../doctor/finding.ts';
+import type { Manifest } from './manifests.ts';
+import { SERVICE_PORTS, type Sidecar } from './objects.ts';
+
+/** Checks that the port of the invitation leads to the agent. It only warns, because a proxy outside the cluster may forward the port. */
+export function checkGossipPort(config: EffectiveConfig, sidecar: Sidecar, manifests: readonly Manifest[]): Finding[] {
+  const { advertise, bind } = config.gossip;
+  const { labels = {} } = sidecar.workload.spec.template.metadata;
+  const targets = new Set([
+    bind.port,
+    sidecar.agent.ports.find(({ containerPort }) => containerPort === bind.port)?.name,
+  ]);
+  const entries = manifests
+    .flatMap(({ kind, content }) => (kind === 'Service' && SERVICE_PORTS.safeParse(content['spec']).data) || [])
+    .filter(({ selector }) => Object.entries(selector).every(([key, value]) => labels[key] === value))
+    .flatMap(({ type, clusterIP, ports }) => ports.map((each) => ({ type, clusterIP, ...each })))
+    .filter(({ port, targetPort = port }) => targetPort !== undefined && targets.has(targetPort));
+  // The headless Service of the component `siblings` is not for other clusters.
+  const inbound = entries.filter(({ clusterIP }) => clusterIP !== 'None');
+  const open = inbound.flatMap(({ type, port, nodePort }) => (type === 'NodePort' ? [nodePort] : [port, nodePort]));
+  if (config.outbound || entries.length === 0 || open.some((port) => port === advertise.port)) return [];
+  const [what, fact] = ['gossip port', `the invitation has the port ${advertise.port}`];
+  // The component `gateway` makes such a Service. Its route gets the port from a Gateway, which is rarely in the input.
+  if (inbound.some(({ type = 'ClusterIP' }) => type === 'ClusterIP')) {
+    return [notChecked(what, `${fact}, so your gateway needs a listener on it, with a route to the agent's Service`)];
+  }
+  const remedy = `give the agent's Service that port, add the component "gateway", or invite again with another --gossip-port`;
+  return [warning(what, `${fact}, but no Service leads from it to the agent. Unless a proxy forwards it, ${remedy}`)];
+}
