@@ -18,7 +18,7 @@ import { isShared } from '../folder/shared.ts';
 import { type AdminInvocation, resultOf } from '../invocation.ts';
 import type { Asking } from './ask-all.ts';
 import { type MeshClock, meshClock } from './clock.ts';
-import { type Connected, isRemovedEntry, openAgent, openAuthServer } from './open-server.ts';
+import { type Connected, isRemovedEntry, openAgent, openAuthServerOrAgent } from './open-server.ts';
 
 const DEFAULT_TIMEOUT_MS = 15_000;
 
@@ -32,6 +32,8 @@ export interface MeshTarget {
   readonly caFile?: string | undefined;
   /** Is used in place of an auth server. */
   readonly agent?: NodeAccess | undefined;
+  /** That of MUSTER_HTTP, or what is wrong with the variable. It is used only if the mesh has no auth server. */
+  readonly spareAgent?: Result<NodeAccess, readonly string[]> | undefined;
   /** The user's command with `--http` added, which is suggested if no auth server can be used. */
   readonly commandWithAgent?: string | undefined;
   /** Whether changes are sent without a question. */
@@ -100,7 +102,7 @@ async function connect(
   run: Connected,
   { excluding, mayUseFolderKey = false, acceptsExpired }: ContextOptions,
 ): Promise<Omit<PolicyContext, 'sent'>> {
-  const { folder, agent, caFile, server: named, commandWithAgent } = target;
+  const { folder, agent, caFile, server: named, commandWithAgent, spareAgent } = target;
   const hasList = folder !== undefined && folderHas(folder, CLUSTER_LIST);
   const list = hasList ? await readClusterList(folder, run.notice, target.isUrgent) : undefined;
   const key = await (target.key?.() ?? readPolicyKey(folder));
@@ -117,7 +119,7 @@ async function connect(
   const requirements = { key, spareKey, excluding, refused, acceptsExpired, isNamed };
   const opened =
     agent === undefined
-      ? await openAuthServer({ folder, caFile, list, named, commandWithAgent }, requirements, run)
+      ? await openAuthServerOrAgent({ folder, caFile, list, named, commandWithAgent }, spareAgent, requirements, run)
       : await openAgent(agent, list?.mesh, requirements, run);
   const isInUse = (publicKey: string): boolean => retirementOf(opened.directives, publicKey) === undefined;
   // Until a rotation is complete, policy.key is the retired key. A block must not wait for that.

@@ -4,13 +4,14 @@ import type { KeyObject } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { err, ok, type Result } from '../../base/result.ts';
-import { ExplainedError, quote, short } from '../../base/text.ts';
+import { ExplainedError, errorMessage, quote, short } from '../../base/text.ts';
 import { isRevoked, refusedUpTo, wasRemoved } from '../../directives/revocation.ts';
 import { type PolicyTrust, verifyDirective } from '../../directives/signature.ts';
+import { authServerPresence } from '../../memberlist/auth-server.ts';
 import { staggered } from '../../platform/net/staggered.ts';
 import { publicKeyOf } from '../../platform/security/user-key.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
-import type { NodeAccess } from '../../remote/node-access.ts';
+import { type NodeAccess, nodeName } from '../../remote/node-access.ts';
 import { fetchSignInInfo } from '../../sign-in/api-client/auth-api.ts';
 import { NOT_OBEYED, PolicyServer } from '../../sign-in/api-client/policy-server.ts';
 import { SERVER_SEARCH } from '../../sign-in/login/routes/login-routes.ts';
@@ -72,10 +73,11 @@ export async function openAgent(
   mesh: string | undefined,
   requirements: Requirements,
   run: Connected,
+  source = '--http',
 ): Promise<Opened> {
   const opened = await openWithAnyKey(() => PolicyServer.ofAgent(agent, run.ended), { mesh }, requirements);
   if (opened.ok && (await hasValidSignatures(opened.value, run))) return { ...opened.value, authServer: undefined };
-  throw new ExplainedError(`the agent of --http cannot be used: ${opened.ok ? INVALID_SIGNATURE : opened.error}`);
+  throw new ExplainedError(`the agent of ${source} cannot be used: ${opened.ok ? INVALID_SIGNATURE : opened.error}`);
 }
 
 interface ServerSources {
@@ -138,6 +140,36 @@ export async function openAuthServer(
   }
   if (commandWithAgent !== undefined) throw new ErrorWithCommand(withCommand(NAME_AGENT, commandWithAgent));
   throw new ExplainedError(`cannot reach the mesh through a sign-in server that ${caName} verifies. ${USE_AGENT}`);
+}
+
+/**
+ * The folder does not say whether a mesh has auth servers, so they are tried first. A mesh whose auth servers are only down does not get
+ * the agent unasked, because a command confirms less through it.
+ *
+ * @throws {Error}
+ */
+export async function openAuthServerOrAgent(
+  sources: ServerSources,
+  agent: Result<NodeAccess, readonly string[]> | undefined,
+  requirements: Requirements,
+  run: Connected,
+): Promise<Opened> {
+  const warnings: string[] = [];
+  const found = await openAuthServer(sources, requirements, { ...run, warn: (text) => void warnings.push(text) }).then(
+    ok,
+    err,
+  );
+  if (!found.ok && agent?.ok === true) {
+    const opened = await openAgent(agent.value, sources.list?.mesh, requirements, run, 'MUSTER_HTTP').then(ok, err);
+    if (!opened.ok) warnings.push(errorMessage(opened.error));
+    else if (opened.value.members.every((member) => ['none', 'unknown'].includes(authServerPresence(member)))) {
+      run.warn(`using the agent of MUSTER_HTTP, ${nodeName(agent.value)}`);
+      return opened.value;
+    }
+  } else if (!found.ok && agent?.ok === false) warnings.push(...agent.error);
+  for (const text of warnings) run.warn(text);
+  if (found.ok) return found.value;
+  throw found.error;
 }
 
 interface SearchOutcome {

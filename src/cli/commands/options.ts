@@ -46,7 +46,10 @@ export function withPolicyKey(command: Command): Command {
     .option('--key <file>', 'the policy key, or - for standard input; default: policy.key in the folder')
     .option('--server <server>', 'id, URL or HOST:PORT of the sign-in server to use; default: any of clusters.yaml')
     .option('--ca <file>', CA_HELP)
-    .option('--http <url>', "URL or HOST:PORT of an agent's HTTP server, in a mesh without sign-in servers");
+    .option(
+      '--http <url>',
+      "URL or HOST:PORT of an agent's HTTP server, in a mesh without sign-in servers [MUSTER_HTTP]",
+    );
 }
 
 /** Adds the flags of the commands that sign and send a directive. */

@@ -59,7 +59,7 @@ export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
     setMaxListeners(0, ended);
     if (namesKey || (mesh === undefined && (await hasKeyHere()))) {
       return withTarget(COMMAND, flags, async (target, invocation) => {
-        const withoutHttp = { ...target, isUrgent: true, commandWithAgent: undefined };
+        const withoutHttp = { ...target, isUrgent: true, spareAgent: undefined, commandWithAgent: undefined };
         const listed = await listSessions(withoutHttp, isWanted, invocation);
         if (!listed.ok) return failed(COMMAND, listed.error);
         const { lists, directives } = listed.value;

@@ -7,7 +7,7 @@ import { shellWord } from '../../admin/invitation/advice.ts';
 import type { AdminInvocation } from '../../admin/invocation.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
-import { DEFAULT_URL, nodeAccess } from '../../remote/node-access.ts';
+import { DEFAULT_URL, nodeAccess, nodeName } from '../../remote/node-access.ts';
 import { readKeyFile } from '../../sign-in/login/credentials/key-file.ts';
 import { attempt, failed, misused } from '../terminal/complain.ts';
 import { allValid, parseTimeLimit } from '../terminal/flags.ts';
@@ -47,15 +47,21 @@ export async function withTarget(
       throw noFolder(dir);
     }
     const key = keyFile === undefined ? undefined : async () => readKeyFile(keyFile);
-    const commandWithAgent = server === undefined && caFile === undefined ? withHttp(process.argv.slice(2)) : undefined;
-    const target = { folder, key, server, caFile, agent, commandWithAgent, isConfirmed, timeout };
+    const mayUseAgent = server === undefined && caFile === undefined;
+    const spareAgent = mayUseAgent && process.env['MUSTER_HTTP'] ? nodeAccess({}, process.env) : undefined;
+    const url = spareAgent?.ok === true ? nodeName(spareAgent.value) : DEFAULT_URL;
+    const commandWithAgent = mayUseAgent ? withHttp(process.argv.slice(2), url) : undefined;
+    const target = { folder, key, server, caFile, agent, spareAgent, commandWithAgent, isConfirmed, timeout };
     return action(target, adminTerminal(command));
   });
 }
 
-function withHttp(typed: readonly string[]): string {
+function withHttp(typed: readonly string[], url: string): string {
   const endOfFlags = typed.includes('--') ? typed.indexOf('--') : typed.length;
-  return `muster ${typed.map(shellWord).toSpliced(endOfFlags, 0, '--http', DEFAULT_URL).join(' ')}`;
+  return `muster ${typed
+    .map(shellWord)
+    .toSpliced(endOfFlags, 0, '--http', /^[\w.:/-]+$/.test(url) ? url : shellWord(url))
+    .join(' ')}`;
 }
 
 /** Runs an operation that changes the mesh, and turns its result into the exit code. */
