@@ -1,14 +1,14 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import * as z from 'zod';
 import type { UnixMillis } from '../../../base/brands.ts';
-import { endpointProblem } from '../../../base/metadata.ts';
+import { isWebUrl } from '../../../base/metadata.ts';
 import type { JudgedMember } from '../../../memberlist/member-facts.ts';
 import type { MembershipPort } from '../../../memberlist/port.ts';
 import { listState } from '../../../memberlist/readiness.ts';
 import { PLAIN_LABELS } from '../../../memberlist/response-shapes.ts';
 import { given } from '../../../platform/config/read.ts';
 import { HttpError } from '../../middleware/errors.ts';
-import { ALL_MEMBERS, type MemberQuery, parseMemberQuery, queryKey, selected } from '../member-query.ts';
+import { ALL_MEMBERS, type MemberQuery, parameter, parseMemberQuery, queryKey, selected } from '../member-query.ts';
 import { MEMBER_QUERY } from '../memberlist-schema.ts';
 import { warnOfNearMisses } from '../near-misses.ts';
 import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
@@ -23,16 +23,27 @@ export function registerServiceDiscovery(app: FastifyInstance, { port, now, resp
     { config: { access: 'read' }, schema: TARGETS_SCHEMA, onSend: warnOfNearMisses },
     async (request, reply) => {
       const query = parseMemberQuery(request.query);
+      const target = chosenTarget(request.query);
       const { incomplete, warning } = listState(port);
       if (incomplete === true || (warning !== undefined && !hasAllTargets(port, query, now()))) {
         throw new HttpError('MEMBERLIST_UNRELIABLE', `Not now: ${warning}.`);
       }
-      const targets = responses.get(request, `targets ${queryKey(query)}`, () =>
-        jsonResponse(selected(port.members(), query, now()).flatMap((member) => targetOf(member) ?? [])),
+      const targets = responses.get(request, `targets ${target} ${queryKey(query)}`, () =>
+        jsonResponse(selected(port.members(), query, now()).flatMap((member) => targetOf(member, target) ?? [])),
       );
       return sendShared(request, reply.header('cache-control', 'no-store'), targets);
     },
   );
+}
+
+/** Which URL of a member becomes its target. */
+const TARGET = z.enum(['api', 'service']);
+type Target = z.infer<typeof TARGET>;
+
+function chosenTarget(query: unknown): Target {
+  const target = TARGET.safeParse(parameter(query, 'target').join() || 'api').data;
+  if (target === undefined) throw new HttpError('INVALID_INPUT', 'target: must be either api or service');
+  return target;
 }
 
 /**
@@ -51,28 +62,34 @@ const TARGET_GROUP = z.strictObject({
   labels: PLAIN_LABELS,
 });
 
+const TARGET_HELP =
+  "Whether the targets are the members' API endpoints, which is the default, or the URLs of their services.";
 const TARGETS_SCHEMA: FastifySchema = {
-  summary: "The members' API endpoints as targets, in Prometheus' http_sd format",
+  summary: "The members' API endpoints or services as targets, in Prometheus' http_sd format",
   tags: ['members'],
-  querystring: { type: 'object', properties: MEMBER_QUERY },
+  querystring: {
+    type: 'object',
+    properties: { ...MEMBER_QUERY, target: { type: 'string', enum: TARGET.options, description: TARGET_HELP } },
+  },
   response: { 200: z.array(TARGET_GROUP) },
 };
 
 const META = '__meta_muster_';
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
-/** The host and port of a member's API endpoint as a target. Undefined if the endpoint is missing or invalid. */
-function targetOf(member: JudgedMember): z.infer<typeof TARGET_GROUP> | undefined {
+/** The host and port of a member's API endpoint or service as a target. Undefined if that URL is missing or invalid. */
+function targetOf(member: JudgedMember, target: Target): z.infer<typeof TARGET_GROUP> | undefined {
   const { apiEndpoint, apiPort, labels } = member.state;
-  if (endpointProblem(apiEndpoint) !== undefined || !URL.canParse(apiEndpoint)) return undefined;
-  const { hostname, port, protocol, pathname } = new URL(apiEndpoint);
   const { service } = member;
+  const url = target === 'api' ? apiEndpoint : (service?.url ?? '');
+  if (!isWebUrl(url) || !URL.canParse(url)) return undefined;
+  const { hostname, port, protocol, pathname } = new URL(url);
   const fixed = {
     id: member.id,
     // Its address is a placeholder, which a relabelling must not turn into a target.
     ...(member.outbound === true ? { outbound: 'true' } : { address: member.address }),
     peer_state: member.peerState,
-    api_endpoint: apiEndpoint,
+    ...(isWebUrl(apiEndpoint) && { api_endpoint: apiEndpoint }),
     api_port: String(apiPort),
     ...given({ service_url: service?.url, service_status: service?.status }),
     scheme: protocol.slice(0, -1),

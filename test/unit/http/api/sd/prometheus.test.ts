@@ -83,6 +83,32 @@ describe('service discovery for Prometheus', () => {
     expect(answer.body).not.toContain('.invalid');
   });
 
+  it('lists the URLs of the services with target=service, also those of dead members', async () => {
+    const { app, port } = setUp();
+    port.list = [
+      member('a', { state: 'DEAD', decoded: { apiEndpoint: '', serviceUrl: 'https://shop.example.com/dex' } }),
+      member('b'),
+      member('c', { decoded: { serviceUrl: 'http://c.example.com:8080' } }),
+      member('evil', { decoded: { apiEndpoint: '', serviceUrl: 'https://user:secret@host' } }),
+    ];
+    const read = async (query: string) => app.inject(`${PATH}${query}`);
+    const endpoints = (await read('')).json<unknown>();
+    expect(endpoints).toMatchObject([{ targets: ['api.b.example.com:6443'] }, { targets: ['api.c.example.com:6443'] }]);
+    const services = await read('?target=service');
+    expect(services.json()).toMatchObject([
+      { targets: ['shop.example.com:443'], labels: { __meta_muster_scheme: 'https', __meta_muster_path: '/dex' } },
+      { targets: ['c.example.com:8080'], labels: { __meta_muster_api_endpoint: 'https://api.c.example.com:6443' } },
+    ]);
+    expect(services.headers.warning).toBeUndefined();
+    expect((await read('?target=service&id=a')).body).not.toMatch(/api_endpoint|c\.example/);
+    expect((await read('?target=api')).json()).toEqual(endpoints);
+  });
+
+  it.each(['services', 'api&target=service'])('refuses target=%s', async (target) => {
+    const answer = await setUp().app.inject(`${PATH}?target=${target}`);
+    expect([answer.statusCode, answer.json()]).toMatchObject([400, { code: 'INVALID_INPUT' }]);
+  });
+
   it('keeps the first of two labels whose names become equal', async () => {
     const { app, port } = setUp();
     port.list = [member('a', { decoded: { labels: { a_b: '2', 'a.b': '1', 'a-b': '0' } } })];
