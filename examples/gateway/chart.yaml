@@ -3,7 +3,7 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: TLSRoute
 metadata: { name: muster-gossip, namespace: muster }
 spec:
-  parentRefs: [{ name: main, namespace: gateway, port: 7946 }]
+  parentRefs: [{ name: main, namespace: gateway }]
   hostnames: [relay.ap.example.com]
   rules:
     # Unlike the sidecar's Service, the chart's has the --gossip-port of the invitation.

@@ -1,7 +1,7 @@
 # A listener for your Gateway that shares port 443 with HTTPS (docs/install/networking.md). Use it only with Traefik or Envoy Gateway.
 # On Cilium and NGINX Gateway Fabric, it can disable your HTTPS listener.
 - name: muster-443
-  # If your HTTPS listener has another port, such as 8443 with Traefik's chart, use that here and in the route's parentRefs.
+  # If your HTTPS listener has another port, such as 8443 with Traefik's chart, use that here.
   port: 443
   # No HTTPRoute may have this exact name, because it would get the connections.
   hostname: muster.eu.example.com

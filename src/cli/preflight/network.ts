@@ -129,6 +129,8 @@ export function checkIstio(pod: PodManifest, flows: Flow[], namespace: Labels, i
   });
   const remedy = `in the pod's annotations, add ${[...new Set(missing)].join(' and ')}`;
   const texts = missing.length === 0 ? [] : [`Istio's STRICT mode would break gossip: ${remedy}`];
+  if (flows.some(([direction, peer, port]) => direction === 'egress' && peer === 'other clusters' && port === 443))
+    texts.push("excluding port 443 takes all of your server's outgoing HTTPS out of Istio: move gossip to port 7946");
   // Only a dry run shows where the proxy goes.
   if (isExpected && agentIn(pod)?.startupProbe !== undefined)
     texts.push(

@@ -106,9 +106,10 @@ function labelComponent({ workload: { kind, metadata, spec }, manifest }: Plan):
   return patches.length === 0 ? undefined : `${entry({ kind: 'Component' }, ...comments)}patches:\n${patches.join('')}`;
 }
 
-function tlsRoute({ host, port }: HostPort, gateway: object): string {
+/** It names no port, because a listener's own port may differ from the public one. */
+function tlsRoute({ host }: HostPort, gateway: object): string {
   const rules = [{ backendRefs: [{ name: 'muster-agent', port: DEFAULT_GOSSIP_PORT }] }];
-  const spec = { parentRefs: [{ ...gateway, port }], hostnames: [host.toLowerCase()], rules };
+  const spec = { parentRefs: [gateway], hostnames: [host.toLowerCase()], rules };
   const route = {
     apiVersion: 'gateway.networking.k8s.io/v1',
     kind: 'TLSRoute',

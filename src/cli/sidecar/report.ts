@@ -1,4 +1,4 @@
-/** What `muster sidecar` prints. All but the commands are comments, so the whole output can be pasted into a shell. */
+/** What `muster sidecar` prints. Commands are indented. */
 import { dirname, join } from 'node:path';
 import { shellWord } from '../../admin/invitation/advice.ts';
 import { asLines, printable, short } from '../../base/text.ts';
@@ -26,33 +26,33 @@ export function reportOf(plan: Plan, invitation: string, output: string): string
   const renderer = wordOf(join(dirname(output), 'muster', 'helm'));
   const deploy = plan.manifest
     ? [
-        `kubectl kustomize ${folder} | muster preflight - --cluster &&`,
-        `  kubectl apply --kustomize ${folder} &&`,
-        `  kubectl rollout status ${title}${inNamespace}`,
+        `  kubectl kustomize ${folder} | muster preflight - --cluster &&`,
+        `    kubectl apply --kustomize ${folder} &&`,
+        `    kubectl rollout status ${title}${inNamespace}`,
       ]
     : [
-        `kubectl apply --kustomize ${folder}${inNamespace}`,
-        `helm plugin install ${renderer}`,
-        '# Run the preflight of docs/install/helm-flux-argo.md. Then add these flags to every "helm upgrade":',
-        `#   --post-renderer muster --post-renderer-args ${folder}`,
-        `# Helm 3 needs no plugin, and takes --post-renderer ${renderer}/run`,
+        `  kubectl apply --kustomize ${folder}${inNamespace}`,
+        `  helm plugin install ${renderer}`,
+        'Run the preflight of docs/install/helm-flux-argo.md. Then add these flags to every "helm upgrade":',
+        `  --post-renderer muster --post-renderer-args ${folder}`,
+        `Helm 3 needs no plugin, and takes --post-renderer ${renderer}/run`,
       ];
   const reach =
     gateway === undefined
       ? [
-          `# Point ${address?.host} at the EXTERNAL-IP of the load balancer:`,
-          `kubectl get service muster-agent${inNamespace}`,
+          `Point ${address?.host} at the EXTERNAL-IP of the load balancer:`,
+          `  kubectl get service muster-agent${inNamespace}`,
         ]
-      : [`# Point ${address?.host} at your gateway, which needs a TLS passthrough listener on port ${address?.port}.`];
+      : [`Point ${address?.host} at your gateway, which needs a TLS passthrough listener on port ${address?.port}.`];
   if (gateway !== undefined && address?.port === 443)
     reach.push(
-      '# On Cilium and NGINX Gateway Fabric, such a listener on 443 disables your HTTPS listener. Use port 7946 there.',
+      'On Cilium and NGINX Gateway Fabric, such a listener on 443 disables your HTTPS listener. Use port 7946 there.',
     );
   const lines = [
-    ...notes.map((note) => `# ${note}`),
+    ...notes,
     '',
-    '# Keep the invitation out of Git. Point kubectl at this cluster, and run:',
-    `kubectl create secret generic muster-agent${inNamespace} --from-file=muster.yaml=${wordOf(invitation)}`,
+    'Keep the invitation out of Git. Point kubectl at this cluster, and run:',
+    `  kubectl create secret generic muster-agent${inNamespace} --from-file=muster.yaml=${wordOf(invitation)}`,
     ...deploy,
     ...(address === undefined ? [] : reach),
   ];

@@ -43,7 +43,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 test('it copies the manifest and the component, writes no key, and can be repeated', async () => {
   const first = await sidecar(`# mine\n${WEB}`, ['--namespace', 'shop']);
   expect(first).toMatchObject({ code: 0, stderr: '' });
-  expect(first.stdout).toMatch(/readiness probe of the container web.\n# A redirect fails/);
+  expect(first.stdout).toMatch(/readiness probe of the container web.\nA redirect fails/);
   expect(first.stdout).toContain('kubectl rollout status deployment/web --namespace shop\n');
   expect(read('server.yaml')).toBe(`# mine\n${WEB}`);
   expect(read('../muster/patch.yaml')).toBe(readFileSync('deploy/sidecar/patch.yaml', 'utf8'));

@@ -74,12 +74,12 @@ describe.each(['kubectl', `$(${resolve('scripts/install-kubernetes.sh')} old-kub
       expect(objects.filter(({ metadata }) => metadata.namespace !== 'shop')).toEqual([other]);
     });
 
-    test("the load balancer or the route has the invitation's port", async () => {
+    test("the load balancer has the invitation's port, and the route its name", async () => {
       const find = async (args: string, kind: string) =>
         (await render(documents(workload([HEALTHZ])), args)).objects.find((each) => each.kind === kind).spec;
       expect((await find('high.yaml', 'Service')).ports).toMatchObject([{ port: 9000, targetPort: 7946 }]);
       expect(await find('high.yaml --gateway edge/main', 'TLSRoute')).toEqual({
-        parentRefs: [{ namespace: 'edge', name: 'main', port: 9000 }],
+        parentRefs: [{ namespace: 'edge', name: 'main' }],
         hostnames: ['high.example.com'],
         rules: [{ backendRefs: [{ name: 'muster-agent', port: 7946 }] }],
       });
@@ -95,7 +95,9 @@ test('a List as kubectl prints it: the printed commands deploy it, and it can be
     kubectl get -n shop deployments,services -o yaml > server.yaml
     rm -rf apps; muster sidecar ap.yaml ${WRITE} > printed`);
   // No controller runs here, so no rollout ends.
-  const printed = await run(readFileSync(join(folder, 'printed'), 'utf8').replace('rollout status', 'get'));
+  const printed = await run(
+    readFileSync(join(folder, 'printed'), 'utf8').replaceAll(/^\S.*/gm, '').replace('rollout status', 'get'),
+  );
   expect(printed).toMatch(/deployment.apps\/web configured.*muster-agent +LoadBalancer/s);
   await run('kubectl scale -n shop deployment/web --replicas 3; kubectl apply --kustomize apps/prod');
   expect(await run('kubectl get -n shop deployment/web -o jsonpath={..initContainers[*].name}')).toBe('muster');

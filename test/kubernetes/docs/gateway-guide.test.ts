@@ -229,7 +229,7 @@ step('gateway: a sidecar on port 443 and one on port 7946 form a mesh', async ()
     ${guide.block('Share port 443 with HTTPS')}
     cp -R apps/web/prod-ap apps/web/prod-eu
     sed -i 's/namespace: shop/&-eu/' apps/web/prod-eu/kustomization.yaml
-    sed -i 's/muster.ap/muster.eu/; 0,/port: 7946/s//port: 443/' apps/web/prod-eu/route.yaml
+    sed -i 's/muster.ap/muster.eu/' apps/web/prod-eu/route.yaml
     kubectl apply --kustomize apps/web/prod-eu`);
   for (const id of ['prod-eu', 'prod-ap', 'prod-eu'] as const) await startPod(id);
   await untilFormed('prod-ap', 'prod-eu');

@@ -475,6 +475,12 @@ test.each([
   expect(await alarms(web({ marks: { labels, annotations } }))).toEqual(expected);
 });
 
+test('Istio: gossip on port 443 warns of the HTTPS that its exclusion would take along', async () => {
+  const marks = { labels: { 'sidecar.istio.io/inject': 'true' } };
+  const found = await alarms(web({ marks, env: { MUSTER_JOIN: 'muster.eu.example.com:443' } }));
+  expect(found).toContainEqual(expect.stringContaining('outgoing HTTPS'));
+});
+
 test("Istio's ambient mode warns, unless the cluster is outbound", async () => {
   const marks = { labels: { 'istio.io/dataplane-mode': 'ambient' } };
   expect(await alarms(web({ marks }))).toEqual([expect.stringMatching(/^warning.* 7946 .*portLevelMtls/)]);
