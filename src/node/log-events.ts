@@ -174,17 +174,17 @@ export function createEventLog(
 }
 
 const OUTAGE_LINES = {
-  outageBegan: ['OUTAGE_BEGAN', 'an outage of a member has begun'],
-  outageEnded: ['OUTAGE_ENDED', 'an outage of a member has ended'],
-  unreachable: ['UNREACHABLE_BEGAN', 'a member calls this agent, but cannot be reached'],
-  unreachableEnded: ['UNREACHABLE_ENDED', 'a member is no longer unreachable'],
-} as const satisfies Record<OutageEntry['kind'], readonly [code: string, message: string]>;
+  outageBegan: { code: 'OUTAGE_BEGAN', message: 'an outage of a member has begun' },
+  outageEnded: { code: 'OUTAGE_ENDED', message: 'an outage of a member has ended' },
+  unreachable: { code: 'UNREACHABLE_BEGAN', message: 'a member calls this agent, but cannot be reached' },
+  unreachableEnded: { code: 'UNREACHABLE_ENDED', message: 'a member is no longer unreachable' },
+} as const satisfies Record<OutageEntry['kind'], { code: string; message: string }>;
 
 /** The entries of each member are already limited. An attacker may invent members, so their number is too. */
 export function createOutageLog(logger: Logger, monotonic: () => Millis): (entry: OutageEntry) => void {
   const limiter = new LineLimiter(monotonic);
   return ({ kind, id, ...fields }) => {
-    const [code, message] = OUTAGE_LINES[kind];
+    const { code, message } = OUTAGE_LINES[kind];
     const level = fields.seconds === undefined && (fields.outage ?? 'failure') === 'failure' ? 'warn' : 'info';
     logAdmitted(logger, level, limiter.admitEach(code), { code, member: shown(id), ...fields }, message);
   };

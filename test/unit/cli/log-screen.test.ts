@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { millis, nodeId, unixMillis, type Version } from '../../../src/base/brands.ts';
 import type { NodeMetadata } from '../../../src/base/metadata.ts';
 import { eventLine } from '../../../src/cli/events/text.ts';
+import { dateTime } from '../../../src/cli/terminal/time.ts';
 import { EVENT } from '../../../src/memberlist/response-shapes.ts';
 import { createEventLog } from '../../../src/node/log-events.ts';
 import { timeoutReason } from '../../../src/platform/net/dial-step.ts';
@@ -66,7 +67,7 @@ test('an ordinary day in the log on a terminal and in muster events', async () =
 
   const events = journal.entries().map((entry) => EVENT.parse({ ...entry, at: new Date(entry.at).toISOString() }));
   await expect(lines.join('')).toMatchFileSnapshot('screens/log.txt');
-  await expect(events.map((event) => `${eventLine(event, false)}\n`).join('')).toMatchFileSnapshot(
+  await expect(events.map((event) => `${eventLine(event, false, dateTime)}\n`).join('')).toMatchFileSnapshot(
     'screens/events.txt',
   );
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { infoLines } from '../../../../src/cli/info/info.ts';
-import { dateTime } from '../../../../src/cli/terminal/time.ts';
+import { zonedTime } from '../../../../src/cli/terminal/time.ts';
 import { FORBIDDEN, HOSTILE, info, NOON } from '../fixture.ts';
 
 const PLAIN = { asOf: NOON, color: false };
@@ -23,7 +23,7 @@ describe('the node info as text', () => {
       'API endpoint   https://api.prod-eu.example.com:6443',
       'API server     READY',
       'labels         env=prod',
-      `started        ${dateTime(new Date(NOON - 300_000))}, 5m ago`,
+      `started        ${zonedTime(new Date(NOON - 300_000))}, 5m ago`,
       'software       Muster 1.2.3, Node.js v20.20.2',
     ]);
   });

@@ -21,6 +21,7 @@ http:
   insecure: true
 cluster:
   apiPort: 6443
+  servicePublicCheck: /healthz
   labels: {env: prod, "1": ""}
 `,
     });
