@@ -48,7 +48,8 @@ async function settledMesh(context: TestContext, role: string) {
   const key = await makeCertificate({ issuer, names });
   const nextKey = await makeCertificate({ issuer, names, from: new Date(Date.now() - 60_000) });
   await lab.agents.certify('h0');
-  const reader = await lab.startUnwatched(lab.host(0));
+  // The services' URLs are made up, so the reader must not request them.
+  const reader = await lab.startUnwatched(lab.host(0), ['--check-last-known=false']);
   const balancer = new Balancer();
   context.onTestFinished(() => balancer.close());
   const address = await balancer.listen(lab.network.observer);
