@@ -62,13 +62,15 @@ test('the memberlist page shows that a member is killed and returns, without a r
 
   await page.page.locator('.lately').getByRole('link', { name: 'prod-ap' }).first().click();
   const history = await page.page.locator('#history .told').allTextContents();
-  expect(history.map((line) => line.replace('prod-ap ', ''))).toEqual([
+  // The end of an outage is reported once the member has worked for a while.
+  expect(history.map((line) => line.replace('prod-ap ', '')).filter((line) => !line.startsWith('was out'))).toEqual([
     'is HEALTHY again',
+    'is out',
     'is DEAD',
     'is SUSPECTED_DEAD',
     'joined',
   ]);
-  expect(await page.page.locator('#history .change').first().textContent()).toBe('label env is now new');
+  expect(await page.page.locator('#history .change').allTextContents()).toContain('label env is now new');
   await page.keep('killed-and-back');
   expect(page.complaints).toEqual([]);
 });

@@ -41,9 +41,9 @@ test.for([
   const [eu, us] = await agents.startPair(['eu', 'us']);
   const tabs = await openPages(await startNginx(await agents.directory(), `http://${eu.http}`, rules));
   us.kill('SIGKILL');
-  await untilAllShow(tabs, 'us is SUSPECTED_DEAD');
+  await untilAllShow(tabs, 'us is out of contact');
   await untilAllShow(tabs, 'Updates every 5 s.');
-  expect(await tabs[0]?.page.locator('h1').textContent()).toBe('1 of 2 clusters healthy');
+  expect(await tabs[0]?.page.locator('h1').textContent()).toBe('This agent has lost contact');
   await tabs[0]?.keep('proxy-polling');
 });
 
@@ -98,7 +98,8 @@ test('a page that may load but never refresh says so, and reloads only after a p
 test('the list stays current while the form has an invalid selector', async (context) => {
   const agents = agentsOf(context);
   const eu = await agents.start('eu');
-  const tab = await browser.open(`http://${eu.http}/`);
+  // A small mesh has the form only while it is filtered.
+  const tab = await browser.open(`http://${eu.http}${PAGES[0]}?labelSelector=!absent`);
   await tab.page.getByLabel('Label selector').fill('=(');
   await tab.page.locator('#find-problem:not(:empty)').waitFor();
   await agents.start('us', '--join', eu.gossip);
@@ -130,7 +131,7 @@ test.for([
   for (const { page } of tabs) await page.context().clearCookies({ name: /^_oauth2_proxy/ });
   us.kill('SIGKILL');
   await signIn();
-  await untilAllShow(tabs, 'us is SUSPECTED_DEAD');
+  await untilAllShow(tabs, 'us is out of contact');
   await untilAllShow(tabs, 'Live.');
   expect(tabs.map(({ page }) => page.url())).toEqual(PAGES.map((path) => url + path));
 });

@@ -63,7 +63,7 @@ test('an open page says that it is out of date while 0.7.0 refuses its script, a
   await untilShown(page, NOTICE);
   expect(await page.title()).toMatch(/^Out of date · /);
   await finish();
-  await untilShown(page, '1 of 2 clusters healthy');
+  await untilShown(page, 'This agent has lost contact');
   await untilShown(page, 'Live.');
   expect(complaints.join()).not.toMatch(/Content.Security.Policy/);
 });

@@ -47,7 +47,7 @@ export const ISOLATED =
 export function isolationAdvice({ linkedRelays }: NodeStatus): string {
   const paths =
     linkedRelays === undefined
-      ? 'the others can reach its gossip port, and that it can reach theirs'
+      ? 'gossip can pass between it and the others, in both directions'
       : 'its relays are running, and that it can reach them';
   return `Run "muster doctor" beside this agent, and check that ${paths}.`;
 }

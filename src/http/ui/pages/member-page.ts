@@ -48,6 +48,8 @@ export function memberPage(port: MembershipPort, member: JudgedMember, { now, ve
     ...frame(port, now, version),
     title: plainName(member.id),
     isForwarded: server === undefined,
+    // Its notice then has the advice, since the fault may be here.
+    isIsolated: port.status().isolated,
     hasSignIn,
     hasPolicy: hasSignIn || showsPolicy(member),
     hasKubernetes: hasSignIn || usesKubernetes(member.state, member.apiServer),

@@ -24,8 +24,8 @@ export function headline(members: readonly JudgedMember[], status: NodeStatus, q
   const hasLostAll = others.length > 0 && others.every(({ peerState }) => peerState === 'DEAD');
   const isCutOff = (isolated || hasLostAll) && others.some(isUnknown);
   const isolation = isCutOff
-    ? 'This agent is isolated. The other clusters may be fine: open the page of one of them.'
-    : 'This agent is isolated. The others are down, or its own network is.';
+    ? 'This agent is isolated. The other clusters may be fine, so check them from elsewhere.'
+    : 'This agent is isolated. The others are down, or its own network is. Try their URLs from elsewhere.';
   const silence = waitingFor.length > 0 ? '' : 'No other cluster responds. They may be down, or this agent is cut off.';
   const isOutdated = (isolated || stalled) && !hasLostAll;
   return {
@@ -65,12 +65,15 @@ export function clientsGet(members: readonly JudgedMember[], list: JudgedMemberl
   const last = others.slice(next.length);
   const about = (some: readonly { readonly id: string }[], one: string, several: string): string =>
     some.length === 0 ? '' : ` ${namesOf(some)} ${some.length === 1 ? one : several}.`;
+  const [wish] = prefer;
+  const isFallback = first !== undefined && wish?.value !== undefined && first.labels[wish.key] !== wish.value;
   const rest = [
     first === undefined ? 'no server' : '',
+    isFallback ? ' as a fallback' : '',
     first?.responds === false ? ', although it does not respond' : '',
     next.length === 0 ? '.' : `, then ${namesOf(next)}.`,
     about(last, 'is last, because it does not respond', 'are last, because they do not respond'),
-    about(out, 'is left out', 'are left out'),
+    out.length === 0 ? '' : ` They do not get ${namesOf(out)}.`,
   ];
   return { who, first: first && { id: first.id, href: memberHref(first.id) }, rest: rest.join('') };
 }
@@ -86,7 +89,8 @@ export function lastOutage({ members, until }: Observed) {
   const { id, start, end, count } = last;
   const { length = '', cause } =
     outageLines(outagesJson(id, timeline, until)).find((line) => line.start === start) ?? {};
-  const when = `${count > 1 ? '' : 'for '}${withUnits(length)}, until ${shownTime(end, until).clock}`;
+  const { clock, age } = shownTime(end, until);
+  const when = `${count > 1 ? '' : 'for '}${withUnits(length)}, until ${clock}, ${age}`;
   const more = ended.reduce((sum, each) => sum + each.count, -count);
   return { id, href: memberHref(id)?.concat('#outages'), when, cause, more };
 }

@@ -27,14 +27,24 @@ describe('the line that says what clients get', () => {
   test.each([
     [2, 'rest', '', 'clients get: us, then eu.'],
     [2, 'rest', '?prefer=role=primary', 'clients that prefer role=primary get: eu, then us.'],
-    [2, 'failure', '?prefer=role=primary', 'clients that prefer role=primary get: us. eu is left out.'],
+    [
+      2,
+      'failure',
+      '?prefer=role=primary',
+      'clients that prefer role=primary get: us as a fallback. They do not get eu.',
+    ],
     [
       2,
       'siteDown',
       '?prefer=role=primary',
-      'clients that prefer role=primary get: us. eu is last, because it does not respond.',
+      'clients that prefer role=primary get: us as a fallback. eu is last, because it does not respond.',
     ],
-    [2, 'failure', '?labelSelector=role=primary', 'clients that select role=primary get: no server. eu is left out.'],
+    [
+      2,
+      'failure',
+      '?labelSelector=role=primary',
+      'clients that select role=primary get: no server. They do not get eu.',
+    ],
     [6, 'failure', '?labelSelector=region=ap&q=sa', 'clients that select region=ap get: ap.'],
     [40, 'rest', '?prefer=role=primary', 'clients that prefer role=primary get: eu, then us and 38 more.'],
   ] as const)('with %i clusters: %s %s', async (size, scene, query, wanted) => {
@@ -107,7 +117,7 @@ describe('the last outage', () => {
     );
     const html = await page();
     expect(line(html, 'last')).toBe(
-      'Last outage: eu, for 9 min, until 11:59:00 UTC (&lt;b&gt;refused). 1 more ended in the last 24 h.',
+      'Last outage: eu, for 9 min, until 11:59:00 UTC, 60 s ago (&lt;b&gt;refused). 1 more ended in the last 24 h.',
     );
     expect(hrefs(html)).toContain('/members/eu#outages');
   });
@@ -135,7 +145,7 @@ describe('a cut-off agent', () => {
     const html = await showing(6, 'cutOff').page();
     expect(textOf(html, 'h1')).toBe('This agent has lost contact');
     expect(textOf(html, 'section', 'class="attention"')).toMatch(
-      /^Needs attention No contact with 5 clusters for 9 min, since 11:51:00 UTC Their servers still respond from here\. Gossip fails \(connection timed out.*muster doctor.*theirs\.$/,
+      /^Needs attention No contact with 5 clusters for 9 min, since 11:51:00 UTC Their servers still respond from here\. Gossip fails \(connection timed out.*muster doctor.*directions\.$/,
     );
     expect(rows(html).map((cells) => cells[1])).toEqual([
       ...Array.from({ length: 5 }, () => 'Unknown no contact'),

@@ -15,7 +15,7 @@ test('the pages say which services clients get, and show URLs and the reason for
   const { app, port } = setUp();
   port.list = MEMBERS;
   const { body } = await getList(app, '?sort=name');
-  expect(text(body)).toMatch(/clients get: a \. b, c are left out\./);
+  expect(text(body)).toMatch(/clients get: a \. They do not get b, c\./);
   expect(rows(body).map((cells) => cells[2])).toEqual([
     'ready https://a.example',
     'maintenance: &lt;b&gt;move https://b.example',
