@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { dialUrl, type TlsOptions } from '../../platform/net/dial.ts';
-import { responseTo } from '../../platform/net/http-client.ts';
+import { lenientStatus, responseTo } from '../../platform/net/http-client.ts';
 import { namingStalls } from '../../platform/net/limits.ts';
 import { rawRequest } from '../../platform/net/raw-http.ts';
 
@@ -22,6 +22,7 @@ interface StatusOptions {
  */
 export async function askHttpStatus(url: URL, { host, extraHeaders, tls, signal }: StatusOptions): Promise<number> {
   const socket = await dialUrl(url, { isDirect: true, tls, signal });
+  const statusDespite = lenientStatus(socket);
   try {
     const headers = { host, 'user-agent': 'muster', accept: '*/*', ...extraHeaders };
     const asked = rawRequest(socket, { path: url.pathname + url.search, headers }).end();
@@ -34,7 +35,9 @@ export async function askHttpStatus(url: URL, { host, extraHeaders, tls, signal 
     return response.statusCode ?? 0;
   } catch (error) {
     socket.destroy();
-    throw error;
+    const status = statusDespite(error);
+    if (status === undefined) throw error;
+    return status;
   }
 }
 

@@ -25,7 +25,7 @@ export async function checkServiceUrl(
     own?.service?.message === undefined ? REMEDY : 'Your server is also failing its health check, so fix that first';
   const failed = (cause: string): Finding => warning(WHAT, `${url} fails from here: ${cause}`, remedy);
   try {
-    const request = { maxBytes: 0, timeoutMs: TIMEOUT_MS };
+    const request = { maxBytes: 0, isLenient: true, timeoutMs: TIMEOUT_MS };
     const { status } = await sendRequest(new URL(url), request, { tls: { rejectUnauthorized: true } });
     const text = `returned ${status}`;
     return [GATEWAY_ERRORS.has(status) ? failed(`it ${text}`) : { what: WHAT, text: `${url} ${text}` }];

@@ -8,7 +8,7 @@ import { addressOf } from './address.ts';
 import { type DialOptions, dialProxy, dialUrl, proxyOn, type Route, withinLimits } from './dial.ts';
 import type { DialStep } from './dial-step.ts';
 import { withDirectFallback } from './direct-fallback.ts';
-import { failureReason } from './failure-reason.ts';
+import { connectionFailure, failureReason } from './failure-reason.ts';
 import { namingStalls } from './limits.ts';
 import type { HttpProxy } from './proxy.ts';
 import { ProxyRefusal, proxyFailure } from './proxy-handshake.ts';
@@ -20,6 +20,8 @@ const MAX_FETCHED_BYTES = 1 << 20;
 const FETCH_TIMEOUT_MS = 9_500;
 /** With these a proxy refuses a request, or reports that it does not reach the server. */
 const PROXY_STATUSES: ReadonlySet<number> = new Set([401, 403, 500, 502, 503, 504]);
+/** The first status line, after any interim responses such as 103. */
+const FINAL_STATUS = /^(?=HTTP\/)(?:[^]*?\n\r?\n)??HTTP\/\d\.\d +([2-9]\d\d)\s/;
 
 export interface HttpRequest {
   /** Default: `GET`. */
@@ -29,6 +31,8 @@ export interface HttpRequest {
   readonly body?: string | undefined;
   /** Of the body of the response, after decompression. With 0, the response is complete with its headers. */
   readonly maxBytes: number;
+  /** For a caller that reads only the status: see {@link lenientStatus}. No effect with a pool. */
+  readonly isLenient?: boolean;
   /** For the connection and the whole response. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
@@ -80,7 +84,7 @@ async function exchange(
   signal: AbortSignal,
   forwarder?: HttpProxy,
 ): Promise<HttpResponse> {
-  const { method, body, maxBytes } = request;
+  const { method, body, maxBytes, isLenient = false } = request;
   const headers = {
     host: url.host,
     'user-agent': 'muster',
@@ -97,14 +101,18 @@ async function exchange(
       : { kind: 'response', hop: forwarder && 'proxy' };
   let bytesBefore: number | undefined;
   asked.on('socket', ({ bytesRead }) => (bytesBefore = bytesRead));
+  const statusDespite = isLenient && !(connection instanceof ConnectionPool) ? lenientStatus(connection) : undefined;
   const receive = async (): Promise<HttpResponse> => {
     // With a text as the body, Node.js would write the headers in UTF-8, and without a body in Latin-1.
     asked.end(body === undefined ? undefined : Buffer.from(body));
     const response = await responseTo(asked, signal).catch((error: unknown) => {
+      const status = statusDespite?.(error);
+      if (status !== undefined) return status;
       if (asked.reusedSocket && asked.socket?.bytesRead === bytesBefore && !signal.aborted)
         throw new StaleConnection('the connection was closed', { cause: error });
       throw forwarder === undefined ? error : proxyFailure(error, forwarder, addressOf(url), true);
     });
+    if (typeof response === 'number') return { status: response, statusText: '', headers: {}, body: undefined };
     if (forwarder !== undefined && isFromProxy(response)) throw new ProxyRefusal(forwarder, addressOf(url), response);
     const { statusCode: status = 0, statusMessage: statusText = '' } = response;
     return { status, statusText, headers: response.headers, body: await readBody(response, maxBytes) };
@@ -115,6 +123,21 @@ async function exchange(
     // No effect on a connection that has returned to its pool.
     asked.destroy();
   }
+}
+
+/**
+ * Node.js refuses headers that Go and browsers accept, some even with `insecureHTTPParser`. They do no harm on a connection that is used
+ * once, and only for its status, which this function finds in the first 16 KiB.
+ *
+ * @returns a function that gets the error of the request, and returns the status if only the parser has objected
+ */
+export function lenientStatus(socket: Socket): (error: unknown) => number | undefined {
+  let start = '';
+  socket.on('data', (chunk: Buffer) => (start += chunk.toString('latin1', 0, 16_384 - start.length)));
+  return (error) => {
+    const [, status] = FINAL_STATUS.exec(start) ?? [];
+    return status !== undefined && connectionFailure(error, false) === 'not_http' ? Number(status) : undefined;
+  };
 }
 
 /** An HTTP proxy gets plain requests whole, as from curl and Go: most allow `CONNECT` only to port 443. */

@@ -10,7 +10,7 @@ import { ProxyError } from './proxy.ts';
 import { outcomeOf } from './url-probe.ts';
 
 /** As long as the local check waits, so that a slow health path fails neither. */
-const REQUEST = { maxBytes: 0, timeoutMs: 5_000, headers: { accept: '*/*' } };
+const REQUEST = { maxBytes: 0, isLenient: true, timeoutMs: 5_000, headers: { accept: '*/*' } };
 /** An ingress or a proxy turns this client away. Users may still get through, and one new rule could hit all clusters at once. */
 const REFUSALS: ReadonlySet<number> = new Set([401, 403, 407, 429]);
 

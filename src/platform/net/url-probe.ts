@@ -11,7 +11,7 @@ import { sharedLookups, TooManyLookups } from './lookups.ts';
 import { ProxyError } from './proxy.ts';
 import { ProxyRefusal, TargetUnreachable } from './proxy-handshake.ts';
 
-const REQUEST = { method: 'HEAD', maxBytes: 0, timeoutMs: 2_000 };
+const REQUEST = { method: 'HEAD', maxBytes: 0, isLenient: true, timeoutMs: 2_000 };
 /** What an ingress responds if it reaches no server. Any other status may be right for the URL's own path. */
 export const GATEWAY_ERRORS: ReadonlySet<number> = new Set([502, 503, 504]);
 /** A lookup outlives its request. Without a limit, hundreds could queue up before those of gossip. */
