@@ -5,7 +5,7 @@ import { readSmallFile } from '../../platform/files/read.ts';
 import { tokenIn } from '../../platform/files/token.ts';
 import { Overdue } from '../../platform/net/dial.ts';
 import { type DialStep, timeoutReason } from '../../platform/net/dial-step.ts';
-import { NOT_HTTP, REASONS, UNKNOWN_AUTHORITY } from '../../platform/net/failure-reason.ts';
+import { connectionFailure, NOT_HTTP, REASONS, UNKNOWN_AUTHORITY } from '../../platform/net/failure-reason.ts';
 import { sendRequest } from '../../platform/net/http-client.ts';
 import { kubectlTls, WRONG_NAME } from '../../platform/security/api-server-tls.ts';
 import { versionIn } from './version.ts';
@@ -166,8 +166,11 @@ export function findingOf({ result, stalledIn, chain }: Outcome): Finding {
 function reasonOf(code: string): string {
   if (UNKNOWN_AUTHORITY.has(code)) return 'its certificate is signed by an unknown authority: see --api-ca-file';
   if (code === WRONG_NAME) return 'its certificate is for another host name: see --api-tls-server-name';
-  // The codes of OpenSSL and of the HTTP parser have these prefixes.
-  if (code === 'EPROTO' || code.startsWith('ERR_SSL_')) return 'the TLS handshake failed; it may serve plain HTTP';
+  if (connectionFailure({ code }, false) === 'not_tls') return 'the TLS handshake failed; it may serve plain HTTP';
+  // The codes of OpenSSL and of the HTTP parser have these prefixes. The former end in the reason, such as CERTIFICATE_REQUIRED.
+  const [, why] = /^ERR_SSL_(?:.*ALERT_|TLSV1_)?(\w{1,60})$/.exec(code) ?? [];
+  if (why !== undefined) return `the TLS handshake failed: ${why.toLowerCase().replaceAll('_', ' ')}`;
+  if (code === 'EPROTO') return 'the TLS handshake failed';
   if (code.startsWith('HPE_')) return NOT_HTTP;
   return REASONS.get(code) ?? code.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, MAX_API_MESSAGE_BYTES / 2);
 }

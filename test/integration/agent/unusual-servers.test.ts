@@ -13,6 +13,10 @@ import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
 const sending = (response: string | Buffer): Server =>
   createTcpServer((socket) => socket.on('error', () => undefined).once('data', () => socket.end(response)));
 
+async function messageOf(server: Server, scheme: string): Promise<string> {
+  return (await probeService((await listen(server, scheme)).url, HANG_MS)).message;
+}
+
 describe.each([
   ['bare line feeds', 'HTTP/1.1 STATUS\nA: b\n\n'],
   ['a header of two lines', 'HTTP/1.1 STATUS\r\nA: b\n  c\r\n\r\n'],
@@ -42,4 +46,24 @@ test('the public check is as lenient through a proxy', async () => {
 test('other requests refuse a malformed response', async () => {
   const { url } = await listen(sending('HTTP/1.1 200 OK\nA: b\n\n'));
   await expect(sendRequest(new URL(url), { maxBytes: 0, timeoutMs: HANG_MS })).rejects.toThrow('Parse Error');
+});
+
+describe('a check that fails names the cause:', () => {
+  test.each([
+    ['a response that breaks off', 'HTTP/1.1 200 OK\r\n', /^the connection was reset$/],
+    ['a status line after another greeting', 'SSH-2.0\r\n\r\nHTTP/1.1 200 OK\r\n\r\n', /not valid HTTP/],
+    ['a status of four digits', 'HTTP/1.1 2000 OK\r\n\r\n', /not valid HTTP/],
+  ])('%s', async (_name, response, message) => {
+    expect(await messageOf(sending(response), 'http')).toMatch(message);
+  });
+
+  // To a client without the right name, nginx with ssl_reject_handshake sends 112, and servers in Go may send 80.
+  test.each([
+    [112, /^the TLS handshake failed: unrecognized name; .*set serviceCheckHost$/],
+    [80, /^the TLS handshake failed: internal error; if .*set serviceCheckHost$/],
+    [70, /^the TLS handshake failed: protocol version$/],
+    [40, /^the TLS handshake failed: handshake failure$/],
+  ])('the TLS alert %i', async (alert, message) => {
+    expect(await messageOf(sending(Buffer.from([21, 3, 3, 0, 2, 2, alert])), 'https')).toMatch(message);
+  });
 });
