@@ -117,6 +117,8 @@ export const MAX_RELAYS = 2;
 /** Fast path for nearly all endpoints: a lower-case host name, optionally with a port of up to four digits. */
 const PLAIN_ENDPOINT = /^https?:\/\/[a-z0-9]+(?:[.-]+[a-z0-9]+)*(?::[1-9][0-9]{0,3})?$/;
 
+export const HAS_CREDENTIALS = 'must not hold credentials';
+
 /** Why `text` is not a valid `apiEndpoint`, phrased to follow its name; undefined if it is valid. Empty is valid. */
 export function endpointProblem(text: string): string | undefined {
   if (text === '') return undefined;
@@ -125,7 +127,7 @@ export function endpointProblem(text: string): string | undefined {
   const parts = /^https?:\/\/([\x21-\x7e]+)$/i.exec(text);
   if (parts?.[1] === undefined) return 'must be an absolute http:// or https:// URL of printable ASCII';
   const authority = parts[1].split(/[/?#]/, 1)[0] ?? '';
-  if (authority.includes('@')) return 'must not hold credentials';
+  if (authority.includes('@')) return HAS_CREDENTIALS;
   const place = /^(?:\[[0-9a-f:.]+\]|[a-z0-9]([a-z0-9._-]*[a-z0-9])?\.?)(?::(\d{1,5}))?$/i.exec(authority);
   if (place === null) return 'must name a host';
   if (place[2] !== undefined && !isPort(Number(place[2]))) return 'must have a port from 1 to 65535';

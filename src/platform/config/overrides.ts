@@ -23,6 +23,8 @@ const KEYS = [
   'cluster.serviceTolerance',
   'cluster.annotations',
 ] as const;
+/** The settings whose keys the user chooses. */
+const MAPS = ['labels', 'annotations', 'serviceCheckHeaders'] as const;
 type Cluster = EffectiveConfig['cluster'];
 type OverrideKey = (typeof KEYS)[number];
 export const OVERRIDABLE = SETTING_LIST.filter(({ key }) => KEYS.some((each) => each === key));
@@ -160,7 +162,7 @@ export function hiddenOverrides(config: EffectiveConfig, overrides: Overrides): 
 /** All warnings about valid overrides. The agent's log, `--print-config`, `doctor` and `preflight` show them. */
 export function overridesWarnings(config: EffectiveConfig, overrides: Overrides): readonly ConfigProblem[] {
   const effective = withOverrides(config, overrides);
-  const misplaced = [...indentWarnings(effective, 'label'), ...indentWarnings(effective, 'annotation')];
+  const misplaced = MAPS.flatMap((map) => indentWarnings(effective, map));
   return [...(overrides.slips ?? []), ...urlWarnings(effective), ...headerWarnings(config, effective), ...misplaced];
 }
 
@@ -197,18 +199,19 @@ function urlWarnings(config: EffectiveConfig): readonly ConfigProblem[] {
   return warnings;
 }
 
-/** A setting that is indented like the labels or annotations above it becomes one of them. */
-function indentWarnings(config: EffectiveConfig, noun: 'label' | 'annotation'): readonly ConfigProblem[] {
-  return Object.keys(config.cluster[`${noun}s`] ?? {}).flatMap((name) => {
+/** A setting that is indented like the labels, annotations or headers above it becomes one of them. */
+function indentWarnings(config: EffectiveConfig, map: (typeof MAPS)[number]): readonly ConfigProblem[] {
+  const noun = map === 'serviceCheckHeaders' ? 'header' : map.slice(0, -1);
+  return Object.keys(config.cluster[map] ?? {}).flatMap((name) => {
     const meant = `cluster.${name.replaceAll(/[_-]/g, '').toLowerCase()}`;
     const setting = SETTING_LIST.find(({ key }) => key.toLowerCase() === meant);
     if (setting === undefined) return [];
-    const message = `has the ${noun} ${quote(name)}, which does not set ${setting.key}; in a file, indent that setting as far as "${noun}s:"`;
-    return [misread(config, `cluster.${noun}s`, message)];
+    const message = `has the ${noun} ${quote(name)}, which does not set ${setting.key}; in a file, indent that setting as far as "${map}:"`;
+    return [misread(config, `cluster.${map}`, message)];
   });
 }
 
-function misread({ sources }: EffectiveConfig, key: OverrideKey, message: string): ConfigProblem {
+function misread({ sources }: EffectiveConfig, key: keyof EffectiveConfig['sources'], message: string): ConfigProblem {
   return { code: 'MUSTER_CONFIG_MISREAD', source: problemSource(sources[key], key), message };
 }
 

@@ -1,5 +1,5 @@
 /** The types of the settings that describe the server beside the agent. */
-import { endpointProblem, isReason, isWebUrl, MAX_REASON_LENGTH } from '../../base/metadata.ts';
+import { endpointProblem, HAS_CREDENTIALS, isReason, isWebUrl, MAX_REASON_LENGTH } from '../../base/metadata.ts';
 import { err, ok } from '../../base/result.ts';
 import { type Kind, orVariable, single } from './kind.ts';
 import { maskCredentials } from './kinds.ts';
@@ -17,6 +17,8 @@ export const CHECK_URL: Kind<string> = single({
   parse(given) {
     const asHttp = TCP_OR_GRPC.test(given) ? given.replace(/^\w+/, 'http') : given;
     const problem = /^https?:\/\/[\x21-\x7e]+$/i.test(asHttp) ? endpointProblem(asHttp) : `must be ${CHECK_FORMS}`;
+    if (problem === HAS_CREDENTIALS && asHttp === given)
+      return err(`${problem}; send them as the header Authorization, with cluster.serviceCheckHeaders`);
     return problem === undefined ? ok(given) : err(problem);
   },
   show: (url) => url,

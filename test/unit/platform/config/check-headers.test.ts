@@ -15,6 +15,12 @@ describe('check headers', () => {
       expect(configOf(given).cluster.serviceCheckHeaders).toEqual(HEADERS);
   });
 
+  it('are the remedy for a password in the URL of the check', () => {
+    const report = JSON.stringify(problemsOf({ env: { MUSTER_SERVICE_CHECK_URL: 'http://me:hunter2@127.0.0.1/' } }));
+    expect(report).toMatch(/must not hold credentials.*Authorization.*cluster\.serviceCheckHeaders/);
+    expect(report).not.toContain('hunter2');
+  });
+
   it('are hidden by --print-config, whose placeholder is not taken for a value', () => {
     const file = renderEffectiveConfig(configOf({ env }));
     expect(file).toContain('authorization: (not shown)');
@@ -77,6 +83,13 @@ describe('check headers and the overrides', () => {
     const { headers, report } = overridden('serviceCheckHeaders: { A: hunter2 }');
     expect(headers).toEqual(HEADERS);
     expect(report).toContain('is not one of the settings');
+    expect(report).not.toContain('hunter2');
+  });
+
+  it('warn of a setting that is indented like them, without its value', () => {
+    const file = 'cluster:\n  serviceCheckHeaders:\n    Authorization: a\n    serviceCheckHost: hunter2';
+    const report = overridesWarnings(configOf({ file }), new Map()).map(formatProblem).join('\n');
+    expect(report).toMatch(/^[^\n]*does not set cluster\.serviceCheckHost.*as far as "serviceCheckHeaders:"$/);
     expect(report).not.toContain('hunter2');
   });
 
