@@ -882,6 +882,14 @@ describe('labels and annotations: the verdict of the chart', () => {
     expect(verdict).toEqual(linesOf({ file }).length === 0 ? entriesIn(file) : refusal);
   });
 
+  it('admits the placeholders of any tool, as 0.7.0 did', async () => {
+    const known = ['@project.version@', '%env.TEAM%', '#TEAM#', '[[ .team ]]', 'vault:kv/data/a#team'];
+    const texts = [...known, '_TEAM_', 'a-__TEAM__', ...'$ % @ # { [ < ( :'.split(' ').map((sign) => `a${sign}b`)];
+    const labels = Object.fromEntries(texts.map((text) => [text, text]));
+    const cluster = { labels, annotations: { ...labels, _TEAM_: `[[ ${'x'.repeat(2_048)} ]]` } };
+    expect(parse(settingsOf(await renderCluster(cluster)))).toMatchObject({ cluster });
+  });
+
   it('admits placeholders', async () => {
     const others = { a: '<path:kv/data/eu#team>', b: '{{ team }}', c: '$(TEAM)', d: 'x-#{Team}', e: '__TEAM__' };
     const entries = { ...others, $KEY: 'a', team: `a-\${TEAM:=${'x'.repeat(2_048)}}` };

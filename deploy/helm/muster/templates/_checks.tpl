@@ -40,9 +40,9 @@
 {{- end }}
 {{- end }}
 
-{{/* The part of a text that is certain to reach the agent. Tools that fill in rendered manifests each have their own syntax. */}}
+{{/* A text, or nothing if a later tool may fill it in. Each tool has its own syntax, so one character that a placeholder may have is enough. */}}
 {{- define "muster.withoutPlaceholders" -}}
-{{- regexReplaceAll `[$#%{]\{.*\}|\$\(.*\)|\$[A-Za-z_]\w*|<.+>|\(\(.+\)\)|__\w+__|@\w+@|%\w+%|ref\+\w+://\S+` (. | default "") "" }}
+{{- if not (regexMatch `[$%@#{\[<(:]|^_|__\w+__` (. | default "")) }}{{ . | default "" }}{{ end }}
 {{- end }}
 
 {{/* Fails where LABELS or ANNOTATIONS of src/platform/config/kinds.ts would: (list SETTING ENTRIES MOST_ENTRIES MOST_BYTES). */}}

@@ -40,6 +40,9 @@
 {{- include "muster.checkUnique" (list $service.spec.ports "port" "http.bind and metrics.bind must leave the auth server of an outbound cluster the port") }}
 
 {{- /* A running agent keeps its settings if new ones are invalid, and would fail only at its next start. */}}
-{{- $labelBytes := sub (.Values.outbound | default false | ternary 6758 7800) (include "muster.withoutPlaceholders" .Values.cluster.apiEndpoint | trim | len) }}
+{{- $endpoint := .Values.cluster.apiEndpoint | default "" | trim }}
+{{- /* The colons of a URL's scheme and port are no sign of a placeholder. */}}
+{{- $isLiteral := include "muster.withoutPlaceholders" (regexReplaceAll `^\w+://|:\d+` $endpoint "") }}
+{{- $labelBytes := sub (.Values.outbound | default false | ternary 6758 7800) (empty $isLiteral | ternary 0 (len $endpoint)) }}
 {{- include "muster.checkEntries" (list "labels" .Values.cluster.labels 64 $labelBytes) }}
 {{- include "muster.checkEntries" (list "annotations" .Values.cluster.annotations 16 2048) }}
