@@ -8,7 +8,7 @@ spec:
     metadata: { labels: { app: muster-failover } }
     spec:
       automountServiceAccountToken: false
-      # Both containers have one user, so that the follower may use haproxy's socket.
+      # Both containers have one user, so that the follower may use haproxy's socket. Any will do: on OpenShift, remove runAsUser.
       securityContext: { runAsNonRoot: true, runAsUser: 65532, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: haproxy
