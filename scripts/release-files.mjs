@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { parse, parseDocument } from 'yaml';
 
 // node scripts/release-files.mjs TAG IMAGE FOLDER: writes the npm package, the executable, the chart, the sidecar's
-// manifests and their checksums to an empty folder, from the build in dist/. The chart and the manifests name the image
-// in the repository IMAGE. Needs Helm, and publishes nothing.
+// manifests, the SBOM and their checksums to an empty folder, from the build in dist/. The chart and the manifests name
+// the image in the repository IMAGE. Needs Helm, and publishes nothing.
 const [, , tag, image, folder] = process.argv;
 const CHART = 'deploy/helm/muster';
 const SIDECAR = 'deploy/sidecar';
@@ -29,6 +29,7 @@ try {
   packExecutable();
   packChart();
   packSidecar();
+  cpSync('dist/muster.cdx.json', join(folder, 'muster.cdx.json'));
   writeFileSync(join(folder, 'SHA256SUMS'), run('sha256sum', readdirSync(folder), folder));
 } finally {
   rmSync(work, { recursive: true });
