@@ -1,9 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 import { dialUrl, type TlsOptions } from '../../platform/net/dial.ts';
+import { connectionFailure } from '../../platform/net/failure-reason.ts';
 import { lenientStatus, responseTo } from '../../platform/net/http-client.ts';
 import { namingStalls } from '../../platform/net/limits.ts';
 import { rawRequest } from '../../platform/net/raw-http.ts';
 
+/** Ends the code of the error if a server with TLS accepts none of the protocols that the client has offered. */
+export const NO_PROTOCOL = '_NO_APPLICATION_PROTOCOL';
 const MAX_BODY_BYTES = 64 << 10;
 const MAX_BODY_MS = 1_000;
 
@@ -20,7 +23,25 @@ interface StatusOptions {
  *
  * @throws {Error} as `dial` does, also if the connection breaks or the response is not HTTP
  */
-export async function askHttpStatus(url: URL, { host, extraHeaders, tls, signal }: StatusOptions): Promise<number> {
+export async function askHttpStatus(url: URL, options: StatusOptions): Promise<number> {
+  const status = requestStatus(url, options);
+  const isSuspect = await status.then(
+    (code) => code === 403,
+    (error) => connectionFailure(error, false) === 'not_http',
+  );
+  if (isSuspect && url.protocol === 'https:') {
+    // So responds a server that has only HTTP/2. It says so if the handshake offers HTTP/1.1, but some that work would refuse that offer too.
+    const tls = { ...options.tls, ALPNProtocols: ['http/1.1'] };
+    const offer = await dialUrl(url, { isDirect: true, tls, signal: options.signal }).then(
+      (socket) => void socket.destroy(),
+      (error: NodeJS.ErrnoException) => error,
+    );
+    if (offer?.code?.endsWith(NO_PROTOCOL)) throw offer;
+  }
+  return status;
+}
+
+async function requestStatus(url: URL, { host, extraHeaders, tls, signal }: StatusOptions): Promise<number> {
   const socket = await dialUrl(url, { isDirect: true, tls, signal });
   const statusDespite = lenientStatus(socket);
   try {

@@ -1,5 +1,8 @@
 // Go's HTTP client, which the kubelet uses, gets a 200 from each server that must pass here.
+import { createSecureServer } from 'node:http2';
+import { createServer as createHttpsServer } from 'node:https';
 import { createServer as createTcpServer, type Server } from 'node:net';
+import { createServer as createTlsServer } from 'node:tls';
 import { describe, expect, test } from 'vitest';
 import { probeService } from '../../../src/agent/service/probe.ts';
 import { sendRequest } from '../../../src/platform/net/http-client.ts';
@@ -7,7 +10,10 @@ import { requestPublicUrl } from '../../../src/platform/net/public-url.ts';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
 import { listen } from '../../helpers/agent/api-monitor.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
+
+const certificate = async () => makeNodeCertificate('acme', 'shop', await makeCa());
 
 /** A server that responds to the first bytes of each connection with these. */
 const sending = (response: string | Buffer): Server =>
@@ -65,5 +71,16 @@ describe('a check that fails names the cause:', () => {
     [40, /^the TLS handshake failed: handshake failure$/],
   ])('the TLS alert %i', async (alert, message) => {
     expect(await messageOf(sending(Buffer.from([21, 3, 3, 0, 2, 2, alert])), 'https')).toMatch(message);
+  });
+
+  test('a server that accepts only HTTP/2, unlike one that forbids the path', async () => {
+    const credentials = await certificate();
+    const binary = createTlsServer({ ...credentials, ALPNProtocols: ['h2'] }, (socket) =>
+      socket.on('error', () => undefined).end(Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0])),
+    );
+    for (const server of [createSecureServer(credentials), binary])
+      expect(await messageOf(server, 'https')).toMatch(/^it does not accept HTTP\/1\.1.*tcp:/);
+    const forbidding = createHttpsServer(credentials, (_request, response) => response.writeHead(403).end());
+    expect(await messageOf(forbidding, 'https')).toBe('the health check returned 403');
   });
 });
