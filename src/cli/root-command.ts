@@ -1,6 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 import { inputWithoutSecrets } from '../base/secrets.ts';
 import { ExitCode } from '../platform/process/exit-code.ts';
+import { endOnSignalsAsFirstProcess } from '../platform/process/process.ts';
 import { version } from '../platform/process/version.ts';
 import { FittedCommand } from './fitted-help.ts';
 import { type StandardOutput, standardOutput } from './terminal/standard-output.ts';
@@ -27,6 +28,9 @@ export async function runCommandLine(build: () => Command): Promise<void> {
     reportUnexpected(error);
     process.exit(ExitCode.failed);
   });
+  // A message that nobody can read, as after `2>&1 | head`, must not change the exit code.
+  process.stderr.on('error', () => undefined);
+  endOnSignalsAsFirstProcess();
   try {
     await build().parseAsync();
   } catch (error) {

@@ -7,6 +7,7 @@ import type { Tracing } from '../../platform/observability/tracing.ts';
 import { wantsTracing } from '../../platform/observability/tracing-wanted.ts';
 import { version } from '../../platform/process/version.ts';
 import type { DemoFlags } from '../demo/flags.ts';
+import { standardOutput } from '../terminal/standard-output.ts';
 import { AGENT_TOPICS, groupFlags } from './flag-groups.ts';
 import { collect, ENTRY_FILE, lazily, plainOption } from './options.ts';
 
@@ -34,6 +35,8 @@ Examples:
   muster agent --config muster.yaml --print-config`,
   );
   agent.action(async (flags: FlagValues) => {
+    // Its reader may close the pipe early.
+    if (flags['printConfig'] === true) standardOutput();
     const tracing = await startTracing();
     const { runAgent } = await import('../../agent/agent.ts');
     process.exitCode = await runAgent(flags, tracing);

@@ -36,6 +36,19 @@ export function endSoon(code: ExitCode = ExitCode.ok): void {
   setTimeout(() => endProcess(code), STILL_ALIVE_MS).unref();
 }
 
+/**
+ * The kernel lets the first process of a container ignore the signals that it does not handle. So that one exits by itself, with the code that
+ * a shell shows for the signal, unless the command has its own listener. Call it before any other listener is added.
+ */
+export function endOnSignalsAsFirstProcess(): void {
+  if (process.pid !== 1) return;
+  for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143 })) {
+    process.on(signal, () => {
+      if (process.listenerCount(signal) === 1) process.exit(code);
+    });
+  }
+}
+
 /** Under npm, one Ctrl-C can arrive twice: from the terminal, and passed on by npm. Within this time, both count as one. */
 const SAME_CTRL_C_MS = 300;
 
