@@ -1,5 +1,5 @@
 import { type Command, CommanderError } from 'commander';
-import { inputWithoutSecrets } from '../base/secrets.ts';
+import { inputWithoutSecrets, NOT_SHOWN } from '../base/secrets.ts';
 import { ExitCode } from '../platform/process/exit-code.ts';
 import { endOnSignalsAsFirstProcess } from '../platform/process/process.ts';
 import { version } from '../platform/process/version.ts';
@@ -17,9 +17,17 @@ export function rootCommand(): Command {
     .showHelpAfterError('(see --help)')
     .configureOutput({
       writeOut: (text) => (output ??= standardOutput()).write(text),
-      outputError: (text, write) => write(inputWithoutSecrets(text)),
+      outputError: (text, write) => write(inputWithoutSecrets(withoutValue(text))),
     })
     .exitOverride();
+}
+
+/** Commander quotes the whole of an unknown argument. What follows the name, as in `--name=value` or `-nvalue`, may be a secret. */
+function withoutValue(error: string): string {
+  const unknown = /^(error: unknown (?:option|command) ')(-[^-]|[^=:\s']*[=:\s])(.*)'/s;
+  return error.replace(unknown, (all, start: string, name: string, value: string) =>
+    value === '' ? all : `${start}${name}${NOT_SHOWN}'`,
+  );
 }
 
 /** Runs the command line of this process, and turns every error into a message and an exit code. */
