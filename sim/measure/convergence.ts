@@ -18,6 +18,11 @@ export class Convergence {
     return this.#start?.took !== undefined;
   }
 
+  /** Whether the network is repaired, but the mesh has not agreed since. */
+  get healing(): boolean {
+    return this.#healing !== undefined;
+  }
+
   /** Each start of a node restarts the measurement. */
   started(at: number): void {
     this.#start = { at, live: 0, took: undefined };

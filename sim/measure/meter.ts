@@ -86,8 +86,8 @@ export class Meter {
       updates: this.#updates.finish(),
       convergence: this.#convergence.finish(),
       detections: this.#detections.finish(),
-      falseSuspicions: this.#suspicions.finish(nodeHours),
-      falseDeaths: this.#deaths.finish(nodeHours),
+      falseSuspicions: this.#suspicions.finish(nodeHours, now),
+      falseDeaths: this.#deaths.finish(nodeHours, now),
       traffic: this.#traffic.finish(hosts, lived / 1_000),
       states: this.#states.finish(),
     };
@@ -212,11 +212,12 @@ export class Meter {
     if (to !== undefined) this.#updates.held(observer, member, version, at);
     if (from === to) return;
     this.#detections.shown(observer, member, to, at);
-    if (!left && observer.live && this.#isLive(member)) this.#judge(observer, member, to);
+    for (const mistakes of [this.#suspicions, this.#deaths]) mistakes.ended(host.name, id, at);
+    if (!left && observer.live && this.#isLive(member)) this.#judge(observer, member, to, at);
   }
 
   /** A live node shows a live member in another state: counts it if that is a mistake. */
-  #judge(observer: Watched, member: number, to: PeerState | undefined): void {
+  #judge(observer: Watched, member: number, to: PeerState | undefined, at: number): void {
     if (to !== 'SUSPECTED_DEAD' && to !== 'DEAD') return;
     const mistakes = to === 'DEAD' ? this.#deaths : this.#suspicions;
     const { network } = this.#world;
@@ -224,6 +225,7 @@ export class Meter {
     const accused = this.#hostsOf[member]?.find(({ live }) => live)?.host;
     if (accused === undefined) return;
     mistakes.add(name, accused.id, !network.reaches(name, accused.name) || !network.reaches(accused.name, name));
+    if (this.#convergence.healing) mistakes.beganAfterHeal(name, accused.id, at);
   }
 
   #isLive(member: number): boolean {

@@ -107,6 +107,8 @@ export interface MistakeData {
   readonly perNodeHour: number;
   readonly worstObserver: Worst | null;
   readonly worstMember: Worst | null;
+  /** Those that began between a heal and the next agreement, if any, and the longest time that one was shown. */
+  readonly afterHeal?: { readonly count: number; readonly longestMs: number };
 }
 
 export interface Worst {

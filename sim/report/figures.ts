@@ -71,7 +71,11 @@ function numberLine(what: string, number: number | null, show: Line['show'], not
   return { what, numbers: number === null ? null : { median: number }, show, timed: false, note };
 }
 
-function countLine(what: string, { count, cutOff, worstObserver, worstMember }: MistakeData): Line {
+function countLine(what: string, { count, cutOff, worstObserver, worstMember, afterHeal }: MistakeData): Line {
+  if (afterHeal !== undefined) {
+    const note = `${whole(afterHeal.count)} right after a heal, for at most ${time(afterHeal.longestMs)}`;
+    return numberLine(what, count - cutOff, whole, note);
+  }
   // The worst observer and member include the expected cases, so they would blame the wrong agent.
   if (cutOff > 0) return numberLine(what, count - cutOff, whole, '');
   const by = worstObserver === null ? [] : [`most by ${worstObserver.name} (${whole(worstObserver.count)})`];

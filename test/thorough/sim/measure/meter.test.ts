@@ -3,6 +3,7 @@ import { LAN } from '../../../../sim/engine/latency.ts';
 import { directTransport } from '../../../../sim/engine/transport.ts';
 import { World } from '../../../../sim/engine/world.ts';
 import { Meter } from '../../../../sim/measure/meter.ts';
+import { renderTable } from '../../../../sim/report/table.ts';
 import type { GossipConfig } from '../../../../src/gossip/contract/config.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../../../src/gossip/contract/config.ts';
 import { compareRecords } from '../../../../src/store/record.ts';
@@ -278,6 +279,19 @@ describe('false suspicions and deaths', () => {
       worstObserver: { count: 3 },
     });
     expect(falseSuspicions).toMatchObject({ count: 18, cutOff: 18 });
+  });
+
+  it('after a heal are counted and timed', () => {
+    const { world, meter } = measured({ nodes: 20 });
+    world.at(10 * SECOND, () => world.changeNetwork((network) => network.partition(halves(world))));
+    world.at(60 * SECOND, () => world.changeNetwork((network) => network.heal()));
+    world.runUntil(80 * SECOND);
+    const run = meter.finish();
+    const { count, cutOff, afterHeal } = run.falseSuspicions;
+    expect(afterHeal?.count).toBe(count - cutOff);
+    expect(afterHeal?.longestMs).toBeGreaterThan(0);
+    expect(afterHeal?.longestMs).toBeLessThan(run.convergence.heals[0]?.tookMs ?? 0);
+    expect(renderTable([run])).toMatch(/^false suspicions +(\d+) +\1 right after a heal, for at most [\d.]+ m?s$/m);
   });
 
   it('of a node that loses packets are counted per node and hour', () => {
