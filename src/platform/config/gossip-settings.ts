@@ -154,7 +154,6 @@ export const GOSSIP_SETTINGS = {
     flag: '--gossip-reflection',
     kind: YES_NO,
     defaultText: 'false',
-    summary:
-      'Whether the gossip server offers gRPC server reflection. grpcurl needs -proto proto/gossip.proto instead.',
+    summary: 'Whether the gossip server offers gRPC server reflection, for tools such as grpcurl.',
   },
 } satisfies SettingTable;
