@@ -13,7 +13,7 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   'Your login': ['login', 'gateway', 'contexts'],
   'Other clusters': ['peer', 'versions', 'failover', 'relay', 'relays', 'outbound', 'outdated'],
 };
-/** The heading or the text of these checks already names their subject. */
+/** The heading or the text of these checks already names their subject, unless they are skipped. */
 const UNNAMED: ReadonlySet<string> = new Set(['agent', 'service', 'siblings', 'auth server', 'peer', 'versions']);
 const INDENT = ' '.repeat('  problem  '.length);
 
@@ -33,8 +33,8 @@ export function sectionText(findings: readonly Finding[], columns: number, color
   const wrap = (text: string): string => wrapped(visible(text), columns, INDENT);
   const sorted = STATUSES.flatMap((status) => findings.filter((each) => statusOf(each) === status));
   const lines = sorted.flatMap((finding, at) => {
-    const { what, text, remedy, snippet = [] } = finding;
-    const label = UNNAMED.has(what) ? '' : `${what}: `;
+    const { what, text, remedy, snippet = [], isSkipped = false } = finding;
+    const label = UNNAMED.has(what) && !isSkipped ? '' : `${what === 'peer' ? 'connections' : what}: `;
     const subject = /^(?:is|has) /.test(text) ? `${what.replace('auth ', 'sign-in ')} ` : label;
     const advice = remedy === undefined || remedy === sorted[at + 1]?.remedy ? [] : [INDENT + wrap(remedy)];
     const copied = snippet.map((line) => `  ${visible(line)}`);

@@ -57,3 +57,10 @@ it('doctor: text from other agents cannot control the terminal', () => {
   const finding = { ...problem('peer', text, text), snippet: [text] };
   expect(reportText([finding], 80, false) + reportJson([finding]) + formatFinding(finding)).not.toContain(text);
 });
+
+it.for([
+  ['peer', 'connections'],
+  ['certificate', 'certificate'],
+] as const)('doctor: a skipped check of %s says what it is about', ([what, name]) => {
+  expect(reportText([notChecked(what, 'why')], 80, false)).toContain(`skipped  ${name}: not checked: why`);
+});
