@@ -30,6 +30,11 @@ export function authServerPresence({ outbound, authServer, state }: AuthServerSi
   return isAddressable ? 'unknown' : 'none';
 }
 
+/** Whether a member is known to have an auth server. */
+export function showsAuthServer(member: AuthServerSigns): boolean {
+  return !['none', 'unknown'].includes(authServerPresence(member));
+}
+
 /** Whether a client in another cluster should try to sign in at a member. */
 export function offersSignIn(member: AuthServerSigns): boolean {
   const presence = authServerPresence(member);

@@ -7,7 +7,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { ExplainedError, errorMessage, quote, short } from '../../base/text.ts';
 import { isRevoked, refusedUpTo, wasRemoved } from '../../directives/revocation.ts';
 import { type PolicyTrust, verifyDirective } from '../../directives/signature.ts';
-import { authServerPresence } from '../../memberlist/auth-server.ts';
+import { showsAuthServer } from '../../memberlist/auth-server.ts';
 import { staggered } from '../../platform/net/staggered.ts';
 import { publicKeyOf } from '../../platform/security/user-key.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
@@ -162,7 +162,7 @@ export async function openAuthServerOrAgent(
   if (!found.ok && agent?.ok === true) {
     const opened = await openAgent(agent.value, sources.list?.mesh, requirements, run, 'MUSTER_HTTP').then(ok, err);
     if (!opened.ok) warnings.push(errorMessage(opened.error));
-    else if (opened.value.members.every((member) => ['none', 'unknown'].includes(authServerPresence(member)))) {
+    else if (!opened.value.members.some(showsAuthServer)) {
       run.warn(`using the agent of MUSTER_HTTP, ${nodeName(agent.value)}`);
       return opened.value;
     }

@@ -5,6 +5,7 @@ import { EXTENSION } from '../../directives/extension.ts';
 import { isKnownKind, KINDS } from '../../directives/kinds.ts';
 import { RETIREMENT, retirementOf } from '../../directives/retirement.ts';
 import { signDirective, type UnsignedDirective } from '../../directives/signature.ts';
+import { showsAuthServer } from '../../memberlist/auth-server.ts';
 import { parsePublicKey, publicKeyOf } from '../../platform/security/user-key.ts';
 import { type Directive, slotOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
@@ -66,12 +67,17 @@ export async function rotatePolicyKey(
     if (nextKeyIn !== undefined) await replaceKeyFile(nextKeyIn, context);
     else if (old.files.length > 0)
       context.say(`The other key in the folder is retired: make the new key ${POLICY_KEY} there.`);
-    if (reviewed !== undefined && !hasOwnPolicy) context.say('If you use sign-in, first run "muster policy apply".');
+    if (reviewed !== undefined && !hasOwnPolicy && usesSignIn(context)) context.say('First run "muster policy apply".');
     if (context.admins !== undefined) await removeAdmins(context, [...named, ...old.files.map(publicKeyOf)]);
     else if (context.keys.length > 1)
       context.say(`Now remove the old key from policy.keys of each cluster, and keep ${publicKeyOf(context.key)}`);
     return outcome;
   });
+}
+
+/** A policy counts too, because a thief may have revoked the clusters that have sign-in servers. */
+function usesSignIn({ authServer, members, directives }: PolicyContext): boolean {
+  return (authServer ?? policyIn(directives)) !== undefined || members.some(showsAuthServer);
 }
 
 /**

@@ -1,7 +1,6 @@
 import { CA_KEY, CLUSTER_LIST, isTeamFolder } from '../../admin/folder/files.ts';
 import { findMeshFolder } from '../../admin/folder/find.ts';
 import { createPolicyKey } from '../../admin/folder/new-policy-key.ts';
-import { shellWord } from '../../admin/invitation/advice.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
 import { attempt, failed, misused } from '../terminal/complain.ts';
@@ -49,16 +48,11 @@ export async function runPolicyInit(flags: InitFlags): Promise<ExitCode> {
       '  policy:',
       '    keys:',
       ...[...previous, publicKey].map((key) => `      - ${key}`),
-      '',
     );
-    if (folder === undefined)
-      say(
-        `If you use sign-in, then run: muster policy apply policy.yaml --server URL --ca ca.crt --key ${printable(shellWord(path))}`,
-      );
-    else if (!isNext) say('If you use sign-in, then run: muster policy apply policy.yaml');
-    else if (hasFormer)
-      say('If the old key was stolen, follow docs/operate/certificates.md. Otherwise run: muster policy rotate');
-    else say('Keep the former key in that list. Then run: muster policy rotate --from FORMER_PUBLIC_KEY');
+    if (hasFormer)
+      say('', 'If the old key was stolen, follow docs/operate/certificates.md. Otherwise run: muster policy rotate');
+    else if (isNext)
+      say('', 'Keep the former key in that list. Then run: muster policy rotate --from FORMER_PUBLIC_KEY');
     return ExitCode.ok;
   });
 }

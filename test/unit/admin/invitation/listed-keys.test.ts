@@ -54,3 +54,9 @@ it('an invitation does not ask for a key that the folder has replaced', async ()
   await muster(`policy init --dir ${path('acme')}`);
   expect(await invite('us')).not.toMatch(WARNING);
 });
+
+it.each(['dir', 'key'])('policy init --%s does not advise a policy, which only sign-in needs', async (flag) => {
+  await rm(path('acme/policy.key'));
+  const { stdout } = await runInProcess(['policy', 'init', `--${flag}`, path(flag === 'dir' ? 'acme' : 'new.key')]);
+  expect(stdout).toMatch(/keys:\n {6}- \S+\n$/);
+});
