@@ -30,7 +30,7 @@ export const ALL_MEMBERS: MemberQuery = { selector: [], ids: new Set(), states: 
 export function parseMemberQuery(query: unknown): MemberQuery {
   return {
     selector: selectorOf(parameter(query, 'labelSelector')),
-    ids: new Set(parameter(query, 'id').filter((id) => id !== '')),
+    ids: new Set(idsOf(query)),
     states: choicesOf(query, 'peerState', STATES, 'BAD_PEER_STATE'),
     apiStatuses: choicesOf(query, 'apiServer', API_STATUSES, 'BAD_API_SERVER'),
     filters: filtersOf(query),
@@ -78,6 +78,11 @@ export function matches(
     selects(selector, member.state.labels) &&
     passes(filters, member, now)
   );
+}
+
+/** Reads the parameter `id`. An empty value, as a form sends it, is no filter. */
+export function idsOf(query: unknown): readonly string[] {
+  return parameter(query, 'id').filter((id) => id !== '');
 }
 
 function filtersOf(query: unknown): Filters {

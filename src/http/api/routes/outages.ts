@@ -3,7 +3,7 @@ import { textOrder } from '../../../memberlist/order.ts';
 import { outagesJson } from '../../../memberlist/outage-text.ts';
 import { OUTAGES_PATH } from '../../../memberlist/paths.ts';
 import { OUTAGES } from '../../../memberlist/response-shapes.ts';
-import { parameter } from '../member-query.ts';
+import { idsOf } from '../member-query.ts';
 import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 const SCHEMA: FastifySchema = {
@@ -15,7 +15,7 @@ const SCHEMA: FastifySchema = {
 
 export function registerOutages(app: FastifyInstance, { port, now, responses }: RouteContext): void {
   app.get(OUTAGES_PATH, { config: { access: 'read' }, schema: SCHEMA }, (request, reply) => {
-    const ids = parameter(request.query, 'id');
+    const ids = idsOf(request.query);
     const response = responses.get(request, `outages ${JSON.stringify(ids)}`, () => {
       const { since = now(), until = now(), members = [] } = port.outages?.() ?? {};
       const wanted = [...members].filter(([id]) => ids.length === 0 || ids.includes(id));

@@ -26,7 +26,9 @@ async function agent(causes: readonly string[], refusal?: number) {
 
 test.each([
   ['', ['eu', 'us']],
+  ['?id=', ['eu', 'us']],
   ['?id=us', ['us']],
+  ['?id=&id=us', ['us']],
   ['?id=nobody', []],
 ])('/outages%s lists %j', async (query, ids) => {
   const { app } = await agent(['a']);
