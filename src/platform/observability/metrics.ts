@@ -83,53 +83,53 @@ export function createMetrics(options: MetricsOptions) {
   const members = gauge('muster_members', 'Members in the memberlist by their state, this agent included.', ['state']);
   const up = gauge(
     'muster_member_up',
-    'For each member 1 while its agent is alive, 0 while it is dead or has left. No series above --metrics-members.',
+    "Whether a member's agent is alive. Absent in a mesh larger than --metrics-members.",
     ['member'],
   );
-  const left = gauge('muster_member_left', 'For each member 1 if it has left gracefully, else 0.', ['member']);
-  const local = gauge('muster_member_local', '1 for the member that this agent belongs to.', ['member']);
+  const left = gauge('muster_member_left', 'Whether a member has announced its stop.', ['member']);
+  const local = gauge('muster_member_local', 'Marks the member that this agent belongs to.', ['member']);
   const unreachable = gauge(
     'muster_member_unreachable',
-    'For each other live member 1 if it is unreachable, else 0. No series from or for outbound members.',
+    'Whether another live member is unreachable. Absent if either side is outbound.',
     ['member'],
   );
   const apiReady = gauge(
     'muster_cluster_api_ready',
-    "For each live member 1 if its cluster's API server is ready, else 0. No series if that is not known.",
+    "Whether a live member's API server is ready. Absent if that is unknown.",
     ['member'],
   );
   const authReady = gauge(
     'muster_cluster_auth_ready',
-    "For each live member 1 if its cluster's sign-in server is ready, else 0. No series if it has none, or that is not known.",
+    "Whether a live member's sign-in server is ready. Absent if it has none, or that is unknown.",
     ['member'],
   );
   const serviceReady = gauge(
     'muster_cluster_service_ready',
-    "For each live member 1 if its cluster's service is ready, else 0. No series if it has none, or that is not known.",
+    "Whether a live member's service is ready. Absent if it has none, or that is unknown.",
     ['member'],
   );
   const serviceResponds = gauge(
     'muster_cluster_service_responds',
-    'For each service that this agent lists last 0, and for a last known one whose URL responds 1.',
+    "Whether a service's URL responds to this agent. Present only if the service was moved last, or is last known and responds.",
     ['member'],
   );
   const servicePassing = gauge(
     'muster_cluster_service_passing',
-    'For each live member with a checked service 1 if it is ready, else 0, also before a failure shows. No series in a maintenance.',
+    "Whether a live member's checked service is ready. It drops to 0 before a failure is reported, and is absent during maintenance.",
     ['member'],
   );
-  const maintenance = gauge('muster_cluster_service_maintenance', '1 for each member in maintenance.', ['member']);
+  const maintenance = gauge('muster_cluster_service_maintenance', 'Marks each member in maintenance.', ['member']);
   const lockoutRisk = gauge(
     'muster_member_lockout_risk',
-    '1 for each live member whose restart would fail, or with an agent whose certificate is refused. No series for the others.',
+    'Marks each live member whose restart would fail, or that has an agent with a refused certificate.',
     ['member'],
   );
   const overridesRefused = gauge(
     'muster_member_overrides_refused',
-    '1 for each live member whose overrides are invalid. No series for the others.',
+    'Marks each live member whose overrides are invalid.',
     ['member'],
   );
-  const info = gauge('muster_member_info', 'For each member 1, with the versions that it has published.', [
+  const info = gauge('muster_member_info', 'Marks each member, with its versions as labels.', [
     'member',
     'kubernetes_version',
     'muster_version',
@@ -142,43 +142,43 @@ export function createMetrics(options: MetricsOptions) {
   const ownVersion = gauge('muster_own_version', "The version of this agent's own entry in the memberlist.");
   const lastContact = gauge(
     'muster_last_contact_timestamp_seconds',
-    'When this agent last received something from another agent, in seconds since 1970; 0 before the first time.',
+    'When this agent last heard from another agent, or 0 if it never has.',
   );
   const serviceExpiry = gauge(
     'muster_service_certificate_expiry_timestamp_seconds',
-    "When the certificate at the public URL of this agent's service expires, in seconds since 1970; 0 without a public check over TLS.",
+    "When the certificate at this service's public URL expires, or 0 without a public check over TLS.",
   );
   const serviceLifetime = gauge(
     'muster_service_certificate_lifetime_seconds',
-    "The time from the start to the end of the certificate at the public URL of this agent's service; 0 without a public check over TLS.",
+    "The lifetime of the certificate at this service's public URL, or 0 without a public check over TLS.",
   );
   const certificateExpiry = gauge(
     'muster_gossip_certificate_expiry_timestamp_seconds',
-    'When the certificate of this agent for gossip expires, in seconds since 1970; 0 without certificates.',
+    "When this agent's gossip certificate expires, or 0 without certificates.",
   );
   const caExpiry = gauge(
     'muster_gossip_ca_expiry_timestamp_seconds',
-    'When the CA that issued this certificate expires, in seconds since 1970; 0 without certificates.',
+    "When the CA of this agent's gossip certificate expires, or 0 without certificates.",
   );
   const peerExpiry = gauge(
     'muster_peer_certificate_expiry_timestamp_seconds',
-    'For each other live member, when its certificate for gossip expires, in seconds since 1970.',
+    "When another live member's gossip certificate expires.",
     ['member'],
   );
   const lifetime = gauge(
     'muster_gossip_certificate_lifetime_seconds',
-    "The time from the start to the end of this agent's certificate for gossip; 0 without certificates.",
+    "The lifetime of this agent's gossip certificate, or 0 without certificates.",
   );
   const peerLifetime = gauge(
     'muster_peer_certificate_lifetime_seconds',
-    'For each other live member, the time from the start to the end of its certificate for gossip.',
+    "The lifetime of another live member's gossip certificate.",
     ['member'],
   );
-  const isolated = gauge('muster_isolated', '1 while this agent receives nothing from any other agent, else 0.');
-  const stalled = gauge('muster_stalled', '1 while this agent hears from others but cannot sync with any, else 0.');
+  const isolated = gauge('muster_isolated', 'Whether this agent has lost contact with all others.');
+  const stalled = gauge('muster_stalled', 'Whether this agent hears from others but cannot sync with any.');
   const renewalDue = gauge(
     'muster_gossip_certificate_renewal_due',
-    '1 if the certificate for gossip or its CA has to be replaced soon, else 0.',
+    'Whether the gossip certificate or its CA must be replaced soon.',
   );
   const showRelays = createRelayMetrics(declarerIn(server.registry));
   let figures: (() => NodeFigures) | undefined;
@@ -188,7 +188,7 @@ export function createMetrics(options: MetricsOptions) {
 
     handshakes: counter(
       'muster_handshakes_total',
-      'Handshakes that ended, by the side of this agent and by result. "still_dead": a dead member did not answer.',
+      'Finished handshakes, by side and result. The result "still_dead" means that a dead member did not respond.',
       ['side', 'result'],
     ),
     handshakeDuration: histogram(
@@ -240,11 +240,11 @@ export function createMetrics(options: MetricsOptions) {
       serviceExpiry.set((validity?.to ?? 0) / 1_000);
       serviceLifetime.set(validity === undefined ? 0 : (validity.to - validity.from) / 1_000);
     },
-    waitingCopy: gauge('muster_waiting_copy', '1 while this agent is a copy of its cluster and waits, else 0.'),
+    waitingCopy: gauge('muster_waiting_copy', 'Whether this agent waits because it is a copy of its cluster.'),
     lateCycles: counter('muster_late_cycles_total', 'Rounds of gossip that began more than half an interval late.'),
     eventLoopDelay: histogram(
       'muster_event_loop_delay_seconds',
-      'How late the timers of the protocol fired: the delay of the event loop.',
+      'How late the event loop ran the timers of the protocol.',
       DELAY_BUCKETS,
     ),
     recordsRefused: counter('muster_records_refused_total', 'Received entries that were dropped, by reason.', [

@@ -18,10 +18,10 @@ export interface RelayFigures {
 export function createRelayMetrics({
   gauge,
 }: ReturnType<typeof declarerIn>): (figures: RelayFigures, namesMembers: boolean) => void {
-  const links = gauge('muster_relay_links', 'Open links of this outbound member. No series at other agents.');
+  const links = gauge('muster_relay_links', 'Open links to relays. Only outbound members report this.');
   const linkedMembers = gauge(
     'muster_linked_members',
-    'Outbound members with an open link to this relay. No series at other agents.',
+    'Outbound members with an open link to this agent. Only relays report this.',
   );
   const available = gauge(
     'muster_relays_available',
@@ -32,7 +32,7 @@ export function createRelayMetrics({
   ]);
   const byMember = gauge(
     'muster_outbound_member_relays',
-    'For each live outbound member, the number of its live relays. No series above --metrics-members.',
+    'Live relays of each live outbound member. Absent in a mesh larger than --metrics-members.',
     ['member'],
   );
 

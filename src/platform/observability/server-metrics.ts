@@ -48,7 +48,7 @@ export type ServerMetrics = ReturnType<typeof createServerMetrics>;
 export function createServerMetrics(options: MetricsOptions) {
   const registry = new Registry();
   const { counter, gauge, histogram } = declarerIn(registry);
-  const buildInfo = gauge('muster_build_info', 'Always 1. The labels have the versions of Muster and Node.js.', [
+  const buildInfo = gauge('muster_build_info', 'Carries the versions of Muster and Node.js as labels.', [
     'version',
     'node',
   ]);
@@ -76,18 +76,17 @@ export function createServerMetrics(options: MetricsOptions) {
       'Requests that needed authentication, by kind of credentials and by result.',
       ['kind', 'result'],
     ),
-    httpReloads: counter(
-      'muster_http_reloads_total',
-      'Times a file was read again, by result: settings, tokens, certificate for HTTP or gossip, or certificate authority of the API server.',
-      ['what', 'result'],
-    ),
+    httpReloads: counter('muster_http_reloads_total', 'Reloads of settings, tokens and certificates, by result.', [
+      'what',
+      'result',
+    ]),
     httpCertificateExpiry: gauge(
       'muster_http_certificate_expiry_timestamp_seconds',
-      'When the certificate of the HTTP server expires, in seconds since 1970; 0 without TLS.',
+      'When the certificate of the HTTP server expires, or 0 without TLS.',
     ),
     httpCertificateLifetime: gauge(
       'muster_http_certificate_lifetime_seconds',
-      "The time from the start to the end of the HTTP server's certificate; 0 without TLS.",
+      "The lifetime of the HTTP server's certificate, or 0 without TLS.",
     ),
     /** Returns the current values of all metrics as Prometheus text. */
     scrape: async (): Promise<string> => registry.metrics(),
