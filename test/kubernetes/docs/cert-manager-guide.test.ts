@@ -63,7 +63,8 @@ const sidecar: Recipe = async (folder, id) => {
 
 const chart: Recipe = async (folder, id) => {
   const values = join(folder, 'values.yaml');
-  writeFileSync(values, codeBlock('install/chart.md', 'Use cert-manager', 'yaml').replaceAll('prod-eu', id));
+  const documented = codeBlock('operate/certificates.md', 'Use cert-manager or Vault', 'yaml', 'ClusterIssuer');
+  writeFileSync(values, documented.replaceAll('prod-eu', id));
   const ca = `--set-file=kubernetes.certificate.ca=${join(folder, 'ca.crt')}`;
   return run('helm', ['template', 'muster', 'deploy/helm/muster', '--values', values, ca]);
 };

@@ -124,8 +124,9 @@ step('certificates.md, "Replace the CA": keeps the policy, the block and the rev
   await mesh.expectIntact();
 });
 
-step('certificates.md, "Recover from a lost folder": keeps the policy, the block and the revocations', async () => {
-  const heading = 'Recover from a lost folder';
+step('certificates.md, "Recover from a lost or stolen key": a new folder keeps all that was signed', async () => {
+  const heading = 'Recover from a lost or stolen key';
+  const withSignIn = 'Recover from a lost folder';
   const previous = await mesh.read('acme/ca.crt');
   await mesh.run('rm -r acme ./*.yaml');
   const eu = mesh.cluster('prod-eu');
@@ -136,9 +137,9 @@ step('certificates.md, "Recover from a lost folder": keeps the policy, the block
 
   await mesh.run(page.block(heading, 'muster init'), 'admin', variables);
   await mesh.install('prod-eu');
-  expect((await mesh.run(signIn.inline(heading, 'muster policy status'))).stdout).toContain('name: carol');
+  expect((await mesh.run(signIn.inline(withSignIn, 'muster policy status'))).stdout).toContain('name: carol');
   await mesh.install();
-  await giveOutCa(heading);
+  await giveOutCa(withSignIn);
   await mesh.expectIntact();
 
   await mesh.run(throughAgent(page.block(heading, 'rotate')), 'admin', variables);
