@@ -138,6 +138,7 @@ test.each([
   ['Change labels and other settings', OPERATE_PAGE],
   ['Roll a sidecar back to 0.3.0', 'operate/older-releases.md'],
   ['Patch the agent', REFERENCE],
+  ['Turn off the supervisor', REFERENCE],
   ['Select the workload', REFERENCE],
   ["Use the pod's token for the state", 'install/sidecar-options.md'],
 ])('the patch under "%s" keeps the repeated entries of the server', async (heading, page) => {
@@ -170,15 +171,21 @@ test('the NetworkPolicy of the reference is valid, and selects the pods and the 
   );
 });
 
-test('component: the documented patch replaces a variable and the requests, and keeps the memory limit', async () => {
+test('component: the documented patch raises the requests, and keeps the memory limit and the supervisor', async () => {
   edit('Patch the agent', REFERENCE);
-  const env = expect.arrayContaining([{ name: 'MUSTER_SUPERVISE', value: 'false' }]);
+  const env = expect.arrayContaining([{ name: 'MUSTER_SUPERVISE', value: 'true' }]);
   const resources = { requests: { cpu: '100m', memory: '192Mi' }, limits: { memory: '512Mi' } };
   expect(await withAgent(BUILD)).toMatchObject([web({ resources, env })]);
 });
 
+test('component: the documented patch turns off the supervisor', async () => {
+  edit('Turn off the supervisor', REFERENCE);
+  const env = expect.arrayContaining([{ name: 'MUSTER_SUPERVISE', value: 'false' }]);
+  expect(await withAgent(BUILD)).toMatchObject([web({ env })]);
+});
+
 test('component: the documented patch empties MUSTER_SIBLINGS', async () => {
-  editSettings({ folder, write }, REFERENCE, 'Patch the agent', (text) =>
+  editSettings({ folder, write }, REFERENCE, 'Turn off the supervisor', (text) =>
     text.replaceAll('env/2', 'env/1').replace('SUPERVISE', 'SIBLINGS').replace('false', ''),
   );
   expect(await withAgent(BUILD)).toMatchObject([web({ env: expect.arrayContaining([{ name: 'MUSTER_SIBLINGS' }]) })]);
