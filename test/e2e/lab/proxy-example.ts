@@ -15,7 +15,8 @@ interface Container {
 /** The versions of haproxy with which a page says that its example is tested. */
 export function haproxyVersions(page: string): readonly string[] {
   const versions =
-    /tested with haproxy ([\d., ]+and [\d.]+)/.exec(readFileSync(page, 'utf8'))?.[1]?.match(/\d+\.\d+/g) ?? [];
+    /(?:tested|works) with haproxy ([\d., ]+and [\d.]+)/.exec(readFileSync(page, 'utf8'))?.[1]?.match(/\d+\.\d+/g) ??
+    [];
   if (versions.length === 0) throw new Error(`${page} names no version of haproxy`);
   return versions;
 }
