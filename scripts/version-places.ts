@@ -1,6 +1,5 @@
 /** The places outside of `package.json` that have the version of Muster, by file. `npm run docs` writes it there. */
 export const VERSION_PLACES: Readonly<Record<string, RegExp>> = {
-  'docs/try-it.md': /(?<=\/muster:)\d[\w.-]*/g,
   Dockerfile: /(?<=^ARG VERSION=).+/gm,
   'deploy/helm/muster/Chart.yaml': /(?<=^(?:appV|v)ersion: ).+/gm,
   'deploy/sidecar/patch.yaml': /(?<=\/muster:)\d[\w.-]*/g,

@@ -385,16 +385,3 @@ test('patch.yaml works in a kustomization once it has a kind and a name', async 
   write('kustomization.yaml', stringify({ resources, patches: [{ path: 'patch.yaml' }] }));
   expect(await withAgent('kubectl kustomize')).toMatchObject([web()]);
 });
-
-test('try-it.md: its files and commands give the sample server an agent with the built image, its Secret and its overrides', async () => {
-  const readme = readFileSync('docs/try-it.md', 'utf8').replaceAll(/(?<=namespace:? )shop/g, 'readme');
-  for (const [content, name = ''] of readme.matchAll(/^# (\w+\.yaml)\n[^`]*/gm)) write(name, content);
-  await run(`export HOME=$PWD\n${readme.match(/^npx muster (?:init|invite) .*/gm)?.join('\n')}`);
-  // Kustomize follows no link to a file outside its folder.
-  await run(`rm deploy; cp -R ${resolve('deploy')} .\n${readme.match(/^kubectl .*/gm)?.join('\n')}`);
-  const pod = async (path: string) =>
-    run(`kubectl get deployment/web -n readme -o 'jsonpath={.spec.template.spec.${path}}'`);
-  expect(await pod('initContainers[0].image')).toBe(/docker build --tag (\S+)/.exec(readme)?.[1]);
-  const names = await run('kubectl get -n readme secret/muster-agent configmap/muster-agent-overrides -o name');
-  for (const name of names.trim().split('\n')) expect(await pod('volumes')).toContain(`"${name.split('/')[1]}"`);
-});
