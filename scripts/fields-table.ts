@@ -1,7 +1,5 @@
 import type { Schema } from '../src/http/api/openapi/named-schemas.ts';
 
-export const FIELDS_PAGE = 'docs/reference/memberlist.md';
-
 export interface MemberField {
   /** The path from the member, such as `problems[].kind`. */
   readonly path: string;
@@ -12,6 +10,8 @@ export interface MemberField {
   readonly values: readonly string[];
 }
 
+const FOR_SIGN_IN = /^authServer|^state\.(?:apiPort|auth|hasAuth|policy\.(?:enforced|problem|matches))|tunnel/i;
+
 /** Each group has a table. A field belongs to the last group that matches its path. */
 const GROUPS: readonly (readonly [title: string, paths: RegExp])[] = [
   ['The member and its agent', /^/],
@@ -19,7 +19,6 @@ const GROUPS: readonly (readonly [title: string, paths: RegExp])[] = [
   ['What the cluster publishes', /^state/],
   ['Problems and connections', /^(?:problems|path|brokenLinks|reachability|unreachable|lastError)/],
   ['Certificates and revocations', /^(?:certificate|refusedCertificate|verified|policy|state\.policy)/],
-  ['Fields for sign-in', /^authServer|^state\.(?:apiPort|auth|hasAuth|policy\.(?:enforced|problem|matches))|tunnel/i],
 ];
 
 /** All fields of the schema `Member` in an OpenAPI document, each followed by its nested fields. */
@@ -48,11 +47,21 @@ export function memberFields(document: object): readonly MemberField[] {
   return fieldsOf('Member', '');
 }
 
-export function fieldsTables(fields: readonly MemberField[]): string {
-  return GROUPS.map((group) => {
-    const rows = fields.filter(({ path }) => GROUPS.findLast(([, paths]) => paths.test(path)) === group).map(rowOf);
-    return `### ${group[0]}\n\n| Field | Type | Meaning |\n| --- | --- | --- |\n${rows.join('')}`;
-  }).join('\n');
+/** The fields as tables, by the page that shows them. */
+export function fieldsTables(fields: readonly MemberField[]): Readonly<Record<string, string>> {
+  const general = fields.filter(({ path }) => !FOR_SIGN_IN.test(path));
+  const sections = GROUPS.map((group) => {
+    const own = general.filter(({ path }) => GROUPS.findLast(([, paths]) => paths.test(path)) === group);
+    return `### ${group[0]}\n\n${tableOf(own)}`;
+  });
+  return {
+    'docs/reference/memberlist.md': sections.join('\n'),
+    'docs/sign-in/reference/http-api.md': tableOf(fields.filter(({ path }) => FOR_SIGN_IN.test(path))),
+  };
+}
+
+function tableOf(fields: readonly MemberField[]): string {
+  return `| Field | Type | Meaning |\n| --- | --- | --- |\n${fields.map(rowOf).join('')}`;
 }
 
 function typeOf(schema: Schema): string {

@@ -2,7 +2,7 @@ import { execFileSync, execSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { settingsSchema } from '../src/platform/config/schema.ts';
 import { version } from '../src/platform/process/version.ts';
-import { FIELDS_PAGE, fieldsTables, memberFields } from './fields-table.ts';
+import { fieldsTables, memberFields } from './fields-table.ts';
 import { metricsTables } from './metrics-tables.ts';
 import { OPENAPI_COPY, openApiCopy } from './openapi-copy.ts';
 import { settingsTables } from './settings-tables.ts';
@@ -49,7 +49,7 @@ fillOutputs('docs/see-the-protocol.md');
 fillValuesSchema('deploy/helm/muster/values.schema.json');
 const openApi = await openApiCopy();
 writeJson(OPENAPI_COPY, openApi);
-fill(FIELDS_PAGE, 'fields', fieldsTables(memberFields(openApi)));
+for (const [file, tables] of Object.entries(fieldsTables(memberFields(openApi)))) fill(file, 'fields', tables);
 writeFileSync('man/muster.1', execFileSync(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'manual']));
 for (const [file, place] of Object.entries(VERSION_PLACES)) {
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll(place, version));

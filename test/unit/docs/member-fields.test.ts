@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { FIELDS_PAGE, fieldsTables, memberFields } from '../../../scripts/fields-table.ts';
+import { fieldsTables, memberFields } from '../../../scripts/fields-table.ts';
 import { openApiCopy } from '../../../scripts/openapi-copy.ts';
 
 const fields = memberFields(await openApiCopy());
 
 describe('the fields of a member', () => {
-  it('are on their page as the OpenAPI document describes them', () => {
-    expect(readFileSync(FIELDS_PAGE, 'utf8')).toContain(fieldsTables(fields));
+  it('are on their pages as the OpenAPI document describes them', () => {
+    for (const [file, tables] of Object.entries(fieldsTables(fields)))
+      expect(readFileSync(file, 'utf8')).toContain(tables);
   });
 
   it('each have a description beyond their known values', () => {
@@ -15,7 +16,7 @@ describe('the fields of a member', () => {
   });
 
   it('each have one row, also if they are nested in an object or a list', () => {
-    const tables = fieldsTables(fields);
+    const tables = Object.values(fieldsTables(fields)).join('');
     expect(tables.match(/^\| `/gm)).toHaveLength(fields.length);
     expect(tables).toContain('| `state.policy.keys` | string[] |');
     expect(tables).toContain('| `problems[].since` | time? |');
