@@ -1,6 +1,6 @@
 const MIB = 2 ** 20;
 
-/** The most bytes that each kind of file may have. A test compares them with the manual. */
+/** The most bytes that each kind of file may have. */
 export const MAX_BYTES = {
   configuration: MIB,
   /** Tokens, session keys, certificates and keys. */
