@@ -1,6 +1,6 @@
+import { countAgents } from '../base/count-agents.ts';
 import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../gossip/contract/view.ts';
 import type { GossipCore } from '../gossip/core.ts';
-import { countAgents } from '../memberlist/member-state.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
 import { given } from '../platform/config/read.ts';
 import type { MemberFigures, NodeFigures } from '../platform/observability/metrics.ts';

@@ -3,11 +3,10 @@ import type { Logger } from 'pino';
 import { HOUR_MS } from '../../base/duration.ts';
 import { rawMessageOf } from '../../base/text.ts';
 import type { OutageHistory } from '../../memberlist/outages.ts';
-import { HISTORY_KEY, MAX_BYTES_BESIDE_HISTORY } from '../../node/snapshot/state-rules.ts';
+import { readHistoryEntry } from '../../node/snapshot/history-entry.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
 import { readBytes } from '../../platform/files/read.ts';
 import { writeWhole } from '../../platform/files/write.ts';
-import { MAX_SECRET_BYTES, readSecretEntry } from '../../platform/kubernetes/secret-entry.ts';
 import { decodeHistory, encodeHistory } from './stored-history.ts';
 
 /** The least time between two writes, by all pods together. */
@@ -112,19 +111,16 @@ export class HistoryKeeper {
 
 /** @param keepsState whether the Secret works and belongs to this mesh */
 export function historyStores(config: EffectiveConfig, keepsState: () => boolean): readonly HistoryStore[] {
-  const { dataDir, stateSecret: name, stateTokenFile: tokenFile } = config;
+  const { dataDir, stateSecret: name } = config;
   const inSecret: HistoryStore = async (ended) => {
-    if (name === undefined || tokenFile === undefined) return undefined;
-    const found = await readSecretEntry({ name, key: HISTORY_KEY, tokenFile, env: process.env }, ended);
-    // The keeper of the state reports a Secret that cannot be read.
-    if (!found.ok || found.value === undefined) return undefined;
-    const entry = found.value;
+    const found = await readHistoryEntry(config, ended);
+    if (found === undefined) return undefined;
+    const { entry, hasRoom } = found;
     const replace = async (value: Uint8Array): Promise<boolean> => {
       const written = keepsState() ? await entry.replace(value) : undefined;
       if (written?.ok === false) throw new Error(written.error.message);
       return written?.value === 'written';
     };
-    const hasRoom = MAX_SECRET_BYTES - entry.room <= MAX_BYTES_BESIDE_HISTORY;
     return { value: entry.value, maxBytes: hasRoom ? MAX_SECRET_HISTORY_BYTES : 0, replace };
   };
   return [...(dataDir === undefined ? [] : [inFolder(dataDir)]), ...(name === undefined ? [] : [inSecret])];

@@ -83,13 +83,16 @@ export function checkOfProbe(workload: Workload, name: string | undefined): Chec
     Buffer.from(text).toString('hex').toUpperCase().replaceAll(/../g, '%$&'),
   );
   const other = tcpSocket === undefined ? `grpc://${address}${service && `/${service}`}` : `tcp://${address}`;
-  const isHost = (header: { readonly name: string }): boolean => header.name.toLowerCase() === 'host';
   return {
     url: httpGet === undefined ? other : `${scheme.toLowerCase() || 'http'}://${address}${path}`,
     host: httpHeaders.find(isHost)?.value || undefined,
     container: container.name,
     otherHeaders: httpHeaders.filter((header) => !isHost(header)).map((header) => header.name),
   };
+}
+
+function isHost({ name }: { readonly name: string }): boolean {
+  return name.toLowerCase() === 'host';
 }
 
 function isProbed({ readinessProbe: probe }: Container): boolean {

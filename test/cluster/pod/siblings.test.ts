@@ -105,7 +105,6 @@ async function rollBack(version: string, commit: string): Promise<void> {
 
 beforeAll(async () => {
   node.addAddress(HOST, LOAD_BALANCER);
-  node.addAddress(SECOND.host, SECOND.loadBalancer);
   await Promise.all([node.importRelease(RELEASE), web.prepare(), ingress.start(PUBLIC_NAME, '10.77.0.172')]);
   await admin.run(`
     muster invite peer --host ${LAPTOP_ADDRESS} --gossip-port 7971 --output peer.yaml

@@ -129,7 +129,7 @@ test.each<readonly [string, string, readonly string[], string?]>([
   expect(existsSync(at('apps'))).toBe(false);
 });
 
-test.each([
+test.each<readonly [string, readonly string[], string]>([
   [TWO, ['--name', 'deployment/api'], 'for deployment/api'],
   [BOTH, ['--container', 'proxy'], 'tcp://127.0.0.1:81'],
   [UNPROBED, ['--service-check-url', 'tcp://127.0.0.1:1'], 'Check: tcp://127.0.0.1:1.'],

@@ -41,6 +41,9 @@ describe.each(['kubectl', `$(${resolve('scripts/install-kubernetes.sh')} old-kub
       return { objects, withAgent: objects.filter(({ spec }) => spec?.template?.spec.initContainers !== undefined) };
     }
 
+    const find = async (args: string, kind: string) =>
+      (await render(documents(workload([HEALTHZ])), args)).objects.find((each) => each.kind === kind).spec;
+
     test.each([
       ...Object.entries(CHARTS),
       ['a workload without labels', documents(workload([HEALTHZ]))],
@@ -75,8 +78,6 @@ describe.each(['kubectl', `$(${resolve('scripts/install-kubernetes.sh')} old-kub
     });
 
     test("the load balancer has the invitation's port, and the route its name", async () => {
-      const find = async (args: string, kind: string) =>
-        (await render(documents(workload([HEALTHZ])), args)).objects.find((each) => each.kind === kind).spec;
       expect((await find('high.yaml', 'Service')).ports).toMatchObject([{ port: 9000, targetPort: 7946 }]);
       expect(await find('high.yaml --gateway edge/main', 'TLSRoute')).toEqual({
         parentRefs: [{ namespace: 'edge', name: 'main' }],

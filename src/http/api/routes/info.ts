@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
-import { countAgents } from '../../../memberlist/member-state.ts';
+import { countAgents } from '../../../base/count-agents.ts';
 import { localMemberJson, timeJson } from '../../../memberlist/memberlist-json.ts';
 import { LOCAL_INFO_PATH } from '../../../memberlist/paths.ts';
 import { listState, readinessOf } from '../../../memberlist/readiness.ts';
