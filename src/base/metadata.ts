@@ -117,6 +117,9 @@ export const MAX_RELAYS = 2;
 /** Fast path for nearly all endpoints: a lower-case host name, optionally with a port of up to four digits. */
 const PLAIN_ENDPOINT = /^https?:\/\/[a-z0-9]+(?:[.-]+[a-z0-9]+)*(?::[1-9][0-9]{0,3})?$/;
 
+/** A service's cause begins with these words if the check in the pod passes, and only the public check fails. */
+export const PUBLIC_CAUSE = 'its public URL';
+
 export const HAS_CREDENTIALS = 'must not hold credentials';
 
 /** Why `text` is not a valid `apiEndpoint`, phrased to follow its name; undefined if it is valid. Empty is valid. */

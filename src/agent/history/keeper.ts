@@ -48,6 +48,7 @@ export class HistoryKeeper {
   /** The revision of the history that this process has last written. */
   #written = 0;
   #problem: string | undefined;
+  #wasDamaged = false;
 
   constructor(options: HistoryKeeperOptions) {
     this.#options = options;
@@ -91,11 +92,15 @@ export class HistoryKeeper {
 
   /** Returns false after a conflict. */
   async #attempt(ended: AbortSignal, isLast: boolean): Promise<boolean> {
-    const { history, store, mesh, mayWrite } = this.#options;
+    const { history, store, mesh, mayWrite, logger } = this.#options;
     // Before its first step a history can adopt nothing, and would replace the stored one with an empty one.
     const entry = history.now === 0 ? undefined : await store(ended);
     const stored = entry && (await decodeHistory(entry.value, mesh));
     if (entry === undefined || stored === 'foreign' || ended.aborted) return true;
+    const isDamaged = stored === undefined && entry.value.length > 0;
+    if (isDamaged && !this.#wasDamaged)
+      logger.warn({ code: 'HISTORY_LOST' }, 'the stored history of outages is damaged, and will be replaced');
+    this.#wasDamaged = isDamaged;
     if (stored !== undefined) history.adopt(stored);
     const { revision, now } = history;
     // A time in the future must not postpone all writes.

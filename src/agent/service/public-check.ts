@@ -1,4 +1,4 @@
-import { toApiMessage } from '../../base/metadata.ts';
+import { PUBLIC_CAUSE, toApiMessage } from '../../base/metadata.ts';
 import { type PublicResult, requestPublicUrl } from '../../platform/net/public-url.ts';
 import type { Finding } from '../api-server/probe.ts';
 
@@ -7,7 +7,7 @@ const INTERVAL_MS = 5_000;
 const RETRY_MS = 1_000;
 /** The ingress may lead a request to a sibling's bad pod. */
 const FAILURES = 3;
-const PENDING: Finding = { status: 'UNKNOWN', message: 'its public URL has not been checked yet' };
+const PENDING: Finding = { status: 'UNKNOWN', message: `${PUBLIC_CAUSE} has not been checked yet` };
 
 interface PublicCheckOptions {
   /** Whether the service is in use, which a new check interrupts only by failing. Otherwise it must pass first. */
@@ -69,7 +69,7 @@ export class PublicCheck {
   #fail({ cause, status }: PublicResult): void {
     [this.#failures, this.#tookMs] = [this.#failures + 1, 0];
     if (this.finding === undefined && this.#failures < FAILURES) return;
-    const subject = this.#hasReached ? 'its public URL' : 'its public URL, which this pod has never reached,';
+    const subject = this.#hasReached ? PUBLIC_CAUSE : `${PUBLIC_CAUSE}, which this pod has never reached,`;
     this.finding = {
       status: status === undefined ? 'UNREACHABLE' : 'NOT_READY',
       message: toApiMessage(`${subject} ${cause}`),

@@ -1,4 +1,5 @@
 import { nodeId } from '../../base/brands.ts';
+import { PUBLIC_CAUSE } from '../../base/metadata.ts';
 import { saysRevoked, warningsByCodeOf } from '../../memberlist/earlier-sentences.ts';
 import type { ServiceNote } from '../../memberlist/service.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
@@ -64,20 +65,17 @@ function aboutAgent(info: NodeInfo): readonly Finding[] {
   if (readiness.status !== 'ready') found.push(problem('agent', 'is not ready: see /readyz'));
   const ready: readonly Finding[] = found.length > 0 ? [] : [{ what: 'agent', text: 'is running and ready' }];
   const ofApiServer = state.apiEndpoint === '' ? aboutInnerApiServer(info) : aboutApiServer(apiServer, state);
-  const ofService = info.service && aboutService(info.service, ownServiceNote(info), info);
+  const ofService = info.service && aboutService(info.service, ownServiceNote(info));
   return [...ready, ...found, ofApiServer, ofService].filter((each) => each !== undefined);
 }
 
-function aboutService(
-  { status, message }: NonNullable<NodeInfo['service']>,
-  note: ServiceNote | undefined,
-  { publicCheck }: NodeInfo,
-): Finding {
+function aboutService({ status, message }: NonNullable<NodeInfo['service']>, note: ServiceNote | undefined): Finding {
   const what = 'service';
   if (note?.kind === 'unusable') return warning(what, `is ${note.text}`);
   if (note !== undefined || status === 'READY') return { what, text: note ? `is ${note.text}` : 'is listed as READY' };
-  const remedy = `Check your server and serviceCheckUrl${publicCheck?.verdict === 'failed' ? ', and the public check below' : ''}`;
-  return problem(what, `is failing its health check (${message ?? status})`, remedy);
+  if (message?.startsWith(PUBLIC_CAUSE) === true)
+    return problem(what, `is working in its pod, but ${message}`, 'Check the ingress, DNS and the certificate');
+  return problem(what, `is failing its health check (${message ?? status})`, 'Check your server and serviceCheckUrl');
 }
 
 /** Some names of `muster info` do not say what was checked. */

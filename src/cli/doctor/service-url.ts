@@ -1,4 +1,5 @@
 import { DAY_MS } from '../../base/duration.ts';
+import { PUBLIC_CAUSE } from '../../base/metadata.ts';
 import { failureReason, NOT_HTTP } from '../../platform/net/failure-reason.ts';
 import { sendRequest } from '../../platform/net/http-client.ts';
 import { requestPublicUrl } from '../../platform/net/public-url.ts';
@@ -13,6 +14,14 @@ const CERTIFICATE_WARNING_MS = 14 * DAY_MS;
 const TIMEOUT_MS = 5_000;
 const MAX_PEER_URLS = 3;
 const REMEDY = 'Check its ingress, and try it from another cluster: some pods cannot reach their own public address';
+const PUBLIC_REMEDY =
+  'Check the path, the ingress and DNS. If this pod cannot reach its own public name, remove servicePublicCheck';
+
+/** A server that fails in its pod also explains a failure of its URL. */
+function serverFirst({ message }: { readonly message?: string | undefined } = {}): string | undefined {
+  const fails = message !== undefined && !message.startsWith(PUBLIC_CAUSE);
+  return fails ? 'Your server is also failing its health check, so fix that first' : undefined;
+}
 
 /** Requests the published URL as a consumer would. A failure is only a warning, since it may be that of this pod. */
 export async function checkServiceUrl(
@@ -21,8 +30,7 @@ export async function checkServiceUrl(
   const url = own?.service?.url;
   // The check of the settings reports an invalid URL.
   if (url === undefined || !URL.canParse(url) || own?.serviceMaintenance !== undefined) return [];
-  const remedy =
-    own?.service?.message === undefined ? REMEDY : 'Your server is also failing its health check, so fix that first';
+  const remedy = serverFirst(own?.service) ?? REMEDY;
   const failed = (cause: string): Finding => warning(WHAT, `${url} fails from here: ${cause}`, remedy);
   try {
     const request = { maxBytes: 0, isLenient: true, timeoutMs: TIMEOUT_MS };
@@ -42,7 +50,7 @@ export async function checkPublicUrl(info: NodeInfo | undefined, now = Date.now(
   const { verdict, cause, certificateIssuedAt: from = '', certificateExpiresAt: to = '' } = info.publicCheck;
   const remedy =
     verdict === 'failed'
-      ? 'Check the path, the ingress and DNS. If this pod cannot reach its own public name, remove servicePublicCheck'
+      ? (serverFirst(info.service) ?? PUBLIC_REMEDY)
       : 'That counts as a pass, so a broken ingress may go unnoticed. Let this pod request that path';
   const text = `the URL ${cause}`;
   const found = verdict === 'passed' ? { what: PUBLIC, text } : warning(PUBLIC, text, remedy);

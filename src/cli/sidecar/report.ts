@@ -33,7 +33,7 @@ export function reportOf(plan: Plan, invitation: string, output: string): string
     : [
         `  kubectl apply --kustomize ${folder}${inNamespace}`,
         `  helm plugin install ${renderer}`,
-        'Run the preflight of docs/install/helm-flux-argo.md. Then add these flags to every "helm upgrade":',
+        'Run the preflight of docs/install/helm-flux-argo.md before your next "helm upgrade", and give every upgrade these flags:',
         `  --post-renderer muster --post-renderer-args ${folder}`,
         `Helm 3 needs no plugin, and takes --post-renderer ${renderer}/run`,
       ];

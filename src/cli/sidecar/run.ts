@@ -27,6 +27,7 @@ import { reportOf } from './report.ts';
 import { checkOfProbe, chooseWorkload, titleOf } from './server.ts';
 
 const COMMAND = 'muster sidecar';
+const IS_FOLDER = 'it is a folder: name one manifest, or pipe a rendered chart into --helm';
 const NAMESPACE = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/;
 const GATEWAY = /^(?<namespace>[a-z\d][a-z\d-]{0,62})\/(?<name>[a-z\d][a-z\d.-]{0,252})$/;
 /** A colon before the last slash belongs to the registry's port. */
@@ -56,7 +57,7 @@ export async function runSidecar(invitation: string, flags: SidecarFlags): Promi
   if (!config.ok) return misused(config.error.map((reason) => unusable(invitation, reason)));
   const { file, output, checkUrl, image, gateway, serviceUrl, labels } = given.value;
   const text = await readInput(file, MAX_BYTES.manifests);
-  if (!text.ok) return misused([unusable(file, text.error)]);
+  if (!text.ok) return misused([unusable(file, text.error.replace(/^EISDIR.*/, IS_FOLDER))]);
   const { outbound, gossip, cluster } = config.value;
   const { host, port } = gossip.advertise;
   const address = outbound ? undefined : { host, port: Number(port) };

@@ -95,7 +95,7 @@ const UNPROBED = documents(workload([container(undefined)]));
 const KEY = Buffer.from('-----BEGIN EC PRIVATE KEY-----').toString('base64');
 const LABELLED = { name: 'api', labels: { 'muster.internal/sidecar': 'true' } };
 
-test.each<readonly [string, string, readonly string[], string?]>([
+test.each<readonly [string, string, readonly string[]]>([
   ['add --name with one of deployment/web, deployment/api', TWO, []],
   ['no workload "db"', TWO, ['--name', 'db']],
   [
@@ -119,14 +119,23 @@ test.each<readonly [string, string, readonly string[], string?]>([
   ['--image: must be', WEB, ['--image', 'a b']],
   ['--namespace: must be', WEB, ['--namespace', '$(id)']],
   ['--gateway: must be', WEB, ['--gateway', 'main']],
-  ['--gateway needs an invitation with a DNS name', WEB, ['--gateway', 'a/b'], 'out'],
-  ['not an invitation', WEB, [], 'server'],
-])('it writes nothing, and says: %s', async (message, manifest, flags, invitation) => {
-  expect(await sidecar(manifest, flags, invitation)).toMatchObject({
+  ['it is a folder', WEB, ['--workload', root]],
+])('it writes nothing, and says: %s', async (message, manifest, flags) => {
+  expect(await sidecar(manifest, flags)).toMatchObject({
     code: 2,
     stderr: expect.stringContaining(message),
   });
   expect(existsSync(at('apps'))).toBe(false);
+});
+
+test.each([
+  ['out', 'needs an invitation with a DNS name'],
+  ['server', 'not an invitation'],
+])('with --gateway, the file %s is refused: %s', async (invitation, message) => {
+  expect(await sidecar(WEB, ['--gateway', 'a/b'], invitation)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(message),
+  });
 });
 
 test.each<readonly [string, readonly string[], string]>([

@@ -151,10 +151,10 @@ describe('the keeper of the history', () => {
   });
 
   it('replaces a damaged history, and removes it once there is no room', async () => {
-    const { start, pass, secret } = cluster(Buffer.from('damaged'));
+    const { start, pass, secret, logged } = cluster(Buffer.from('damaged'));
     start();
     await pass(70);
-    expect(secret.writes).toBe(1);
+    expect([logged, secret.writes]).toEqual([['HISTORY_LOST'], 1]);
     secret.maxBytes = 0;
     await pass(4_000, FAILED);
     expect(secret).toMatchObject({ writes: 2, value: Uint8Array.of() });
