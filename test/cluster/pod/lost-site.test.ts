@@ -7,7 +7,7 @@ import { measured } from '../../helpers/general/measured.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { addToDns, changeDns, Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { WebServer } from '../lab/web-server.ts';
+import { REFERENCE, WebServer } from '../lab/web-server.ts';
 
 // A primary and a standby with two pods each. The primary moves to another node, is lost with it, and is restored.
 const step = procedure();
@@ -62,7 +62,7 @@ async function untilLogged(server: WebServer, code: string): Promise<void> {
 }
 
 async function install(server: WebServer, id: string, host: string): Promise<void> {
-  await server.follow('Prepare the image, the mesh and a server', 'mkdir');
+  await server.follow('The files', 'mkdir', REFERENCE);
   server.writeFiles();
   await admin.run(`
     kubectl create namespace ${id}

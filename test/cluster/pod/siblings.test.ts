@@ -177,13 +177,12 @@ step('failover: when the last server fails, the cluster leaves without a questio
   await peerLists(SERVICE_URL);
 });
 
-step('public URL: a check there fails on 503, a wrong certificate and a refusal, and doctor warns', async () => {
+step('public URL: the public check fails on 503, a wrong certificate and a refusal, and doctor warns', async () => {
   await admin.run(`cp ${OVERRIDES} local-check.yaml`);
-  web.edit('Check the public URL', TUNING_PAGE);
+  await admin.run(`echo '  servicePublicCheck: /healthz' >> ${OVERRIDES}`);
   await expectNoGap(reload);
-  await expectWithdrawalWithoutQuestion(() => {
-    ingress.status = 503;
-  });
+  ingress.status = 503;
+  await peerLists();
   expect(await doctorIn(web)).toMatch(/^warning +service URL .*503/m);
   ingress.status = 200;
   await peerLists(SERVICE_URL);
