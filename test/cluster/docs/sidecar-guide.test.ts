@@ -9,12 +9,12 @@ import { Terminal } from '../lab/terminal.ts';
 
 const PAGE = 'install/sidecar.md';
 const SITES = [
-  { node: new Node('us'), heading: 'Add the agent', host: 'muster.ap.guide.example.com', address: '10.77.0.191' },
+  { node: new Node('us'), heading: 'Add the agent', host: 'muster.ap.guide.example.com', address: '10.77.0.211' },
   {
     node: new Node('eu'),
     heading: 'Add a second cluster',
     host: 'muster.eu.guide.example.com',
-    address: '10.77.0.192',
+    address: '10.77.0.212',
   },
 ];
 const laptop = Terminal.open('sidecar-guide');
