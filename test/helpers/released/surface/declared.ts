@@ -22,9 +22,11 @@ export async function declaredSurface(root: string): Promise<readonly string[]> 
     ...(await metricLines(root)),
     ...chartLines(join(root, 'deploy/helm/muster/values.schema.json')),
     ...exportLines(root),
-    ...visibleFiles(join(root, 'proto')).flatMap((file) =>
-      protoLines(protobuf.parse(readFileSync(join(root, 'proto', file), 'utf8'), { keepCase: true }).root),
-    ),
+    ...visibleFiles(join(root, 'proto'))
+      .filter((file) => file.endsWith('.proto'))
+      .flatMap((file) =>
+        protoLines(protobuf.parse(readFileSync(join(root, 'proto', file), 'utf8'), { keepCase: true }).root),
+      ),
   ];
 }
 
