@@ -25,7 +25,7 @@ export function headline(members: readonly JudgedMember[], status: NodeStatus, q
   const isCutOff = (isolated || hasLostAll) && others.some(isUnknown);
   const isolation = isCutOff
     ? 'This agent is isolated. The other clusters may be fine, so check them from elsewhere.'
-    : 'This agent is isolated. The others are down, or its own network is. Try their URLs from elsewhere.';
+    : 'This agent is isolated. The fault may be here, so check from elsewhere.';
   const silence = waitingFor.length > 0 ? '' : 'No other cluster responds. They may be down, or this agent is cut off.';
   const isOutdated = (isolated || stalled) && !hasLostAll;
   return {
