@@ -17,7 +17,7 @@ export interface Command {
   readonly prints: (text: RegExp) => Promise<string>;
 }
 
-/** The shell of a person on the laptop. Its folder is their home, and has `deploy` and the command `muster` as a checkout does. */
+/** The shell of a person on the laptop. Its folder is their home. It has `deploy` as a checkout does, and the package is installed. */
 export class Terminal {
   readonly folder: string;
   readonly #env: Readonly<Record<string, string>>;
@@ -36,7 +36,10 @@ export class Terminal {
     mkdirSync(bin, { recursive: true });
     symlinkSync(resolve('dist/src/cli/main.js'), join(bin, 'muster'));
     symlinkSync(resolve('deploy'), join(folder, 'deploy'));
-    writeFileSync(join(folder, '.npmrc'), 'update-notifier=false\n');
+    const installed = join(folder, 'installed');
+    mkdirSync(join(installed, 'lib/node_modules'), { recursive: true });
+    symlinkSync(resolve('.'), join(installed, 'lib/node_modules/muster-mesh'));
+    writeFileSync(join(folder, '.npmrc'), `update-notifier=false\nprefix=${installed}\n`);
     // Helm and kubectl live briefly, so collecting garbage at Go's default rate only costs time.
     return new Terminal(folder, { HOME: folder, PATH: `${bin}:${process.env['PATH']}`, GOGC: '400' });
   }

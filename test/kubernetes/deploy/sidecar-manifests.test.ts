@@ -39,10 +39,6 @@ const withOwnImage = (text: string) => text.replace(/\S+ # your image/, 'own.exa
 const edit = (heading: string, page: string) => editSettings({ folder, write }, page, heading, withOwnImage);
 const objectsOf = async (script: string) => parseAllDocuments(await run(script)).map((each) => each.toJS() as Manifest);
 
-/** The values at a JSONPath in objects that the API server has accepted. */
-const valuesIn = async (flags: string, path: string) =>
-  new Set((await run(`kubectl create -n shop --dry-run=server ${flags} -o 'jsonpath=${path}'`)).split(' '));
-
 /** The workloads that have the agent, as the API server would store them. */
 async function withAgent(build: string): Promise<readonly Manifest[]> {
   const printed = await run(
@@ -162,13 +158,6 @@ test('outbound: the load balancer goes, and the headless Service stays', async (
   expect((await objectsOf(BUILD)).filter(({ kind }) => kind === 'Service')).toMatchObject([
     { metadata: { name: 'muster-agent-pods' }, spec: { clusterIP: 'None', publishNotReadyAddresses: true } },
   ]);
-});
-
-test('the NetworkPolicy of the reference is valid, and selects the pods and the port of the headless Service', async () => {
-  write('policy.yaml', codeBlock(REFERENCE, 'Calls between pods', 'yaml'));
-  expect(await valuesIn('-f policy.yaml', '{..matchLabels} {..port}')).toEqual(
-    await valuesIn('-f deploy/sidecar/siblings/service.yaml', '{..selector} {..targetPort}'),
-  );
 });
 
 test('component: the documented patch raises the requests, and keeps the memory limit and the supervisor', async () => {

@@ -53,7 +53,7 @@ const running = (...ids: readonly Member[]) =>
   pods.flatMap(({ id, agent }) => (ids.includes(id) && agent?.isRunning === true ? [agent] : []));
 
 async function run(script: string): Promise<string> {
-  const prelude = `cd ${folder}; npx() { shift; HOME=$PWD ${resolve('dist/src/cli/main.js')} "$@"; }`;
+  const prelude = `cd ${folder}; muster() { HOME=$PWD ${resolve('dist/src/cli/main.js')} "$@"; }`;
   return (await server.run('bash', '-euo', 'pipefail', '-c', `${prelude}\n${script}`)).stdout;
 }
 
@@ -192,8 +192,8 @@ ${example('port-443').replace('name: shop', '$&-eu').replaceAll(/^/gm, '    ')}`
 
 step('gateway: the component also removes a load balancer that exists', async () => {
   await run(`
-    npx muster init acme
-    npx muster invite prod-ap --host muster.ap.example.com --output prod-ap.yaml
+    muster init acme
+    muster invite prod-ap --host muster.ap.example.com --output prod-ap.yaml
     kubectl create secret generic muster-agent --namespace shop --from-file=muster.yaml=prod-ap.yaml
     mkdir -p apps/web/prod-ap
     cp -R deploy/sidecar/. apps/web/muster
@@ -206,7 +206,7 @@ step('gateway: the component also removes a load balancer that exists', async ()
     kubectl get service muster-agent --namespace shop --output 'jsonpath={.spec.type} {.spec.publishNotReadyAddresses}'`;
   expect(await run(deploy)).toBe('LoadBalancer true');
   editSettings({ folder, write }, PAGE, HEADING);
-  await run('kubectl kustomize apps/web/prod-ap | npx muster preflight -');
+  await run('kubectl kustomize apps/web/prod-ap | muster preflight -');
   expect(await run(deploy)).toBe('ClusterIP true');
 });
 
@@ -224,12 +224,11 @@ step('gateway: doctor names the missing route in the cluster at fault, until the
   );
 });
 
-step('gateway: a sidecar on port 443 and one on port 7946 form a mesh', async () => {
+step('gateway: a generated route on port 443 and the documented one on port 7946 form a mesh', async () => {
   await run(`
     ${guide.block('Share port 443 with HTTPS')}
-    cp -R apps/web/prod-ap apps/web/prod-eu
-    sed -i 's/namespace: shop/&-eu/' apps/web/prod-eu/kustomization.yaml
-    sed -i 's/muster.ap/muster.eu/' apps/web/prod-eu/route.yaml
+    muster sidecar prod-eu.yaml --workload deploy/sidecar/sample-server.yaml --namespace shop-eu --image own.example.com/muster \
+      --service-url https://shop.eu.example.com ${guide.inline(HEADING, '--gateway')} --output apps/web/prod-eu
     kubectl apply --kustomize apps/web/prod-eu`);
   for (const id of ['prod-eu', 'prod-ap', 'prod-eu'] as const) await startPod(id);
   await untilFormed('prod-ap', 'prod-eu');
@@ -264,7 +263,7 @@ step(
     await run(`
     ${guide.block('Run a relay behind your gateway')}
     helm install muster deploy/helm/muster --namespace muster --create-namespace --values relay-ap.yaml ${guide.inline(HEADING, '--set')}
-    npx muster invite store-17 --outbound --output store-17.yaml`);
+    muster invite store-17 --outbound --output store-17.yaml`);
     await apply(example('chart'));
     await startPod('relay-ap');
     const { http } = await startPod('store-17');
