@@ -8,7 +8,7 @@ import { exitOf, type ProgramOptions, runMuster, startMuster } from '../general/
 import { MEMBERLIST } from './agent-process.ts';
 
 /** Starts `muster agent` with a supervisor and the variables of the sidecar, on free ports of loopback. It lasts until the test ends. */
-export async function startSupervised(context: TestContext, options: ProgramOptions = {}) {
+export async function startSupervised(context: TestContext, options: ProgramOptions = {}, ...flags: readonly string[]) {
   const [gossipPort, httpPort = 0, metricsPort = 0] = await reservePorts(3);
   const env = {
     MUSTER_SUPERVISE: 'true',
@@ -20,7 +20,7 @@ export async function startSupervised(context: TestContext, options: ProgramOpti
     MUSTER_METRICS_BIND: `127.0.0.1:${metricsPort}`,
     ...options.env,
   };
-  const supervisor = startMuster(['agent'], { ...options, env, bound: true });
+  const supervisor = startMuster(['agent', ...flags], { ...options, env, bound: true });
   const { pid } = supervisor;
   let output = '';
   for (const stream of [supervisor.stdout, supervisor.stderr]) {

@@ -173,6 +173,22 @@ test.each(['printed', 'documented'])("the %s patch gives the agent the pod's tok
   expect(mount?.name).toMatch(/^kube-api-access-/);
 });
 
+test("the guide's variable is a problem without optional, until its Secret has the key", async () => {
+  const app = await prepared();
+  const variable = codeBlock('reference/health.md', 'Health of services', 'yaml', 'secretKeyRef');
+  const patch = stringify([add('template/spec/initContainers/0/env/-', parse(variable))]);
+  app.append(`  - ${JSON.stringify({ target: { kind: 'Deployment' }, patch })}`);
+  expect(await app.preflight()).toMatchObject(CLEAN);
+  await app.run("sed -i 's/optional: true/optional: false/' kustomization.yaml");
+  expect(await app.preflight()).toMatchObject(saying(/^problem +reference .*muster-check, which does not exist/m, 3));
+  const store = async (stringData: object) =>
+    app.apply({ kind: 'Secret', metadata: { name: 'muster-check' }, stringData });
+  await store({ other: '{}' });
+  expect(await app.preflight()).toMatchObject(saying(/^problem +reference .*has no key headers/m, 3));
+  await store({ headers: '{}' });
+  expect(await app.preflight()).toMatchObject({ code: 0, alarms: ['warning reference'] });
+});
+
 test('a proxy that starts after the agent is found, and the component service-mesh mends it', async () => {
   const app = await prepared();
   const webhook = await startPodWebhook(app);
