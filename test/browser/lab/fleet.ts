@@ -73,14 +73,14 @@ export function sidecarFleet(): SourceMember[] {
   });
 }
 
-const REFUSED: Condition = { kind: 'failure', cause: 'connection refused' };
-const BRIEF: Condition = { kind: 'failure', cause: 'failed its health check' };
+const UNAVAILABLE: Condition = { kind: 'failure', cause: 'its server returned 503' };
+const BRIEF: Condition = { kind: 'failure', cause: 'its server failed the health check' };
 
 /** Outages that are over, by the position of a member: how many minutes ago each began, its seconds, and its condition. */
 const INCIDENTS: Readonly<Record<number, readonly (readonly [number, number, Condition])[]>> = {
   1: [[528, 10, BRIEF]],
   2: [[840, 7_500, { kind: 'maintenance', cause: 'database upgrade' }]],
-  4: [[560, 5_220, REFUSED]],
+  4: [[560, 5_220, UNAVAILABLE]],
   8: [
     [6_310, 12_300, { kind: 'maintenance', cause: 'database upgrade' }],
     [2_113, 22, BRIEF],
