@@ -39,6 +39,7 @@ export function endSoon(code: ExitCode = ExitCode.ok): void {
 /**
  * The kernel lets the first process of a container ignore the signals that it does not handle. So that one exits by itself, with the code that
  * a shell shows for the signal, unless the command has its own listener. Call it before any other listener is added.
+ * A listener runs only when the event loop does, so `sim`, which computes without a pause, sees a signal at its end.
  */
 export function endOnSignalsAsFirstProcess(): void {
   if (process.pid !== 1) return;
