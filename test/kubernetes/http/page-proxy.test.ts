@@ -54,13 +54,16 @@ test("kubectl proxy to the readers' Service: a person logs in, and every page is
   await tab.logIn(TOKENS.people);
   const us = await agents.start('us', '--join', eu.gossip);
   await page.getByRole('heading', { name: 'All 2 clusters healthy' }).waitFor();
+  // A small mesh shows its form only with a filter.
+  await page.goto(`${url}api/v1alpha1/memberlist?q=eu`);
+  await tab.live();
   await page.getByLabel('Search').fill('us');
   await page.waitForURL(`${url}api/v1alpha1/memberlist?q=us`);
   await page.locator('tbody').getByRole('link', { name: 'us', exact: true }).click();
   await page.waitForURL(`${url}members/us`);
   await tab.live();
   us.kill('SIGKILL');
-  await page.locator('#history').getByText('us is SUSPECTED_DEAD').waitFor();
+  await page.locator('#history').getByText('us is out of contact').waitFor();
   await tab.keep('kubectl-proxy');
   expect(await page.locator('.command code').allTextContents()).toEqual(
     expect.arrayContaining([

@@ -57,6 +57,7 @@ const SINCE_060 = {
 const SINCE_080 = {
   gateway: { components: ['muster', 'muster/gateway'], namePrefix: 'eu-' },
 };
+const FOR_TRAEFIK = /^Service\/\S*muster-readers\/metadata\/annotations\/traefik\S+nativelb="true"$/;
 
 /** Each value with its path, as in `Service/muster-agent/spec/ports/0/port=7946`. A null counts as absent. */
 function valuesIn(value: unknown, path: string): readonly string[] {
@@ -111,14 +112,17 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
   const added = { ...(isSince050 && SINCE_050), ...(isSince060 && SINCE_060), ...(isSince080 && SINCE_080) };
   test.for(Object.entries({ ...KUSTOMIZATIONS, ...added }))(
     "%s: a kustomization keeps every value in its place with today's components",
-    async ([, kustomization], context) => {
+    async ([name, kustomization], context) => {
       const before = await render(context, sidecar.path('component'), kustomization);
       const after = new Set(await render(context, 'deploy/sidecar', kustomization));
       expect(before).toContainEqual(expect.stringMatching(/initContainers\/0\/env\/\d\/name="MUSTER_SUPERVISE"/));
       expect(before.filter((value) => !after.has(value))).toEqual([]);
-      // Since 0.5.0 nothing is added. To 0.4.0, the components add what those of 0.5.0 did.
+      // Since 0.5.0 only the readers' Service has gained a value. To 0.4.0, the components add what those of 0.5.0 did.
       const [since = sidecar] = isSince050 ? [sidecar] : ReleasedSidecar.since050;
-      expect(after).toEqual(new Set(await render(context, since.path('component'), kustomization)));
+      const released = await render(context, since.path('component'), kustomization);
+      const gained = [...after].filter((value) => !released.includes(value));
+      expect(gained).toEqual(Object.hasOwn(SINCE_060, name) ? [expect.stringMatching(FOR_TRAEFIK)] : []);
+      expect(released.filter((value) => !after.has(value))).toEqual([]);
     },
   );
 });
