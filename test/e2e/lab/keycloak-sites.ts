@@ -158,7 +158,8 @@ export class KeycloakSites {
       read: async () => program.hasEnded || (await fetch(url, { signal: AbortSignal.timeout(HANG_MS) })).ok,
       until: Boolean,
     });
-    const version = `Keycloak ${fromGuide(/tested with ([\d.]+\d)/)} `;
+    // The manual names the version that is tested.
+    const version = `Keycloak ${/Keycloak ([\d.]+\d)/.exec(readFileSync('docs/limits.md', 'utf8'))?.[1]} `;
     if (program.hasEnded || !program.output.includes(version)) {
       throw new Error(`${version}does not run: ${program.output}`);
     }
