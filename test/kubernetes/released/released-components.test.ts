@@ -121,7 +121,8 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
       const [since = sidecar] = isSince050 ? [sidecar] : ReleasedSidecar.since050;
       const released = await render(context, since.path('component'), kustomization);
       const gained = [...after].filter((value) => !released.includes(value));
-      expect(gained).toEqual(Object.hasOwn(SINCE_060, name) ? [expect.stringMatching(FOR_TRAEFIK)] : []);
+      const annotation: unknown = expect.stringMatching(FOR_TRAEFIK);
+      expect(gained).toEqual(Object.hasOwn(SINCE_060, name) ? [annotation] : []);
       expect(released.filter((value) => !after.has(value))).toEqual([]);
     },
   );
