@@ -1,4 +1,4 @@
-import type * as Zlib from 'node:zlib';
+import { once } from 'node:events';
 import { gzipSync } from 'node:zlib';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -9,17 +9,6 @@ import { OutageHistory } from '../../../../src/memberlist/outages.ts';
 import type { Condition } from '../../../../src/memberlist/timeline.ts';
 import { NOON } from '../../http/fixture.ts';
 
-// The real functions use threads, which a fake clock does not wait for.
-vi.mock('node:zlib', async (original) => {
-  const zlib = await original<typeof Zlib>();
-  return {
-    ...zlib,
-    gzip: (data: string, done: (error: null, result: Buffer) => void) => done(null, zlib.gzipSync(data)),
-    gunzip: (data: Buffer, _options: unknown, done: (error: null, result: Buffer) => void) =>
-      done(null, zlib.gunzipSync(data)),
-  };
-});
-
 const FAILED: Condition = { kind: 'failure', cause: 'its server returned 503' };
 
 beforeEach(() => void vi.useFakeTimers({ now: NOON, toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] }));
@@ -28,7 +17,16 @@ afterEach(() => void vi.useRealTimers());
 /** The pods of one cluster, which share a store and watch the member `eu`. */
 function cluster(value: Uint8Array = Uint8Array.of()) {
   const secret = { value, maxBytes: 65_536, writes: 0, fails: false };
-  const store = async () => {
+  /** Each of these aborts when its sync has ended. */
+  const syncs: AbortSignal[] = [];
+  /** Compression runs in threads, which a fake clock does not wait for. */
+  const advance = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    for (const sync of syncs.splice(0)) if (!sync.aborted) await once(sync, 'abort');
+    await vi.advanceTimersByTimeAsync(0);
+  };
+  const store = async (ended: AbortSignal) => {
+    syncs.push(ended);
     const seen = secret.writes;
     const replace = async (next: Uint8Array) => {
       if (secret.fails) throw new Error('the disk is full');
@@ -62,7 +60,8 @@ function cluster(value: Uint8Array = Uint8Array.of()) {
         history.advance({ monotonic: millis(performance.now()), wall: unixMillis(Date.now()) });
         history.note('eu', condition);
       }
-      await vi.advanceTimersByTimeAsync(1_000);
+      await advance(0);
+      await advance(1_000);
     }
   };
   return { secret, start, pass, logged };
