@@ -1,6 +1,8 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rename, stat, symlink, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -157,6 +159,21 @@ describe.concurrent('the recipe for Slack without Prometheus', () => {
     await eu.start();
     await untilShown(ap.first, 'HEALTHY HEALTHY');
     await hasSent(LOST, 'eu is back');
+  });
+
+  test('the only other site gives one message if its agent is dead before its URL has timed out', async (context) => {
+    const site = sitesOf(context);
+    const [ap, eu] = [await site('ap'), await site('eu')];
+    const silent = createServer();
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    context.onTestFinished(() => silent.close().closeAllConnections());
+    await untilShown(ap.first, 'HEALTHY HEALTHY');
+    const { hasSent } = await watch(context, ap.first.agent.http);
+
+    eu.ingress.backends.add((silent.address() as AddressInfo).port);
+    await eu.stop(eu.first, 'SIGKILL');
+    await untilShown(ap.first, 'HEALTHY FAILED');
+    await hasSent(LOST);
   });
 
   test('a rollout, and maintenance during which all pods stop, give no message', async (context) => {
