@@ -229,6 +229,23 @@ describe.concurrent('the recipe for Slack without Prometheus', () => {
     await hasSent(LOST);
   });
 
+  test('a stop during the wait for the test of a URL does not count as that wait', async (context) => {
+    const { webhook, cwd, env } = await saveRecipe(context);
+    const runWithSleep = async (command: string): Promise<void> => {
+      await writeFile(join(cwd, 'sleep'), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
+      const running = promisify(execFile)('sh', ['slack.sh'], { cwd, env });
+      running.child.stdin?.end(JSON.stringify([{ id: 'eu', category: 'UNKNOWN', peerState: 'DEAD' }]));
+      await running;
+    };
+
+    await expect(runWithSleep('kill $PPID')).rejects.toMatchObject({ signal: 'SIGTERM' });
+    await expect(runWithSleep('true')).rejects.toMatchObject({ code: 1 });
+    expect(webhook.messages).toEqual([]);
+
+    await runWithSleep('true');
+    expect(webhook.messages).toEqual(['The agent is cut off from the other clusters']);
+  });
+
   test('a cause arrives as text', async (context) => {
     const { webhook, cwd, env } = await saveRecipe(context);
     const message = '<!channel> &lt; "a" \\ $(echo b)\n<http://127.0.0.1|c>';
