@@ -21,6 +21,7 @@ const block = (containing: string): string =>
 
 /** The watch polls every second, and gives no sign if nothing has changed. */
 const POLLS_MS = 4_000;
+const GREETING = 'ap now reports here';
 const LOST = 'eu has failed: its agent is not responding';
 
 /** Saves the script of the manual in a new folder, and starts its webhook. */
@@ -29,6 +30,13 @@ async function saveRecipe(context: TestContext) {
   await writeFile(join(cwd, 'slack.sh'), block('curl'));
   await symlink(resolve('dist/src/cli/main.js'), join(cwd, 'muster'));
   return { webhook, cwd, env: { HOME: cwd, PATH: `${cwd}:${process.env['PATH']}`, SLACK_URL: webhook.url } };
+}
+
+/** Runs the script once, with the list of a healthy agent `ap` that knows these members. */
+async function runOnce({ cwd, env }: { cwd: string; env: NodeJS.ProcessEnv }, ...members: readonly object[]) {
+  const local = { id: 'ap', isLocal: true, category: 'HEALTHY', peerState: 'HEALTHY' };
+  await writeFile(join(cwd, 'list.json'), JSON.stringify([local, ...members]));
+  await promisify(execFile)('sh', ['-c', 'exec sh slack.sh < list.json'], { cwd, env });
 }
 
 /** Runs the command of the manual against the agent at an address. */
@@ -44,7 +52,14 @@ async function watch(context: TestContext, http: string) {
   const ranAt = async (): Promise<number> => (await stat(join(cwd, 'sent.json'))).mtimeMs;
   const untilRun = async (after: number): Promise<number> =>
     eventually({ what: 'the script runs', deadlineMs: START_MS, read: ranAt, until: (at) => at > after });
-  await untilRun(0);
+  const untilReceived = async (count: number): Promise<number> =>
+    eventually({
+      what: `${count} messages`,
+      deadlineMs: START_MS,
+      read: () => webhook.messages,
+      until: ({ length }) => length >= count,
+    });
+  await untilReceived(1);
   return {
     webhook,
     restart: async (): Promise<void> => {
@@ -54,15 +69,10 @@ async function watch(context: TestContext, http: string) {
       child = start();
       await untilRun(before);
     },
-    /** Waits for the messages since the start. Any message too many fails a later call at the latest. */
+    /** Waits for the messages after the greeting. Any message too many fails a later call at the latest. */
     hasSent: async (...messages: readonly unknown[]): Promise<void> => {
-      await eventually({
-        what: `${messages.length} messages`,
-        deadlineMs: START_MS,
-        read: () => webhook.messages,
-        until: ({ length }) => length >= messages.length,
-      });
-      expect(webhook.messages).toEqual(messages);
+      await untilReceived(messages.length + 1);
+      expect(webhook.messages).toEqual([GREETING, ...messages]);
     },
   };
 }
@@ -176,6 +186,25 @@ describe.concurrent('the recipe for Slack without Prometheus', () => {
     await hasSent(LOST);
   });
 
+  test('a cut-off ends when another agent responds, and not when the only other URL fails too', async (context) => {
+    const site = sitesOf(context);
+    const [ap, eu] = [await site('ap'), await site('eu')];
+    await untilShown(ap.first, 'HEALTHY HEALTHY');
+    const { hasSent, webhook } = await watch(context, ap.first.agent.http);
+
+    eu.first.agent.kill('SIGSTOP');
+    await hasSent('ap is cut off from the other clusters');
+    await eu.stop(eu.first, 'SIGKILL');
+    await untilShown(ap.first, 'HEALTHY FAILED');
+    await hasSent('ap is cut off from the other clusters', LOST);
+
+    await eu.start();
+    // The agent and its service can return in one message or in two.
+    await context.expect
+      .poll(() => webhook.messages.slice(3).join('\n').split('\n').toSorted(), { timeout: START_MS })
+      .toEqual(['ap is no longer cut off', 'eu is back']);
+  });
+
   test('a rollout, and maintenance during which all pods stop, give no message', async (context) => {
     const site = sitesOf(context);
     const file = join(await agentsOf(context).directory(), 'overrides');
@@ -233,9 +262,7 @@ describe.concurrent('the recipe for Slack without Prometheus', () => {
     const { webhook, cwd, env } = await saveRecipe(context);
     const runWithSleep = async (command: string): Promise<void> => {
       await writeFile(join(cwd, 'sleep'), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
-      const running = promisify(execFile)('sh', ['slack.sh'], { cwd, env });
-      running.child.stdin?.end(JSON.stringify([{ id: 'eu', category: 'UNKNOWN', peerState: 'DEAD' }]));
-      await running;
+      await runOnce({ cwd, env }, { id: 'eu', category: 'UNKNOWN', peerState: 'DEAD' });
     };
 
     await expect(runWithSleep('kill $PPID')).rejects.toMatchObject({ signal: 'SIGTERM' });
@@ -243,16 +270,26 @@ describe.concurrent('the recipe for Slack without Prometheus', () => {
     expect(webhook.messages).toEqual([]);
 
     await runWithSleep('true');
-    expect(webhook.messages).toEqual(['The agent is cut off from the other clusters']);
+    expect(webhook.messages).toEqual([`${GREETING}\nap is cut off from the other clusters`]);
+  });
+
+  test('a wrong or missing SLACK_URL shows before the first outage', async (context) => {
+    const { webhook, cwd, env } = await saveRecipe(context);
+    const runWith = async (url?: string) => runOnce({ cwd, env: { ...env, SLACK_URL: url } });
+
+    await expect(runWith(`http://${await closedAddress()}`)).rejects.toThrow('curl: (7)');
+    await runWith(webhook.url);
+    await expect(runWith()).rejects.toThrow('SLACK_URL');
+    expect(webhook.messages).toEqual([GREETING]);
   });
 
   test('a cause arrives as text', async (context) => {
     const { webhook, cwd, env } = await saveRecipe(context);
     const message = '<!channel> &lt; "a" \\ $(echo b)\n<http://127.0.0.1|c>';
-    const running = promisify(execFile)('sh', ['slack.sh'], { cwd, env });
-    running.child.stdin?.end(JSON.stringify([{ id: 'eu', category: 'DEGRADED', problems: [{ message }] }]));
-    await running;
+    await runOnce({ cwd, env });
+    await runOnce({ cwd, env }, { id: 'eu', category: 'DEGRADED', problems: [{ message }] });
     expect(webhook.messages).toEqual([
+      GREETING,
       'eu has failed: &lt;!channel&gt; &amp;lt; "a" \\ $(echo b)\n&lt;http://127.0.0.1|c&gt;',
     ]);
   });
