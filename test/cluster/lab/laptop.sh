@@ -14,7 +14,9 @@ if [[ $$ == 1 && -n ${LAB:-} ]]; then
   echo '127.0.0.1 localhost' >"$LAB/hosts"
   mount --bind "$LAB/hosts" /etc/hosts
   mount --bind /dev/null /etc/resolv.conf
-  printf '%s\n' 'link set lo up' 'link add lan up type bridge' 'address add 10.77.0.254/24 dev lan' | ip -batch -
+  # A bridge without its own MAC address takes the lowest of its ports. Starting or stopping one node would then cut the others off
+  # from the laptop, until their ARP entries expire.
+  printf '%s\n' 'link set lo up' 'link add lan address 02:00:00:00:00:01 up type bridge' 'address add 10.77.0.254/24 dev lan' | ip -batch -
   # Not exec: process 1 has to collect orphans, which a shell does.
   "$@"
   exit
