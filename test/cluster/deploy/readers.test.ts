@@ -124,7 +124,9 @@ step('failover: the Deployment meets the standard restricted, and serves request
 
 step('failover: a pod that reaches no site says why, and replaces none that works', async () => {
   await web.kubectl('set env deployment/muster-failover --containers haproxy CA_FILE=@system-ca');
-  await admin.until(web.documented('Run the proxy', 'logs', FAILOVER_PAGE), /(?:No site has passed.*L6RSP[^]*){8}/);
+  // With a selector, kubectl shows only ten lines by default. These warnings must not push the `server` lines out.
+  const warnings = /(?:^(?=.*No site has passed.*L6RSP).*\n){11}/m;
+  await admin.until(web.documented('Run the proxy', 'logs', FAILOVER_PAGE), warnings);
   expect(await web.kubectl('get pods --selector app=muster-failover')).toMatch(/ 0\/2 +Running/);
   await proxyLeadsTo(PRIMARY);
   await web.kubectl('rollout undo deployment/muster-failover');
