@@ -108,6 +108,8 @@ test('an incident: the history of every pod and the messages give the true cause
   primary.nginx.respondWith('the server');
   await untilListed(allPods(), BOTH_HEALTHY);
   await expectHistory(allPods(), [crash, fault]);
+  // A recovery counts only once it has lasted. Maintenance before that would be reported as "still out".
+  await expect.poll(() => messages, PATIENTLY).toHaveLength(4);
 
   writeFileSync(overrides, 'cluster: { serviceMaintenance: database upgrade }\n');
   await untilListed(allPods(), 'standby');
