@@ -14,7 +14,10 @@ const FAILURE = { status: 'NOT_READY', since: unixMillis(NOON), message: 'the he
 async function observer() {
   const agent = new Agent([], new OutageHistory(1_000));
   const { list } = agent;
-  const { app } = setUp({ port: list.port, services: list, now: () => unixMillis(NOON + agent.now) });
+  const now = () => unixMillis(NOON + agent.now);
+  // The rate limit follows the real clock, by which the reads of 40 seconds can arrive within one.
+  const rateLimit = { rate: 10_000, burst: 10_000 };
+  const { app } = setUp({ port: list.port, services: list, now, rateLimit });
   const env = { MUSTER_HTTP: await app.listen({ host: '127.0.0.1', port: 0 }) };
   onTestFinished(async () => app.close());
   const piped = async (...args: string[]) => (await runInProcess(args, env)).stdout;
