@@ -2,7 +2,6 @@ import * as z from 'zod';
 import { err, ok } from '../base/result.ts';
 import { printable } from '../base/text.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../gossip/contract/config.ts';
-import type { MemberOutages } from '../memberlist/json/outage-text.ts';
 import {
   EVENTS_PATH,
   LOCAL_INFO_PATH,
@@ -11,10 +10,9 @@ import {
   LOCAL_METADATA_PATH,
   MEMBERLIST_PATH,
   MEMBERS_API_PATH,
-  OUTAGES_PATH,
   SERVICES_PATH,
 } from '../memberlist/json/paths.ts';
-import { EVENT, OUTAGES, USABLE_SERVICES } from '../memberlist/json/response-shapes.ts';
+import { EVENT, USABLE_SERVICES } from '../memberlist/json/response-shapes.ts';
 import { CLUSTER } from '../memberlist/verdict/cluster-shape.ts';
 import type { PeerState } from '../memberlist/verdict/member-state.ts';
 import type { Requested } from '../platform/net/json-client.ts';
@@ -118,32 +116,6 @@ export async function fetchEvents(node: NodeAccess, options?: RequestOptions): R
   if (!response.ok) return response;
   const raw: readonly unknown[] = Array.isArray(response.value.raw) ? response.value.raw : [];
   return ok(response.value.value.map((event, at) => ({ event, raw: raw[at] })));
-}
-
-const OUTAGES_BY_LOGIN_MS = 2_000;
-
-/**
- * Fetches the outages of one member, or returns undefined if they are not available. Servers up to 0.7.0 lack the
- * route, and a request through a login then tries the login's other servers. That wait is limited, and another
- * cluster's response is discarded, because its history would not match the caller's memberlist.
- */
-export async function fetchOutages(node: NodeAccess, id: string): Promise<MemberOutages | undefined> {
-  return (await requestOutages(node, `${OUTAGES_PATH}?id=${encodeURIComponent(id)}`))?.find(
-    (member) => member.id === id,
-  );
-}
-
-/** Like {@link fetchOutages}, for all members. */
-export async function fetchAllOutages(node: NodeAccess): Promise<readonly MemberOutages[] | undefined> {
-  return requestOutages(node, OUTAGES_PATH);
-}
-
-async function requestOutages(node: NodeAccess, path: string): Promise<readonly MemberOutages[] | undefined> {
-  const { cluster } = node;
-  const options = node.read && { signal: AbortSignal.timeout(OUTAGES_BY_LOGIN_MS) };
-  const response = await requestJson(node, { method: 'GET', path }, { shape: OUTAGES, name: 'the outages' }, options);
-  if (!response.ok || node.cluster !== cluster) return undefined;
-  return response.value.value.members;
 }
 
 export async function fetchInfo(node: NodeAccess, options?: RequestOptions): Requested<AgentResponse<NodeInfo>> {

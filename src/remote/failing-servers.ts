@@ -1,7 +1,18 @@
 import type { JudgedMember } from '../memberlist/verdict/member-facts.ts';
 import { isChecked } from '../memberlist/verdict/service.ts';
-import { fetchAllOutages } from './agent-api.ts';
 import type { NodeAccess } from './node-access.ts';
+import { fetchOutages } from './outages.ts';
+import type { RequestOptions } from './request.ts';
+
+export interface FailingServers {
+  /**
+   * The ids of the `UNUSABLE` members whose server is failing. Other `UNUSABLE` members are starting, or lack a check
+   * or a URL.
+   */
+  readonly failing: ReadonlySet<string>;
+  /** Why `failing` may lack members, safe to print. */
+  readonly outagesWarning?: string;
+}
 
 /**
  * Finds the `UNUSABLE` members whose server fails its check or at its URL. Until a failure is published, the memberlist
@@ -10,15 +21,21 @@ import type { NodeAccess } from './node-access.ts';
 export async function fetchFailingServers(
   node: NodeAccess,
   members: readonly JudgedMember[],
-): Promise<ReadonlySet<string>> {
+  options?: RequestOptions,
+): Promise<FailingServers> {
   const unusable = members.filter(({ verdict }) => verdict.category === 'UNUSABLE');
   const failing = new Set(unusable.filter(({ service }) => service?.responds === false).map(({ id }) => id));
   const unclear = new Set(unusable.filter(lacksPassedCheck).map(({ id }) => id));
-  if (unclear.size === 0) return failing;
-  for (const { id, outages } of (await fetchAllOutages(node)) ?? []) {
+  if (unclear.size === 0) return { failing };
+  const history = await fetchOutages(node, undefined, options);
+  if (!history.ok) {
+    const missed = 'a server that has just failed may count as starting, because the outages cannot be read';
+    return { failing, outagesWarning: `${missed}: ${history.error.message}` };
+  }
+  for (const { id, outages } of history.value) {
     if (unclear.has(id) && outages.some(({ kind, end }) => kind === 'failure' && end === undefined)) failing.add(id);
   }
-  return failing;
+  return { failing };
 }
 
 function lacksPassedCheck({ service, state }: JudgedMember): boolean {

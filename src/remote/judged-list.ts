@@ -9,7 +9,7 @@ import { isInState, type ShownState } from '../memberlist/verdict/member-state.t
 import type { Relays } from '../memberlist/verdict/relays.ts';
 import type { Requested } from '../platform/net/json-client.ts';
 import { fetchInfo, fetchMemberlist, type ListedMember, type Memberlist, type MemberlistQuery } from './agent-api.ts';
-import { fetchFailingServers } from './failing-servers.ts';
+import { type FailingServers, fetchFailingServers } from './failing-servers.ts';
 import { type NodeAccess, nodeName } from './node-access.ts';
 import type { RequestOptions } from './request.ts';
 
@@ -17,15 +17,10 @@ import type { RequestOptions } from './request.ts';
  * The members that a query has selected, each with a verdict on its health, and the whole list on which the verdicts
  * are based.
  */
-export interface JudgedList extends Omit<Memberlist, 'members'> {
+export interface JudgedList extends Omit<Memberlist, 'members'>, Partial<FailingServers> {
   readonly members: readonly JudgedMember[];
   readonly all: readonly JudgedMember[];
   readonly relays: Relays;
-  /**
-   * The ids of the `UNUSABLE` members whose server is failing. Other `UNUSABLE` members are starting, or lack a check
-   * or a URL.
-   */
-  readonly failing?: ReadonlySet<string>;
   /** The members that `--problems` leaves out although their service is unusable. They pass all other filters. */
   readonly unusable?: readonly JudgedMember[];
 }
@@ -59,16 +54,22 @@ export async function fetchJudged(
   const { members, ...judged } = judgedList(list.value, whole.value.members);
   const matches = (member: JudgedMember, given: Filters): boolean =>
     (ids.length === 0 || ids.includes(member.id)) && isInState(member, shown) && passes(given, member, judged.asOf);
-  const failing = await fetchFailingServers(node, members);
+  const servers = await fetchFailingServers(node, members, options);
   const wantsProblems = filters.problem?.includes('any') === true;
   const isWantedIfFailing = (member: JudgedMember): boolean =>
     wantsProblems && member.verdict.category === 'UNUSABLE' && matches(member, { ...filters, problem: [] });
   const wanted = members.map(
-    (member) => matches(member, filters) || (isWantedIfFailing(member) && failing.has(member.id)),
+    (member) => matches(member, filters) || (isWantedIfFailing(member) && servers.failing.has(member.id)),
   );
   const unusable = members.filter((member, at) => !wanted[at] && isWantedIfFailing(member));
   const isWanted = (_: unknown, at: number): boolean => wanted[at] === true;
-  return ok({ ...judged, members: members.filter(isWanted), raw: judged.raw.filter(isWanted), failing, unusable });
+  return ok({ ...judged, ...servers, members: members.filter(isWanted), raw: judged.raw.filter(isWanted), unusable });
+}
+
+/** Everything that a reader of a list should be warned of, as one line that is safe to print. */
+export function warningOf({ warning, outagesWarning }: JudgedList): string | undefined {
+  const warnings = [warning, outagesWarning].filter((text) => text !== undefined);
+  return warnings.length === 0 ? undefined : warnings.join('; ');
 }
 
 /**

@@ -1,7 +1,10 @@
 import { err, ok } from '../../base/result.ts';
+import type { MemberOutages } from '../../memberlist/json/outage-text.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
-import { fetchEvents, fetchInfo, fetchMemberlist, fetchOutages } from '../../remote/agent-api.ts';
+import { fetchEvents, fetchInfo, fetchMemberlist } from '../../remote/agent-api.ts';
 import { judgedList } from '../../remote/judged-list.ts';
+import type { NodeAccess } from '../../remote/node-access.ts';
+import { fetchOutages } from '../../remote/outages.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
 import { fetchPerson } from '../members/roles.ts';
 import { unknownIdText } from '../members/summary.ts';
@@ -33,7 +36,7 @@ export async function runDescribe(id: string, flags: MeshFlags & OutputFlags): P
     const own = events.value.filter(({ event }) => event.id === id);
     if (form !== 'text') {
       const document = { member: raw[members.indexOf(member)], events: own.map((each) => each.raw) };
-      const history = await fetchOutages(node.value, id);
+      const history = await historyOf(node.value, id);
       return ok(documentText({ ...document, ...(history && { history }) }, form));
     }
     const about = own.map(({ event }) => event);
@@ -41,7 +44,15 @@ export async function runDescribe(id: string, flags: MeshFlags & OutputFlags): P
     const info = await fetchInfo(node.value);
     const isOutdated = info.ok && info.value.value.readiness.outdatedIds?.includes(id);
     // The outages are fetched last, because this request can make a login switch to another agent.
-    const history = await fetchOutages(node.value, id);
+    const history = await historyOf(node.value, id);
     return ok(asLines(descriptionLines(member, about, { asOf, color, terminal, relays, person, isOutdated, history })));
   });
+}
+
+/** Fetches a member's outages. If that fails, it only warns, because the rest of the description is still of use. */
+async function historyOf(node: NodeAccess, id: string): Promise<MemberOutages | undefined> {
+  const history = await fetchOutages(node, id);
+  if (history.ok) return history.value.find((member) => member.id === id);
+  warn(COMMAND, `the outages cannot be read: ${history.error.message}`);
+  return undefined;
 }

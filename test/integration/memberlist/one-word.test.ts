@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { OutageHistory } from '../../../src/memberlist/outages/outages.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { MEMBERLIST, NOON, setUp } from '../../unit/http/fixture.ts';
@@ -10,14 +11,22 @@ import { Agent, apply } from '../../unit/memberlist/judged-agent.ts';
 const EU = nodeId('eu');
 const FAILURE = { status: 'NOT_READY', since: unixMillis(NOON), message: 'the health check returned 503' } as const;
 
-/** Serves the judged list of an agent whose time a test controls, and reads each view of the member `eu` from it. */
-async function observer() {
+/**
+ * Serves the judged list of an agent whose time a test controls, and reads each view of the member `eu` from it.
+ *
+ * @param refusals the statuses with which the first requests for the outages are refused
+ */
+async function observer(refusals: number[] = []) {
   const agent = new Agent([], new OutageHistory(1_000));
   const { list } = agent;
   const now = () => unixMillis(NOON + agent.now);
   // The rate limit follows the real clock, by which the reads of 40 seconds can arrive within one.
   const rateLimit = { rate: 10_000, burst: 10_000 };
   const { app } = setUp({ port: list.port, services: list, now, rateLimit });
+  app.addHook('onRequest', async ({ url }, reply) => {
+    const status = url.startsWith(OUTAGES_PATH) ? refusals.shift() : undefined;
+    return status === undefined ? undefined : reply.code(status).send();
+  });
   const env = { MUSTER_HTTP: await app.listen({ host: '127.0.0.1', port: 0 }) };
   onTestFinished(async () => app.close());
   const piped = async (...args: string[]) => (await runInProcess(args, env)).stdout;
@@ -38,7 +47,7 @@ async function observer() {
     apply(agent, { outcome });
     apply(agent, { ms: 1_000, isStep: true });
   };
-  return { agent, app, words, passSecond };
+  return { agent, app, env, words, passSecond };
 }
 
 function healthIn(table: string): string | undefined {
@@ -78,6 +87,26 @@ describe('every view has the same word', () => {
     agent.put(EU, 'healthy', false, more);
     for (let second = 0; second < 5; second += 1) passSecond('gatewayError');
     expect(await words()).toMatchObject({ json: word, terminal: word, pipe: 'HEALTHY', hasProblem: false });
+  });
+});
+
+describe('muster members --problems, before the failure of a server is published', () => {
+  const WARNING = /^muster members: a server that has just failed may count as starting, .* returned (429|503) /;
+
+  test.each([
+    ['lists the server after one refusal by the rate limit', [429], 'eu\n', /^$/],
+    ['warns if the rate limit lasts', [429, 429], '', WARNING],
+    ['warns if the outages are unavailable', [503], '', WARNING],
+    ['keeps its result at an agent without a history', [404], '', /^$/],
+  ])('%s', async (_, refusals, stdout, stderr) => {
+    const { agent, env, passSecond } = await observer(refusals);
+    agent.put(EU, 'healthy');
+    passSecond('response');
+    agent.put(EU, 'healthy', false);
+    for (let second = 0; second < 10; second += 1) passSecond('response');
+    const result = await runInProcess(['members', '--problems', '-o', 'name'], env);
+    expect(result).toMatchObject({ code: 0, stdout, stderr: expect.stringMatching(stderr) });
+    expect(refusals).toEqual([]);
   });
 });
 

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
 import { err } from '../../../src/base/result.ts';
-import { fetchOutages } from '../../../src/remote/agent-api.ts';
 import type { NodeAccess } from '../../../src/remote/node-access.ts';
+import { fetchOutages } from '../../../src/remote/outages.ts';
 
 test('fetchOutages cancels the search of a login whose servers stay silent', async () => {
   const node: NodeAccess = {
@@ -12,5 +12,5 @@ test('fetchOutages cancels the search of a login whose servers stay silent', asy
       return err({ message: 'cancelled' });
     },
   };
-  expect(await fetchOutages(node, 'us')).toBeUndefined();
+  expect(await fetchOutages(node, 'us')).toEqual(err({ message: 'cancelled' }));
 });

@@ -61,3 +61,12 @@ test.each([401, 404])('muster describe omits the outages if their route returns 
   expect(await run('us')).toMatchObject({ code: 0, stderr: '', stdout: expect.not.stringContaining('Outages') });
   expect(JSON.parse((await run('us', '-o', 'json')).stdout)).not.toHaveProperty('history');
 });
+
+test.each(['text', 'json'])('muster describe -o %s warns if the outages cannot be read for now', async (form) => {
+  const { run } = await agent(['a'], 503);
+  expect(await run('us', '-o', form)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('us'),
+    stderr: expect.stringMatching(/^muster describe: the outages cannot be read: .* returned 503/),
+  });
+});
