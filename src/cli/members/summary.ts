@@ -123,7 +123,7 @@ export function countLine({ all, members, warning }: JudgedList): Line {
 }
 
 /**
- * Whether a member is not dead and the status of its auth server is unknown. Agents up to release deddb0c do not report
+ * Whether a member is not dead and the status of its auth server is unknown. Agents from before 0.2.0 may not report
  * that status.
  */
 function isUnchecked({ peerState, verdict }: JudgedMember): boolean {

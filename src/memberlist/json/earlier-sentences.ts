@@ -17,15 +17,15 @@ interface Readiness {
 }
 
 /**
- * Whether a server has refused a field of the body that it does not know. An auth server of release deddb0c does so for
- * `roles` and `reason`.
+ * Whether a server has refused a field of the body that it does not know. An auth server from before 0.2.0 may do so
+ * for `roles` and `reason`.
  */
 export function isUnknownField({ status, message }: RequestError): boolean {
   return status === BAD_REQUEST && /unrecognized key|unknown (?:field|key)/i.test(message);
 }
 
 /**
- * Returns why a server has refused a request that was signed with a policy key. A server of release ae4f214 has no
+ * Returns why a server has refused a request that was signed with a policy key. A server from before 0.2.0 has no
  * `error` in its challenge.
  */
 export function proofRefusalOf({ challengeError, detail = '' }: RequestError): string | undefined {
@@ -33,7 +33,7 @@ export function proofRefusalOf({ challengeError, detail = '' }: RequestError): s
 }
 
 /**
- * Whether the `/readyz` of an agent or auth server says that its cluster is revoked. Release ae4f214 does not send
+ * Whether the `/readyz` of an agent or auth server says that its cluster is revoked. Releases before 0.2.0 do not send
  * `revoked`.
  */
 export function saysRevoked({ revoked, warnings = [] }: Readiness): boolean {
@@ -41,7 +41,7 @@ export function saysRevoked({ revoked, warnings = [] }: Readiness): boolean {
 }
 
 /**
- * Returns why nobody can sign in at an auth server that is ready. An auth server of release ae4f214 has no
+ * Returns why nobody can sign in at an auth server that is ready. An auth server from before 0.2.0 has no
  * `signInError`, and says so only in a warning.
  */
 export function signInErrorOf({ signInError, warnings = [] }: Readiness): string | undefined {

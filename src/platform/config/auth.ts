@@ -226,7 +226,7 @@ function assemble(draft: Draft): AuthConfig {
         : undefined,
       meshProxy: outbound ? draft.find('gossip.proxy') : undefined,
       warnings: warnings.length > 0 ? warnings : undefined,
-      // An empty list counts as not set, as it did in release ae4f214. `emptyRolesProblems` warns of it.
+      // An empty list counts as not set, as it did before 0.2.0. `emptyRolesProblems` warns of it.
       grantableRoles: grantableRoles?.length === 0 ? undefined : grantableRoles,
       impersonation: impersonate ? { prefix } : undefined,
       tailscale: socket === undefined ? undefined : { socket, capability },

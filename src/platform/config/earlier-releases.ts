@@ -1,4 +1,4 @@
-/** Mistakes in a configuration that release ae4f214 accepted. A server still starts with them, and warns. */
+/** Mistakes in a configuration that releases before 0.2.0 accepted. A server still starts with them, and warns. */
 import type { Draft } from './draft.ts';
 import { type ConfigProblem, problemSource } from './problem.ts';
 

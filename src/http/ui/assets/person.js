@@ -188,7 +188,7 @@ function link(text, href) {
 /** @returns {Promise<{ username: string, subject: string, headlamp?: string } | undefined>} */
 async function whoami() {
   const response = await fetch(`${server}/api/v1alpha1/whoami`).catch(() => undefined);
-  // An auth server of release deddb0c lacks this route, so remove the place for the user's name.
+  // An auth server from before 0.2.0 may lack this route, so remove the place for the user's name.
   if (response?.status === 404) masthead.remove();
   return response?.ok === true ? response.json().catch(() => undefined) : undefined;
 }
