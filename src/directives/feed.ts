@@ -27,8 +27,8 @@ export const FEED_PAGE = z.object({
 const LABELS = z.record(z.string(), z.string());
 
 /**
- * What an agent reports to its auth server. Only `labels` is required, so that the metadata of an agent of release
- * ae4f214 fit too.
+ * What an agent reports to its auth server. Only `labels` is required, so that the metadata of an agent from before
+ * 0.2.0 fit too.
  */
 export const AGENT_STATE = z.object({
   /** The labels in the memberlist, which may have been changed over HTTP. */

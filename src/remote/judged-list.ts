@@ -33,8 +33,8 @@ interface JudgedQuery extends Omit<MemberlistQuery, 'states'> {
 }
 
 /**
- * Fetches and judges members. The command applies the filters itself, because agents of releases eb0c813 and deddb0c
- * ignore filters that they do not know.
+ * Fetches and judges members. The command applies the filters itself, because agents from before 0.2.0 may ignore
+ * filters that they do not know.
  */
 export async function fetchJudged(
   node: NodeAccess,

@@ -61,7 +61,7 @@ export function similarUser(directives: Directives, name: string, signedIn: Iter
 }
 
 /**
- * Returns the names of the blocks that an auth server of release ae4f214 is known to miss. That release compares only
+ * Returns the names of the blocks that an auth server from before 0.2.0 is known to miss. Such a server compares only
  * usernames and subjects, so it misses a blocked user whom the policy admits under another name, by a key or a claim.
  */
 export function blocksByAlias(directives: Directives): readonly string[] {

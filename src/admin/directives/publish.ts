@@ -101,7 +101,7 @@ export async function publish(
 }
 
 /**
- * Throws if the key is retired. The command must check this itself, because a server of release ae4f214 would take the
+ * Throws if the key is retired. The command must check this itself, because a server from before 0.2.0 would take the
  * directive, and so would a server that has not got the retirement yet.
  */
 function refuseRetired({ key }: PolicyContext, held: Directives, outcome = 'nothing was sent'): void {

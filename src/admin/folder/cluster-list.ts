@@ -27,8 +27,9 @@ export const OPTIONAL_KEYS = [...REACHABLE_KEYS, 'outbound', 'relays'] as const;
 export interface InvitedCluster {
   readonly id: string;
   /**
-   * The gossip address that the cluster advertises. An outbound cluster has none, which makes release deddb0c refuse
-   * the list. That is intended, because that release would hand out a placeholder as a bootstrap address.
+   * The gossip address that the cluster advertises. An outbound cluster has none, which makes the second release
+   * (deddb0c) refuse the list. That is intended, because that release would hand out a placeholder as a bootstrap
+   * address.
    */
   readonly address?: string;
   /** The public port of the cluster's auth server. */
@@ -175,8 +176,8 @@ const clusterShape = z
     }
     const { id, address, authHost, gossipBindPort, authBindPort, noRelay, outbound, relays } = cluster;
     const { authPort = 8_443, notBefore, notAfter, secretName } = cluster;
-    // Ignore invalid values of these fields, because release ae4f214 accepts them as the user's notes. list-warnings.ts
-    // warns of most of them.
+    // Ignore invalid values of these fields, because releases before 0.2.0 accept them as the user's notes.
+    // list-warnings.ts warns of most of them.
     const revoked = switchShape.safeParse(cluster['revoked']).data;
     const policyKeys = policyKeysShape.safeParse(cluster['policyKeys']).data;
     const labels = labelsShape.safeParse(cluster['labels']).data;

@@ -1,6 +1,6 @@
 /**
  * Finds out which clusters use their extensions, the renewed certificates that `muster renew` has sent. Holding the
- * directive is not enough, because an agent of release ae4f214 holds it and ignores it.
+ * directive is not enough, because an agent from before 0.2.0 may hold it and ignore it.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -20,7 +20,7 @@ const HANDSHAKE_MS = 10_000;
 type Presented = Result<X509Certificate, string>;
 
 /**
- * Fetches the certificates in the members' records, by id. A server of release ae4f214 cannot list them, so if the
+ * Fetches the certificates in the members' records, by id. A server from before 0.2.0 cannot list them, so if the
  * request fails, the auth servers of the other reachable clusters are asked.
  */
 export async function certificatesInRecords(context: Asking): Promise<ReadonlyMap<string, X509Certificate>> {

@@ -17,8 +17,8 @@ export interface LinkKind {
 }
 
 /**
- * The kinds of links by their names in ALPN, in the order in which a relay prefers them. An agent of release ae4f214
- * knows only the last one.
+ * The kinds of links by their names in ALPN, in the order in which a relay prefers them. An agent from before 0.2.0
+ * knows at most the last one.
  */
 const LINK_KINDS: ReadonlyMap<string, LinkKind> = new Map([
   ['muster-replica-link/2', { isReplica: true, isTwoWay: true }],

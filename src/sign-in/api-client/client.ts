@@ -165,7 +165,8 @@ export abstract class AuthServerClient {
   /**
    * Ends the session of this login, the shared session of the user, or all sessions of the user.
    *
-   * @returns how many have ended; undefined from an auth server of release deddb0c, which has only the shared session
+   * @returns how many have ended; undefined from an auth server of the second release (deddb0c), which has only the
+   *   shared session
    */
   async endSessions(which: 'own' | 'shared' | 'all'): Requested<number | undefined> {
     const path = which === 'own' ? OWN_SESSION.end : '/logout';

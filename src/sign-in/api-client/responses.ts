@@ -44,7 +44,9 @@ export interface SignInInfo extends z.infer<typeof SIGN_IN_INFO> {
 const RIGHTS = z.object({ role: z.string().optional(), namespaces: z.array(z.string()).optional() });
 const GRANT = RIGHTS.extend({ until: z.string(), isElevated: z.boolean().optional() });
 
-/** The session of a user. An auth server of release deddb0c has only one grant, in `role`, `namespaces` and `until`. */
+/**
+ * The session of a user. An auth server from before 0.2.0 may have only one grant, in `role`, `namespaces` and `until`.
+ */
 export const SESSION = RIGHTS.extend({
   username: z.string(),
   until: z.string(),
@@ -68,7 +70,7 @@ export function grantsOf({ grants = [], role, namespaces, until }: Session): rea
 const ENDPOINT = z.object({ url: z.string(), certificateAuthority: z.string().max(MAX_AUTHORITY).optional() });
 
 export const NEW_SESSION = SESSION.extend({
-  /** How to reach the API server. An auth server of release deddb0c gives only the URL and the CA. */
+  /** How to reach the API server. An auth server from before 0.2.0 may give only the URL and the CA. */
   apiServer: ENDPOINT.extend({
     tlsServerName: z.string().optional(),
     isPublic: z.boolean().optional(),
@@ -79,7 +81,8 @@ export const NEW_SESSION = SESSION.extend({
   }),
   ticket: z.string().optional(),
   /**
-   * Whether this is the user's shared session. An auth server of release deddb0c has no others, and omits the field.
+   * Whether this is the user's shared session. An auth server from before 0.2.0 may have no others, and then omits the
+   * field.
    */
   shared: z.boolean().default(true),
 });

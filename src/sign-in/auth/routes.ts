@@ -126,8 +126,8 @@ function identityOf({ identity }: FastifyRequest): Identity {
 }
 
 function apiServerJson({ server, ca, tlsServerName, isPublic, tunnel, isTunnelOnly }: ClusterAccess): object {
-  // Send the CA even for a public certificate if the tunnel has the same URL. Clients of release deddb0c use this field
-  // for tunnels too.
+  // Send the CA even for a public certificate if the tunnel has the same URL. Clients from before 0.2.0 may use this
+  // field for tunnels too.
   const isNeeded = isPublic !== true || tunnel?.server === server;
   return {
     url: server,

@@ -1,4 +1,4 @@
-/** Explains what an auth server of release deddb0c cannot do for a login. */
+/** Explains what an auth server of the second release (deddb0c) cannot do for a login. */
 import type { Result } from '../../base/result.ts';
 import { isUnknownField } from '../../memberlist/json/earlier-sentences.ts';
 import type { RequestError } from '../../platform/net/json-client.ts';
@@ -22,8 +22,8 @@ export function whyAccessIsUnknown(access: RequestedAccess, error: RequestError)
 
 /**
  * Returns an explanation if a logout has failed to end the session of a single login, and otherwise undefined. This
- * happens after a rollback to release deddb0c, whose auth server ends only the shared session, and responds with 404 or
- * without the number of ended sessions.
+ * happens after a rollback to the second release (deddb0c), whose auth server ends only the shared session, and
+ * responds with 404 or without the number of ended sessions.
  */
 export function whyOwnSessionGoesOn(response: Result<unknown, RequestError>): string | undefined {
   if (response.ok ? response.value !== undefined : response.error.status !== NOT_FOUND) return undefined;

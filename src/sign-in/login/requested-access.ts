@@ -18,7 +18,7 @@ export interface AccessFlags {
  * the body of `POST /login`.
  */
 export interface RequestedAccess {
-  /** A single role is sent here, because an auth server of release deddb0c refuses `roles`. */
+  /** A single role is sent here, because an auth server from before 0.2.0 may refuse `roles`. */
   readonly role?: string | undefined;
   readonly roles?: readonly string[] | undefined;
   readonly period?: string | undefined;

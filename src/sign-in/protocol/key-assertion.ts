@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { importPublicKey, parsePublicKey, publicKeyOf } from '../../platform/security/user-key.ts';
 
 /**
- * The `Authorization` scheme for an assertion. It is not `DPoP`, because an auth server of release deddb0c would take
+ * The `Authorization` scheme for an assertion. It is not `DPoP`, because an auth server from before 0.2.0 might take
  * the assertion for an id token, and blame the provider.
  */
 export const KEY_SCHEME = 'MusterKey';

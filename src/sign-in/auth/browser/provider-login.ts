@@ -41,7 +41,8 @@ export type PageProviderSetting = (() => PageProvider | undefined) | undefined;
 interface PendingLogin extends PendingFlow {
   readonly page: string;
   /**
-   * The provider at which the login has begun. It is absent if an auth server of release deddb0c has begun the login.
+   * The provider at which the login has begun. It may be absent if an auth server from before 0.2.0 has begun the
+   * login.
    */
   readonly issuer?: string;
 }

@@ -25,10 +25,7 @@ export function aliasClaims(claims: Claims, { username, subject }: Record<'usern
   return aliases.length === 0 ? {} : { [ALIASES]: aliases.slice(0, PERSONAL_CLAIMS.length) };
 }
 
-/**
- * Returns the aliases in a basis. A basis that release ae4f214 has made has `email` or `sub` only if a rule names that
- * claim.
- */
+/** Returns the aliases in a basis. A basis from before 0.2.0 has `email` or `sub` only if a rule names that claim. */
 export function aliasesIn(basis: Claims = {}): readonly string[] {
   return textsOf(basis, [ALIASES, ...PERSONAL_CLAIMS, 'publicKey']);
 }

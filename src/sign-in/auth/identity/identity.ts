@@ -17,8 +17,8 @@ export interface Identity {
   readonly username: string;
   readonly grants: readonly Grant[];
   /**
-   * The grants by the rules of release deddb0c, which trusted an email address without `email_verified`. They apply
-   * only to a session that an auth server of that release has begun.
+   * The grants by the rules of the second release (deddb0c), which trusted an email address without `email_verified`.
+   * They apply only to a session that an auth server of that release has begun.
    */
   readonly earlierReleaseGrants?: readonly Grant[];
   /** An explanation for administrators of why no further rule matches the user. It goes only to the log. */

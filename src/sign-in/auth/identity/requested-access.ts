@@ -127,7 +127,7 @@ function distinctRefusals(refused: readonly RefusedGrant[]): readonly RefusedGra
 
 /**
  * Sorts grants by their period, the longest first. Among grants of equal length, the one that is most useful alone
- * comes first, because release deddb0c reads only the first.
+ * comes first, because releases before 0.2.0 may read only the first.
  */
 function longestFirst(one: Grant, other: Grant): number {
   return other.period - one.period || rankOf(one) - rankOf(other);

@@ -62,7 +62,7 @@ export class Provisioner {
     const { signIn, kept, withdrawn } = verdict;
     const failure = await this.#provideAccount(signIn);
     if (failure !== undefined && isTemporary(failure)) return failure;
-    // Fall back on the plain account name. The manifest of release ae4f214 refuses readable names, and may have been
+    // Fall back on the plain account name. A manifest from before 0.2.0 refuses readable names, and may have been
     // applied again.
     if (failure !== undefined && failure !== UNGUARDED && hasReadableAccount(signIn))
       return this.#provideWithPlainAccount(verdict);

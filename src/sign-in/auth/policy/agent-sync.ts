@@ -13,8 +13,8 @@ import type { HeldDirectives } from './held.ts';
 const PAUSE_MS = 25;
 const RETRY_MS = 500;
 /**
- * How long to wait before asking an agent of release deddb0c again, or retrying a directive that was dated in the
- * future.
+ * How long to wait before asking an agent of the second release (deddb0c) again, or retrying a directive that was dated
+ * in the future.
  */
 const LATER_MS = 10_000;
 /**
@@ -174,7 +174,7 @@ export class AgentSync {
 }
 
 /**
- * The statuses with which an agent of release ae4f214 responds, because it lacks the route. Such an agent takes the
+ * The statuses with which an agent from before 0.2.0 responds, because it lacks the route. Such an agent takes the
  * directives of a retired key from anybody.
  */
 const NO_SUCH_ROUTE: ReadonlySet<number | undefined> = new Set([403, 404, 405]);

@@ -14,7 +14,7 @@ const LOOK_MS = 5_000;
  * different times.
  */
 const PATIENCE_MS = 4_000;
-/** The route to fall back on for an agent of release ae4f214, which shows only the labels that it publishes. */
+/** The route to fall back on for an agent from before 0.2.0, which shows only the labels that it publishes. */
 const METADATA_PATH = `${API}/local/metadata`;
 
 type Labels = AgentState['labels'];

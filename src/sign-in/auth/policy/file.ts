@@ -79,7 +79,7 @@ const FILE = z.strictObject({
 export type Policy = Readonly<z.output<typeof FILE>> & {
   /**
    * Set if the text has a lone `!`, which YAML has dropped. Commands refuse such a file, but a signed policy stays in
-   * force, since release ae4f214 accepted it.
+   * force, since a release before 0.2.0 accepted it.
    */
   readonly negation?: { readonly line: number; readonly problem: string };
 };

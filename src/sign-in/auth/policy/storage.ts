@@ -90,8 +90,8 @@ export class DirectiveStorage {
   }
 
   /**
-   * Whether the cluster lacks the definition of `DirectiveSet` or the rights for it, as with the manifest of release
-   * deddb0c.
+   * Whether the cluster lacks the definition of `DirectiveSet` or the rights for it, as with some manifests from before
+   * 0.2.0.
    */
   get lacksRights(): boolean {
     return this.#problem === NO_RIGHTS;

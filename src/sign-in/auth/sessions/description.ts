@@ -15,7 +15,7 @@ interface GrantSummary {
 interface SessionSummary extends Pick<GrantSummary, 'namespaces' | 'until'> {
   readonly username: string;
   /**
-   * This field and `namespaces` describe the longest grant that has a role. Clients of release deddb0c know no other
+   * This field and `namespaces` describe the longest grant that has a role. Clients from before 0.2.0 may know no other
    * grant.
    */
   readonly role: string;

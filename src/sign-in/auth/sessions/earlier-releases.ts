@@ -6,8 +6,8 @@ import type { SignIn } from './sign-in.ts';
 const OUTDATED_DEFINITION = `this cluster defines SignIn as an earlier release did; ${REMEDY}`;
 
 /**
- * Saves a session. If the cluster refuses a field because it has the definition of release deddb0c, this saves what
- * that definition can hold.
+ * Saves a session. If the cluster refuses a field because it has the definition of the second release (deddb0c), this
+ * saves what that definition can hold.
  */
 export async function saveForAnyDefinition(draft: Draft, save: (draft: Draft) => Answered<SignIn>): Answered<SignIn> {
   const saved = await save(draft);
@@ -16,7 +16,7 @@ export async function saveForAnyDefinition(draft: Draft, save: (draft: Draft) =>
 }
 
 /**
- * Reduces a draft to what the `SignIn` of release deddb0c can hold: one ordinary grant.
+ * Reduces a draft to what the `SignIn` of the second release (deddb0c) can hold: one ordinary grant.
  *
  * @throws {HttpError} GRANT_UNAVAILABLE if the draft has an elevation, whose reason would be lost, or has no role
  */

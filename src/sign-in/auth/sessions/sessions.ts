@@ -200,7 +200,7 @@ export class Sessions {
       this.#changed();
       return undefined;
     }
-    // Fall back on the plain account name. The manifest of release ae4f214 refuses readable names, and may have been
+    // Fall back on the plain account name. A manifest from before 0.2.0 refuses readable names, and may have been
     // applied again.
     if (!issued.ok && !isTemporary(issued.error) && hasReadableAccount(session)) {
       await this.#answered(allowing(CONFLICT, await this.#store.saveStatus(session, plainAccountStatus(session))));

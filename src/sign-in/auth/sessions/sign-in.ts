@@ -26,7 +26,7 @@ const STATUS = z.object({
 
 /**
  * The annotation in which a `SignIn` or a marker stores data about its login, as JSON. It is not a field of the
- * specification, because the definition of release deddb0c prunes unknown fields.
+ * specification, because a definition from before 0.2.0 prunes unknown fields.
  */
 export const LOGIN_ANNOTATION = 'muster.internal/login';
 
@@ -42,8 +42,8 @@ const STORED_GRANT = RIGHTS.extend({ period: z.string(), isElevated: z.boolean()
 export type StoredGrant = z.infer<typeof STORED_GRANT>;
 
 /**
- * The placeholder in `role` for a grant without a role, since release deddb0c requires the field. No grant can name a
- * role like this.
+ * The placeholder in `role` for a grant without a role, since the second release (deddb0c) requires the field. No grant
+ * can name a role like this.
  */
 export const NO_ROLE = '(none)';
 
@@ -62,8 +62,8 @@ const STORED_LOGIN = z.object({
   /** The grants that were refused when the session began. */
   refused: z.array(REFUSED_GRANT).optional(),
   /**
-   * The readable form of the username in the name of the service account. It is absent if the session began with the
-   * code or the manifest of release ae4f214 or earlier.
+   * The readable form of the username in the name of the service account. It is absent if the session began with code
+   * or a manifest from before 0.2.0.
    */
   readableName: z.string().optional(),
 });
@@ -88,7 +88,7 @@ export const SIGN_IN = z.object({
     subject: z.string(),
     username: z.string(),
     /**
-     * This field and the next two describe the longest grant. An auth server of release deddb0c knows only that one.
+     * This field and the next two describe the longest grant. An auth server from before 0.2.0 may know only that one.
      */
     role: z.string(),
     namespaces: z.array(z.string()).optional(),
@@ -147,8 +147,8 @@ export function isPresent({ metadata, spec }: SignIn, now: UnixMillis): boolean 
 }
 
 /**
- * Returns what a session has stored about its login. The result is empty for a session of release deddb0c, and has
- * empty claims if the annotation is damaged.
+ * Returns what a session has stored about its login. The result is empty for a session of the second release (deddb0c),
+ * and has empty claims if the annotation is damaged.
  */
 export function loginOf({ metadata: { annotations } }: SignIn): StoredLogin {
   if (annotations?.[LOGIN_ANNOTATION] === undefined) return {};

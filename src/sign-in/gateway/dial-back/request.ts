@@ -40,7 +40,7 @@ const REPLICA = z.object({
 
 /**
  * Describes an auth server that is one of several replicas, so that other processes with its id may have links too. A
- * relay of release ae4f214 ignores this information.
+ * relay from before 0.2.0 ignores this information.
  */
 export type LinkingReplica = z.infer<typeof REPLICA>;
 

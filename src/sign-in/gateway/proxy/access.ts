@@ -65,8 +65,8 @@ export function registerAccess(app: FastifyInstance, options: AccessOptions): vo
     const content = await contentOf(answer);
     const access = ACCESS.safeParse(content).data;
     if (access !== undefined) return withCaveat(access, identity);
-    // An auth server from before release ae4f214 has no such route. It treats the request as one for its API server,
-    // and refuses it for lack of a token.
+    // An auth server of the second release (deddb0c) has no such route. It treats the request as one for its API
+    // server, and refuses it for lack of a token.
     if (REFUSED.safeParse(content).data?.reason === 'UNAUTHENTICATED') {
       return without('EARLIER_RELEASE', `${cluster} runs an earlier release, which names roles only at a sign-in.`);
     }

@@ -34,8 +34,8 @@ const MAX_REFUSALS = 251;
 /** Matches the API versions of `ExecCredential`. Their `status` has the same format. */
 const API_VERSION = /^client\.authentication\.k8s\.io\/v1(?:alpha1|beta1)?$/;
 /**
- * The environment variable in which a context names the folder of its login. It is not a flag, because release ae4f214
- * and earlier ones ignore an unknown variable but would refuse an unknown flag.
+ * The environment variable in which a context names the folder of its login. It is not a flag, because releases before
+ * 0.2.0 ignore an unknown variable but would refuse an unknown flag.
  */
 export const LOGIN_DIR = 'MUSTER_LOGIN_DIR';
 /**
@@ -100,7 +100,7 @@ interface End {
   readonly isElevated?: boolean | undefined;
 }
 
-/** The extra data that is stored in a credential's file. Files that release deddb0c wrote do not have it. */
+/** The extra data that is stored in a credential's file. Files from before 0.2.0 may not have it. */
 export interface Notes {
   /** When the session ends by the clock of this machine, in milliseconds since 1970. */
   readonly until?: number | undefined;
@@ -127,8 +127,8 @@ interface Refusal {
 }
 
 /**
- * Returns the content of a credential's file. The notes are in an extra field, `muster`, which kubectl ignores if
- * release deddb0c prints the whole file.
+ * Returns the content of a credential's file. The notes are in an extra field, `muster`, which kubectl ignores if a
+ * release before 0.2.0 prints the whole file.
  */
 export function storedText(credential: object, notes: Notes): string {
   return JSON.stringify({ ...credential, muster: { ...notes, bootedAt: bootTime() } });
@@ -318,7 +318,7 @@ export interface Caller {
   readonly hasTerminal: boolean;
   /**
    * The URL of the caller's tunnel, with the ticket, or null if it uses none. It is undefined if the caller does not
-   * say, as with kubeconfig entries that release deddb0c wrote.
+   * say, as with kubeconfig entries that the second release (deddb0c) wrote.
    */
   readonly tunnel: string | null | undefined;
 }
