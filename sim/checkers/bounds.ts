@@ -45,7 +45,7 @@ interface Work {
 /** Messages, members, memory and work per cycle of an honest node stay within their limits. */
 export const bounds: CheckerFactory = (world) => {
   const { eagerMinGap, gossipFactor, gossipInterval, maxDeltaBytes, maxMembers, maxTombstones } = world.config;
-  // Random peers, failing peers, the peer that was heard last, and the successor in the ring.
+  // A cycle contacts random peers, failing peers, the peer that was heard last, and the successor in the ring.
   const contactsOfCycle = 3 * gossipFactor + 2;
   const done = new WeakMap<NodeProcess, Work>();
   /** The latest exchange of each life. A second heartbeat of the same exchange is not another contact. */
@@ -56,7 +56,7 @@ export const bounds: CheckerFactory = (world) => {
   // Peers that do not answer are replaced by as many others.
   const pushesOfTelling = 2 * gossipFactor;
 
-  // The broadcasts, a graceful leave, the contacts of the cycles, and one to confirm a death.
+  // A link carries the broadcasts, a graceful leave, the contacts of the cycles, and one call to confirm a death.
   const callsOfLink = tellingsOfInterval + 1 + CYCLES_IN_INTERVAL + 1;
 
   function workOf(life: NodeProcess): Work {
@@ -86,8 +86,8 @@ export const bounds: CheckerFactory = (world) => {
   }
 
   /**
-   * The contacts of the cycles, and one for each reported death (docs/internals/failure-detection.md, "Refused
-   * connections").
+   * The most contacts that a process may make in an interval: those of its cycles, and one for each reported death
+   * (docs/internals/failure-detection.md, "Refused connections").
    */
   function allowedContacts(life: NodeProcess): number {
     const reported = reports.get(life);

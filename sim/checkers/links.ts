@@ -49,7 +49,7 @@ export class Links {
     const others = live.filter(
       (other) => other !== host && !(host.isReplica && other.id === host.id) && other.role !== 'outbound',
     );
-    // The only relay of a mesh.
+    // The only relay of a mesh has no other reachable host, so it counts as reached if any other host is live.
     if (others.length === 0) return host.role === 'relay' && live.length > 1;
     const reached = others.filter((other) => this.#world.now - this.since(host, other) >= time);
     return 2 * reached.length > others.length;

@@ -13,7 +13,7 @@ const OUTBOUND_WITHIN = 35;
 const FOLLOWS_WITHIN = 10_000;
 const OPEN_REQUESTS = 4;
 
-/** When each was last true for a process. */
+/** When each of these conditions was last true for a process. */
 interface Times {
   /** Its site could exchange gossip with another member. */
   inTouch: number;

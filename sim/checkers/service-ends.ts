@@ -26,14 +26,14 @@ interface Seen {
   /** The highest version, and when that has arrived. */
   version?: number;
   versionAt?: number;
-  /** When it last had to lack the member, because a third one could confirm its loss. */
+  /** When the process last had to lack the member, because a third one could confirm its loss. */
   confirmedAt?: number;
-  /** When it has last shown the member as DEAD. That adds a demand, and excuses nothing. */
+  /** When the process has last shown the member as DEAD. That adds a demand, and excuses nothing. */
   downAt: number;
-  /** Whether its record has `READY`, and when that has last ended. */
+  /** Whether the member's record has `READY`, and when that has last ended. */
   isReady?: boolean;
   withdrawnAt?: number;
-  /** When it has last lacked `READY` by a withdrawal that came after the last working server. */
+  /** When the record has last lacked `READY` by a withdrawal that came after the last working server. */
   endedAt?: number;
   /** The metadata of its latest version with `READY`. */
   ready?: Uint8Array;

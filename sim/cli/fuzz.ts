@@ -13,7 +13,7 @@ const DEFAULT_NODES = '3..14';
 
 /** The arguments of `muster sim fuzz`. */
 export interface SimFuzzOptions {
-  /** `runs`, `seed`, `nodes`, `case` and `jobs`. */
+  /** The unparsed flags `runs`, `seed`, `nodes`, `case` and `jobs`. */
   readonly flags: GivenFlags;
   /** Whether all messages are encoded and decoded by the production codec. */
   readonly wire: boolean;

@@ -4,7 +4,10 @@ import { getHeapStatistics } from 'node:v8';
  * Memory per pair of nodes, in bytes, for a mesh that forms during the run and is checked. Measured with 1,000 nodes.
  */
 const FORMING = 1_500;
-/** The same for a mesh that starts already formed and is not checked. Measured with 10,000 nodes. */
+/**
+ * Memory per pair of nodes, in bytes, for a mesh that starts already formed and is not checked. Measured with 10,000
+ * nodes.
+ */
 const FORMED = 30;
 /** Memory of the program itself, in bytes. */
 const PROGRAM = 200 * 2 ** 20;

@@ -14,7 +14,7 @@ import { progressBar } from './progress.ts';
 export interface SimRunOptions {
   /** The name of a built-in scenario, or the path of a file. */
   readonly scenario: string;
-  /** `nodes`, `seed`, `runs`, `wire` and `report`. */
+  /** The unparsed flags `nodes`, `seed`, `runs`, `wire` and `report`. */
   readonly flags: GivenFlags;
   /** Whether to print what each node does. Default: false. */
   readonly trace?: boolean;

@@ -5,9 +5,9 @@ import type { GossipCore } from '../../src/gossip/core.ts';
 import { type Directive, hashOf } from '../../src/store/directive.ts';
 import type { Authors } from './authors.ts';
 
-/** Directives in one message. */
+/** The most directives that a forger puts into one message. */
 const MAX_LIES = 3;
-/** Below the numbers that a `Liar` gives its calls. */
+/** The number of a forger's first call. It is below the numbers that a `Liar` gives its calls. */
 const FIRST_EXCHANGE = -(2 ** 40);
 
 /**

@@ -6,7 +6,7 @@ import type { PodNetworkSetup } from './pod-network.ts';
 
 /** The agent's time limit for a request to a service's URL. */
 const TIMEOUT_MS = 2_000;
-/** A request with its TCP and TLS handshakes. */
+/** The time of a request with its TCP and TLS handshakes. */
 const REQUEST_MS = 250;
 /** The first retransmission timeout of each packet of a request: two for TCP, four for TLS and two for HTTP. */
 const PACKETS = [RECONNECT_AFTER, RECONNECT_AFTER, ...Array.from({ length: 6 }, () => RESEND_AFTER)];

@@ -6,9 +6,9 @@ import type { Delta } from '../../src/store/delta.ts';
 import { type Digest, MemberRecord } from '../../src/store/record.ts';
 import { NONCE_BYTES } from '../../src/wire/limits.ts';
 
-/** Records in one message, far below the limit of its size. */
+/** The most records that a liar lies about in one message. They stay far below the limit of its size. */
 const MAX_LIES = 30;
-/** Probes that it requests with each heartbeat: as many as a node makes for others at a time. */
+/** The number of probes that a liar requests with each heartbeat: as many as a node makes for others at a time. */
 const PROBES = 64;
 /**
  * With at most two other members, the liar sends messages only in every seventh cycle, so that a single survivor of the
@@ -18,7 +18,10 @@ const SILENCE = { upTo: 2, cycles: 7 };
 
 type Lie = (record: MemberRecord, own: MemberRecord) => MemberRecord;
 
-/** The first three are not signed by the member. The signature does not cover the others. */
+/**
+ * The ways to falsify a record. The member has not signed the first three, and its signature does not cover what the
+ * others change.
+ */
 const LIES: readonly Lie[] = [
   // Takes over the id: a newer version with its own address and endpoint.
   ({ id, version }, { address, metadata }) =>

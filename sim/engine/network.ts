@@ -7,7 +7,7 @@ const PACKET_BYTES = 1_428;
  * TCP's first retransmission timeout, which doubles with each retry (the smallest RTO of Linux; RFC 6298, section 5).
  */
 export const RESEND_AFTER = 200;
-/** The same for the first packet of a connection (RFC 6298, section 2.1). */
+/** TCP's first retransmission timeout for the first packet of a connection (RFC 6298, section 2.1). */
 export const RECONNECT_AFTER = 1_000;
 /**
  * A message whose packet was lost more often than this is never delivered. Its caller's deadline has long passed by
@@ -115,7 +115,7 @@ export class Network {
     return this.offline.size === 0 && this.calmOnceOnline;
   }
 
-  /** The same, apart from new pods that are still offline. */
+  /** Whether the network has no impairment, apart from new pods that are still offline. */
   get calmOnceOnline(): boolean {
     const cuts = this.#cuts;
     const groups = this.#groups;
@@ -129,7 +129,7 @@ export class Network {
     return this.routes(from, to) && (this.#cuts.size === 0 || !this.#cuts.has(`${from}>${to}`));
   }
 
-  /** The same for other ports, which a cut link leaves open. */
+  /** Whether one host can reach the other ports of another. A cut link blocks only gossip, and leaves them open. */
   routes(from: string, to: string): boolean {
     if (this.offline.size > 0 && (this.offline.has(from) || this.offline.has(to))) return false;
     return this.#groups.get(from) === this.#groups.get(to);

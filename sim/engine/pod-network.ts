@@ -17,7 +17,7 @@ export interface PodConditions {
 /** The time in which a new or ended pod reaches DNS, and for which CoreDNS caches a response. */
 const ENDPOINTS_MS = 800;
 const CACHE_MS = 30_000;
-/** One way within a cluster, with its share of the TLS handshake. */
+/** The time of one way between two pods of a cluster, with its share of the TLS handshake. */
 const HOP_MS = 4;
 
 export interface PodNetworkSetup {

@@ -5,7 +5,7 @@ import { MAX_CONNECTIONS } from '../../src/gossip/contract/config.ts';
  * room.
  */
 export class Pool<End> {
-  /** Least recently used first. */
+  /** The other end of each connection by address, with the least recently used first. */
   readonly #ends = new Map<string, End>();
 
   /** The process at the other end of the connection. */

@@ -25,7 +25,7 @@ export class Trace {
     let low = this.#low | 0;
     for (let index = 0; index <= event.length; index += 1) {
       if (index < event.length) low ^= event.charCodeAt(index);
-      // In halves of 16 bits, so that all values stay 32-bit integers.
+      // The carry is computed in halves of 16 bits, so that all values stay 32-bit integers.
       const carry = ((low >>> 16) * 0x1b3 + (((low & 0xffff) * 0x1b3) >>> 16)) >>> 16;
       high = (Math.imul(high, 0x1b3) + (low << 8) + carry) | 0;
       low = Math.imul(low, 0x1b3);

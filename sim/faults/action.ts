@@ -46,7 +46,7 @@ export type Action =
       /** The revision of its labels. Default: the newest of its member. */
       readonly revision?: number;
       readonly maintenance?: boolean;
-      /** It has no network for so long. */
+      /** For how long the new pod has no network. */
       readonly offlineFor?: number;
     }
   /** Changes the server that a `sidecar` checks. */

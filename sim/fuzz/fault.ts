@@ -162,7 +162,7 @@ export const outboundFaults = fc.oneof(
   },
 );
 
-/** The same, with outbound replicas and their rollouts. */
+/** The faults of a mesh with outbound replicas: those of {@link outboundFaults}, and rollouts. */
 export const replicaFaults = fc.oneof({ weight: 4, arbitrary: outboundFaults }, { weight: 1, arbitrary: rollout });
 
 export type ValueOf<Made> = Made extends fc.Arbitrary<infer Value> ? Value : never;

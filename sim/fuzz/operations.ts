@@ -43,7 +43,7 @@ const site = fc.record({
   after: fc.constantFrom<number>(5_000, 20_000, 45_000),
 });
 
-/** What a standby is there for. */
+/** The disasters for which a standby cluster exists. */
 export const disasters = fc.oneof(
   fc.record({
     kind: fc.constant('site'),

@@ -49,7 +49,7 @@ export class Mistakes {
   }
 }
 
-/** The first one, if several have the same count. */
+/** The name with the highest count, or the first of several that have it. */
 function worstOf(counts: ReadonlyMap<string, number>): Worst | null {
   let worst: Worst | null = null;
   for (const [name, count] of counts) if (count > (worst?.count ?? 0)) worst = { name, count };

@@ -45,7 +45,7 @@ export interface ProtocolNumbers {
 export interface Incident {
   readonly at: number;
   readonly kind: 'start' | 'restart' | 'crash' | 'leave' | 'pause' | 'resume' | 'network' | 'heal';
-  /** Null for the network. */
+  /** The host that has changed, or null for a change of the network. */
   readonly host: string | null;
 }
 
@@ -96,7 +96,7 @@ export interface DetectionData {
 /** When observers first showed a state or a worse one, ms after the crash. */
 export interface Discovery {
   readonly missed: number;
-  /** Ascending. */
+  /** The time of each observer, in ascending order. */
   readonly afterMs: readonly number[];
   /** The summary of `afterMs`. */
   readonly summary: Summary | null;

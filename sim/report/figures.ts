@@ -5,7 +5,7 @@ import { bytes, figures, time, whole } from './format.ts';
 /** A measurement of a run: its median, and the 99th percentile and maximum if there are several values. */
 export interface Line {
   readonly what: string;
-  /** Null if the run has no such values. */
+  /** The measured values, or null if the run has none. */
   readonly numbers: { readonly median: number; readonly p99?: number; readonly max?: number } | null;
   readonly show: (number: number) => string;
   /** Whether the numbers are times, which can also be shown in cycles. */

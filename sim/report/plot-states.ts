@@ -12,7 +12,7 @@ const GAP = 0.04;
 const MIN_HEIGHT_WITH_GAPS = 8;
 const STATES = ['HEALTHY', 'SUSPECTED_DEAD', 'DEAD', 'not shown'] as const;
 const RANGE = [COLORS.healthy, COLORS.suspected, COLORS.dead, COLORS.absent];
-/** Smaller shares would be invisible. */
+/** The smallest share that is drawn. Smaller ones would be invisible. */
 const LEAST = 0.004;
 /** How far a strip overlaps the next one, in buckets. */
 const OVERLAP = 0.1;

@@ -5,7 +5,7 @@ import type { Delta } from '../../src/store/delta.ts';
 import type { Digest } from '../../src/store/record.ts';
 import type { Step } from '../engine/world.ts';
 
-/** Records that a line names. */
+/** The most records that a line names. */
 const NAMED = 3;
 
 /** The names of the columns (docs/internals/simulator.md explains them). */
@@ -90,7 +90,7 @@ function nameOf(address: string): string {
   return address.replace(/(?:\.outbound\.invalid)?:\d+$/, '');
 }
 
-/** `undefined` for an event that only repeats what the messages show. */
+/** The columns of an event's line, or undefined if the event only repeats what the messages show. */
 function eventText(event: GossipEvent): readonly [event: string, peer?: string, contents?: string] | undefined {
   switch (event.kind) {
     case 'handshakeFinished':

@@ -30,7 +30,7 @@ const MODELS: Readonly<Record<NetworkName, LatencyModel>> = { lan: LAN, wan: WAN
 export interface RunOptions {
   /** Number of nodes. Default: as in the scenario. */
   readonly nodes?: number;
-  /** Any 32-bit integer. The same seed produces exactly the same run. */
+  /** The seed is any 32-bit integer. The same seed produces exactly the same run. */
   readonly seed: number;
   /** Whether all messages are encoded and decoded by the production codec. Default: up to 200 nodes. */
   readonly wire?: boolean;

@@ -54,7 +54,7 @@ export type ScenarioAction =
   | { readonly verb: 'isolate'; readonly hosts: HostSet; readonly way: (typeof WAYS)[number] }
   /** `rest` stands for all hosts that no other group contains. */
   | { readonly verb: 'partition'; readonly groups: readonly (HostSet | 'rest')[] }
-  /** Applies to all links if there are no hosts. */
+  /** The loss applies to all links if there are no hosts. */
   | { readonly verb: 'loss'; readonly percent: number; readonly hosts: HostSet }
   | { readonly verb: 'duplicate'; readonly percent: number }
   | { readonly verb: 'slow'; readonly hosts: HostSet; readonly by: Millis }

@@ -9,7 +9,7 @@ export type HostPlace = string;
 /** Hosts that are the same in every run with the same number of nodes. */
 export type FixedTerm =
   | { readonly kind: 'one'; readonly place: HostPlace }
-  /** Includes both ends. */
+  /** A range includes both ends. */
   | { readonly kind: 'range'; readonly from: HostPlace; readonly to: HostPlace }
   | { readonly kind: 'all' }
   /** The hosts of a region of the network `world`. Hosts are assigned to regions in turn. */

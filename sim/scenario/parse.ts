@@ -7,7 +7,7 @@ import { NETWORKS, type NetworkName, type Scenario, type Step, type When } from 
 import { parseSetting, type Settings } from './settings.ts';
 import { Expected, Words } from './words.ts';
 
-/** A file that is no scenario can have millions. */
+/** The most problems to report. A file that is not a scenario can have millions. */
 const MAX_PROBLEMS = 100;
 
 const STATEMENTS = [

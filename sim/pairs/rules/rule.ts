@@ -4,7 +4,7 @@ import type { Truth } from '../truth.ts';
 
 /** A rule applies once its condition has held for this many seconds. */
 export const SETTLE = 20;
-/** The same while every public check fails. */
+/** While every public check fails, a rule applies only after this many seconds. */
 export const SETTLE_IN_LAST_RESORT = 40;
 /** The seconds between two looks at a recording. */
 const STEP = 0.5;
