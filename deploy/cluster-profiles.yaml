@@ -38,7 +38,7 @@ spec:
           env:
             # An agent of the mesh, best the one of this cluster.
             - { name: MUSTER_HTTP, value: 'http://muster.muster.svc:8080' }
-            # A token that may read. Not needed if the agent has no authentication.
+            # A token that may read. It is not needed if the agent has no authentication.
             - name: MUSTER_TOKEN
               valueFrom: { secretKeyRef: { name: muster-sync, key: token, optional: true } }
           resources:

@@ -17,7 +17,8 @@ spec:
     # For another --gossip-port of `muster invite`, `muster sidecar` writes a patch of this port.
     - { name: gossip, port: 7946, targetPort: 7946 }
 ---
-# For API servers that refuse anonymous health checks. Kubernetes lets every account read /readyz, so this one needs no binding.
+# This account is for API servers that refuse anonymous health checks. Kubernetes lets every account read /readyz, so it
+# needs no binding.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: muster-agent-health }

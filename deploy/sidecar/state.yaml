@@ -4,10 +4,11 @@ kind: Secret
 metadata:
   name: muster-agent-state
   annotations: { kustomize.toolkit.fluxcd.io/ssa: IfNotPresent }
-# It has no `data`, so that applying it again keeps what the agent has written.
+# This Secret has no `data`, so that applying it again keeps what the agent has written.
 type: Opaque
 ---
-# An account of its own, because that of your pod must gain no right, and the health token may be sent to proxies.
+# The state has an account of its own, because that of your pod must gain no right, and the health token may be sent to
+# proxies.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: muster-agent-state }

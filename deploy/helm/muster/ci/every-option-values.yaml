@@ -25,7 +25,7 @@ kubernetes:
     digest: sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
     pullPolicy: Always
     pullSecrets: [{ name: registry }]
-  # Not existingSecret, which excludes cert-manager.
+  # The option existingSecret is left out, because it excludes cert-manager.
   replicas: 3
   disruptionBudget: { enabled: true, maxUnavailable: 50% }
   state: { enabled: true }

@@ -26,7 +26,8 @@ name: copy-headlamp
 image: {{ .digest | empty | ternary (printf "%s:%s" .repository .tag) (printf "%s@%s" .repository .digest) | quote }}
 imagePullPolicy: {{ .pullPolicy }}
 {{- end }}
-# Into a new folder, because the volume itself belongs to root. The command may run again after a restart of the node.
+# The copy goes into a new folder, because the volume itself belongs to root. The command may run again after a restart
+# of the node.
 command: [cp, -RLf, /headlamp/frontend, /var/lib/muster-headlamp/]
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext: {{- toYaml $security | nindent 2 }}

@@ -9,7 +9,7 @@
 {{- end }}
 {{- end }}
 
-{{/* By default what the Pod Security Standard "restricted" demands of a pod. */}}
+{{/* The security context of a pod. By default it is what the Pod Security Standard "restricted" demands of a pod. */}}
 {{- define "muster.podSecurity" -}}
 {{- with .Values.kubernetes }}
 {{- $standard := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
@@ -21,7 +21,7 @@
 {{- end }}
 {{- end }}
 
-{{/* The same for a container. */}}
+{{/* The security context of a container. By default it meets the standard "restricted" too. */}}
 {{- define "muster.containerSecurity" -}}
 {{- $standard := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
 {{- toYaml (.Values.kubernetes.containerSecurityContext | default $standard) }}
@@ -33,7 +33,7 @@
 {{- include "muster.probesAt" (list ($needsLink | empty | ternary "/readyz" "/readyz/linked") (last .)) }}
 {{- end }}
 
-{{/* The same with a given path for the readiness: (list "/readyz" (dict "port" "metrics")). */}}
+{{/* The probes of a container with a given path for the readiness: (list "/readyz" (dict "port" "metrics")). */}}
 {{- define "muster.probesAt" -}}
 {{- with last . -}}
 startupProbe:
@@ -63,7 +63,7 @@ readinessProbe:
 {{- if regexMatch "^(localhost|127\\.[0-9.]+|\\[::1\\]):" (default "" .) }}yes{{ end }}
 {{- end }}
 
-{{/* The same for a setting whose port must be reachable from outside of the pod. */}}
+{{/* The port of a HOST:PORT setting that must be reachable from outside of the pod. */}}
 {{- define "muster.openPort" -}}
 {{- if include "muster.isLoopback" (last .) }}
 {{- fail (printf "%s must not be a loopback address, because nothing outside of the pod would reach it, got %q" (first .) (last .)) }}
@@ -117,7 +117,8 @@ readinessProbe:
 {{- if kindIs "bool" .Values.rollingUpdate | ternary .Values.rollingUpdate .Values.kubernetes.rollingUpdate }}yes{{ end }}
 {{- end }}
 
-{{/* Whether it applies. A shared volume turns it off and is no error, because `muster invite` sets the value unasked. */}}
+{{/* Whether the rolling update applies. A shared volume turns it off and is no error, because `muster invite` sets the
+value unasked. */}}
 {{- define "muster.isRolling" -}}
 {{- if and (include "muster.wantsRolling" .) (not (include "muster.hasSharedVolume" .)) }}yes{{ end }}
 {{- end }}
@@ -187,7 +188,7 @@ readinessProbe:
 policyTypes: [Ingress{{ if .egress }}, Egress{{ end }}]
 {{- with .egress }}
 egress:
-  # DNS, wherever the cluster has it.
+  # Allows DNS, wherever the cluster has it.
   - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
   # A policy applies to the port of the pod, which is 5353 for the DNS of OpenShift.
   - to: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: openshift-dns } } }]

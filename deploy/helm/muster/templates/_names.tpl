@@ -10,7 +10,8 @@
 {{- if gt (len .) 56 }}{{ regexReplaceAll "[.-]+$" (trunc 47 .) "" }}-{{ sha256sum . | trunc 8 }}{{ else }}{{ . }}{{ end }}
 {{- end }}
 
-{{/* The same for Services. Unlike the name of a release, theirs has no dots, and in most clusters must begin with a letter. */}}
+{{/* The beginning of the names of Services. Unlike the name of a release, theirs has no dots, and in most clusters must
+begin with a letter. */}}
 {{- define "muster.serviceName" -}}
 {{- $name := include "muster.name" . | replace "." "-" }}
 {{- if regexMatch "^[0-9]" $name }}

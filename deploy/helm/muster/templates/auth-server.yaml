@@ -6,7 +6,8 @@
   | replace "serviceaccount:muster:" (printf "serviceaccount:%s:" $namespace)
   | replace "serviceaccount=muster:" (printf "serviceaccount=%s:" $namespace)
   | replace "'kube-system', 'muster'," (printf "'kube-system', '%s'," $namespace) }}
-{{- /* As src/sign-in/auth/operator/manifest.ts does it. JSON is a literal in both YAML and CEL. values.schema.json checks the characters. */}}
+{{- /* The replacements below match those of src/sign-in/auth/operator/manifest.ts. JSON is a literal in both YAML and
+CEL. values.schema.json checks the characters. */}}
 {{- $auth := .Values.auth | default dict }}
 {{- with $auth.grantableRoles }}
 {{- $roles := uniq . | toJson }}
@@ -27,7 +28,7 @@
 ---
 apiVersion: v1
 kind: List
-# For helm lint.
+# The List has a name only because helm lint demands one.
 metadata: { name: muster-view-cluster }
 items: {{- list (fromYaml .) | toYaml | nindent 2 }}
 {{- /* Helm does not manage the namespace of a release. */}}
@@ -43,7 +44,8 @@ items: {{- list (fromYaml .) | toYaml | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-{{- /* Not muster-grants, because Helm refuses to replace a binding of that name that an administrator has created. */}}
+{{- /* The binding is not named muster-grants, because Helm refuses to replace a binding of that name that an
+administrator has created. */}}
 metadata: { name: muster-auth-server, namespace: {{ quote . }} }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: muster-grants }
 subjects: [{ kind: ServiceAccount, name: muster-auth-server, namespace: {{ quote $namespace }} }]

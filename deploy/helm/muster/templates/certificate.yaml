@@ -16,7 +16,7 @@ spec:
     annotations:
       reloader.stakater.com/ignore: "true"
   duration: 2160h
-  # Earlier than the agent begins to warn.
+  # The renewal comes before the agent begins to warn of the expiry.
   renewBefore: 1080h
   privateKey:
     algorithm: ECDSA

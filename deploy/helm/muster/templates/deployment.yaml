@@ -54,12 +54,14 @@ spec:
           image: {{ include "muster.image" $ | quote }}
           imagePullPolicy: {{ .image.pullPolicy }}
           args: [agent, --config, /etc/muster/muster.yaml]
-          {{- /* For commands in the pod, such as `muster doctor`. */}}
+          {{- /* This variable is for commands in the pod, such as `muster doctor`. */}}
           {{- $config := dict "name" "MUSTER_CONFIG" "value" "/etc/muster/muster.yaml" }}
-          {{- /* An image may set both, and a variable overrides the file. Empty ones count as not set. */}}
+          {{- /* An image may set the two bind variables, which would override the file. Empty ones count as not
+          set. */}}
           {{- $env := list $config (dict "name" "MUSTER_GOSSIP_BIND") (dict "name" "MUSTER_HTTP_BIND") }}
           {{- with $stateSecret }}
-          {{- /* Not in the file, which also reaches the pods that an upgrade has yet to replace. */}}
+          {{- /* These settings are variables, because the file also reaches the pods that an upgrade has yet to
+          replace. */}}
           {{- $env = append $env (dict "name" "MUSTER_STATE_SECRET" "value" .) }}
           {{- $env = append $env (dict "name" "MUSTER_STATE_TOKEN_FILE" "value" "/etc/muster-state/token") }}
           {{- end }}
@@ -77,7 +79,8 @@ spec:
           securityContext: {{- include "muster.containerSecurity" $ | nindent 12 }}
           resources: {{- toYaml .resources | nindent 12 }}
           volumeMounts:
-            # A whole folder, because Kubernetes does not update single files. The agent reloads it when it changes.
+            # The whole folder is mounted, because Kubernetes does not update single files. The agent reloads the folder
+            # when it changes.
             - name: settings
               mountPath: /etc/muster
               readOnly: true
@@ -96,7 +99,8 @@ spec:
           args: [auth-server, --config, /etc/muster/muster.yaml]
           {{- $env := list (dict "name" "MUSTER_HTTP_BIND") }}
           {{- if $headlamp }}
-          {{- /* Not in the file, which also reaches the pods that an upgrade has yet to replace. */}}
+          {{- /* This setting is a variable, because the file also reaches the pods that an upgrade has yet to
+          replace. */}}
           {{- $env = append $env (dict "name" "MUSTER_HEADLAMP" "value" "/var/lib/muster-headlamp/frontend") }}
           {{- end }}
           env: {{- include "muster.env" (list $ (concat $env $rolling) .authServer.extraEnv) | nindent 12 }}
@@ -133,7 +137,7 @@ spec:
             - name: api-token
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount
               readOnly: true
-            # It reads http.tokenFile too.
+            # The auth server gets the agent's extra mounts, because it reads http.tokenFile too.
             {{- with .extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
             {{- with .authServer.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         {{- end }}
@@ -144,14 +148,14 @@ spec:
             sources:
               - secret:
                   name: {{ quote $name }}
-              # Kubernetes keeps it in every namespace.
+              # Kubernetes keeps this ConfigMap in every namespace.
               - configMap:
                   name: kube-root-ca.crt
                   items:
                     - key: ca.crt
                       path: kubernetes/ca.crt
               {{- if include "muster.hasHealthToken" $ }}
-              # Optional, so that the agent also starts where no controller fills this Secret.
+              # This Secret is optional, so that the agent also starts where no controller fills it.
               - secret:
                   name: {{ $name }}-health
                   optional: true
@@ -165,7 +169,7 @@ spec:
         - name: users
           secret:
             secretName: {{ . | quote }}
-            # The agent starts without it, and the auth server says what is missing.
+            # The agent starts without this Secret, and the auth server says what is missing.
             optional: true
         {{- end }}
         {{- with .authServer.publicTlsSecret }}

@@ -6,7 +6,7 @@ metadata: {{- include "muster.metadata" (list . (include "muster.name" .)) | nin
 spec:
   {{- $most := dig "disruptionBudget" "maxUnavailable" 1 .Values.kubernetes }}
   {{- if include "muster.hasPlaceholder" $most }}
-  {{- /* Without quotes, because it may become a number. */}}
+  {{- /* The value has no quotes, because it may become a number. */}}
   maxUnavailable: {{ $most }}
   {{- else }}
   maxUnavailable: {{ toString $most | hasSuffix "%" | ternary (quote $most) (float64 $most | int) }}

@@ -5,7 +5,7 @@ admission policy can. So each revision has hooks that show its values to the pol
 {{- /* `lookup` finds nothing in `helm template`, whose output kubectl would apply with the hooks. */}}
 {{- $isGuarded := false }}
 {{- if and .Values.outbound (include "muster.hasAuthServer" .) }}{{ $isGuarded = lookup "v1" "Namespace" "" "kube-system" }}{{ end }}
-{{- /* With the chart's name, because a release may have the chart twice, under two aliases. */}}
+{{- /* The owner includes the chart's name, because a release may have the chart twice, under two aliases. */}}
 {{- $owner := printf "%s/%s" .Release.Name .Chart.Name }}
 {{- $wasGuarded := false }}
 {{- if .Release.IsUpgrade }}
@@ -22,7 +22,7 @@ metadata: {{- include "muster.metadata" (list $ (printf "muster-guard-%s" .)) | 
   annotations:
     helm.sh/hook: {{ . }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    # Before the hooks of a parent chart.
+    # This weight runs the hook before the hooks of a parent chart.
     helm.sh/hook-weight: "-1000"
     revision: {{ quote $.Release.Revision }}
     hasKeys: {{ toJson $.Values | contains "PRIVATE KEY" | quote }}
@@ -108,7 +108,7 @@ spec:
         'these values would remove the auth server, through which you reach this cluster. Nothing was changed' +
         (variables.hook == 'pre-rollback' ? variables.afterRollback :
         '. Pass all files of values, with kubernetes.authServer.enabled: true, or set it to false if you mean that')
-    # Not for a rollback, which must be able to undo a failed upgrade that has turned them on.
+    # These checks skip a rollback, which must be able to undo a failed upgrade that has turned the features on.
     {{- range $key, $value := dict "rollingUpdate" "kubernetes.rollingUpdate" "impersonate" "auth.impersonate" }}
     {{- if eq (get $values $key) "true" }}
     - expression: variables.hook != 'pre-upgrade' || variables.next.{{ $key }} != ''

@@ -6,7 +6,8 @@ kind: ServiceAccount
 metadata: {{- include "muster.metadata" (list . $name) | nindent 2 }}
 automountServiceAccountToken: false
 ---
-# A Secret, because a projected token is always that of the pod's own account, which is the auth server's.
+# The token is in a Secret, because a projected token is always that of the pod's own account, which is the auth
+# server's.
 apiVersion: v1
 kind: Secret
 type: kubernetes.io/service-account-token

@@ -17,7 +17,7 @@ spec:
       targetPort: http
     {{- end }}
     {{- if and .Values.outbound (include "muster.hasAuthServer" .) }}
-    # For its metrics. No other Service has this port.
+    # The auth server's metrics are read at this port, which no other Service has.
     - name: auth
       port: 8443
       targetPort: auth

@@ -1,11 +1,11 @@
 {{- with $name := include "muster.stateSecret" . }}
-# It has no `data`, so that an upgrade or a rollback keeps what the agent has written.
+# This Secret has no `data`, so that an upgrade or a rollback keeps what the agent has written.
 apiVersion: v1
 kind: Secret
 type: Opaque
 metadata: {{- include "muster.metadata" (list $ $name) | nindent 2 }}
 ---
-# An account of its own, because the health token may be sent to proxies.
+# The state has an account of its own, because the health token may be sent to proxies.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "muster.metadata" (list $ $name) | nindent 2 }}

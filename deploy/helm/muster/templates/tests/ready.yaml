@@ -5,7 +5,7 @@ kind: Pod
 metadata:
   name: {{ include "muster.name" . }}-test
   {{- include "muster.namespace" . | replace "\n" "\n  " }}
-  # Not the labels of the agent, or its Services would send connections here.
+  # This pod must not have the labels of the agent, or the agent's Services would send connections here.
   labels:
     app.kubernetes.io/name: muster-test
   annotations:
