@@ -11,7 +11,7 @@ import { Silences } from './silences.ts';
  * Cycles beyond the dead threshold for which a member must have been reachable. Only then a DEAD verdict is a
  * violation.
  */
-const SETTLED_AFTER = 4;
+const SETTLED_AFTER_CYCLES = 4;
 /**
  * Maximum link impairment at which DEAD verdicts must be correct. With more packet loss, whole cycles of handshakes
  * fail. A host that delays every message by more than this share of an interval misses deadlines.
@@ -23,7 +23,7 @@ const TELLS_DEATH = { loss: 0.25, slowness: 0.1 };
  */
 const TELLS_SUSPICION = { loss: 0.1, slowness: 0.1 };
 /** How long a justified suspicion may keep spreading, in cycles. */
-const LINGERS = 60;
+const LINGER_CYCLES = 60;
 /** A member must stay alive while one in so many pods behind its balancer responds. */
 const ONE_POD_IN = 3;
 
@@ -35,7 +35,7 @@ const ONE_POD_IN = 3;
  */
 export const accuracy: CheckerFactory = (world) => {
   const { gossipInterval, deadThreshold } = world.config;
-  const window = (deadThreshold + SETTLED_AFTER) * gossipInterval;
+  const window = (deadThreshold + SETTLED_AFTER_CYCLES) * gossipInterval;
   const forDeath = new Links(world, TELLS_DEATH);
   const forSuspicion = new Links(world, TELLS_SUSPICION);
   const history = new History(world);
@@ -147,7 +147,7 @@ class Reasons {
 
   given(suspected: Host): boolean {
     const last = this.#lastGiven.get(suspected);
-    return last !== undefined && this.#world.now - last < LINGERS * this.#world.config.gossipInterval;
+    return last !== undefined && this.#world.now - last < LINGER_CYCLES * this.#world.config.gossipInterval;
   }
 
   look(): void {

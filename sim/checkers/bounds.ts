@@ -25,7 +25,7 @@ const TRIES_OF_TARGET = 8;
  * Intervals after the report of a death in which its confirmation may run: the time to refute it, a handshake and
  * indirect probes.
  */
-const CONFIRMED_WITHIN = 4;
+const CONFIRMED_WITHIN_CYCLES = 4;
 
 /** What a life has done in the current interval. */
 interface Work {
@@ -92,7 +92,7 @@ export const bounds: CheckerFactory = (world) => {
   function allowedContacts(life: NodeProcess): number {
     const reported = reports.get(life);
     for (const [id, at] of reported ?? []) {
-      if (world.now - at > CONFIRMED_WITHIN * gossipInterval) reported?.delete(id);
+      if (world.now - at > CONFIRMED_WITHIN_CYCLES * gossipInterval) reported?.delete(id);
     }
     return CYCLES_IN_INTERVAL * contactsOfCycle + (reported?.size ?? 0);
   }

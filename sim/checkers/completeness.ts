@@ -6,23 +6,23 @@ import { Links } from './links.ts';
 import { Silences } from './silences.ts';
 
 /** Cycles beyond the dead threshold until all nodes know of a crash, whatever the size of the mesh. */
-const SLACK = 6;
+const SLACK_CYCLES = 6;
 /** Additional cycles when more members crash at once than a node can contact in every cycle. */
-const CROWD_SLACK = 6;
-/** Replaces {@link SLACK} while the network is impaired elsewhere. */
-const DISTURBED_SLACK = 10;
+const CROWD_SLACK_CYCLES = 6;
+/** Replaces {@link SLACK_CYCLES} while the network is impaired elsewhere. */
+const DISTURBED_SLACK_CYCLES = 10;
 /**
  * Cycles until all nodes have noticed a change of the network, so that it no longer affects how later crashes are
  * detected.
  */
-const ABSORBED = 40;
+const ABSORBED_AFTER_CYCLES = 40;
 /** Cycles until all nodes know of an acknowledged graceful leave. Detecting a crash takes far longer. */
-const LEAVE_SPREADS = 7;
+const LEAVE_SPREADS_WITHIN_CYCLES = 7;
 /**
  * Time after a change of a reachable host until it no longer delays a verdict that depends on relays, ms: a member
  * looks for another relay, a new relay waits for its members, and an orphan has time to name new ones.
  */
-const RELAYS_SETTLE = 30_000;
+const RELAYS_SETTLE_MS = 30_000;
 /** Maximum impairment of the links of nodes that must detect a crash. */
 const TELLS = { loss: 0.1, slowness: 0.1 };
 
@@ -75,13 +75,13 @@ export const completeness: CheckerFactory = (world) => {
    */
   function detection(): number {
     const dead = [...world.hosts.values()].filter(
-      (host) => host.life === undefined && world.now - host.since < cycles(2 * ABSORBED),
+      (host) => host.life === undefined && world.now - host.since < cycles(2 * ABSORBED_AFTER_CYCLES),
     ).length;
     const places = 2 * gossipFactor;
     if (dead <= places) return deadThreshold;
     // If more nodes have crashed than survived, some are not contacted by anybody until others are declared dead.
     const rounds = dead <= world.live().length ? 1 : Math.ceil(dead / places);
-    return deadThreshold * rounds + CROWD_SLACK;
+    return deadThreshold * rounds + CROWD_SLACK_CYCLES;
   }
 
   /**
@@ -111,7 +111,10 @@ export const completeness: CheckerFactory = (world) => {
 
   /** Time after an acknowledged leave at which the observer must know of it, in ms. */
   function leaveBound(left: Host, observer: Host): number {
-    return cycles(LEAVE_SPREADS) + Math.max(relayDelay(left, observer) ?? 0, timeUntil(silentAt.get(observer), left));
+    return (
+      cycles(LEAVE_SPREADS_WITHIN_CYCLES) +
+      Math.max(relayDelay(left, observer) ?? 0, timeUntil(silentAt.get(observer), left))
+    );
   }
 
   /** Additional time if one of the two is outbound, ms, or undefined if the relays may not connect them. */
@@ -125,7 +128,7 @@ export const completeness: CheckerFactory = (world) => {
       world.networkChangedAt,
       ...reachable.map((host) => (host === crashed && host.role !== 'relay' ? 0 : host.since)),
     );
-    return Math.max(0, changedAt + RELAYS_SETTLE - crashed.since);
+    return Math.max(0, changedAt + RELAYS_SETTLE_MS - crashed.since);
   }
 
   function directBound(crashed: Host, observer: Host, found: Found): number | undefined {
@@ -135,11 +138,13 @@ export const completeness: CheckerFactory = (world) => {
     if ((lonelyAt.get(observer) ?? Number.NEGATIVE_INFINITY) >= crashed.since) return undefined;
     // Without reports a node needs up to two walks, and while idle it may skip every second cycle.
     const unaided = (behindAt.get(observer) ?? -1) >= crashed.since ? 4 * world.live().length : 0;
-    if (world.network.calm) return cycles(found.detection + SLACK + Math.max(found.ownFinding, unaided));
-    const long = cycles(ABSORBED);
+    if (world.network.calm) return cycles(found.detection + SLACK_CYCLES + Math.max(found.ownFinding, unaided));
+    const long = cycles(ABSORBED_AFTER_CYCLES);
     const absorbed = crashed.since - world.networkChangedAt >= long;
     if (!absorbed || !links.reachedByMost(observer, long)) return undefined;
-    return world.now - links.since(observer, crashed) >= long ? cycles(found.detection + DISTURBED_SLACK) : undefined;
+    return world.now - links.since(observer, crashed) >= long
+      ? cycles(found.detection + DISTURBED_SLACK_CYCLES)
+      : undefined;
   }
 
   /** A node that only compromised ones contact may be isolated. So it may suspect a crashed member for longer. */

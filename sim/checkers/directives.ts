@@ -7,7 +7,7 @@ import { type CheckerFactory, Violation } from './checker.ts';
  * Cycles in which a directive spreads from a node that a forger has given it to. A forger may hold one back until the
  * last moment. Between two outbound members whose relays lack its key, each of two hops takes up to ten cycles.
  */
-const SPREADS_WITHIN = 25;
+const SPREADS_WITHIN_CYCLES = 25;
 
 /** What a node held after its last change. */
 interface Held {
@@ -48,7 +48,7 @@ export const directives: CheckerFactory = (world) => {
     onSettled() {
       const honest = world.live().filter(({ forger }) => forger === undefined);
       const hasForger = honest.length < world.live().length;
-      const dueFrom = world.now - (hasForger ? SPREADS_WITHIN * world.config.gossipInterval : 0);
+      const dueFrom = world.now - (hasForger ? SPREADS_WITHIN_CYCLES * world.config.gossipInterval : 0);
       for (const holder of honest) {
         for (const [item, arrivedAt] of (holder.life && before.get(holder.life)?.items) ?? []) {
           if (arrivedAt > dueFrom || !isConnected(world, holder, item)) continue;

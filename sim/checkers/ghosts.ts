@@ -4,9 +4,9 @@ import { changesOf } from './changes.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
 
 /** Cycles beyond the dead threshold after which the whole mesh knows of a death. */
-const KNOWN_AFTER = 6;
+const KNOWN_AFTER_CYCLES = 6;
 /** Cycles without any fault after which no node shows a long-dead member as alive. */
-const QUIET_AFTER = 60;
+const QUIET_AFTER_CYCLES = 60;
 
 interface Death {
   readonly version: Version;
@@ -27,7 +27,7 @@ interface Death {
 export const noGhosts: CheckerFactory = (world) => {
   const deaths = new WeakMap<NodeProcess, Map<NodeId, Death>>();
   const { gossipInterval, deadThreshold } = world.config;
-  const patience = (deadThreshold + KNOWN_AFTER) * gossipInterval;
+  const patience = (deadThreshold + KNOWN_AFTER_CYCLES) * gossipInterval;
 
   /** Whether no node with this id has run for `time`. */
   const isGone = (id: NodeId, time: number): boolean =>
@@ -78,7 +78,7 @@ export const noGhosts: CheckerFactory = (world) => {
         }
         // After a restart a node suspects the members of its snapshot that it does not find again.
         if (to === 'SUSPECTED_DEAD' && life.core.record(id)?.state === 'HEALTHY') continue;
-        const quiet = QUIET_AFTER * gossipInterval;
+        const quiet = QUIET_AFTER_CYCLES * gossipInterval;
         // A node that was paused may process old messages in which dead members are alive. A node that has just started
         // has none.
         const newcomer = life.startedAt === host.since ? host : undefined;

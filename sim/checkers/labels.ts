@@ -10,7 +10,7 @@ import { hearEachOther } from './service.ts';
  * Cycles in which labels reach all peers. A pod that replaces them sooner may not have heard of them, so a later pod
  * may bring them as new.
  */
-const SPREADS_WITHIN = 2;
+const SPREADS_WITHIN_CYCLES = 2;
 
 /** The revisions of a member's labels that a node has shown, the present one last, and when that came. */
 interface Shown {
@@ -40,7 +40,7 @@ export const labels: CheckerFactory = (world) => {
         const { revisions, since } = shown.get(id) ?? { revisions: [], since: at };
         const before = revisions.at(-1) ?? -1;
         const revision = revisionIn(record);
-        const wasFleeting = revisions.length > 1 && at - since < SPREADS_WITHIN * world.config.gossipInterval;
+        const wasFleeting = revisions.length > 1 && at - since < SPREADS_WITHIN_CYCLES * world.config.gossipInterval;
         if (revision !== before)
           shown.set(id, { revisions: [...(wasFleeting ? revisions.slice(0, -1) : revisions), revision], since: at });
         const isUpheld = pods.some((pod) => pod.live && pod.since <= since && pod.labelsSet === before);
@@ -48,7 +48,7 @@ export const labels: CheckerFactory = (world) => {
         const isRollback = revisions.some((earlier) => earlier > before);
         // An old pod that reloads before it has heard of the new one has new settings too.
         const isRace = pods.some(
-          ({ reloadedAt }) => Math.abs(reloadedAt - since) < SPREADS_WITHIN * world.config.gossipInterval,
+          ({ reloadedAt }) => Math.abs(reloadedAt - since) < SPREADS_WITHIN_CYCLES * world.config.gossipInterval,
         );
         if (revisions.length < 2 || isRollback || isRace || !isUpheld || !hearEachOther(world, history, host, id))
           continue;

@@ -5,12 +5,12 @@ import { type CheckerFactory, Violation } from './checker.ts';
 import { detectionTime, History, isSteady, timeOf } from './history.ts';
 
 /** Cycles in which the survivor of two sites puts the other one last, and for which it may lead in a new pod. */
-const ALONE_WITHIN = 12;
-const NEW_POD_WITHIN = 6;
+const ALONE_WITHIN_CYCLES = 12;
+const NEW_POD_WITHIN_CYCLES = 6;
 /** Cycles in which an outbound member that is cut off finds the others dead. */
-const OUTBOUND_WITHIN = 35;
+const OUTBOUND_WITHIN_CYCLES = 35;
 /** The time in which the order follows up to four URLs: two requests, and a pause before each, ms. */
-const FOLLOWS_WITHIN = 10_000;
+const FOLLOWS_WITHIN_MS = 10_000;
 const OPEN_REQUESTS = 4;
 
 /** When each of these conditions was last true for a process. */
@@ -51,14 +51,14 @@ export const order: CheckerFactory = (world) => {
     const age = world.now - Math.max(observer.since, empty);
     const isPair = [...world.hosts.values()].every((host) => host.id === id || host.id === observer.id);
     const isRelayed = [observer, ...world.hostsOf(id)].some(({ role }) => role === 'outbound');
-    const usual = (isRelayed ? timeOf(world, OUTBOUND_WITHIN) : detectionTime(world)) + (isPair ? 0 : follows);
+    const usual = (isRelayed ? timeOf(world, OUTBOUND_WITHIN_CYCLES) : detectionTime(world)) + (isPair ? 0 : follows);
     if (history.soundFor < usual) return false;
     const isQuick = isPair && !isRelayed;
     // The last contact may have come up to a cycle after it was sampled.
-    const alone = isQuick ? timeOf(world, ALONE_WITHIN + 1) : usual;
+    const alone = isQuick ? timeOf(world, ALONE_WITHIN_CYCLES + 1) : usual;
     if (world.now - inTouch >= alone && age >= alone) return true;
     if (history.absentFor(id) < usual || history.undisturbedFor < usual) return false;
-    if (isQuick) return age >= timeOf(world, NEW_POD_WITHIN);
+    if (isQuick) return age >= timeOf(world, NEW_POD_WITHIN_CYCLES);
     return age >= usual && isSteady(world, observer, usual);
   }
 
@@ -86,7 +86,7 @@ export const order: CheckerFactory = (world) => {
         const times = sample(observer, life);
         const services = [...(life.reader.services ?? [])].filter(([, url]) => world.ingress.urls.includes(url));
         if (services.every(([id]) => id === observer.id)) times.empty = world.now;
-        const follows = FOLLOWS_WITHIN * Math.ceil(services.length / OPEN_REQUESTS);
+        const follows = FOLLOWS_WITHIN_MS * Math.ceil(services.length / OPEN_REQUESTS);
         const isLongAgo = (at = Number.NEGATIVE_INFINITY): boolean => world.now - at > follows;
         /** An earlier entry that no working service may follow. */
         let ahead: string | undefined;

@@ -6,9 +6,9 @@ import { History, isSteady, timeOf } from './history.ts';
 import { hangingTime, hearEachOther, lists } from './service.ts';
 
 /** Cycles beyond the tolerance for the first failed check, the calls and the broadcast. A question takes ten. */
-const DROPS_WITHIN = 5;
+const DROPS_WITHIN_CYCLES = 5;
 /** Cycles after which "service ends" demands the same of all readers. */
-const DEMANDED_FOR = 15;
+const DEMANDED_FOR_CYCLES = 15;
 
 /**
  * Settled pods that can call each other end their service right after the tolerance, without a question in the record.
@@ -25,14 +25,14 @@ export const quickDrop: CheckerFactory = (world) => {
     const isSettled = (pod: Host): boolean =>
       pod.callsSiblings && pod.sidecar?.site === originals[0]?.sidecar?.site && isSteady(world, pod, time);
     const wait = Math.max(...originals.map((pod) => pod.tolerance + hangingTime(pod, world.now - unready)));
-    const overdue = unready - wait - timeOf(world, DROPS_WITHIN);
-    if (overdue < 0 || overdue > timeOf(world, DEMANDED_FOR)) return false;
+    const overdue = unready - wait - timeOf(world, DROPS_WITHIN_CYCLES);
+    if (overdue < 0 || overdue > timeOf(world, DEMANDED_FOR_CYCLES)) return false;
     return history.callableFor(id) >= time && originals.every(isSettled);
   }
 
   /** A broadcast reaches one pod of each member, and that may be a pod that has just come or gone. */
   function getsBroadcast(pods: readonly Host[], id: NodeId): boolean {
-    const time = history.unreadyFor(id) + timeOf(world, DEMANDED_FOR);
+    const time = history.unreadyFor(id) + timeOf(world, DEMANDED_FOR_CYCLES);
     return pods.every((pod) =>
       pod.live
         ? isSteady(world, pod, time) && (pod.id === id || hearEachOther(world, history, pod, id))

@@ -1,24 +1,24 @@
 import type { NodeId } from '../../src/base/brands.ts';
 import { PRECEDENCE_RULES } from '../../src/wire/replica-precedence.ts';
-import { DEFAULT_TOLERANCE, type Host, type NodeProcess } from '../engine/host.ts';
+import { DEFAULT_TOLERANCE_MS, type Host, type NodeProcess } from '../engine/host.ts';
 import type { Step, World } from '../engine/world.ts';
 import { changesOf } from './changes.ts';
 import { type Checker, type CheckerFactory, Violation } from './checker.ts';
 import { detectionTime, History, isSteady, mayBeSilent, timeOf } from './history.ts';
-import { hangingTime, hearEachOther, lists, RECOVERS_WITHIN, settingsTime } from './service.ts';
+import { hangingTime, hearEachOther, lists, RECOVERS_WITHIN_CYCLES, settingsTime } from './service.ts';
 
 /** Cycles in which `READY` must end. */
-const ENDS_WITHIN = 20;
+const ENDS_WITHIN_CYCLES = 20;
 /** Cycles in which an outbound member that is cut off begins to doubt its list. */
-const DOUBTS_WITHIN = 23;
+const DOUBTS_WITHIN_CYCLES = 23;
 /** Cycles for which an agent that was cut off keeps the services that it last knew, and some to meet a peer. */
-const KEPT_FOR = 35;
+const KEPT_FOR_CYCLES = 35;
 /** Cycles in which the first question of a member that returns reaches a reader. */
-const ASKS_WITHIN = 2;
+const ASKS_WITHIN_CYCLES = 2;
 /** Cycles in which the pods repeat a withdrawal that has lost to simultaneous new settings, and a reader gets it. */
-const REPEATED_WITHIN = 4;
+const REPEATED_WITHIN_CYCLES = 4;
 /** The time in which all pods have noticed a failure, and their earlier versions have spread, ms. */
-const NOTICED_WITHIN = 5_000;
+const NOTICED_WITHIN_MS = 5_000;
 
 /** What the world has delivered to a process about a member. */
 interface Seen {
@@ -68,7 +68,7 @@ class ServiceEnds implements Checker {
   constructor(world: World) {
     this.#world = world;
     this.#history = new History(world);
-    this.#limit = timeOf(world, ENDS_WITHIN);
+    this.#limit = timeOf(world, ENDS_WITHIN_CYCLES);
   }
 
   onStep(step: Step): void {
@@ -122,7 +122,7 @@ class ServiceEnds implements Checker {
       history.absentFor(id) > world.now - seen.confirmedAt
     )
       return 'its death was confirmed';
-    if (history.undisturbedFor < timeOf(world, RECOVERS_WITHIN)) return undefined;
+    if (history.undisturbedFor < timeOf(world, RECOVERS_WITHIN_CYCLES)) return undefined;
     if (!isSteady(world, observer, observer.role === 'outbound' ? this.#limit : 0)) return undefined;
     const unready = history.unreadyFor(id) - Math.max(...world.hostsOf(id).map(graceOf));
     if (this.#wasWithdrawn(observer, id, unready)) return 'no server has worked since its withdrawal';
@@ -154,9 +154,10 @@ class ServiceEnds implements Checker {
     const seen = this.#seenBy(observer, id);
     if (seen?.withdrawnAt === undefined || observer.id === id) return false;
     if (seen.isReady === false && now - seen.withdrawnAt <= this.#history.unreadyFor(id)) seen.endedAt = now;
-    if (seen.overtakenAt !== undefined && now - seen.overtakenAt < timeOf(this.#world, REPEATED_WITHIN)) return false;
+    if (seen.overtakenAt !== undefined && now - seen.overtakenAt < timeOf(this.#world, REPEATED_WITHIN_CYCLES))
+      return false;
     if (seen.endedAt === undefined || seen.endedAt < (this.#oldCopyServedAt.get(id) ?? 0)) return false;
-    return now - seen.endedAt < unready - NOTICED_WITHIN;
+    return now - seen.endedAt < unready - NOTICED_WITHIN_MS;
   }
 
   /**
@@ -167,7 +168,7 @@ class ServiceEnds implements Checker {
     const world = this.#world;
     const back = world.now - (this.#seenBy(observer, id)?.downAt ?? Number.NEGATIVE_INFINITY);
     const asks = (pod: Host): boolean => !pod.isOld && isSteady(world, pod, back);
-    if (back <= timeOf(world, ASKS_WITHIN) || back >= unready || !world.hostsOf(id).some(asks)) return false;
+    if (back <= timeOf(world, ASKS_WITHIN_CYCLES) || back >= unready || !world.hostsOf(id).some(asks)) return false;
     // An observer that has lost several members together may have been cut off itself.
     const time = this.#history.unreadyFor(id) + this.#limit;
     const wasLost = (other: Host): boolean =>
@@ -198,7 +199,7 @@ class ServiceEnds implements Checker {
   #hasWitness(observer: Host, id: NodeId): boolean {
     // A witness from before the loss confirms it at once. After a later one, the agent keeps the member for a while.
     const sinceLoss = this.#history.absentFor(id) || Number.POSITIVE_INFINITY;
-    const time = Math.min(sinceLoss + NOTICED_WITHIN, timeOf(this.#world, KEPT_FOR) + this.#limit);
+    const time = Math.min(sinceLoss + NOTICED_WITHIN_MS, timeOf(this.#world, KEPT_FOR_CYCLES) + this.#limit);
     const isWitness = (peer: Host): boolean =>
       peer.id !== observer.id && this.#isPeer(peer, id, time) && this.#knows(observer, peer);
     return (
@@ -233,7 +234,7 @@ class ServiceEnds implements Checker {
     if (knownFor >= this.#limit || pods.some(({ live }) => live)) return false;
     const lostFor = world.now - Math.max(...pods.map(({ since }) => since));
     const wasCutOff = (host: Host): boolean => host.role === 'outbound' && !isSteady(world, host, lostFor);
-    return lostFor - knownFor <= timeOf(world, DOUBTS_WITHIN) && world.live().some(wasCutOff);
+    return lostFor - knownFor <= timeOf(world, DOUBTS_WITHIN_CYCLES) && world.live().some(wasCutOff);
   }
 
   #isPeer(host: Host, id: NodeId, time: number): boolean {
@@ -260,7 +261,7 @@ class ServiceEnds implements Checker {
  * settled.
  */
 function overtakes(metadata: Uint8Array, { ready, withdrawnAt }: Seen, at: number): boolean {
-  if (ready === undefined || withdrawnAt === undefined || at - withdrawnAt > NOTICED_WITHIN) return false;
+  if (ready === undefined || withdrawnAt === undefined || at - withdrawnAt > NOTICED_WITHIN_MS) return false;
   const settled = PRECEDENCE_RULES.questionsIn(ready).find(({ topic }) => topic === 'service');
   return (
     PRECEDENCE_RULES.questionsIn(metadata).some(({ id }) => id === settled?.id) &&
@@ -270,5 +271,5 @@ function overtakes(metadata: Uint8Array, { ready, withdrawnAt }: Seen, at: numbe
 
 /** What a long tolerance and a hanging server add, ms. */
 function graceOf(pod: Host): number {
-  return Math.max(0, pod.tolerance - DEFAULT_TOLERANCE) + hangingTime(pod);
+  return Math.max(0, pod.tolerance - DEFAULT_TOLERANCE_MS) + hangingTime(pod);
 }

@@ -6,17 +6,17 @@ import { type CheckerFactory, Violation } from './checker.ts';
 import { History, isSteady, mayBeSilent, timeOf } from './history.ts';
 
 /** Cycles in which the return of a server or of a member overtakes the reports of its failure. */
-const RETURNS_WITHIN = 14;
+const RETURNS_WITHIN_CYCLES = 14;
 /** Cycles after a fault in which pods that it has parted may still overwrite each other. */
-export const RECOVERS_WITHIN = 30;
+export const RECOVERS_WITHIN_CYCLES = 30;
 /**
  * Cycles in which all readers get a working server: a check that hangs, three passes, and a correction of a sibling.
  */
-const LISTED_WITHIN = 20;
+const LISTED_WITHIN_CYCLES = 20;
 /** Cycles in which a pod that yields gets its settings into the record (docs/internals/replicas.md, "Precedence"). */
-const ROLLS_BACK_WITHIN = 65;
+const ROLLS_BACK_WITHIN_CYCLES = 65;
 /** The timeout of a check, ms. */
-const HANGS_FOR = 5_000;
+const HANGS_FOR_MS = 5_000;
 
 /**
  * A reader that gets the service of another member goes on doing so while some server works, or fails within its
@@ -24,7 +24,7 @@ const HANGS_FOR = 5_000;
  */
 export const serviceLasts: CheckerFactory = (world) => {
   const history = new History(world);
-  const window = timeOf(world, RETURNS_WITHIN);
+  const window = timeOf(world, RETURNS_WITHIN_CYCLES);
   const listedBy = new WeakMap<NodeProcess, Set<NodeId>>();
   const gaps = new Map<string, number>();
   const isOwed = (observer: Host, id: NodeId): boolean =>
@@ -59,7 +59,7 @@ export const serviceLasts: CheckerFactory = (world) => {
 /** Every reader gets the service of a member in which one server has worked for 20 s, whatever the others do. */
 export const readyReturns: CheckerFactory = (world) => {
   const history = new History(world);
-  const limit = timeOf(world, LISTED_WITHIN);
+  const limit = timeOf(world, LISTED_WITHIN_CYCLES);
   const isDue = (id: NodeId): boolean =>
     history.readyFor(id) >= limit &&
     !mayMissSite(world, history, id) &&
@@ -90,7 +90,7 @@ export const readyReturns: CheckerFactory = (world) => {
  * "Limits").
  */
 function mayMissSite(world: World, history: History, id: NodeId): boolean {
-  const time = history.halvedFor(id) - timeOf(world, LISTED_WITHIN);
+  const time = history.halvedFor(id) - timeOf(world, LISTED_WITHIN_CYCLES);
   return world.hostsOf(id).some(({ callsSiblings, tolerance }) => callsSiblings && time < tolerance);
 }
 
@@ -100,7 +100,7 @@ function mayMissSite(world: World, history: History, id: NodeId): boolean {
  */
 export function settingsTime(world: World, id: NodeId, usual: number): number {
   const pods = world.hostsOf(id);
-  const slow = timeOf(world, ROLLS_BACK_WITHIN);
+  const slow = timeOf(world, ROLLS_BACK_WITHIN_CYCLES);
   const isPlain = ({ labelsSet, since, live }: Host): boolean => live && labelsSet === 0 && since < usual / 2;
   if (pods.every(isPlain)) return usual;
   const running = pods.filter(({ live }) => live);
@@ -110,8 +110,9 @@ export function settingsTime(world: World, id: NodeId, usual: number): number {
 
 /** Whether nothing has lately kept an observer and the pods of a member from hearing of each other. */
 export function hearEachOther(world: World, history: History, observer: Host, id: NodeId): boolean {
-  const time = timeOf(world, RECOVERS_WITHIN);
-  if (history.undisturbedFor < time || history.presentFor(observer.id) < timeOf(world, RETURNS_WITHIN)) return false;
+  const time = timeOf(world, RECOVERS_WITHIN_CYCLES);
+  if (history.undisturbedFor < time || history.presentFor(observer.id) < timeOf(world, RETURNS_WITHIN_CYCLES))
+    return false;
   if (observer.onlineAt > Math.max(0, world.now - time) || mayBeSilent(world, observer, time)) return false;
   const pods = world.hostsOf(id).filter(({ live }) => live);
   // After a fault, 0.4.0 may restore the service only together with its settings, for which it waits 30 s.
@@ -132,8 +133,8 @@ export function hearEachOther(world: World, history: History, observer: Host, id
  * hung.
  */
 export function hangingTime({ server }: Host, failedAt = Number.POSITIVE_INFINITY): number {
-  const mayHaveHung = server.workedFor < HANGS_FOR && server.since > failedAt - HANGS_FOR;
-  return server.state === 'hanging' || mayHaveHung ? 2 * HANGS_FOR : 0;
+  const mayHaveHung = server.workedFor < HANGS_FOR_MS && server.since > failedAt - HANGS_FOR_MS;
+  return server.state === 'hanging' || mayHaveHung ? 2 * HANGS_FOR_MS : 0;
 }
 
 /** Whether a reader of `/services` at this host gets the member now. */

@@ -5,7 +5,7 @@ import { looksLikeCopy, mayBeSilent, timeOf } from './history.ts';
 import type { Links } from './links.ts';
 
 /** Cycles in which a silent pod ends its open call, gets a response to the next one, and hears from a peer again. */
-const RESUMES_WITHIN = 5;
+const RESUMES_WITHIN_CYCLES = 5;
 
 /**
  * Records when a pod last had to stay silent. A copy stops gossiping if its call to the member's address gets no
@@ -25,7 +25,7 @@ export class Silences {
 
   isRecent(life: NodeProcess | undefined): boolean {
     const last = life && this.#justifiedAt.get(life);
-    return last !== undefined && this.#world.now - last < timeOf(this.#world, RESUMES_WITHIN);
+    return last !== undefined && this.#world.now - last < timeOf(this.#world, RESUMES_WITHIN_CYCLES);
   }
 
   stepped({ at, host, life, input }: Step): void {

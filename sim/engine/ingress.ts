@@ -1,7 +1,7 @@
 import type { UrlOutcome, UrlProbe } from '../../src/memberlist/services/url-checks.ts';
 import type { Host, NodeProcess } from './host.ts';
 import { serviceUrlOf } from './identity.ts';
-import { RECONNECT_AFTER, RESEND_AFTER } from './network.ts';
+import { RECONNECT_AFTER_MS, RESEND_AFTER_MS } from './network.ts';
 import type { PodNetworkSetup } from './pod-network.ts';
 
 /** The agent's time limit for a request to a service's URL. */
@@ -9,7 +9,7 @@ const TIMEOUT_MS = 2_000;
 /** The time of a request with its TCP and TLS handshakes. */
 const REQUEST_MS = 250;
 /** The first retransmission timeout of each packet of a request: two for TCP, four for TLS and two for HTTP. */
-const PACKETS = [RECONNECT_AFTER, RECONNECT_AFTER, ...Array.from({ length: 6 }, () => RESEND_AFTER)];
+const PACKETS = [RECONNECT_AFTER_MS, RECONNECT_AFTER_MS, ...Array.from({ length: 6 }, () => RESEND_AFTER_MS)];
 
 type IngressSetup = Pick<PodNetworkSetup, 'network' | 'within' | 'random'>;
 

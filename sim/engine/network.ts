@@ -6,9 +6,9 @@ const PACKET_BYTES = 1_428;
 /**
  * TCP's first retransmission timeout, which doubles with each retry (the smallest RTO of Linux; RFC 6298, section 5).
  */
-export const RESEND_AFTER = 200;
+export const RESEND_AFTER_MS = 200;
 /** TCP's first retransmission timeout for the first packet of a connection (RFC 6298, section 2.1). */
-export const RECONNECT_AFTER = 1_000;
+export const RECONNECT_AFTER_MS = 1_000;
 /**
  * A message whose packet was lost more often than this is never delivered. Its caller's deadline has long passed by
  * then.
@@ -145,7 +145,7 @@ export class Network {
     this.#bytes.set(link, (this.#bytes.get(link) ?? 0) + bytes);
     this.largest = Math.max(this.largest, bytes);
     if (!this.reaches(from.name, to.name)) return undefined;
-    return this.#travel(from, to, Math.max(1, Math.ceil(bytes / PACKET_BYTES)), RESEND_AFTER);
+    return this.#travel(from, to, Math.max(1, Math.ceil(bytes / PACKET_BYTES)), RESEND_AFTER_MS);
   }
 
   /**
@@ -155,8 +155,8 @@ export class Network {
    */
   connect(from: Place, to: Place): number | undefined {
     if (!this.reaches(from.name, to.name) || !this.reaches(to.name, from.name)) return undefined;
-    const there = this.#travel(from, to, 1, RECONNECT_AFTER);
-    const back = this.#travel(to, from, 1, RECONNECT_AFTER);
+    const there = this.#travel(from, to, 1, RECONNECT_AFTER_MS);
+    const back = this.#travel(to, from, 1, RECONNECT_AFTER_MS);
     return there === undefined || back === undefined ? undefined : there + back;
   }
 

@@ -3,7 +3,7 @@ import { millis, type Now, unixMillis } from '../../src/base/brands.ts';
 /** The wall-clock time at which virtual time starts: 2026-01-01T00:00:00Z. */
 export const EPOCH = Date.UTC(2026, 0, 1);
 
-const NANOSECOND = 1e-6;
+const NANOSECOND_MS = 1e-6;
 
 /**
  * The clocks of a host. Both have the same drift; the wall clock can also be set. They are relative to virtual time, in
@@ -30,6 +30,6 @@ export class NodeClock {
    * an early wake.
    */
   virtualAt(monotonic: number): number {
-    return monotonic / (1 + this.drift) + NANOSECOND;
+    return monotonic / (1 + this.drift) + NANOSECOND_MS;
   }
 }

@@ -6,11 +6,11 @@ import type { Host, LinkEnd, NodeProcess } from './host.ts';
 import { type Network, RESET_BYTES } from './network.ts';
 
 /** An attempt to open a link fails after this time, ms. */
-const OPEN_TIMEOUT = 5_000;
+const OPEN_TIMEOUT_MS = 5_000;
 /** An end closes a link that has carried nothing for this time, ms. */
-const SILENCE_TIMEOUT = 10_000;
+const SILENCE_TIMEOUT_MS = 10_000;
 /** Time between two keep-alive pings, ms. */
-const PING_INTERVAL = 2_000;
+const PING_INTERVAL_MS = 2_000;
 
 type OpenLink = Extract<Effect, { kind: 'openLink' }>;
 
@@ -50,7 +50,7 @@ export class RelayLinks {
         outcome();
       });
     const fail = (): void => conclude(() => takeIn(host, life, { kind: 'linkClosed', peer: relay }));
-    later(OPEN_TIMEOUT, fail);
+    later(OPEN_TIMEOUT_MS, fail);
     const target = hostAt(address);
     if (target === undefined) return;
     const roundTrip = (next: () => void): void => {
@@ -114,7 +114,7 @@ export class RelayLinks {
   #ping(member: LinkEnd, heardAt: number): void {
     const { network, later, now } = this.#setup;
     const relay = member.other();
-    later(PING_INTERVAL, () => {
+    later(PING_INTERVAL_MS, () => {
       const ends = [member, relay];
       const from = member.host;
       const to = relay.host;
@@ -122,7 +122,7 @@ export class RelayLinks {
       const isReset = isConnected && ends.some((end) => isOver(end) && !end.host.vanished);
       if (isConnected && ends.every((end) => end.state === 'open' && !isOver(end) && !end.host.paused)) {
         this.#ping(member, now());
-      } else if (isReset || now() - heardAt > SILENCE_TIMEOUT - PING_INTERVAL / 2) {
+      } else if (isReset || now() - heardAt > SILENCE_TIMEOUT_MS - PING_INTERVAL_MS / 2) {
         for (const end of ends) this.#lose(end);
       } else {
         this.#ping(member, heardAt);

@@ -7,7 +7,7 @@ import { compareRecords, type MemberRecord } from '../../src/store/record.ts';
 import type { Disk, NodeProcess } from './host.ts';
 
 /** The least time between two writes of members, by all replicas together, ms. */
-const MEMBERS_GAP = 60_000;
+const MEMBERS_GAP_MS = 60_000;
 
 /** The Secret that the pods of a member share (docs/install/sidecar-options.md). Its records may be a minute old. */
 export class StateSecret {
@@ -49,7 +49,7 @@ export class StateSecret {
     const { core } = life;
     const isDue =
       (this.#revisions.get(life) ?? 0) !== core.directivesRevision ||
-      (core.recordCount > 1 && (this.#records.size === 0 || now - this.#writtenAt >= MEMBERS_GAP)) ||
+      (core.recordCount > 1 && (this.#records.size === 0 || now - this.#writtenAt >= MEMBERS_GAP_MS)) ||
       (life.isLeaving && core.otherRecords().some(({ id }) => !this.#records.has(id)));
     if (life.awaitsState || !isDue) return;
     this.#writtenAt = now;

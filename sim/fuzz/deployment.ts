@@ -5,9 +5,9 @@ import type { Action, Timed } from '../faults/action.ts';
 export type Ending = 'leave' | 'crash' | 'vanish';
 
 /** The time from the start of an agent until its server listens, ms. */
-const SERVER_STARTS = 2_300;
+const SERVER_START_MS = 2_300;
 /** The server of a pod stops this long before its agent, ms. */
-const SERVER_STOPS = 50;
+const SERVER_STOP_MS = 50;
 
 type Template = Omit<Extract<Action, { kind: 'replica' }>, 'kind' | 'host'>;
 
@@ -53,7 +53,7 @@ export class Deployment {
     const sidecar = { ...this.template.sidecar, ...more.sidecar };
     this.add(at, { kind: 'replica', host, ...this.template, ...more, sidecar });
     const varied = this.#varied(state);
-    if (varied !== 'failing') this.add(at + SERVER_STARTS, { kind: 'server', host, state: varied });
+    if (varied !== 'failing') this.add(at + SERVER_START_MS, { kind: 'server', host, state: varied });
     return host;
   }
 
@@ -69,7 +69,7 @@ export class Deployment {
     this.running = this.running.filter((other) => other !== host);
     if (ending === 'leave') {
       this.add(at, { kind: 'server', host, state: 'failing' });
-      this.add(at + SERVER_STOPS, { kind: 'leave', host });
+      this.add(at + SERVER_STOP_MS, { kind: 'leave', host });
     } else this.add(at, { kind: 'crash', host, withMachine: ending === 'vanish' });
   }
 

@@ -3,7 +3,7 @@ import type { Action, Timed } from '../faults/action.ts';
 import type { FuzzCase } from './case.ts';
 
 /** Directives are published until this long after the last fault, ms. */
-const AFTER_FAULTS = 10_000;
+const AFTER_FAULTS_MS = 10_000;
 
 /**
  * Adds to a case what happens to directives: they are published, hosts get other keys, and mostly one member forges
@@ -24,7 +24,7 @@ export function withDirectives(cases: fc.Arbitrary<FuzzCase>): fc.Arbitrary<Fuzz
   });
   const steps = fc.array(step, { maxLength: 12, size: 'max' });
   return fc.tuple(cases, steps, fc.option(host)).map(([{ actions, ...mesh }, drawn, forger]) => {
-    const end = (actions.at(-1)?.at ?? 0) + AFTER_FAULTS;
+    const end = (actions.at(-1)?.at ?? 0) + AFTER_FAULTS_MS;
     const name = (index: number): string => `n${index % mesh.nodes}`;
     const added = drawn.map(({ percent, action }): Timed => {
       const named: Action = { ...action, host: name(action.host) };

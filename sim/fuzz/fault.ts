@@ -13,14 +13,14 @@ export interface Scene {
   readonly names?: readonly string[];
 }
 
-const HOUR = 3_600_000;
-const YEAR = 365 * 24 * HOUR;
+const HOUR_MS = 3_600_000;
+const YEAR_MS = 365 * 24 * HOUR_MS;
 
 /** A host, as a number modulo the number of nodes, so that it stays valid when the mesh shrinks. */
 const pick = fc.nat({ max: 9_999 });
 const picks = fc.array(pick, { minLength: 1, maxLength: 8, size: 'max' });
 const yes = fc.boolean();
-const clock = fc.constantFrom(0, 0, -HOUR, HOUR, -2_017, 5_039);
+const clock = fc.constantFrom(0, 0, -HOUR_MS, HOUR_MS, -2_017, 5_039);
 
 const oneOf = <const Word extends string>(...words: readonly Word[]): fc.Arbitrary<Word> => fc.constantFrom(...words);
 
@@ -49,7 +49,7 @@ const rivals = fc.record({
 const jump = fc.record({
   kind: oneOf('jump'),
   host: pick,
-  ahead: fc.constantFrom(HOUR, -HOUR, 30 * HOUR, YEAR, -YEAR),
+  ahead: fc.constantFrom(HOUR_MS, -HOUR_MS, 30 * HOUR_MS, YEAR_MS, -YEAR_MS),
   lasts: fc.constantFrom(500, 3_000, 15_000),
   relabels: yes,
 });

@@ -6,7 +6,7 @@ import type { ValueOf } from './fault.ts';
 
 export const MAX_PODS = 3;
 /** By this time the first pods of a case have been listed for long enough to trust their siblings' name, ms. */
-export const SETTLED = 52_000;
+export const SETTLED_AFTER_MS = 52_000;
 
 const ending = fc.constantFrom('leave', 'crash', 'vanish');
 const state = fc.constantFrom('ready', 'ready', 'failing', ...LOCAL_SERVER_STATES);
@@ -139,7 +139,11 @@ export function operate(deployment: Deployment, operation: Operation, at: number
       break;
     case 'breakdown':
       if (operation.rollout !== undefined) rollOut(deployment, operation.rollout, at);
-      deployment.setServers(Math.max(at, deployment.busyUntil + SETTLED), deployment.running, operation.failure);
+      deployment.setServers(
+        Math.max(at, deployment.busyUntil + SETTLED_AFTER_MS),
+        deployment.running,
+        operation.failure,
+      );
       break;
     case 'scale':
       if (old.length < MAX_PODS) deployment.start(at, operation.state);
@@ -179,7 +183,11 @@ export function operate(deployment: Deployment, operation: Operation, at: number
       deployment.failAllBut(at + 4_000, operation.isNew && old.length < MAX_PODS ? deployment.start(at) : host);
       break;
     case 'site':
-      addSite(deployment, operation, operation.isFirstSettled ? Math.max(at, deployment.busyUntil + SETTLED) : at);
+      addSite(
+        deployment,
+        operation,
+        operation.isFirstSettled ? Math.max(at, deployment.busyUntil + SETTLED_AFTER_MS) : at,
+      );
       break;
     case 'publish':
       deployment.add(at, { kind: 'publish', host, blocks: 1, key: 'a' });

@@ -14,7 +14,7 @@ import { settle } from '../run/settle.ts';
 import type { FuzzCase } from './case.ts';
 
 /** Time from the last action until the final checks begin, ms. */
-const AFTERMATH = 20_000;
+const AFTERMATH_MS = 20_000;
 /** Derives a separate seed for the differences between hosts. */
 const HOSTS = 0x0ca5e;
 
@@ -43,7 +43,7 @@ export function runCase(fuzzCase: FuzzCase, { wire = false, checkers = CHECKERS,
   const watching = watch(world, checkers);
   let failure: Error | undefined;
   try {
-    world.runUntil((fuzzCase.actions.at(-1)?.at ?? 0) + AFTERMATH);
+    world.runUntil((fuzzCase.actions.at(-1)?.at ?? 0) + AFTERMATH_MS);
     bringBackBootstrap(world);
     // A paused node that was asked to leave does so only when it resumes.
     world.at(world.now + world.config.leaveTimeout + 1, () => bringBackBootstrap(world));

@@ -1,22 +1,22 @@
 import * as fc from 'fast-check';
 import { seededRandom } from '../../src/base/random.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../src/gossip/contract/config.ts';
-import { AGENT_KINDS, DEFAULT_TOLERANCE } from '../engine/host.ts';
+import { AGENT_KINDS, DEFAULT_TOLERANCE_MS } from '../engine/host.ts';
 import { LATENCY_MODELS } from '../engine/latency.ts';
 import type { Timed } from '../faults/action.ts';
 import type { FuzzCase } from './case.ts';
 import { Deployment } from './deployment.ts';
 import { expand, faults, type ValueOf } from './fault.ts';
-import { conditions, cutOff, disasters, MAX_PODS, operate, operations, SETTLED } from './operations.ts';
+import { conditions, cutOff, disasters, MAX_PODS, operate, operations, SETTLED_AFTER_MS } from './operations.ts';
 
 /** In a mesh without relays, the addresses of so many members are the bootstrap addresses. */
 const FOUNDERS = 2;
 /** By this time the first pods have seen no change for so long that the sync between them rests, ms. */
-const RESTED = 85_000;
+const RESTED_AFTER_MS = 85_000;
 const RESTED_ONE_IN = 5;
 
 const pick = fc.nat({ max: 9_999 });
-const tolerance = fc.constantFrom(DEFAULT_TOLERANCE, DEFAULT_TOLERANCE, 0, 0, 2_000, 25_000);
+const tolerance = fc.constantFrom(DEFAULT_TOLERANCE_MS, DEFAULT_TOLERANCE_MS, 0, 0, 2_000, 25_000);
 
 const mishaps = fc.oneof(
   { weight: 4, arbitrary: operations },
@@ -92,7 +92,7 @@ function meshes(minLength: number, maxLength: number, isDrill: boolean): fc.Arbi
     members: fc.array(member, { minLength, maxLength, size: 'max' }),
     // A further bootstrap address at which no cluster runs.
     hasLostFounder: fc.constantFrom(false, false, false, true),
-    begin: fc.constantFrom(8_000, 22_000, SETTLED, SETTLED),
+    begin: fc.constantFrom(8_000, 22_000, SETTLED_AFTER_MS, SETTLED_AFTER_MS),
     plan: isDrill ? drillPlans : fc.oneof(plans(operations), plans(mishaps)),
   });
   return drawn.map(({ seed, latency, relays, members, hasLostFounder, begin, plan }): FuzzCase => {
@@ -129,7 +129,7 @@ function meshes(minLength: number, maxLength: number, isDrill: boolean): fc.Arbi
       signed: true,
     };
     // One more draw would change all cases of a search, including the rare ones that catch a sabotage.
-    const start = seed % RESTED_ONE_IN === 1 ? RESTED : begin;
+    const start = seed % RESTED_ONE_IN === 1 ? RESTED_AFTER_MS : begin;
     return Object.assign(mesh, entries, { actions: actionsOf(deployments, plan, start, mesh) });
   });
 }

@@ -4,7 +4,7 @@ import type { TrafficData } from './run-data.ts';
 import { rounded } from './summary.ts';
 import type { Watched } from './watched.ts';
 
-const SECOND = 1_000;
+const SECOND_MS = 1_000;
 
 /** Counts messages at each step, and reads the network's byte counters once a second. */
 export class Traffic {
@@ -60,9 +60,9 @@ export class Traffic {
     let worst: TrafficData['worst'] = null;
     for (const watched of hosts) {
       const lived = watched.lived(this.#world.now);
-      if (lived < SECOND) continue;
+      if (lived < SECOND_MS) continue;
       const { name } = watched.host;
-      const bytesPerSecond = rounded(((sent.get(name) ?? 0) * SECOND) / lived, 1);
+      const bytesPerSecond = rounded(((sent.get(name) ?? 0) * SECOND_MS) / lived, 1);
       if (bytesPerSecond > (worst?.bytesPerSecond ?? 0)) worst = { name, bytesPerSecond };
     }
     return worst;

@@ -84,11 +84,11 @@ export const PAIRED_EVENTS: EventKinds = {
 };
 
 /** Crashes of 1 to 39 s, which end around each of the agent's time limits. */
-const CRASHES = Array.from({ length: 20 }, (_, index) => 2 * index + 1);
+const CRASH_SECONDS = Array.from({ length: 20 }, (_, index) => 2 * index + 1);
 
 /** The events that are played only alone. */
 export const SINGLE_EVENTS: EventKinds = {
   maintZeroEarly: scaledToZero(0),
   lostCached: lasting('lost', 'cached'),
-  ...Object.fromEntries(CRASHES.map((seconds) => [`crash${seconds}`, short('crash', seconds)])),
+  ...Object.fromEntries(CRASH_SECONDS.map((seconds) => [`crash${seconds}`, short('crash', seconds)])),
 };

@@ -23,7 +23,7 @@ const WIRE_UP_TO = 200;
 /** Maximum drift of a host's clocks, fast or slow. */
 const MAX_DRIFT = 50e-6;
 /** Maximum offset of a host's wall clock, ms. */
-const MAX_AHEAD = 500;
+const MAX_AHEAD_MS = 500;
 
 const MODELS: Readonly<Record<NetworkName, LatencyModel>> = { lan: LAN, wan: WAN, world: WORLD };
 
@@ -195,7 +195,7 @@ function addHost(world: World, { random }: Stage, number: number, join: readonly
     join,
     role,
     drift: evenly(MAX_DRIFT, random),
-    clockAhead: Math.round(evenly(MAX_AHEAD, random)),
+    clockAhead: Math.round(evenly(MAX_AHEAD_MS, random)),
   });
   return name;
 }

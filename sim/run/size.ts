@@ -5,11 +5,11 @@ import { configOf, type Settings } from '../scenario/settings.ts';
 import { runScenario } from './run.ts';
 
 /** The schedule of a run, in cycles from its start: a quiet period, an update, a crash. */
-const QUIET_FROM = 20;
-const UPDATE_AT = 40;
-const CRASH_AT = 55;
+const QUIET_FROM_CYCLE = 20;
+const UPDATE_AT_CYCLE = 40;
+const CRASH_AT_CYCLE = 55;
 /** How long to wait until all nodes know of the crash, in cycles beyond the dead threshold. */
-const KNOWN_WITHIN = 20;
+const KNOWN_WITHIN_CYCLES = 20;
 
 /** The mesh to measure. */
 export interface SizeRequest {
@@ -42,7 +42,7 @@ export function measureSize(request: SizeRequest, seed: number, onProgress: (sha
     spread: update?.missed === 0 ? update.heardMs.at(-1) : undefined,
     firstDetection: dead?.afterMs[0],
     detection: dead?.missed === 0 ? dead.afterMs.at(-1) : undefined,
-    quietBytes: meanOf(data.traffic.bytes, QUIET_FROM * gossipInterval, UPDATE_AT * gossipInterval),
+    quietBytes: meanOf(data.traffic.bytes, QUIET_FROM_CYCLE * gossipInterval, UPDATE_AT_CYCLE * gossipInterval),
   };
 }
 
@@ -50,19 +50,19 @@ export function measureSize(request: SizeRequest, seed: number, onProgress: (sha
 function sizeScenario({ nodes, network, lossPercent, settings }: SizeRequest): Scenario {
   const { gossipInterval, deadThreshold } = configOf(settings).config;
   const at = (cycle: number): Step['when'] => ({ kind: 'at', time: millis(cycle * gossipInterval) });
-  const loss: Step = { when: at(QUIET_FROM), deed: { verb: 'loss', percent: lossPercent, hosts: [] } };
+  const loss: Step = { when: at(QUIET_FROM_CYCLE), deed: { verb: 'loss', percent: lossPercent, hosts: [] } };
   return {
     about: [],
     nodes,
     network,
     join: [{ kind: 'one', place: 'n0' }],
     startOver: millis(0),
-    run: millis((CRASH_AT + deadThreshold + KNOWN_WITHIN) * gossipInterval),
+    run: millis((CRASH_AT_CYCLE + deadThreshold + KNOWN_WITHIN_CYCLES) * gossipInterval),
     settings,
     steps: [
       ...(lossPercent === 0 ? [] : [loss]),
-      { when: at(UPDATE_AT), deed: { verb: 'relabel', hosts: [{ kind: 'one', place: 'half' }] } },
-      { when: at(CRASH_AT), deed: { verb: 'crash', hosts: [{ kind: 'one', place: 'last' }], withMachine: true } },
+      { when: at(UPDATE_AT_CYCLE), deed: { verb: 'relabel', hosts: [{ kind: 'one', place: 'half' }] } },
+      { when: at(CRASH_AT_CYCLE), deed: { verb: 'crash', hosts: [{ kind: 'one', place: 'last' }], withMachine: true } },
     ],
     expectations: [],
   };

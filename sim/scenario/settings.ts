@@ -25,7 +25,7 @@ export type Settings = Partial<
 };
 type SettingName = Exclude<keyof Settings, 'fixedSchedule'>;
 
-const DAY = 86_400_000;
+const DAY_MS = 86_400_000;
 const MAX_DELTA_BYTES = DEFAULT_GOSSIP_CONFIG.maxDeltaBytes;
 
 /** The ranges are wider than the agent's, so that the simulator can show the effect of extreme values. */
@@ -35,11 +35,11 @@ const KINDS: Readonly<Record<SettingName, Kind<number>>> = {
   gossipInterval: duration(millis(10), millis(3_600_000)),
   stalenessThreshold: wholeNumber(1, 1_000),
   deadThreshold: wholeNumber(2, 2_000),
-  deadRetention: duration(millis(0), millis(365 * DAY)),
-  leftRetention: duration(millis(0), millis(365 * DAY)),
-  tombstoneTtl: duration(millis(0), millis(365 * DAY)),
+  deadRetention: duration(millis(0), millis(365 * DAY_MS)),
+  leftRetention: duration(millis(0), millis(365 * DAY_MS)),
+  tombstoneTtl: duration(millis(0), millis(365 * DAY_MS)),
   maxTombstones: wholeNumber(0, 1_000_000),
-  maxVersionLead: duration(millis(0), millis(365 * DAY)),
+  maxVersionLead: duration(millis(0), millis(365 * DAY_MS)),
   maxDeltaBytes: wholeNumber(1_024, 3 << 20),
   maxMembers: wholeNumber(1, 1_000_000),
   eagerWindow: duration(millis(0), millis(3_600_000)),

@@ -1,17 +1,17 @@
 import type { Excuse } from '../excuses.ts';
 import { type PodRecording, periodAt, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
-import { type Rule, SETTLE, throughout } from './rule.ts';
+import { type Rule, SETTLE_SECONDS, throughout } from './rule.ts';
 import { hearsNothing, hiddenLossOf } from './unknowable.ts';
 
 /** The seconds that a replica waits for the answer to its question. */
-const QUESTION = 10;
+const QUESTION_SECONDS = 10;
 
 /** A site that has failed has an outage at the other sites. */
 export const failureRecorded: Rule = (truth, pod) =>
   truth.othersOf(pod.site).flatMap((site) =>
     throughout(pod, (at) => {
-      const window: Window = [at - SETTLE, at];
+      const window: Window = [at - SETTLE_SECONDS, at];
       if (window[0] < pod.from || truth.was(site, window, 'works', 'maintenance')) return undefined;
       const period = periodAt(pod, site, at);
       if (period?.kind === 'failure') return undefined;
@@ -40,5 +40,5 @@ function isStaleReturn(truth: Truth, pod: PodRecording, site: string, window: Wi
   const failures = pod.periods.filter(({ id, kind }) => id === site && kind === 'failure');
   const endedAt = failures.findLast(({ start }) => start <= at)?.end ?? Number.NEGATIVE_INFINITY;
   const resumedAt = failures.find(({ start }) => start > at)?.start ?? Number.POSITIVE_INFINITY;
-  return truth.was(site, window, 'lost') && !truth.is(site, at, 'lost') && resumedAt - endedAt <= QUESTION;
+  return truth.was(site, window, 'lost') && !truth.is(site, at, 'lost') && resumedAt - endedAt <= QUESTION_SECONDS;
 }

@@ -1,7 +1,7 @@
 import type { Excuse } from '../excuses.ts';
 import { type PodRecording, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
-import { type Rule, SETTLE, SETTLE_IN_LAST_RESORT, throughout } from './rule.ts';
+import { type Rule, SETTLE_IN_LAST_RESORT_SECONDS, SETTLE_SECONDS, throughout } from './rule.ts';
 import { hiddenLossOf } from './unknowable.ts';
 
 /** A site that does not work is not first, and the list is not empty, while another site works. */
@@ -15,16 +15,16 @@ export const firstPlace: Rule = (truth, pod) => {
     const first = list?.[0];
     if (first !== before || list === null || (first !== undefined && isUsable(first, at))) wrongSince = at;
     before = first;
-    if (at - wrongSince < SETTLE) return undefined;
+    if (at - wrongSince < SETTLE_SECONDS) return undefined;
     const better = truth.sites.find((site) => {
-      const failsPublicCheck = truth.was(site, [at - SETTLE, at], 'redirect');
-      const from = at - (failsPublicCheck ? SETTLE_IN_LAST_RESORT : SETTLE);
+      const failsPublicCheck = truth.was(site, [at - SETTLE_SECONDS, at], 'redirect');
+      const from = at - (failsPublicCheck ? SETTLE_IN_LAST_RESORT_SECONDS : SETTLE_SECONDS);
       return wrongSince <= from && truth.always([from, at], (each) => isUsable(site, each));
     });
     if (better === undefined) return undefined;
     const wrong = first === undefined ? 'the list is empty' : `the first site is ${truth.describe(first, at)}`;
     const what = `${wrong}, beside one that is ${truth.describe(better, at)}, at a reader that is ${truth.describe(pod.site, at)}`;
-    return { what, excuse: excuseOf(truth, pod, better, [at - SETTLE, at]) };
+    return { what, excuse: excuseOf(truth, pod, better, [at - SETTLE_SECONDS, at]) };
   });
 };
 

@@ -1,7 +1,7 @@
 import type { Excuse } from '../excuses.ts';
 import { periodAt, type RecordedPeriod } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
-import { type Finding, type Rule, SETTLE, throughout } from './rule.ts';
+import { type Finding, type Rule, SETTLE_SECONDS, throughout } from './rule.ts';
 import { hearsNothing } from './unknowable.ts';
 
 type Claim = Pick<RecordedPeriod, 'id' | 'start' | 'cause'>;
@@ -24,7 +24,7 @@ export const noFalseFailure: Rule = (truth, pod) => {
 
 function judge(truth: Truth, reader: string, claim: Claim, at: number): Finding | undefined {
   const { id, cause } = claim;
-  const window: Window = [at - SETTLE, at];
+  const window: Window = [at - SETTLE_SECONDS, at];
   // A site without an uplink does not work for the users elsewhere.
   if (!truth.always(window, (each) => truth.is(id, each, 'works') && !truth.is(id, each, 'uplink'))) return undefined;
   const others = truth.othersOf(id).map((site) => truth.describe(site, at));
@@ -36,7 +36,7 @@ function judge(truth: Truth, reader: string, claim: Claim, at: number): Finding 
 function excuseOf(truth: Truth, reader: string, { id, start }: Claim, window: Window): Excuse | undefined {
   if (truth.was(id, window, 'redirect', 'blip')) return 'failsOwnCheck';
   if (id === reader) return truth.ever(window, (at) => hearsNothing(truth, reader, at)) ? 'allSilent' : undefined;
-  const before: Window = [start - SETTLE, start];
+  const before: Window = [start - SETTLE_SECONDS, start];
   if (truth.was(reader, window, 'uplink')) {
     const witnesses = truth.othersOf(reader).filter((site) => site !== id);
     if (witnesses.every((site) => truth.was(site, before, 'noAgent', 'gossipCut', 'uplink'))) return 'onlyPeer';

@@ -3,11 +3,11 @@ import type { PodRecording } from '../recording.ts';
 import type { Truth } from '../truth.ts';
 
 /** A rule applies once its condition has held for this many seconds. */
-export const SETTLE = 20;
+export const SETTLE_SECONDS = 20;
 /** While every public check fails, a rule applies only after this many seconds. */
-export const SETTLE_IN_LAST_RESORT = 40;
+export const SETTLE_IN_LAST_RESORT_SECONDS = 40;
 /** The seconds between two looks at a recording. */
-const STEP = 0.5;
+const STEP_SECONDS = 0.5;
 
 export interface Finding {
   /** What is wrong, without names and times, so that equal findings fall into one group. */
@@ -27,7 +27,7 @@ export type Rule = (truth: Truth, pod: PodRecording) => readonly TimedFinding[];
 export function throughout(pod: PodRecording, look: (at: number) => Finding | undefined): TimedFinding[] {
   const found: TimedFinding[] = [];
   let before: Finding | undefined;
-  for (let at = Math.max(pod.from, 0); at < pod.to; at += STEP) {
+  for (let at = Math.max(pod.from, 0); at < pod.to; at += STEP_SECONDS) {
     const finding = look(at);
     const isNew = finding?.what !== before?.what || finding?.excuse !== before?.excuse;
     if (finding !== undefined && isNew) found.push({ ...finding, at });

@@ -1,6 +1,6 @@
 import { valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
-import { type Rule, SETTLE } from './rule.ts';
+import { type Rule, SETTLE_SECONDS } from './rule.ts';
 
 /**
  * A check that fails for less than the tolerance takes no site out of a list, not even for a moment, while its users
@@ -11,11 +11,11 @@ export const tolerance: Rule = (truth, pod) =>
     truth.startsOf(site, 'blip').flatMap((start) => {
       if (valueAt(pod.lists, start)?.includes(site) !== true) return [];
       const gap = pod.lists.find(
-        ({ at, value }) => at >= start && at <= start + SETTLE && value?.includes(site) === false,
+        ({ at, value }) => at >= start && at <= start + SETTLE_SECONDS && value?.includes(site) === false,
       );
-      if (gap === undefined || !isOtherwiseSteady(truth, [start - SETTLE, gap.at])) return [];
+      if (gap === undefined || !isOtherwiseSteady(truth, [start - SETTLE_SECONDS, gap.at])) return [];
       if (!truth.always([start, gap.at], (at) => truth.serves(pod.site, site, at))) return [];
-      const isStartingReader = site === pod.site && pod.from > start - SETTLE;
+      const isStartingReader = site === pod.site && pod.from > start - SETTLE_SECONDS;
       const what = `a site that is ${truth.describe(site, start)} has left the list`;
       return { at: gap.at, what, excuse: isStartingReader ? 'startingReader' : undefined };
     }),

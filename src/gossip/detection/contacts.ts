@@ -5,22 +5,22 @@ import type { MemberTable } from '../members/member-table.ts';
 import type { FailureDetector } from './failure-detector.ts';
 
 /** In a healthy mesh, a node contacts its successor in the ring of ids once in this many cycles. */
-const CONTACT_EVERY = 2;
+const CONTACT_EVERY_CYCLES = 2;
 /**
  * In a healthy mesh, a node contacts random peers once in this many cycles. Their number is `gossipFactor` divided by
  * this one, rounded up.
  */
-const RANDOM_EVERY = 3;
+const RANDOM_EVERY_CYCLES = 3;
 /**
  * An outbound node contacts a relay that has been silent for this many intervals, because the relay's own contact is
  * then overdue.
  */
-const RELAY_OVERDUE = 2.5;
+const RELAY_OVERDUE_CYCLES = 2.5;
 /**
  * An outbound node also contacts each relay once in this many cycles. While its link to a relay is missing or in doubt,
  * it calls the relay over a separate connection, which these contacts keep open.
  */
-const RELAY_EVERY = 10;
+const RELAY_EVERY_CYCLES = 10;
 
 /**
  * Chooses the peers that a node contacts in a cycle (docs/internals/gossip.md, "Peer selection").
@@ -166,7 +166,7 @@ export class Contacts {
    */
   #fallback(): readonly NodeId[] {
     const { connected, routes, isResponding } = this.#table;
-    if (this.#detector.cyclesUnsynced <= RANDOM_EVERY || routes.isOutbound) return [];
+    if (this.#detector.cyclesUnsynced <= RANDOM_EVERY_CYCLES || routes.isOutbound) return [];
     return sample([...connected].filter(isResponding), 1, this.#context.random);
   }
 
@@ -189,20 +189,20 @@ export class Contacts {
     if (config.fixedSchedule) return this.#draw();
     // A node that no peer contacts may be suspected without knowing it. It must call out to refute that, even if it is
     // overloaded.
-    const isForgotten = cycle - this.#lastCalledIn > CONTACT_EVERY;
+    const isForgotten = cycle - this.#lastCalledIn > CONTACT_EVERY_CYCLES;
     if (isForgotten && !this.#context.isOverloaded) return this.#draw();
     const next = this.#successor();
-    const contacts = cycle % CONTACT_EVERY === 0 && next !== undefined ? [next] : [];
-    if (cycle % RANDOM_EVERY !== 0 && !isForgotten) return contacts;
-    return [...contacts, ...this.#drawReachable(Math.ceil(config.gossipFactor / RANDOM_EVERY), next)];
+    const contacts = cycle % CONTACT_EVERY_CYCLES === 0 && next !== undefined ? [next] : [];
+    if (cycle % RANDOM_EVERY_CYCLES !== 0 && !isForgotten) return contacts;
+    return [...contacts, ...this.#drawReachable(Math.ceil(config.gossipFactor / RANDOM_EVERY_CYCLES), next)];
   }
 
   #dueRelays(): readonly NodeId[] {
     const { cycle, now, config } = this.#context;
-    const overdueAt = now.monotonic - RELAY_OVERDUE * config.gossipInterval;
+    const overdueAt = now.monotonic - RELAY_OVERDUE_CYCLES * config.gossipInterval;
     const isOverdue = (id: NodeId): boolean => (this.#table.peers.get(id)?.evidence.heardAt ?? 0) < overdueAt;
     return this.#table.walk.members.filter(
-      (id) => cycle % RELAY_EVERY === 0 || isOverdue(id) || this.#relaysToSync.has(id),
+      (id) => cycle % RELAY_EVERY_CYCLES === 0 || isOverdue(id) || this.#relaysToSync.has(id),
     );
   }
 

@@ -19,7 +19,7 @@ const PATIENCE_CYCLES = 15;
  * With the default settings that allows a second attempt to open a link, and a crash is still found about as soon as
  * any other.
  */
-const SEARCH_SLACK = 3;
+const SEARCH_SLACK_CYCLES = 3;
 
 /** A period in which this node has no evidence that a member is alive. */
 interface Doubt {
@@ -138,7 +138,7 @@ export class Orphans {
   #dueIn(id: NodeId, isOrphan: boolean, held: Doubt | undefined): number {
     const { cycle, config } = this.#context;
     if (!this.#context.rules.quickOrphans || !isOrphan || this.#isCutOff) return cycle + PATIENCE_CYCLES;
-    const soon = cycle + Math.min(PATIENCE_CYCLES, config.stalenessThreshold + SEARCH_SLACK);
+    const soon = cycle + Math.min(PATIENCE_CYCLES, config.stalenessThreshold + SEARCH_SLACK_CYCLES);
     if (this.#table.routes.namesNoRelay(id)) return soon;
     return held?.isOrphan === true ? Math.max(held.dueIn, soon) : cycle + PATIENCE_CYCLES;
   }

@@ -4,7 +4,7 @@ import type { Peer } from '../members/peer.ts';
 /** The weight of the newest handshake in the average. */
 const NEWEST_WEIGHT = 1 / 8;
 /** The number of cycles for which the slowest handshake is remembered. */
-const SLOWEST_FOR = 10;
+const SLOWEST_FOR_CYCLES = 10;
 
 /**
  * Tracks how long peers take to respond to regular handshakes, in ms. The times grow with distance, packet loss and
@@ -22,7 +22,7 @@ export class RoundTrips {
   /** The time of the slowest recent response, or 0 once that response is too old. */
   get slowest(): number {
     const { now, config } = this.#context;
-    return now.monotonic - this.#slowest.at < SLOWEST_FOR * config.gossipInterval ? this.#slowest.took : 0;
+    return now.monotonic - this.#slowest.at < SLOWEST_FOR_CYCLES * config.gossipInterval ? this.#slowest.took : 0;
   }
 
   /**

@@ -17,7 +17,7 @@ const MAX_RELAYED_OF_SYNC = 16;
  * If the relays of an outbound node lack some of its policy keys, it contacts members that have those keys once in this
  * many cycles.
  */
-const DETOUR_EVERY = 10;
+const DETOUR_EVERY_CYCLES = 10;
 
 /**
  * Connects directives to the handshakes (docs/internals/trust.md). A node without policy keys sends nothing about them.
@@ -101,7 +101,7 @@ export class DirectiveGossip {
   turn(): void {
     const { context, table, held, peerKeys, exchanges } = this.#parts;
     const { ownRelays, linked, outbound } = table.routes;
-    if (ownRelays.length === 0 || context.cycle % DETOUR_EVERY !== 0) return;
+    if (ownRelays.length === 0 || context.cycle % DETOUR_EVERY_CYCLES !== 0) return;
     const { syncsEachKey } = context.rules;
     // A dead relay may still be named in the record, so the linked relays count if there are any.
     const relays = syncsEachKey && linked.size > 0 ? [...linked] : ownRelays;

@@ -18,12 +18,12 @@ import type { PeerKeys } from './peer-keys.ts';
 /** The most syncs that a node has open at a time. It opens at most one with each peer. */
 const MAX_SYNCS = 16;
 /** The number of cycles until the next sync with a peer, after a call has failed. */
-const RETRY_FAILED = 5;
+const RETRY_FAILED_CYCLES = 5;
 /**
  * The number of cycles until the next sync with a peer, after a sync has changed nothing although it should have. That
  * happens if a version is ahead of a clock, or if the peer withholds something.
  */
-const RETRY_FRUITLESS = 30;
+const RETRY_FRUITLESS_CYCLES = 30;
 
 interface Sync {
   readonly peer: NodeId;
@@ -141,14 +141,14 @@ export class DirectiveSyncs {
     }
     exchanges.sendDirectives(sync.peer, sync.address, { ...request, summary: held.summary }, (response) => {
       if (response?.summary !== undefined && held.keys.length > 0 && !table.revoked.has(sync.peer)) proceed(response);
-      else this.#end(sync, context.cycle + RETRY_FAILED);
+      else this.#end(sync, context.cycle + RETRY_FAILED_CYCLES);
     });
   }
 
   #finish(sync: Sync, theirs: ShortHash | undefined): void {
     const { context, held } = this.#parts;
     this.hasFinished = true;
-    const pause = sync.isExplained ? Number.POSITIVE_INFINITY : RETRY_FRUITLESS;
+    const pause = sync.isExplained ? Number.POSITIVE_INFINITY : RETRY_FRUITLESS_CYCLES;
     this.#end(sync, held.summary + (theirs ?? '') === sync.summaries ? context.cycle + pause : 0);
   }
 

@@ -6,7 +6,7 @@ import type { MemberTable } from '../members/member-table.ts';
 import type { Joiner } from './joiner.ts';
 
 /** After a death, a member is tried with full weight for this long. */
-const RECENT = millis(300_000);
+const RECENT_MS = millis(300_000);
 
 /** A dead member, a tombstone or a bootstrap address that may be reachable again. */
 export type Candidate =
@@ -17,15 +17,15 @@ export type Candidate =
  * address that is due. This joins the two halves of a healed partition, whichever of them has the bootstrap nodes.
  * Outbound members return by themselves.
  *
- * Each candidate has the weight 1 while its death is recent, and `RECENT / age` after that. A cycle tries at most one
- * candidate. If the weights add up to less than 1, only that share of cycles tries any, so members that died hours ago
- * are tried less and less often.
+ * Each candidate has the weight 1 while its death is recent, and `RECENT_MS / age` after that. A cycle tries at most
+ * one candidate. If the weights add up to less than 1, only that share of cycles tries any, so members that died hours
+ * ago are tried less and less often.
  */
 export function chooseCandidate(context: Context, table: MemberTable, joiner: Joiner): Candidate | undefined {
   const weighed: { readonly candidate: Candidate; readonly weight: number }[] = [];
   let total = 0;
   const add = (candidate: Candidate, age: number): void => {
-    const weight = Math.min(1, RECENT / Math.max(1, age));
+    const weight = Math.min(1, RECENT_MS / Math.max(1, age));
     weighed.push({ candidate, weight });
     total += weight;
   };

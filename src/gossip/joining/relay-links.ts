@@ -13,22 +13,22 @@ import type { Replica } from '../replicas/replica.ts';
 // All times in the constants below are in gossip intervals.
 
 /** The wait after the first failure. It doubles with each further one, and half of it is random. */
-const FIRST_BACKOFF = 0.25;
+const FIRST_BACKOFF_CYCLES = 0.25;
 /**
  * The longest wait between attempts for a relay that the member names, or for any relay while the member has no link.
  * It is well below the grace period that a relay gives its members.
  */
-const MAX_BACKOFF = 4;
+const MAX_BACKOFF_CYCLES = 4;
 /** The longest wait between attempts for a spare relay, one that the member has not chosen. */
-const MAX_SPARE_BACKOFF = 60;
+const MAX_SPARE_BACKOFF_CYCLES = 60;
 /** A link that has lasted this long resets the backoff. */
-const STABLE_AFTER = 10;
+const STABLE_AFTER_CYCLES = 10;
 /** How long a relay without a link keeps its place before others are tried. */
-const REPLACE_AFTER = 5;
+const REPLACE_AFTER_CYCLES = 5;
 /** How long the record names a live relay that accepts no link, while another one does. */
-const DROP_AFTER = 15;
+const DROP_AFTER_CYCLES = 15;
 /** A member without any link syncs with a random reachable member once in this many cycles. */
-const SEARCH_EVERY = 3;
+const SEARCH_EVERY_CYCLES = 3;
 /**
  * The most attempts at a time, once a member without any link has had a failure. A firewall may allow only a few of
  * many relays.
@@ -111,7 +111,7 @@ export class RelayLinks {
     const attempts = this.#attempts.get(relay);
     if (attempts === undefined) return;
     if (this.#linked.delete(relay)) {
-      if (this.#hasPassed(STABLE_AFTER, attempts.changedAt)) attempts.failures = 0;
+      if (this.#hasPassed(STABLE_AFTER_CYCLES, attempts.changedAt)) attempts.failures = 0;
       attempts.lostAt = this.#now;
     }
     attempts.isOpening = false;
@@ -143,7 +143,7 @@ export class RelayLinks {
       const isDeadSpare = this.hasLink && this.#isDead(relay) && !table.routes.ownRelays.includes(relay);
       if (isDeadSpare || !table.routes.offered.has(relay)) this.#attempts.delete(relay);
     }
-    if (this.hasLink || context.cycle % SEARCH_EVERY !== 0) return;
+    if (this.hasLink || context.cycle % SEARCH_EVERY_CYCLES !== 0) return;
     // A member that does not relay may know a new relay.
     const others = [...table.peers.keys()].filter((id) => table.isLiving(id) && !table.routes.outbound.has(id));
     for (const id of sample(others, 1, context.random)) exchanges.contact(id, { kind: 'reconnect' }, 'pooled');
@@ -166,14 +166,14 @@ export class RelayLinks {
     const attempts = this.#attemptsAt(relay);
     const isExpected = this.hasLink && !this.#isDead(relay);
     attempts.expectedSince = isExpected ? Math.min(attempts.expectedSince, this.#now) : Number.POSITIVE_INFINITY;
-    return this.#isEligible(relay) && !this.#hasPassed(DROP_AFTER, attempts.expectedSince);
+    return this.#isEligible(relay) && !this.#hasPassed(DROP_AFTER_CYCLES, attempts.expectedSince);
   }
 
   /** A replica opens links to the relays in the member's record, so that all siblings come to have the same ones. */
   #follow(): void {
     for (const relay of this.#named) {
       if (this.#linked.has(relay) || !this.#isEligible(relay) || this.#isDead(relay)) continue;
-      this.#tryIfDue(relay, MAX_SPARE_BACKOFF);
+      this.#tryIfDue(relay, MAX_SPARE_BACKOFF_CYCLES);
     }
   }
 
@@ -197,11 +197,12 @@ export class RelayLinks {
       (relay) => this.#isEligible(relay) && !this.#linked.has(relay) && !(this.hasLink && this.#isDead(relay)),
     );
     const spares = candidates.filter((relay) => !ownRelays.includes(relay));
-    for (const relay of candidates) if (ownRelays.includes(relay)) this.#tryIfDue(relay, MAX_BACKOFF);
+    for (const relay of candidates) if (ownRelays.includes(relay)) this.#tryIfDue(relay, MAX_BACKOFF_CYCLES);
     let places = this.#freeSlotsFor(spares);
     if (places <= 0) return;
     for (const relay of spares.toSorted((a, b) => this.#compare(a, b))) {
-      if (places > 0 && this.#tryIfDue(relay, this.hasLink ? MAX_SPARE_BACKOFF : MAX_BACKOFF)) places -= 1;
+      if (places > 0 && this.#tryIfDue(relay, this.hasLink ? MAX_SPARE_BACKOFF_CYCLES : MAX_BACKOFF_CYCLES))
+        places -= 1;
     }
   }
 
@@ -220,7 +221,7 @@ export class RelayLinks {
    */
   #mayReturnSoon(relay: NodeId): boolean {
     const hasFailed = this.#isDead(relay) && this.#parts.table.store.live.get(relay)?.left !== true;
-    return !hasFailed && !this.#hasPassed(REPLACE_AFTER, this.#attemptsAt(relay).lostAt);
+    return !hasFailed && !this.#hasPassed(REPLACE_AFTER_CYCLES, this.#attemptsAt(relay).lostAt);
   }
 
   #compare(one: NodeId, other: NodeId): number {
@@ -235,7 +236,7 @@ export class RelayLinks {
     const attempts = this.#attemptsAt(relay);
     const address = table.store.live.get(relay)?.address;
     if (attempts.isOpening || address === undefined) return false;
-    const backoff = Math.min(maxBackoff, FIRST_BACKOFF * 2 ** (attempts.failures - 1));
+    const backoff = Math.min(maxBackoff, FIRST_BACKOFF_CYCLES * 2 ** (attempts.failures - 1));
     const dueAt = attempts.changedAt + Math.ceil(backoff * attempts.jitter * context.config.gossipInterval);
     if (dueAt > this.#now) {
       this.#wakeAt(millis(dueAt));

@@ -4,7 +4,7 @@ import type { Context } from '../contract/context.ts';
 /**
  * The longest wait before a dead link is tried again, in cycles. A repaired link can show as `indirect` for this long.
  */
-const MAX_WAIT = 900;
+const MAX_WAIT_CYCLES = 900;
 
 interface DeadLink {
   /** The address at which this node does not reach the member. */
@@ -43,7 +43,7 @@ export class DeadLinks {
   failed(id: NodeId, address: string, prober: NodeId): void {
     const { cycle } = this.#context;
     const since = this.#links.get(id)?.since ?? cycle;
-    this.#links.set(id, { address, since, retryIn: cycle + Math.min(MAX_WAIT, (cycle - since) / 2), prober });
+    this.#links.set(id, { address, since, retryIn: cycle + Math.min(MAX_WAIT_CYCLES, (cycle - since) / 2), prober });
     this.#lastProber = prober;
   }
 

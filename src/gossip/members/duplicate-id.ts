@@ -2,22 +2,22 @@ import { type Millis, millis, type NodeId } from '../../base/brands.ts';
 import type { Claim } from '../../store/record.ts';
 import type { DuplicateId } from '../contract/view.ts';
 
-/** This many signs within {@link WINDOW} prove a duplicate (docs/internals/gossip.md, "Duplicate node ids"). */
+/** This many signs within {@link WINDOW_MS} prove a duplicate (docs/internals/gossip.md, "Duplicate node ids"). */
 const SIGNS = 3;
-const WINDOW = millis(60_000);
+const WINDOW_MS = millis(60_000);
 /**
  * How long two nodes with one id may run without a report, as the old and the new agent of a cluster do in a rolling
  * update.
  */
-const OVERLAP = millis(30_000);
+const OVERLAP_MS = millis(30_000);
 /** The minimum time between refutations of a proven duplicate. Every refutation makes all nodes broadcast. */
-const PACE = millis(15_000);
+const PACE_MS = millis(15_000);
 /**
  * How long a duplicate is reported after its last sign. The next constant is the minimum time between two log lines
  * about it.
  */
-const MEMORY = millis(120_000);
-const REPORT_EVERY = millis(60_000);
+const MEMORY_MS = millis(120_000);
+const REPORT_EVERY_MS = millis(60_000);
 /** The most duplicate ids that a node lists. A hostile peer could invent any number of them. */
 export const MAX_LISTED_DUPLICATES = 10;
 
@@ -34,14 +34,14 @@ class Proof {
     this.#signs.push(now);
     if (this.#signs.length > SIGNS) this.#signs.shift();
     const earliest = this.#signs.at(-SIGNS);
-    if (earliest === undefined || now - earliest > WINDOW) return false;
+    if (earliest === undefined || now - earliest > WINDOW_MS) return false;
     if (!this.isValid(now)) {
       this.#since = earliest;
       this.#reportedAt = undefined;
     }
-    this.#validUntil = millis(now + MEMORY);
+    this.#validUntil = millis(now + MEMORY_MS);
     const isDue =
-      this.#reportedAt === undefined ? now - this.#since >= OVERLAP : now - this.#reportedAt >= REPORT_EVERY;
+      this.#reportedAt === undefined ? now - this.#since >= OVERLAP_MS : now - this.#reportedAt >= REPORT_EVERY_MS;
     if (isDue) this.#reportedAt = now;
     return isDue;
   }
@@ -70,7 +70,7 @@ export class OwnIdDuplicate {
    * @returns whether to refute it now, and whether to report the duplicate
    */
   round(claim: Claim, ownAddress: string, now: Millis): { readonly answer: boolean; readonly report: boolean } {
-    const paced = this.#answeredAt !== undefined && now - this.#answeredAt < PACE;
+    const paced = this.#answeredAt !== undefined && now - this.#answeredAt < PACE_MS;
     // Suspicions and deaths are always refuted: the duplicate may have stopped, while this node is alive.
     if (paced && claim.state === 'HEALTHY' && this.#proof.isValid(now)) return { answer: false, report: false };
     this.#answeredAt = now;
@@ -79,7 +79,7 @@ export class OwnIdDuplicate {
   }
 
   hasRecentSign(now: Millis): boolean {
-    return this.#answeredAt !== undefined && now - this.#answeredAt <= WINDOW;
+    return this.#answeredAt !== undefined && now - this.#answeredAt <= WINDOW_MS;
   }
 
   /** Returns the address of the duplicate while it is reported, and otherwise undefined. */

@@ -11,7 +11,7 @@ import { ChangeLog } from './change-log.ts';
 import { DeadLinks } from './dead-links.ts';
 import { DuplicateMembers } from './duplicate-id.ts';
 import { deadFor } from './liveness.ts';
-import { RENEW_AFTER } from './own-record.ts';
+import { RENEW_AFTER_MS } from './own-record.ts';
 import { Peer } from './peer.ts';
 import { RevokedMembers } from './revoked-members.ts';
 import type { Roster } from './roster.ts';
@@ -22,7 +22,7 @@ import { ShuffledWalk } from './walk.ts';
 const MOST_WRONG_PEERS = 10;
 
 /** How long {@link MemberTable.hasRecentDeath} is true after a death. */
-const RECENT_DEATH = millis(60_000);
+const RECENT_DEATH_MS = millis(60_000);
 
 /**
  * The times of death of the members that only a local verdict of this node has declared dead
@@ -121,7 +121,7 @@ export class MemberTable {
    * its return sooner.
    */
   get hasRecentDeath(): boolean {
-    return this.#dead.size > 0 && this.#context.now.monotonic - this.#lastDeathAt < RECENT_DEATH;
+    return this.#dead.size > 0 && this.#context.now.monotonic - this.#lastDeathAt < RECENT_DEATH_MS;
   }
 
   /** Whether the table has as many members as it may hold. */
@@ -406,13 +406,13 @@ export class MemberTable {
 
 /**
  * Returns true if a new version is routine: a live member has published the same content again after
- * {@link RENEW_AFTER}, or its replicas have only asked or answered each other.
+ * {@link RENEW_AFTER_MS}, or its replicas have only asked or answered each other.
  */
 function isRoutine(before?: MemberRecord, after?: MemberRecord, precedence?: PrecedenceRules): boolean {
   if (before?.state !== 'HEALTHY' || after?.state !== 'HEALTHY') return false;
   if (before.address !== after.address) return false;
   if (precedence?.isQuestionOrAnswer(before.metadata, after.metadata) === true) return true;
-  return after.version - before.version >= RENEW_AFTER && before.metadataHash.equals(after.metadataHash);
+  return after.version - before.version >= RENEW_AFTER_MS && before.metadataHash.equals(after.metadataHash);
 }
 
 function isLiving(shown: PeerState | undefined): boolean {

@@ -46,7 +46,7 @@ const LATE_MS = 5_000;
  * The age at which a live node replaces its version even without a change. Peers can therefore refuse a much older
  * record, whose tombstone may have expired.
  */
-export const RENEW_AFTER = 6 * 3_600_000;
+export const RENEW_AFTER_MS = 6 * 3_600_000;
 
 /**
  * This node's own record. Only the node itself raises its version, normally to `max(held + 1, now)`, so that a
@@ -94,7 +94,7 @@ export class OwnRecord {
    */
   renew(): MemberRecord | undefined {
     if (this.isFollowing) return undefined;
-    const isOutdated = this.#time - this.#record.version >= RENEW_AFTER;
+    const isOutdated = this.#time - this.#record.version >= RENEW_AFTER_MS;
     if (this.#record.left || (!isOutdated && this.#unrefuted !== this.#record.version)) return undefined;
     this.#refutedIn = this.#context.cycle;
     return this.publish();

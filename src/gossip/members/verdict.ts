@@ -92,7 +92,7 @@ export type Verdict = { readonly postponedFor?: number } & (
 const NONE: Verdict = { kind: 'none' };
 
 /** Deaths that fall due within this many cycles after a recovery are postponed, each by this many cycles. */
-const POSTPONED_FOR = 3;
+const POSTPONED_FOR_CYCLES = 3;
 /**
  * The number of round trips in which a suspicion reaches its member and the refutation returns, over several hops each.
  */
@@ -131,9 +131,9 @@ const REFUSALS: Need = { confirmed: 3, cycles: 3.1, roundTrips: 4 };
 const REFUTATION: Need = { confirmed: 1, cycles: 2.3, roundTrips: 2 };
 
 /** A confirmed failure says something about the present for this many cycles after its handshake started. */
-const FRESH_FOR = 2.5;
+const FRESH_FOR_CYCLES = 2.5;
 /** A member that has refuted a suspicion gets no early verdict for this many cycles. */
-const TRUSTED_FOR = 30;
+const TRUSTED_FOR_CYCLES = 30;
 
 interface Facts extends Protocol {
   readonly member: Subject;
@@ -178,13 +178,13 @@ export function allowsEarlyVerdict({ evidence, isOutbound }: Subject, observer: 
   if (!hasEarlyVerdicts(protocol) || observer.isOverloaded || observer.isOutbound || isOutbound) return false;
   return (
     evidence.refusal !== 'misleading' &&
-    observer.now - evidence.refutedAt >= TRUSTED_FOR * protocol.config.gossipInterval
+    observer.now - evidence.refutedAt >= TRUSTED_FOR_CYCLES * protocol.config.gossipInterval
   );
 }
 
 /** True if an outage has a confirmed failure that says something about the present. */
 export function isFresh(outage: Outage | undefined, now: Millis, config: GossipConfig): boolean {
-  return outage?.confirmedAt !== undefined && now - outage.confirmedAt < FRESH_FOR * config.gossipInterval;
+  return outage?.confirmedAt !== undefined && now - outage.confirmedAt < FRESH_FOR_CYCLES * config.gossipInterval;
 }
 
 /** True if the current version of the member arrived so recently that no node believes a report against it. */
@@ -199,7 +199,7 @@ export function hasJustChanged({ versionAt }: Readonly<Evidence>, now: Millis, c
 function unlessPostponed({ member, observer, config }: Facts, death: Verdict, meanwhile: Verdict = NONE): Verdict {
   const { postponedUntil } = member.evidence;
   if (postponedUntil !== undefined) return observer.now < postponedUntil ? meanwhile : death;
-  const postponedFor = POSTPONED_FOR * config.gossipInterval;
+  const postponedFor = POSTPONED_FOR_CYCLES * config.gossipInterval;
   return observer.now - observer.recoveredAt >= postponedFor ? death : { ...meanwhile, postponedFor };
 }
 

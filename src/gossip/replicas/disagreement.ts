@@ -5,13 +5,13 @@ import type { Context } from '../contract/context.ts';
  * How long replicas may disagree without a warning. It allows for a rollout, or for the update of a ConfigMap in all
  * pods.
  */
-export const TOLERATED = millis(120_000);
+export const TOLERATED_MS = millis(120_000);
 /**
  * A disagreement counts as over if it has not been seen for this long. Within this time, a sibling that still had
  * different settings would have published them again, or asked about them.
  */
-const MEMORY = millis(60_000);
-const REPORT_EVERY = millis(60_000);
+const MEMORY_MS = millis(60_000);
+const REPORT_EVERY_MS = millis(60_000);
 
 interface Period {
   readonly since: Millis;
@@ -35,13 +35,13 @@ export class Disagreement {
   /** The settings about which the replicas have disagreed for too long. */
   get lasting(): readonly string[] {
     const period = this.#current;
-    return period !== undefined && period.lastAt - period.since >= TOLERATED ? period.settings : [];
+    return period !== undefined && period.lastAt - period.since >= TOLERATED_MS ? period.settings : [];
   }
 
   note(settings: readonly string[]): void {
     const now = this.#context.now.monotonic;
     this.#period = { since: this.#current?.since ?? now, lastAt: now, settings };
-    if (this.lasting.length === 0 || now - this.#reportedAt < REPORT_EVERY) return;
+    if (this.lasting.length === 0 || now - this.#reportedAt < REPORT_EVERY_MS) return;
     this.#reportedAt = now;
     this.#context.report({ kind: 'replicasDisagree', settings });
   }
@@ -52,6 +52,6 @@ export class Disagreement {
 
   get #current(): Period | undefined {
     const last = this.#period;
-    return last !== undefined && this.#context.now.monotonic - last.lastAt <= MEMORY ? last : undefined;
+    return last !== undefined && this.#context.now.monotonic - last.lastAt <= MEMORY_MS ? last : undefined;
   }
 }

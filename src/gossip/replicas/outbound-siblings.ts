@@ -1,11 +1,11 @@
 import type { MemberRecord } from '../../store/record.ts';
 import type { Context } from '../contract/context.ts';
 import type { MetadataRules } from '../contract/metadata-rules.ts';
-import { OVERLAP_GAP, Overlap } from './overlap.ts';
+import { OVERLAP_GAP_MS, Overlap } from './overlap.ts';
 
 /**
  * How long this replica keeps publishing a sibling's paths after that sibling's last version. Rolling updates use
- * {@link OVERLAP_GAP} instead.
+ * {@link OVERLAP_GAP_MS} instead.
  */
 const PATHS_KEPT_MS = 300_000;
 
@@ -41,7 +41,7 @@ export class OutboundSiblings {
     }
     // If the member is suspected, the paths in its record have failed.
     if (state !== 'HEALTHY') this.#latest = undefined;
-    else if (order !== 0) this.#latest = { metadata, until: now + (this.overlap ? OVERLAP_GAP : PATHS_KEPT_MS) };
+    else if (order !== 0) this.#latest = { metadata, until: now + (this.overlap ? OVERLAP_GAP_MS : PATHS_KEPT_MS) };
   }
 
   /**

@@ -3,7 +3,7 @@ import type { MemberRecord } from '../../store/record.ts';
 import type { Context } from '../contract/context.ts';
 
 /** How long a new replica waits for a peer with a complete list, in gossip intervals. */
-const CAREFUL_FOR = 2;
+const CAREFUL_FOR_CYCLES = 2;
 
 /**
  * Tracks whether a new replica has received the record that its siblings share. Until then it has only a record of its
@@ -63,7 +63,7 @@ export class ReplicaStart {
    */
   get awaitsWholeList(): boolean {
     const { rules, config } = this.#context;
-    return rules.carefulStart && !this.#hasSeenWholeList && this.elapsedMs < CAREFUL_FOR * config.gossipInterval;
+    return rules.carefulStart && !this.#hasSeenWholeList && this.elapsedMs < CAREFUL_FOR_CYCLES * config.gossipInterval;
   }
 
   /** Notes that a peer with a complete list has responded to a heartbeat. */

@@ -2,10 +2,10 @@ import { promisify } from 'node:util';
 import {
   credentials,
   makeClientConstructor,
-  type sendUnaryData,
   Server,
   ServerCredentials,
   type ServiceDefinition,
+  type sendUnaryData,
 } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { decode, encode } from '@msgpack/msgpack';
