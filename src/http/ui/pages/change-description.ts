@@ -8,21 +8,25 @@ import { isUnknown } from './member-state.ts';
 import { shownTime, withUnits } from './time.ts';
 
 /**
- * Returns the membership changes as lines for display, the newest first. Each line has the colour that the resulting
+ * Returns the membership changes as lines for display, the newest first. Each line has the icon that the resulting
  * state has in the table of members.
  */
 export function changeLines(port: MembershipPort, members: readonly JudgedMember[], now: UnixMillis) {
   const lostAt = new Map(members.filter(isUnknown).map(({ id, lastSeen }) => [id, lastSeen]));
   const lines = narrate(withoutRelearning(port.history())).map(({ event, description }) => {
     const { seq, id, kind, at, seconds } = event;
-    const { icon, text, cause, details } = description;
+    const { text, cause, details } = description;
+    // A description has one icon for all that is red. The table keeps that icon for a member whose agent is dead.
+    const icon = description.icon === 'dead' && kind !== 'died' ? 'degraded' : description.icon;
     const line = { seq, id, href: memberHref(id), icon, text: ` ${text}`, cause, details, when: shownTime(at, now) };
     const isSilence = (kind === 'died' || kind === 'suspected') && text !== 'changed';
     if (isSilence && at >= (lostAt.get(id) ?? Number.POSITIVE_INFINITY))
       return Object.assign(line, { icon: 'unknown', text: kind === 'died' ? ' is out of contact' : ' is silent' });
     if (text === 'changed' && details.length > 0)
       return Object.assign(line, { text: `: ${details[0]}`, details: details.slice(1) });
-    return seconds === undefined ? line : Object.assign(line, { text: withUnits(line.text) });
+    if (seconds === undefined) return line;
+    // In a log, "now" is the time of the line. On a page it would contradict the age beside it.
+    return Object.assign(line, { text: withUnits(line.text.replace(/, until now$/, '')) });
   });
   return lines.toReversed();
 }

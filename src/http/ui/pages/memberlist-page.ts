@@ -51,6 +51,8 @@ export function memberlistPage(
   const shared = frame(port, now, version);
   const past = port.outages?.(DAY_MS);
   const head = headline(members, port.status(), query);
+  const troubles = attention(members, port.status(), past, query, now);
+  const needsAttention = troubles.items.length > 0 || troubles.lost !== undefined;
   const isSmall = members.length <= SMALL_MESH;
   const filtered = !isUnfiltered(query) || query.search !== '';
   const ignored = misses.map(({ written, meant }) => ({
@@ -62,12 +64,14 @@ export function memberlistPage(
     notices: [...shared.notices.filter(({ what }) => what !== ISOLATED || head.detail === ''), ...ignored],
     ...head,
     clients: services && clientsGet(members, services, query),
-    lastOutage: past && lastOutage(past),
+    // Above a current problem, an outage that has ended would read like a recovery.
+    lastOutage: past === undefined || needsAttention ? undefined : lastOutage(past),
     // Nobody can join an outbound member.
     alone: members.length === 1 && local?.outbound !== true,
     ownAddress: local?.address,
     total: members.length,
-    attention: attention(members, port.status(), past, query, now),
+    attention: troubles,
+    needsAttention,
     grid: isSmall ? undefined : grid(members, shown, keys.useful, query),
     versions: isSmall ? [] : versions(members, query),
     changes: changes.slice(0, CHANGES_SHOWN),

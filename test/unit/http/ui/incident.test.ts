@@ -132,6 +132,17 @@ describe('the last outage', () => {
     expect((await page()).includes('Last outage')).toBe(isShown);
   });
 
+  test.each(['failure', 'siteDown', 'cutOff'] as const)(
+    'is left out while something needs attention: %s',
+    async (scene) => {
+      const { page, remember } = showing(6, scene);
+      remember(...start, ['ap', 30 * MINUTE, FAILURE], ['ap', 21 * MINUTE]);
+      const html = await page();
+      expect(html).toContain('Needs attention');
+      expect(html).not.toContain('Last outage');
+    },
+  );
+
   test('is not an ongoing one, which says how long it has lasted, and has its runbook', async () => {
     const html = await showing(2, 'failure').page();
     expect(html).not.toContain('Last outage');
@@ -219,11 +230,15 @@ async function changeLines(...changes: readonly FieldChange[]): Promise<string[]
   const { port, page } = showing(2, 'rest');
   const entry = { at: unixMillis(NOON), kind: 'changed', id: nodeId('eu') } as const;
   port.past = changes.map((change, seq) => Object.assign({ seq, changes: [change] }, entry));
-  const lines = (await page('/api/v1alpha1/events')).matchAll(/class="icon (\w+)".*?class="told">(.*?)<\/span>/g);
+  return iconsAndTexts(await page('/api/v1alpha1/events'));
+}
+
+function iconsAndTexts(html: string): string[] {
+  const lines = html.matchAll(/class="icon (\w+)".*?class="told">(.*?)<\/span>/g);
   return [...lines].map(([, icon, told = '']) => `${icon} ${text(told)}`).toReversed();
 }
 
-test('a change says what happened, in the colour of its result', async () => {
+test('a change says what happened, with the icon of its result', async () => {
   expect(
     await changeLines(
       { field: 'service', from: 'READY', to: 'NOT_READY' },
@@ -232,11 +247,24 @@ test('a change says what happened, in the colour of its result', async () => {
       { field: 'restartProblem', from: '', to: 'no key' },
     ),
   ).toEqual([
-    'dead eu is degraded',
+    'degraded eu is degraded',
     'healthy eu is back',
     'left eu is in maintenance',
     'suspected eu : a restart would fail (no key)',
   ]);
+});
+
+test('a change of the API server that degrades a member does not have the icon of Failed', async () => {
+  expect(await changeLines({ field: 'apiServer', from: 'READY', to: 'UNREACHABLE' })).toEqual([
+    'degraded eu : API server is UNREACHABLE',
+  ]);
+});
+
+test.each([
+  ['siteDown', ['dead eu has failed']],
+  ['after', ['degraded eu is degraded', 'healthy eu was degraded for 9 min']],
+] as const)('only a failed agent has the icon of Failed, and no change says "until now": %s', async (scene, wanted) => {
+  expect(iconsAndTexts(await showing(6, scene).page('/api/v1alpha1/events'))).toEqual(wanted);
 });
 
 test.each([
