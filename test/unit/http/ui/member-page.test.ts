@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { VISITOR_HEADER } from '../../../../src/http/middleware/access.ts';
 import type { JournalEntry } from '../../../../src/platform/observability/journal.ts';
-import { member, NOON, setUp } from '../fixture.ts';
+import { member, NOON, outboundMember, setUp } from '../fixture.ts';
 import { getPage, text, textOf } from '../html.ts';
+import { expiring } from '../troubled-fleet.ts';
 
 const EVENTS = '/api/v1alpha1/events';
 
@@ -42,10 +43,10 @@ describe('the page of a member', () => {
     expect(textOf(body, 'title')).toBe('a · fleet · Muster');
     expect(textOf(body, 'h1')).toBe('a');
     expect(textOf(body, 'dl')).toBe(
-      'Agent HEALTHY Path direct API endpoint https://api.a.example.com:6443 API server unknown Labels env= prod',
+      'Agent HEALTHY Gossip address 10.0.3.7:7946 Path direct API endpoint https://api.a.example.com:6443 API server unknown Labels env= prod',
     );
     expect(textOf(body, 'details')).toBe(
-      'Details for experts Published port 6443 Gossip address 10.0.3.7:7946 ' +
+      'Details for experts Published port 6443 ' +
         'Entry version 42 CA of the API server not published, so clients use the CAs of their system Metadata size 77 bytes',
     );
     expect(body).toContain('href="/api/v1alpha1/memberlist?labelSelector=env%3Dprod"');
@@ -88,11 +89,25 @@ describe('the page of a member', () => {
     expect(text((await getPage(app, '/members/a')).body)).toContain('Healthy for 1 h, since 11:00:00 UTC. Last seen');
   });
 
-  it('gives advice only for a dead member, and names its certificate', async () => {
+  it('gives advice only for a dead member', async () => {
     const { app, port } = setUp();
     port.list = [member('a', { state: 'DEAD' }), member('b', { state: 'DEAD', left: true }), member('c')];
-    expect(text((await getPage(app, '/members/a')).body)).toContain('certificate may have expired or been replaced');
+    expect(text((await getPage(app, '/members/a')).body)).toContain('Check that its agent is running');
     for (const id of ['b', 'c']) expect((await getPage(app, `/members/${id}`)).body).not.toContain('muster doctor');
+  });
+
+  it.each([
+    ['a reachable member', 825, false],
+    ['a reachable member', -1, true],
+    ['an outbound member', 825, false],
+    ['an outbound member', -1, true],
+  ])('says of %s with %i days left that its certificate has expired: %s', async (kind, days, isSaid) => {
+    const { app, port } = setUp();
+    const dead = { state: 'DEAD', lastError: 'connection refused', ...expiring(days) } as const;
+    port.list = [kind === 'an outbound member' ? outboundMember('a', [], dead) : member('a', dead)];
+    const shown = textOf((await getPage(app, '/members/a')).body, 'section', 'id="member"');
+    expect(shown).toContain('muster doctor');
+    expect(/certificate.*expired/.test(shown)).toBe(isSaid);
   });
 
   it('asks the cluster what is wrong only for people who have signed in at an auth server', async () => {
