@@ -49,6 +49,22 @@ export function factColumns(members: readonly JudgedMember[], now: UnixMillis): 
   return used.filter(({ of }) => members.some((member) => (of(member, now) ?? NONE) !== NONE));
 }
 
+/**
+ * Returns the keys of the columns that give their room to the service if the window is not wide: those that say the
+ * same of every member, and warn of nothing.
+ */
+export function spareColumns(members: readonly JudgedMember[], now: UnixMillis): ReadonlySet<string> {
+  if (members.every(({ verdict }) => verdict.service === undefined)) return new Set();
+  const uniform = COLUMNS.filter(({ key, of }) => key !== 'service' && isUniform(members.map((each) => of(each, now))));
+  return new Set(uniform.map(({ key }) => key));
+}
+
+function isUniform(facts: readonly (Fact | undefined)[]): boolean {
+  const [first] = facts;
+  const warns = facts.some((fact) => fact?.tone === 'lacking' || fact?.tone === 'failing');
+  return !warns && facts.every((fact) => fact?.text === first?.text && fact?.note === first?.note);
+}
+
 const NONE: Fact = { text: 'none', tone: 'quiet' };
 
 /** The suffix of a version, as in `v1.33.4-eks-e386d34`, gets a line of its own. */

@@ -1,0 +1,98 @@
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { unixMillis } from '../../../src/base/brands.ts';
+import { DAY_MS } from '../../../src/base/duration.ts';
+import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
+import { TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
+import { FakePort, MEMBERLIST, NOON } from '../../unit/http/fixture.ts';
+import { showScene } from '../../unit/http/scenes.ts';
+import { fleet, sidecarFleet } from '../lab/fleet.ts';
+import { Stage } from '../lab/stage.ts';
+
+const REASON = 'PostgreSQL 17 upgrade, back by 14:00 UTC (CHG-20431)';
+
+let browser: TestBrowser;
+let stage: Stage;
+
+beforeAll(async () => {
+  [browser, stage] = await Promise.all([TestBrowser.start(), Stage.start()]);
+});
+afterEach(async () => browser.closePages());
+afterAll(async () => Promise.all([browser.close(), stage.close()]));
+
+/** Five sidecars of one version, of which `eu` is degraded. */
+function fewSidecars(): readonly SourceMember[] {
+  const port = new FakePort();
+  showScene(port, 5, 'failure');
+  return port.list;
+}
+
+/** Gives each member a long service URL, and puts the first one in maintenance. */
+function withLongTexts(members: readonly SourceMember[]): SourceMember[] {
+  return members.map((each, at) => {
+    const serviceUrl = `https://login.${each.id}.identity.example.com/realms/shop`;
+    const maintenance = at === 0 ? { serviceMaintenance: REASON } : {};
+    return Object.assign({}, each, { decoded: { ...each.decoded, serviceUrl, ...maintenance } });
+  });
+}
+
+async function open(members: readonly SourceMember[], width: number): Promise<TestPage> {
+  stage.showFleet(withLongTexts(members));
+  return browser.open(stage.url(MEMBERLIST), { width });
+}
+
+/** The texts of the services and labels that do not fit in their boxes. */
+async function cutOff({ page }: TestPage): Promise<string[]> {
+  return page.evaluate<string[]>(`[...document.querySelectorAll('td.c-service > *, td .chip')]
+    .filter((box) => box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight)
+    .map((box) => box.textContent)`);
+}
+
+async function headings({ page }: TestPage): Promise<string[]> {
+  return page.locator('thead th:visible').allTextContents();
+}
+
+test.each([
+  ['a few sidecars', 1_280, fewSidecars],
+  ['a few sidecars', 900, fewSidecars],
+  ['a fleet with long names and many versions', 1_280, sidecarFleet],
+  ['a fleet with sign-in', 1_280, () => fleet(40)],
+])('%s: no service URL, reason of a maintenance or label is cut off at %i px', async (_name, width, members) => {
+  const tab = await open(members(), width);
+  expect(await tab.page.locator('tbody').innerText()).toContain(REASON);
+  expect(await cutOff(tab)).toEqual([]);
+  expect(await tab.tooWide()).toEqual([]);
+});
+
+test('columns that are the same in every row give way to the service, except in a wide window', async () => {
+  const tab = await open(fewSidecars(), 1_280);
+  expect(await headings(tab)).toEqual(['Cluster', 'Health', 'Last 24 h', 'Service', 'Labels', 'Last seen']);
+  await tab.page.setViewportSize({ width: 1_920, height: 1_080 });
+  expect(await headings(tab)).toEqual(expect.arrayContaining(['Kubernetes', 'Muster', 'Gossip certificate', 'Path']));
+});
+
+test('a column stays if its rows differ, or if all of them warn', async () => {
+  const members = fewSidecars().map((each) => {
+    const expiring = { ...each, certificateExpiresAt: unixMillis(NOON + 2 * DAY_MS) };
+    const decoded = { ...each.decoded, musterVersion: '0.8.0' };
+    return each.id === 'sa' ? Object.assign(expiring, { decoded }) : expiring;
+  });
+  const shown = await headings(await open(members, 1_280));
+  expect(shown).toEqual(expect.arrayContaining(['Muster', 'Gossip certificate']));
+  expect(shown).not.toContain('Kubernetes');
+});
+
+test('a fleet with both services and sign-in fits at any width', async () => {
+  const tab = await open(fleet(40), 1_280);
+  for (const width of [320, 900, 1_125, 1_270, 1_280, 1_380, 1_540]) {
+    await tab.page.setViewportSize({ width, height: 800 });
+    expect(await tab.tooWide(), `${width} px`).toEqual([]);
+  }
+});
+
+test.each([390, 880])('a gap and a rule separate "Needs attention" from the list at %i px', async (width) => {
+  const { page } = await open(fewSidecars(), width);
+  const { y = Number.NaN, height = 0 } = (await page.locator('.attention').boundingBox()) ?? {};
+  const firstRow = await page.locator('tbody tr').first().boundingBox();
+  expect((firstRow?.y ?? Number.NaN) - (y + height)).toBeGreaterThanOrEqual(12);
+  expect(await page.evaluate('getComputedStyle(document.getElementById("members")).borderTopStyle')).toBe('solid');
+});
