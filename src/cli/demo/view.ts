@@ -90,10 +90,10 @@ export const OUTBOUND_MARK = '*';
 const COLUMNS: readonly Column[] = [
   { title: '    CLUSTER', least: 16 },
   { title: 'TIER', least: 4 },
-  { title: 'SERVICE'.padEnd('NOT_READY'.length) },
-  { title: 'AGENT' },
+  { title: 'SERVICE'.padEnd('NOT_READY'.length), isStatus: true },
+  { title: 'AGENT', isStatus: true },
   // The title is padded to the longest state, so that the columns do not move when a member becomes suspect.
-  { title: 'OTHERS SAY'.padEnd('SUSPECTED_DEAD'.length), least: 14 },
+  { title: 'OTHERS SAY'.padEnd('SUSPECTED_DEAD'.length), least: 14, isStatus: true },
   { title: 'ITS PAGE SHOWS', least: 16 },
 ];
 

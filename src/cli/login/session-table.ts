@@ -25,7 +25,7 @@ export function sessionTable(sessions: readonly ShownSession[], output: Standard
     { title: 'CLUSTER' },
     { title: 'USER', ...(isSimple ? {} : { least: LEAST_USER }) },
     { title: 'ROLE' },
-    { title: 'UNTIL' },
+    { title: 'UNTIL', isStatus: true },
     ...(hasContexts ? [{ title: 'CONTEXT' }] : []),
   ];
   const rowsFor = (roleCells: (grant: SessionGrant) => readonly string[]): Cell[][] =>

@@ -161,7 +161,7 @@ function table(sessions: readonly Row[], isWide: boolean, options: Parameters<ty
     { title: 'CLUSTER', textOf: ({ cluster }: Row) => cluster },
     { title: 'ROLES', least: 16, textOf: rolesOf },
     { title: 'SINCE', textOf: ({ since }: Row) => since },
-    { title: 'UNTIL', textOf: ({ until }: Row) => until },
+    { title: 'UNTIL', isStatus: true, textOf: ({ until }: Row) => until },
     ...(isWide ? (['source', 'subject', 'id'] as const) : []).map((field) => ({
       title: field.toUpperCase(),
       textOf: (row: Row) => row[field],

@@ -20,8 +20,13 @@ export function stateStyle(state: ShownState): Style {
 
 export interface Column {
   readonly title: string;
-  /** Minimum width in terminal columns when the table does not fit. When absent, the column does not shrink. */
+  /**
+   * The width in terminal columns to which the column shrinks when the table does not fit. When absent, it keeps its
+   * width. Either way, it shrinks further if a status needs the room.
+   */
   readonly least?: number;
+  /** Whether the column shows a status, which gives way last. Without it, a failed row would look like the others. */
+  readonly isStatus?: boolean;
 }
 
 /** The content of a cell. It may be untrusted: {@link renderTable} makes it safe to print. */
@@ -35,21 +40,33 @@ interface TableOptions {
   readonly width?: number | undefined;
   readonly color: boolean;
   /**
-   * How many leading columns are never dropped. The others are dropped from the right until the table fits. By default,
-   * no column is dropped.
+   * How many leading columns are never dropped. The others are dropped from the right until the table fits, statuses
+   * last. By default, no column is dropped.
    */
   readonly keeps?: number;
 }
 
+/** A column with its width. `at` is the position of its cell in a row. */
+interface Sized {
+  readonly at: number;
+  readonly width: number;
+  readonly least: number;
+  readonly isStatus: boolean;
+}
+
 /** Maximum width of a cell, so that one member's long text does not widen every line of a file. */
 const MAX_CELL = 500;
+
+/** The width below which a column does not shrink even for a status, because its cells would say nothing. */
+const MIN_WIDTH = 4;
 
 const GAP = 3;
 const NARROW_GAP = 2;
 
 /**
  * Formats a table like kubectl: titles, aligned columns, no borders. If it is too wide, shrinkable columns shrink,
- * starting with the last one, and lines that are still too long are cut. No line wraps.
+ * starting with the last one. If a status still does not fit, the widest columns before it shrink further. Lines that
+ * are still too long are cut. No line wraps.
  *
  * @returns lines without line breaks and without trailing blanks
  */
@@ -62,18 +79,15 @@ export function renderTable(
     columns.map(({ title }): Cell => ({ text: title, style: 'title' })),
     ...rows.map((cells) => cells.map((cell) => ({ ...cell, text: truncated(visible(cell.text), MAX_CELL) }))),
   ];
-  const natural = columns.map((_, at) =>
-    lines.reduce((widest, cells) => Math.max(widest, stringWidth(cells[at]?.text ?? '')), 0),
-  );
-  const room = options.width ?? Number.POSITIVE_INFINITY;
-  const firstDropped = natural.findIndex((width, at) => {
-    const needed = total([...natural.slice(0, at), Math.min(width, columns[at]?.least ?? width)], NARROW_GAP);
-    return at >= (options.keeps ?? columns.length) && needed > room;
+  const natural = columns.map(({ least, isStatus = false }, at): Sized => {
+    const width = lines.reduce((widest, cells) => Math.max(widest, stringWidth(cells[at]?.text ?? '')), 0);
+    return { at, width, least: Math.min(width, least ?? width), isStatus };
   });
-  const kept = firstDropped < 0 ? natural : natural.slice(0, firstDropped);
+  const room = options.width ?? Number.POSITIVE_INFINITY;
+  const kept = keptColumns(natural, options.keeps ?? columns.length, room);
   const gap = total(kept, GAP) <= room ? GAP : NARROW_GAP;
-  const widths = shrunk(columns, kept, total(kept, gap) - room);
-  return lines.map((cells) => renderLine(cells, widths, gap, room, options.color));
+  const fitted = withRoomForStatus(shrunk(kept, total(kept, gap) - room), gap, room);
+  return lines.map((cells) => renderLine(cells, fitted, gap, room, options.color));
 }
 
 /** Applies a style, unless colours are disabled. */
@@ -96,26 +110,58 @@ export function truncated(text: string, columns: number): string {
   return text;
 }
 
-function total(widths: readonly number[], gap: number): number {
-  return widths.reduce((sum, width) => sum + width, 0) + gap * (widths.length - 1);
+function total(columns: readonly Sized[], gap: number): number {
+  return columns.reduce((sum, { width }) => sum + width, 0) + gap * (columns.length - 1);
+}
+
+function narrowest(column: Sized): Sized {
+  return { ...column, width: column.least };
+}
+
+/**
+ * Chooses the columns to show. A status is kept if it fits once the leading columns have shrunk. Any other column is
+ * kept only if it fits without narrowing those that were chosen before it.
+ */
+function keptColumns(columns: readonly Sized[], keeps: number, room: number): Sized[] {
+  const kept = columns.slice(0, keeps);
+  const optional = columns.slice(keeps);
+  for (const status of optional.filter(({ isStatus }) => isStatus)) {
+    if (total([...kept, status].map(narrowest), NARROW_GAP) > room) return kept;
+    kept.push(status);
+  }
+  for (const column of optional.filter(({ isStatus }) => !isStatus)) {
+    if (total([...kept, narrowest(column)], NARROW_GAP) > room) break;
+    kept.push(column);
+  }
+  return kept.toSorted((a, b) => a.at - b.at);
 }
 
 /** Reduces the total width by `excess` columns as far as allowed, starting with the last column. */
-function shrunk(columns: readonly Column[], natural: readonly number[], excess: number): number[] {
-  const widths = [...natural];
-  let left = excess;
-  for (let at = widths.length - 1; at >= 0 && left > 0; at -= 1) {
-    const width = widths[at] ?? 0;
-    const taken = Math.min(left, Math.max(0, width - (columns[at]?.least ?? width)));
-    widths[at] = width - taken;
+function shrunk(columns: readonly Sized[], excess: number): Sized[] {
+  let left = Math.max(0, excess);
+  const fromRight = columns.toReversed().map((column) => {
+    const taken = Math.min(left, column.width - column.least);
     left -= taken;
+    return { ...column, width: column.width - taken };
+  });
+  return fromRight.toReversed();
+}
+
+/** Narrows the widest of the other columns before the last status, until that status ends within `room`. */
+function withRoomForStatus(columns: readonly Sized[], gap: number, room: number): readonly Sized[] {
+  const end = columns.findLastIndex(({ isStatus }) => isStatus) + 1;
+  const leading = columns.slice(0, end);
+  while (total(leading, gap) > room) {
+    const [widest] = leading.filter(({ isStatus }) => !isStatus).toSorted((a, b) => b.width - a.width);
+    if (widest === undefined || widest.width <= MIN_WIDTH) break;
+    leading[leading.indexOf(widest)] = { ...widest, width: widest.width - 1 };
   }
-  return widths;
+  return [...leading, ...columns.slice(end)];
 }
 
 function renderLine(
   cells: readonly Cell[],
-  widths: readonly number[],
+  columns: readonly Sized[],
   gap: number,
   room: number,
   color: boolean,
@@ -123,8 +169,8 @@ function renderLine(
   let line = '';
   let start = 0;
   let end = 0;
-  for (const [at, cell] of cells.entries()) {
-    const width = widths[at] ?? 0;
+  for (const { at, width } of columns) {
+    const cell: Cell = cells[at] ?? { text: '' };
     const text = truncated(cell.text, Math.min(width, room - start));
     if (text !== '') {
       line += ' '.repeat(start - end) + styled(text, cell.style, color);

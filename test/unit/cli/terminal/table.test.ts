@@ -27,6 +27,23 @@ describe('a table', () => {
     expect(at(26)).toBe('prod-eur…  HEALTHY  env=p…');
   });
 
+  it('takes the room for a status from the widest columns, and cuts the status last', () => {
+    const columns = [{ title: 'NAME' }, { title: 'URL' }, { title: 'STATUS', isStatus: true }];
+    const rows = [cells('prod-europe', 'https://login.example.com', 'last resort')];
+    const at = (width: number) => renderTable(columns, rows, { color: false, width })[1];
+    expect(at(40)).toBe('prod-europe  https://login…  last resort');
+    expect(at(23)).toBe('pro…  htt…  last resort');
+    expect(at(20)).toBe('pro…  htt…  last re…');
+  });
+
+  it('drops another column before a status, and keeps the order', () => {
+    const columns = [{ title: 'NAME' }, { title: 'URL' }, { title: 'STATUS', isStatus: true }];
+    const rows = [cells('eu', 'https://eu', 'DEAD')];
+    const at = (width: number) => renderTable(columns, rows, { color: false, width, keeps: 1 })[1];
+    expect(at(24)).toBe('eu    https://eu  DEAD');
+    expect(at(23)).toBe('eu     DEAD');
+  });
+
   it.each([1, 2, 5, 10, 20, 23, 30, 40, 80])('never writes a line wider than %d columns', (width) => {
     const rows = [cells('prod-europe', 'SUSPECTED_DEAD', '東京=東京'), cells('b', 'HEALTHY', '')];
     for (const color of [false, true]) {
