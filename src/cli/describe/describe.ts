@@ -6,6 +6,7 @@ import { judgedList } from '../../remote/judged-list.ts';
 import type { NodeAccess } from '../../remote/node-access.ts';
 import { fetchOutages } from '../../remote/outages.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
+import { lastResortIds } from '../members/last-resort.ts';
 import { fetchPerson } from '../members/roles.ts';
 import { unknownIdText } from '../members/summary.ts';
 import { type OutputFlags, runOnNode } from '../node-command.ts';
@@ -45,7 +46,9 @@ export async function runDescribe(id: string, flags: MeshFlags & OutputFlags): P
     const isOutdated = info.ok && info.value.value.readiness.outdatedIds?.includes(id);
     // The outages are fetched last, because this request can make a login switch to another agent.
     const history = await historyOf(node.value, id);
-    return ok(asLines(descriptionLines(member, about, { asOf, color, terminal, relays, person, isOutdated, history })));
+    const isLastResort = lastResortIds(members).includes(id);
+    const options = { asOf, color, terminal, relays, person, isOutdated, isLastResort, history };
+    return ok(asLines(descriptionLines(member, about, options)));
   });
 }
 

@@ -11,8 +11,11 @@ import { agentText, shownState } from '../../memberlist/verdict/member-state.ts'
 import { policyStatusOf } from '../../memberlist/verdict/policy.ts';
 import { timeLeftText } from '../../memberlist/verdict/problems.ts';
 import { firstOf, type Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
+import { serviceNoteOf } from '../../memberlist/verdict/service.ts';
 import type { ListedEvent } from '../../remote/agent-api.ts';
 import { eventLine, narratedLines, newest } from '../events/text.ts';
+import { markUnjudged } from '../events/unjudged.ts';
+import { lastResortText } from '../members/last-resort.ts';
 import type { Person } from '../members/roles.ts';
 import { HEALTH_STYLES } from '../members/table.ts';
 import { type Style, stateStyle, styled } from '../terminal/table.ts';
@@ -39,6 +42,8 @@ interface DescriptionOptions {
   readonly relays: Relays;
   readonly person?: Person | undefined;
   readonly isOutdated?: boolean | undefined;
+  /** Whether clients get the member's server as a last resort. */
+  readonly isLastResort?: boolean;
   readonly history?: MemberOutages | undefined;
 }
 
@@ -50,11 +55,13 @@ interface DescriptionOptions {
 export function descriptionLines(
   member: JudgedMember,
   events: readonly ListedEvent[],
-  { asOf, color, terminal = false, relays, person, isOutdated, history }: DescriptionOptions,
+  { asOf, color, terminal = false, relays, person, isOutdated, isLastResort, history }: DescriptionOptions,
 ): string[] {
   const { state, verdict } = member;
   const health = member.verdict.category;
-  const outSince = ongoingOutage(verdict.category, history?.outages)?.start;
+  const outage = ongoingOutage(verdict.category, history?.outages);
+  const outSince = outage?.start;
+  const note = serviceNoteOf(member, { isForScripts: !terminal, hasOutage: outage?.kind === 'failure' });
   const since = (at?: string | number): string => (at === undefined ? '' : ` since ${pastTime(at, asOf)}`);
   const isAgentOut = outSince !== undefined && member.peerState !== 'HEALTHY';
   const agent = agentText(member, terminal) + since(isAgentOut ? undefined : member.since);
@@ -70,7 +77,8 @@ export function descriptionLines(
     ['Warning', isOutdated === true ? [`this entry is outdated: ${RECORD_MISSING}`] : [], 'warning'],
     ['Agent', [agent], stateStyle(shownState(member))],
     ...ifPresent('Last error', member.lastError),
-    ...serviceFacts(member, asOf, outSince === undefined),
+    ...serviceFacts(member, note?.text, asOf, outSince === undefined),
+    ['Clients', isLastResort === true ? [lastResortText('this server')] : [], 'warning'],
     ...(person === undefined ? [] : [['Your role', [roleText(member.id, person)]] as const]),
     ...listedFacts(member, true),
     ...(usesKubernetes(state, member.apiServer) ? kubernetesFacts(member, asOf) : []),
@@ -85,13 +93,15 @@ export function descriptionLines(
     ['Broken links', linkSentences(verdict.brokenLinks).map(({ text }) => text)],
     ['Last seen', [pastTime(member.lastSeen, asOf)]],
     ...listedFacts(member, false),
-    ['Outages', history === undefined ? [] : outageTexts(history)],
+    ['Outages', history === undefined ? [] : outageTexts(history, terminal)],
   ];
   const widest = Math.max(...facts.map(([name]) => name.length + 1));
   const factLines = facts.flatMap(([name, texts, style]) =>
     texts.map((text, at) => `${(at === 0 ? `${name}:` : '').padEnd(widest)}  ${styled(visible(text), style, color)}`),
   );
-  const told = terminal ? narratedLines(events, color) : events.map((event) => eventLine(event, color));
+  const told = terminal
+    ? narratedLines(markUnjudged(events, [member]), color)
+    : events.map((event) => eventLine(event, color));
   const eventLines = newest(told, MAX_EVENTS).map((line) => `  ${line}`);
   return [
     ...factLines,
@@ -99,8 +109,8 @@ export function descriptionLines(
   ];
 }
 
-function outageTexts(history: MemberOutages): readonly string[] {
-  const lines = outageLines(history).map(
+function outageTexts(history: MemberOutages, terminal: boolean): readonly string[] {
+  const lines = outageLines(history, terminal).map(
     ({ start, length, name, cause }) => `${zonedTime(new Date(start))}  ${name} (${length}): ${cause}`,
   );
   const total = history.outages.reduce((sum, { count }) => sum + count, 0);
@@ -151,7 +161,8 @@ function statusText({ status, since, message }: ServerFacts<string>, asOf: numbe
 }
 
 function serviceFacts(
-  { service, verdict: { serviceNote } }: JudgedMember,
+  { service }: JudgedMember,
+  note: string | undefined,
   asOf: number,
   hasTime: boolean,
 ): readonly Fact[] {
@@ -161,7 +172,7 @@ function serviceFacts(
     /^(NOT_READY|UNREACHABLE) since/,
     '$1, failing since',
   );
-  const text = serviceNote === undefined ? status : `${service.status}, ${serviceNote.text}`;
+  const text = note === undefined ? status : `${service.status}, ${note}`;
   return [['Service', [text]], ...ifPresent('Service URL', service.url)];
 }
 

@@ -3,6 +3,7 @@ import { Narrator, narrate } from '../../platform/observability/narrator.ts';
 import type { ListedEvent, ReceivedEvent } from '../../remote/agent-api.ts';
 import { type Style, styled } from '../terminal/table.ts';
 import { zonedTime } from '../terminal/time.ts';
+import type { MarkedEvent } from './unjudged.ts';
 
 const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
   healthy: 'good',
@@ -25,7 +26,7 @@ export function eventLine(event: ListedEvent, color: boolean, timeText = zonedTi
  *
  * @param stream remembers what has been printed; pass it if more events will follow
  */
-export function narratedLines(events: readonly ListedEvent[], color: boolean, stream?: Narrator): readonly string[] {
+export function narratedLines(events: readonly MarkedEvent[], color: boolean, stream?: Narrator): readonly string[] {
   return narrate(events, stream ?? new Narrator())
     .filter(({ description }) => stream === undefined || description.isProvisional !== true)
     .map(({ event, description }) => timedLine(zonedTime(new Date(event.at)), description, color));

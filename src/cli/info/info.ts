@@ -55,7 +55,7 @@ export function infoLines(info: NodeInfo, options: InfoTextOptions): string[] {
   const { state, software, startedAt } = info;
   const isOutbound = isOutboundAddress(info.gossipAddress);
   const policy = policyStatusOf(state);
-  const note = ownServiceNote(info);
+  const note = ownServiceNote(info, !terminal);
   const cause = note?.kind === 'unusable' ? { message: note.text } : {};
   const hasSignIn = authServerPresence({ ...info, outbound: isOutbound }) !== 'none';
   const port = isOutbound ? undefined : portTitle(state.apiPort, hasSignIn);
@@ -85,8 +85,12 @@ export function infoLines(info: NodeInfo, options: InfoTextOptions): string[] {
   return facts.map(([name, text, style]) => `${name.padEnd(widest)}   ${styled(visible(text), style, color)}`);
 }
 
-export function ownServiceNote({ state, service, serviceMaintenance: maintenance }: NodeInfo): ServiceNote | undefined {
-  return serviceNoteOf({ peerState: 'HEALTHY', state, service: service && { ...service, maintenance } });
+export function ownServiceNote(info: NodeInfo, isForScripts: boolean): ServiceNote | undefined {
+  const { state, service, serviceMaintenance: maintenance } = info;
+  return serviceNoteOf(
+    { peerState: 'HEALTHY', state, service: service && { ...service, maintenance } },
+    { isForScripts },
+  );
 }
 
 function outboundFacts({ id }: NodeInfo, relays: Relays, hasSignIn: boolean): readonly Fact[] {

@@ -9,7 +9,7 @@ import { asLines, visible, wrapped } from '../terminal/text.ts';
 import { type MembersFlags, type MembersRequest, parseMembersFlags } from './flags.ts';
 import { fetchPerson } from './roles.ts';
 import { sortedMembers } from './sort.ts';
-import { countLine, detailLines, noteLines, personLines, unknownIdText } from './summary.ts';
+import { countLine, detailLines, lastResortLines, noteLines, personLines, unknownIdText } from './summary.ts';
 import { membersTable } from './table.ts';
 import { watchMembers } from './watch.ts';
 
@@ -51,7 +51,7 @@ async function print(list: JudgedList, request: MembersRequest, output: Standard
   const person = await fetchPerson(node, mesh, list.members);
   output.write(asLines(membersTable(list, { wide: form === 'wide', person, width: output.size()?.columns, color })));
   const details = detailLines(list.members);
-  const notes = terminal ? noteLines(list, person) : [...details, ...personLines(person)];
+  const notes = terminal ? noteLines(list, person) : [...details, ...lastResortLines(list), ...personLines(person)];
   const summary = [...notes, countLine(list)].map(({ text, style }) =>
     styled(wrapped(text, output.size()?.columns), style, color),
   );

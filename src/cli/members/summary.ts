@@ -5,10 +5,12 @@ import { causeText, linkSentences } from '../../memberlist/verdict/links.ts';
 import type { JudgedMember } from '../../memberlist/verdict/member-facts.ts';
 import { COPY_PROBLEM, DUPLICATE_PROBLEM, NOT_RESPONDING } from '../../memberlist/verdict/problems.ts';
 import { firstOf } from '../../memberlist/verdict/relays.ts';
+import { serviceNoteOf } from '../../memberlist/verdict/service.ts';
 import type { BrokenLink } from '../../memberlist/verdict/verdict.ts';
 import type { JudgedList } from '../../remote/judged-list.ts';
 import type { Style } from '../terminal/table.ts';
 import { visible } from '../terminal/text.ts';
+import { lastResortIds, lastResortText } from './last-resort.ts';
 import type { Person } from './roles.ts';
 
 /** How many members one line names at most. */
@@ -38,23 +40,42 @@ interface Group {
 }
 
 /** The lines below the table on a terminal. */
-export function noteLines({ members, unusable = [], asOf }: JudgedList, person?: Person): readonly Line[] {
+export function noteLines(list: JudgedList, person?: Person): readonly Line[] {
+  const { members, unusable = [], asOf, failing, outagesWarning } = list;
+  // Without the outages, no server is known to have one.
+  const withOutage = outagesWarning === undefined ? failing : undefined;
   const hint: Line = {
     text: '--problems does not select a server that is starting or is not checked.',
     style: 'faint',
   };
   return [
-    ...detailLines([...members, ...unusable], asOf),
+    ...detailLines([...members, ...unusable], { asOf, withOutage }),
+    ...lastResortLines(list),
     ...(unusable.length > 0 ? [hint] : []),
     ...personLines(person),
   ];
 }
 
+/** Says that clients still get servers if the table shows none that works. */
+export function lastResortLines({ all }: JudgedList): readonly Line[] {
+  const ids = lastResortIds(all);
+  if (ids.length === 0) return [];
+  return [{ text: visible(`Clients ${lastResortText(firstOf(ids, MAX_NAMED))}.`), style: 'warning' }];
+}
+
+/** What only the lines on a terminal show. */
+interface TerminalDetails {
+  /** The current time, for durations. */
+  readonly asOf: number;
+  /** The ids of the members whose server is known to have failed. */
+  readonly withOutage: ReadonlySet<string> | undefined;
+}
+
 /**
  * Returns lines about the members' problems, broken links and maintenance, the worst first. Members with the same
- * problem share a line. Durations are shown only if `asOf`, the current time, is given.
+ * problem share a line. Without `terminal`, the lines have the words that scripts rely on.
  */
-export function detailLines(members: readonly JudgedMember[], asOf?: number): readonly Line[] {
+export function detailLines(members: readonly JudgedMember[], terminal?: TerminalDetails): readonly Line[] {
   const groups = new Map<string, Group>();
   const groupOf = (severity: Group['severity'], message: string): Group => {
     const group = groups.get(`${severity} ${message}`) ?? { severity, message, ids: [], causes: new Set() };
@@ -73,15 +94,15 @@ export function detailLines(members: readonly JudgedMember[], asOf?: number): re
     }
   }
   for (const { id } of members.filter(isUnchecked)) groupOf('info', 'its sign-in status is unknown').ids.push(id);
-  for (const { id, verdict } of members) {
-    if (verdict.serviceNote === undefined) continue;
-    const { kind, message } = verdict.serviceNote;
-    groupOf(kind === 'maintenance' ? 'info' : 'warning', message).ids.push(id);
+  for (const member of members) {
+    const hasOutage = terminal?.withOutage?.has(member.id);
+    const note = serviceNoteOf(member, { isForScripts: terminal === undefined, hasOutage });
+    if (note !== undefined) groupOf(note.kind === 'maintenance' ? 'info' : 'warning', note.message).ids.push(member.id);
   }
   const found = [
     ...Array.from(groups.values(), ({ severity, message, ids, causes, since = 0 }) => ({
       severity,
-      text: `${firstOf(ids, MAX_NAMED)}: ${withDuration(message, severity, (asOf ?? 0) - since)}${causeText(causes)}`,
+      text: `${firstOf(ids, MAX_NAMED)}: ${withDuration(message, severity, (terminal?.asOf ?? 0) - since)}${causeText(causes)}`,
     })),
     ...linkSentences(members.flatMap(({ verdict }) => verdict.brokenLinks)),
   ];

@@ -6,6 +6,7 @@ import type { JudgedMember } from '../../memberlist/verdict/member-facts.ts';
 import { agentText, shownState } from '../../memberlist/verdict/member-state.ts';
 import { timeLeftText } from '../../memberlist/verdict/problems.ts';
 import { type Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
+import { serviceNoteOf } from '../../memberlist/verdict/service.ts';
 import { type Category, POLICY_WORDS, type SignInWord, signInWord } from '../../memberlist/verdict/verdict.ts';
 import type { JudgedList } from '../../remote/judged-list.ts';
 import { type Cell, type Column, renderTable, type Style, stateStyle } from '../terminal/table.ts';
@@ -51,11 +52,14 @@ const SIGN_IN_CELLS: Readonly<Record<SignInWord, Cell>> = {
 };
 
 const NAME: MemberColumn = { title: 'NAME', least: 12, cell: ({ id, isLocal }) => (isLocal ? `${id} *` : id) };
-const API_SERVER: MemberColumn = { title: 'API SERVER', cell: apiServerCell };
-const SIGN_IN: MemberColumn = { title: 'SIGN-IN', cell: ({ verdict }) => SIGN_IN_CELLS[signInWord(verdict)] };
-const SERVICE: MemberColumn = { title: 'SERVICE', cell: serviceCell };
+const API_SERVER: MemberColumn = { title: 'API SERVER', isStatus: true, cell: apiServerCell };
+const SIGN_IN: MemberColumn = {
+  title: 'SIGN-IN',
+  isStatus: true,
+  cell: ({ verdict }) => SIGN_IN_CELLS[signInWord(verdict)],
+};
+const SERVICE: MemberColumn = { title: 'SERVICE', isStatus: true, cell: serviceCell };
 const SERVICE_URL: MemberColumn = { title: 'SERVICE URL', cell: ({ service }) => service?.url ?? '-' };
-const PROBLEM: MemberColumn = { title: 'PROBLEM', least: 26, cell: problemCell };
 const RELAYS: MemberColumn = { title: 'RELAYS', cell: (member, { relays }) => relaysCell(member, relays) };
 const PROMINENT = LISTED_FIELDS.filter(({ isProminent }) => isProminent).map(listedColumn);
 /**
@@ -84,9 +88,14 @@ const LEADING: readonly MemberColumn[] = [
   NAME,
   {
     title: 'HEALTH',
+    isStatus: true,
     cell: (member) => ({ text: member.verdict.category, style: HEALTH_STYLES[member.verdict.category] }),
   },
-  { title: 'AGENT', cell: (member) => ({ text: agentText(member), style: stateStyle(shownState(member)) }) },
+  {
+    title: 'AGENT',
+    isStatus: true,
+    cell: (member) => ({ text: agentText(member), style: stateStyle(shownState(member)) }),
+  },
 ];
 
 /**
@@ -140,7 +149,12 @@ function columnsOf(
   if (!wide && width !== undefined) return terminalColumns(mesh, role);
   const service = members.some((member) => member.service !== undefined) ? [SERVICE] : [];
   const serviceUrl = wide && members.some((member) => member.service?.url !== undefined) ? [SERVICE_URL] : [];
-  const last = [...service, ...serviceUrl, PROBLEM];
+  const problem: MemberColumn = {
+    title: 'PROBLEM',
+    least: 26,
+    cell: (member) => problemCell(member, width === undefined),
+  };
+  const last = [...service, ...serviceUrl, problem];
   const user: readonly MemberColumn[] =
     person === undefined ? [] : [{ title: 'USER', cell: ({ id }) => person.names.get(id) ?? '-' }, ...role];
   const relays = members.some(({ outbound }) => outbound === true) ? [RELAYS] : [];
@@ -173,7 +187,9 @@ function listedColumn({ key, title, isProminent }: ListedField): MemberColumn {
   return { title: title.toUpperCase(), ...shrinking, cell: ({ state }) => state[key] ?? '-' };
 }
 
-function problemCell({ verdict: { problems, serviceNote } }: JudgedMember): Cell {
+function problemCell(member: JudgedMember, isForScripts: boolean): Cell {
+  const { problems } = member.verdict;
+  const serviceNote = serviceNoteOf(member, { isForScripts });
   const causes = serviceNote?.kind === 'unusable' ? [...problems, serviceNote] : problems;
   if (causes.length === 0) return { text: '-' };
   const style = SEVERITY_STYLES[problems[0]?.severity ?? 'warning'];

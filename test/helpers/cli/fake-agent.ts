@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
-import type { ListedMember } from '../../../src/remote/agent-api.ts';
+import type { ListedEvent, ListedMember } from '../../../src/remote/agent-api.ts';
 import { changed, info } from '../../unit/cli/fixture.ts';
 
 /** An agent whose answers a test sets. */
@@ -13,6 +13,8 @@ export class FakeAgent {
   startedAt = new Date();
   /** Ids of the members that its events report as removed. */
   removed: readonly string[] = [];
+  /** Its other events. */
+  events: readonly ListedEvent[] = [];
   /** Answers in place of a memberlist. */
   nonsense: string | undefined;
   url = '';
@@ -37,6 +39,6 @@ export class FakeAgent {
   #answer(path: string): string {
     if (path.endsWith('/info')) return JSON.stringify({ ...info(), mesh: this.mesh, startedAt: this.startedAt });
     if (!path.endsWith('/events')) return this.nonsense ?? JSON.stringify(this.members);
-    return JSON.stringify(this.removed.map((id) => changed({ id, kind: 'removed' })));
+    return JSON.stringify([...this.events, ...this.removed.map((id) => changed({ id, kind: 'removed' }))]);
   }
 }

@@ -43,3 +43,10 @@ export async function runInProcess(
     }
   });
 }
+
+/** Works like {@link runInProcess}, but the command takes standard output for a terminal of 80 columns. */
+export async function runOnTerminal(...given: Parameters<typeof runInProcess>): Promise<Finished> {
+  const { isTTY, columns } = process.stdout;
+  Object.assign(process.stdout, { isTTY: true, columns: 80 });
+  return runInProcess(...given).finally(() => Object.assign(process.stdout, { isTTY, columns }));
+}

@@ -77,7 +77,7 @@ it('--problems names a starting service on a terminal, but does not select it', 
   const { url } = await FakeAgent.start(...THREE, cluster('za', { service: UNKNOWN }));
   const list = await fetchJudged({ url: new URL(url) }, { ids: ['eu', 'us'], filters: { problem: ['any'] } });
   expect(list.ok && noteLines(list.value)).toMatchObject([
-    { text: 'us: its server is failing its health check' },
+    { text: 'us: its server is starting or failing its health check' },
     { text: expect.stringContaining('does not select') },
   ]);
   const piped = await runInProcess(['members', 'us', '--http', url, '--problems', '--exit-code', '-o', 'name']);
