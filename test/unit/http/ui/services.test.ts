@@ -90,7 +90,7 @@ const serviceUrl = 'https://z.example';
 
 test.each([
   [{ serviceUrl, lacksServiceCheck: true }, 'unusable', 'set serviceCheckUrl or --service-check-url'],
-  [{ serviceUrl }, 'unusable', 'Its server is failing its health check'],
+  [{ serviceUrl }, 'unusable', 'Its server is starting or failing its health check'],
   [{ service }, 'unusable', 'set serviceUrl or --service-url'],
   [{ service, serviceUrl: 'http://10.0.0.256' }, 'unusable', 'neither an IP address nor a name'],
   [{ service, serviceUrl, serviceMaintenance: 'new disks' }, 'maintenance', 'is in maintenance: new disks'],
