@@ -12,9 +12,8 @@ import { policyStatusOf } from '../../memberlist/verdict/policy.ts';
 import { timeLeftText } from '../../memberlist/verdict/problems.ts';
 import { firstOf, type Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
 import { serviceNoteOf } from '../../memberlist/verdict/service.ts';
-import type { ListedEvent } from '../../remote/agent-api.ts';
 import { eventLine, narratedLines, newest } from '../events/text.ts';
-import { markUnjudged } from '../events/unjudged.ts';
+import type { MarkedEvent } from '../events/unjudged.ts';
 import { lastResortText } from '../members/last-resort.ts';
 import type { Person } from '../members/roles.ts';
 import { HEALTH_STYLES } from '../members/table.ts';
@@ -54,7 +53,7 @@ interface DescriptionOptions {
  */
 export function descriptionLines(
   member: JudgedMember,
-  events: readonly ListedEvent[],
+  events: readonly MarkedEvent[],
   { asOf, color, terminal = false, relays, person, isOutdated, isLastResort, history }: DescriptionOptions,
 ): string[] {
   const { state, verdict } = member;
@@ -99,9 +98,7 @@ export function descriptionLines(
   const factLines = facts.flatMap(([name, texts, style]) =>
     texts.map((text, at) => `${(at === 0 ? `${name}:` : '').padEnd(widest)}  ${styled(visible(text), style, color)}`),
   );
-  const told = terminal
-    ? narratedLines(markUnjudged(events, [member]), color)
-    : events.map((event) => eventLine(event, color));
+  const told = terminal ? narratedLines(events, color) : events.map((event) => eventLine(event, color));
   const eventLines = newest(told, MAX_EVENTS).map((line) => `  ${line}`);
   return [
     ...factLines,

@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
-import { descriptionLines } from '../../../../src/cli/describe/text.ts';
 import { narratedLines } from '../../../../src/cli/events/text.ts';
 import { markUnjudged } from '../../../../src/cli/events/unjudged.ts';
 import { memberChanges } from '../../../../src/cli/members/changes.ts';
 import { Narrator } from '../../../../src/platform/observability/narrator.ts';
 import { FakeAgent } from '../../../helpers/cli/fake-agent.ts';
 import { runInProcess, runOnTerminal } from '../../../helpers/cli/in-process.ts';
-import { changed, judgedAlone, listed, listOf, NOON } from '../fixture.ts';
+import { changed, judgedAlone, listed, NOON } from '../fixture.ts';
 
 const DIED = changed({ id: 'us', kind: 'died', lastError: 'connection refused' });
 const LOST = { peerState: 'DEAD', category: 'UNKNOWN', lastError: 'connection refused' } as const;
@@ -20,6 +19,7 @@ test.each([
   agent.events = [DIED];
   const env = { MUSTER_HTTP: agent.url };
   expect((await runOnTerminal(['events'], env)).stdout).toContain(line);
+  expect((await runOnTerminal(['describe', 'us'], env)).stdout).toContain(line);
   expect((await runInProcess(['events'], env)).stdout).toMatch(/ us is DEAD \(connection refused\)\n$/);
 });
 
@@ -38,6 +38,22 @@ test('a failure from before the member was last seen stays a failure', () => {
   );
 });
 
+test.each([
+  ['died isolated returned', 'is out of contact'],
+  ['isolated died reconnected returned', 'is out of contact'],
+  ['outageBegan outageEnded died isolated returned', 'is out of contact'],
+  ['isolated reconnected died returned', 'has failed'],
+  ['outageBegan died isolated returned', 'has failed'],
+  ['died isolated outageBegan returned', 'has failed'],
+])('after the events "%s", the past death reads "%s"', (kinds, words) => {
+  const events = kinds.split(' ').map((kind) => {
+    const id = kind === 'isolated' || kind === 'reconnected' ? 'eu' : 'us';
+    return changed({ id, kind, ...(kind.startsWith('outage') && { outage: 'failure' }) });
+  });
+  const lines = narratedLines(markUnjudged(events, [judgedAlone('us')]), false);
+  expect(lines.join().match(/is out of contact|has failed/g)).toEqual([words]);
+});
+
 test('a member that is out of contact has failed once its outage begins', () => {
   const narrator = new Narrator();
   expect(narrator.tell({ ...DIED, isUnjudged: true })?.line).toBe(OUT_OF_CONTACT);
@@ -45,9 +61,7 @@ test('a member that is out of contact has failed once its outage begins', () => 
   expect(narrator.tell(began)?.line).toBe('us has failed (no response)');
 });
 
-test('muster describe and members --explain use the same words', () => {
+test('muster members --explain uses the same words', () => {
   const lost = judgedAlone('us', LOST);
-  const options = { asOf: NOON, color: false, terminal: true, relays: listOf().relays };
-  expect(descriptionLines(lost, [DIED], options).at(-1)).toContain(OUT_OF_CONTACT);
   expect(memberChanges([judgedAlone('us')], [lost], true, new Narrator())).toEqual([OUT_OF_CONTACT]);
 });
