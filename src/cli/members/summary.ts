@@ -99,10 +99,11 @@ export function detailLines(members: readonly JudgedMember[], terminal?: Termina
     const note = serviceNoteOf(member, { isForScripts: terminal === undefined, hasOutage });
     if (note !== undefined) groupOf(note.kind === 'maintenance' ? 'info' : 'warning', note.message).ids.push(member.id);
   }
+  const asOf = terminal?.asOf ?? 0;
   const found = [
     ...Array.from(groups.values(), ({ severity, message, ids, causes, since = 0 }) => ({
       severity,
-      text: `${firstOf(ids, MAX_NAMED)}: ${withDuration(message, severity, (terminal?.asOf ?? 0) - since)}${causeText(causes)}`,
+      text: `${firstOf(ids, MAX_NAMED)}: ${withDuration(message, severity, asOf - since)}${causeText(causes)}`,
     })),
     ...linkSentences(members.flatMap(({ verdict }) => verdict.brokenLinks)),
   ];
