@@ -10,7 +10,7 @@ export interface FailingServers {
    * or a URL.
    */
   readonly failing: ReadonlySet<string>;
-  /** Why `failing` may lack members, safe to print. */
+  /** Why `failing` may include servers that are only starting, safe to print. */
   readonly outagesWarning?: string;
 }
 
@@ -29,8 +29,9 @@ export async function fetchFailingServers(
   if (unclear.size === 0) return { failing };
   const history = await fetchOutages(node, undefined, options);
   if (!history.ok) {
-    const missed = 'a server that has just failed may count as starting, because the outages cannot be read';
-    return { failing, outagesWarning: `${missed}: ${history.error.message}` };
+    // Count every unclear server as failing, because a false alarm does less harm than a false all-clear.
+    const doubt = 'a server that is starting may count as failing, because the outages cannot be read';
+    return { failing: new Set([...failing, ...unclear]), outagesWarning: `${doubt}: ${history.error.message}` };
   }
   for (const { id, outages } of history.value) {
     if (unclear.has(id) && outages.some(({ kind, end }) => kind === 'failure' && end === undefined)) failing.add(id);

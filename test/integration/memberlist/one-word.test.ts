@@ -91,12 +91,12 @@ describe('every view has the same word', () => {
 });
 
 describe('muster members --problems, before the failure of a server is published', () => {
-  const WARNING = /^muster members: a server that has just failed may count as starting, .* returned (429|503) /;
+  const WARNING = /^muster members: a server that is starting may count as failing, .* returned (429|503) /;
 
   test.each([
     ['lists the server after one refusal by the rate limit', [429], 'eu\n', /^$/],
-    ['warns if the rate limit lasts', [429, 429], '', WARNING],
-    ['warns if the outages are unavailable', [503], '', WARNING],
+    ['lists the server and warns if the rate limit lasts', [429, 429], 'eu\n', WARNING],
+    ['lists the server and warns if the outages are unavailable', [503], 'eu\n', WARNING],
     ['keeps its result at an agent without a history', [404], '', /^$/],
   ])('%s', async (_, refusals, stdout, stderr) => {
     const { agent, env, passSecond } = await observer(refusals);
