@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { compareClaims, type Digest, type HashedClaim, type MemberRecord } from '../../../src/store/record.ts';
-import { receivedBroadcast } from '../../helpers/gossip/inputs.ts';
-import { EPOCH, formedMesh, type VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
+import { effectsOf, receivedBroadcast, receivedHeartbeat } from '../../helpers/gossip/inputs.ts';
+import { RelayedMesh } from '../../helpers/gossip/relayed-mesh.ts';
+import { EPOCH, formedMesh, type VirtualMesh, vanish } from '../../helpers/gossip/virtual-mesh.ts';
 import { digestOf, type RecordOptions, recordOf } from '../../helpers/store/records.ts';
 
 /** A mesh of three whose `n0` has been cut off for 20 s and shows the others DEAD by a local verdict. */
@@ -84,6 +85,30 @@ describe('a local verdict', () => {
     const claims: readonly (HashedClaim | undefined)[] = sent.map((digest) => digest.get(nodeId('n2')));
     expect(claims.length).toBeGreaterThan(0);
     for (const claim of claims) expect(claim === undefined ? -1 : compareClaims(claim, leave)).toBe(0);
+  });
+});
+
+/** The members whose records a node sends to a peer that lists an older version of `id` as HEALTHY. */
+function sentForOlderVersion(mesh: VirtualMesh, name: string, peer: string, id: string): readonly string[] {
+  const { version = 0, address = '' } = mesh.shown(name, id) ?? {};
+  const digest = digestOf([recordOf({ id, version: version - 1, address })]);
+  const effects = effectsOf(mesh, name, receivedHeartbeat(peer, { digest }));
+  const records = effects.flatMap((effect) => (effect.kind === 'answerHeartbeat' ? effect.message.delta : []));
+  return records.map((record) => record.id);
+}
+
+describe('a peer that lists an older version of a member with a local verdict', () => {
+  it('gets the record of a suspected orphan, whose failure the node will never report', () => {
+    const mesh = RelayedMesh.of({ r: 1, x: 2, o: 1 });
+    vanish(mesh, 'r0');
+    expect(mesh.runUntil(() => mesh.state('x0', 'o0') === 'SUSPECTED_DEAD', 60_000)).toBeDefined();
+    expect(sentForOlderVersion(mesh, 'x0', 'x1', 'o0')).toContain('o0');
+  });
+
+  it('does not get the record of a suspect whose failure the node detects itself', () => {
+    const mesh = cutOff();
+    expect(sentForOlderVersion(mesh, 'n0', 'n1', 'n2')).toEqual(['n0', 'n1']);
+    expect(mesh.state('n0', 'n2')).toBe('SUSPECTED_DEAD');
   });
 });
 

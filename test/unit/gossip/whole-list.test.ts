@@ -81,6 +81,14 @@ describe('whole list', () => {
     expect(mesh.runUntil(() => names.every((name) => isWhole(mesh, name)), 4_000)).toBeDefined();
   });
 
+  it.each([1, 2, 3])('nodes that start together do not wait for an outbound member to report (seed %i)', (seed) => {
+    const mesh = new RelayedMesh(seed);
+    const names = ['r0', 'r1', 'o0', 'o1'];
+    for (const name of names) mesh.add(name);
+    expect(mesh.runUntil(() => names.every((name) => isWhole(mesh, name)), 4_000)).toBeDefined();
+    for (const name of names) expect(healthy(mesh, name)).toEqual(names.toSorted());
+  });
+
   it('a bootstrap address that is gone for good marks the lists of a new mesh for 10 cycles', () => {
     const mesh = new VirtualMesh();
     mesh.start('a', { join: ['gone:1'] });
