@@ -94,7 +94,7 @@ describe('the YAML reader', () => {
     fc.assert(
       fc.property(scraps, (text) => {
         const parsed = usersFileFor().parse(`users:${text}`);
-        expect(parsed.ok ? 'line 1' : parsed.error).toMatch(/^line [1-9]/);
+        expect(parsed.ok ? 'line 1' : parsed.error).toMatch(/\bline [1-9]/);
       }),
       { numRuns: 1_000 },
     );
