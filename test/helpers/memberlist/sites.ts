@@ -2,7 +2,7 @@ import { unixMillis } from '../../../src/base/brands.ts';
 import { member, NOON } from '../../unit/http/fixture.ts';
 
 const since = unixMillis(NOON - 60_000);
-const READY = { service: { status: 'READY', since, message: '' } } as const;
+export const READY = { service: { status: 'READY', since, message: '' } } as const;
 const PUBLIC = { service: { status: 'NOT_READY', since, message: 'its public URL returned 302' } } as const;
 
 /** The states in which a site can be, as far as they matter for a last resort. */

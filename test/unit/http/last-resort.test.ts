@@ -2,36 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { memberFigures } from '../../../src/agent/member-figures.ts';
 import { millis, unixMillis } from '../../../src/base/brands.ts';
 import { outageOf } from '../../../src/memberlist/outages/outage-causes.ts';
+import { READY, type Site, site } from '../../helpers/memberlist/sites.ts';
 import { FakePort, judged, judgedListOf, MEMBERLIST, member, NOON, setUp } from './fixture.ts';
 import { getPage, text, textOf } from './html.ts';
 
-const since = unixMillis(NOON - 60_000);
 const clock = () => ({ monotonic: millis(60_000), wall: unixMillis(NOON) });
-const READY = { service: { status: 'READY', since, message: '' } } as const;
-const PUBLIC = { service: { status: 'NOT_READY', since, message: 'its public URL returned 302' } } as const;
-
-const SITES = {
-  ready: { decoded: READY },
-  public: { decoded: PUBLIC },
-  unrouted: { decoded: { service: { ...PUBLIC.service, message: 'its public URL returned 503' } } },
-  marked: { decoded: { failsOnlyPublicCheck: true } },
-  starting: { decoded: {} },
-  crashed: { decoded: { service: { status: 'UNREACHABLE', since, message: 'connection refused' } } },
-  maintenance: { decoded: { ...PUBLIC, serviceMaintenance: 'upgrade' } },
-  dead: { state: 'DEAD', decoded: PUBLIC },
-  remembered: { unconfirmed: true, decoded: PUBLIC },
-  lost: { state: 'DEAD', lastKnown: { responds: false }, decoded: READY },
-  behindFirewall: { state: 'DEAD', lastKnown: { responds: true }, decoded: READY },
-  serviceless: { decoded: { serviceUrl: undefined } },
-} as const;
-type Site = keyof typeof SITES;
-
-function site(kind: Site, at: number) {
-  const id = ['a', 'b', 'c'][at] ?? '';
-  const labels = { site: id, env: at < 2 ? 'prod' : 'dev' };
-  const decoded = { apiEndpoint: '', labels, serviceUrl: `https://${id}.example.com`, ...SITES[kind].decoded };
-  return member(id, { ...SITES[kind], decoded } as Parameters<typeof member>[1]);
-}
 
 function showing(...kinds: readonly Site[]) {
   const { app, port } = setUp();
