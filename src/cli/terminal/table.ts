@@ -139,12 +139,13 @@ function keptColumns(columns: readonly Sized[], keeps: number, room: number): Si
 /** Reduces the total width by `excess` columns as far as allowed, starting with the last column. */
 function shrunk(columns: readonly Sized[], excess: number): Sized[] {
   let left = Math.max(0, excess);
-  const fromRight = columns.toReversed().map((column) => {
+  const result: Sized[] = [];
+  for (const column of columns.toReversed()) {
     const taken = Math.min(left, column.width - column.least);
     left -= taken;
-    return { ...column, width: column.width - taken };
-  });
-  return fromRight.toReversed();
+    result.unshift({ ...column, width: column.width - taken });
+  }
+  return result;
 }
 
 /** Narrows the widest of the other columns before the last status, until that status ends within `room`. */

@@ -1,7 +1,7 @@
 /** The outages of a member as the API serves them, and in the words of the page and `muster describe`. */
 import type * as z from 'zod';
 import { lengthText } from '../../base/duration.ts';
-import { outageCauseForPeople } from '../../platform/observability/failed-check.ts';
+import { outageCauseForPeople } from '../../base/failed-check.ts';
 import { lengthOf, type Timeline } from '../outages/timeline.ts';
 import type { Category } from '../verdict/verdict.ts';
 import type { OUTAGES } from './response-shapes.ts';

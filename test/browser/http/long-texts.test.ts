@@ -71,11 +71,11 @@ test('columns that are the same in every row give way to the service, except in 
 });
 
 test('a column stays if its rows differ, or if all of them warn', async () => {
-  const members = fewSidecars().map((each) => {
-    const expiring = { ...each, certificateExpiresAt: unixMillis(NOON + 2 * DAY_MS) };
-    const decoded = { ...each.decoded, musterVersion: '0.8.0' };
-    return each.id === 'sa' ? Object.assign(expiring, { decoded }) : expiring;
-  });
+  const members = fewSidecars();
+  for (const each of members) {
+    Object.assign(each, { certificateExpiresAt: unixMillis(NOON + 2 * DAY_MS) });
+    if (each.id === 'sa') Object.assign(each, { decoded: { ...each.decoded, musterVersion: '0.8.0' } });
+  }
   const shown = await headings(await open(members, 1_280));
   expect(shown).toEqual(expect.arrayContaining(['Muster', 'Gossip certificate']));
   expect(shown).not.toContain('Kubernetes');
