@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +25,9 @@ const built = readdirSync('dist', { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile() && !entry.name.endsWith('.map'))
   .map((entry) => join(entry.parentPath, entry.name));
 const files = ['LICENSE', 'package.json', ...built.toSorted()];
-const hash = createHash('sha256');
+// Assets have no permissions, so the index names the files to unpack with the execute bit.
+const executables = files.filter((each) => (statSync(each).mode & 0o100) !== 0);
+const hash = createHash('sha256').update(JSON.stringify(executables));
 for (const each of files) hash.update(readFileSync(each));
 
 const work = mkdtempSync(join(tmpdir(), 'muster-executable-'));
@@ -37,7 +40,7 @@ try {
     platform: 'node',
     format: 'cjs',
   });
-  writeFileSync(index, JSON.stringify({ digest: hash.digest('hex').slice(0, 16), files }));
+  writeFileSync(index, JSON.stringify({ digest: hash.digest('hex').slice(0, 16), files, executables }));
   const assets = { index, ...Object.fromEntries(files.map((each) => [each, each])) };
   writeFileSync(config, JSON.stringify({ main, output: blob, disableExperimentalSEAWarning: true, assets }));
   execFileSync(process.execPath, ['--experimental-sea-config', config]);

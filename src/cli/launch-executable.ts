@@ -9,7 +9,15 @@ import { LOGIN_DIR } from '../sign-in/login/profile/credential-file.ts';
 import { compileProgram, programFor, runProgram } from './compile-program.ts';
 import { printFromFile } from './login/print-credential.ts';
 
-const { digest, files } = JSON.parse(getAsset('index', 'utf8')) as { digest: string; files: readonly string[] };
+/** The list of assets that scripts/executable.mjs writes. */
+interface AssetIndex {
+  readonly digest: string;
+  readonly files: readonly string[];
+  /** The files that have the execute bit in the build. */
+  readonly executables: readonly string[];
+}
+
+const { digest, files, executables } = JSON.parse(getAsset('index', 'utf8')) as AssetIndex;
 
 if (!printFromFile(process)) {
   const folder = unpacked();
@@ -41,8 +49,9 @@ function unpack(folder: string): string {
   for (const file of files) {
     const path = join(fresh, file);
     makeFolder(dirname(path), 0o755);
-    writeFileSync(path, Buffer.from(getAsset(file)));
-    leaveToOwner(path);
+    const mode = executables.includes(file) ? 0o777 : 0o666;
+    writeFileSync(path, Buffer.from(getAsset(file)), { mode });
+    leaveToOwner(path, mode & 0o700);
   }
   try {
     renameSync(fresh, folder);
