@@ -23,7 +23,7 @@ muster init acme >/dev/null
 muster invite prod-eu --host 127.0.0.1 >muster.yaml
 follow systemd-sysusers
 # This machine has no API server. A shell would strip the quotes of the JSON, and run `touch`.
-block MUSTER_LABELS | grep -v MUSTER_API_ >/etc/muster/muster.env
+block MUSTER_OVERRIDES_FILE | grep -v MUSTER_API_ >/etc/muster/muster.env
 cat >>/etc/muster/muster.env <<'END'
 MUSTER_ANNOTATIONS={"owner":"Team A"}
 NOTE=never touch /tmp/executed
@@ -33,6 +33,11 @@ follow 'enable --now'
 echo "unit: the agent runs, and doctor reads muster.env as systemd does"
 [[ -z $(ss --no-header --listening --tcp 'sport = 8080') ]]
 echo "unit: it leaves port 8080 free"
+
+echo 'cluster: {labels: {role: primary}}' >overrides.yaml
+follow overrides.new
+muster wait --for 'members>=1' --selector role=primary --timeout 30s
+echo "unit: it takes a label from the overrides file"
 
 muster invite prod-eu --host 127.0.0.1 >muster.yaml
 follow new.yaml

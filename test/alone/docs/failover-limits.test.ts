@@ -8,7 +8,7 @@ import { type FailoverProxy, startFailoverProxy } from '../../helpers/docs/failo
 import { untilStill } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 
-// These are the limits that docs/use/failover-proxy.md names.
+// These are the limits of examples/failover/haproxy.cfg.
 const KEPT_OPEN = 2_500;
 const REQUESTS = 1_000;
 const CONNECTIONS = 3_900;
