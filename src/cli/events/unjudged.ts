@@ -23,7 +23,10 @@ export function markUnjudged(
   }));
 }
 
-/** Returns the deaths of members that have returned, if the agent was isolated meanwhile and has recorded no outage. */
+/**
+ * Returns the deaths that the agent could not judge, because it was isolated before the member returned or its outage
+ * began. A later outage has a line of its own, since the server may have worked until then.
+ */
 function pastLossesOfContact(events: readonly ListedEvent[]): ReadonlySet<ListedEvent> {
   const losses = new Set<ListedEvent>();
   const inOutage = new Set<string>();
@@ -37,8 +40,9 @@ function pastLossesOfContact(events: readonly ListedEvent[]): ReadonlySet<Listed
     if (kind === 'outageEnded') inOutage.delete(id);
     if (kind === 'died') deaths.set(id, { death: event, wasIsolated: isIsolated });
     const open = deaths.get(id);
-    if (kind === 'returned' && open?.wasIsolated === true) losses.add(open.death);
-    if (kind === 'returned' || inOutage.has(id)) deaths.delete(id);
+    if (open === undefined || (kind !== 'returned' && !inOutage.has(id))) continue;
+    if (kind !== 'died' && open.wasIsolated) losses.add(open.death);
+    deaths.delete(id);
   }
   return losses;
 }

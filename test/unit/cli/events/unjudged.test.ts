@@ -44,14 +44,16 @@ test.each([
   ['outageBegan outageEnded died isolated returned', 'is out of contact'],
   ['isolated reconnected died returned', 'has failed'],
   ['outageBegan died isolated returned', 'has failed'],
-  ['died isolated outageBegan returned', 'has failed'],
+  ['isolated outageBegan died returned', 'has failed'],
+  ['died isolated outageBegan', 'is out of contact, has failed'],
+  ['died isolated outageBegan returned', 'is out of contact, has failed'],
 ])('after the events "%s", the past death reads "%s"', (kinds, words) => {
   const events = kinds.split(' ').map((kind) => {
     const id = kind === 'isolated' || kind === 'reconnected' ? 'eu' : 'us';
     return changed({ id, kind, ...(kind.startsWith('outage') && { outage: 'failure' }) });
   });
   const lines = narratedLines(markUnjudged(events, [judgedAlone('us')]), false);
-  expect(lines.join().match(/is out of contact|has failed/g)).toEqual([words]);
+  expect(lines.join().match(/is out of contact|has failed/g)).toEqual(words.split(', '));
 });
 
 test('a member that is out of contact has failed once its outage begins', () => {
