@@ -8,9 +8,10 @@ import { metadataOf, named, REPLICATED, Stage } from '../reader-stage.ts';
 /** What a pod of `r1` observes while its server is starting or has ended. */
 const UNCHECKED = encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {}, serviceUrl: 'https://r1.example.com' });
 
+/** Waits in small steps, because a sibling can answer a question within milliseconds. */
 function untilQuestioned(stage: Stage, isWanted = true): void {
   const isQuestioned = () => stage.questioned.has('r1');
-  for (let step = 0; step < 60 && isQuestioned() !== isWanted; step += 1) stage.wait(0.25);
+  for (let step = 0; step < 3_000 && isQuestioned() !== isWanted; step += 1) stage.wait(0.005);
   expect(isQuestioned()).toBe(isWanted);
 }
 
