@@ -243,9 +243,11 @@ function knowsTwo({ id: self, life }: Host, hosts: readonly Host[]): boolean {
   return hosts.some((host) => host.id !== first?.id && isKnown(host));
 }
 
-/** Whether a host can call another one, or is known to it. */
+/** Whether a host can call another one, or is known to it at its own address rather than that of a duplicate. */
 function canMeet(host: Host, other: Host): boolean {
-  return other === host || !other.isMisplaced || other.life?.deliveries.of(host.id) !== undefined;
+  if (other === host || !other.isMisplaced) return true;
+  const known = other.life?.deliveries.of(host.id);
+  return known !== undefined && known.address === host.life?.core.record(host.id)?.address;
 }
 
 /** An outbound member without a link to a running relay meets other nodes only now and then. */

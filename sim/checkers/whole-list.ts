@@ -31,9 +31,12 @@ export const wholeList: CheckerFactory = (world) => {
     const isCalm = history.undisturbedFor > age + 3 * patience && host.onlineAt <= life.startedAt;
     if (owners.some(({ role, isMisplaced }) => isMisplaced || (role === 'outbound' && !(isCalm && isRelayed()))))
       return false;
-    // After a fault or an earlier death, a live member may have outlasted its retention.
+    // After a fault or an earlier death, a live member may have outlasted its retention. So may one that lives on only
+    // in a duplicate, which need not have found the mesh.
     const wasAbsent = history.presentFor(id) < world.now - (firstStarts.get(id) ?? 0);
-    if ((wasAbsent || !isCalm) && deadRetention <= world.now + clocks.ahead - clocks.behind) return false;
+    const hasLostOriginal = owners.some(({ live, isReplica }) => !live && !isReplica);
+    if ((wasAbsent || hasLostOriginal || !isCalm) && deadRetention <= world.now + clocks.ahead - clocks.behind)
+      return false;
     // A node with a peer waits only so long.
     return isCalm || !withPeer.has(life) || age < patience;
   }
