@@ -23,6 +23,8 @@ export const wholeList: CheckerFactory = (world) => {
     const age = world.now - life.startedAt;
     const owners = world.hostsOf(id);
     if (id === host.id || history.presentFor(id) < age + patience) return false;
+    // A process that has not found the mesh cannot keep its member listed, whatever is known of an earlier process.
+    if (!owners.some((owner) => owner.life?.deliveries.hasOtherThan(id) === true)) return false;
     // Nobody gossips an orphan, and a member that nobody can dial may have been removed.
     const isRelayed = (): boolean =>
       [...world.hosts.values()].every(
@@ -31,12 +33,9 @@ export const wholeList: CheckerFactory = (world) => {
     const isCalm = history.undisturbedFor > age + 3 * patience && host.onlineAt <= life.startedAt;
     if (owners.some(({ role, isMisplaced }) => isMisplaced || (role === 'outbound' && !(isCalm && isRelayed()))))
       return false;
-    // After a fault or an earlier death, a live member may have outlasted its retention. So may one that lives on only
-    // in a duplicate, which need not have found the mesh.
+    // After a fault or an earlier death, a live member may have outlasted its retention.
     const wasAbsent = history.presentFor(id) < world.now - (firstStarts.get(id) ?? 0);
-    const hasLostOriginal = owners.some(({ live, isReplica }) => !live && !isReplica);
-    if ((wasAbsent || hasLostOriginal || !isCalm) && deadRetention <= world.now + clocks.ahead - clocks.behind)
-      return false;
+    if ((wasAbsent || !isCalm) && deadRetention <= world.now + clocks.ahead - clocks.behind) return false;
     // A node with a peer waits only so long.
     return isCalm || !withPeer.has(life) || age < patience;
   }
