@@ -17,7 +17,10 @@ export function identityOf(host: Host): Identity {
 /**
  * The metadata of a host's cluster. It contains the number of label changes. Replicas have the same name and region.
  */
-export function metadataOf(host: Host, { service, failsOnlyPublicCheck } = host.observed): Uint8Array {
+export function metadataOf(
+  host: Host,
+  { service, failsOnlyPublicCheck, passesPublicCheck } = host.observed,
+): Uint8Array {
   const { labelsSet } = host;
   const { name, region } = host.isReplica ? { name: host.id, region: '' } : host;
   return encodeMetadata({
@@ -26,6 +29,7 @@ export function metadataOf(host: Host, { service, failsOnlyPublicCheck } = host.
     labels: { region, revision: String(labelsSet), ...host.labels },
     ...(service && { service }),
     ...(failsOnlyPublicCheck && { failsOnlyPublicCheck }),
+    ...(passesPublicCheck && { passesPublicCheck }),
     ...(host.sidecar && { serviceUrl: serviceUrlOf(host) }),
     ...(host.isInMaintenance && { serviceMaintenance: 'planned' }),
     ...(host.role === 'relay' ? { relaysGossip: true } : {}),

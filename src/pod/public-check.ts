@@ -22,6 +22,11 @@ const INCONCLUSIVE_MS = 120_000;
  * How long a pod that has not passed the check yet counts as starting. Its ingress often fails until the pod is ready.
  */
 const START_MS = 120_000;
+/**
+ * How many passes in a row it takes until a check that has turned inconclusive counts as passing again. Each change is
+ * a new version of the record, and a rate limit comes and goes.
+ */
+const STEADY_PASSES = 12;
 const PENDING: ServerFinding = { status: 'UNKNOWN', message: `${PUBLIC_CAUSE} has not been checked yet` };
 
 interface PublicCheckOptions<Result> {
@@ -39,10 +44,16 @@ interface PublicCheckOptions<Result> {
 export class PublicCheck<Result extends PublicResponse> {
   /** The result to report in place of a local check that has passed. It is undefined while the public URL works. */
   finding: ServerFinding | undefined;
+  /** Whether the URL really works. An inconclusive result leaves the service ready too, but proves nothing. */
+  passes = false;
   readonly #options: PublicCheckOptions<Result>;
   readonly #timers: Timers;
   #cancelNext: (() => void) | undefined;
   #failures = 0;
+  /** How many results in a row were no pass. */
+  #misses = 0;
+  /** How many passes in a row are still needed for {@link passes}. */
+  #passesDue = 1;
   #hasReached = false;
   /** When the check last passed, in monotonic time. The results of requests that started earlier are ignored. */
   #passedAt = 0;
@@ -98,7 +109,20 @@ export class PublicCheck<Result extends PublicResponse> {
       this.#tookMs = Math.min(this.#timers.now - startedAt, INTERVAL_MS - RETRY_MS);
       this.#requestAfter(INTERVAL_MS - this.#tookMs);
     }
+    this.#notePass(result.verdict === 'passed');
     this.#options.onResult(result, before?.status !== this.finding?.status);
+  }
+
+  #notePass(hasPassed: boolean): void {
+    this.#misses = hasPassed ? 0 : this.#misses + 1;
+    if (hasPassed) {
+      this.#passesDue -= 1;
+      this.passes ||= this.#passesDue <= 0;
+    } else if (!this.passes || this.#misses >= FAILURES || this.finding !== undefined) {
+      this.passes = false;
+      // The end of a failure is published in any case, so its first pass counts.
+      this.#passesDue = this.finding === undefined ? STEADY_PASSES : 1;
+    }
   }
 
   /**

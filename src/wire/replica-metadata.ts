@@ -40,6 +40,7 @@ export const METADATA_RULES: MetadataRules & RelayRules = {
     // replaced may have reported them as its duplicates.
     if (held?.hasDuplicate === true && own.hasDuplicate === undefined) return true;
     if (OF_POD.some((name) => !saysTheSame(name, own, held))) return true;
+    if (own.passesPublicCheck !== held?.passesPublicCheck && notesOf(heldBytes).passWithdrawn !== true) return true;
     if (own.authServer !== undefined && own.authServer.status !== held?.authServer?.status) return true;
     if (statusOf(own) === undefined) return false;
     if (own.kubernetesVersion !== undefined && own.kubernetesVersion !== held?.kubernetesVersion) return true;

@@ -19,6 +19,11 @@ export interface ReplicaNotes {
   readonly questions: readonly Question[];
   /** This note tells peers that a new connection to the member's address may reach another replica. */
   readonly balanced?: boolean;
+  /**
+   * Whether a replica with a working server has removed `passesPublicCheck`. Its siblings then leave the field out, so
+   * that pods with different results do not take turns. A pod of the last release drops both the field and this note.
+   */
+  readonly passWithdrawn?: boolean;
 }
 
 const cache = new WeakMap<Uint8Array, ReplicaNotes>();
@@ -30,9 +35,10 @@ const cache = new WeakMap<Uint8Array, ReplicaNotes>();
 export function notesOf(bytes: Uint8Array): ReplicaNotes {
   const known = cache.get(bytes);
   if (known !== undefined) return known;
-  const { replaced, questions, balanced } = contentOf(bytes) ?? {};
+  const { replaced, questions, balanced, passWithdrawn } = contentOf(bytes) ?? {};
   const notes = {
     ...(balanced === true && { balanced }),
+    ...(passWithdrawn === true && { passWithdrawn }),
     replaced: itemsOf(replaced).filter((hash) => typeof hash === 'number'),
     questions: KNOWN_TOPICS.flatMap((topic): Question[] => {
       const { id, fields } =
@@ -58,11 +64,15 @@ export function isReadyQuestioned(bytes: Uint8Array): boolean {
 /**
  * Returns the metadata with these notes in place of the previous ones, or unchanged if the result would be too large.
  */
-export function withReplicaNotes(bytes: Uint8Array, { replaced, questions, balanced }: ReplicaNotes): Uint8Array {
+export function withReplicaNotes(
+  bytes: Uint8Array,
+  { replaced, questions, balanced, passWithdrawn }: ReplicaNotes,
+): Uint8Array {
   const content = contentOf(bytes);
   if (content === undefined) return bytes;
   const notes = {
     balanced,
+    passWithdrawn: passWithdrawn || undefined,
     replaced: replaced.length === 0 ? undefined : replaced.slice(0, MAX_REPLACED),
     questions: questions.length === 0 ? undefined : questions,
   };
