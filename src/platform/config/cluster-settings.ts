@@ -88,7 +88,7 @@ export const CLUSTER_SETTINGS = {
   'cluster.serviceCheckUrl': {
     flag: '--service-check-url',
     kind: orNone(CHECK_URL),
-    summary: 'URL at which the agent checks your own server every 2s. The URL is not published.',
+    summary: 'URL at which the agent checks your own server every second. The URL is not published.',
     advice:
       'Such as http://127.0.0.1:5556/healthz, tcp://127.0.0.1:389 or grpc://127.0.0.1:5557. The check follows no redirect and uses no proxy.',
     reloadable: ['agent'],

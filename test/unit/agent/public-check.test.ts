@@ -52,7 +52,7 @@ describe('the public check', () => {
     probe.mockClear();
     requestPublic.mockImplementation(async () => after(5_000, REFUSED));
     await pass(11.8, READY);
-    expect(probe).toHaveBeenCalledTimes(5);
+    expect(probe).toHaveBeenCalledTimes(11);
     await pass(0.2, READY);
     expect(doubts).toEqual(['its public URL failed: connection refused']);
   });
