@@ -32,6 +32,12 @@ export const MEMBER_QUERY = {
   ),
 } as const;
 
+export const WATCH_PARAMETER = {
+  type: 'string',
+  enum: ['true', 'false'],
+  description: 'If true, the list and all changes are sent as server-sent events until the client disconnects.',
+};
+
 const EVENT_TYPES: Record<WatchEvent['type'], true> = {
   ADDED: true,
   MODIFIED: true,
@@ -40,7 +46,7 @@ const EVENT_TYPES: Record<WatchEvent['type'], true> = {
   BOOKMARK: true,
   ENDED: true,
 };
-const END_REASONS: Record<EndReason, true> = {
+const END_REASONS: Record<Exclude<EndReason, 'unavailable'>, true> = {
   shutdown: true,
   slow_reader: true,
   resume_impossible: true,
@@ -81,11 +87,7 @@ export const MEMBERLIST_SCHEMA: FastifySchema = {
         enum: ['json'],
         description: 'If json, the list is sent as JSON whatever the Accept header says, for example to a browser.',
       },
-      watch: {
-        type: 'string',
-        enum: ['true', 'false'],
-        description: 'If true, the list and all changes are sent as server-sent events until the client disconnects.',
-      },
+      watch: WATCH_PARAMETER,
     },
   },
   response: {

@@ -7,6 +7,7 @@ export interface ReceivedEvent {
   readonly data: {
     readonly type: string;
     readonly member?: { readonly id: string; readonly [field: string]: unknown };
+    readonly services?: readonly { readonly id: string }[];
     readonly count?: number;
     readonly reason?: string;
   };
@@ -58,10 +59,12 @@ export class EventSourceClient {
     this.#request.destroy();
   }
 
-  /** The events in a short form: `ADDED a`, `SYNCED 2`, `BOOKMARK`, `ENDED shutdown`. */
+  /** The events in a short form: `ADDED a`, `SYNCED 2`, `LIST a,b`, `BOOKMARK`, `ENDED shutdown`. */
   told(): readonly string[] {
-    return this.events.map(({ data: { type, member, count, reason } }) =>
-      [type, member?.id ?? count ?? reason].filter((part) => part !== undefined).join(' '),
+    return this.events.map(({ data: { type, member, services, count, reason } }) =>
+      [type, member?.id ?? services?.map(({ id }) => id).join() ?? count ?? reason]
+        .filter((part) => part !== undefined)
+        .join(' '),
     );
   }
 

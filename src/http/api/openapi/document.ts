@@ -98,7 +98,7 @@ function applyNames(operation: Operation, names: OperationNames, schemas: NamedS
     const isError = status === 'default' || status.startsWith('4');
     if (names.warns === true && !isError) response.headers = { Warning: WARNING, 'X-Warning-Code': WARNING_CODE };
     for (const [type, body] of Object.entries(response.content ?? {})) {
-      const name = type === 'text/event-stream' ? 'WatchEvent' : names.response;
+      const name = type === 'text/event-stream' ? names.event : names.response;
       body.schema = schemas.add(body.schema, isError ? 'ErrorResponse' : name, 'response');
     }
   }

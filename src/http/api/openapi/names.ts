@@ -9,6 +9,8 @@ export interface OperationNames {
   readonly request?: string;
   /** The name of the response's body, or of its items. */
   readonly response?: string;
+  /** The name of the data of a server-sent event. */
+  readonly event?: string;
   /** Whether a successful response can have the header `Warning`. */
   readonly warns?: true;
 }
@@ -16,8 +18,8 @@ export interface OperationNames {
 const API = '/api/v1alpha1';
 
 export const OPERATIONS: Readonly<Record<string, OperationNames>> = {
-  [`get ${API}/memberlist`]: { id: 'listMembers', response: 'Member', warns: true },
-  [`get ${API}/services`]: { id: 'listServices', response: 'UsableService', warns: true },
+  [`get ${API}/memberlist`]: { id: 'listMembers', response: 'Member', event: 'WatchEvent', warns: true },
+  [`get ${API}/services`]: { id: 'listServices', response: 'UsableService', event: 'ServicesEvent', warns: true },
   [`delete ${API}/members/{id}`]: { id: 'forgetMember', warns: true },
   [`get ${API}/events`]: { id: 'listEvents', response: 'MembershipEvent' },
   [`get ${API}/outages`]: { id: 'listOutages', response: 'OutageHistory' },
@@ -63,6 +65,7 @@ export const PARTS: Readonly<Record<string, string>> = {
   'Member.problems': 'Problem',
   'Member.brokenLinks': 'BrokenLink',
   'WatchEvent.member': 'Member',
+  'ServicesEvent.services': 'UsableService',
   'NodeInfo.state': 'ClusterState',
   'NodeInfo.apiServer': 'ApiServerHealth',
   'NodeInfo.authServer': 'AuthServerHealth',

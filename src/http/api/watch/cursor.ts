@@ -71,9 +71,9 @@ export class WatchCursor {
     this.#isPatient = false;
   }
 
-  /** True if the journal no longer has the next change. */
-  get isLost(): boolean {
-    return !this.#isPatient && !this.#feed.reachesBackTo(this.#position);
+  /** The watch must end if the journal no longer has the next change. */
+  get endReason(): EndReason | undefined {
+    return this.#isPatient || this.#feed.reachesBackTo(this.#position) ? undefined : 'slow_reader';
   }
 
   /** True if there is nothing to send now. */
@@ -98,7 +98,7 @@ export class WatchCursor {
    */
   take(bytes: number): readonly Buffer[] {
     const events: Buffer[] = [];
-    if (this.isLost || this.isWaiting) return events;
+    if (this.endReason !== undefined || this.isWaiting) return events;
     this.stopWaiting();
     let taken = 0;
     for (let step = 0; step < MAX_STEPS && taken < bytes && !this.isAtEnd; step += 1) {

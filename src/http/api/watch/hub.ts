@@ -7,12 +7,33 @@ import type { EndReason, SharedFrames } from './watch-event.ts';
 
 export type Transport = 'sse' | 'websocket';
 
+/** The position of one watcher in the memberlist or in a list of services. */
+export interface Cursor {
+  /** Why the watch cannot go on, or undefined if it can. */
+  readonly endReason: EndReason | undefined;
+  /** True if there is nothing to send now. */
+  readonly isAtEnd: boolean;
+  /** Whether a new watch is holding back its first events, until {@link stopWaiting} is called at the latest. */
+  readonly isWaiting?: boolean;
+  /** Increases whenever the watcher makes progress. */
+  readonly steps: number;
+  stopWaiting?(): void;
+  /** Sends a BOOKMARK after all pending events. */
+  requestBookmark(): void;
+  /** Returns the next events, up to a total size of about `bytes`. An event is never split. */
+  take(bytes: number): readonly Buffer[];
+  /** Returns the last event of the watch. */
+  ended(reason: EndReason): Buffer;
+  /** Called once, when the watch is over. */
+  close?(): void;
+}
+
 /** A watch over any transport. */
 export interface Watcher {
   readonly transport: Transport;
   /** The account or client network whose quota the watch uses, as returned by `quotaHolderOf`. */
   readonly client: string;
-  readonly cursor: WatchCursor;
+  readonly cursor: Cursor;
   /** A number that increases while the client reads from its connection. */
   progress(): number;
   /**
@@ -69,28 +90,34 @@ export class WatchHub {
     this.#metrics = metrics;
     this.#places = new FairPlaces(maxWatchers);
     this.#heartbeat = setInterval(() => this.#beat(), heartbeatMs).unref();
-    feed.onChange = () => this.#wakeAll();
+    feed.onChange = () => this.wakeAll();
   }
 
   /**
-   * Creates the cursor of a new watch. It starts after the last change that the client has seen, or with the whole list
-   * if the client does not resume.
+   * Calls `open` for the cursor of a new watch, unless the hub has no room for it.
    *
    * @param client as in {@link Watcher}
-   * @param lastEventId the id from which the client wants to resume; empty for none
    * @returns the cursor, or the reason for a refusal, which is counted in the metrics
    */
-  admit(client: string, frames: SharedFrames, query: MemberQuery, lastEventId = ''): WatchCursor | EndReason {
-    const refuse = (reason: EndReason): EndReason => {
-      this.#metrics.watchesEnded.inc({ reason });
-      return reason;
-    };
-    if (this.#ended) return refuse('shutdown');
-    if (!this.#places.hasPlaceFor(client)) return refuse('too_many_watchers');
-    this.#feed.refresh();
-    const resumeAt = this.#feed.sequenceOf(lastEventId);
-    if (lastEventId !== '' && resumeAt === undefined) return refuse('resume_impossible');
-    return new WatchCursor({ feed: this.#feed, frames, query, resumeAt });
+  admit(client: string, open: () => Cursor | EndReason): Cursor | EndReason {
+    const admission = this.#refusalOf(client) ?? open();
+    if (typeof admission === 'string') this.#metrics.watchesEnded.inc({ reason: admission });
+    return admission;
+  }
+
+  /**
+   * Admits a watch of the memberlist. It starts after the last change that the client has seen, or with the whole list
+   * if the client does not resume.
+   *
+   * @param lastEventId the id from which the client wants to resume; empty for none
+   */
+  admitToMemberlist(client: string, frames: SharedFrames, query: MemberQuery, lastEventId = ''): Cursor | EndReason {
+    return this.admit(client, () => {
+      this.#feed.refresh();
+      const resumeAt = this.#feed.sequenceOf(lastEventId);
+      if (lastEventId !== '' && resumeAt === undefined) return 'resume_impossible';
+      return new WatchCursor({ feed: this.#feed, frames, query, resumeAt });
+    });
   }
 
   add(watcher: Watcher): void {
@@ -98,9 +125,9 @@ export class WatchHub {
     this.#places.take(watcher.client);
     this.#metrics.watchers.inc({ transport: watcher.transport });
     this.wake(watcher);
-    if (!watcher.cursor.isWaiting) return;
+    if (watcher.cursor.isWaiting !== true) return;
     setTimeout(() => {
-      watcher.cursor.stopWaiting();
+      watcher.cursor.stopWaiting?.();
       this.wake(watcher);
     }, FIRST_SYNC_MS).unref();
   }
@@ -109,6 +136,7 @@ export class WatchHub {
   remove(watcher: Watcher, reason: EndReason | 'client'): void {
     if (!this.#watchers.delete(watcher)) return;
     this.#due.delete(watcher);
+    watcher.cursor.close?.();
     this.#places.leave(watcher.client);
     this.#metrics.watchers.dec({ transport: watcher.transport });
     this.#metrics.watchesEnded.inc({ reason });
@@ -132,9 +160,14 @@ export class WatchHub {
     this.#schedule();
   }
 
-  #wakeAll(): void {
+  wakeAll(): void {
     this.#allDue = true;
     this.#schedule();
+  }
+
+  #refusalOf(client: string): EndReason | undefined {
+    if (this.#ended) return 'shutdown';
+    return this.#places.hasPlaceFor(client) ? undefined : 'too_many_watchers';
   }
 
   #schedule(): void {
@@ -160,7 +193,8 @@ export class WatchHub {
       if (this.#sendsLeft === 0) break;
       this.#sendsLeft -= 1;
       this.#due.delete(watcher);
-      if (watcher.cursor.isLost) watcher.end('slow_reader');
+      const { endReason } = watcher.cursor;
+      if (endReason !== undefined) watcher.end(endReason);
       // The watcher moves behind all others that are due.
       else if (watcher.send()) this.#due.add(watcher);
     }
@@ -175,13 +209,13 @@ export class WatchHub {
     if (this.#watchers.size > 0) this.#feed.refresh();
     for (const [watcher, progressBefore] of this.#watchers) {
       const { cursor } = watcher;
-      if (watcher.progress() === progressBefore && !cursor.isWaiting) {
+      if (watcher.progress() === progressBefore && cursor.isWaiting !== true) {
         watcher.end('slow_reader');
       } else {
         this.#watchers.set(watcher, watcher.progress());
         cursor.requestBookmark();
       }
     }
-    this.#wakeAll();
+    this.wakeAll();
   }
 }

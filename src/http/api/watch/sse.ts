@@ -4,8 +4,7 @@ import { HttpError } from '../../middleware/errors.ts';
 import { acceptedType } from '../../middleware/negotiation.ts';
 import { quotaHolderOf } from '../../middleware/rate-limit.ts';
 import { parameter, parseMemberQuery } from '../member-query.ts';
-import type { WatchCursor } from './cursor.ts';
-import type { Watcher, WatchHub } from './hub.ts';
+import type { Cursor, Watcher, WatchHub } from './hub.ts';
 import { type EndReason, encodeServerSent, SharedFrames } from './watch-event.ts';
 
 /**
@@ -25,38 +24,49 @@ export function asksToWatch(query: unknown): boolean {
   return value === 'true';
 }
 
-/** Serves watches as server-sent events. */
+/** Serves watches of the memberlist as server-sent events. */
 export function serverSentWatch(hub: WatchHub): ServeWatch {
   const frames = new SharedFrames(encodeServerSent);
 
   return async (request, reply) => {
-    if (acceptedType(request, ['text/event-stream']) === undefined) {
-      throw new HttpError('NOT_ACCEPTABLE', 'A watch is available only as text/event-stream.');
-    }
     const query = parseMemberQuery(request.query);
-    reply
-      .type('text/event-stream; charset=utf-8')
-      .header('cache-control', 'no-store')
-      // Turns off buffering in nginx.
-      .header('x-accel-buffering', 'no')
-      // The connection is not used again after the last event.
-      .header('connection', 'close');
-    // Refuse a pipelined watch, because Node.js does not report that a client has gone while its response is queued
-    // behind another response.
-    if (reply.raw.socket === null) throw new HttpError('BAD_REQUEST', 'A watch cannot be a pipelined request.');
-    if (request.method === 'HEAD') return reply.send();
-    const client = quotaHolderOf(request);
-    const admission = hub.admit(client, frames, query, request.headers['last-event-id']?.toString());
-    const preamble = Buffer.from(`retry: ${Math.round(RETRY_MS * (1 + Math.random()))}\n\n`);
-    if (typeof admission === 'string') {
-      // The refusal is sent as an event with status 200, because an EventSource never reconnects after an error status.
-      // If the watch cannot resume, an empty id makes the client forget its last id.
-      const id = admission === 'resume_impossible' ? '' : undefined;
-      const ended = encodeServerSent({ type: 'ENDED', reason: admission }, id);
-      return reply.send(Buffer.concat([preamble, ended]));
-    }
-    return reply.send(new EventStream(hub, client, admission, preamble));
+    const lastEventId = request.headers['last-event-id']?.toString();
+    return sendEvents(request, reply, hub, (client) => hub.admitToMemberlist(client, frames, query, lastEventId));
   };
+}
+
+/** Responds with the events of the cursor that `admit` gets from the hub, or with the hub's refusal. */
+export function sendEvents(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  hub: WatchHub,
+  admit: (client: string) => Cursor | EndReason,
+): FastifyReply {
+  if (acceptedType(request, ['text/event-stream']) === undefined) {
+    throw new HttpError('NOT_ACCEPTABLE', 'A watch is available only as text/event-stream.');
+  }
+  reply
+    .type('text/event-stream; charset=utf-8')
+    .header('cache-control', 'no-store')
+    // Turns off buffering in nginx.
+    .header('x-accel-buffering', 'no')
+    // The connection is not used again after the last event.
+    .header('connection', 'close');
+  // Refuse a pipelined watch, because Node.js does not report that a client has gone while its response is queued
+  // behind another response.
+  if (reply.raw.socket === null) throw new HttpError('BAD_REQUEST', 'A watch cannot be a pipelined request.');
+  if (request.method === 'HEAD') return reply.send();
+  const client = quotaHolderOf(request);
+  const admission = admit(client);
+  const preamble = Buffer.from(`retry: ${Math.round(RETRY_MS * (1 + Math.random()))}\n\n`);
+  if (typeof admission === 'string') {
+    // The refusal is sent as an event with status 200, because an EventSource never reconnects after an error status.
+    // If the watch cannot resume, an empty id makes the client forget its last id.
+    const id = admission === 'resume_impossible' ? '' : undefined;
+    const ended = encodeServerSent({ type: 'ENDED', reason: admission }, id);
+    return reply.send(Buffer.concat([preamble, ended]));
+  }
+  return reply.send(new EventStream(hub, client, admission, preamble));
 }
 
 /**
@@ -70,7 +80,7 @@ const FAREWELL_MS = 5_000;
 export class EventStream extends Readable implements Watcher {
   readonly transport = 'sse';
   readonly client: string;
-  readonly cursor: WatchCursor;
+  readonly cursor: Cursor;
   readonly #hub: WatchHub;
   /** True if the reader of this stream has asked for data and not got any yet. */
   #wanted = false;
@@ -80,7 +90,7 @@ export class EventStream extends Readable implements Watcher {
    * @param client as in {@link Watcher}
    * @param preamble sent before the first event
    */
-  constructor(hub: WatchHub, client: string, cursor: WatchCursor, preamble: Buffer) {
+  constructor(hub: WatchHub, client: string, cursor: Cursor, preamble: Buffer) {
     super({ highWaterMark: BATCH_BYTES });
     this.client = client;
     this.cursor = cursor;
@@ -109,7 +119,8 @@ export class EventStream extends Readable implements Watcher {
     const events = this.cursor.take(BATCH_BYTES);
     if (events.length === 0) return !this.cursor.isAtEnd;
     this.#wanted = false;
-    this.push(Buffer.concat(events));
+    // A single event is not copied, because it may be a long list that thousands of watchers share.
+    this.push(events.length === 1 ? events[0] : Buffer.concat(events));
     return false;
   }
 

@@ -17,7 +17,7 @@ const FRAME_BYTES = 512;
 export type ChangeType = 'ADDED' | 'MODIFIED' | 'DELETED';
 
 /** Why a watch has ended (docs/reference/http-api.md, "Watching"). */
-export type EndReason = 'shutdown' | 'slow_reader' | 'resume_impossible' | 'too_many_watchers';
+export type EndReason = 'shutdown' | 'slow_reader' | 'resume_impossible' | 'too_many_watchers' | 'unavailable';
 
 export type WatchEvent =
   | { readonly type: ChangeType; readonly member: JudgedMember }
@@ -33,15 +33,20 @@ export type WatchEvent =
  */
 export type EncodeEvent = (event: WatchEvent, id?: string) => Buffer;
 
-export function eventJson(event: WatchEvent): object {
-  return 'member' in event ? { type: event.type, member: judgedJson(event.member) } : event;
+/** The JSON of an event of any watch. */
+type EventData = { readonly type: string } & Readonly<Record<string, unknown>>;
+
+export function eventJson(event: WatchEvent): EventData {
+  return 'member' in event ? { type: event.type, member: judgedJson(event.member) } : { ...event };
 }
 
-/** Encodes a server-sent event. An empty id makes the client forget its last one. */
-export const encodeServerSent: EncodeEvent = (event, id) => {
+/** Encodes a server-sent event, which is named after the type of its data. An empty id clears the client's last one. */
+export function serverSentEvent(data: EventData, id?: string): Buffer {
   const idLine = id === undefined ? '' : `id: ${id}\n`;
-  return Buffer.from(`event: ${event.type}\n${idLine}data: ${portableJson(JSON.stringify(eventJson(event)))}\n\n`);
-};
+  return Buffer.from(`event: ${data.type}\n${idLine}data: ${portableJson(JSON.stringify(data))}\n\n`);
+}
+
+export const encodeServerSent: EncodeEvent = (event, id) => serverSentEvent(eventJson(event), id);
 
 /**
  * Caches the latest member events, encoded for one transport. All watchers share them, whatever their queries are. When

@@ -75,7 +75,7 @@ export function memberWatches(socket: WatchSocket, client: string, frames: Share
   const source: ChannelSource = {
     subscribe(name, payload) {
       const { resumeFrom, ...parameters } = parsePart(MEMBER_WATCH, payload);
-      const cursor = hub.admit(client, frames, parseMemberQuery(parameters), resumeFrom);
+      const cursor = hub.admitToMemberlist(client, frames, parseMemberQuery(parameters), resumeFrom);
       const send = socket.sender('resource_watch', name);
       socket.respond('subscribe', name);
       if (typeof cursor === 'string') {

@@ -90,7 +90,6 @@ describe('/services', () => {
 
   it.each([
     ['labelselector=a', 'labelselector'],
-    ['watch=true', 'is unknown'],
     ['constructor=1', 'is unknown'],
     ['labelSelector=,', 'labelSelector: at character'],
     ['prefer=region==eu', 'the value of key number 1 must'],
