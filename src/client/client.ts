@@ -1,7 +1,8 @@
+import type { MemberlistOptions } from './agent-lists.ts';
 import { ClusterError, errorOf } from './error.ts';
 import type { Member } from './member.ts';
 import type { MemberFilter } from './member-filter.ts';
-import { listMembers, type MemberlistOptions, watchMemberlist } from './memberlist.ts';
+import { listMembers, watchMemberlist } from './memberlist.ts';
 import { pause } from './pause.ts';
 import { type WatchEvent, watchList } from './watch.ts';
 

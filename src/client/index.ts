@@ -1,3 +1,4 @@
+export type { MemberlistOptions } from './agent-lists.ts';
 export {
   type Client,
   type ClientOptions,
@@ -10,6 +11,6 @@ export {
 export { ClusterError } from './error.ts';
 export type { Member } from './member.ts';
 export type { MemberFilter } from './member-filter.ts';
-export type { MemberlistOptions } from './memberlist.ts';
+export { watchServices } from './service-watch.ts';
 export { listServices, type Service, type ServiceQuery } from './services.ts';
 export type { WatchEvent } from './watch.ts';

@@ -1,8 +1,8 @@
+import { fetchList, type MemberlistOptions } from './agent-lists.ts';
 import type { Client } from './client.ts';
 import { ClusterError } from './error.ts';
-import { fetchList, type MemberlistOptions } from './memberlist.ts';
 
-const SERVICES = '/api/v1alpha1/services';
+export const SERVICES = '/api/v1alpha1/services';
 
 /** A cluster whose server is usable, or was when the agent lost contact with it. */
 export interface Service {
@@ -39,18 +39,23 @@ export async function listServices(
   query: ServiceQuery = {},
   options: MemberlistOptions = {},
 ): Promise<Service[]> {
-  const parameters = new URLSearchParams();
-  // A misspelt name is sent too, so that the agent refuses it.
-  for (const name of Object.keys(query) as (keyof ServiceQuery)[]) {
-    const value = [query[name] ?? []].flat().join(',');
-    if (value !== '') parameters.set(name, value);
-  }
+  const parameters = serviceParameters(query);
   const { list, warning } = await fetchList(client.clusterFetch, SERVICES, parameters, options).catch(explainNotFound);
   if (!Array.isArray(list)) {
     throw new ClusterError('The response is cut off, or is no list of services.', { status: 502 });
   }
   if (warning !== undefined) options.onStale?.(warning);
   return list;
+}
+
+export function serviceParameters(query: ServiceQuery): URLSearchParams {
+  const parameters = new URLSearchParams();
+  // A misspelt name is sent too, so that the agent refuses it.
+  for (const name of Object.keys(query) as (keyof ServiceQuery)[]) {
+    const value = [query[name] ?? []].flat().join(',');
+    if (value !== '') parameters.set(name, value);
+  }
+  return parameters;
 }
 
 /** Rethrows an error, and adds an explanation to a 404. */
