@@ -21,6 +21,16 @@ function restart(mesh: VirtualMesh, name: string, options: NodeOptions = {}): vo
   mesh.start(name, { ...snapshot, ...options });
 }
 
+/** Restarts `n1` with a snapshot in which its only peer is dead. */
+function restartedAlone(join: readonly string[]): VirtualMesh {
+  const mesh = formedMesh(2);
+  mesh.leave('n0');
+  mesh.run(1_000);
+  mesh.kill('n0');
+  restart(mesh, 'n1', { join });
+  return mesh;
+}
+
 describe('whole list', () => {
   it('a mesh of one is whole from its start, and as soon as its only bootstrap address has led to itself', () => {
     const mesh = new VirtualMesh();
@@ -119,12 +129,29 @@ describe('whole list', () => {
   });
 
   it('a restart whose snapshot has only dead members is whole after the first round', () => {
-    const mesh = formedMesh(2);
-    mesh.leave('n0');
-    mesh.run(1_000);
-    mesh.kill('n0');
-    restart(mesh, 'n1', { join: ['n0:1'] });
+    expect(firstWholeList(restartedAlone(['n0:1']), 'n1', 1_100)).toEqual(['n1']);
+  });
+
+  it('such a restart waits for a bootstrap address that belongs to none of those members', () => {
+    const mesh = restartedAlone(['n0:1', 'far:1']);
+    expect(firstWholeList(mesh, 'n1', 4_000)).toBeUndefined();
+    mesh.start('far');
+    expect(firstWholeList(mesh, 'n1', 20_000)).toEqual(['far', 'n1']);
+  });
+
+  it('such a restart stops waiting after the dead threshold, since that address may be gone for good', () => {
+    expect(firstWholeList(restartedAlone(['n0:1', 'gone:1']), 'n1', 11_000)).toEqual(['n1']);
+  });
+
+  it('such a restart is incomplete again if its first peer is still looking for members', () => {
+    const mesh = restartedAlone(['n0:1']);
     expect(firstWholeList(mesh, 'n1', 1_100)).toEqual(['n1']);
+    mesh.start('n0', { join: ['far:1'] });
+    mesh.run(4_000);
+    expect(healthy(mesh, 'n1')).toEqual(['n0', 'n1']);
+    expect(isWhole(mesh, 'n1')).toBe(false);
+    mesh.start('far');
+    expect(firstWholeList(mesh, 'n1', 20_000)).toEqual(['far', 'n0', 'n1']);
   });
 
   it.each([
