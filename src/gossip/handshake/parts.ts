@@ -8,6 +8,7 @@ import type { Orphans } from '../detection/orphans.ts';
 import type { RelayedMembers } from '../detection/relayed-members.ts';
 import type { DirectiveGossip } from '../directives/directive-gossip.ts';
 import type { Completeness } from '../joining/completeness.ts';
+import type { CloneCheck } from '../members/clone-check.ts';
 import type { MemberTable } from '../members/member-table.ts';
 import type { Membership } from '../members/membership.ts';
 import type { OwnRecord } from '../members/own-record.ts';
@@ -23,6 +24,7 @@ export interface HandshakeParts {
   readonly detector: FailureDetector;
   readonly own: OwnRecord;
   readonly replica: Replica | undefined;
+  readonly clone: CloneCheck | undefined;
   readonly messages: MessageBuilder;
   readonly exchanges: Exchanges;
   readonly gracefulLeave: GracefulLeave;

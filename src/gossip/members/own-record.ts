@@ -64,11 +64,12 @@ export class OwnRecord {
   readonly #context: Context;
   readonly #duplicate = new OwnIdDuplicate();
   #record: MemberRecord;
+  #adopted: MemberRecord | undefined;
   /** When this node's current certificate is valid. It is undefined in a mesh without certificates. */
   signable: SignablePeriod | undefined;
   /**
-   * Whether this node is a replica that only follows its member's record. It then neither refutes nor renews that
-   * record.
+   * Whether this node only follows its member's record, because it may be a copy. It then neither refutes nor renews
+   * that record.
    */
   isFollowing: boolean;
   /** The last own version that a peer refused as too far ahead. */
@@ -92,6 +93,11 @@ export class OwnRecord {
 
   get record(): MemberRecord {
     return this.#record;
+  }
+
+  /** Whether another process has published the current record. */
+  get hasAdopted(): boolean {
+    return this.#record === this.#adopted;
   }
 
   /**
@@ -163,9 +169,10 @@ export class OwnRecord {
     return this.#record;
   }
 
-  /** Adopts the record that another replica of this member has published. The record keeps its proof. */
+  /** Adopts the record that another process of this member has published. The record keeps its proof. */
   adopt(record: MemberRecord): MemberRecord {
     this.#record = record;
+    this.#adopted = record;
     return record;
   }
 

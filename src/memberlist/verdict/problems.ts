@@ -34,7 +34,7 @@ export const COPY_PROBLEM: Problem = Object.freeze({
   severity: 'error',
   summary: 'agent is a copy',
   message:
-    'this agent is a copy and publishes nothing, because its advertised address leads to another cluster or namespace. ' +
+    'this agent is a copy and publishes nothing, because its advertised address leads to another host, cluster or namespace. ' +
     'To promote it or to keep both, see docs/operate/backup.md',
 });
 

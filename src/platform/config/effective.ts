@@ -14,6 +14,8 @@ import type { SettingKey } from './settings.ts';
 export interface EffectiveConfig extends Group<''> {
   /** Whether the agent accepts the links of outbound members. */
   readonly isRelay: boolean;
+  /** Present if the agent runs in a Kubernetes pod. */
+  readonly isInPod?: true;
   /**
    * Whether the settings describe an auth server. Only an outbound member has this field, because other members show
    * the same by publishing their auth server's URL.

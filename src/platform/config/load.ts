@@ -75,6 +75,7 @@ function assemble(draft: Draft, input: ConfigInput): EffectiveConfig {
   return deepFreeze({
     ...draft.group(''),
     isRelay: gossipTls.cert !== undefined && mayRelay(draft),
+    ...(input.env['KUBERNETES_SERVICE_HOST'] === undefined ? {} : { isInPod: true as const }),
     ...(isOutbound ? { hasAuthServer } : {}),
     ...(isUndecided ? { possibleAuthServer: isOutbound ? { hasAuthServer: true } : given({ authUrl }) } : {}),
     ...(hasAuthServer ? { authServer: given({ localUrl: localAuthUrl(draft) }) } : {}),

@@ -12,12 +12,12 @@ function listenError(port: number): Error {
 }
 
 describe('an agent that can not start', () => {
-  it('names the address that is in use, and the settings that change it', () => {
+  it('names the address that is in use, warns of a second agent, and names the settings that change it', () => {
     expect(startProblem(listenError(7946), CONFIG)).toBe(
-      '127.0.0.1:7946 is in use; choose another address with --gossip-bind, MUSTER_GOSSIP_BIND or gossip.bind in the file',
+      '127.0.0.1:7946 is in use. If this agent is already running, do not start a second one. If another program has the port, set --gossip-bind, MUSTER_GOSSIP_BIND or gossip.bind in the file',
     );
     expect(startProblem(listenError(8080), CONFIG)).toBe(
-      '127.0.0.1:8080 is in use; choose another address with --http-bind, MUSTER_HTTP_BIND or http.bind in the file',
+      '127.0.0.1:8080 is in use. If this agent is already running, do not start a second one. If another program has the port, set --http-bind, MUSTER_HTTP_BIND or http.bind in the file',
     );
   });
 
