@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { metadataWith, RelayedMesh } from '../../helpers/gossip/relayed-mesh.ts';
 import { type NodeOptions, VirtualMesh } from '../../helpers/gossip/virtual-mesh.ts';
 
 const ADDRESS = 'x.example:1';
@@ -128,6 +129,15 @@ describe.each([1, 2, 3])('a cloned host (seed %i)', (seed) => {
     if (lacksHairpin) hosts.withoutHairpin();
     expect(hosts.run(lacksHairpin ? 30_000 : 2_000).now).toEqual(['promoted HEALTHY']);
     expect(hosts.stop('clone').now).toEqual(['promoted DEAD']);
+  });
+
+  it('reports no outbound member, although the links of those end at the original', () => {
+    const mesh = RelayedMesh.of({ r: 1, x: 1, o: 2 }, seed);
+    const config = { checksAddress: true, startsFollowing: true } as const;
+    mesh.add('clone', { id: 'r0', address: 'r0:1', metadata: metadataWith({}, true), join: ['x0:1'], config });
+    mesh.run(60_000);
+    expect(mesh.core('clone').isClone).toBe(true);
+    expect(mesh.doubts).toEqual([]);
   });
 
   it('changes places with a running original when the address moves', () => {
