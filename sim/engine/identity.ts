@@ -19,7 +19,7 @@ export function identityOf(host: Host): Identity {
  */
 export function metadataOf(
   host: Host,
-  { service, failsOnlyPublicCheck, passesPublicCheck } = host.observed,
+  { service, failsOnlyPublicCheck, failsOnlyByTimeout, passesPublicCheck } = host.observed,
 ): Uint8Array {
   const { labelsSet } = host;
   const { name, region } = host.isReplica ? { name: host.id, region: '' } : host;
@@ -29,6 +29,7 @@ export function metadataOf(
     labels: { region, revision: String(labelsSet), ...host.labels },
     ...(service && { service }),
     ...(failsOnlyPublicCheck && { failsOnlyPublicCheck }),
+    ...(failsOnlyByTimeout && { failsOnlyByTimeout }),
     ...(passesPublicCheck && { passesPublicCheck }),
     ...(host.sidecar && { serviceUrl: serviceUrlOf(host) }),
     ...(host.isInMaintenance && { serviceMaintenance: 'planned' }),

@@ -32,6 +32,9 @@ export class FailureCause {
   /** Until this time, a failure of the public check is taken for the aftermath of the local one. */
   #aftermathUntil = Number.NEGATIVE_INFINITY;
   #changedAt = Number.NEGATIVE_INFINITY;
+  /** When the check in the pod last failed in another way than by a timeout. */
+  #erredAt = Number.NEGATIVE_INFINITY;
+  #onlyTimesOut = false;
 
   /** @param hasRun whether the server has passed a check before this failure */
   constructor(first: ServerFinding, hasRun: boolean) {
@@ -42,6 +45,14 @@ export class FailureCause {
   /** The failed check to name as the cause. */
   get current(): ServerFinding {
     return this.#current;
+  }
+
+  /**
+   * Whether the check in the pod has lately failed only by timeouts. A server that is slow and returns errors by turns
+   * does not count, and so causes no stream of versions.
+   */
+  get onlyTimesOut(): boolean {
+    return this.#onlyTimesOut && this.#current.isPublic !== true;
   }
 
   /** Returns how long ago the server first failed only its public check, or 0 if that is not the cause. */
@@ -69,6 +80,8 @@ export class FailureCause {
   }
 
   #takeLocal(found: ServerFinding, at: number, { toleranceMs, questionMs }: Tolerances): void {
+    if (found.isTimeout !== true) this.#erredAt = at;
+    this.#onlyTimesOut = at - this.#erredAt >= CHANGE_MS;
     this.#localSince ??= at;
     const lasted = at - this.#localSince;
     if (this.#current.isPublic === true) {

@@ -45,7 +45,7 @@ export interface MemberFacts {
   /** The member's certificate in DER. Only an agent has this field and the ones below, because the JSON lacks them. */
   readonly certificate?: Uint8Array | undefined;
   readonly metadataBytes?: number;
-  /** The member fails only its public check, so `/services` lists it if no other selected server works. */
+  /** The member may still serve users, so `/services` lists it if no other selected server works. */
   readonly mayBeLastResort?: boolean;
 }
 

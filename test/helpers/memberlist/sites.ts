@@ -11,6 +11,8 @@ export const SITES = {
   public: { decoded: PUBLIC },
   unrouted: { decoded: { service: { ...PUBLIC.service, message: 'its public URL returned 503' } } },
   marked: { decoded: { failsOnlyPublicCheck: true } },
+  slow: { decoded: { failsOnlyByTimeout: true } },
+  stuck: { decoded: { failsOnlyByTimeout: true, service: { status: 'UNREACHABLE', since, message: 'no response' } } },
   starting: { decoded: {} },
   crashed: { decoded: { service: { status: 'UNREACHABLE', since, message: 'connection refused' } } },
   maintenance: { decoded: { ...PUBLIC, serviceMaintenance: 'upgrade' } },

@@ -28,6 +28,12 @@ describe('the last resort of /services, here in brackets,', () => {
     ['unrouted', 'public', '(b) (a)'],
     ['unrouted', 'unrouted', '(a) (b)'],
     ['lost', 'unrouted', '(b) (a)'],
+    ['slow', 'stuck', '(a) (b)'],
+    ['slow', 'marked', '(b) (a)'],
+    ['stuck', 'unrouted', '(b) (a)'],
+    ['crashed', 'stuck', '(b)'],
+    ['slow', 'ready', 'b'],
+    ['slow', 'serviceless', ''],
     ['public', 'ready', 'b'],
     ['public', 'behindFirewall', 'b'],
     ['lost', 'public', '(b) (a)'],
@@ -68,6 +74,7 @@ describe('the last resort of /services, here in brackets,', () => {
 describe('the pages say who gets a last resort:', () => {
   test.each<[Site[], string]>([
     [['public', 'marked'], 'a, then b, as a last resort, because no server passes its checks.'],
+    [['slow', 'public'], 'b, then a, as a last resort, because no server passes its checks.'],
     [['crashed', 'public'], 'b as a last resort, because no server passes its checks. They do not get a.'],
     [['public', 'ready'], 'b as a fallback. They do not get a.'],
   ])('the overview with %j', async (kinds, wanted) => {
