@@ -5,16 +5,17 @@ import { ServerChecks } from '../../../src/pod/server-checks.ts';
 import { Timers } from '../../../src/pod/timers.ts';
 import { freeze } from '../../helpers/general/fake-time.ts';
 
+const time: PodTime = {
+  now: () => ({ monotonic: millis(Date.now()), wall: unixMillis(Date.now()) }),
+  after: (ms, run) => {
+    const timer = setTimeout(run, ms);
+    return () => clearTimeout(timer);
+  },
+};
+
 /** Runs 200 checks that pass, and returns the numbers of those that have raised a doubt. */
 function doubtedChecks(durationMs: (check: number) => number): readonly number[] {
   freeze('setTimeout', 'clearTimeout', 'Date');
-  const time: PodTime = {
-    now: () => ({ monotonic: millis(Date.now()), wall: unixMillis(Date.now()) }),
-    after: (ms, run) => {
-      const timer = setTimeout(run, ms);
-      return () => clearTimeout(timer);
-    },
-  };
   const doubted: number[] = [];
   let started = 0;
   const checks = new ServerChecks(time, new Timers(time), { isReplica: false, drainTimeoutMs: 25_000 }, (health) => {
@@ -44,3 +45,26 @@ test.each<[string, number[], (check: number) => number]>([
 ])('overdue check: a server that %s raises doubts in the checks %j', (_, doubted, durationMs) => {
   expect(doubtedChecks(durationMs)).toEqual(doubted);
 });
+
+test.each([
+  ['between two checks', 500, 'NOT_READY', ['READY', 'doubted', 'none']],
+  ['while a passed check is on its way', 1_015, 'NOT_READY', ['READY', 'doubted', 'none']],
+  ['between two checks', 500, 'READY', ['READY', 'doubted', 'READY']],
+] as const)(
+  'freeze: a single agent that stops %s, at %i ms, publishes its next result, %s',
+  (_, at, next, expected) => {
+    freeze('setTimeout', 'clearTimeout', 'Date');
+    const published: string[] = [];
+    const checks = new ServerChecks(time, new Timers(time), { isReplica: false, drainTimeoutMs: 25_000 }, (health) => {
+      const shown = health?.message ? 'doubted' : (health?.status ?? 'none');
+      if (shown !== published.at(-1)) published.push(shown);
+    });
+    let status: 'READY' | 'NOT_READY' = 'READY';
+    checks.configure((_timeoutMs, done) => void setTimeout(done, 10, { status, message: '' }), 10_000);
+    vi.advanceTimersByTime(at);
+    status = next;
+    vi.setSystemTime(Date.now() + 30_000);
+    vi.advanceTimersByTime(600);
+    expect(published).toEqual(expected);
+  },
+);
