@@ -35,8 +35,6 @@ const BENCHES: Readonly<Record<string, () => Promise<Bench>>> = {
   startup: async () => (await import('./startup.ts')).startup,
   sync: async () => (await import('./sync.ts')).sync,
   tunnel: async () => (await import('./tunnel.ts')).tunnel,
-  'two-pods': async () => (await import('./service.ts')).twoPods,
-  'two-sites': async () => (await import('./service.ts')).twoSites,
   upkeep: async () => (await import('./upkeep.ts')).upkeep,
 };
 
@@ -62,10 +60,9 @@ deploy takes --program. It installs Kubernetes and Helm as the tests do.
 open-tunnels takes --program and --rival (the main.js of another build).
 fleet takes --nodes (default 300; each run also has a tenth of them), --settle (quiet time before each step; default 10), --interval (default 10000)
 and --program. It needs kubectl.
-service takes --nodes (sites; default 5), --failures (default 40), --settle (default 90), --idle (default 60) and --program. It needs consul.
-two-sites is the second part of service alone. Both take --losses (default 5) and --rival (the main.js of another build, for the idle traffic).
-standby is its third part alone, and needs no consul. It takes --losses (rounds of each fault), --settle, --idle (default 120), --rival and --program.
-two-pods takes the options of service, with 120 as the default of --failures and --idle, and needs no consul. service --rival includes it.
+service takes --nodes (sites; default 5), --failures (default 20), --settle (default 90) and --idle (default 120).
+standby takes --rounds (of each fault; default 5) and --settle (the rest before each fault; default 60).
+Both take --rival (the main.js of another build, which runs at the same time) and --program, and need consul.
 outages takes --rival (the main.js of another build, inside its checkout).
 reads takes --nodes, --settle, --rival and --program as upkeep does, and --idle (the reads of each list; default 65).
 reconnect takes --nodes (default 100) and --program.
@@ -94,7 +91,7 @@ const { values, positionals } = parseArgs({
     soak: { type: 'string' },
     'node-option': { type: 'string', multiple: true },
     failures: { type: 'string' },
-    losses: { type: 'string' },
+    rounds: { type: 'string' },
     interval: { type: 'string' },
     rival: { type: 'string' },
     program: { type: 'string', default: 'dist/src/cli/main.js' },
@@ -105,7 +102,7 @@ const names = positionals.length === 0 ? Object.keys(BENCHES) : positionals;
 const problems = [
   ...names.filter((name) => !(name in BENCHES)).map((name) => `there is no bench ${name}`),
   ...(
-    ['runs', 'nodes', 'crowd', 'settle', 'idle', 'update', 'rollout', 'soak', 'failures', 'losses', 'interval'] as const
+    ['runs', 'nodes', 'crowd', 'settle', 'idle', 'update', 'rollout', 'soak', 'failures', 'rounds', 'interval'] as const
   )
     .filter((name) => values[name] !== undefined && !/^[1-9]\d{0,4}$/.test(values[name]))
     .map((name) => `--${name}: must be a whole number from 1 to 99999`),
@@ -120,19 +117,7 @@ const problems = [
     ? []
     : ['--rival: must be serf, plaintext or the main.js of another build']),
   ...(values.rival === 'serf' || values.rival === 'plaintext'
-    ? [
-        'directives',
-        'open-tunnels',
-        'outages',
-        'reads',
-        'service',
-        'sidecar',
-        'standby',
-        'startup',
-        'two-pods',
-        'two-sites',
-        'upkeep',
-      ]
+    ? ['directives', 'open-tunnels', 'outages', 'reads', 'service', 'sidecar', 'standby', 'startup', 'upkeep']
     : []
   )
     .filter((name) => positionals.includes(name))
@@ -146,16 +131,15 @@ const problems = [
   ...(names.includes('fleet') && spawnSync('kubectl', ['version', '--client']).error !== undefined
     ? ['kubectl is not on the PATH: scripts/install-kubernetes.sh installs it']
     : []),
-  ...(['service', 'two-sites'].some((name) => names.includes(name)) &&
+  ...(['service', 'standby'].some((name) => names.includes(name)) &&
   spawnSync('/bin/sh', ['-c', 'command -v consul']).status !== 0
     ? ['consul is not on the PATH: scripts/install-consul.sh installs it']
     : []),
-  ...(['mesh', 'failures', 'clusters', 'service', 'standby', 'two-pods', 'two-sites'].some((name) =>
-    names.includes(name),
-  )
-    ? ['nft', 'ss']
-    : []
-  )
+  ...(['clusters', 'service', 'standby'].some((name) => names.includes(name)) &&
+  spawnSync('nginx', ['-v']).error !== undefined
+    ? ['nginx is not on the PATH: install it, and add /usr/sbin']
+    : []),
+  ...(['mesh', 'failures', 'clusters', 'service', 'standby'].some((name) => names.includes(name)) ? ['nft', 'ss'] : [])
     .filter((tool) => spawnSync(tool, ['--version']).error !== undefined)
     .map((tool) => `${tool} is not on the PATH: install nftables and iproute2, and add /usr/sbin`),
 ];
@@ -186,7 +170,7 @@ async function runAll(): Promise<void> {
       ...(values.soak === undefined ? {} : { soak: Number(values.soak) }),
       ...(values['node-option'] === undefined ? {} : { nodeOptions: values['node-option'] }),
       ...(values.failures === undefined ? {} : { failures: Number(values.failures) }),
-      ...(values.losses === undefined ? {} : { losses: Number(values.losses) }),
+      ...(values.rounds === undefined ? {} : { rounds: Number(values.rounds) }),
       ...(values.interval === undefined ? {} : { interval: Number(values.interval) }),
       ...(values.rival === undefined ? {} : { rival: values.rival }),
     });

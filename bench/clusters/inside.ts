@@ -27,10 +27,9 @@ export type ClustersFigures = Readonly<
 >;
 
 serveApart(async ({ program, clusters, settleMs, idleMs }: ClustersRequest): Promise<ClustersFigures> => {
+  startRouter();
   const pods =
-    program === 'serf'
-      ? serfPods()
-      : await musterPods(new MeshNetwork(0, clusters), await startRouter(), { program, isReplicated: true });
+    program === 'serf' ? serfPods() : await musterPods(new MeshNetwork(0, clusters), { program, isReplicated: true });
   const running = new Set<Pod>();
   await startAll(PODS * clusters, async (number) => {
     const pod = await pods.start(number % clusters, Math.floor(number / clusters));

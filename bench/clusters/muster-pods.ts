@@ -1,9 +1,8 @@
-import { writeFile } from 'node:fs/promises';
 import { SERVICES_PATH } from '../../src/memberlist/json/paths.ts';
 import { startHaproxy } from '../../test/helpers/node/haproxy.ts';
-import { makeCa, makeCertificate } from '../../test/helpers/platform/certificates.ts';
 import { asInTheImage, issue } from '../mesh/muster.ts';
-import { INGRESS_PORT, type MeshNetwork, SCRATCH, type Servers } from './network.ts';
+import type { MeshNetwork } from './network.ts';
+import { checkUrlAt, type Ingress, type Server, startIngress, startServer } from './nginx.ts';
 import { idsOf, type Pod, type Pods, SLOTS } from './pods.ts';
 import { readJson, secondsUntil, untilLogged } from './polling.ts';
 
@@ -19,16 +18,24 @@ interface MusterPodsOptions {
   readonly tolerance?: string | undefined;
   /** The cluster with the label `role=primary`. */
   readonly primary?: number | undefined;
-  /** The ingresses serve TLS, and the agents check them. */
-  readonly hasPublicCheck?: boolean | undefined;
+  /** How many slots of a cluster its ingress sends requests to. Default: all. */
+  readonly slots?: number;
 }
 
-/** Agents with certificates, and haproxy in front of each cluster. */
+export interface MusterPod extends Pod {
+  readonly server: Server;
+}
+
+interface MusterPods extends Pods {
+  readonly ingresses: readonly Ingress[];
+  start(cluster: number, slot: number): Promise<MusterPod>;
+}
+
+/** Agents with certificates, behind haproxy for gossip and nginx for the service. */
 export async function musterPods(
   network: MeshNetwork,
-  servers: Servers,
-  { program, isReplicated, isSupervised = false, tolerance, primary, hasPublicCheck = false }: MusterPodsOptions,
-): Promise<Pods> {
+  { program, isReplicated, isSupervised = false, tolerance, primary, slots = SLOTS }: MusterPodsOptions,
+): Promise<MusterPods> {
   const { clusters } = network;
   const certificates = await issue(clusters.length);
   const advertisedBy = (cluster: number): string => `${network.balancerOf(cluster)}:${GOSSIP_PORT}`;
@@ -40,31 +47,21 @@ export async function musterPods(
       ),
     ),
   );
-  // A service's URL is lost with its cluster, and requests to it count as traffic.
-  const ingressOf = (cluster: number): string => `${network.balancerOf(cluster)}:${INGRESS_PORT}`;
-  for (const cluster of clusters) {
-    const pods = Array.from({ length: SLOTS }, (_, slot) => network.addressOf(cluster, slot));
-    const { host, pathname } = new URL(servers.urlOf(...pods));
-    const tls = hasPublicCheck ? ` ssl crt ${await writeChain(network.balancerOf(cluster))}` : '';
-    sections.push(
-      `listen ingress${cluster}`,
-      'mode http',
-      `bind ${ingressOf(cluster)}${tls}`,
-      `http-request set-path ${pathname}`,
-      `server pods ${host}`,
-    );
-  }
+  const ingresses = await Promise.all(clusters.map(async (cluster) => startIngress(network, cluster, slots)));
   // Each pod keeps a connection to each cluster.
   const haproxy = await startHaproxy(
     {},
     ['global', `maxconn ${2 * SLOTS * clusters.length ** 2}`, ...sections].join('\n'),
   );
   return {
+    ingresses,
     async start(cluster, slot) {
       const [id, backend, address] = [`node-${cluster}`, `c${cluster}/p${slot}`, network.addressOf(cluster, slot)];
       const http = `${address}:${HTTP_PORT}`;
       const command = [process.execPath, program, 'agent', '--join', advertisedBy(cluster === 0 ? 1 : 0)];
-      const child = await network.start(cluster, slot, command, {
+      const removePod = await network.addPod(cluster, slot);
+      const server = await startServer(network, cluster, slot);
+      const child = network.start(cluster, slot, command, {
         ...asInTheImage(),
         ...certificates.get(id),
         ...(isReplicated && { MUSTER_REPLICATED: 'true', MUSTER_SIBLINGS: network.podsNameOf(cluster) }),
@@ -77,17 +74,18 @@ export async function musterPods(
         // The reader is outside the pod, in a network that has no way in or out.
         MUSTER_HTTP_INSECURE: 'true',
         MUSTER_LABELS: `release=${Math.floor(slot / 2)}${cluster === primary ? ',role=primary' : ''}`,
-        MUSTER_SERVICE_URL: `${hasPublicCheck ? 'https' : 'http'}://${ingressOf(cluster)}`,
-        ...(hasPublicCheck && { MUSTER_SERVICE_PUBLIC_CHECK: '/healthz' }),
-        MUSTER_SERVICE_CHECK_URL: servers.urlOf(address),
+        MUSTER_SERVICE_URL: ingresses[cluster]?.url,
+        MUSTER_SERVICE_CHECK_URL: checkUrlAt('127.0.0.1'),
         MUSTER_SERVICE_TOLERANCE: tolerance,
       });
+      child.once('exit', removePod).once('exit', () => server.signal('SIGKILL'));
       await untilLogged(child, '"msg":"ready"');
       await haproxy.command(`enable server ${backend}`);
       return {
         cluster,
         agent: { id, process: child, http, leave: () => child.kill('SIGTERM') },
-        setServer: async (works) => servers.set(address, works),
+        server,
+        setServer: async (works) => server.setWorking(works),
         unlist: async () => void (await haproxy.command(`disable server ${backend}`)),
       };
     },
@@ -95,14 +93,6 @@ export async function musterPods(
     untilDropped: async (pods, observers) => untilAllList(observers, pods, false),
     trafficDuring: async (work) => network.trafficDuring(work),
   };
-}
-
-/** @returns the file with a certificate for this address, its issuer and its key */
-async function writeChain(ip: string): Promise<string> {
-  const [issuer, file] = [await makeCa(), `${SCRATCH}/${ip}.pem`];
-  const { cert, key } = await makeCertificate({ issuer, names: [{ type: 7, ip }] });
-  await writeFile(file, [cert, issuer.cert, key].join('\n'));
-  return file;
 }
 
 /** The ids that a reader of `/services` gets in a pod; undefined without a list. */

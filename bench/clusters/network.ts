@@ -1,14 +1,9 @@
-import { type ChildProcess, execFile, execFileSync, fork, spawn } from 'node:child_process';
-import { appendFileSync, closeSync, openSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
+import { appendFileSync, closeSync, openSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { untilLogged } from './polling.ts';
 
-/** This process routes between the pods. Its own address is in no mesh, so checks and readers add to no count. */
+/** This process routes between the pods. Its own address is in no mesh, so readers and ingresses add to no count. */
 const ROUTER = '10.255.0.1';
-const SERVERS = fileURLToPath(new URL('./servers.ts', import.meta.url));
-const SERVERS_PORT = 9_999;
-export const INGRESS_PORT = 8_080;
 /** The last byte of a balancer's address. Those of the pods are lower. */
 const BALANCER = 128;
 /** A folder in memory that ends with the namespaces. */
@@ -21,18 +16,8 @@ const within = (range: string): string => `ip saddr ${range} ip daddr ${range}`;
 /** Bytes of IP packets. All that a pod sends to a balancer or gets from one counts as between clusters. */
 export type Traffic = Readonly<Record<'betweenClusters' | 'betweenPods', number>>;
 
-/** The servers that agents check, by the addresses of their pods. At first each responds with 503. */
-export interface Servers {
-  /** The URL responds with 200 while any of these servers works. */
-  urlOf(...pods: readonly string[]): string;
-  set(pod: string, works: boolean): void;
-  setHanging(pod: string, hangs: boolean): void;
-  /** A server that throws responds with 500. */
-  setThrowing(pod: string, throws: boolean): void;
-}
-
 /** Prepares the namespaces of `serveApart` for {@link MeshNetwork}s. Never call it outside of them. */
-export async function startRouter(): Promise<Servers> {
+export function startRouter(): void {
   execFileSync('mount', ['-t', 'tmpfs', 'tmpfs', SCRATCH]);
   writeFileSync(HOSTS, '127.0.0.1 localhost\n');
   execFileSync('mount', ['--bind', HOSTS, '/etc/hosts']);
@@ -40,16 +25,6 @@ export async function startRouter(): Promise<Servers> {
   execFileSync('ip', ['netns', 'add', 'first']);
   execFileSync('ip', ['address', 'add', `${ROUTER}/32`, 'dev', 'lo']);
   writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
-  const servers = fork(SERVERS, [ROUTER, String(SERVERS_PORT), SCRATCH], { silent: true, detached: true });
-  await untilLogged(servers, 'listening');
-  const setFile = (name: string, exists: boolean): void =>
-    exists ? writeFileSync(`${SCRATCH}/${name}`, '') : rmSync(`${SCRATCH}/${name}`, { force: true });
-  return {
-    urlOf: (...pods) => `http://${ROUTER}:${SERVERS_PORT}/${pods.join()}`,
-    set: setFile,
-    setHanging: (pod, hangs) => setFile(`${pod}.hangs`, hangs),
-    setThrowing: (pod, throws) => setFile(`${pod}.throws`, throws),
-  };
 }
 
 /** The network of one mesh. Each pod has a network namespace, with the address 10.MESH.CLUSTER.POD. */
@@ -68,7 +43,6 @@ export class MeshNetwork {
       counter betweenClusters {}
       counter betweenPods {}
       chain cuts {}
-      chain refusals { type filter hook input priority 1; }
       chain mesh {
         ${siblings.map((match) => `${match} counter name betweenPods return`).join('\n')}
         counter name betweenClusters jump cuts
@@ -77,7 +51,10 @@ export class MeshNetwork {
       chain output { type filter hook postrouting priority 0; ${within(`${this.#prefix}.0.0/16`)} jump mesh; }
     }`;
     execFileSync('nft', [input]);
-    for (const cluster of this.clusters) execFileSync('ip', ['address', 'add', this.balancerOf(cluster), 'dev', 'lo']);
+    for (const cluster of this.clusters) {
+      execFileSync('ip', ['address', 'add', this.balancerOf(cluster), 'dev', 'lo']);
+      addHost(this.balancerOf(cluster), this.publicNameOf(cluster));
+    }
   }
 
   balancerOf(cluster: number): string {
@@ -93,13 +70,13 @@ export class MeshNetwork {
     return `pods.c${cluster}.${this.#name}.test`;
   }
 
-  /** Runs a command in a new pod. The caller must read its output. */
-  async start(
-    cluster: number,
-    slot: number,
-    command: readonly string[],
-    env: NodeJS.ProcessEnv,
-  ): Promise<ChildProcess> {
+  /** The name that resolves to the balancer of a cluster. */
+  publicNameOf(cluster: number): string {
+    return `www.c${cluster}.${this.#name}.test`;
+  }
+
+  /** @returns a function that removes the pod from {@link podsNameOf} */
+  async addPod(cluster: number, slot: number): Promise<() => void> {
     const address = this.addressOf(cluster, slot);
     const [link, enter] = [`v${address}`, `--net=/run/netns/${address}`];
     await run('sh', [
@@ -110,15 +87,19 @@ export class MeshNetwork {
         ip route add default via ${ROUTER} dev eth0 onlink'
       ip route add ${address} dev ${link} src ${ROUTER}`,
     ]);
-    const removeHost = addHost(address, this.podsNameOf(cluster));
-    return spawn('nsenter', [enter, ...command], {
+    return addHost(address, this.podsNameOf(cluster));
+  }
+
+  /** Runs a command in a pod. The caller must read its output. */
+  start(cluster: number, slot: number, command: readonly string[], env: NodeJS.ProcessEnv = {}): ChildProcess {
+    return spawn('nsenter', [`--net=/run/netns/${this.addressOf(cluster, slot)}`, ...command], {
       // Without RESOLV_MULTI, glibc may return only the first address that the hosts file has for a name.
       env: { PATH: process.env['PATH'], HOME: SCRATCH, RESOLV_MULTI: 'on', ...env },
       // Linux may divide CPU time by session. Each pod gets its own share, as in Kubernetes. It still ends with the
       // namespaces.
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-    }).once('exit', removeHost);
+    });
   }
 
   /** Silently drops all packets between a cluster and the others. */
@@ -129,20 +110,9 @@ export class MeshNetwork {
     ]);
   }
 
-  /** Refuses connections to the servers of a cluster, both from its agents and at its public URL. */
-  async refuse(cluster: number): Promise<void> {
-    const matches = [
-      `ip saddr ${this.#prefix}.${cluster}.0/24 tcp dport ${SERVERS_PORT}`,
-      `ip daddr ${this.balancerOf(cluster)} tcp dport ${INGRESS_PORT}`,
-    ];
-    await run('nft', [
-      matches.map((match) => `add rule ip ${this.#name} refusals ${match} reject with tcp reset`).join(';'),
-    ]);
-  }
-
-  /** Undoes every {@link cutOff} and {@link refuse}. */
+  /** Undoes every {@link cutOff}. */
   async reconnect(): Promise<void> {
-    await run('nft', [`flush chain ip ${this.#name} cuts; flush chain ip ${this.#name} refusals`]);
+    await run('nft', [`flush chain ip ${this.#name} cuts`]);
   }
 
   async trafficDuring(work: () => Promise<unknown>): Promise<Traffic> {

@@ -42,11 +42,18 @@ export async function readJson<Body>(url: string): Promise<Body | undefined> {
  * the same delay on both sides would move a ratio towards 1.
  */
 export async function secondsUntil(what: string, holds: () => Promise<boolean>): Promise<number> {
+  const seconds = await secondsWithin(DEADLINE_MS, holds);
+  if (seconds === Number.POSITIVE_INFINITY) throw new Error(`gave up waiting until ${what}`);
+  return seconds;
+}
+
+/** Like {@link secondsUntil}, but the result is infinite if the condition does not hold within the limit. */
+export async function secondsWithin(limitMs: number, holds: () => Promise<boolean>): Promise<number> {
   const start = performance.now();
   let pause = 0;
   while (!(await holds())) {
     const waited = performance.now() - start;
-    if (waited > DEADLINE_MS) throw new Error(`gave up waiting until ${what}`);
+    if (waited > limitMs) return Number.POSITIVE_INFINITY;
     pause = Math.max(POLL_MS, POLL_SHARE * waited);
     await delay(pause);
   }

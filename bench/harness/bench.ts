@@ -22,8 +22,8 @@ export interface BenchOptions {
   readonly nodeOptions?: readonly string[];
   /** How many failures of a server are timed in a run. */
   readonly failures?: number;
-  /** How many losses of a site are timed in a run. */
-  readonly losses?: number;
+  /** How often each fault is timed in a run. */
+  readonly rounds?: number;
   /** Gossip interval of the mesh, ms. */
   readonly interval?: number;
   /**

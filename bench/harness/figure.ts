@@ -3,7 +3,7 @@ export interface Figure {
   readonly what: string;
   /** Such as `ms`, or `CPU µs/call`. */
   readonly unit: string;
-  /** One value a run; NaN if the run did not give one. */
+  /** One value a run, or a sample; NaN if the run did not give one. */
   readonly values: readonly number[];
   /** The same runs of a ceiling or a rival: value by value, this one divided by that one. */
   readonly against?: { readonly what: string; readonly ratios: readonly number[] };

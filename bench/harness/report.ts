@@ -57,5 +57,6 @@ export function resultsJson(results: Results): object {
 /** Three digits are more than the noise allows. */
 function short(value: number): string {
   if (Number.isNaN(value)) return 'missing';
+  if (value === Number.POSITIVE_INFINITY) return 'never';
   return value >= 100 ? value.toFixed(0) : value.toPrecision(3);
 }

@@ -1,76 +1,64 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { MeshNetwork, startRouter } from '../clusters/network.ts';
-import { mean } from '../harness/figure.ts';
+import { startRouter } from '../clusters/network.ts';
+import { secondsUntil, secondsWithin } from '../clusters/polling.ts';
 import { serveApart } from '../mesh/apart.ts';
-import { exactCpuMs, withChildren } from '../mesh/process-figures.ts';
-import type { Reading } from '../upkeep/phase.ts';
-import { timeHang, timeLoss, timeOutage, timeRefusal, timeServerError } from './failover.ts';
-import type { TwoPodsResults } from './inside-two-pods.ts';
-import { form, type Mesh } from './mesh.ts';
-import { musterSites, PRIMARY, type Setup } from './sites.ts';
+import { FAULTS, type Fault } from './faults.ts';
+import { form, type Mesh, type Samples, type Side } from './mesh.ts';
+import { PRIMARY, STANDBY } from './sites.ts';
 
-const FAULTS = [
-  { name: 'sidecars, 503', pods: 2, timeFault: timeOutage },
-  { name: 'sidecars, 500', pods: 2, timeFault: timeServerError },
-  { name: 'sidecars, hang', pods: 2, timeFault: timeHang },
-  { name: 'sidecars, lost site', pods: 2, timeFault: timeLoss },
-  { name: 'single agent, 503', pods: 1, timeFault: timeOutage },
-  { name: 'single agent, refused', pods: 1, timeFault: timeRefusal },
-];
+/** A standby that does not lead after this time counts as never leading. */
+const NEVER_MS = 90_000;
+/** A random wait of up to this time keeps the faults out of step with checks, probes and requests to URLs. */
+const SPREAD_MS = 10_000;
+/** A fault lasts up to this much longer than the failover, for the same reason. */
+const OUTAGE_SPREAD_MS = 2_000;
 
 export interface StandbyRequest {
-  /** The files of the command `muster`. Only the first is measured with the public check. */
-  readonly builds: readonly string[];
+  readonly sides: readonly Side[];
   readonly rounds: number;
-  readonly settleMs: number;
-  readonly idleMs: number;
+  /** The least time for which the primary leads before each fault. */
+  readonly restMs: number;
 }
 
-export interface StandbyResults {
-  readonly times: TwoPodsResults;
-  /** Of one idle sidecar with its supervisor, ms/s. */
-  readonly cpu: Readonly<Record<'checked' | 'unchecked', number>>;
-}
-
-serveApart(async ({ builds, rounds, settleMs, idleMs }: StandbyRequest): Promise<StandbyResults> => {
+serveApart(async ({ sides, rounds, restMs }: StandbyRequest): Promise<Samples[]> => {
   // The haproxy of each mesh waits for the exit of this process.
   process.setMaxListeners(0);
-  const servers = await startRouter();
-  let networks = 0;
-  const start = async (build: string, setup: Setup): Promise<Mesh> => {
-    networks += 1;
-    const network = new MeshNetwork(networks, 2);
-    return form(setup, network, servers, musterSites(network, servers, build, setup));
-  };
-  const measure = async (build: string, { name, pods, timeFault }: (typeof FAULTS)[number]): Promise<Reading[]> => {
-    const mesh = await start(build, { name, pods, primary: PRIMARY });
-    // Each round begins with the other half, in which the pods come to rest and the reader regains its budget of
-    // requests.
-    await delay(settleMs / 2);
-    const times: number[] = [];
-    while (times.length < rounds) times.push(await timeFault(mesh, settleMs / 2));
+  startRouter();
+  const measure = async (fault: Fault, side: Side): Promise<Samples[]> => {
+    const mesh = await form(side, { name: fault.name, pods: 2 }, 2);
+    await secondsUntil(`the primary of ${mesh.name} leads`, leads(mesh, PRIMARY));
+    const [failovers, recoveries]: [number[], number[]] = [[], []];
+    while (failovers.length < (fault.isSlow ? rounds / 2 : rounds)) {
+      await delay(restMs + Math.random() * SPREAD_MS);
+      const seconds = await timeFailover(mesh, fault);
+      failovers.push(seconds);
+      if (seconds === Number.POSITIVE_INFINITY) break;
+      await delay(Math.random() * OUTAGE_SPREAD_MS);
+      recoveries.push(await timeRecovery(mesh, fault));
+    }
     return [
-      [`${name}: the standby comes first, mean`, 's', mean(times)],
-      [`${name}: the standby comes first, slowest`, 's', Math.max(...times)],
+      { what: `${fault.name}: the standby leads`, unit: 's', side: side.name, values: failovers },
+      { what: `${fault.name}: the primary leads again`, unit: 's', side: side.name, values: recoveries },
     ];
   };
-  const measureCpu = async ([build = ''] = builds): Promise<StandbyResults['cpu']> => {
-    const [checked, unchecked] = await Promise.all([
-      start(build, { name: 'public check', pods: 2, hasPublicCheck: true }),
-      start(build, { name: 'no public check', pods: 2 }),
-    ]);
-    await delay(settleMs);
-    const [withCheck, without] = await Promise.all([idleCpu(checked, idleMs), idleCpu(unchecked, idleMs)]);
-    return { checked: withCheck, unchecked: without };
-  };
-  const timeAll = async (build: string) => (await Promise.all(FAULTS.map(async (each) => measure(build, each)))).flat();
-  const [times, cpu] = await Promise.all([Promise.all(builds.map(timeAll)), measureCpu()]);
-  return { times, cpu };
+  return (await Promise.all(FAULTS.flatMap((fault) => sides.map(async (side) => measure(fault, side))))).flat();
 });
 
-async function idleCpu({ agents }: Mesh, idleMs: number): Promise<number> {
-  const read = (): number => mean(agents.map(({ pid = 0 }) => withChildren(pid, exactCpuMs)));
-  const before = read();
-  await delay(idleMs);
-  return (read() - before) / (idleMs / 1_000);
+const leads = (mesh: Mesh, site: number) => async (): Promise<boolean> => (await mesh.leader()) === site;
+
+async function timeFailover(mesh: Mesh, { begin }: Fault): Promise<number> {
+  // Otherwise a wrong list would give a perfect time.
+  if ((await mesh.leader()) === STANDBY) throw new Error(`${mesh.name}: the standby leads while the primary works`);
+  await begin(mesh);
+  return secondsWithin(NEVER_MS, leads(mesh, STANDBY));
+}
+
+/** Counts from the moment at which the URL works, so the time is negative if the primary leads too early. */
+async function timeRecovery(mesh: Mesh, { end }: Fault): Promise<number> {
+  const [, serving, leading] = await Promise.all([
+    end(mesh),
+    secondsUntil(`the URL of ${mesh.name} works`, async () => (await mesh.ingresses[PRIMARY]?.serves()) === true),
+    secondsUntil(`the primary of ${mesh.name} leads again`, leads(mesh, PRIMARY)),
+  ]);
+  return leading - serving;
 }

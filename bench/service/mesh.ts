@@ -1,36 +1,42 @@
-import type { MeshNetwork, Servers } from '../clusters/network.ts';
+import { MeshNetwork } from '../clusters/network.ts';
 import { secondsUntil } from '../clusters/polling.ts';
-import type { Setup, Sites } from './sites.ts';
+import { consulSites } from './consul.ts';
+import { musterSites, type Setup, type Sites } from './sites.ts';
 
-export interface Mesh extends Sites, Setup {
+/** A product that is measured. */
+export interface Side {
+  readonly name: string;
+  /** The file of the command `muster`; undefined for Consul. */
+  readonly program?: string;
+}
+
+/** The values that one mesh gave for one figure. */
+export interface Samples {
+  readonly what: string;
+  readonly unit: string;
+  readonly side: string;
+  readonly values: readonly number[];
+}
+
+export interface Mesh extends Sites {
+  /** For errors. */
+  readonly name: string;
   readonly network: MeshNetwork;
   readonly setServers: (site: number, works: boolean) => void;
-  readonly setHanging: (site: number, hangs: boolean) => void;
-  readonly setThrowing: (site: number, throws: boolean) => void;
 }
 
-export async function form(
-  setup: Setup,
-  network: MeshNetwork,
-  servers: Servers,
-  started: Promise<Sites>,
-): Promise<Mesh> {
+let networks = 0;
+
+/** Starts a mesh in a network of its own, and waits until all its servers work. */
+export async function form({ name, program }: Side, setup: Setup, size: number): Promise<Mesh> {
+  networks += 1;
+  const network = new MeshNetwork(networks, size);
+  const sites = await (program === undefined ? consulSites(network, setup.pods) : musterSites(network, program, setup));
   const setServers = (site: number, works: boolean): void => {
-    for (let slot = 0; slot < setup.pods; slot += 1) servers.set(network.addressOf(site, slot), works);
-  };
-  const setHanging = (site: number, hangs: boolean): void => {
-    for (let slot = 0; slot < setup.pods; slot += 1) servers.setHanging(network.addressOf(site, slot), hangs);
-  };
-  const setThrowing = (site: number, throws: boolean): void => {
-    for (let slot = 0; slot < setup.pods; slot += 1) servers.setThrowing(network.addressOf(site, slot), throws);
+    for (const server of sites.servers[site] ?? []) server.setWorking(works);
   };
   for (const site of network.clusters) setServers(site, true);
-  const mesh = { ...setup, ...(await started), network, setServers, setHanging, setThrowing };
-  for (const site of network.clusters) await untilOffered(mesh, site, true);
+  const mesh = { ...sites, name: `${name}, ${setup.name}`, network, setServers };
+  await secondsUntil(`${mesh.name} has formed`, sites.isFormed);
   return mesh;
-}
-
-export async function untilOffered({ name, offers }: Mesh, site: number, isOffered: boolean): Promise<number> {
-  const what = `the reader of ${name} ${isOffered ? 'gets' : 'drops'} site ${site}`;
-  return secondsUntil(what, async () => (await offers(site)) === isOffered);
 }

@@ -73,29 +73,32 @@ test("a soak logs in at the readers' port, and reports the live heap", async () 
   expect(stdout.match(/: live heap \D+ [1-9].* MiB/g)).toHaveLength(4);
 });
 
-test('the benchmark of services sets each setup against Consul', async () => {
+async function besideConsulAndRival(...args: readonly string[]): Promise<string> {
   const { stdout: tools } = await run('bash', ['scripts/install-consul.sh']);
   const env = { ...process.env, PATH: `${tools.trim()}:${process.env['PATH']}` };
+  const command = [...BENCH, ...args, '--runs', '1', '--rival', 'dist/src/cli/main.js'];
+  return (await run(process.execPath, command, { env })).stdout;
+}
+
+test('the benchmark of services sets each setup against Consul and a rival', async () => {
   // Two datacenters of Consul can be silent for 10 s, and without its traffic there is no ratio.
-  const short = ['--runs', '1', '--nodes', '3', '--failures', '2', '--settle', '1', '--idle', '12'];
-  const { stdout } = await run(process.execPath, [...BENCH, 'service', ...short, '--losses', '1'], { env });
-  for (const row of ['dropped, mean', 'long failure, mean', 'lost site is dropped', 'idle traffic of a site']) {
-    expect(stdout.match(new RegExp(`${row}: \\D+(?:0s)? +[0.]*[1-9].* Consul v\\d`, 'g')), stdout).toHaveLength(4);
+  const short = ['--nodes', '3', '--failures', '2', '--settle', '1', '--idle', '12'];
+  const stdout = await besideConsulAndRival('service', ...short);
+  for (const row of ['a failed server is dropped', 'a lost site is dropped', 'idle CPU time of a site']) {
+    expect(stdout.match(new RegExp(`${row}: the rival +[0.]*[1-9].* Muster to this`, 'g')), stdout).toHaveLength(4);
+    expect(stdout.match(new RegExp(`${row}: Consul \\S+ +[0.]*[1-9].* Muster to this`, 'g')), stdout).toHaveLength(2);
   }
-  for (const row of ['the standby leads, mean', 'idle traffic of one of two sites']) {
-    expect(stdout.match(new RegExp(`${row}: \\D+ +[1-9].* Consul v\\d`, 'g')), stdout).toHaveLength(2);
-  }
-  expect(stdout.match(/: the standby comes first, mean +[0.]*[1-9]/g), stdout).toHaveLength(6);
-  expect(stdout).toMatch(/with the public check +[0.]*[1-9].* no public check/);
-  expect(stdout).toMatch(/for one failure: two pods +[1-9]/);
-  expect(stdout).toMatch(/for one failure: one agent +0\.00 /);
+  expect(stdout).toMatch(/two pods, read: idle traffic of a site: Muster +[1-9]/);
+  expect(stdout).toMatch(/one pod: idle traffic between its pods: Muster +0\.00 /);
 });
 
-test('the benchmark of two pods sets idle costs and failover against a rival', async () => {
-  const short = ['--runs', '1', '--nodes', '3', '--failures', '2', '--losses', '1', '--settle', '1', '--idle', '3'];
-  const { stdout } = await run(process.execPath, [...BENCH, 'two-pods', ...short, '--rival', 'dist/src/cli/main.js']);
-  expect(stdout.match(/[23] sites: idle \D+ [0.]*[1-9].* 1 +\d.* the rival/g), stdout).toHaveLength(4);
-  expect(stdout.match(/, mean +[0.]*[1-9].* s +1 +\d.* the rival/g), stdout).toHaveLength(5);
+test('the benchmark of the standby times each fault and each recovery, beside Consul and a rival', async () => {
+  const stdout = await besideConsulAndRival('standby', '--rounds', '1', '--settle', '12');
+  expect(stdout.match(/the standby leads: (?:Muster|the rival) +[0.]*[1-9]/g), stdout).toHaveLength(10);
+  expect(stdout.match(/the primary leads again: Muster +-?\d/g), stdout).toHaveLength(5);
+  // Consul checks only the servers, so it neither sees a broken ingress nor waits for one that lags.
+  expect(stdout).toMatch(/ingress 502: the standby leads: Consul \S+ +never/);
+  expect(stdout).toMatch(/crash: the primary leads again: Consul \S+ +-[1-9]/);
 });
 
 test('the benchmark of services does not start without Consul', async () => {
