@@ -8,7 +8,7 @@ import type { StandbyRequest } from './service/inside-standby.ts';
 import type { Samples, Side } from './service/mesh.ts';
 
 const SITES = 5;
-const FAILURES = 20;
+const FAILURES = 8;
 const ROUNDS = 5;
 /**
  * Replicas withdraw a service at once only after the name of their pods has listed them for 35 s, and they rest 40 s

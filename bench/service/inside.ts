@@ -8,10 +8,8 @@ import type { Setup } from './sites.ts';
 
 /** With more frequent reads, their own CPU time would hide that of the agent's requests to URLs. */
 const READ_MS = 10_000;
-/** A server works for this long before it fails again, so that all pods have seen its recovery. */
-const WORKING_MS = 5_000;
-/** A random wait of up to this time gives each moment between two checks the same chance. */
-const SPREAD_MS = 2_000;
+/** A random wait of up to this time keeps the failures out of step with the checks, and with those of other meshes. */
+const SPREAD_MS = 4_000;
 
 interface ServiceSetup extends Setup {
   readonly isRead?: boolean;
@@ -65,25 +63,22 @@ async function readFor({ readEverywhere }: Mesh, durationMs: number): Promise<vo
   }
 }
 
-/** All sites but the reader's fail side by side, each at its own random moments. */
+/** The sites but the reader's fail in turn. Side by side, the failures of all meshes would saturate two cores. */
 async function timeFailures(mesh: Mesh, failures: number): Promise<number[]> {
-  const remote = mesh.network.clusters.slice(1);
   const drops: number[] = [];
-  const failRepeatedly = async (site: number): Promise<void> => {
-    for (let failure = site - 1; failure < failures; failure += remote.length) {
-      await delay(Math.random() * SPREAD_MS);
-      drops.push(await timeDrop(mesh, site, () => mesh.setServers(site, false)));
-      mesh.setServers(site, true);
-      await untilOffered(mesh, site, true);
-      await delay(WORKING_MS);
-    }
-  };
-  await Promise.all(remote.map(failRepeatedly));
+  while (drops.length < failures) {
+    const site = 1 + (drops.length % (mesh.network.clusters.length - 1));
+    await delay(Math.random() * SPREAD_MS);
+    drops.push(await timeDrop(mesh, site, () => mesh.setServers(site, false)));
+    mesh.setServers(site, true);
+    await untilOffered(mesh, site, true);
+  }
   return drops;
 }
 
 async function timeLoss(mesh: Mesh): Promise<number> {
   const site = mesh.network.clusters.length - 1;
+  await delay(Math.random() * SPREAD_MS);
   return timeDrop(mesh, site, async () => mesh.network.cutOff(site));
 }
 
