@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import type { TLSSocket } from 'node:tls';
+import { checkServerIdentity, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { DAY_MS } from '../../base/duration.ts';
 import { certificateFromDer, derChainOf } from './peer-certificate.ts';
 
@@ -26,6 +26,32 @@ export interface CertificateTimes {
  */
 export function expiresSoon({ from, to }: CertificateTimes, now: number): boolean {
   return to - now < Math.min(WARNING_MS, (to - from) / 3);
+}
+
+/** What can be wrong with the certificate of a URL, whoever has issued it. The words follow "its URL has". */
+export const BAD_CERTIFICATES = {
+  expired: 'an expired certificate',
+  early: 'a certificate that is not valid yet',
+  otherName: 'a certificate for another host name',
+} as const;
+export const CERTIFICATE_STATES = ['good', 'expired', 'early', 'otherName'] as const;
+export type CertificateState = (typeof CERTIFICATE_STATES)[number];
+
+export function stateOfCertificate(certificate: X509Certificate, host: string, now: number): CertificateState {
+  const { from, to } = timesOf(certificate);
+  if (to < now) return 'expired';
+  if (from > now) return 'early';
+  return checkServerIdentity(host, certificate.toLegacyObject()) === undefined ? 'good' : 'otherName';
+}
+
+/** The TLS context that all requests share, because creating one would double the cost of each request. */
+let secureContext: SecureContext | undefined;
+
+/** The TLS options for a URL whose clients may trust a CA that this pod lacks. */
+export function tlsWithoutAuthorities(): { readonly rejectUnauthorized: false; readonly secureContext: SecureContext } {
+  // Without `allowPartialTrustChain`, OpenSSL would not check the dates of the last issuer that the server sends.
+  secureContext ??= createSecureContext({ ca: [], allowPartialTrustChain: true });
+  return { rejectUnauthorized: false, secureContext };
 }
 
 export function timesOf({ validFrom, validTo }: X509Certificate): CertificateTimes {

@@ -3,7 +3,7 @@
  * "The public check").
  */
 import type { X509Certificate } from 'node:crypto';
-import { checkServerIdentity, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { addressOf } from './address.ts';
 import { isFromCache } from './cached-response.ts';
 import { isChallenge } from './challenge.ts';
@@ -12,8 +12,14 @@ import { connectionFailure, NOT_HTTP, REASONS } from './failure-reason.ts';
 import { sendRequest } from './http-client.ts';
 import { Overdue } from './limits.ts';
 import { ProxyError } from './proxy.ts';
-import { type CertificateTimes, limitingTimes, timesOf } from './public-certificate.ts';
-import { outcomeOf } from './url-probe.ts';
+import {
+  BAD_CERTIFICATES,
+  type CertificateTimes,
+  limitingTimes,
+  stateOfCertificate,
+  tlsWithoutAuthorities,
+} from './public-certificate.ts';
+import { outcomeOf, outcomeOfStatus } from './url-probe.ts';
 
 const HEADERS = { accept: '*/*', 'cache-control': 'no-cache' };
 /**
@@ -21,11 +27,6 @@ const HEADERS = { accept: '*/*', 'cache-control': 'no-cache' };
  * the same by both.
  */
 const REQUEST = { maxBytes: 0, isLenient: true, timeoutMs: 5_000, headers: HEADERS };
-/**
- * The statuses with which an ingress or a proxy refuses this client. They make the check inconclusive, because users
- * may still get through, and one new access rule could otherwise fail all clusters at once.
- */
-const REFUSALS: ReadonlySet<number> = new Set([401, 403, 407, 429]);
 
 /**
  * The cause that is shown if the DNS lookup fails. It names two possibilities, because the system's resolver reports a
@@ -33,7 +34,7 @@ const REFUSALS: ReadonlySet<number> = new Set([401, 403, 407, 429]);
  */
 export const LOOKUP_FAILS = "cannot be checked, because this pod's name servers fail or the name's DNS zone is broken";
 
-export const CERTIFICATE_EXPIRED = 'has an expired certificate';
+export const CERTIFICATE_EXPIRED = `has ${BAD_CERTIFICATES.expired}`;
 
 export interface PublicResult {
   /** An `inconclusive` request says nothing about the server. */
@@ -52,9 +53,6 @@ export interface PublicResult {
 
 class BadCertificate extends Error {}
 
-/** The TLS context that all requests share, because creating one would double the cost of each request. */
-let secureContext: SecureContext | undefined;
-
 /**
  * Requests a service's public URL and judges the response. The certificate's dates and name are checked, but not its
  * issuer, because clients may trust a CA that this pod lacks. An expired issuer shows only in `validity`, because
@@ -64,16 +62,11 @@ export async function requestPublicUrl(url: URL): Promise<PublicResult> {
   let validity: PublicResult['validity'];
   const inspect = (certificate: X509Certificate, socket: TLSSocket): void => {
     validity = limitingTimes(certificate, socket, Date.now());
-    const { from, to } = timesOf(certificate);
-    if (to < Date.now()) throw new BadCertificate(CERTIFICATE_EXPIRED);
-    if (from > Date.now()) throw new BadCertificate('has a certificate that is not valid yet');
-    if (checkServerIdentity(addressOf(url).host, certificate.toLegacyObject()) !== undefined)
-      throw new BadCertificate('has a certificate for another host name');
+    const state = stateOfCertificate(certificate, addressOf(url).host, Date.now());
+    if (state !== 'good') throw new BadCertificate(`has ${BAD_CERTIFICATES[state]}`);
   };
   try {
-    // Without `allowPartialTrustChain`, OpenSSL would not check the dates of the last issuer that the server sends.
-    secureContext ??= createSecureContext({ ca: [], allowPartialTrustChain: true });
-    const tls = { rejectUnauthorized: false, secureContext, inspect };
+    const tls = { ...tlsWithoutAuthorities(), inspect };
     const startedAt = performance.now();
     const { status, headers } = await sendRequest(url, REQUEST, { tls });
     const isCached = isFromCache(headers, performance.now() - startedAt);
@@ -85,7 +78,8 @@ export async function requestPublicUrl(url: URL): Promise<PublicResult> {
         isCached,
         validity,
       };
-    const failure = REFUSALS.has(status) ? 'inconclusive' : 'failed';
+    // Users may get through where this client is refused, and one new access rule must not fail all clusters at once.
+    const failure = ['refusal', 'rateLimit'].includes(outcomeOfStatus(status)) ? 'inconclusive' : 'failed';
     const hint = status >= 300 && status < 400 ? ', and redirects are not followed' : '';
     return {
       verdict: status < 300 ? 'passed' : failure,

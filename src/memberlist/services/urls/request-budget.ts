@@ -1,4 +1,4 @@
-import type { NodeId } from '../../base/brands.ts';
+import type { NodeId } from '../../../base/brands.ts';
 
 /**
  * The credit that each member has for requests to its URL. Each request takes some, and the credit is regained in real

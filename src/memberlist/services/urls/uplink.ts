@@ -1,5 +1,4 @@
-import type { UrlOutcome } from '../../platform/net/url-probe.ts';
-import { isErrorStatus } from './known-urls.ts';
+import { type Finding, isErrorStatus, isSilence } from './findings.ts';
 
 /**
  * How many failed requests in a row, after the first, must each come with a new sign of life. One is not enough,
@@ -29,24 +28,25 @@ export class Uplink {
     this.#signAt = Math.max(this.#signAt, at);
   }
 
-  /** Notes the outcome of a request to another site. */
-  noteOutcome(url: string, outcome: UrlOutcome, startedAt: number): void {
-    if (outcome === 'response' || isErrorOfSite(url, outcome)) this.noteSign(startedAt);
+  /** Notes what a request to another site has found. */
+  noteFinding(url: string, finding: Finding, startedAt: number): void {
+    const isFromSite = isErrorStatus(finding) ? isErrorOfSite(url, finding) : !isSilence(finding);
+    if (isFromSite && finding !== 'unknown') this.noteSign(startedAt);
   }
 
   /** Adds a request that has just failed to the run of failures before it. A single failure proves nothing. */
-  withFailure(before: FailedRequests | undefined, url: string, outcome: UrlOutcome, now: number): FailedRequests {
+  withFailure(before: FailedRequests | undefined, url: string, finding: Finding, now: number): FailedRequests {
     if (before === undefined) return { endedAt: now, witnessed: 0, isProven: false };
     const witnessed = this.#signAt > before.endedAt ? before.witnessed + 1 : 0;
-    const isProven = before.isProven || isErrorOfSite(url, outcome) || witnessed >= WITNESSED_FAILURES;
+    const isProven = before.isProven || isErrorOfSite(url, finding) || witnessed >= WITNESSED_FAILURES;
     return { endedAt: now, witnessed, isProven };
   }
 }
 
 /**
- * Whether an outcome is an error status that must have come from the other site. Over plain HTTP, a proxy at this
+ * Whether a finding is an error status that must have come from the other site. Over plain HTTP, a proxy at this
  * agent's own site sends the same errors when it reaches nothing.
  */
-export function isErrorOfSite(url: string, outcome: UrlOutcome): boolean {
-  return isErrorStatus(outcome) && new URL(url).protocol === 'https:';
+export function isErrorOfSite(url: string, finding: Finding): boolean {
+  return isErrorStatus(finding) && new URL(url).protocol === 'https:';
 }

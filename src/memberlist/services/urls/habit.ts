@@ -1,0 +1,54 @@
+import type { UrlReply } from '../../../platform/net/url-probe.ts';
+import { type Finding, findingOf, isUsualOutcome, type Usual } from './findings.ts';
+
+/** A redirect is usual once it has lasted this long. The redirect for a lost site meets a doubt much sooner. */
+const REDIRECT_MS = 15_000;
+/**
+ * Another status is usual once it has lasted this long. A maintenance page that returns 200 must not make a fault of
+ * the server's own 404, and a 404 that all sites have for a while must be a fault again when only one still has it.
+ */
+const STATUS_MS = 600_000;
+
+/** Learns how one URL usually responds, so that a root that always returns 404 or 500 does not look like a failure. */
+export class Habit {
+  usual: Usual | undefined;
+  /** The latest reply that differs from the usual one and is no fault, and since when the replies were like it. */
+  #change: { readonly reply: UrlReply; readonly since: number } | undefined;
+
+  findingOf(reply: UrlReply): Finding {
+    return findingOf(reply, this.usual);
+  }
+
+  /** Takes a reply that is no fault, while the member vouches for its server. */
+  learn(reply: UrlReply, now: number): void {
+    const { outcome, redirectsTo, certificate } = reply;
+    this.usual ??= firstUsualOf(reply);
+    if (this.usual === undefined) return;
+    if (certificate === 'good') this.usual = { ...this.usual, hasGoodCertificate: true };
+    if (!isUsualOutcome(outcome)) return;
+    const before = this.#change;
+    const since = before?.reply.outcome === outcome && before.reply.redirectsTo === redirectsTo ? before.since : now;
+    this.#change = { reply, since };
+    if (now - since >= REDIRECT_MS) this.usual = { ...this.usual, redirectsTo };
+    if (now - since >= STATUS_MS) this.usual = { ...this.usual, outcome };
+  }
+
+  /** Takes any other reply. An error or a redirect may then be the outage, so only a plain response makes a URL seen. */
+  doubt(reply: UrlReply, isListed: boolean): void {
+    this.#change = undefined;
+    if (isListed && reply.outcome === 'response' && reply.redirectsTo === undefined) this.usual ??= firstUsualOf(reply);
+  }
+
+  /** Makes a new 404 or 500 usual at once. */
+  accept({ outcome }: UrlReply): void {
+    if (this.usual !== undefined && isUsualOutcome(outcome)) this.usual = { ...this.usual, outcome };
+  }
+}
+
+/** A login gate that is there from the start is how the working URL responds. */
+function firstUsualOf({ outcome, redirectsTo, certificate }: UrlReply): Usual | undefined {
+  const first = outcome === 'refusal' ? 'response' : outcome;
+  return isUsualOutcome(first)
+    ? { outcome: first, redirectsTo, hasGoodCertificate: certificate === 'good' }
+    : undefined;
+}

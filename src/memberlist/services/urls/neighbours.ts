@@ -1,0 +1,39 @@
+/** What the URLs of other sites say about the failure of one URL. */
+import type { UrlReply } from '../../../platform/net/url-probe.ts';
+import { isUsualOutcome } from './findings.ts';
+import type { WatchedUrl } from './watched-url.ts';
+
+const MAX_WITNESSES = 3;
+
+/**
+ * Returns the URLs whose responses show that the silence of `target` is not due to this agent's own network. They are
+ * those of third sites or, if there is none, the agent's own, which may work without the uplink.
+ *
+ * @param all the URLs of all members, the watched ones first
+ */
+export function witnessesOf(target: WatchedUrl, all: readonly WatchedUrl[]): readonly WatchedUrl[] {
+  const others = all.filter((each) => each !== target);
+  const thirds = others
+    .filter(({ owner }) => owner.isListed && !owner.isLocal)
+    .slice(0, MAX_WITNESSES)
+    .filter((each) => !isKnownSilent(each));
+  return thirds.length > 0 ? thirds : others.filter(({ owner }) => owner.isLocal);
+}
+
+/** Whether a URL has failed already, or has never let this agent through. */
+function isKnownSilent({ reach, standing, habit }: WatchedUrl): boolean {
+  return reach.isSilent && (standing.fault !== undefined || habit.usual === undefined);
+}
+
+/**
+ * Whether the other sites have begun to return the new 404 or 500 of `target` too. A site that has always returned it,
+ * and one that reaches no server, say nothing.
+ */
+export function isSharedChange(target: WatchedUrl, { outcome }: UrlReply, others: readonly WatchedUrl[]): boolean {
+  const telling = others.filter(
+    ({ lastReply, habit }) =>
+      lastReply !== undefined && isUsualOutcome(lastReply.outcome) && habit.usual?.outcome !== outcome,
+  );
+  if (telling.length === 0) return target.isShared;
+  return telling.every(({ lastReply }) => lastReply?.outcome === outcome);
+}

@@ -1,0 +1,118 @@
+/** When a URL gets its next request, and how long that may take. All times are monotonic. */
+import { FAILURES_AT_REST } from './failure-run.ts';
+import { type Doubt, isOutOfContact } from './findings.ts';
+import type { WatchedUrl } from './watched-url.ts';
+
+/** The mean pause between two requests at rest, and the size of the mesh from which it grows in proportion. */
+const REST = { pauseMs: 10_000, members: 50 };
+/**
+ * The shortest pause between two requests to a URL that has failed, and the size of the mesh from which it grows in
+ * proportion. It also grows with the age of the fault, so that the requests lengthen no outage by more than `share`.
+ */
+const FAILED = { pauseMs: 500, members: 10, share: 1 / 60 };
+const DOUBT_PAUSE_MS = 2_000;
+/** The times between the starts of two requests, if the second is to confirm the first. */
+const CONFIRM_MS = {
+  /** A success, or an error while the checks of all the member's pods fail too. */
+  atOnce: 50,
+  atRest: 250,
+  /** One hiccup of this agent's own network must not fail both. */
+  inDoubt: 1_000,
+};
+export const TIMEOUT_MS = 5_000;
+const SHORT_TIMEOUT_MS = 2_000;
+
+/**
+ * How much of the member's budget a request for each doubt takes. A question is expensive because every agent reacts to
+ * it, and one bad pod may repeat it for days. Without a doubt, the request is for a new URL or a return.
+ */
+const COST_MS: Readonly<Record<Doubt, number>> = {
+  none: 10_000,
+  question: 10_000,
+  stall: DOUBT_PAUSE_MS,
+  silence: DOUBT_PAUSE_MS,
+  lostContact: 0,
+};
+
+export interface Turn {
+  readonly at: number;
+  /** What the request takes of the member's budget. Only the requests that a member can cause at will take any. */
+  readonly costMs: number;
+}
+
+/**
+ * Returns the reasons for the next request to a URL. The first one that is due and affordable starts it.
+ *
+ * @param isWatched whether the URL is among the first entries of a list that somebody reads
+ */
+export function turnsOf(url: WatchedUrl, isWatched: boolean, members: number): readonly Turn[] {
+  const turns: Turn[] = [];
+  const add = (at: number | undefined, costMs = 0): void => void (at !== undefined && turns.push({ at, costMs }));
+  if (url.hurry === 'witness' && url.open.size === 0) add(0);
+  if (!url.owner.isListed && !isWatched) return turns;
+  add(confirmationAt(url));
+  if (url.open.size === 0 && url.standing.fault !== undefined) add(url.endedAt + failedPauseMs(url, members));
+  else if (url.open.size === 0 && isWatched && url.lastRequest !== undefined)
+    add(url.lastRequest.startedAt + restPauseMs(members) * jitterOf(url.endedAt));
+  add(newsAt(url), COST_MS[url.owner.doubt]);
+  return turns;
+}
+
+/** How long the next request may take. A doubt shortens that, unless the URL is slow anyway. */
+export function timeoutMsOf(url: WatchedUrl): number {
+  const { doubt } = url.owner;
+  return doubt === 'question' || isOutOfContact(doubt) ? overdueMs(url) : TIMEOUT_MS;
+}
+
+export function restPauseMs(members: number): number {
+  return REST.pauseMs * Math.max(1, members / REST.members);
+}
+
+function overdueMs({ reach }: WatchedUrl): number {
+  return Math.min(TIMEOUT_MS, Math.max(SHORT_TIMEOUT_MS, 3 * (reach.usualMs ?? 0)));
+}
+
+/** The time of a request that confirms a success or a failure, if there is one to confirm. */
+function confirmationAt(url: WatchedUrl): number | undefined {
+  const { standing, run, owner, lastRequest } = url;
+  if (lastRequest === undefined) return undefined;
+  const { startedAt } = lastRequest;
+  if (standing.fault !== undefined)
+    return standing.passes > 0 && url.open.size === 0 ? startedAt + CONFIRM_MS.atOnce : undefined;
+  if (url.open.size > 0) return overlapAt(url, startedAt);
+  if (run.last?.countsInDoubt === true && owner.doubt !== 'none')
+    return startedAt + (owner.doubt === 'question' ? CONFIRM_MS.atOnce : CONFIRM_MS.inDoubt);
+  return url.missingFailures > 0 ? startedAt + CONFIRM_MS.atRest : undefined;
+}
+
+/** Once a request at rest is overdue, those that would confirm its timeout start beside it. */
+function overlapAt(url: WatchedUrl, lastStartedAt: number): number | undefined {
+  const [oldest] = url.open;
+  const wanted = url.run.last === undefined && url.reach.isReached ? FAILURES_AT_REST : url.missingFailures;
+  if (oldest === undefined || url.lastRequest?.isShort === true || url.open.size >= wanted) return undefined;
+  return Math.max(oldest.startedAt + (url.reach.isSilent ? 0 : overdueMs(url)), lastStartedAt + CONFIRM_MS.atRest);
+}
+
+/** The time of a request for a doubt, a return or a new URL, if there is any. */
+function newsAt({ owner, standing, open, lastRequest, hurry, endedAt }: WatchedUrl): number | undefined {
+  if (standing.fault !== undefined) return undefined;
+  // A request from before the doubt may wait too long, or its failure may not count.
+  const isNewDoubt = owner.doubt !== 'none' && lastRequest?.doubt !== owner.doubt;
+  if (isNewDoubt && (open.size === 0 || lastRequest?.isShort === false)) return 0;
+  if (open.size > 0) return undefined;
+  if (hurry === 'news' || standing.isReturning) return (lastRequest?.startedAt ?? 0) + CONFIRM_MS.atRest;
+  return owner.doubt === 'none' ? undefined : endedAt + DOUBT_PAUSE_MS;
+}
+
+function failedPauseMs({ owner, standing, hopedAt, endedAt }: WatchedUrl, members: number): number {
+  if (owner.isListed && owner.doubt !== 'none') return DOUBT_PAUSE_MS;
+  const ageMs = endedAt - Math.max(standing.faultSince, hopedAt);
+  const leastMs = FAILED.pauseMs * Math.max(1, members / FAILED.members);
+  if (hopedAt > endedAt) return FAILED.pauseMs;
+  return Math.min(restPauseMs(members), Math.max(leastMs, ageMs * FAILED.share));
+}
+
+/** A factor from 0.9 to 1.1 that follows from a time, so that neither the agents nor a flapping ingress fall into step. */
+function jitterOf(at: number): number {
+  return 0.9 + 0.2 * (Math.abs(at * Math.SQRT2) % 1);
+}

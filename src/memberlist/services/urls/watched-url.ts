@@ -1,0 +1,188 @@
+import { hash } from 'node:crypto';
+import type { NodeId } from '../../../base/brands.ts';
+import type { UrlReply } from '../../../platform/net/url-probe.ts';
+import { FAILURES_AT_REST, FailureRun } from './failure-run.ts';
+import {
+  DOUBTS,
+  type Doubt,
+  type Finding,
+  failsAtRest,
+  failsInDoubt,
+  isErrorStatus,
+  isOutOfContact,
+  isSilence,
+} from './findings.ts';
+import { Habit } from './habit.ts';
+import { Reach } from './reach.ts';
+import { Standing } from './standing.ts';
+import type { FailedRequests } from './uplink.ts';
+import type { KnownUrl } from './watch-memory.ts';
+
+/** A new 404 or 500 is usual if the member still passes its own public check after this time. */
+const VOUCHED_MS = 60_000;
+
+/** A member that publishes a URL. */
+export interface UrlOwner {
+  readonly id: NodeId;
+  readonly url: string;
+  readonly isLocal: boolean;
+  /** Whether `/services` has the member, and not just as a last resort. One that it lacks has the doubt `question`. */
+  readonly isListed: boolean;
+  readonly doubt: Doubt;
+  readonly passesPublicCheck: boolean;
+}
+
+export interface UrlRequest {
+  readonly startedAt: number;
+  /** The doubt at its start. */
+  readonly doubt: Doubt;
+  /** Whether it waits less than a request at rest, so that its timeout counts only during the doubt. */
+  readonly isShort: boolean;
+  /**
+   * Whether its timeout alone makes a fault. It does if this is the member's first request for a while, and the same
+   * question has been open since it began: the member's own check has not passed in that time either.
+   */
+  isDecisive: boolean;
+}
+
+/** What the other URLs say about a failure of this one. */
+export interface Neighbours {
+  /** The URLs whose responses show that a silence is not due to this agent's own network. */
+  readonly witnesses: readonly Reach[];
+  /** Whether the other sites have begun to return the same 404 or 500, as after a rollout of a new version. */
+  readonly isShared: boolean;
+}
+
+/** Decides from the replies of one URL whether it has a fault. All times are monotonic. */
+export class WatchedUrl {
+  readonly url: string;
+  /** Names the URL in the stored history, where a long one would take too much room. */
+  readonly key: string;
+  readonly habit = new Habit();
+  readonly standing = new Standing();
+  readonly reach = new Reach();
+  readonly run = new FailureRun();
+  readonly open = new Set<UrlRequest>();
+  /** The member that decides how the URL is judged. If several share it, that is a listed one with the gravest doubt. */
+  owner: UrlOwner;
+  lastRequest: UrlRequest | undefined;
+  lastReply: UrlReply | undefined;
+  /** When the last request ended. */
+  endedAt = Number.NEGATIVE_INFINITY;
+  /** When the member last gave a reason to expect a recovery: it has returned, or its doubt has ended. */
+  hopedAt = Number.NEGATIVE_INFINITY;
+  /** Whether the next request should not wait for its turn. `news` is subject to the member's budget. */
+  hurry: 'news' | 'witness' | undefined;
+  /** How many more failures would make a fault at rest. It is 0 while the last reply gives no reason to find out. */
+  missingFailures = 0;
+  /** Whether the last reply was a 404 or 500 that the other sites have begun to return too. */
+  isShared = false;
+  /** Whether a request has succeeded during the present doubt. */
+  hasResponded = false;
+  /** Whether the last request of the present doubt got an error status that proves that this agent's uplink works. */
+  hasReturnedError = false;
+  /** See `Uplink`. */
+  failures: FailedRequests | undefined;
+  readonly #owners = new Map<NodeId, UrlOwner>();
+
+  constructor(owner: UrlOwner) {
+    this.url = owner.url;
+    this.key = hash('sha256', owner.url, 'base64url').slice(0, 22);
+    this.owner = owner;
+  }
+
+  get ownerIds(): readonly NodeId[] {
+    return [...this.#owners.keys()];
+  }
+
+  /** Whether the URL responds. It is undefined unless that has been put to the test. */
+  get responds(): boolean | undefined {
+    if (this.standing.fault !== undefined) return false;
+    return this.hasResponded ? true : undefined;
+  }
+
+  /** Notes a member that publishes the URL. `owner` is undefined if it no longer does. */
+  noteOwner(id: NodeId, owner: UrlOwner | undefined, now: number): void {
+    const before = this.owner;
+    if (owner === undefined) this.#owners.delete(id);
+    else this.#owners.set(id, owner);
+    this.owner = [...this.#owners.values()].toSorted((a, b) => weightOf(b) - weightOf(a))[0] ?? before;
+    if (weightOf(this.owner) === weightOf(before)) return;
+    for (const request of this.open) request.isDecisive = false;
+    const { isListed, doubt } = this.owner;
+    if (isListed && doubt !== 'none') return;
+    this.hasResponded = false;
+    this.hasReturnedError = false;
+    if (isListed) this.hopedAt = now;
+  }
+
+  /** Takes over what another pod knows. Its fault holds unless this pod has just seen the URL work. */
+  adopt({ usual, fault }: KnownUrl, now: number): void {
+    this.habit.usual = usual ?? this.habit.usual;
+    const works = this.lastReply !== undefined && this.habit.findingOf(this.lastReply) === 'response';
+    if (fault !== undefined && !works) this.standing.fail(fault, true, now);
+  }
+
+  /** Judges the reply to a request, and returns what it has found. */
+  take(request: UrlRequest, reply: UrlReply, { witnesses, isShared }: Neighbours, now: number): Finding {
+    const isVouchedFor = request.doubt === 'none' && this.owner.doubt === 'none';
+    if (isVouchedFor && this.#passesInPublic(now)) this.habit.accept(reply);
+    const finding = isShared ? 'response' : this.habit.findingOf(reply);
+    if (isVouchedFor && !failsAtRest(finding)) this.habit.learn(reply, now);
+    else this.habit.doubt(reply, this.owner.isListed);
+    this.lastReply = reply;
+    this.isShared = isShared;
+    this.missingFailures = 0;
+    if (this.#isSuccess(finding)) this.#succeed(request, now);
+    else this.#weigh(request, reply, finding, witnesses, now);
+    if (this.standing.fault === undefined && this.run.last === undefined) this.failures = undefined;
+    return finding;
+  }
+
+  /** Whether the member has passed its own public check although the root has had a new 404 or 500 for long. */
+  #passesInPublic(now: number): boolean {
+    const { fault, faultSince } = this.standing;
+    const isNewStatus =
+      fault !== undefined && fault.reply.outcome !== 'gatewayError' && isErrorStatus(fault.reply.outcome);
+    return isNewStatus && this.owner.passesPublicCheck && now - faultSince >= VOUCHED_MS;
+  }
+
+  /** A new redirect is no success while it may stand for a lost site, or for one that is only just booting. */
+  #isSuccess(finding: Finding): boolean {
+    if (finding === 'redirect') return !isOutOfContact(this.owner.doubt) && this.standing.fault?.isFirm !== false;
+    return finding === 'response' || finding === 'refusal';
+  }
+
+  #succeed(request: UrlRequest, now: number): void {
+    this.run.clear();
+    this.standing.succeed(now);
+    this.hasResponded = request.doubt !== 'none' && this.owner.doubt !== 'none';
+  }
+
+  #weigh(request: UrlRequest, reply: UrlReply, finding: Finding, witnesses: readonly Reach[], now: number): void {
+    const { run, standing, owner } = this;
+    // Some networks do not lead from every node back to their own ingress, so another pod's success says nothing there.
+    const isReached = this.reach.isReached || (this.habit.usual !== undefined && !owner.isLocal);
+    const isSilent = isSilence(finding);
+    const isCutShort = finding === 'timeout' && request.isShort;
+    const isKnown = this.habit.usual !== undefined && (isReached || !isSilent);
+    const countsAtRest = failsAtRest(finding) && isKnown && !isCutShort;
+    // The doubt may have changed during the request. A failure must count under both.
+    const countsInDoubt = [request.doubt, owner.doubt].every((doubt) => failsInDoubt(finding, doubt, isReached));
+    run.add({ startedAt: request.startedAt, countsInDoubt, countsAtRest, isSilent });
+    const mayCount = countsAtRest && (!isSilent || witnesses.some((each) => !each.isSilent));
+    const counted = run.counted(witnesses);
+    const isFirm = mayCount && (counted === FAILURES_AT_REST || !isSilent);
+    const isDecisive = countsInDoubt && finding === 'timeout' && request.isDecisive;
+    const isConfirmed =
+      standing.fault !== undefined || run.isFaultInDoubt || isDecisive || counted === FAILURES_AT_REST;
+    if ((countsInDoubt || mayCount) && isConfirmed)
+      standing.fail({ reply, isFirm }, owner.doubt === 'question' && finding !== 'timeout', now);
+    else if (mayCount) this.missingFailures = Math.max(1, FAILURES_AT_REST - run.pending(witnesses));
+    else if (!countsInDoubt) standing.abstain(!isOutOfContact(owner.doubt) && finding !== 'rateLimit', now);
+  }
+}
+
+function weightOf({ isListed, doubt }: UrlOwner): number {
+  return isListed ? DOUBTS.indexOf(doubt) : -1;
+}
