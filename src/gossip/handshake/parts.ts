@@ -8,7 +8,6 @@ import type { Orphans } from '../detection/orphans.ts';
 import type { RelayedMembers } from '../detection/relayed-members.ts';
 import type { DirectiveGossip } from '../directives/directive-gossip.ts';
 import type { Completeness } from '../joining/completeness.ts';
-import type { CloneCheck } from '../members/clone-check.ts';
 import type { MemberTable } from '../members/member-table.ts';
 import type { Membership } from '../members/membership.ts';
 import type { OwnRecord } from '../members/own-record.ts';
@@ -16,6 +15,7 @@ import type { Replica } from '../replicas/replica.ts';
 import type { Broadcasts } from '../spreading/broadcasts.ts';
 import type { GracefulLeave } from '../spreading/graceful-leave.ts';
 import type { LinkBroadcasts } from '../spreading/link-broadcasts.ts';
+import type { CloneCheck } from './clone-check.ts';
 
 /** The parts of the core that this folder uses. To understand the handshake, begin with initiator.ts. */
 export interface HandshakeParts {

@@ -2,7 +2,11 @@ import { expect, it } from 'vitest';
 import { cloneSettingsOf } from '../../../src/node/clone-settings.ts';
 import { configOf } from '../platform/config/inputs.ts';
 
-const NAMED = { MUSTER_GOSSIP_BIND: '10.0.3.7:7946', MUSTER_GOSSIP_ADVERTISE: 'eu.example.com:7946' };
+const NAMED = {
+  MUSTER_GOSSIP_INSECURE: 'true',
+  MUSTER_GOSSIP_BIND: '10.0.3.7:7946',
+  MUSTER_GOSSIP_ADVERTISE: 'eu.example.com:7946',
+};
 const ASKS_FIRST = { checksAddress: true, startsFollowing: true };
 
 it.each([

@@ -4,10 +4,10 @@ import type { Exchanges } from '../calls/exchanges.ts';
 import type { Outcome } from '../calls/purpose.ts';
 import type { Context } from '../contract/context.ts';
 import type { Heartbeat } from '../contract/messages.ts';
+import type { Membership } from '../members/membership.ts';
+import type { OwnRecord } from '../members/own-record.ts';
 import type { Broadcasts } from '../spreading/broadcasts.ts';
 import type { GracefulLeave } from '../spreading/graceful-leave.ts';
-import type { Membership } from './membership.ts';
-import type { OwnRecord } from './own-record.ts';
 
 interface Parts {
   readonly context: Context;
