@@ -27,6 +27,7 @@ serveApart(async ({ sides, rounds, restMs }: StandbyRequest): Promise<Samples[]>
   const measure = async (fault: Fault, side: Side): Promise<Samples[]> => {
     const mesh = await form(side, { name: fault.name, pods: 2 }, 2);
     await secondsUntil(`the primary of ${mesh.name} leads`, leads(mesh, PRIMARY));
+    await mesh.readEverywhere();
     const [failovers, recoveries]: [number[], number[]] = [[], []];
     while (failovers.length < (fault.isSlow ? rounds / 2 : rounds)) {
       await delay(restMs + Math.random() * SPREAD_MS);
