@@ -15,7 +15,7 @@ import type { ControlPort } from '../../../src/http/api/control/control-port.ts'
 import { createHttpApp, type HttpAppOptions } from '../../../src/http/app.ts';
 import { JudgedMemberlist } from '../../../src/memberlist/judged-list.ts';
 import type { MemberSource, MembershipPort } from '../../../src/memberlist/port/port.ts';
-import type { UrlProbe } from '../../../src/memberlist/services/url-checks.ts';
+import type { UrlRequester } from '../../../src/memberlist/services/urls/url-watch.ts';
 import { KeptVerdicts } from '../../../src/memberlist/verdict/kept-verdicts.ts';
 import { factsOf, type JudgedMember, type MemberFacts } from '../../../src/memberlist/verdict/member-facts.ts';
 import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
@@ -78,7 +78,7 @@ export function nodeStatus(changes: Partial<NodeStatus> = {}): NodeStatus {
 }
 
 /** The list for `/services`, which takes the members of a port as they are. */
-export function judgedListOf(port: FakePort, clock: () => Now, probe?: UrlProbe): JudgedMemberlist {
+export function judgedListOf(port: FakePort, clock: () => Now, probe?: UrlRequester['probe']): JudgedMemberlist {
   const source: MemberSource = {
     get nodeId() {
       return port.nodeId;
@@ -95,7 +95,7 @@ export function judgedListOf(port: FakePort, clock: () => Now, probe?: UrlProbe)
     isRevoked: () => port.isRevoked(),
     expiry: () => port.expiry?.(),
   };
-  return new JudgedMemberlist(source, { clock, probe });
+  return new JudgedMemberlist(source, { clock, requester: probe && { probe, after: () => undefined } });
 }
 
 /** A node whose state a test sets. */

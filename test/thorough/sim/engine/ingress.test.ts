@@ -10,14 +10,14 @@ function request(count: number, share: number, firewall: Ingress['firewall'] = '
   const { ingress, trace } = clusters.world;
   const host = clusters.world.host('web1');
   invariant(host.life !== undefined, 'the reader runs');
-  const probe = ingress.probeOf(host, host.life);
+  const requester = ingress.requesterOf(host, host.life);
   const outcomes: UrlOutcome[] = [];
   let lost = 0;
   ingress.firewall = firewall;
   ingress.listen(({ wasLost }) => {
     lost += Number(wasLost);
   });
-  for (let sent = 0; sent < count; sent += 1) probe('https://app.example.com', (outcome) => outcomes.push(outcome));
+  for (let sent = 0; sent < count; sent += 1) requester.probe('https://app.example.com', 2_000, ({ outcome }) => outcomes.push(outcome));
   clusters.run(2);
   return { outcomes, lost, hash: trace.hash };
 }

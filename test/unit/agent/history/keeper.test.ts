@@ -9,6 +9,7 @@ import { DAY_MS } from '../../../../src/base/duration.ts';
 import { outageLines, outagesJson } from '../../../../src/memberlist/json/outage-text.ts';
 import { type Expiry, OutageHistory } from '../../../../src/memberlist/outages/outages.ts';
 import { type Condition, MAX_PERIODS } from '../../../../src/memberlist/outages/timeline.ts';
+import { WatchMemory } from '../../../../src/memberlist/services/urls/watch-memory.ts';
 import { NOON } from '../../http/fixture.ts';
 
 const FAILED: Condition = { kind: 'failure', cause: 'its server returned 503' };
@@ -52,6 +53,7 @@ function cluster(value: Uint8Array = Uint8Array.of()) {
     let isRunning = true;
     const keeper = new HistoryKeeper({
       history,
+      memory: new WatchMemory(),
       store,
       mesh: 'shop',
       trust: () => [],

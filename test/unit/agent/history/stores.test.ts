@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { HistoryKeeper } from '../../../../src/agent/history/keeper.ts';
 import { decodeHistory } from '../../../../src/agent/history/stored-history.ts';
 import { storeInFolder } from '../../../../src/agent/history/stores.ts';
+import { WatchMemory } from '../../../../src/memberlist/services/urls/watch-memory.ts';
 import { asOrdinaryUser } from '../../../helpers/general/ordinary-user.ts';
 import { HANG_MS } from '../../../helpers/general/patience.ts';
 import { historyOf } from '../../http/outage-history.ts';
@@ -24,6 +25,7 @@ async function afterTwoSyncs(prepare: (path: string) => Promise<unknown>) {
   const history = historyOf([['eu', 60_000]]);
   const keeper = new HistoryKeeper({
     history,
+    memory: new WatchMemory(),
     store: storeInFolder(folder),
     mesh: 'shop',
     trust: () => [],

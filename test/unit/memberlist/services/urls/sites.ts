@@ -1,0 +1,187 @@
+import { millis, nodeId, unixMillis } from '../../../../../src/base/brands.ts';
+import type { NodeMetadata } from '../../../../../src/base/metadata.ts';
+import { JudgedMemberlist } from '../../../../../src/memberlist/judged-list.ts';
+import { OutageRecorder } from '../../../../../src/memberlist/outages/outage-recorder.ts';
+import { OutageHistory } from '../../../../../src/memberlist/outages/outages.ts';
+import type { MemberSource } from '../../../../../src/memberlist/port/port.ts';
+import type { ServiceQuery } from '../../../../../src/memberlist/services/usable-services.ts';
+import type { SourceMember } from '../../../../../src/memberlist/verdict/source-member.ts';
+import { outcomeOfStatus, type UrlReply } from '../../../../../src/platform/net/url-probe.ts';
+import { member, NOON, nodeStatus } from '../../../http/fixture.ts';
+
+export const DAY = 86_400;
+export const NOT_READY = { service: { status: 'NOT_READY', since: unixMillis(NOON), message: 'it failed' } } as const;
+const READY = { status: 'READY', since: unixMillis(NOON), message: '' } as const;
+const RESPONSE_MS = 20;
+
+/** What a URL does: it returns a status, perhaps with more details, or fails without one. */
+export type Behaviour =
+  | number
+  | 'timeout'
+  | 'noConnection'
+  | 'unknown'
+  | (Omit<UrlReply, 'outcome'> & { readonly status: number; readonly tookMs?: number });
+
+/** A query that prefers these sites, in this order. */
+export const preferring = (...names: string[]): ServiceQuery => ({
+  selector: [],
+  prefer: names.map((value) => ({ key: 'name', value })),
+});
+
+/** A query that selects only these sites, and prefers them in this order. */
+export const only = (...names: string[]): ServiceQuery => ({
+  ...preferring(...names),
+  selector: [{ operator: 'in', key: 'name', values: names }],
+});
+
+/**
+ * One pod of the site `own`, in virtual time. The test decides what the pod hears of each site, and what their URLs do.
+ * By default, its reader prefers the sites in the order of their names in the constructor.
+ */
+export class Sites {
+  readonly list: JudgedMemberlist;
+  readonly history = new OutageHistory(1_000);
+  /** The requests that the agent has sent, with their times in seconds. */
+  readonly requests: { readonly name: string; readonly at: number }[] = [];
+  /** What each URL does. By default it returns 200. */
+  readonly urls: Record<string, Behaviour | (() => Behaviour)> = {};
+  /** The query that the reader polls while the test calls {@link run}. */
+  query: ServiceQuery;
+  /** Whether gossip reaches no other site. */
+  isIsolated = false;
+  readonly #members = new Map<string, SourceMember>();
+  #timers: { readonly at: number; readonly run: () => void }[] = [];
+  #now: number;
+  #revision = 0;
+
+  /** @param startsAt the second at which the pod starts */
+  constructor(names: readonly string[] = ['eu', 'us', 'own'], startsAt = 0) {
+    this.#now = startsAt * 1_000;
+    this.query = preferring(...names.slice(0, 8));
+    this.list = new JudgedMemberlist(this.#source(), {
+      clock: () => ({ monotonic: millis(this.#now), wall: unixMillis(NOON + this.#now) }),
+      outages: new OutageRecorder(this.history, () => undefined),
+      requester: {
+        probe: (url, timeoutMs, done) => this.#probe(url, timeoutMs, done),
+        after: (ms, run) => this.#after(ms, run),
+      },
+    });
+    for (const name of names) this.#put(name, {}, false);
+    this.list.update();
+  }
+
+  get seconds(): number {
+    return this.#now / 1_000;
+  }
+
+  /** Replaces the record of a site. By default it is `READY`. */
+  publish(name: string, changes: Partial<NodeMetadata> = {}, isQuestioned = false): void {
+    this.#put(name, changes, isQuestioned);
+    this.list.update();
+  }
+
+  /** Lets time pass without a reader. The node takes a step every `stepSeconds`. */
+  wait(seconds: number, stepSeconds = 1): void {
+    for (const end = this.#now + seconds * 1_000; this.#now < end; ) {
+      const until = Math.min(end, this.#now + stepSeconds * 1_000);
+      for (let next = this.#timers[0]; next !== undefined && next.at <= until; next = this.#timers[0]) {
+        this.#timers.shift();
+        this.#now = next.at;
+        next.run();
+      }
+      this.#now = until;
+      this.list.update();
+    }
+  }
+
+  /** Changes some URLs, lets the reader poll, and returns the sites that have led its list one after the other. */
+  run(seconds: number, urls: Sites['urls'] = {}, pollSeconds = 0.25): string {
+    Object.assign(this.urls, urls);
+    const leaders = [this.order()[0]];
+    for (let passed = 0; passed < seconds; passed += pollSeconds) {
+      this.wait(pollSeconds, pollSeconds);
+      const [leader] = this.order();
+      if (leader !== leaders.at(-1)) leaders.push(leader);
+    }
+    return leaders.join(' ');
+  }
+
+  /** Polls until a site leads, and returns how many seconds that took. It gives up after two minutes. */
+  secondsUntil(leader: string, urls: Sites['urls'] = {}): number {
+    Object.assign(this.urls, urls);
+    const start = this.#now;
+    while (this.order()[0] !== leader) {
+      if (this.#now - start > 120_000) return Number.POSITIVE_INFINITY;
+      this.wait(0.05);
+    }
+    return (this.#now - start) / 1_000;
+  }
+
+  /** Reads a list. An entry with `responds: false` has an exclamation mark. */
+  order(query = this.query): readonly string[] {
+    return this.list.services(query).services.map(({ id, responds }) => (responds === false ? `${id}!` : id));
+  }
+
+  /** The cause of a site's open outage. */
+  outage(name: string): string | undefined {
+    return this.history.outageOf(name)?.cause;
+  }
+
+  /** Returns how many requests each URL has got since the last call. */
+  takeRequests(): Record<string, number> {
+    const counts: Record<string, number> = {};
+    for (const { name } of this.requests.splice(0)) counts[name] = (counts[name] ?? 0) + 1;
+    return counts;
+  }
+
+  #put(name: string, changes: Partial<NodeMetadata>, isQuestioned: boolean): void {
+    const decoded = { service: READY, serviceUrl: `https://${name}.example`, labels: { name }, ...changes };
+    this.#members.set(name, member(name, { isLocal: name === 'own', isQuestioned, decoded }));
+    this.#revision += 1;
+    this.list.memberChanged(nodeId(name));
+  }
+
+  #source(): MemberSource {
+    return {
+      nodeId: 'own',
+      mesh: 'default',
+      members: () => [...this.#members.values()],
+      member: (id) => this.#members.get(id),
+      findings: () => new Map(),
+      revision: () => this.#revision,
+      status: () => nodeStatus({ isolated: this.isIsolated }),
+      lastContact: () => unixMillis(this.isIsolated ? NOON : NOON + this.#now),
+      history: () => [],
+      listening: () => true,
+      warnings: () => [],
+      isRevoked: () => false,
+    };
+  }
+
+  #after(ms: number, run: () => void): void {
+    this.#timers = [...this.#timers, { at: this.#now + ms, run }].toSorted((a, b) => a.at - b.at);
+  }
+
+  #probe(url: string, timeoutMs: number, done: (reply: UrlReply) => void): void {
+    const name = new URL(url).hostname.replace('.example', '');
+    this.requests.push({ name, at: this.seconds });
+    const given = this.urls[name] ?? 200;
+    const { tookMs, ...reply } = replyOf(typeof given === 'function' ? given() : given);
+    this.#after(Math.min(tookMs, timeoutMs), () => done(tookMs < timeoutMs ? reply : { outcome: 'timeout' }));
+  }
+}
+
+function replyOf(behaviour: Behaviour): UrlReply & { readonly tookMs: number } {
+  if (typeof behaviour === 'number') return replyOf({ status: behaviour });
+  if (typeof behaviour === 'object')
+    return { outcome: outcomeOfStatus(behaviour.status), certificate: 'good', tookMs: RESPONSE_MS, ...behaviour };
+  return { outcome: behaviour, tookMs: behaviour === 'timeout' ? Number.POSITIVE_INFINITY : RESPONSE_MS };
+}
+
+/** Returns sites whose list has been read for half a minute, while the URLs did this. */
+export function watched(urls: Sites['urls'] = {}, names?: readonly string[]): Sites {
+  const sites = new Sites(names);
+  sites.run(30, urls);
+  sites.takeRequests();
+  return sites;
+}
