@@ -15,8 +15,8 @@ const PLACES = {
 export function inPlaces(preferred: readonly UsableService[], watch: UrlWatch | undefined): readonly UsableService[] {
   const placeOf = ({ url, responds, lastKnown }: UsableService): number => {
     if (responds !== false) return watch?.isHeld(url) === true ? PLACES.heldBack : PLACES.preferred;
-    if (watch?.of(url)?.responds !== false) return PLACES.lastResort;
-    return lastKnown === true ? PLACES.lost : PLACES.failed;
+    if (lastKnown === true) return PLACES.lost;
+    return watch?.of(url)?.responds === false ? PLACES.failed : PLACES.lastResort;
   };
   return preferred.toSorted((a, b) => placeOf(a) - placeOf(b));
 }

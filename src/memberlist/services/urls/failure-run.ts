@@ -28,6 +28,11 @@ export class FailureRun {
     return this.#failures[0]?.startedAt ?? Number.POSITIVE_INFINITY;
   }
 
+  /** Whether the last one counts, at rest or during its doubt. */
+  get isFailing(): boolean {
+    return this.last?.countsAtRest === true || this.last?.countsInDoubt === true;
+  }
+
   get isFaultInDoubt(): boolean {
     return this.#failures.slice(-FAILURES_IN_DOUBT).filter((each) => each.countsInDoubt).length === FAILURES_IN_DOUBT;
   }

@@ -51,7 +51,10 @@ export function turnsOf(url: WatchedUrl, isWatched: boolean, members: number): r
   if (url.hurry === 'witness' && url.open.size === 0) add(0);
   if (!url.owner.isListed && !isWatched) return turns;
   add(confirmationAt(url));
-  if (url.open.size === 0 && url.standing.fault !== undefined) add(url.endedAt + failedPauseMs(url, members));
+  // A member may return to a URL with a remembered fault at will.
+  const failedCostMs = url.lastRequest === undefined ? COST_MS.none : 0;
+  if (url.open.size === 0 && url.standing.fault !== undefined)
+    add(url.endedAt + failedPauseMs(url, members), failedCostMs);
   else if (url.open.size === 0 && isWatched && url.lastRequest !== undefined)
     add(url.lastRequest.startedAt + restPauseMs(members) * jitterOf(url.endedAt));
   add(newsAt(url), COST_MS[url.owner.doubt]);
@@ -79,9 +82,10 @@ function confirmationAt(url: WatchedUrl): number | undefined {
   const { startedAt } = lastRequest;
   if (standing.fault !== undefined)
     return standing.passes > 0 && url.open.size === 0 ? startedAt + CONFIRM_MS.atOnce : undefined;
-  if (url.open.size > 0) return overlapAt(url, startedAt);
-  if (run.last?.countsInDoubt === true && owner.doubt !== 'none')
+  // A request from before the doubt may still be open, and must not delay this one.
+  if (run.last?.countsInDoubt === true && owner.doubt !== 'none' && !url.open.has(lastRequest))
     return startedAt + (owner.doubt === 'question' ? CONFIRM_MS.atOnce : CONFIRM_MS.inDoubt);
+  if (url.open.size > 0) return overlapAt(url, startedAt);
   return url.missingFailures > 0 ? startedAt + CONFIRM_MS.atRest : undefined;
 }
 

@@ -45,12 +45,13 @@ export class RequestBudget {
     return hasPaused && account.bursts < MAX_BURSTS && this.#spentMs(id, now) <= BUDGET_MS / 2;
   }
 
-  spend(id: NodeId, costMs: number, now: number): void {
+  /** @param isForDoubt whether a doubt has caused the request. Other requests say nothing about a bad pod */
+  spend(id: NodeId, costMs: number, isForDoubt: boolean, now: number): void {
     const { requestedAt = Number.NEGATIVE_INFINITY, bursts = 0, hadOutage = false } = this.#accounts.get(id) ?? {};
     this.#accounts.set(id, {
       spentUntil: now + this.#spentMs(id, now) + costMs,
-      requestedAt: now,
-      bursts: now - requestedAt >= CALM_MS ? bursts + 1 : bursts,
+      requestedAt: isForDoubt ? now : requestedAt,
+      bursts: isForDoubt && now - requestedAt >= CALM_MS ? bursts + 1 : bursts,
       hadOutage,
     });
   }

@@ -57,7 +57,7 @@ export class Standing {
     if (this.fault === undefined) return;
     this.passes += 1;
     if (this.passes < RECOVERY_PASSES) return;
-    this.#end();
+    this.end();
     this.#recoveredAt = now;
     if (this.#isFlapping) this.#heldUntil = now + HOLD_MS;
   }
@@ -70,10 +70,11 @@ export class Standing {
   abstain(mayEnd: boolean, now: number): void {
     this.isReturning = false;
     this.passes = 0;
-    if (mayEnd && this.fault?.isFirm === false && now - this.#failedAt >= PROBATION_MS) this.#end();
+    if (mayEnd && this.fault?.isFirm === false && now - this.#failedAt >= PROBATION_MS) this.end();
   }
 
-  #end(): void {
+  /** Ends the fault. */
+  end(): void {
     this.fault = undefined;
     this.passes = 0;
   }

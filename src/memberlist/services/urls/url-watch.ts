@@ -222,7 +222,7 @@ export class UrlWatch {
     const isNewQuestion = doubt === 'question' && url.responds !== false;
     const isDecisive = isNewQuestion && this.#budget.isCalm(id, startedAt);
     if (isNewQuestion) this.#budget.noteOutage(id, false);
-    if (costMs > 0) this.#budget.spend(id, costMs, startedAt);
+    if (costMs > 0) this.#budget.spend(id, costMs, doubt !== 'none', startedAt);
     const timeoutMs = timeoutMsOf(url);
     const request = { startedAt, doubt, isShort: timeoutMs < TIMEOUT_MS, isDecisive };
     url.hurry = undefined;
@@ -239,9 +239,7 @@ export class UrlWatch {
     url.endedAt = this.#now;
     if (url.open.size === 0) this.#open.delete(url);
     const before = this.#verdictOn(url);
-    // A later request may have overtaken this one.
-    const isCurrent = request.startedAt >= url.reach.reachedAt && this.of(url.url) === url;
-    if (isCurrent) this.#take(url, request, reply);
+    if (!url.isOvertaken(request, reply) && this.of(url.url) === url) this.#take(url, request, reply);
     if (this.#verdictOn(url) !== before) this.#options.onVerdict(url.ownerIds);
     this.run();
   }
@@ -254,7 +252,7 @@ export class UrlWatch {
     const { key, standing, run, habit, owner } = url;
     if (!owner.isLocal) this.#uplink.noteFinding(url.url, finding, request.startedAt);
     url.hasReturnedError = request.doubt !== 'none' && isErrorOfSite(url.url, finding);
-    if (run.last !== undefined) url.failures = this.#uplink.withFailure(url.failures, url.url, finding, now);
+    if (run.isFailing) url.failures = this.#uplink.withFailure(url.failures, url.url, finding, now);
     if (url.responds === false && !hadFault) this.#budget.noteOutage(owner.id, true);
     const { memory } = this.#options;
     if (this.#watched.includes(url) || memory.get(key) !== undefined)

@@ -116,11 +116,19 @@ export class WatchedUrl {
     if (isListed) this.hopedAt = now;
   }
 
-  /** Takes over what another pod knows. Its fault holds unless this pod has just seen the URL work. */
-  adopt({ usual, fault }: KnownUrl, now: number): void {
+  /** Takes over what another pod knows. Its fault or recovery holds unless this pod's last request contradicts it. */
+  adopt({ usual, fault, changedAt }: KnownUrl, now: number): void {
     this.habit.usual = usual ?? this.habit.usual;
-    const works = this.lastReply !== undefined && this.habit.findingOf(this.lastReply) === 'response';
+    const works = this.lastReply !== undefined && this.#isSuccess(this.habit.findingOf(this.lastReply));
     if (fault !== undefined && !works) this.standing.fail(fault, true, now);
+    // A pod whose requests say nothing would otherwise keep an adopted fault for ever.
+    if (fault === undefined && !this.run.isFailing && changedAt > 0) this.standing.end();
+  }
+
+  /** Whether a later request has ended first, so that this reply tells nothing new. */
+  isOvertaken({ startedAt }: UrlRequest, { outcome }: UrlReply): boolean {
+    const failedAt = this.run.last?.startedAt ?? Number.NEGATIVE_INFINITY;
+    return startedAt < this.reach.reachedAt || (outcome === 'timeout' && startedAt < failedAt);
   }
 
   /** Judges the reply to a request, and returns what it has found. */
@@ -135,7 +143,7 @@ export class WatchedUrl {
     this.missingFailures = 0;
     if (this.#isSuccess(finding)) this.#succeed(request, now);
     else this.#weigh(request, reply, finding, witnesses, now);
-    if (this.standing.fault === undefined && this.run.last === undefined) this.failures = undefined;
+    if (this.standing.fault === undefined && !this.run.isFailing) this.failures = undefined;
     return finding;
   }
 
