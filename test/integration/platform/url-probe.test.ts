@@ -8,7 +8,8 @@ import { listen } from '../../helpers/agent/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
 
-const outcomeOf = async (url: string, ownAddress = '127.0.0.1:7946') => (await probeUrl(url, ownAddress)).outcome;
+const outcomeOf = async (url: string, ownAddress = '127.0.0.1:7946') =>
+  (await probeUrl(url, ownAddress, 2_000)).outcome;
 const peerOutcome = async () => outcomeOf('https://peer.test', 'eu.test:7946');
 const resolveTo = (address: string) => vi.spyOn(dns.promises, 'lookup').mockResolvedValue([{ address }] as never);
 
@@ -22,7 +23,7 @@ test('URL check: errors of gateways and of servers differ; it sends no credentia
       if (path !== '/silent') response.writeHead(Number(path.slice(1)), { location: '/503' }).end();
     }),
   );
-  for (const path of [200, 302, 401, 405, 501]) expect(await outcomeOf(`${url}/${path}`)).toBe('response');
+  for (const path of [200, 302, 405, 501]) expect(await outcomeOf(`${url}/${path}`)).toBe('response');
   expect(await outcomeOf(`${url}/404`)).toBe('notFound');
   for (const path of [502, 503, 504, 520, 521, 522, 523, 530])
     expect(await outcomeOf(`${url}/${path}`)).toBe('gatewayError');
@@ -43,13 +44,16 @@ test.each([
   const { url } = await listen(
     createServer(({ url: path = '' }, response) => response.writeHead(Number(path.slice(1)), headers).end()),
   );
-  for (const path of [202, 403, 404, 405, 429, 500, 503]) expect(await outcomeOf(`${url}/${path}`)).toBe('response');
+  for (const path of [202, 403, 404, 405, 429, 500, 503]) expect(await outcomeOf(`${url}/${path}`)).toBe('refusal');
 });
 
-test.each([{}, { requestCert: true }])('URL check: a server of an unknown authority responds: %j', async (options) => {
+test.each([
+  [{}, 'response'],
+  [{ requestCert: true }, 'refusal'],
+])('URL check: a server of an unknown authority with %j gives a %s', async (options, outcome) => {
   const certificate = await makeNodeCertificate('acme', 'shop', await makeCa());
   const server = createTlsServer({ ...certificate, ...options }, (_, response) => response.end());
-  expect(await outcomeOf((await listen(server, 'https')).url)).toBe('response');
+  expect(await outcomeOf((await listen(server, 'https')).url)).toBe(outcome);
 });
 
 test('URL check: no socket connects to a local address, whether it is in the URL or comes from DNS', async () => {

@@ -37,5 +37,6 @@ test.each([
   expect(findings.filter(({ isProblem }) => isProblem)).toEqual([]);
 
   server.stop();
-  expect((await probeUrl(`${url}/peer`, address)).outcome).toBe(text === undefined ? 'gatewayError' : 'response');
+  const hidden = text === 'challenge' ? 'refusal' : 'response';
+  expect((await probeUrl(`${url}/peer`, address)).outcome).toBe(text === undefined ? 'gatewayError' : hidden);
 });

@@ -60,14 +60,16 @@ describe('the last resort of /services, here in brackets,', () => {
     expect(outageOf(site('marked', 0))).toMatchObject({ kind: 'failure' });
   });
 
-  test('gets no request from the agent', () => {
+  test('is watched like any other entry', () => {
     const port = new FakePort();
     const requested: string[] = [];
     port.list = [site('public', 0), site('public', 1)];
     const list = judgedListOf(port, clock, (url) => void requested.push(url));
+    for (const { id } of port.list) list.memberChanged(id);
+    list.update();
     expect(list.services({ selector: [], prefer: [] }).services).toHaveLength(2);
     list.update();
-    expect(requested).toEqual([]);
+    expect(requested).toHaveLength(2);
   });
 });
 

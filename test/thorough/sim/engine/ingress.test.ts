@@ -17,7 +17,8 @@ function request(count: number, share: number, firewall: Ingress['firewall'] = '
   ingress.listen(({ wasLost }) => {
     lost += Number(wasLost);
   });
-  for (let sent = 0; sent < count; sent += 1) requester.probe('https://app.example.com', 2_000, ({ outcome }) => outcomes.push(outcome));
+  for (let sent = 0; sent < count; sent += 1)
+    requester.probe('https://app.example.com', 2_000, ({ outcome }) => outcomes.push(outcome));
   clusters.run(2);
   return { outcomes, lost, hash: trace.hash };
 }

@@ -48,12 +48,13 @@ function cluster(value: Uint8Array = Uint8Array.of()) {
   const listed = new Set(['eu']);
   const start = (mayWrite = true, aheadMs = 0, expiry?: Expiry) => {
     const history = new OutageHistory(1_000, expiry);
+    const memory = new WatchMemory();
     const clock = { aheadMs };
     const logger = pino({}, { write: (line) => logged.push(JSON.parse(line).code) });
     let isRunning = true;
     const keeper = new HistoryKeeper({
       history,
-      memory: new WatchMemory(),
+      memory,
       store,
       mesh: 'shop',
       trust: () => [],
@@ -80,7 +81,7 @@ function cluster(value: Uint8Array = Uint8Array.of()) {
       running.delete(history);
       isRunning = false;
     };
-    return { history, clock, lines, outages, stop, crash };
+    return { history, memory, clock, lines, outages, stop, crash };
   };
   const pass = async (seconds: number, condition?: Condition) => {
     for (let second = 0; second < seconds; second += 1) {
@@ -505,5 +506,53 @@ describe('a clock that no peer has confirmed', () => {
     await pass(5);
     await later.stop();
     expect(await outagesAfterRestart()).toEqual([]);
+  });
+});
+
+describe("the keeper of the history, with the memory of readers' queries and URLs,", () => {
+  const query = { selector: [], prefer: [{ key: 'role', value: 'primary' }] };
+  const usual = { outcome: 'response' } as const;
+  const fault = { reply: { outcome: 'gatewayError', status: 502 }, isFirm: true } as const;
+
+  it('hands a query and a fault to a sibling, and to a new pod', async () => {
+    const { start, pass } = cluster();
+    const [read, sibling] = [start(), start()];
+    await pass(200);
+    read.memory.noteRead(query, Date.now());
+    read.memory.remember('eu', usual, fault, Date.now());
+    await pass(125);
+    const young = start();
+    await pass(2);
+    for (const { memory } of [sibling, young]) {
+      expect(memory.queries(Date.now())).toEqual([query]);
+      expect(memory.get('eu')).toMatchObject({ usual, fault });
+    }
+  });
+
+  it('writes once a minute at most, and not for a read or a reply that changes nothing', async () => {
+    const { start, pass, secret } = cluster();
+    const { memory } = start();
+    const writesIn5Minutes = async (queryAt: (turn: number) => typeof query) => {
+      const before = secret.writes;
+      for (let turn = 0; turn < 30; turn += 1) {
+        memory.noteRead(queryAt(turn), Date.now());
+        memory.remember('eu', usual, undefined, Date.now());
+        await pass(10);
+      }
+      return secret.writes - before;
+    };
+    await writesIn5Minutes(() => query);
+    expect(await writesIn5Minutes(() => query)).toBe(0);
+    const flood = await writesIn5Minutes((turn) => ({ selector: [], prefer: [{ key: 'turn', value: `${turn}` }] }));
+    expect(flood).toBeOneOf([4, 5]);
+  });
+
+  it('stores nothing for a copy that may not write', async () => {
+    const { start, pass, secret } = cluster();
+    const copy = start(false);
+    copy.memory.remember('eu', usual, fault, Date.now());
+    await pass(125);
+    await copy.stop();
+    expect(secret.writes).toBe(0);
   });
 });

@@ -74,16 +74,18 @@ describe('the line that says what clients get', () => {
     showScene(port, 2, 'rest');
     const services = judgedListOf(
       port,
-      () => ({ wall: unixMillis(NOON), monotonic: millis(0) }),
+      () => ({ wall: unixMillis(NOON), monotonic: millis(1_000) }),
       (url) => void requested.push(url),
     );
+    for (const { id } of port.list) services.memberChanged(id);
+    services.update();
     const { app } = setUp({ port, services });
     await getPage(app, `${MEMBERLIST}?prefer=role=primary`);
     services.update();
     expect(requested).toEqual([]);
     await app.inject('/api/v1alpha1/services?prefer=role=primary');
     services.update();
-    expect(requested).toEqual(['https://login.eu.example.com']);
+    expect(requested).toContain('https://login.eu.example.com');
   });
 
   test('keeps its preference in the links of the page, and refuses an invalid one', async () => {

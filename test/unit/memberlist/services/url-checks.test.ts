@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { named, REPLICATED, Stage } from '../reader-stage.ts';
+import { type Behaviour, watched } from './urls/sites.ts';
 
 const listOf = (stage: Stage, primary = 'r1') =>
   stage.usable.services({ selector: [], prefer: [{ key: 'name', value: primary }] }).services;
@@ -11,6 +12,8 @@ function leaders(stage: Stage, seconds: number, primary?: string) {
     return listOf(stage, primary)[0]?.id;
   });
 }
+
+const requestsToPrimary = ({ requested }: Stage) => requested.filter((name) => name === 'r1').length;
 
 function cutOff(fault?: 'hangs' | 'refuses' | 'no verdict'): Stage {
   const stage = new Stage(named('r', 2), REPLICATED);
@@ -26,13 +29,9 @@ describe('last known services: in a mesh of two', () => {
     expect(new Set(leaders(stage, 120))).toEqual(new Set(['r0']));
     expect(listOf(stage)).toMatchObject([{ id: 'r0' }, { id: 'r1', lastKnown: true, responds: false }]);
     stage.heal();
+    stage.urls.clear();
     stage.wait(10);
     expect(listOf(stage)[0]).toEqual({ id: 'r1', url: 'https://r1.example.com', labels: { name: 'r1' } });
-    // The URL has never responded, so the agent repeats its first request.
-    stage.read(10);
-    stage.requested.length = 0;
-    stage.read(30);
-    expect(stage.requested).toEqual([]);
   });
 
   it('a new pod of the survivor lets the lost primary lead for 6 s at most', () => {
@@ -48,7 +47,7 @@ describe('last known services: in a mesh of two', () => {
     const stage = cutOff(fault);
     expect(new Set(leaders(stage, 60))).toEqual(new Set(['r1']));
     expect(listOf(stage)[0]).toMatchObject({ lastKnown: true, responds: fault === undefined ? true : undefined });
-    expect(stage.requested.length).toBeLessThan(30);
+    expect(requestsToPrimary(stage)).toBeLessThan(35);
   });
 
   it('a silent copy puts its own entry last, which has the URL of the lost original', () => {
@@ -59,31 +58,32 @@ describe('last known services: in a mesh of two', () => {
   });
 
   it('one result moves no reader in either direction, and two do', () => {
-    const stage = cutOff();
-    stage.wait(20);
-    const leaderAfter = (responds: boolean) => {
-      if (responds) stage.urls.clear();
-      else stage.urls.set('r1', 'refuses');
-      const before = stage.requested.length;
-      for (let step = 0; step < 20 && stage.requested.length === before; step += 1) stage.wait(0.25);
-      stage.wait(0.25);
-      return listOf(stage)[0]?.id;
-    };
     const results = [false, true, false, false, true, false, true, true];
-    expect(results.map(leaderAfter).join(' ')).toBe('r1 r1 r1 r0 r0 r0 r0 r1');
+    const sites = watched();
+    sites.isIsolated = true;
+    const replies = results.map((responds): Behaviour => (responds ? 200 : 'noConnection'));
+    const leadersBefore: unknown[] = [];
+    sites.urls['eu'] = () => {
+      leadersBefore.push(sites.order()[0]);
+      return replies.shift() ?? 200;
+    };
+    sites.run(30);
+    expect(leadersBefore.slice(1, 9).join(' ')).toBe('eu eu eu us us us us eu');
   });
 });
 
 describe('last known services: in a larger mesh', () => {
-  it('each process requests only the leader, once, and no URL for a death that peers confirm', () => {
+  it('each process requests only the first three entries, and no URL for a death that peers confirm', () => {
     const stage = new Stage(named('r', 12), REPLICATED);
     for (const hasState of [true, false]) {
       stage.restart(hasState);
       stage.read(35);
     }
+    const first = stage.usable.services({ selector: [], prefer: [] }).services.slice(0, 3);
+    stage.requested.length = 0;
     stage.mesh.kill('r5');
     stage.read(40);
-    expect(stage.requested).toEqual(['r0', 'r0', 'r0']);
+    expect(new Set(stage.requested)).toEqual(new Set(first.map(({ id }) => id)));
   });
 
   it('an isolated agent checks the leader before it suspects it', () => {
@@ -92,10 +92,11 @@ describe('last known services: in a larger mesh', () => {
     stage.isIsolated = true;
     expect(leaders(stage, 4).at(-1)).toBe('r0');
     stage.isIsolated = false;
+    stage.urls.clear();
     expect(leaders(stage, 6).at(-1)).toBe('r1');
   });
 
-  it('four requests are open at most, the leader is checked first, and the others follow', () => {
+  it('eight URLs have open requests at most, the leader is checked first, and the others follow', () => {
     const names = named('r', 20);
     const stage = new Stage(names);
     for (const name of names) stage.urls.set(name, 'hangs');
@@ -106,7 +107,7 @@ describe('last known services: in a larger mesh', () => {
     expect(leaders(stage, 7, 'r9').at(-1)).toBe('r0');
     leaders(stage, 40, 'r9');
     expect(listOf(stage).filter(({ responds }) => responds === false)).toHaveLength(19);
-    expect(stage.mostOpen).toBe(4);
+    expect(stage.mostOpen).toBe(8);
   });
 });
 
@@ -120,8 +121,8 @@ function returned(): Stage {
 }
 
 describe('last known services: a lost primary whose agent returns', () => {
-  it('stays last for five cycles while its URL does not respond', () => {
-    expect(leaders(returned(), 6)).toEqual(['r0', 'r0', 'r0', 'r0', expect.any(String), 'r1']);
+  it('stays last while its URL does not respond', () => {
+    expect(new Set(leaders(returned(), 60))).toEqual(new Set(['r0']));
   });
 
   it('leads as soon as its URL responds', () => {

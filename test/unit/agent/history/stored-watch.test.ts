@@ -1,0 +1,95 @@
+import { hash } from 'node:crypto';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { decodeHistory, encodeHistory } from '../../../../src/agent/history/stored-history.ts';
+import { invariant } from '../../../../src/base/invariant.ts';
+import type { KnownUrl, ReadQuery, StoredWatch } from '../../../../src/memberlist/services/urls/watch-memory.ts';
+import { NOON } from '../../http/fixture.ts';
+import { historyOf } from '../../http/outage-history.ts';
+
+const OUTAGES = historyOf([['eu', 60_000]]).toStore();
+const KNOWN: KnownUrl = {
+  usual: { outcome: 'notFound', redirectsTo: 'login.example', hasGoodCertificate: true },
+  fault: { reply: { outcome: 'gatewayError', status: 502, certificate: 'expired' }, isFirm: true },
+  changedAt: NOON,
+};
+const READ: ReadQuery = {
+  query: {
+    selector: [
+      { operator: 'notIn', key: 'env', values: ['test', ''] },
+      { operator: 'exists', key: 'role' },
+    ],
+    prefer: [{ key: 'role', value: 'primary' }, { key: 'region' }],
+  },
+  readAt: NOON,
+};
+const WATCH: StoredWatch = { urls: [['eu', KNOWN]], queries: [READ] };
+
+/** A query whose text cannot be compressed much. */
+function longQuery(parts: number, seed = 0): ReadQuery {
+  const prefer = Array.from({ length: parts }, (_, at) => ({ key: hash('sha256', `${seed} ${at}`) }));
+  return { query: { selector: [], prefer }, readAt: NOON };
+}
+
+/** Returns the memory in a stored history, and checks that the outages beside it are whole. */
+async function memoryIn(bytes: Uint8Array): Promise<StoredWatch | undefined> {
+  const reading = await decodeHistory(bytes, 'shop');
+  invariant(reading.kind === 'found', 'the history opens');
+  expect(reading.history.members).toEqual(OUTAGES.members);
+  return reading.history.watch;
+}
+
+const roundTrip = async (watch: StoredWatch, maxBytes = 65_536) =>
+  memoryIn(await encodeHistory({ ...OUTAGES, watch }, 'shop', maxBytes));
+
+async function opened(watch: unknown): Promise<StoredWatch | undefined> {
+  const content = JSON.parse(gunzipSync(await encodeHistory(OUTAGES, 'shop', 65_536)).toString());
+  return memoryIn(gzipSync(JSON.stringify({ ...content, watch })));
+}
+
+describe('the stored memory of the watch of URLs', () => {
+  it('opens as it was written', async () => {
+    expect(await roundTrip(WATCH)).toEqual(WATCH);
+  });
+
+  it('is absent if nobody has read a list', async () => {
+    expect(await roundTrip({ urls: [], queries: [] })).toBeUndefined();
+  });
+
+  it('leaves out a very long query', async () => {
+    expect(await roundTrip({ ...WATCH, queries: [longQuery(40), READ] })).toEqual(WATCH);
+  });
+
+  it('gives way to the outages in a store with little room', async () => {
+    const queries = Array.from({ length: 8 }, (_, seed) => longQuery(25, seed));
+    expect(await roundTrip({ ...WATCH, queries }, 2_000)).toBeUndefined();
+  });
+
+  it.each([null, 7, 'text', [], { urls: {} }])('costs no outage if it is %j', async (watch) => {
+    expect((await opened(watch))?.urls ?? []).toEqual([]);
+  });
+
+  it.each([
+    null,
+    { ...KNOWN, changedAt: -1 },
+    { ...KNOWN, usual: { outcome: 'gatewayError' } },
+    { ...KNOWN, fault: { reply: { outcome: 'fire' }, isFirm: true } },
+    { ...KNOWN, fault: { reply: { outcome: 'response', redirectsTo: 'a\n\u001B[2J' }, isFirm: true } },
+  ])('drops only the invalid URL %j', async (known) => {
+    expect(await opened({ ...WATCH, urls: [['us', known], ...WATCH.urls] })).toEqual(WATCH);
+  });
+
+  it.each([
+    ['an unknown operator', { ...READ, query: { selector: [{ operator: 'like', key: 'a' }], prefer: [] } }],
+    ['no time', { ...READ, readAt: 'noon' }],
+    ['too long a text', longQuery(40)],
+  ])('drops only the query with %s', async (_what, read) => {
+    expect(await opened({ ...WATCH, queries: [read, READ] })).toEqual(WATCH);
+  });
+
+  it('is dropped if it has more entries than an agent stores', async () => {
+    const urls = Array.from({ length: 500 }, (_, at) => [`url${at}`, KNOWN]);
+    expect(await opened({ ...WATCH, urls })).toBeUndefined();
+    expect(await opened({ ...WATCH, queries: urls.map(() => READ) })).toBeUndefined();
+  });
+});

@@ -1,0 +1,99 @@
+import { describe, expect, it } from 'vitest';
+import { decodeHistory, encodeHistory } from '../../../../../src/agent/history/stored-history.ts';
+import { invariant } from '../../../../../src/base/invariant.ts';
+import { type Behaviour, DAY, Sites, watched } from './sites.ts';
+
+const OWN_FIRST = ['own', 'us'];
+
+/** One pod stores its history, and another one reads it. */
+async function handOver(from: Sites, to: Sites): Promise<Sites> {
+  const content = { ...from.history.toStore(), watch: from.list.memory.toStore() };
+  const reading = await decodeHistory(await encodeHistory(content, 'shop', 65_536), 'shop');
+  invariant(reading.kind === 'found' && reading.history.watch !== undefined, 'the memory is stored');
+  to.list.memory.adopt(reading.history.watch);
+  return to;
+}
+
+function withFault(eu: Behaviour): Sites {
+  const sites = watched();
+  sites.run(30, { eu });
+  return sites;
+}
+
+function newPod(urls: Sites['urls'], names?: readonly string[], startsAt = 100): Sites {
+  const sites = new Sites(names, startsAt);
+  Object.assign(sites.urls, urls);
+  return sites;
+}
+
+describe.each<Behaviour>([502, 404, 500, 'timeout', { status: 200, certificate: 'expired' }])('with %j', (eu) => {
+  it('a new pod that adopts a fault before its first request never hands out the primary', async () => {
+    const young = await handOver(withFault(eu), newPod({ eu }));
+    expect(young.order()).toEqual(['us', 'own', 'eu!']);
+    expect(young.run(120)).toBe('us');
+    expect(young.secondsUntil('eu', { eu: 200 })).toBeLessThan(8);
+  });
+
+  it('a new pod that has taken the outage for usual adopts the fault', async () => {
+    const young = newPod({ eu });
+    expect(young.run(20)).toBe('eu');
+    await handOver(withFault(eu), young);
+    expect(young.run(120)).toBe('us');
+  });
+
+  it('a new pod finds the fault by the usual response that it has adopted', async () => {
+    expect((await handOver(watched(), newPod({ eu }))).run(40)).toBe('eu us');
+  });
+
+  it('the first impression of a new pod does not end the fault in an old one', async () => {
+    const young = newPod({ eu });
+    young.run(20);
+    expect((await handOver(young, withFault(eu))).run(120)).toBe('us');
+  });
+});
+
+describe('a pod that nobody reads', () => {
+  it.each([
+    [100, ['eu', 'own', 'us']],
+    [DAY + 100, []],
+  ])("and that adopts a sibling's query at second %i watches %j", async (startsAt, names) => {
+    const young = await handOver(watched(), newPod({}, undefined, startsAt));
+    young.wait(30);
+    expect(Object.keys(young.takeRequests()).toSorted()).toEqual(names);
+  });
+});
+
+describe('of two pods that differ', () => {
+  it.each<Behaviour>([200, 401, { status: 302, redirectsTo: 'login.example' }])(
+    "the one that gets %j does not adopt the other's fault",
+    async (eu) => {
+      const served = watched();
+      served.run(11, { eu });
+      expect((await handOver(withFault('noConnection'), served)).run(60)).toBe('eu');
+    },
+  );
+
+  it("the one that still sees the failure does not adopt the other's recovery", async () => {
+    const [firewalled, other] = [withFault('noConnection'), withFault('noConnection')];
+    other.run(30, { eu: 200 });
+    expect((await handOver(other, firewalled)).run(60)).toBe('us');
+  });
+
+  it("the one that has never reached the cluster's own URL does not count its silence", async () => {
+    const young = await handOver(watched({}, OWN_FIRST), newPod({ own: 'timeout' }, OWN_FIRST));
+    expect(young.run(120)).toBe('own');
+  });
+
+  it.each<Behaviour>(['timeout', 'unknown', 429])(
+    "the one that gets only %j at the cluster's own URL adopts a fault there, and its end",
+    async (own) => {
+      const [seeing, blind] = [watched({}, OWN_FIRST), watched({ own }, OWN_FIRST)];
+      seeing.run(30, { own: 502 });
+      await handOver(seeing, blind);
+      expect(blind.run(30)).toBe('us');
+      seeing.run(30, { own: 200 });
+      await handOver(seeing, blind);
+      expect(blind.run(30)).toBe('own');
+    },
+  );
+});

@@ -1,0 +1,109 @@
+import { describe, expect, it } from 'vitest';
+import { type Behaviour, DAY, NOT_READY, type Sites, watched } from './sites.ts';
+
+const FAILURES: readonly Behaviour[] = [502, 404, 500, 'noConnection', { status: 200, certificate: 'expired' }];
+
+describe('a fault', () => {
+  it.each(FAILURES)('with %j is still there after a day', (eu) => {
+    const sites = watched({}, ['eu', 'own']);
+    expect(sites.run(DAY + 600, { eu }, 60)).toBe('eu own');
+    expect(sites.order()).toEqual(['own', 'eu!']);
+    expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(11);
+  });
+
+  it.each(FAILURES)('with %j ends within a second of a short outage, with its mark and its outage', (eu) => {
+    const sites = watched();
+    sites.run(25, { eu });
+    expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(1);
+    expect(sites.order()).toEqual(['eu', 'us', 'own']);
+    sites.run(10);
+    expect(sites.outage('eu')).toBeUndefined();
+  });
+
+  it('does not end while the requests say nothing, or all sites are silent', () => {
+    const sites = watched();
+    sites.run(15, { eu: 502 });
+    expect(sites.run(120, { eu: 'unknown' })).toBe('us');
+    expect(sites.run(120, { eu: 'timeout', us: 'timeout', own: 'timeout' })).toBe('us');
+  });
+
+  it('that only a doubt has made count ends 5 s after its last counted failure', () => {
+    const sites = watched({ eu: 502 });
+    sites.publish('eu', {}, true);
+    sites.secondsUntil('us');
+    sites.publish('eu');
+    expect(sites.secondsUntil('eu')).toBeCloseTo(5.25, 0);
+  });
+});
+
+/** The primary has been out for 20 s, and has just published `READY` again. */
+function returned(eu: Behaviour, sites = watched()): Sites {
+  sites.publish('eu', NOT_READY);
+  sites.run(20, { eu });
+  sites.publish('eu');
+  return sites;
+}
+
+describe('an entry that returns to the list', () => {
+  it('is held back, without a mark or an outage, until a request succeeds', () => {
+    const sites = returned({ status: 200, tookMs: 4_000 });
+    expect(sites.run(3.5)).toBe('us');
+    expect(sites.order()).toEqual(['us', 'own', 'eu']);
+    expect(sites.outage('eu')).toBeUndefined();
+    expect(sites.run(1)).toBe('us eu');
+  });
+
+  it.each<Behaviour>([503, 404, 'noConnection'])('does not lead while its ingress still gives %j', (lagging) => {
+    const sites = returned(lagging);
+    expect(sites.run(6)).toBe('us');
+    expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(1);
+  });
+
+  it.each<Behaviour>([429, 'unknown'])('leads once a request with %j cannot count', (eu) => {
+    expect(returned(eu).secondsUntil('eu')).toBeLessThan(0.5);
+  });
+
+  it('leads at once if its URL has never let the agent through', () => {
+    expect(returned('timeout', watched({ eu: 'timeout' })).order()[0]).toBe('eu');
+  });
+
+  it('stands ahead of a failed entry while it is held back', () => {
+    const sites = watched({}, ['us', 'eu', 'own']);
+    sites.run(15, { us: 502 });
+    expect(returned({ status: 200, tookMs: 4_000 }, sites).order()).toEqual(['own', 'eu', 'us!']);
+  });
+});
+
+/** The primary has recovered from a fault some seconds ago. */
+function recovered(seconds: number): Sites {
+  const sites = watched();
+  sites.secondsUntil('us', { eu: 502 });
+  sites.secondsUntil('eu', { eu: 200 });
+  sites.run(seconds);
+  return sites;
+}
+
+describe('a URL that fails again', () => {
+  it('within a minute is held back for 30 s after it recovers, without a mark or an outage', () => {
+    const sites = recovered(40);
+    sites.secondsUntil('us', { eu: 502 });
+    expect(sites.run(10, { eu: 200 })).toBe('us');
+    expect(sites.order()).toEqual(['us', 'own', 'eu']);
+    expect(sites.outage('eu')).toBeUndefined();
+    expect(10 + sites.secondsUntil('eu')).toBeCloseTo(30.5, 0);
+  });
+
+  it('after more than a minute leads as soon as it recovers', () => {
+    const sites = recovered(61);
+    sites.secondsUntil('us', { eu: 502 });
+    expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(1);
+  });
+
+  it('leads as soon as it recovers, if the member itself has reported the failure at once', () => {
+    const sites = recovered(5);
+    sites.publish('eu', {}, true);
+    sites.secondsUntil('us', { eu: 502 });
+    sites.publish('eu');
+    expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(1);
+  });
+});
