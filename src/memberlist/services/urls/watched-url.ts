@@ -135,11 +135,12 @@ export class WatchedUrl {
   take(request: UrlRequest, reply: UrlReply, { witnesses, isShared }: Neighbours, now: number): Finding {
     const isVouchedFor = request.doubt === 'none' && this.owner.doubt === 'none';
     if (isVouchedFor && this.#passesInPublic(now)) this.habit.accept(reply);
-    const finding = isShared ? 'response' : this.habit.findingOf(reply);
+    // A 404 or 500 that comes with a doubt is probably the outage, whatever the other sites return.
+    this.isShared = isShared && (isVouchedFor || this.isShared);
+    const finding = this.isShared ? 'response' : this.habit.findingOf(reply);
     if (isVouchedFor && !failsAtRest(finding)) this.habit.learn(reply, now);
     else this.habit.doubt(reply, this.owner.isListed);
     this.lastReply = reply;
-    this.isShared = isShared;
     this.missingFailures = 0;
     if (this.#isSuccess(finding)) this.#succeed(request, now);
     else this.#weigh(request, reply, finding, witnesses, now);

@@ -68,6 +68,23 @@ describe.each(SILENCES)('a URL that ends with %s', (silence) => {
     expect(sites.run(60, { eu: 200, us: 200, own: 200 })).toBe('eu');
   });
 
+  it("does not count the failures from the time in which the agent's own network was down", () => {
+    const sites = watched();
+    sites.run(120, { eu: silence, us: silence, own: silence });
+    /** The failures that are left. They begin to run out when the third site has responded. */
+    let left = Number.POSITIVE_INFINITY;
+    const us = () => {
+      left = Math.min(left, 4);
+      return 200;
+    };
+    const eu = () => {
+      left -= 1;
+      return left < 0 ? 200 : silence;
+    };
+    expect(sites.run(90, { eu, us, own: 200 })).toBe('eu');
+    expect(left).toBeLessThan(0);
+  });
+
   it('moves last once the third site responds again', () => {
     const sites = watched();
     sites.run(60, { eu: silence, us: silence });
@@ -104,6 +121,20 @@ describe.each([404, 500])('a new %i', (status) => {
     const sites = watched();
     expect(sites.run(700, { eu: status, us: status, own: status })).toBe('eu');
     expect(sites.order()).toEqual(['eu', 'us', 'own']);
+  });
+
+  it('is a fault if it comes with a loss of contact, although the other site has begun to return it too', () => {
+    const sites = watched({}, ['eu', 'own']);
+    sites.run(15, { own: status });
+    sites.isIsolated = true;
+    expect(sites.secondsUntil('own', { eu: status })).toBeLessThan(2);
+  });
+
+  it('moves nothing in a doubt, if all sites have begun to return it before', () => {
+    const sites = watched();
+    sites.run(15, { eu: status, us: status, own: status });
+    sites.publish('eu', {}, true);
+    expect(sites.run(30)).toBe('eu');
   });
 
   it('is a fault although the other sites have always returned it', () => {
