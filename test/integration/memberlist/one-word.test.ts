@@ -75,7 +75,8 @@ describe('every view has the same word', () => {
       expect({ second, ...views }).toEqual({ second, ...same, hasProblem: word !== 'HEALTHY' });
       if (word !== seen.at(-1)) seen.push(word);
     }
-    expect(seen).toEqual(['HEALTHY', 'UNUSABLE', 'DEGRADED', 'HEALTHY']);
+    // After its new `READY`, the member stays last until its URL has responded twice.
+    expect(seen).toEqual(['HEALTHY', 'UNUSABLE', 'DEGRADED', 'UNUSABLE', 'HEALTHY']);
   });
 
   test.each([
