@@ -3,7 +3,7 @@ import { MEMBERLIST_PATH } from '../../src/memberlist/json/paths.ts';
 import { type MusterPod, musterPods, servicesAt } from '../clusters/muster-pods.ts';
 import type { MeshNetwork } from '../clusters/network.ts';
 import type { Ingress, Server } from '../clusters/nginx.ts';
-import { readJson } from '../clusters/polling.ts';
+import { readJson, secondsUntil } from '../clusters/polling.ts';
 
 export const [STANDBY, PRIMARY] = [0, 1];
 const PREFER_PRIMARY = '?prefer=role=primary';
@@ -57,7 +57,10 @@ export async function musterSites(network: MeshNetwork, program: string, { pods,
     },
     async readEverywhere() {
       for (const pod of running) {
-        if ((await servicesAt(pod, PREFER_PRIMARY)) === undefined) throw new Error(`${pod.agent.id} has no list`);
+        await secondsUntil(
+          `${pod.agent.id} has a list`,
+          async () => (await servicesAt(pod, PREFER_PRIMARY)) !== undefined,
+        );
       }
     },
   };
