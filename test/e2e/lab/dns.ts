@@ -22,7 +22,11 @@ export class DnsServer {
   answer: DnsAnswer = [];
   /** The names that have an address of their own, in place of {@link answer}. */
   readonly names = new Map<string, string>();
+  /** These names do not exist, whatever else is set. */
+  readonly deletedNames = new Set<string>();
   isSilent = false;
+  /** Queries from these addresses get no response. */
+  readonly ignoredClients = new Set<string>();
   /** Queries for these names get no response. */
   readonly silentNames = new Set<string>();
   /** The only SRV record. */
@@ -37,7 +41,8 @@ export class DnsServer {
       const isIgnored = [...this.silentNames].some(
         (name) => query.indexOf(encodedName(name), HEADER_BYTES) === HEADER_BYTES,
       );
-      if (!(this.isSilent || isIgnored)) socket.send(this.#reply(query), port, address);
+      if (this.isSilent || isIgnored || this.ignoredClients.has(address)) return;
+      socket.send(this.#reply(query), port, address);
     });
   }
 
@@ -53,6 +58,13 @@ export class DnsServer {
     this.#socket.close();
   }
 
+  #answerFor(asked: Buffer): DnsAnswer {
+    const isAsked = (name: string): boolean => encodedName(name).equals(asked);
+    if ([...this.deletedNames].some(isAsked)) return 'NXDOMAIN';
+    const own = [...this.names].find(([name]) => isAsked(name));
+    return own === undefined ? this.answer : [own[1]];
+  }
+
   /**
    * Echoes the question, and answers it if it is for an A record or the service. A name has no records of other types.
    */
@@ -61,8 +73,7 @@ export class DnsServer {
     const question = query.subarray(HEADER_BYTES, endOfName + 5);
     const isForAddress = query.readUInt32BE(endOfName + 1) === A_RECORD;
     if (isForAddress) this.asked += 1;
-    const own = [...this.names].find(([name]) => encodedName(name).equals(question.subarray(0, -4)));
-    const answer = own === undefined ? this.answer : [own[1]];
+    const answer = this.#answerFor(question.subarray(0, -4));
     const addresses = isForAddress && typeof answer !== 'string' ? answer : [];
     const { service } = this;
     const isForService =

@@ -1,4 +1,3 @@
-import type { TestContext } from 'vitest';
 import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
 import { Agents } from '../../helpers/agent/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
@@ -141,11 +140,17 @@ export function idsOf(hosts: readonly Host[]): readonly string[] {
   return hosts.map(({ name }) => name);
 }
 
+/** What a lab lasts for: the context of one test, or all tests that share it (shared-sites.ts). */
+export interface Lifetime {
+  readonly onTestFailed: (report: () => void) => void;
+  readonly onTestFinished: (cleanUp: () => Promise<void> | void) => void;
+}
+
 /**
  * Creates the lab of one test. It is removed after the test. If the test fails, the last log lines of the agents are
  * printed.
  */
-export function labOf({ onTestFailed, onTestFinished }: TestContext, hostCount: number): Lab {
+export function labOf({ onTestFailed, onTestFinished }: Lifetime, hostCount: number): Lab {
   const lab = new Lab(hostCount);
   onTestFailed(() => {
     process.stderr.write(`${lab.agents.describe()}\n`);

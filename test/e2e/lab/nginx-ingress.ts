@@ -2,10 +2,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { type MadeCertificate, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
-import type { Lab } from './lab.ts';
+import type { Lab, Lifetime } from './lab.ts';
 import type { Host } from './network.ts';
 
 export const HTTPS_PORT = 443;
@@ -15,7 +14,10 @@ export const CACHED_PATH = '/cached';
 /** nginx caches this path too, but forwards a request that has `Cache-Control`. */
 export const BYPASSED_PATH = '/bypassed';
 
-const STATUSES = [302, 401, 404, 429, 500, 503, 522] as const;
+/** With this, nginx redirects to another host. With 302, it redirects to its own. */
+export const ELSEWHERE = 'elsewhere';
+
+const STATUSES = [302, 401, 404, 429, 500, 502, 503, 522, ELSEWHERE] as const;
 
 interface IngressOptions {
   readonly host: Host;
@@ -28,10 +30,11 @@ interface IngressOptions {
 }
 
 function configurationOf(folder: string, { host, name, upstream, rootStatus }: IngressOptions): string {
-  const faults = STATUSES.map((status) => {
-    const target = status === 302 ? ` https://${name}/login` : '';
-    return `if (-f ${folder}/${status}) { return ${status}${target}; }`;
-  });
+  const redirects: Record<string, string> = {
+    302: `302 https://${name}/login`,
+    [ELSEWHERE]: '302 https://other.test/',
+  };
+  const faults = STATUSES.map((status) => `if (-f ${folder}/${status}) { return ${redirects[status] ?? status}; }`);
   const cached = `proxy_pass http://${upstream}; proxy_cache pages; proxy_cache_valid 200 1h;
     add_header X-Cache-Status $upstream_cache_status;`;
   // With a variable in its name, nginx reads the certificate for each handshake. So no fault needs a reload.
@@ -54,7 +57,7 @@ function configurationOf(folder: string, { host, name, upstream, rootStatus }: I
 }
 
 /** A real nginx on a host of its own. No agent trusts the issuer of its certificate. */
-export async function startNginx({ agents }: Lab, context: TestContext, options: IngressOptions) {
+export async function startNginx({ agents }: Lab, context: Lifetime, options: IngressOptions) {
   const { host, name } = options;
   const [folder, issuer] = await Promise.all([agents.directory(), makeCa()]);
   const path = (file: string | number): string => join(folder, String(file));
@@ -78,6 +81,8 @@ export async function startNginx({ agents }: Lab, context: TestContext, options:
       .filter((line) => line.startsWith(`${management} `) && line.includes(text)).length;
   const checksOf = (pod: Host, status: number): number => countLogged(pod, `"GET ${PUBLIC_PATH} HTTP/1.1" ${status}`);
   return {
+    /** The certificate of its issuer, which users trust. */
+    ca: issuer.cert,
     useCertificate,
     /** No request reaches the server between one status and the next. */
     respondWith: (status: (typeof STATUSES)[number] | 'the server'): void => {
@@ -91,6 +96,8 @@ export async function startNginx({ agents }: Lab, context: TestContext, options:
     passesOf: (pod: Host): number => checksOf(pod, 200),
     /** How many tests of the URL have come from the pod on this host, with this status or with any. */
     testsOf: (pod: Host, status?: number): number => countLogged(pod, `"HEAD / HTTP/1.1" ${status ?? ''}`),
+    /** How many requests of any kind have come from this host. */
+    requestsOf: (client: Host): number => countLogged(client, ''),
     forgetRequests: (): void => writeFileSync(path('access.log'), ''),
   };
 }

@@ -1,10 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'vitest';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { Balancer } from '../../helpers/node/balancer.ts';
 import { DnsServer } from './dns.ts';
-import { type Lab, labOf } from './lab.ts';
+import { type Lab, type Lifetime, labOf } from './lab.ts';
 import type { Host } from './network.ts';
 import { PUBLIC_PATH, startNginx } from './nginx-ingress.ts';
 import { type SitePod, stopPods } from './site.ts';
@@ -14,7 +13,7 @@ import { startMember } from './two-sites.ts';
 export const PUBLIC_CHECK = `--service-public-check=${PUBLIC_PATH}`;
 
 /** A lab of at least seven hosts with a name server, which leads every name to host 6. */
-async function labWithNames(context: TestContext, hostCount = 7) {
+async function labWithNames(context: Lifetime, hostCount = 7) {
   const lab = labOf(context, hostCount);
   const { agents, network } = lab;
   const dns = await DnsServer.listen(network.observer);
@@ -32,7 +31,7 @@ type FrontedOptions = Parameters<typeof startMember>[2] & {
 };
 
 /** A member whose URL has a name, and leads through nginx to the servers of its pods. */
-async function startBehindNginx(lab: Lab, context: TestContext, options: FrontedOptions) {
+async function startBehindNginx(lab: Lab, context: Lifetime, options: FrontedOptions) {
   const name = `${options.id}.shop.test`;
   const service = new Balancer();
   context.onTestFinished(() => service.close());
@@ -48,10 +47,10 @@ async function startBehindNginx(lab: Lab, context: TestContext, options: Fronted
   const member = await startMember(lab, context, { ...options, flags });
   serveFrom(member.pods);
 
-  /** Replaces a pod by one of today's build, whose server is in the same state. */
-  const replace = async (index: 0 | 1, ...changes: readonly string[]): Promise<void> => {
+  /** Replaces a pod by one of this build, whose server is in the same state. */
+  const replaceBy = async (build: string, index: 0 | 1, ...changes: readonly string[]): Promise<void> => {
     const { site, hosts, pods, key, routeTo } = member;
-    await site.useBuild('today');
+    await site.useBuild(build);
     routeTo(hosts.toSpliced(index, 1));
     serveFrom(pods.toSpliced(index, 1));
     await stopPods([pods[index]], 'SIGTERM');
@@ -59,14 +58,15 @@ async function startBehindNginx(lab: Lab, context: TestContext, options: Fronted
     routeTo(hosts);
     serveFrom(pods);
   };
-  return { ...member, ingressHost, nginx, serveFrom, replace };
+  const replace = async (index: 0 | 1, ...changes: readonly string[]) => replaceBy('today', index, ...changes);
+  return { ...member, name, ingressHost, nginx, serveFrom, replace, replaceBy };
 }
 
 export type NginxSite = Awaited<ReturnType<typeof startBehindNginx>>;
 
 async function startPrimary(
   { lab, inside }: Awaited<ReturnType<typeof labWithNames>>,
-  context: TestContext,
+  context: Lifetime,
   flags: readonly string[],
   build: string,
   rootStatus?: number,
@@ -85,7 +85,7 @@ async function startPrimary(
  * @param flags of the primary
  * @param build of the primary
  */
-export async function nginxSites(context: TestContext, flags: readonly string[], build = 'today') {
+export async function nginxSites(context: Lifetime, flags: readonly string[], build = 'today') {
   const named = await labWithNames(context);
   const { lab, dns, inside } = named;
   const primary = await startPrimary(named, context, flags, build);
@@ -111,20 +111,28 @@ interface BothOptions {
   readonly rootStatus?: number;
   /** Default: 7. The hosts from 7 on are free, and so is host 4. */
   readonly hostCount?: number;
+  /** Of both members. Default: `today`. */
+  readonly build?: string;
+  /** Runs before any pod starts. */
+  readonly prepare?: (lab: Lab) => void;
 }
 
+/** The options for two sites without a public check, or any other setting that is optional. */
+export const DEFAULT_SETTINGS: BothOptions = { primary: [], standby: [] };
+
 /** Like {@link nginxSites}, but the standby has an nginx too. `inside` starts a command with the lab's name server. */
-export async function bothBehindNginx(context: TestContext, options: BothOptions = {}) {
+export async function bothBehindNginx(context: Lifetime, options: BothOptions = {}) {
   const named = await labWithNames(context, options.hostCount);
   const { lab, dns, inside } = named;
   dns.names.set('standby.shop.test', lab.host(5).management);
-  const { primary: flags = [PUBLIC_CHECK], rootStatus } = options;
-  const primary = await startPrimary(named, context, flags, 'today', rootStatus);
+  const { primary: flags = [PUBLIC_CHECK], rootStatus, build = 'today' } = options;
+  options.prepare?.(lab);
+  const primary = await startPrimary(named, context, flags, build, rootStatus);
   const standby = await startBehindNginx(lab, context, {
     id: 'standby',
     hosts: [lab.host(2), lab.host(3)],
     ingressHost: lab.host(5),
-    build: 'today',
+    build,
     flags: [`--join=${primary.address}`, ...(options.standby ?? [PUBLIC_CHECK])],
     inside,
   });
@@ -142,8 +150,12 @@ export const ALL_HEALTHY = 'primary, standby, third';
  *
  * @param flags of the third site, in addition to the public check
  */
-export async function threeBehindNginx(context: TestContext, flags: readonly string[] = []) {
-  const sites = await bothBehindNginx(context, { hostCount: 9 });
+export async function threeBehindNginx(context: Lifetime, flags: readonly string[] = []) {
+  return addThirdSite(await bothBehindNginx(context, { hostCount: 9 }), context, [PUBLIC_CHECK, ...flags]);
+}
+
+/** Adds the site `third` to a lab of nine hosts. Nobody reads its list of services. */
+export async function addThirdSite(sites: BothBehindNginx, context: Lifetime, flags: readonly string[]) {
   const { lab, dns, inside, primary, standby } = sites;
   dns.names.set('third.shop.test', lab.host(4).management);
   const third = await startBehindNginx(lab, context, {
@@ -151,7 +163,7 @@ export async function threeBehindNginx(context: TestContext, flags: readonly str
     hosts: [lab.host(7), lab.host(8)],
     ingressHost: lab.host(4),
     build: 'today',
-    flags: [`--join=${primary.address}`, PUBLIC_CHECK, ...flags],
+    flags: [`--join=${primary.address}`, ...flags],
     inside,
   });
   for (const { agent } of [...primary.pods, ...standby.pods, ...third.pods])

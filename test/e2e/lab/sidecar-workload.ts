@@ -166,7 +166,7 @@ export class SidecarWorkload {
     const name = `shop.${region}.example.com`;
     for (const balancer of [this.#gossip, this.#service]) this.#context.onTestFinished(() => balancer.close());
     this.#folder = await agents.directory();
-    this.#stateVariables = await serveStateSecret(this.#lab, this.#context);
+    this.#stateVariables = (await serveStateSecret(this.#lab, this.#context)).env;
     this.#gossipPort = (await this.#gossip.listen(network.observer)).replace(/.*:/, '');
     await startNginx(this.#lab, this.#context, { host, name, upstream: await this.#service.listen(network.observer) });
     this.edit({ serviceUrl: `https://${name}`, servicePublicCheck: PUBLIC_PATH });

@@ -7,7 +7,7 @@ import { MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.t
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import type { SitePod } from './site.ts';
 
-async function curl({ agent }: SitePod, path: string): Promise<unknown> {
+export async function curl({ agent }: SitePod, path: string): Promise<unknown> {
   const flags = ['-fsS', '--noproxy', '*', '--max-time', String(HANG_MS / 1_000)];
   const { stdout } = await promisify(execFile)('curl', [...flags, `http://${agent.http}${path}`]);
   return JSON.parse(stdout);
@@ -23,6 +23,15 @@ export async function failuresAt(pod: SitePod, id: string) {
     history: member.outages.filter(({ kind }) => kind === 'failure'),
     events: events.filter((event) => event.id === id && event.outage === 'failure'),
   };
+}
+
+/** The failures of a member in a pod's history that began after a moment, oldest first, as `lasts` or `ended`. */
+export async function failuresSince(pod: SitePod, id: string, since: Date): Promise<readonly string[]> {
+  const { history } = await failuresAt(pod, id);
+  return history
+    .filter(({ start }) => new Date(start) >= since)
+    .toSorted((one, other) => one.start.localeCompare(other.start))
+    .map(({ end }) => (end === undefined ? 'lasts' : 'ended'));
 }
 
 export const NO_FAILURE = { history: [], events: [] };

@@ -18,7 +18,7 @@ export const LAST_RESORT = 'primary (fails), standby (fails)';
 export const WATCH_MS = 15_000;
 /** An overloaded node takes eight times as long for a verdict. */
 const VERDICT_MS = 8 * HANG_MS;
-const PREFERRING_PRIMARY = `${SERVICES_PATH}?prefer=role=primary`;
+export const PREFERRING_PRIMARY = `${SERVICES_PATH}?prefer=role=primary`;
 
 /** What a reader that prefers the primary gets, such as `standby, primary (remembered, fails)`. */
 async function listAt({ agent }: SitePod): Promise<string> {
@@ -27,7 +27,7 @@ async function listAt({ agent }: SitePod): Promise<string> {
   return response.ok ? summaryOf(body) : `status ${response.status}`;
 }
 
-function summaryOf(body: string): string {
+export function summaryOf(body: string): string {
   const entries = JSON.parse(body) as { id: string; lastKnown?: boolean; responds?: boolean }[];
   const shown = entries.map(({ id, lastKnown, responds }) => {
     const notes = lastKnown === true ? ['remembered'] : [];
@@ -38,10 +38,10 @@ function summaryOf(body: string): string {
 }
 
 /** @returns how long it took until all pods had the list, in milliseconds */
-export async function untilListed(pods: readonly SitePod[], wanted: string): Promise<number> {
+export async function untilListed(pods: readonly SitePod[], wanted: string, deadlineMs = VERDICT_MS): Promise<number> {
   return eventually({
     what: `all pods list "${wanted}"`,
-    deadlineMs: VERDICT_MS,
+    deadlineMs,
     read: async () => Promise.all(pods.map(listAt)),
     until: (lists) => lists.every((list) => list === wanted),
   });
@@ -79,6 +79,14 @@ export async function listsDuring(pod: SitePod, work: Promise<unknown>, perSecon
   expect(curl.exitCode, 'curl has ended early').toBeNull();
   const lists = [...((await output).match(/.+\n/g) ?? []).map(summaryOf), await listAt(pod)];
   return lists.filter((list, index) => list !== lists[index - 1]);
+}
+
+/** The lists that do not begin with this site, among those that curl gets from any pod until some work has ended. */
+export async function listsNotLedBy(id: string, pods: readonly SitePod[], work: Promise<unknown>) {
+  const seen = await Promise.all(pods.map(async (pod) => listsDuring(pod, work)));
+  return seen.flatMap((lists, index) =>
+    lists.every((list) => list.startsWith(id)) ? [] : [`${pods[index]?.agent.id} ${index}: ${lists.join(' → ')}`],
+  );
 }
 
 export async function untilPrimary(

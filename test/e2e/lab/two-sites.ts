@@ -1,12 +1,11 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
-import type { TestContext } from 'vitest';
 import { Balancer } from '../../helpers/node/balancer.ts';
 import { makeNodeCertificate, selfSigned } from '../../helpers/platform/certificates.ts';
 import { lastRelease, programOf } from '../../helpers/released/release.ts';
 import { run } from './command.ts';
-import { type Lab, labOf } from './lab.ts';
+import { type Lab, type Lifetime, labOf } from './lab.ts';
 import { GOSSIP_PORT, type Host } from './network.ts';
 import { Site, stopPods } from './site.ts';
 import { BOTH_HEALTHY, untilListed } from './site-reader.ts';
@@ -28,7 +27,7 @@ export function blockPorts(hosts: readonly Host[], ports: readonly number[]): vo
 }
 
 /** The server at a service's URL. No agent trusts its certificate, and its responses fill a packet. */
-async function startIngress({ network }: Lab, context: TestContext) {
+async function startIngress({ network }: Lab, context: Lifetime) {
   const ingress = {
     status: 200,
     connections: 0,
@@ -58,17 +57,14 @@ interface MemberOptions {
 }
 
 /** Two signed replicas with a balancer, an ingress and a state Secret. */
-export async function startMember(lab: Lab, context: TestContext, options: MemberOptions) {
+export async function startMember(lab: Lab, context: Lifetime, options: MemberOptions) {
   const { id, hosts, build, flags: more } = options;
   // Linux may divide CPU time by session. So each pod gets its own share, as in Kubernetes, and none starves the
   // servers in this process.
   const inside = ['setsid', ...(options.inside ?? [])];
   const { agents, network } = lab;
-  const site = new Site(lab, hosts, id, {
-    ...(await programOf(build)),
-    inside,
-    env: await serveStateSecret(lab, context),
-  });
+  const secret = await serveStateSecret(lab, context);
+  const site = new Site(lab, hosts, id, { ...(await programOf(build)), inside, env: secret.env });
   const key = await makeNodeCertificate(agents.mesh, id, await agents.ca);
   const ingress = await startIngress(lab, context);
   const balancer = new Balancer();
@@ -96,6 +92,7 @@ export async function startMember(lab: Lab, context: TestContext, options: Membe
     flags,
     pods,
     ingress,
+    secret,
     address,
     gossipPort: Number(address.split(':')[1]),
     routeTo,
@@ -110,7 +107,7 @@ export async function startMember(lab: Lab, context: TestContext, options: Membe
  * @param build of the primary
  * @param flags of the standby
  */
-export async function twoSites(context: TestContext, build = 'today', flags: readonly string[] = []) {
+export async function twoSites(context: Lifetime, build = 'today', flags: readonly string[] = []) {
   const lab = labOf(context, 7);
   const primary = await startMember(lab, context, {
     id: 'primary',

@@ -2,8 +2,10 @@ import { expect, test } from 'vitest';
 import { startPipe } from '../../helpers/docs/slack.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { defaultSites } from '../lab/default-sites.ts';
 import type { Lab } from '../lab/lab.ts';
 import { keepUp } from '../lab/lengths.ts';
+import { ELSEWHERE } from '../lab/nginx-ingress.ts';
 import {
   ALL_HEALTHY,
   type BothBehindNginx,
@@ -13,8 +15,17 @@ import {
 } from '../lab/nginx-sites.ts';
 import { type SitePod, stopPods } from '../lab/site.ts';
 import { cutGossip } from '../lab/site-faults.ts';
-import { categoriesAt, failuresAt, NO_FAILURE } from '../lab/site-history.ts';
-import { BOTH_HEALTHY, FAILED_OVER, listsDuring, untilDead, untilListed, WATCH_MS } from '../lab/site-reader.ts';
+import { categoriesAt, failuresAt, failuresSince, NO_FAILURE } from '../lab/site-history.ts';
+import {
+  BOTH_HEALTHY,
+  FAILED_OVER,
+  listsDuring,
+  listsNotLedBy,
+  untilDead,
+  untilListed,
+  WATCH_MS,
+} from '../lab/site-reader.ts';
+import { SERVED_BY } from '../lab/site-user.ts';
 
 const PATIENTLY = { timeout: HANG_MS, interval: 500 };
 
@@ -25,7 +36,12 @@ async function expectOngoingFailure(pod: SitePod, id: string): Promise<void> {
 }
 
 /** The cut comes first, so that the end of the pods resets no connection. Each nginx keeps running. */
-async function lose(lab: Lab, reader: NginxSite, lost: readonly NginxSite[], status: 404 | 500 | 522): Promise<void> {
+async function lose(
+  lab: Lab,
+  reader: NginxSite,
+  lost: readonly NginxSite[],
+  status: 404 | 500 | 522 | typeof ELSEWHERE,
+): Promise<void> {
   cutGossip(lab, reader, lost);
   for (const { nginx } of lost) nginx.respondWith(status);
   await stopPods(
@@ -81,6 +97,28 @@ test.for([404, 500] as const)(
     for (const pod of standby.pods) await expectOngoingFailure(pod, 'primary');
   },
 );
+
+test('mesh of two: with default settings, a lost primary whose edge redirects goes last, and returns', async (context) => {
+  const { lab, primary, standby, user } = await defaultSites(context);
+  await lose(lab, standby, [primary], ELSEWHERE);
+  expect(await user.visitPrimary()).toBe('302');
+  await untilDead(standby.pods);
+  await untilListed(standby.pods, FAILED_OVER, 2 * HANG_MS);
+  expect(await listsNotLedBy('standby', standby.pods, keepUp(WATCH_MS))).toEqual([]);
+  for (const pod of standby.pods) {
+    expect(await user.visitFirst(pod)).toBe(SERVED_BY.standby);
+    await expectOngoingFailure(pod, 'primary');
+  }
+
+  lab.network.heal();
+  primary.serveFrom(await primary.site.startBoth(primary.key, primary.flags, 200));
+  primary.nginx.respondWith('the server');
+  await untilListed(standby.pods, BOTH_HEALTHY);
+  for (const pod of standby.pods) {
+    expect(await user.visitFirst(pod)).toBe(SERVED_BY.primary);
+    await expect.poll(async () => failuresSince(pod, 'primary', new Date(0)), PATIENTLY).toEqual(['ended']);
+  }
+});
 
 test('mesh of two: a primary whose root usually returns 404 stays first if only gossip is cut', async (context) => {
   const sites = await bothBehindNginx(context, { rootStatus: 404 });
