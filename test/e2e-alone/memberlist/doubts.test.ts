@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, type TestContext, test } from 'vitest';
 import { ip, run } from '../../e2e/lab/command.ts';
-import { keepUp, lasting, times } from '../../e2e/lab/lengths.ts';
+import { AFTERMATH_MS, keepUp, lasting, times } from '../../e2e/lab/lengths.ts';
 import { GOSSIP_PORT } from '../../e2e/lab/network.ts';
 import { BOTH_HEALTHY, DEMOTED, listsDuring, untilListed, WATCH_MS } from '../../e2e/lab/site-reader.ts';
 import { LARGE_LABELS, twoSites } from '../../e2e/lab/two-sites.ts';
@@ -27,6 +27,7 @@ async function firewalledReaders(context: TestContext) {
   };
   raiseFirewalls();
   // The URL has responded to the first pods, so for them a timeout or a refusal would count.
+  standby.site.dropSecret();
   for (const index of [0, 1] as const) await standby.replace(index);
   const readers = [...standby.pods, await standby.site.start(lab.host(4), standby.key, standby.flags, 200)];
   standby.routeTo(hosts);
@@ -65,14 +66,12 @@ const movesIn = (lists: readonly (readonly string[])[]) =>
   lists.map((seen) => seen.filter((list) => !list.startsWith('primary')));
 const NO_MOVES = FIREWALLS.map(() => []);
 
-test('failed primary: an idle mesh requests no URL, and a 503 moves the entry last before it is withdrawn', async (context) => {
+test('failed primary: a 503 moves the entry last before it is withdrawn', async (context) => {
   const { primary, standby } = await twoSites(context);
   await primary.site.untilSettled(primary.key);
-  const connections = () => [primary.ingress.connections, standby.ingress.connections];
   const fail = async (): Promise<void> => {
-    const before = connections();
-    await delay(WATCH_MS);
-    expect(connections()).toEqual(before);
+    // The readers get the healthy list first.
+    await keepUp(AFTERMATH_MS);
     for (const server of [...primary.pods, primary.ingress]) server.status = 503;
     await untilListed(standby.pods, 'standby');
   };

@@ -2,7 +2,7 @@ import { expect, type TestContext, test } from 'vitest';
 import { keepUp } from '../../e2e/lab/lengths.ts';
 import { type NginxSites, nginxSites } from '../../e2e/lab/nginx-sites.ts';
 import { stopPods } from '../../e2e/lab/site.ts';
-import { BOTH_HEALTHY, DEMOTED, FAILED_OVER, listsDuring, untilListed } from '../../e2e/lab/site-reader.ts';
+import { BOTH_HEALTHY, DEMOTED, FAILED_OVER, listsDuring, untilListed, WATCH_MS } from '../../e2e/lab/site-reader.ts';
 import { blockPorts } from '../../e2e/lab/two-sites.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
@@ -35,6 +35,7 @@ async function knownSites(context: TestContext): Promise<NginxSites> {
 
 /** Gives the readers new pods, which know nothing of the primary's URL. */
 async function replaceReaders({ standby }: NginxSites): Promise<void> {
+  standby.site.dropSecret();
   for (const index of [0, 1] as const) await standby.replace(index);
 }
 
@@ -74,19 +75,16 @@ test('failing server: a URL that always returns 500 stays first until its cluste
 
 test('failing server: a hang raises a doubt although a check has outlasted an earlier hang', async (context) => {
   const sites = await knownSites(context);
-  const { primary, standby, nginx } = sites;
+  const { primary, standby } = sites;
   // With the limit that this check would set, the next one would time out before it is overdue.
   for (const { delaysMs } of primary.pods) delaysMs.push(4_500);
   await keepUp(16_000);
   await untilListed(standby.pods, BOTH_HEALTHY);
-  // No check times out in a hang of this length, so only an overdue check can make the readers test the URL.
-  const before = standby.hosts.map((host) => nginx.testsOf(host));
+  // No request at rest times out in such a hang, so only an overdue check can make the readers give up on the URL.
   hang(sites, SHORT_HANG_MS);
-  await eventually({
-    what: 'each reader has tested the URL',
-    read: () => standby.hosts.map((host) => nginx.testsOf(host)),
-    until: (counts) => counts.every((count, index) => count > (before[index] ?? 0)),
-  });
+  const watched = keepUp(WATCH_MS);
+  for (const lists of await Promise.all(standby.pods.map(async (pod) => listsDuring(pod, watched))))
+    expect(lists).toContain(DEMOTED);
 });
 
 test('failing server: a hang moves the primary last although the first request to its URL has failed', async (context) => {

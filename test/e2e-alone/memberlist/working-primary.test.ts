@@ -127,6 +127,11 @@ test.for(['today', lastRelease()])(
   async (build, context) => {
     const sites = await nginxSites(context, [], build);
     const { lab, standby } = sites;
+    await standby.site.useBuild(build);
+    await standby.replace(1);
+    await standby.site.useBuild('today');
+    // A firewall before a URL that the cluster has seen working would count as a fault.
+    standby.site.dropSecret();
     const firewalled = [lab.host(4), lab.host(5)];
     const readers: SitePod[] = [];
     for (const [index, host] of firewalled.entries()) {
@@ -134,8 +139,6 @@ test.for(['today', lastRelease()])(
       run([...host.inside, 'nft', `table ip firewall { chain out { type filter hook output priority 0; ${rule}; }; }`]);
       readers.push(await standby.site.start(host, standby.key, standby.flags, 200));
     }
-    await standby.site.useBuild(build);
-    await standby.replace(1);
     standby.routeTo([...standby.hosts, ...firewalled]);
     readers.push(...standby.pods);
     await untilListed(readers, BOTH_HEALTHY);

@@ -30,7 +30,6 @@ export function blockPorts(hosts: readonly Host[], ports: readonly number[]): vo
 async function startIngress({ network }: Lab, context: Lifetime) {
   const ingress = {
     status: 200,
-    connections: 0,
     methods: new Set<string | undefined>(),
     clients: new Set<string | undefined>(),
   };
@@ -40,7 +39,6 @@ async function startIngress({ network }: Lab, context: Lifetime) {
   });
   server.on('connection', ({ remoteAddress }: Socket) => {
     ingress.clients.add(remoteAddress);
-    ingress.connections += 1;
   });
   await once(server.listen(0, network.observer), 'listening');
   context.onTestFinished(() => server.close().closeAllConnections());

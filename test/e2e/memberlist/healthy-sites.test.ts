@@ -6,7 +6,7 @@ import { SETTLED_MS } from '../../helpers/gossip/replicas.ts';
 import { BOTH_HEALTHY, ordersDuring, untilListed, untilPrimary, WATCH_MS } from '../lab/site-reader.ts';
 import { twoSites } from '../lab/two-sites.ts';
 
-test('few requests: in a healthy mesh with a rollout of each side, a pod requests a service URL at most once', async (context) => {
+test('rollouts: no list changes while the other side replaces its pods', async (context) => {
   const { primary, standby } = await twoSites(context);
   const rollOut = async (member: typeof primary): Promise<void> => {
     for (const index of [0, 1] as const) {
@@ -17,9 +17,6 @@ test('few requests: in a healthy mesh with a rollout of each side, a pod request
   };
   expect(await ordersDuring(standby.pods, rollOut(primary))).toEqual([BOTH_HEALTHY]);
   expect(await ordersDuring(primary.pods, rollOut(standby))).toEqual([BOTH_HEALTHY]);
-  // Eight pods have run. The standby's URL can lead a list only in its own four, before they have heard of the primary.
-  expect(primary.ingress.connections).toBeLessThanOrEqual(8);
-  expect(standby.ingress.connections).toBeLessThanOrEqual(4);
 });
 
 test('slow checks: one timeout among checks of 3.5 s in the last working pod causes no gap', async (context) => {

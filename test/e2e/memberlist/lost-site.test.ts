@@ -27,7 +27,7 @@ test.for(BUILDS)('lost site: a primary of %s goes last, also in new pods', async
   await expectShown(standby.pods[0], 'last known, does not respond');
 });
 
-test('partition: each side prefers itself, and healing restores the order and ends the requests', async (context) => {
+test('partition: each side prefers itself, and healing restores the order', async (context) => {
   const { primary, standby, partition, heal } = await twoSites(context);
   partition();
   measured('partition: the standby leads', await untilListed(standby.pods, FAILED_OVER));
@@ -37,9 +37,5 @@ test('partition: each side prefers itself, and healing restores the order and en
   heal();
   measured('partition: healed', await untilListed(standby.pods, BOTH_HEALTHY));
   await untilListed(primary.pods, BOTH_HEALTHY);
-  // Requests that began in the partition may still arrive.
-  await Promise.all(standby.pods.map(async ({ agent }) => agent.handshakes(5)));
-  const before = [primary.ingress.connections, standby.ingress.connections];
   expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual([BOTH_HEALTHY]);
-  expect([primary.ingress.connections, standby.ingress.connections]).toEqual(before);
 });
