@@ -100,7 +100,7 @@ test('working primary: it stays first with one bad pod, and in a rollout whose s
   expect(movesIn(lists)).toEqual(NO_MOVES);
 });
 
-test('working primary: it stays first when a small MTU stalls the readers', async (context) => {
+test('working primary: when a small MTU stalls the readers, it stays first for those that never reached it', async (context) => {
   const { primary, readers, drop, watch, untilAllRequested } = await firewalledReaders(context);
   const lists = await watch(async () => {
     drop('ip length > 1400');
@@ -112,8 +112,10 @@ test('working primary: it stays first when a small MTU stalls the readers', asyn
       until: (values) => values.includes(1),
     });
     await untilAllRequested();
+    // The URL has responded to the last reader, and no longer does. To that one, the MTU is like a new firewall.
+    await untilListed(readers.slice(-1), DEMOTED);
   });
-  expect(movesIn(lists)).toEqual(NO_MOVES);
+  expect(movesIn(lists.slice(0, -1))).toEqual(NO_MOVES.slice(0, -1));
 });
 
 test('working primary: it stays first in blips of 3 s', async (context) => {
