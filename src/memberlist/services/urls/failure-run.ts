@@ -1,10 +1,11 @@
 import type { Reach } from './reach.ts';
 
 /**
- * The failures in a row that make a fault at rest. Nothing else speaks against the member then, so they must outlast a
- * reload of its ingress, and be more than one bad pod of two or heavy packet loss would cause.
+ * The failures in a row that make a fault at rest, and the time between their starts. Nothing else speaks against the
+ * member then, so they must outlast a reload of its ingress, and be more than one bad pod of two or heavy packet loss
+ * would cause. Silences are fewer, because those requests are all open at once, at a server that may be overloaded.
  */
-export const FAILURES_AT_REST = 8;
+export const RUN_AT_REST = { status: { failures: 16, gapMs: 125 }, silence: { failures: 8, gapMs: 250 } };
 const FAILURES_IN_DOUBT = 2;
 
 export interface Failure {
@@ -23,9 +24,11 @@ export class FailureRun {
     return this.#failures.at(-1);
   }
 
-  /** When the first of them started. */
+  /** When the first of those started that are like the last one: with a status, or silent. */
   get startedAt(): number {
-    return this.#failures[0]?.startedAt ?? Number.POSITIVE_INFINITY;
+    return (
+      this.#failures.find(({ isSilent }) => isSilent === this.last?.isSilent)?.startedAt ?? Number.POSITIVE_INFINITY
+    );
   }
 
   /** Whether the last one counts, at rest or during its doubt. */
@@ -37,17 +40,23 @@ export class FailureRun {
     return this.#failures.slice(-FAILURES_IN_DOUBT).filter((each) => each.countsInDoubt).length === FAILURES_IN_DOUBT;
   }
 
+  /** What it takes to make a fault at rest of this run. Before its first failure, an overdue request is a silence. */
+  get atRest(): typeof RUN_AT_REST.status {
+    return this.last?.isSilent === false ? RUN_AT_REST.status : RUN_AT_REST.silence;
+  }
+
   add(failure: Failure): void {
-    this.#failures = [...this.#failures, failure].slice(-FAILURES_AT_REST);
+    this.#failures = [...this.#failures, failure].slice(-RUN_AT_REST.status.failures);
   }
 
   clear(): void {
     this.#failures = [];
   }
 
-  /** How many count at rest. A silence does only if a witness has responded during the run. */
+  /** How many count at rest. Silences do only if a witness has responded since they began. */
   counted(witnesses: readonly Reach[]): number {
-    return this.pending(witnesses.filter(({ reachedAt }) => reachedAt >= this.startedAt));
+    const heard = witnesses.filter(({ reachedAt, isSilent }) => !isSilent && reachedAt >= this.startedAt);
+    return this.last?.isSilent === true && heard.length === 0 ? 0 : this.pending(heard);
   }
 
   /**

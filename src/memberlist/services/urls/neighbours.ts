@@ -1,6 +1,6 @@
 /** What the URLs of other sites say about the failure of one URL. */
 import type { UrlReply } from '../../../platform/net/url-probe.ts';
-import { isUsualOutcome } from './findings.ts';
+import { isSilence, isUsualOutcome } from './findings.ts';
 import type { WatchedUrl } from './watched-url.ts';
 
 const MAX_WITNESSES = 3;
@@ -20,9 +20,9 @@ export function witnessesOf(target: WatchedUrl, all: readonly WatchedUrl[]): rea
   return thirds.length > 0 ? thirds : others.filter(({ owner }) => owner.isLocal);
 }
 
-/** Whether a URL has failed already, or has never let this agent through. */
+/** Whether the silence of a URL is a fault already, or the URL has never let this agent through. */
 function isKnownSilent({ reach, standing, habit }: WatchedUrl): boolean {
-  return reach.isSilent && (standing.fault !== undefined || habit.usual === undefined);
+  return reach.isSilent && (isSilence(standing.fault?.reply.outcome) || habit.usual === undefined);
 }
 
 /**

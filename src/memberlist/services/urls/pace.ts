@@ -1,5 +1,4 @@
 /** When a URL gets its next request, and how long that may take. All times are monotonic. */
-import { FAILURES_AT_REST } from './failure-run.ts';
 import { type Doubt, isOutOfContact } from './findings.ts';
 import type { WatchedUrl } from './watched-url.ts';
 
@@ -11,11 +10,11 @@ const REST = { pauseMs: 10_000, members: 50 };
  */
 const FAILED = { pauseMs: 500, members: 10, share: 1 / 60 };
 const DOUBT_PAUSE_MS = 2_000;
+const NEWS_GAP_MS = 250;
 /** The times between the starts of two requests, if the second is to confirm the first. */
 const CONFIRM_MS = {
   /** A success, or an error while the checks of all the member's pods fail too. */
   atOnce: 50,
-  atRest: 250,
   /** One hiccup of this agent's own network must not fail both. */
   inDoubt: 1_000,
 };
@@ -85,16 +84,17 @@ function confirmationAt(url: WatchedUrl): number | undefined {
   // A request from before the doubt may still be open, and must not delay this one.
   if (run.last?.countsInDoubt === true && owner.doubt !== 'none' && !url.open.has(lastRequest))
     return startedAt + (owner.doubt === 'question' ? CONFIRM_MS.atOnce : CONFIRM_MS.inDoubt);
-  if (url.open.size > 0) return overlapAt(url, startedAt);
-  return url.missingFailures > 0 ? startedAt + CONFIRM_MS.atRest : undefined;
+  return lastRequest.isShort && url.open.has(lastRequest) ? undefined : runAt(url, startedAt);
 }
 
-/** Once a request at rest is overdue, those that would confirm its timeout start beside it. */
-function overlapAt(url: WatchedUrl, lastStartedAt: number): number | undefined {
-  const [oldest] = url.open;
-  const wanted = url.run.last === undefined && url.reach.isReached ? FAILURES_AT_REST : url.missingFailures;
-  if (oldest === undefined || url.lastRequest?.isShort === true || url.open.size >= wanted) return undefined;
-  return Math.max(oldest.startedAt + (url.reach.isSilent ? 0 : overdueMs(url)), lastStartedAt + CONFIRM_MS.atRest);
+/** The requests of a run at rest overlap, so that neither a distant URL nor a silent one takes longer to judge. */
+function runAt(url: WatchedUrl, lastStartedAt: number): number | undefined {
+  const { run, open, reach, missingFailures } = url;
+  const { failures, gapMs } = run.atRest;
+  if (run.last !== undefined) return open.size < missingFailures ? lastStartedAt + gapMs : undefined;
+  const [oldest] = open;
+  if (oldest === undefined || !reach.isReached || open.size >= failures) return undefined;
+  return Math.max(oldest.startedAt + overdueMs(url), lastStartedAt + gapMs);
 }
 
 /** The time of a request for a doubt, a return or a new URL, if there is any. */
@@ -104,7 +104,7 @@ function newsAt({ owner, standing, open, lastRequest, hurry, endedAt }: WatchedU
   const isNewDoubt = owner.doubt !== 'none' && lastRequest?.doubt !== owner.doubt;
   if (isNewDoubt && (open.size === 0 || lastRequest?.isShort === false)) return 0;
   if (open.size > 0) return undefined;
-  if (hurry === 'news' || standing.isReturning) return (lastRequest?.startedAt ?? 0) + CONFIRM_MS.atRest;
+  if (hurry === 'news' || standing.isReturning) return (lastRequest?.startedAt ?? 0) + NEWS_GAP_MS;
   return owner.doubt === 'none' ? undefined : endedAt + DOUBT_PAUSE_MS;
 }
 

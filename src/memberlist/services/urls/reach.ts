@@ -26,7 +26,7 @@ export class Reach {
     this.isSilent = isSilence(outcome) || outcome === 'unknown';
     if (this.isSilent) return;
     if (wasSilent) this.respondsSince = now;
-    this.reachedAt = startedAt;
+    this.reachedAt = Math.max(this.reachedAt, startedAt);
     this.#tookMs = [...this.#tookMs.slice(-1), now - startedAt];
   }
 }

@@ -30,8 +30,10 @@ export class RequestBudget {
       if (spentUntil <= now && now - requestedAt >= FORGOTTEN_MS) this.#accounts.delete(id);
   }
 
-  allows(id: NodeId, costMs: number, now: number): boolean {
-    return this.#spentMs(id, now) + costMs <= BUDGET_MS;
+  /** The monotonic time from which the member's credit is enough for a request. */
+  affordableAt(id: NodeId, costMs: number): number {
+    const spentUntil = this.#accounts.get(id)?.spentUntil;
+    return costMs === 0 || spentUntil === undefined ? 0 : spentUntil + costMs - BUDGET_MS;
   }
 
   /**

@@ -18,6 +18,12 @@ export interface Fault {
   readonly isFirm: boolean;
 }
 
+/**
+ * How a fault has come to light. If the member has `reported` it at once, it costs users too little to be worth a hold.
+ * If the member `wasOut` anyway, as while it starts, the URL has not failed them at all.
+ */
+export type Notice = 'found' | 'reported' | 'wasOut';
+
 /** Where the entries of one URL stand: in their place, held back, or last with a fault. All times are monotonic. */
 export class Standing {
   fault: Fault | undefined;
@@ -29,22 +35,19 @@ export class Standing {
   #failedAt = 0;
   #recoveredAt = Number.NEGATIVE_INFINITY;
   #isFlapping = false;
+  #wasOut = false;
   #heldUntil = Number.NEGATIVE_INFINITY;
 
   isHeld(now: number): boolean {
     return this.fault === undefined && (this.isReturning || now < this.#heldUntil);
   }
 
-  /**
-   * Begins or continues a fault.
-   *
-   * @param isReported whether the member has reported the failure at once. That costs users too little to be worth a
-   *   hold
-   */
-  fail({ reply, isFirm }: Fault, isReported: boolean, now: number): void {
+  /** Begins or continues a fault. */
+  fail({ reply, isFirm }: Fault, notice: Notice, now: number): void {
     if (this.fault === undefined) {
       this.faultSince = now;
-      this.#isFlapping = !isReported && now - this.#recoveredAt < AGAIN_MS;
+      this.#isFlapping = notice === 'found' && now - this.#recoveredAt < AGAIN_MS;
+      this.#wasOut = notice === 'wasOut';
     }
     this.fault = { reply, isFirm: isFirm || this.fault?.isFirm === true };
     this.#failedAt = now;
@@ -58,7 +61,7 @@ export class Standing {
     this.passes += 1;
     if (this.passes < RECOVERY_PASSES) return;
     this.end();
-    this.#recoveredAt = now;
+    if (!this.#wasOut) this.#recoveredAt = now;
     if (this.#isFlapping) this.#heldUntil = now + HOLD_MS;
   }
 

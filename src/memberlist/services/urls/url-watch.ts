@@ -56,6 +56,8 @@ export class UrlWatch {
   /** The first entries of the lists that count as read, the most important first. */
   #watched: readonly WatchedUrl[] = [];
   #wakeAt = Number.POSITIVE_INFINITY;
+  /** Whether a request may be due before the timer. */
+  #hasChanged = false;
 
   constructor(options: UrlWatchOptions) {
     this.#options = options;
@@ -93,7 +95,7 @@ export class UrlWatch {
     const wasListed = url.owner.isListed;
     url.noteOwner(id, owner, this.#now);
     if (mayReturn && !wasListed && owner.isListed && this.#hasLed(url)) url.standing.isReturning = true;
-    this.#active.add(url);
+    this.#activate(url);
     this.#reviewHold(url);
     const hasNews =
       before?.isListed !== owner.isListed || (before.doubt === 'question') !== (owner.doubt === 'question');
@@ -120,7 +122,7 @@ export class UrlWatch {
     this.#watched = [...new Set(leaders)].slice(0, WATCHED.inAll);
     for (const url of this.#watched) {
       if (url.lastRequest === undefined) url.hurry = 'news';
-      this.#active.add(url);
+      this.#activate(url);
     }
     if (this.#watched.some((url) => !before.includes(url))) this.#wake(this.#now);
   }
@@ -130,7 +132,8 @@ export class UrlWatch {
     const now = this.#now;
     const released = [...this.#held].filter((url) => this.#reviewHold(url));
     if (released.length > 0) this.#options.onVerdict(released.flatMap((url) => url.ownerIds));
-    if (!this.#options.isActive()) return;
+    if ((!this.#hasChanged && now < this.#wakeAt) || !this.#options.isActive()) return;
+    this.#hasChanged = false;
     this.#budget.prune(now);
     let wakeAt = Number.POSITIVE_INFINITY;
     for (const url of this.#inOrder()) {
@@ -160,6 +163,11 @@ export class UrlWatch {
     return url;
   }
 
+  #activate(url: WatchedUrl): void {
+    this.#active.add(url);
+    this.#hasChanged = true;
+  }
+
   #release(id: NodeId): void {
     const url = this.of(this.#owners.get(id)?.url);
     this.#owners.delete(id);
@@ -178,7 +186,7 @@ export class UrlWatch {
       if (known === undefined) continue;
       const before = this.#verdictOn(url);
       url.adopt(known, this.#now);
-      this.#active.add(url);
+      this.#activate(url);
       if (this.#verdictOn(url) !== before) ids.push(...url.ownerIds);
     }
     this.#options.onVerdict(ids);
@@ -197,11 +205,14 @@ export class UrlWatch {
     return [...this.#watched, ...others.toSorted((a, b) => rankOf(a) - rankOf(b))];
   }
 
-  /** The turns that the member's budget allows. */
+  /** The turns of a URL, as late as the member's budget demands. */
   #turnsOf(url: WatchedUrl): readonly Turn[] {
     const turns = turnsOf(url, this.#watched.includes(url), this.#owners.size);
     if (turns.length === 0 && url.open.size === 0) this.#active.delete(url);
-    return turns.filter(({ costMs }) => this.#budget.allows(url.owner.id, costMs, this.#now));
+    return turns.map(({ at, costMs }) => ({
+      at: Math.max(at, this.#budget.affordableAt(url.owner.id, costMs)),
+      costMs,
+    }));
   }
 
   #wake(at: number): void {
@@ -210,6 +221,7 @@ export class UrlWatch {
     this.#options.requester.after(Math.max(1, Math.ceil(at - this.#now)), () => {
       if (this.#wakeAt !== at) return;
       this.#wakeAt = Number.POSITIVE_INFINITY;
+      this.#hasChanged = true;
       this.run();
     });
   }
@@ -237,6 +249,7 @@ export class UrlWatch {
   #ended(url: WatchedUrl, request: UrlRequest, reply: UrlReply): void {
     url.open.delete(request);
     url.endedAt = this.#now;
+    this.#hasChanged = true;
     if (url.open.size === 0) this.#open.delete(url);
     const before = this.#verdictOn(url);
     if (!url.isOvertaken(request, reply) && this.of(url.url) === url) this.#take(url, request, reply);
@@ -269,7 +282,7 @@ export class UrlWatch {
       const outdated = others.filter(({ lastRequest }) => (lastRequest?.startedAt ?? Number.NEGATIVE_INFINITY) < since);
       for (const other of isOpen ? outdated : []) {
         other.hurry = 'witness';
-        this.#active.add(other);
+        this.#activate(other);
       }
       return others;
     };
@@ -278,7 +291,7 @@ export class UrlWatch {
       const others = [...known].filter((each) => each !== url && each.owner.isListed).slice(0, WATCHED.inAll);
       return { witnesses: [], isShared: isSharedChange(url, reply, ask(others)) };
     }
-    const needsWitness = isSilence(finding) && url.habit.usual !== undefined && !request.isShort;
+    const needsWitness = isSilence(finding) && url.habit.usual !== undefined;
     const witnesses = needsWitness ? witnessesOf(url, [...new Set([...this.#watched, ...this.#urls.values()])]) : [];
     return { witnesses: ask(witnesses).map(({ reach }) => reach), isShared: false };
   }

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { NodeId } from '../../../base/brands.ts';
 import type { UrlReply } from '../../../platform/net/url-probe.ts';
-import { FAILURES_AT_REST, FailureRun } from './failure-run.ts';
+import { FailureRun } from './failure-run.ts';
 import {
   DOUBTS,
   type Doubt,
@@ -14,7 +14,7 @@ import {
 } from './findings.ts';
 import { Habit } from './habit.ts';
 import { Reach } from './reach.ts';
-import { Standing } from './standing.ts';
+import { type Notice, Standing } from './standing.ts';
 import type { FailedRequests } from './uplink.ts';
 import type { KnownUrl } from './watch-memory.ts';
 
@@ -120,7 +120,7 @@ export class WatchedUrl {
   adopt({ usual, fault, changedAt }: KnownUrl, now: number): void {
     this.habit.usual = usual ?? this.habit.usual;
     const works = this.lastReply !== undefined && this.#isSuccess(this.habit.findingOf(this.lastReply));
-    if (fault !== undefined && !works) this.standing.fail(fault, true, now);
+    if (fault !== undefined && !works) this.standing.fail(fault, 'reported', now);
     // A pod whose requests say nothing would otherwise keep an adopted fault for ever.
     if (fault === undefined && !this.run.isFailing && changedAt > 0) this.standing.end();
   }
@@ -128,7 +128,7 @@ export class WatchedUrl {
   /** Whether a later request has ended first, so that this reply tells nothing new. */
   isOvertaken({ startedAt }: UrlRequest, { outcome }: UrlReply): boolean {
     const failedAt = this.run.last?.startedAt ?? Number.NEGATIVE_INFINITY;
-    return startedAt < this.reach.reachedAt || (outcome === 'timeout' && startedAt < failedAt);
+    return isSilence(outcome) && (startedAt < this.reach.reachedAt || (outcome === 'timeout' && startedAt < failedAt));
   }
 
   /** Judges the reply to a request, and returns what it has found. */
@@ -156,9 +156,9 @@ export class WatchedUrl {
     return isNewStatus && this.owner.passesPublicCheck && now - faultSince >= VOUCHED_MS;
   }
 
-  /** A new redirect is no success while it may stand for a lost site, or for one that is only just booting. */
+  /** A new redirect may lead to a status page. So it ends a fault only when it has become usual. */
   #isSuccess(finding: Finding): boolean {
-    if (finding === 'redirect') return !isOutOfContact(this.owner.doubt) && this.standing.fault?.isFirm !== false;
+    if (finding === 'redirect') return !isOutOfContact(this.owner.doubt) && this.standing.fault === undefined;
     return finding === 'response' || finding === 'refusal';
   }
 
@@ -173,22 +173,27 @@ export class WatchedUrl {
     // Some networks do not lead from every node back to their own ingress, so another pod's success says nothing there.
     const isReached = this.reach.isReached || (this.habit.usual !== undefined && !owner.isLocal);
     const isSilent = isSilence(finding);
-    const isCutShort = finding === 'timeout' && request.isShort;
-    const isKnown = this.habit.usual !== undefined && (isReached || !isSilent);
-    const countsAtRest = failsAtRest(finding) && isKnown && !isCutShort;
+    const isKnown = failsAtRest(finding) && this.habit.usual !== undefined && (isReached || !isSilent);
+    const countsAtRest = isKnown && !(finding === 'timeout' && request.isShort);
     // The doubt may have changed during the request. A failure must count under both.
     const countsInDoubt = [request.doubt, owner.doubt].every((doubt) => failsInDoubt(finding, doubt, isReached));
     run.add({ startedAt: request.startedAt, countsInDoubt, countsAtRest, isSilent });
-    const mayCount = countsAtRest && (!isSilent || witnesses.some((each) => !each.isSilent));
-    const counted = run.counted(witnesses);
-    const isFirm = mayCount && (counted === FAILURES_AT_REST || !isSilent);
-    const isDecisive = countsInDoubt && finding === 'timeout' && request.isDecisive;
-    const isConfirmed =
-      standing.fault !== undefined || run.isFaultInDoubt || isDecisive || counted === FAILURES_AT_REST;
-    if ((countsInDoubt || mayCount) && isConfirmed)
-      standing.fail({ reply, isFirm }, owner.doubt === 'question' && finding !== 'timeout', now);
-    else if (mayCount) this.missingFailures = Math.max(1, FAILURES_AT_REST - run.pending(witnesses));
-    else if (!countsInDoubt) standing.abstain(!isOutOfContact(owner.doubt) && finding !== 'rateLimit', now);
+    const mayCount = isKnown && (!isSilent || witnesses.some((each) => !each.isSilent));
+    const isFirm = countsAtRest && mayCount && (!isSilent || run.counted(witnesses) >= run.atRest.failures);
+    const isFaultInDoubt = countsInDoubt && (run.isFaultInDoubt || (finding === 'timeout' && request.isDecisive));
+    const isFaultAtRest = isFirm && run.counted(witnesses) >= run.atRest.failures;
+    // A URL that has failed, or whose member was out until just now, needs no second failure.
+    const goesOn = (standing.fault !== undefined || standing.isReturning) && (countsInDoubt || isFirm);
+    if (isFaultInDoubt || isFaultAtRest || goesOn) standing.fail({ reply, isFirm }, this.#noticeOf(finding), now);
+    else if (!mayCount && !countsInDoubt)
+      standing.abstain(!isOutOfContact(owner.doubt) && finding !== 'rateLimit', now);
+    else standing.passes = 0;
+    if (mayCount) this.missingFailures = Math.max(1, run.atRest.failures - run.pending(witnesses));
+  }
+
+  #noticeOf(finding: Finding): Notice {
+    if (!this.owner.isListed || this.standing.isReturning) return 'wasOut';
+    return this.owner.doubt === 'question' && finding !== 'timeout' ? 'reported' : 'found';
   }
 }
 

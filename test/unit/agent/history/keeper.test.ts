@@ -62,7 +62,7 @@ function cluster(value: Uint8Array = Uint8Array.of()) {
       logger,
     });
     running.set(history, clock);
-    keeper.start();
+    void keeper.start();
     const lines = () => {
       const { members, until } = history.read();
       const json = outagesJson('eu', members.get('eu') ?? { since: 0, periods: [] }, until);

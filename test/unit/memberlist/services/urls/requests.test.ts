@@ -95,7 +95,7 @@ describe('the watch of URLs requests', () => {
     const sites = watched();
     expect(sites.secondsUntil('us', { eu: 502 })).toBeLessThan(15);
     const times = sites.requests.filter(({ name }) => name === 'eu').map(({ at }) => at);
-    expect(times).toHaveLength(8);
+    expect(times).toHaveLength(16);
     expect(sites.seconds - Math.min(...times)).toBeLessThan(2);
   });
 });
