@@ -3,13 +3,21 @@
  * a special case in the product. A test checks that the page has the sentence that tells users so.
  */
 export const EXCUSES = {
-  cachedResponse: {
+  standIn: {
     page: 'docs/limits.md',
-    says: 'If a CDN responds for it from a cache, or with a redirect or a challenge, it keeps its place.',
+    says: 'If a CDN responds for a lost site from its cache, or with a challenge, that site keeps its place',
   },
-  usualResponseUnknown: {
+  changedRoot: {
     page: 'docs/limits.md',
-    says: 'A 404 or 500 moves it only if the pod knows that the URL usually returns no such error',
+    says: 'A root that begins to return 404 or 500 at one working site looks like a fault',
+  },
+  newFirewall: {
+    page: 'docs/limits.md',
+    says: 'A new firewall between an agent and a URL looks like a fault too',
+  },
+  unwatchable: {
+    page: 'docs/limits.md',
+    says: 'A broken URL goes unnoticed by a cluster that has never seen it working, or whose requests reach no other URL either',
   },
   onlyPeer: {
     page: 'docs/limits.md',
@@ -30,10 +38,6 @@ export const EXCUSES = {
   noNews: {
     page: 'docs/internals/services.md',
     says: 'Without gossip, an agent learns of no recovery and of no start or end of a maintenance.',
-  },
-  staleReturn: {
-    page: 'docs/internals/replicas.md',
-    says: 'When two pods of a lost cluster start together, a reader can show its old `READY` for some seconds',
   },
   startingReader: {
     page: 'docs/internals/services.md',

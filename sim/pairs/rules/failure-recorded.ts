@@ -2,17 +2,18 @@ import type { Excuse } from '../excuses.ts';
 import { type PodRecording, periodAt, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
 import { type Rule, SETTLE_SECONDS, throughout } from './rule.ts';
-import { hearsNothing, hiddenLossOf } from './unknowable.ts';
+import { hearsNothing, hiddenFaultOf } from './unknowable.ts';
 
-/** The seconds that a replica waits for the answer to its question. */
-const QUESTION_SECONDS = 10;
+/** An entry that returns is held back without an outage, until its failure is confirmed within so many seconds. */
+const HELD_SECONDS = 1;
 
 /** A site that has failed has an outage at the other sites. */
 export const failureRecorded: Rule = (truth, pod) =>
   truth.othersOf(pod.site).flatMap((site) =>
     throughout(pod, (at) => {
       const window: Window = [at - SETTLE_SECONDS, at];
-      if (window[0] < pod.from || truth.was(site, window, 'works', 'maintenance')) return undefined;
+      if (window[0] < pod.from || truth.was(site, [window[0], at + HELD_SECONDS], 'works', 'maintenance'))
+        return undefined;
       const period = periodAt(pod, site, at);
       if (period?.kind === 'failure') return undefined;
       const others = truth.othersOf(site).map((other) => truth.describe(other, at));
@@ -29,16 +30,5 @@ function excuseOf(truth: Truth, pod: PodRecording, site: string, window: Window)
   if (isUnheard && kind === 'maintenance') return 'noNews';
   // The site has left the list without a test of its URL, because contact was lost while its question was open.
   if (isUnheard && kind === 'unobserved' && valueAt(pod.lists, window[1])?.includes(site) === false) return 'noNews';
-  return (
-    hiddenLossOf(truth, pod, site, window) ?? (isStaleReturn(truth, pod, site, window) ? 'staleReturn' : undefined)
-  );
-}
-
-/** Whether a lost site has just got new pods, and its outage is interrupted for no more than one question. */
-function isStaleReturn(truth: Truth, pod: PodRecording, site: string, window: Window): boolean {
-  const [, at] = window;
-  const failures = pod.periods.filter(({ id, kind }) => id === site && kind === 'failure');
-  const endedAt = failures.findLast(({ start }) => start <= at)?.end ?? Number.NEGATIVE_INFINITY;
-  const resumedAt = failures.find(({ start }) => start > at)?.start ?? Number.POSITIVE_INFINITY;
-  return truth.was(site, window, 'lost') && !truth.is(site, at, 'lost') && resumedAt - endedAt <= QUESTION_SECONDS;
+  return hiddenFaultOf(truth, pod, site, window);
 }

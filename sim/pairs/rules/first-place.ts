@@ -2,7 +2,7 @@ import type { Excuse } from '../excuses.ts';
 import { type PodRecording, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
 import { type Rule, SETTLE_IN_LAST_RESORT_SECONDS, SETTLE_SECONDS, throughout } from './rule.ts';
-import { hiddenLossOf } from './unknowable.ts';
+import { hiddenFaultOf, seemingFaultOf } from './unknowable.ts';
 
 /** A site that does not work is not first, and the list is not empty, while another site works. */
 export const firstPlace: Rule = (truth, pod) => {
@@ -17,7 +17,7 @@ export const firstPlace: Rule = (truth, pod) => {
     before = first;
     if (at - wrongSince < SETTLE_SECONDS) return undefined;
     const better = truth.sites.find((site) => {
-      const failsPublicCheck = truth.was(site, [at - SETTLE_SECONDS, at], 'redirect');
+      const failsPublicCheck = truth.was(site, [at - SETTLE_SECONDS, at], 'checkFails');
       const from = at - (failsPublicCheck ? SETTLE_IN_LAST_RESORT_SECONDS : SETTLE_SECONDS);
       return wrongSince <= from && truth.always([from, at], (each) => isUsable(site, each));
     });
@@ -37,5 +37,7 @@ function excuseOf(truth: Truth, pod: PodRecording, better: string, window: Windo
   if (isUnheard(better) && !list.includes(better)) return 'noNews';
   if (first === undefined) return undefined;
   if (isUnheard(first) && truth.serves(pod.site, first, at)) return 'noNews';
-  return hiddenLossOf(truth, pod, first, window);
+  const seeming = seemingFaultOf(truth, pod.site, better, window);
+  // A site that fails only its own check is a last resort, and stands ahead of a broken one.
+  return hiddenFaultOf(truth, pod, first, window) ?? (seeming === 'failsOwnCheck' ? undefined : seeming);
 }

@@ -2,7 +2,7 @@ import type { Excuse } from '../excuses.ts';
 import { periodAt, type RecordedPeriod } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
 import { type Finding, type Rule, SETTLE_SECONDS, throughout } from './rule.ts';
-import { hearsNothing } from './unknowable.ts';
+import { hearsNothing, seemingFaultOf } from './unknowable.ts';
 
 type Claim = Pick<RecordedPeriod, 'id' | 'start' | 'cause'>;
 
@@ -34,14 +34,15 @@ function judge(truth: Truth, reader: string, claim: Claim, at: number): Finding 
 }
 
 function excuseOf(truth: Truth, reader: string, { id, start }: Claim, window: Window): Excuse | undefined {
-  if (truth.was(id, window, 'redirect', 'blip')) return 'failsOwnCheck';
+  const seeming = seemingFaultOf(truth, reader, id, window);
+  if (seeming !== undefined) return seeming;
   if (id === reader) return truth.ever(window, (at) => hearsNothing(truth, reader, at)) ? 'allSilent' : undefined;
   const before: Window = [start - SETTLE_SECONDS, start];
   if (truth.was(reader, window, 'uplink')) {
     const witnesses = truth.othersOf(reader).filter((site) => site !== id);
     if (witnesses.every((site) => truth.was(site, before, 'noAgent', 'gossipCut', 'uplink'))) return 'onlyPeer';
   }
-  const wasOut = truth.ever(before, (at) => !truth.is(id, at, 'works') || truth.is(id, at, 'redirect', 'uplink'));
+  const wasOut = truth.ever(before, (at) => !truth.is(id, at, 'works') || truth.is(id, at, 'checkFails', 'uplink'));
   if (wasOut && truth.ever(window, (at) => !truth.gossips(reader, id, at))) return 'noNews';
   return truth.sites.length > 2 && truth.was(id, window, 'gossipCut') ? 'agentFoundDead' : undefined;
 }
