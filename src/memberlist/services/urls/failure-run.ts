@@ -64,7 +64,9 @@ export class FailureRun {
    * too never does, because this agent's own network may have been down.
    */
   pending(witnesses: readonly Reach[]): number {
-    const from = Math.min(...witnesses.filter(({ isSilent }) => !isSilent).map(({ respondsSince }) => respondsSince));
+    const heardSince = witnesses.filter(({ isSilent }) => !isSilent).map(({ respondsSince }) => respondsSince);
+    // A URL that has just returned a status is its own witness.
+    const from = this.last?.isSilent === true ? Math.min(...heardSince) : Number.NEGATIVE_INFINITY;
     return this.#failures.filter((each) => each.countsAtRest && (!each.isSilent || each.startedAt >= from)).length;
   }
 }

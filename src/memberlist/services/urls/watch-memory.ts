@@ -62,7 +62,7 @@ export class WatchMemory {
   /** Notes that a reader has asked for a list. Returns whether that list did not count as read before. */
   noteRead(query: ServiceQuery, wall: number): boolean {
     const key = keyOf(query);
-    const isNew = wall - (this.#queries.get(key)?.readAt ?? Number.NEGATIVE_INFINITY) >= READ_MS;
+    const isNew = !isRead(this.#queries.get(key), wall);
     this.#queries.delete(key);
     this.#queries.set(key, { query, readAt: wall });
     if (!isNew) return false;
@@ -73,7 +73,7 @@ export class WatchMemory {
 
   /** The queries whose lists count as read, the latest first. */
   queries(wall: number): readonly ServiceQuery[] {
-    const read = [...this.#queries.values()].filter(({ readAt }) => wall - readAt < READ_MS);
+    const read = [...this.#queries.values()].filter((each) => isRead(each, wall));
     return read.map(({ query }) => query).toReversed();
   }
 
@@ -93,6 +93,11 @@ export class WatchMemory {
     this.#queries = new Map([...latest].toSorted(([, a], [, b]) => a.readAt - b.readAt).slice(-MAX_QUERIES));
     this.#listeners.notify(new Set(newer.map(([key]) => key)));
   }
+}
+
+/** A read that lies far in the future comes from a wrong clock, and must not count for ever. */
+function isRead(read: ReadQuery | undefined, wall: number): boolean {
+  return read !== undefined && Math.abs(wall - read.readAt) < READ_MS;
 }
 
 function keyOf({ selector, prefer }: ServiceQuery): string {
