@@ -13,6 +13,8 @@ export interface Service {
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** True if the agent has lost contact with the cluster, and only remembers its server as ready. */
   readonly lastKnown?: boolean | undefined;
+  /** True if the service fails its own check, and is listed only because no other one works. */
+  readonly lastResort?: boolean | undefined;
   /**
    * This is false if the URL has failed the agent's test or the cluster's own public check. Use such a service only if
    * there is no other. It can be true only for a last known service.

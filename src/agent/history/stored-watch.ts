@@ -1,4 +1,6 @@
-/** The part of a stored history that holds the readers' queries, and what is known of the URLs that lead their lists. */
+/**
+ * The part of a stored history that holds the readers' queries, and what is known of the URLs that lead their lists.
+ */
 import * as z from 'zod';
 import { isLine, isUnixMillis } from '../../base/metadata.ts';
 import { USUAL_OUTCOMES } from '../../memberlist/services/urls/findings.ts';

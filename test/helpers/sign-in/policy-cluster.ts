@@ -44,7 +44,7 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
   const service = {
     isFirstCheckOpen: false,
     get findings() {
-      return isCopy?.() === true ? { isCopy: true, lastCheckFailure: undefined, hasPublicCheck: false } : undefined;
+      return isCopy?.() === true ? { isCopy: true, lastCheckFailure: undefined, othersMayDiffer: false } : undefined;
     },
   };
   const list = judgedListOf(node, config, service, { warnings: () => [] });

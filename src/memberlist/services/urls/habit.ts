@@ -33,7 +33,9 @@ export class Habit {
     if (now - since >= STATUS_MS) this.usual = { ...this.usual, outcome };
   }
 
-  /** Takes any other reply. An error or a redirect may then be the outage, so only a plain response makes a URL seen. */
+  /**
+   * Takes any other reply. An error or a redirect may then be the outage, so only a plain response makes a URL seen.
+   */
   doubt(reply: UrlReply, isListed: boolean): void {
     this.#change = undefined;
     if (isListed && reply.outcome === 'response' && reply.redirectsTo === undefined) this.usual ??= firstUsualOf(reply);

@@ -116,7 +116,9 @@ function failedPauseMs({ owner, standing, hopedAt, endedAt }: WatchedUrl, member
   return Math.min(restPauseMs(members), Math.max(leastMs, ageMs * FAILED.share));
 }
 
-/** A factor from 0.9 to 1.1 that follows from a time, so that neither the agents nor a flapping ingress fall into step. */
+/**
+ * A factor from 0.9 to 1.1 that follows from a time, so that neither the agents nor a flapping ingress fall into step.
+ */
 function jitterOf(at: number): number {
   return 0.9 + 0.2 * (Math.abs(at * Math.SQRT2) % 1);
 }

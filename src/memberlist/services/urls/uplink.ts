@@ -44,8 +44,8 @@ export class Uplink {
 }
 
 /**
- * Whether a finding is an error status, a new redirect or a bad certificate that must have come from the other site. Over plain HTTP, a proxy at this
- * agent's own site sends the same errors when it reaches nothing.
+ * Whether a finding is an error status, a new redirect or a bad certificate that must have come from the other site.
+ * Over plain HTTP, a proxy at this agent's own site sends the same errors when it reaches nothing.
  */
 export function isErrorOfSite(url: string, finding: Finding): boolean {
   return (

@@ -107,7 +107,9 @@ export class UrlWatch {
     this.#uplink.noteSign(at);
   }
 
-  /** Takes the URLs of each list that counts as read, in the order that its reader prefers. The latest list is first. */
+  /**
+   * Takes the URLs of each list that counts as read, in the order that its reader prefers. The latest list is first.
+   */
   watch(lists: readonly (readonly string[])[]): void {
     const ranked = lists.flatMap((list) =>
       list

@@ -63,7 +63,9 @@ export class WatchedUrl {
   readonly reach = new Reach();
   readonly run = new FailureRun();
   readonly open = new Set<UrlRequest>();
-  /** The member that decides how the URL is judged. If several share it, that is a listed one with the gravest doubt. */
+  /**
+   * The member that decides how the URL is judged. If several share it, that is a listed one with the gravest doubt.
+   */
   owner: UrlOwner;
   lastRequest: UrlRequest | undefined;
   lastReply: UrlReply | undefined;
