@@ -37,7 +37,7 @@ test('--check-last-known=false: the agent sends no request, and a failing primar
   primary.ingress.status = 503;
   cutGossip();
   await untilDead(standby.pods);
-  await untilListed(primary.pods, 'primary, standby (remembered, responds)');
+  await untilListed(primary.pods, 'standby (remembered, responds), primary (fails)');
   expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual([BOTH_HEALTHY]);
   await untilListed(standby.pods, 'primary (remembered), standby');
   // The primary's own pods do request the URL, because it leads their lists.
