@@ -80,6 +80,12 @@ export class Sites {
     this.list.update();
   }
 
+  /** Stops the node, which then has no members, and lets the open requests end. */
+  stop(): void {
+    this.#members.clear();
+    for (const { run } of this.#timers.splice(0)) run();
+  }
+
   /** Lets time pass without a reader. The node takes a step every `stepSeconds`. */
   wait(seconds: number, stepSeconds = 1): void {
     for (const end = this.#now + seconds * 1_000; this.#now < end; ) {
@@ -152,7 +158,7 @@ export class Sites {
       status: () => nodeStatus({ isolated: this.isIsolated }),
       lastContact: () => unixMillis(this.isIsolated ? NOON : NOON + this.#now),
       history: () => [],
-      listening: () => true,
+      listening: () => this.#members.size > 0,
       warnings: () => [],
       isRevoked: () => false,
     };
