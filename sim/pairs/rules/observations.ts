@@ -16,7 +16,8 @@ function has(...facts: readonly Fact[]): Holds {
 }
 
 const isBroken: Holds = (truth, _reader, site, at) => !truth.is(site, at, 'works');
-const isSilent: Holds = (truth, reader, site, at) => !responds(truth, reader, site, at) || truth.is(reader, at, 'lossy');
+const isSilent: Holds = (truth, reader, site, at) =>
+  !responds(truth, reader, site, at) || truth.is(reader, at, 'lossy');
 
 /** Each thing that an outage can say was observed, and what makes it true. One of the conditions must have held. */
 const OBSERVATIONS: readonly (readonly [RegExp, ...Holds[]])[] = [

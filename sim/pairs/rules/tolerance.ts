@@ -24,7 +24,9 @@ export const tolerance: Rule = (truth, pod) =>
 /** Whether nothing but blips has begun or ended in a window. Any other event may rightly take a site out. */
 function isOtherwiseSteady(truth: Truth, window: Window): boolean {
   const othersAt = (at: number): string =>
-    truth.sites.map((site) => truth.factsOf(site, at).filter((fact) => fact !== 'blip' && fact !== 'checkFails')).join(';');
+    truth.sites
+      .map((site) => truth.factsOf(site, at).filter((fact) => fact !== 'blip' && fact !== 'checkFails'))
+      .join(';');
   const first = othersAt(window[0]);
   return truth.always(window, (at) => othersAt(at) === first);
 }
