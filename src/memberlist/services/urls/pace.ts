@@ -109,10 +109,11 @@ function newsAt({ owner, standing, open, lastRequest, hurry, endedAt }: WatchedU
 }
 
 function failedPauseMs({ owner, standing, hopedAt, endedAt }: WatchedUrl, members: number): number {
-  if (owner.isListed && owner.doubt !== 'none') return DOUBT_PAUSE_MS;
+  const isInDoubt = owner.isListed && owner.doubt !== 'none';
+  if (isOutOfContact(owner.doubt)) return DOUBT_PAUSE_MS;
+  if (hopedAt > endedAt && !isInDoubt) return FAILED.pauseMs;
   const ageMs = endedAt - Math.max(standing.faultSince, hopedAt);
-  const leastMs = FAILED.pauseMs * Math.max(1, members / FAILED.members);
-  if (hopedAt > endedAt) return FAILED.pauseMs;
+  const leastMs = Math.max(isInDoubt ? DOUBT_PAUSE_MS : FAILED.pauseMs, (FAILED.pauseMs * members) / FAILED.members);
   return Math.min(restPauseMs(members), Math.max(leastMs, ageMs * FAILED.share));
 }
 
