@@ -41,7 +41,9 @@ export function registerMembers(program: Command): void {
       'only members whose agent is in this state; repeatable. DEAD includes LEFT',
       collect,
     )
-    .addOption(new Option('--problems', 'only members with a problem, or whose server fails').conflicts('problem'))
+    .addOption(
+      new Option('--problems', 'only members with a problem, or whose server fails or starts').conflicts('problem'),
+    )
     .addOption(filterOption('problem'));
   for (const name of FILTER_NAMES) {
     if (name !== 'problem') members.addOption(filterOption(name));
@@ -188,8 +190,8 @@ not running yet.
 
 members=N counts all listed members, including dead ones;
 healthy=N counts those whose agent is HEALTHY and whose API server is not known to fail.
-services=N and service=ID look at the list of "muster services", without the
-entries that do not respond.
+services=N and service=ID look at the list of "muster services", without
+last resorts and entries whose URL has failed.
 
 ${TOKEN_HELP}
 

@@ -1,5 +1,6 @@
 import { err, ok } from '../../base/result.ts';
 import type { MemberOutages } from '../../memberlist/json/outage-text.ts';
+import { lastResortIds } from '../../memberlist/services/last-resort.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
 import { fetchEvents, fetchInfo, fetchMemberlist } from '../../remote/agent-api.ts';
 import { judgedList } from '../../remote/judged-list.ts';
@@ -7,7 +8,6 @@ import type { NodeAccess } from '../../remote/node-access.ts';
 import { fetchOutages } from '../../remote/outages.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
 import { markUnjudged } from '../events/unjudged.ts';
-import { lastResortIds } from '../members/last-resort.ts';
 import { fetchPerson } from '../members/roles.ts';
 import { unknownIdText } from '../members/summary.ts';
 import { type OutputFlags, runOnNode } from '../node-command.ts';

@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { LISTED_FIELDS } from '../../base/member-fields.ts';
 import { type MemberOutages, ongoingOutage, outageLines } from '../../memberlist/json/outage-text.ts';
 import { RECORD_MISSING } from '../../memberlist/port/readiness.ts';
+import { AS_LAST_RESORT } from '../../memberlist/services/last-resort.ts';
 import type { ServerFacts } from '../../memberlist/verdict/api-server.ts';
 import { whyNoTunnels } from '../../memberlist/verdict/auth-server.ts';
 import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../memberlist/verdict/features.ts';
@@ -11,10 +12,8 @@ import { agentText, shownState } from '../../memberlist/verdict/member-state.ts'
 import { policyStatusOf } from '../../memberlist/verdict/policy.ts';
 import { timeLeftText } from '../../memberlist/verdict/problems.ts';
 import { firstOf, type Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
-import { serviceNoteOf } from '../../memberlist/verdict/service.ts';
 import { eventLine, narratedLines, newest } from '../events/text.ts';
 import type { MarkedEvent } from '../events/unjudged.ts';
-import { lastResortText } from '../members/last-resort.ts';
 import type { Person } from '../members/roles.ts';
 import { HEALTH_STYLES } from '../members/table.ts';
 import { type Style, stateStyle, styled } from '../terminal/table.ts';
@@ -58,9 +57,7 @@ export function descriptionLines(
 ): string[] {
   const { state, verdict } = member;
   const health = member.verdict.category;
-  const outage = ongoingOutage(verdict.category, history?.outages);
-  const outSince = outage?.start;
-  const note = serviceNoteOf(member, { isForScripts: !terminal, hasOutage: outage?.kind === 'failure' });
+  const outSince = ongoingOutage(verdict.category, history?.outages)?.start;
   const since = (at?: string | number): string => (at === undefined ? '' : ` since ${pastTime(at, asOf)}`);
   const isAgentOut = outSince !== undefined && member.peerState !== 'HEALTHY';
   const agent = agentText(member, terminal) + since(isAgentOut ? undefined : member.since);
@@ -76,8 +73,8 @@ export function descriptionLines(
     ['Warning', isOutdated === true ? [`this entry is outdated: ${RECORD_MISSING}`] : [], 'warning'],
     ['Agent', [agent], stateStyle(shownState(member))],
     ...ifPresent('Last error', member.lastError),
-    ...serviceFacts(member, note?.text, asOf, outSince === undefined),
-    ['Clients', isLastResort === true ? [lastResortText('this server')] : [], 'warning'],
+    ...serviceFacts(member, verdict.serviceNote?.text, asOf, outSince === undefined),
+    ['Clients', isLastResort === true ? [`get this server ${AS_LAST_RESORT}`] : [], 'warning'],
     ...(person === undefined ? [] : [['Your role', [roleText(member.id, person)]] as const]),
     ...listedFacts(member, true),
     ...(usesKubernetes(state, member.apiServer) ? kubernetesFacts(member, asOf) : []),
@@ -92,7 +89,7 @@ export function descriptionLines(
     ['Broken links', linkSentences(verdict.brokenLinks).map(({ text }) => text)],
     ['Last seen', [pastTime(member.lastSeen, asOf)]],
     ...listedFacts(member, false),
-    ['Outages', history === undefined ? [] : outageTexts(history, terminal)],
+    ['Outages', history === undefined ? [] : outageTexts(history)],
   ];
   const widest = Math.max(...facts.map(([name]) => name.length + 1));
   const factLines = facts.flatMap(([name, texts, style]) =>
@@ -106,8 +103,8 @@ export function descriptionLines(
   ];
 }
 
-function outageTexts(history: MemberOutages, terminal: boolean): readonly string[] {
-  const lines = outageLines(history, terminal).map(
+function outageTexts(history: MemberOutages): readonly string[] {
+  const lines = outageLines(history).map(
     ({ start, length, name, cause }) => `${zonedTime(new Date(start))}  ${name} (${length}): ${cause}`,
   );
   const total = history.outages.reduce((sum, { count }) => sum + count, 0);
@@ -170,7 +167,8 @@ function serviceFacts(
     '$1, failing since',
   );
   const text = note === undefined ? status : `${service.status}, ${note}`;
-  return [['Service', [text]], ...ifPresent('Service URL', service.url)];
+  const lastCheck = note !== undefined && service.cause !== undefined ? service.message : undefined;
+  return [['Service', [text]], ...ifPresent('Last check', lastCheck), ...ifPresent('Service URL', service.url)];
 }
 
 function expiryText({ certificateExpiresAt, verified }: JudgedMember, asOf: number): string {

@@ -34,6 +34,21 @@ export function notChecked(what: string, reason: string): Finding {
   return { what, text: `not checked: ${reason}`, isSkipped: true };
 }
 
+/** The checks that are about one thing, unlike those of peers or pods, which have a finding for each. */
+const OF_ONE_THING: ReadonlySet<string> = new Set(['agent', 'certificate', 'service']);
+
+/**
+ * Returns the findings without an "ok" that another finding takes back, as when peers refuse a valid certificate. They
+ * end with a revocation, because later failures are its effects, and their advice would mislead.
+ */
+export function reconciled(findings: readonly Finding[]): readonly Finding[] {
+  const revokedAt = findings.findIndex(({ isRevocation }) => isRevocation);
+  const relevant = revokedAt === -1 ? findings : findings.slice(0, revokedAt + 1);
+  const faulty = new Set(relevant.filter(({ isProblem }) => isProblem).map(({ what }) => what));
+  const isTakenBack = (what: string): boolean => OF_ONE_THING.has(what) && (revokedAt !== -1 || faulty.has(what));
+  return relevant.filter((finding) => statusOf(finding) !== 'ok' || !isTakenBack(finding.what));
+}
+
 /** Formats a finding for a pipe. Scripts rely on this format. */
 export function formatFinding(finding: Finding): string {
   const { what, text, remedy, snippet = [] } = finding;

@@ -55,7 +55,7 @@ export function infoLines(info: NodeInfo, options: InfoTextOptions): string[] {
   const { state, software, startedAt } = info;
   const isOutbound = isOutboundAddress(info.gossipAddress);
   const policy = policyStatusOf(state);
-  const note = ownServiceNote(info, !terminal);
+  const note = ownServiceNote(info);
   const cause = note?.kind === 'unusable' ? { message: note.text } : {};
   const hasSignIn = authServerPresence({ ...info, outbound: isOutbound }) !== 'none';
   const port = isOutbound ? undefined : portTitle(state.apiPort, hasSignIn);
@@ -85,12 +85,9 @@ export function infoLines(info: NodeInfo, options: InfoTextOptions): string[] {
   return facts.map(([name, text, style]) => `${name.padEnd(widest)}   ${styled(visible(text), style, color)}`);
 }
 
-export function ownServiceNote(info: NodeInfo, isForScripts: boolean): ServiceNote | undefined {
+export function ownServiceNote(info: NodeInfo): ServiceNote | undefined {
   const { state, service, serviceMaintenance: maintenance } = info;
-  return serviceNoteOf(
-    { peerState: 'HEALTHY', state, service: service && { ...service, maintenance } },
-    { isForScripts },
-  );
+  return serviceNoteOf({ peerState: 'HEALTHY', state, service: service && { ...service, maintenance } });
 }
 
 function outboundFacts({ id }: NodeInfo, relays: Relays, hasSignIn: boolean): readonly Fact[] {

@@ -1,5 +1,5 @@
 import { ExitCode } from '../../platform/process/exit-code.ts';
-import { fetchJudged, type JudgedList, warningOf } from '../../remote/judged-list.ts';
+import { fetchJudged, type JudgedList } from '../../remote/judged-list.ts';
 import { agentOrLogin } from '../agent-or-login.ts';
 import { failed, misused, warn } from '../terminal/complain.ts';
 import { documentText } from '../terminal/document.ts';
@@ -34,8 +34,7 @@ export async function runMembers(ids: readonly string[], flags: MembersFlags): P
   const list = sortedMembers(fetched.value, request.sort);
   const known = new Set(list.all.map(({ id }) => id));
   const unknown = [...new Set(ids)].filter((id) => !known.has(id));
-  const warning = warningOf(list);
-  if (warning !== undefined) warn(COMMAND, warning);
+  if (list.warning !== undefined) warn(COMMAND, list.warning);
   const isEmpty = list.members.length === 0;
   if (!isEmpty || unknown.length === 0) await print(list, request, output);
   for (const id of unknown) warn(COMMAND, unknownIdText(id, list));

@@ -1,16 +1,15 @@
 import { age } from '../../base/duration.ts';
 import { nearest, quote } from '../../base/text.ts';
+import { AS_LAST_RESORT, lastResortIds } from '../../memberlist/services/last-resort.ts';
 import { countText } from '../../memberlist/verdict/category.ts';
 import { causeText, linkSentences } from '../../memberlist/verdict/links.ts';
 import type { JudgedMember } from '../../memberlist/verdict/member-facts.ts';
 import { COPY_PROBLEM, DUPLICATE_PROBLEM, NOT_RESPONDING } from '../../memberlist/verdict/problems.ts';
 import { firstOf } from '../../memberlist/verdict/relays.ts';
-import { serviceNoteOf } from '../../memberlist/verdict/service.ts';
 import type { BrokenLink } from '../../memberlist/verdict/verdict.ts';
 import type { JudgedList } from '../../remote/judged-list.ts';
 import type { Style } from '../terminal/table.ts';
 import { visible } from '../terminal/text.ts';
-import { lastResortIds, lastResortText } from './last-resort.ts';
 import type { Person } from './roles.ts';
 
 /** How many members one line names at most. */
@@ -41,15 +40,10 @@ interface Group {
 
 /** The lines below the table on a terminal. */
 export function noteLines(list: JudgedList, person?: Person): readonly Line[] {
-  const { members, unusable = [], asOf, failing, outagesWarning } = list;
-  // Without the outages, no server is known to have one.
-  const withOutage = outagesWarning === undefined ? failing : undefined;
-  const hint: Line = {
-    text: '--problems does not select a server that is starting or is not checked.',
-    style: 'faint',
-  };
+  const { members, unusable = [], asOf } = list;
+  const hint: Line = { text: '--problems does not select a server that is not checked.', style: 'faint' };
   return [
-    ...detailLines([...members, ...unusable], { asOf, withOutage }),
+    ...detailLines([...members, ...unusable], asOf),
     ...lastResortLines(list),
     ...(unusable.length > 0 ? [hint] : []),
     ...personLines(person),
@@ -60,22 +54,16 @@ export function noteLines(list: JudgedList, person?: Person): readonly Line[] {
 export function lastResortLines({ all }: JudgedList): readonly Line[] {
   const ids = lastResortIds(all);
   if (ids.length === 0) return [];
-  return [{ text: visible(`Clients ${lastResortText(firstOf(ids, MAX_NAMED))}.`), style: 'warning' }];
-}
-
-/** What only the lines on a terminal show. */
-interface TerminalDetails {
-  /** The current time, for durations. */
-  readonly asOf: number;
-  /** The ids of the members whose server is known to have failed. */
-  readonly withOutage: ReadonlySet<string> | undefined;
+  return [{ text: visible(`Clients get ${firstOf(ids, MAX_NAMED)} ${AS_LAST_RESORT}.`), style: 'warning' }];
 }
 
 /**
  * Returns lines about the members' problems, broken links and maintenance, the worst first. Members with the same
- * problem share a line. Without `terminal`, the lines have the words that scripts rely on.
+ * problem share a line.
+ *
+ * @param asOf the current time. Without it, the lines have no durations
  */
-export function detailLines(members: readonly JudgedMember[], terminal?: TerminalDetails): readonly Line[] {
+export function detailLines(members: readonly JudgedMember[], asOf = 0): readonly Line[] {
   const groups = new Map<string, Group>();
   const groupOf = (severity: Group['severity'], message: string): Group => {
     const group = groups.get(`${severity} ${message}`) ?? { severity, message, ids: [], causes: new Set() };
@@ -94,12 +82,10 @@ export function detailLines(members: readonly JudgedMember[], terminal?: Termina
     }
   }
   for (const { id } of members.filter(isUnchecked)) groupOf('info', 'its sign-in status is unknown').ids.push(id);
-  for (const member of members) {
-    const hasOutage = terminal?.withOutage?.has(member.id);
-    const note = serviceNoteOf(member, { isForScripts: terminal === undefined, hasOutage });
-    if (note !== undefined) groupOf(note.kind === 'maintenance' ? 'info' : 'warning', note.message).ids.push(member.id);
+  for (const { id, verdict } of members) {
+    const note = verdict.serviceNote;
+    if (note !== undefined) groupOf(note.kind === 'maintenance' ? 'info' : 'warning', note.message).ids.push(id);
   }
-  const asOf = terminal?.asOf ?? 0;
   const found = [
     ...Array.from(groups.values(), ({ severity, message, ids, causes, since = 0 }) => ({
       severity,

@@ -6,14 +6,13 @@ import type { JudgedMember } from '../../memberlist/verdict/member-facts.ts';
 import { agentText, shownState } from '../../memberlist/verdict/member-state.ts';
 import { timeLeftText } from '../../memberlist/verdict/problems.ts';
 import { type Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
-import { serviceNoteOf } from '../../memberlist/verdict/service.ts';
 import { type Category, POLICY_WORDS, type SignInWord, signInWord } from '../../memberlist/verdict/verdict.ts';
 import type { JudgedList } from '../../remote/judged-list.ts';
 import { type Cell, type Column, renderTable, type Style, stateStyle } from '../terminal/table.ts';
 import type { Person } from './roles.ts';
 import { SEVERITY_STYLES } from './summary.ts';
 
-type List = Pick<JudgedList, 'members' | 'all' | 'relays' | 'asOf' | 'failing'>;
+type List = Pick<JudgedList, 'members' | 'all' | 'relays' | 'asOf'>;
 
 interface MembersTableOptions {
   readonly wide: boolean;
@@ -62,35 +61,26 @@ const SERVICE: MemberColumn = { title: 'SERVICE', isStatus: true, cell: serviceC
 const SERVICE_URL: MemberColumn = { title: 'SERVICE URL', cell: ({ service }) => service?.url ?? '-' };
 const RELAYS: MemberColumn = { title: 'RELAYS', cell: (member, { relays }) => relaysCell(member, relays) };
 const PROMINENT = LISTED_FIELDS.filter(({ isProminent }) => isProminent).map(listedColumn);
-/**
- * The HEALTH column for a pipe. It shows `verdict.health`, whose values scripts rely on. A member whose server fails
- * shows its category instead, so that it is not called healthy.
- */
 const HEALTH: MemberColumn = {
   title: 'HEALTH',
-  cell: ({ id, verdict }, { failing }) => {
-    const word = failing?.has(id) === true ? verdict.category : verdict.health;
-    return { text: word, style: HEALTH_STYLES[word] };
-  },
+  isStatus: true,
+  cell: ({ verdict: { category } }) => ({ text: category, style: HEALTH_STYLES[category] }),
 };
 const STATE: MemberColumn = {
   title: 'STATE',
   cell: (member) => ({ text: shownState(member), style: stateStyle(shownState(member)) }),
 };
+const PROBLEM: MemberColumn = { title: 'PROBLEM', least: 26, cell: problemCell };
 const LABELS: MemberColumn = { title: 'LABELS', least: 20, cell: ({ state }) => labelsText(state.labels) };
 const ADDRESS: MemberColumn = { title: 'ADDRESS', least: 24, cell: ({ address }) => shownAddress(address) };
 
 /**
- * The first columns on a terminal, which are never dropped. They replace the columns {@link HEALTH} and {@link STATE},
- * whose values cannot change because scripts rely on them.
+ * The first columns on a terminal, which are never dropped. `AGENT` replaces {@link STATE}, whose values cannot change
+ * because scripts rely on them.
  */
 const LEADING: readonly MemberColumn[] = [
   NAME,
-  {
-    title: 'HEALTH',
-    isStatus: true,
-    cell: (member) => ({ text: member.verdict.category, style: HEALTH_STYLES[member.verdict.category] }),
-  },
+  HEALTH,
   {
     title: 'AGENT',
     isStatus: true,
@@ -149,12 +139,7 @@ function columnsOf(
   if (!wide && width !== undefined) return terminalColumns(mesh, role);
   const service = members.some((member) => member.service !== undefined) ? [SERVICE] : [];
   const serviceUrl = wide && members.some((member) => member.service?.url !== undefined) ? [SERVICE_URL] : [];
-  const problem: MemberColumn = {
-    title: 'PROBLEM',
-    least: 26,
-    cell: (member) => problemCell(member, width === undefined),
-  };
-  const last = [...service, ...serviceUrl, problem];
+  const last = [...service, ...serviceUrl, PROBLEM];
   const user: readonly MemberColumn[] =
     person === undefined ? [] : [{ title: 'USER', cell: ({ id }) => person.names.get(id) ?? '-' }, ...role];
   const relays = members.some(({ outbound }) => outbound === true) ? [RELAYS] : [];
@@ -187,9 +172,7 @@ function listedColumn({ key, title, isProminent }: ListedField): MemberColumn {
   return { title: title.toUpperCase(), ...shrinking, cell: ({ state }) => state[key] ?? '-' };
 }
 
-function problemCell(member: JudgedMember, isForScripts: boolean): Cell {
-  const { problems } = member.verdict;
-  const serviceNote = serviceNoteOf(member, { isForScripts });
+function problemCell({ verdict: { problems, serviceNote } }: JudgedMember): Cell {
   const causes = serviceNote?.kind === 'unusable' ? [...problems, serviceNote] : problems;
   if (causes.length === 0) return { text: '-' };
   const style = SEVERITY_STYLES[problems[0]?.severity ?? 'warning'];

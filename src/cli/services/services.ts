@@ -1,8 +1,7 @@
 import { ok } from '../../base/result.ts';
-import { marksText, type ServiceFacts } from '../../memberlist/verdict/service.ts';
+import { marksText } from '../../memberlist/verdict/service.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
-import { fetchMemberlist, fetchServices, type ServicesQuery } from '../../remote/agent-api.ts';
-import type { NodeAccess } from '../../remote/node-access.ts';
+import { fetchServices, type ServicesQuery } from '../../remote/agent-api.ts';
 import { labelsText } from '../members/table.ts';
 import { type OutputFlags, runOnNode } from '../node-command.ts';
 import { warn } from '../terminal/complain.ts';
@@ -13,10 +12,6 @@ import { asLines } from '../terminal/text.ts';
 
 const COMMAND = 'muster services';
 const COLUMNS: readonly Column[] = [{ title: 'NAME' }, { title: 'URL' }, { title: 'LABELS', least: 12 }];
-
-interface Entry extends Pick<ServiceFacts, 'lastKnown' | 'responds'> {
-  readonly id: string;
-}
 
 /** `muster services`: prints the usable services in the agent's order. */
 export async function runServices(flags: OutputFlags & ServicesQuery): Promise<ExitCode> {
@@ -32,31 +27,16 @@ export async function runServices(flags: OutputFlags & ServicesQuery): Promise<E
     const columns = services.some((each) => marksText(each) !== undefined)
       ? [...COLUMNS, { title: 'STATUS', isStatus: true }]
       : COLUMNS;
-    const lastResorts = await lastResortsAmong(services, node);
-    const rows = services.map(({ id, url, labels, lastKnown, responds }) =>
+    const rows = services.map(({ id, url, labels, lastKnown, lastResort, responds }) =>
       [
         id,
         url,
         labelsText(labels) || '-',
-        lastResorts.has(id) ? 'last resort' : (marksText({ lastKnown, responds }) ?? 'ready'),
+        lastResort === true ? 'last resort' : (marksText({ lastKnown, responds }) ?? 'ready'),
       ]
         .slice(0, columns.length)
         .map((text) => ({ text })),
     );
     return ok(asLines(renderTable(columns, rows, { width: output.size()?.columns, color: output.color })));
   });
-}
-
-/**
- * Returns the ids of the entries that are a last resort. In `/services`, such an entry looks like one whose URL has
- * failed the agent's test, but the memberlist has `responds: false` only for the latter. If the memberlist cannot be
- * read, no entry is known to have been tested.
- */
-async function lastResortsAmong(services: readonly Entry[], node: NodeAccess): Promise<ReadonlySet<string>> {
-  const unclear = services.filter(({ lastKnown }) => lastKnown !== true).map(({ id }) => id);
-  // An agent lists a last resort only if no entry may respond.
-  if (unclear.length === 0 || services.some(({ responds }) => responds !== false)) return new Set();
-  const list = await fetchMemberlist(node);
-  const tested = list.ok ? list.value.members.filter(({ service }) => service?.responds === false) : [];
-  return new Set(unclear.filter((id) => !tested.some((member) => member.id === id)));
 }

@@ -1,7 +1,6 @@
 /** The outages of a member as the API serves them, and in the words of the page and `muster describe`. */
 import type * as z from 'zod';
 import { lengthText } from '../../base/duration.ts';
-import { outageCauseForPeople } from '../../base/failed-check.ts';
 import { lengthOf, type Timeline } from '../outages/timeline.ts';
 import type { Category } from '../verdict/verdict.ts';
 import type { OUTAGES } from './response-shapes.ts';
@@ -45,12 +44,8 @@ export function ongoingOutage<Outage extends { readonly kind: string; readonly e
   return periods.findLast(({ kind, end }) => kind !== 'unobserved' && end === undefined);
 }
 
-/**
- * Returns a line for each outage and each unobserved period, oldest first, with its start, length and cause.
- *
- * @param isForPeople false for a pipe, which gets each cause as it was recorded
- */
-export function outageLines({ since, outages, notObserved }: MemberOutages, isForPeople = true) {
+/** Returns a line for each outage and each unobserved period, oldest first, with its start, length and cause. */
+export function outageLines({ since, outages, notObserved }: MemberOutages) {
   const gaps = notObserved.filter(({ seconds }) => seconds >= MIN_GAP_SECONDS);
   const lines = [...outages, ...gaps].map(({ kind, start, end, seconds, count, cause }) => {
     const isPartlySeen = start === since || gaps.some((gap) => gap.end === start || gap.start === end);
@@ -59,7 +54,7 @@ export function outageLines({ since, outages, notObserved }: MemberOutages, isFo
       start: Date.parse(start),
       length: `${count > 1 ? `${count} times, ${length} in all` : length}${end === undefined ? ', ongoing' : ''}`,
       name: Object.entries(KIND_NAMES).find(([known]) => known === kind)?.[1] ?? kind,
-      cause: isForPeople ? outageCauseForPeople(kind, cause, end !== undefined) : cause,
+      cause,
     };
   });
   return lines.toSorted((a, b) => a.start - b.start);

@@ -4,7 +4,7 @@ import type { Reachability } from '../../gossip/contract/view.ts';
 import { apiServerOf, type ServerFacts } from './api-server.ts';
 import type { CLUSTER } from './cluster-shape.ts';
 import type { PeerState } from './member-state.ts';
-import { lastResortUrl, type ServiceFacts, serviceOf } from './service.ts';
+import { type ServiceFacts, serviceOf } from './service.ts';
 import type { SourceMember } from './source-member.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -45,8 +45,6 @@ export interface MemberFacts {
   /** The member's certificate in DER. Only an agent has this field and the ones below, because the JSON lacks them. */
   readonly certificate?: Uint8Array | undefined;
   readonly metadataBytes?: number;
-  /** The member may still serve users, so `/services` lists it if no other selected server works. */
-  readonly mayBeLastResort?: boolean;
 }
 
 /** A member with its verdict. All views take this shape: the JSON, watches, pages, metrics and commands. */
@@ -84,6 +82,5 @@ export function factsOf(member: SourceMember): MemberFacts {
     certificateExpiresAt: member.certificateExpiresAt,
     certificate: member.certificate,
     metadataBytes: member.metadata.length,
-    mayBeLastResort: lastResortUrl(member) !== undefined,
   };
 }

@@ -1,7 +1,7 @@
 import { DAY_MS, HOUR_MS } from '../../base/duration.ts';
-import { isServing } from './api-server.ts';
 import type { MemberFacts } from './member-facts.ts';
 import type { Relays } from './relays.ts';
+import { failureText } from './service.ts';
 import type { Problem, Verdict } from './verdict.ts';
 
 const CERTIFICATE_WARNING_MS = 30 * DAY_MS;
@@ -70,10 +70,10 @@ export function signInProblem({ status, since, message }: Verdict['authServer'])
 }
 
 export function serviceProblem({ service }: MemberFacts): Problem | undefined {
-  if (service === undefined || isServing(service.status)) return undefined;
-  const { status, since, message } = service;
-  const text = withCause(`its service is ${status === 'NOT_READY' ? 'not ready' : 'unreachable'}`, message);
-  return { kind: 'service', severity: 'error', summary: 'service down', message: text, since };
+  const text = service && failureText(service);
+  if (text === undefined) return undefined;
+  const message = `its service is ${text}`;
+  return { kind: 'service', severity: 'error', summary: 'service down', message, since: service?.since };
 }
 
 export function overridesProblem({ peerState, state }: MemberFacts): Problem | undefined {

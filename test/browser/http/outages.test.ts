@@ -37,7 +37,7 @@ test.each([375, 900])(
       expect(await page.getByText(`Outages in the last ${span}`).isVisible()).toBe(true);
     }
     const cells = await page.getByRole('table', { name: 'Outages' }).getByRole('cell').allInnerTexts();
-    expect(cells).toEqual(['03:12:00 UTC', '10 s', 'Failure: its server was failing its health check']);
+    expect(cells).toEqual(['03:12:00 UTC', '10 s', 'Failure: its server failed the health check']);
   },
 );
 

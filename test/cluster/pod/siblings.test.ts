@@ -199,7 +199,7 @@ step(
     const pipeline = `${web.documented('Add the agent', '--kustomize')}\n${web.documented('Check the agent')}`;
     await admin.run(`sed -i s/:8080/:8081/ ${OVERRIDES}`);
     await expect(admin.run(pipeline.replace('--timeout 1m', '--timeout 10s'))).rejects.toThrow(
-      /the server beside this agent .*is failing it/,
+      /the server beside this agent (?:is not usable|has no health check)/,
     );
     await peerLists();
     await admin.run(`sed -i s/:8081/:8080/ ${OVERRIDES}\n${pipeline}`);

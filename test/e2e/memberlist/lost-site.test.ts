@@ -17,14 +17,14 @@ test.for(BUILDS)('lost site: a primary of %s goes last, also in new pods', async
   await losePrimary();
   measured(`${build}: the standby leads`, await untilListed(standby.pods, FAILED_OVER));
   expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual(['standby, primary']);
-  await expectShown(standby.pods[0], 'last known, does not respond');
+  await expectShown(standby.pods[0], 'last known, URL failed');
 
   for (const index of [0, 1] as const) {
     await standby.replace(index);
     measured(`${build}: the standby leads in a new pod`, await untilListed(standby.pods, FAILED_OVER));
   }
   expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual(['standby, primary']);
-  await expectShown(standby.pods[0], 'last known, does not respond');
+  await expectShown(standby.pods[0], 'last known, URL failed');
 });
 
 test('partition: each side prefers itself, and healing restores the order', async (context) => {

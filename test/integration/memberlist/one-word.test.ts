@@ -3,7 +3,9 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { OutageHistory } from '../../../src/memberlist/outages/outages.ts';
+import { FakeAgent } from '../../helpers/cli/fake-agent.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
+import { listed } from '../../unit/cli/fixture.ts';
 import { MEMBERLIST, NOON, setUp } from '../../unit/http/fixture.ts';
 import { getPage, textOf } from '../../unit/http/html.ts';
 import { Agent, apply } from '../../unit/memberlist/judged-agent.ts';
@@ -11,22 +13,18 @@ import { Agent, apply } from '../../unit/memberlist/judged-agent.ts';
 const EU = nodeId('eu');
 const FAILURE = { status: 'NOT_READY', since: unixMillis(NOON), message: 'the health check returned 503' } as const;
 
-/**
- * Serves the judged list of an agent whose time a test controls, and reads each view of the member `eu` from it.
- *
- * @param refusals the statuses with which the first requests for the outages are refused
- */
-async function observer(refusals: number[] = []) {
+/** Serves the judged list of an agent whose time a test controls, and reads each view of the member `eu` from it. */
+async function observer() {
   const agent = new Agent([], new OutageHistory(1_000));
   const { list } = agent;
   const now = () => unixMillis(NOON + agent.now);
   // The rate limit follows the real clock, by which the reads of 40 seconds can arrive within one.
   const rateLimit = { rate: 10_000, burst: 10_000 };
   const { app } = setUp({ port: list.port, services: list, now, rateLimit });
-  app.addHook('onRequest', async ({ url }, reply) => {
-    const status = url.startsWith(OUTAGES_PATH) ? refusals.shift() : undefined;
-    return status === undefined ? undefined : reply.code(status).send();
-  });
+  // No word may depend on the outages, which a proxy can refuse.
+  app.addHook('onRequest', async ({ url }, reply) =>
+    url.startsWith(OUTAGES_PATH) ? reply.code(403).send() : undefined,
+  );
   const env = { MUSTER_HTTP: await app.listen({ host: '127.0.0.1', port: 0 }) };
   onTestFinished(async () => app.close());
   const piped = async (...args: string[]) => (await runInProcess(args, env)).stdout;
@@ -47,7 +45,7 @@ async function observer(refusals: number[] = []) {
     apply(agent, { outcome });
     apply(agent, { ms: 1_000, isStep: true });
   };
-  return { agent, app, env, words, passSecond };
+  return { agent, app, words, passSecond };
 }
 
 function healthIn(table: string): string | undefined {
@@ -80,35 +78,23 @@ describe('every view has the same word', () => {
   });
 
   test.each([
-    ['starts', {}, 'UNUSABLE'],
-    ['has no check', { lacksServiceCheck: true }, 'UNUSABLE'],
-    ['is in maintenance', { serviceMaintenance: 'new disks' }, 'MAINTENANCE'],
-  ] as const)('except that scripts keep their result for a server that %s', async (_, more, word) => {
+    ['may be starting', {}, 'UNUSABLE', true],
+    ['has no check', { lacksServiceCheck: true }, 'UNUSABLE', false],
+    ['is in maintenance', { serviceMaintenance: 'new disks' }, 'MAINTENANCE', false],
+  ] as const)('for a server that %s', async (_, more, word, hasProblem) => {
     const { agent, words, passSecond } = await observer();
     agent.put(EU, 'healthy', false, more);
     for (let second = 0; second < 5; second += 1) passSecond('gatewayError');
-    expect(await words()).toMatchObject({ json: word, terminal: word, pipe: 'HEALTHY', hasProblem: false });
+    expect(await words()).toMatchObject({ json: word, terminal: word, pipe: word, hasProblem });
   });
 });
 
-describe('muster members --problems, before the failure of a server is published', () => {
-  const WARNING = /^muster members: a server that is starting may count as failing, .* returned (429|503) /;
-
-  test.each([
-    ['lists the server after one refusal by the rate limit', [429], 'eu\n', /^$/],
-    ['lists the server and warns if the rate limit lasts', [429, 429], 'eu\n', WARNING],
-    ['lists the server and warns if the outages are unavailable', [503], 'eu\n', WARNING],
-    ['keeps its result at an agent without a history', [404], '', /^$/],
-  ])('%s', async (_, refusals, stdout, stderr) => {
-    const { agent, env, passSecond } = await observer(refusals);
-    agent.put(EU, 'healthy');
-    passSecond('response');
-    agent.put(EU, 'healthy', false);
-    for (let second = 0; second < 10; second += 1) passSecond('response');
-    const result = await runInProcess(['members', '--problems', '-o', 'name'], env);
-    expect(result).toMatchObject({ code: 0, stdout, stderr: expect.stringMatching(stderr) });
-    expect(refusals).toEqual([]);
-  });
+test('muster members --problems gives no all-clear if an agent, like one of 0.11.0, sends no cause', async () => {
+  const { url } = await FakeAgent.start(
+    listed('eu', { service: { url: 'https://eu.example.com', status: 'UNKNOWN' } }),
+  );
+  const result = await runInProcess(['members', '--http', url, '--problems', '-o', 'name']);
+  expect(result).toMatchObject({ code: 0, stdout: 'eu\n', stderr: '' });
 });
 
 test('the headline says so if no server is usable', async () => {

@@ -122,10 +122,9 @@ describe('doctor: the public check', () => {
   test('is recommended only if the URL responds', async () => {
     const { url, stop } = await listen(createServer(byPath));
     expect(await off(`${url}/302`)).toMatchObject([{ remedy: expect.stringContaining('set servicePublicCheck') }]);
-    const discouraged = [{ what: 'public check', text: expect.stringContaining('Leave it off') }];
-    expect(await off(`${url}/503`)).toEqual(discouraged);
+    for (const status of [500, 503]) expect(await off(`${url}/${status}`)).toEqual([]);
     stop();
-    expect(await off(url)).toEqual(discouraged);
+    expect(await off(url)).toEqual([]);
   });
 
   test.each([

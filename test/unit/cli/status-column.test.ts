@@ -24,7 +24,7 @@ test('muster services shows the whole status at 80 columns', async () => {
   });
   const [header, row] = stripVTControlCharacters(stdout).split('\n');
   expect(header).toMatch(/^NAME +URL +LABELS +STATUS$/);
-  expect(row).toMatch(/^prod-x+… {2}https:\S+… {2}\S+ {2}last known, does not respond$/);
+  expect(row).toMatch(/^prod-x+… {2}https:\S+… {2}\S+ {2}last known, URL failed$/);
   expect(row).toHaveLength(80);
 });
 

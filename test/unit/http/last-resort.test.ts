@@ -75,9 +75,9 @@ describe('the last resort of /services, here in brackets,', () => {
 
 describe('the pages say who gets a last resort:', () => {
   test.each<[Site[], string]>([
-    [['public', 'marked'], 'a, then b, as a last resort, because no server passes its checks.'],
-    [['slow', 'public'], 'b, then a, as a last resort, because no server passes its checks.'],
-    [['crashed', 'public'], 'b as a last resort, because no server passes its checks. They do not get a.'],
+    [['public', 'marked'], 'a, then b, as a last resort, because no other works.'],
+    [['slow', 'public'], 'b, then a, as a last resort, because no other works.'],
+    [['crashed', 'public'], 'b as a last resort, because no other works. They do not get a.'],
     [['public', 'ready'], 'b as a fallback. They do not get a.'],
   ])('the overview with %j', async (kinds, wanted) => {
     const { body } = await getPage(showing(...kinds).app, `${MEMBERLIST}?prefer=site=a`);
@@ -86,8 +86,19 @@ describe('the pages say who gets a last resort:', () => {
   });
 
   test.each<[Site[], string]>([
+    [['crashed', 'public'], 'Only last resorts are left'],
+    [['crashed', 'crashed'], 'No server is usable'],
+    [['public'], 'No server is usable'],
+  ])('the headline with %j', async (kinds, wanted) => {
+    expect(textOf((await getPage(showing(...kinds).app, MEMBERLIST)).body, 'h1')).toBe(wanted);
+  });
+
+  test.each<[Site[], string]>([
     [['public', 'public'], 'Clients get this server as a last resort'],
-    [['marked', 'public'], 'Its server is failing its public check. Clients get this server as a last resort'],
+    [
+      ['marked', 'public'],
+      'Its server is starting or failing its public check. Clients get this server as a last resort',
+    ],
     [['public', 'ready'], 'Clients do not get this server while they have one that works.'],
     [['public'], 'Clients do not get this server now.'],
     [['crashed', 'public'], 'Clients do not get this server now.'],

@@ -1,6 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { MEMBERS_PATH } from '../../../memberlist/json/paths.ts';
-import type { JudgedMemberlist } from '../../../memberlist/judged-list.ts';
 import { VISITOR_HEADER } from '../../middleware/access.ts';
 import { secureBehindProxy } from '../../middleware/cookie-sessions.ts';
 import { HttpError } from '../../middleware/errors.ts';
@@ -16,7 +15,7 @@ import type { RouteContext } from '../shared-responses.ts';
 const PROXIED = /^\/api\/v1\/namespaces\/(\w[\w-]*)\/((?:services|pods)\/[\w.-]+)(?::([\w-]+))?\/proxy\//;
 
 /** Serves a page for each member. The whole rest of the path is the id, including slashes. */
-export function registerMembers(app: FastifyInstance, options: RouteContext, list?: JudgedMemberlist): void {
+export function registerMembers(app: FastifyInstance, options: RouteContext): void {
   const { port, now, version, basePath, responses } = options;
   const route = { config: { access: 'read' }, schema: { hide: true } } as const;
   app.get<{ Params: { '*': string } }>(`${MEMBERS_PATH}*`, route, async (request, reply) => {
@@ -31,7 +30,7 @@ export function registerMembers(app: FastifyInstance, options: RouteContext, lis
           'No member has this id. Members that have left or died are removed after some time.',
         );
       }
-      return makePage(app, 'member', memberPage(port, member, { now: now(), version, server, list }));
+      return makePage(app, 'member', memberPage(port, member, { now: now(), version, server }));
     });
     reply.header('cache-control', 'no-store');
     return sendMadePage(reply, page);

@@ -1,15 +1,15 @@
 import { PLAIN_NAME, type UnixMillis } from '../../../base/brands.ts';
 import { LISTED_FIELDS } from '../../../base/member-fields.ts';
 import { isWebUrl } from '../../../base/metadata.ts';
-import type { JudgedMemberlist } from '../../../memberlist/judged-list.ts';
 import type { MembershipPort } from '../../../memberlist/port/port.ts';
+import { AS_LAST_RESORT, lastResortIds } from '../../../memberlist/services/last-resort.ts';
 import { offersSignIn, whyNoTunnels } from '../../../memberlist/verdict/auth-server.ts';
 import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../../memberlist/verdict/features.ts';
 import { isOwnLink, linkSentences } from '../../../memberlist/verdict/links.ts';
 import type { JudgedMember } from '../../../memberlist/verdict/member-facts.ts';
 import { agentText } from '../../../memberlist/verdict/member-state.ts';
 import { Relays } from '../../../memberlist/verdict/relays.ts';
-import { isUsable } from '../../../memberlist/verdict/service.ts';
+import { isUsable, mayServe } from '../../../memberlist/verdict/service.ts';
 import { shownAnnotations } from './annotations.ts';
 import { changeLines } from './change-description.ts';
 import { type CommandServer, commandsFor } from './commands.ts';
@@ -34,13 +34,11 @@ export interface PageSurroundings {
    * request, because the visitor can then reach only that auth server.
    */
   readonly server: CommandServer | undefined;
-  /** The memberlist from which `/services` responds. Only an agent provides it. */
-  readonly list?: JudgedMemberlist | undefined;
 }
 
 /** Data for the page of one member. */
 export function memberPage(port: MembershipPort, member: JudgedMember, surroundings: PageSurroundings) {
-  const { now, version, server, list } = surroundings;
+  const { now, version, server } = surroundings;
   const members = port.members();
   const past = port.outages?.();
   const relays = new Relays(members);
@@ -84,7 +82,7 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
       policy: policyFact(member),
       policyKeys: member.state.policy?.keys.join(', '),
       apiServer: { ...member.apiServer, since: timeOf(member.apiServer.since, now) },
-      service: serviceFacts(member, list, now),
+      service: serviceFacts(member, members, now),
       hasAuthority: member.state.certificateAuthority !== undefined,
       ...endpoint(member),
       ownPage: ownPageOf(member),
@@ -116,7 +114,7 @@ function loginUrlOf(member: JudgedMember, members: readonly JudgedMember[], isFo
 }
 
 /** Undefined if the member has no service. */
-function serviceFacts(member: JudgedMember, list: JudgedMemberlist | undefined, now: UnixMillis) {
+function serviceFacts(member: JudgedMember, members: readonly JudgedMember[], now: UnixMillis) {
   if (member.service === undefined) return undefined;
   const { url } = member.service;
   // Show `since` only for a working service, because it dates the member's own check, which may still say READY. The
@@ -126,17 +124,18 @@ function serviceFacts(member: JudgedMember, list: JudgedMemberlist | undefined, 
       ? timeOf(member.service.since, now)
       : undefined;
   const isInUse = isUsable(member.service) || member.service.lastKnown === true;
-  const forClients = isInUse ? undefined : outOfUseText(member, list);
-  return { status: serviceFact(member), since, forClients, url, isLinked: url !== undefined && isWebUrl(url) };
+  const forClients = isInUse ? undefined : outOfUseText(member, members);
+  // The problem at the top has the cause of the outage. The check's own message is the present one, and may give advice.
+  const status = { ...serviceFact(member), note: member.service.message || undefined };
+  return { status, since, forClients, url, isLinked: url !== undefined && isWebUrl(url) };
 }
 
-function outOfUseText({ id, mayBeLastResort }: JudgedMember, list: JudgedMemberlist | undefined): string {
-  const services = mayBeLastResort === true ? (list?.services({ selector: [], prefer: [] }, true).services ?? []) : [];
-  if (services.length === 0) return 'Clients do not get this server now.';
+function outOfUseText({ id, service }: JudgedMember, members: readonly JudgedMember[]): string {
+  if (lastResortIds(members).includes(id)) return `Clients get this server ${AS_LAST_RESORT}.`;
   // A client whose selector leaves out the working servers may still get this one.
-  return services.some((service) => service.id === id)
-    ? 'Clients get this server as a last resort, because no other works.'
-    : 'Clients do not get this server while they have one that works.';
+  return service?.lastResort === true && members.some((other) => other.service && mayServe(other.service))
+    ? 'Clients do not get this server while they have one that works.'
+    : 'Clients do not get this server now.';
 }
 
 function timeOf(at: number | undefined, now: UnixMillis): string | undefined {

@@ -25,7 +25,7 @@ describe('muster members', () => {
     const member = { ...listed('eu'), service: { status: 'UNKNOWN' } } as const;
     const list = listOf({ ...member, serviceMaintenance: 'new database' });
     expect(membersTable(list, { wide: false, width: 100, color: false })[1]).toMatch(/MAINTENANCE +HEALTHY +UNKNOWN /);
-    expect(membersTable(list, { wide: false, color: false })[1]).toMatch(/ago +HEALTHY .* maintenance /);
+    expect(membersTable(list, { wide: false, color: false })[1]).toMatch(/ago +MAINTENANCE .* maintenance /);
     expect(detailLines(list.members).map(({ text }) => text)).toContain(
       'eu: its service is in maintenance: new database',
     );
@@ -80,7 +80,7 @@ describe('muster members', () => {
     );
     expect(countLine(list).text).toBe('6 clusters: 2 healthy, 1 degraded, 2 unusable, 1 in maintenance.');
     expect(detailLines(list.members)[1]?.text).toMatch(/^c: its service is not usable: it has no URL/);
-    expect(detailLines(list.members)[2]?.text).toMatch(/^d: its server is failing its health check$/);
+    expect(detailLines(list.members)[2]?.text).toMatch(/^d: its server is starting or failing its health check$/);
   });
 
   it('says that a service is not usable if invalid overrides have left it without a URL', () => {

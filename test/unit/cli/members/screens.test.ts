@@ -73,13 +73,14 @@ it('muster describe and info leave out Kubernetes, sign-in and the policy if the
   await expect(asLines(infoLines(own, options))).toMatchFileSnapshot('../screens/info.txt');
 });
 
-it('--problems names a starting service on a terminal, but does not select it', async () => {
-  const { url } = await FakeAgent.start(...THREE, cluster('za', { service: UNKNOWN }));
-  const list = await fetchJudged({ url: new URL(url) }, { ids: ['eu', 'us'], filters: { problem: ['any'] } });
+it('--problems names a service without a check on a terminal, but does not select it', async () => {
+  const za = cluster('za', { service: UNKNOWN });
+  const { url } = await FakeAgent.start(...THREE, { ...za, state: { ...za.state, lacksServiceCheck: true } });
+  const list = await fetchJudged({ url: new URL(url) }, { ids: ['eu', 'za'], filters: { problem: ['any'] } });
   expect(list.ok && noteLines(list.value)).toMatchObject([
-    { text: 'us: its server is starting or failing its health check' },
+    { text: expect.stringMatching(/^za: .*it has no health check/) },
     { text: expect.stringContaining('does not select') },
   ]);
-  const piped = await runInProcess(['members', 'us', '--http', url, '--problems', '--exit-code', '-o', 'name']);
+  const piped = await runInProcess(['members', 'za', '--http', url, '--problems', '--exit-code', '-o', 'name']);
   expect(piped).toMatchObject({ code: 3, stdout: '', stderr: '' });
 });

@@ -37,7 +37,7 @@ describe('the line that says what clients get', () => {
       2,
       'siteDown',
       '?prefer=role=primary',
-      'clients that prefer role=primary get: us as a fallback. eu is last, because it does not respond.',
+      'clients that prefer role=primary get: us as a fallback. eu is last, because its URL has failed.',
     ],
     [
       2,
@@ -174,7 +174,7 @@ describe('a cut-off agent', () => {
     port.list = port.list.map((each) =>
       each.isLocal ? each : Object.assign({}, each, { lastKnown: { responds: false } }),
     );
-    expect(text(await page())).toContain('Of their servers, 0 respond from here and 5 do not.');
+    expect(text(await page())).toContain('Of their servers, 0 respond from here and 5 fail at their URL.');
   });
 });
 
@@ -208,7 +208,7 @@ describe('the page of a member', () => {
   test('dates a URL that does not respond by its outage, or not at all', async () => {
     const { port, page, remember } = showing(2, 'rest');
     port.list = port.list.map((each) => Object.assign({}, each, { failsUrlTest: true as const }));
-    expect(text(await page('/members/eu'))).toMatch(/Unusable \. Last seen.* Service does not respond Service URL/);
+    expect(text(await page('/members/eu'))).toMatch(/Unusable \. Last seen.* Service URL failed Service URL/);
     remember(['eu', DAY_MS], ['eu', 20_000, FAILURE]);
     port.at += 1;
     expect(text(await page('/members/eu'))).toContain('Unusable for 20 s, since 11:59:40 UTC.');

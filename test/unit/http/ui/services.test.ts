@@ -37,11 +37,11 @@ test('the page of a cut-off agent says so once, and which last known services re
   port.currentStatus = nodeStatus({ isolated: true, waitingFor: ['m0:7946'] });
   const { body } = await getList(app, '?sort=name');
   expect(text(body).match(/is isolated|is alone|No other cluster/g)).toEqual(['is isolated']);
-  expect(text(body)).toContain('m1 is last, because it does not respond.');
+  expect(text(body)).toContain('m1 is last, because its URL has failed.');
   expect(rows(body).map((cells) => cells[2]?.split(' https')[0])).toEqual([
     'ready',
     'last known, responds',
-    'last known, does not respond',
+    'last known, URL failed',
     'last known',
   ]);
 });
@@ -56,13 +56,19 @@ test('a member that an isolated agent has not suspected yet is unusable only if 
   expect(names((await getList(app, '?q=unusable')).body)).toEqual(['m1']);
 });
 
-test('the pages show a READY service whose URL has failed as not responding, and not as last known', async () => {
+test('the pages show a READY service whose URL has failed with the cause, and not as last known', async () => {
   const { app, port } = setUp();
-  port.list = [member('m', { decoded: { service, serviceUrl: 'https://m.example' }, failsUrlTest: true })];
+  port.list = [
+    member('m', {
+      decoded: { service, serviceUrl: 'https://m.example' },
+      failsUrlTest: true,
+      cause: 'its URL returned 500',
+    }),
+  ];
   const { body } = await getList(app, '?q=unusable');
-  expect(text(body)).toContain('clients get: m , although it does not respond.');
-  expect(rows(body)[0]?.[2]).toBe('does not respond https://m.example');
-  expect(text((await getPage(app, '/members/m')).body)).toContain('listed last, because its URL does not respond');
+  expect(text(body)).toContain('clients get: m , although its URL has failed.');
+  expect(rows(body)[0]?.[2]).toBe('URL failed https://m.example');
+  expect(text((await getPage(app, '/members/m')).body)).toContain('listed last: its URL returned 500');
 });
 
 test('the pages mention sign-in servers only in a mesh that has one', async () => {

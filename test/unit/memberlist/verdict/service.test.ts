@@ -67,7 +67,10 @@ describe('the service of a member', () => {
   it.each([
     [{ lastCheckFailure: 'connection refused' }, '(connection refused)'],
     [{ unconfirmed: true }, 'no current result'],
-    [{ state: 'DEAD', lastKnown: { responds: false } }, 'last known, does not respond'],
+    [{ state: 'DEAD', lastKnown: { responds: false } }, 'listed last: its URL failed'],
+    [{ cause: 'its URL returned 500' }, 'not usable: its URL returned 500'],
+    [{ unconfirmed: true, cause: 'its agent did not respond' }, 'not usable: its agent did not respond'],
+    [{ failsUrlTest: true, cause: 'its URL returned 502' }, 'listed last: its URL returned 502'],
   ] as const)('has the same note at the agent, in commands and in muster ui: %j', (facts, words) => {
     const atAgent = judged([{ ...member('a', { decoded: { serviceUrl: url } }), ...facts }], NOON);
     const json = atAgent.map((each) => MEMBER.parse(judgedJson(each)));
