@@ -3,7 +3,13 @@ import type { Millis, NodeId } from '../base/brands.ts';
 import { unreachable } from '../base/invariant.ts';
 import type { GossipEvent } from '../gossip/contract/event.ts';
 import type { FieldChange } from '../platform/observability/field-changes.ts';
-import { isMereRenewal, type OutageEntry } from '../platform/observability/journal.ts';
+import {
+  type Account,
+  accountFor,
+  isMereRenewal,
+  kindOf,
+  type OutageEntry,
+} from '../platform/observability/journal.ts';
 import { LineLimiter, logAdmitted } from '../platform/observability/line-limiter.ts';
 
 /** The `code` field in the log line of each gossip event. Stable, since alerts and searches rely on it. */
@@ -69,14 +75,14 @@ export function createEventLog(
   monotonic: () => Millis,
   causesOf?: (target: string) => readonly string[],
   lastErrorOf?: (id: NodeId) => string | undefined,
-): (event: GossipEvent, changes?: readonly FieldChange[]) => void {
+): (event: GossipEvent, changes?: readonly FieldChange[], account?: Account) => void {
   const limiter = new LineLimiter(monotonic);
   const cause = (id: NodeId): object => {
     const lastError = lastErrorOf?.(id);
     return lastError === undefined ? {} : { lastError };
   };
 
-  function lineOf(event: GossipEvent, changes: readonly FieldChange[]): Line {
+  function lineOf(event: GossipEvent, changes: readonly FieldChange[], account: Account): Line {
     switch (event.kind) {
       case 'memberChanged': {
         const { id, address, from, to, left, version } = event;
@@ -84,7 +90,8 @@ export function createEventLog(
         const fields = { member: shown(id), address: shown(address), from, to, left, version, ...why };
         const changed = changes.length === 0 ? {} : { changes: changes.slice(0, MAX_CHANGES).map(shownChange) };
         const level = isMereRenewal(event) && changes.length === 0 ? 'debug' : 'info';
-        return [level, memberChange(event), { ...fields, ...changed }];
+        const told = accountFor(kindOf(event, changes.length > 0), changes, account);
+        return [level, memberChange(event, told), { ...fields, ...told, ...changed }];
       }
       case 'handshakeFinished':
         return ['trace', 'handshake finished', { side: event.side, tookMs: event.took }];
@@ -169,8 +176,8 @@ export function createEventLog(
     }
   }
 
-  return (event, changes = []) => {
-    const [level, message, fields] = lineOf(event, changes);
+  return (event, changes = [], account = {}) => {
+    const [level, message, fields] = lineOf(event, changes, account);
     const code = GOSSIP_LOG_CODES[event.kind];
     logAdmitted(logger, level, admit(limiter, event, changes), { code, ...fields }, message);
   };
@@ -189,7 +196,8 @@ const OUTAGE_LINES = {
  */
 export function createOutageLog(logger: Logger, monotonic: () => Millis): (entry: OutageEntry) => void {
   const limiter = new LineLimiter(monotonic);
-  return ({ kind, id, ...fields }) => {
+  return ({ kind, id, end, ...others }) => {
+    const fields = { ...others, ...(end !== undefined && { end: new Date(end).toISOString() }) };
     const { code, message } = OUTAGE_LINES[kind];
     const level = fields.seconds === undefined && (fields.outage ?? 'failure') === 'failure' ? 'warn' : 'info';
     logAdmitted(logger, level, limiter.admitEach(code), { code, member: shown(id), ...fields }, message);
@@ -215,10 +223,11 @@ function admit(limiter: LineLimiter, event: GossipEvent, changes: readonly Field
   return 0;
 }
 
-function memberChange(event: Extract<GossipEvent, { kind: 'memberChanged' }>): string {
+function memberChange(event: Extract<GossipEvent, { kind: 'memberChanged' }>, { unjudged }: Account): string {
   if (event.to === undefined) return 'member removed';
   if (event.from === undefined) return 'member appeared';
   if (event.isOrphan === true) return 'member changed: no relay leads to it';
+  if (unjudged === true) return 'member changed: it is out of contact';
   return event.left ? 'member left' : 'member changed';
 }
 

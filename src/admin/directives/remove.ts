@@ -13,7 +13,14 @@ import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from '
 import { storageWarning } from './coverage.ts';
 import { type Outcome, publish } from './publish.ts';
 import { announceReason, warnOfUnusedReason } from './reason.ts';
-import { latestStart, reaffirmRevocation, revocationDraft, warnOfStranded, whyUnknown } from './revocations.ts';
+import {
+  latestStart,
+  outagesNotice,
+  reaffirmRevocation,
+  revocationDraft,
+  warnOfStranded,
+  whyUnknown,
+} from './revocations.ts';
 import { pause } from './watch.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
@@ -64,6 +71,7 @@ async function remove(opened: CaughtUp, id: string, reason: string | undefined):
       `${id} was invited with a wrong clock, so its name can be used again only from ${dateTime(new Date(start))}`,
     );
   }
+  context.say(outagesNotice(id));
   const remaining = context.members.filter((member) => member.id !== id);
   const unkept = storageWarning(remaining, 'removal');
   if (unkept !== undefined) context.warn(unkept);

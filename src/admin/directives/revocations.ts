@@ -100,3 +100,8 @@ export function warnOfStranded({ warn, members, invited, directives }: PolicyCon
   warn(`${id} is the only relay of ${namesOf(stranded)}: ${remedy}`);
   return `, and cut off ${namesOf(stranded)}`;
 }
+
+/** Says that the history of outages keeps only the members of the memberlist. */
+export function outagesNotice(id: string): string {
+  return `The outages of ${id} go with it: every agent drops them from its history.`;
+}

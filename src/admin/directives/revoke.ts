@@ -16,6 +16,7 @@ import { type Outcome, publish } from './publish.ts';
 import { announceReason, isNewReason, warnOfUnusedReason } from './reason.ts';
 import {
   latestStart,
+  outagesNotice,
   reaffirmRevocation,
   revocationDraft,
   warnOfStranded,
@@ -92,7 +93,7 @@ async function revoke(context: CaughtUp, id: string, isForced: boolean, reason: 
   const issued = latestStart(context, id);
   const signedReason = announceReason(context, reason, previous?.revoked === true ? directive : undefined);
   const draft = revocationDraft(id, { revoked: true, issued }, signedReason);
-  return publish(context, draft, `Revoke all certificates of ${id}${strands}?`);
+  return publish(context, draft, `${outagesNotice(id)} Revoke all certificates of ${id}${strands}?`);
 }
 
 /** @param files the files with the new certificates. The default is the certificates of the latest invitation. */

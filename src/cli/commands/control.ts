@@ -26,9 +26,10 @@ Examples:
     .addHelpText(
       'after',
       `
-Its cluster disappears from the memberlists of the others. To keep it there as
-LEFT, stop the agent with SIGTERM instead. The agent keeps running, but it is
-not ready and its own memberlist no longer changes. An agent with --replicated cannot leave.
+Its cluster disappears from the memberlists of the others, with its outages. To
+keep it there as LEFT, stop the agent with SIGTERM instead. The agent keeps
+running, but it is not ready and its own memberlist no longer changes. An agent
+with --replicated cannot leave.
 ${RIGHTS_HELP}
 
 ${WHICH_REMOVAL_HELP}
@@ -44,6 +45,7 @@ Examples:
     .addHelpText(
       'after',
       `
+Its outages disappear from the history too.
 ${RIGHTS_HELP}
 
 ${WHICH_REMOVAL_HELP}

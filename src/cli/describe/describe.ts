@@ -7,7 +7,6 @@ import { judgedList } from '../../remote/judged-list.ts';
 import type { NodeAccess } from '../../remote/node-access.ts';
 import { fetchOutages } from '../../remote/outages.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
-import { markUnjudged } from '../events/unjudged.ts';
 import { fetchPerson } from '../members/roles.ts';
 import { unknownIdText } from '../members/summary.ts';
 import { type OutputFlags, runOnNode } from '../node-command.ts';
@@ -41,8 +40,7 @@ export async function runDescribe(id: string, flags: MeshFlags & OutputFlags): P
       const history = await historyOf(node.value, id);
       return ok(documentText({ ...document, ...(history && { history }) }, form));
     }
-    const all = events.value.map(({ event }) => event);
-    const about = markUnjudged(all, members).filter((event) => event.id === id);
+    const about = own.map(({ event }) => event);
     const person = await fetchPerson(node.value, flags.mesh, [member]);
     const info = await fetchInfo(node.value);
     const isOutdated = info.ok && info.value.value.readiness.outdatedIds?.includes(id);

@@ -12,8 +12,8 @@ import { agentText, shownState } from '../../memberlist/verdict/member-state.ts'
 import { policyStatusOf } from '../../memberlist/verdict/policy.ts';
 import { timeLeftText } from '../../memberlist/verdict/problems.ts';
 import { firstOf, type Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
+import type { ListedEvent } from '../../remote/agent-api.ts';
 import { eventLine, narratedLines, newest } from '../events/text.ts';
-import type { MarkedEvent } from '../events/unjudged.ts';
 import type { Person } from '../members/roles.ts';
 import { HEALTH_STYLES } from '../members/table.ts';
 import { type Style, stateStyle, styled } from '../terminal/table.ts';
@@ -52,7 +52,7 @@ interface DescriptionOptions {
  */
 export function descriptionLines(
   member: JudgedMember,
-  events: readonly MarkedEvent[],
+  events: readonly ListedEvent[],
   { asOf, color, terminal = false, relays, person, isOutdated, isLastResort, history }: DescriptionOptions,
 ): string[] {
   const { state, verdict } = member;

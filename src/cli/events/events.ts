@@ -3,8 +3,7 @@ import { escapedJson, printable, quote } from '../../base/text.ts';
 import type { RequestError } from '../../platform/net/json-client.ts';
 import { Narrator } from '../../platform/observability/narrator.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
-import { fetchEvents, fetchMemberlist, type ReceivedEvent } from '../../remote/agent-api.ts';
-import { judgedList } from '../../remote/judged-list.ts';
+import { fetchEvents, type ReceivedEvent } from '../../remote/agent-api.ts';
 import { type NodeAccess, type NodeVariables, nodeAccess, nodeName } from '../../remote/node-access.ts';
 import { agentOrLogin, type MeshFlags } from '../agent-or-login.ts';
 import type { OutputFlags } from '../node-command.ts';
@@ -15,7 +14,6 @@ import { type StandardOutput, standardOutput } from '../terminal/standard-output
 import { asLines } from '../terminal/text.ts';
 import { dateTime } from '../terminal/time.ts';
 import { EventTail, eventLine, narratedLines, newest } from './text.ts';
-import { markUnjudged } from './unjudged.ts';
 
 /** The unparsed flags of `muster events`. */
 export interface EventsFlags extends OutputFlags {
@@ -62,7 +60,7 @@ export async function runEvents(flags: EventsFlags & MeshFlags): Promise<ExitCod
   }
   const fetched = await fetchEvents(request.node);
   if (!fetched.ok) return failed('muster events', fetched.error.message);
-  output.write(asLines(newest(await linesOf(fetched.value, request, output), request.last)));
+  output.write(asLines(newest(linesOf(fetched.value, request, output), request.last)));
   return ExitCode.ok;
 }
 
@@ -74,7 +72,7 @@ async function followEvents(request: EventsRequest, output: StandardOutput): Pro
   let most = request.last;
   let source: string | undefined;
   return poll(ended, async () => fetchEvents(request.node, { signal: ended }), {
-    async show(all, wasAway) {
+    show(all, wasAway) {
       const { cluster } = request.node;
       if (source !== undefined && cluster !== source) {
         // The login has switched to another agent. Start over, because each agent has its own sequence numbers.
@@ -86,7 +84,7 @@ async function followEvents(request: EventsRequest, output: StandardOutput): Pro
       const { events, missed } = tail.take(all);
       if (wasAway) note(`${nodeName(request.node)} is back`);
       if (missed > 0) note(`${missed} changes were lost, because they came faster than they could be read`);
-      output.write(asLines(newest(await linesOf(events, request, output, narrator), most)));
+      output.write(asLines(newest(linesOf(events, request, output, narrator), most)));
       most = Number.POSITIVE_INFINITY;
     },
     away(problem, wasAway) {
@@ -95,18 +93,15 @@ async function followEvents(request: EventsRequest, output: StandardOutput): Pro
   });
 }
 
-async function linesOf(
+function linesOf(
   received: readonly ReceivedEvent[],
-  { form, node }: EventsRequest,
+  { form }: EventsRequest,
   { terminal, color }: StandardOutput,
   stream?: Narrator,
-): Promise<readonly string[]> {
+): readonly string[] {
   if (form === 'json') return received.map(({ raw }) => escapedJson(JSON.stringify(raw)));
   const events = received.map(({ event }) => event);
   // A pipe gets one line per event in a fixed format, because scripts rely on its words and columns.
   if (!terminal) return events.map((event) => eventLine(event, color, dateTime));
-  if (!events.some(({ kind }) => kind === 'died' || kind === 'outageBegan'))
-    return narratedLines(events, color, stream);
-  const list = await fetchMemberlist(node);
-  return narratedLines(markUnjudged(events, list.ok ? judgedList(list.value).all : undefined), color, stream);
+  return narratedLines(events, color, stream);
 }

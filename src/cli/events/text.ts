@@ -1,13 +1,13 @@
 import { type ChangeDescription, describeChange } from '../../platform/observability/change-text.ts';
-import { Narrator, narrate } from '../../platform/observability/narrator.ts';
+import { type Narrator, narrate, timeOfEvent } from '../../platform/observability/narrator.ts';
 import type { ListedEvent, ReceivedEvent } from '../../remote/agent-api.ts';
 import { type Style, styled } from '../terminal/table.ts';
 import { zonedTime } from '../terminal/time.ts';
-import type { MarkedEvent } from './unjudged.ts';
 
 const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
   healthy: 'good',
   suspected: 'warning',
+  unknown: 'warning',
   dead: 'bad',
   left: 'faint',
   note: undefined,
@@ -18,7 +18,7 @@ const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
  * refused)`.
  */
 export function eventLine(event: ListedEvent, color: boolean, timeText = zonedTime): string {
-  return timedLine(timeText(new Date(event.at)), describeChange(event), color);
+  return timedLine(timeText(timeOfEvent(event)), describeChange(event), color);
 }
 
 /**
@@ -26,10 +26,8 @@ export function eventLine(event: ListedEvent, color: boolean, timeText = zonedTi
  *
  * @param stream remembers what has been printed; pass it if more events will follow
  */
-export function narratedLines(events: readonly MarkedEvent[], color: boolean, stream?: Narrator): readonly string[] {
-  return narrate(events, stream ?? new Narrator())
-    .filter(({ description }) => stream === undefined || description.isProvisional !== true)
-    .map(({ event, description }) => timedLine(zonedTime(new Date(event.at)), description, color));
+export function narratedLines(events: readonly ListedEvent[], color: boolean, stream?: Narrator): readonly string[] {
+  return narrate(events, stream).map(({ at, description }) => timedLine(zonedTime(new Date(at)), description, color));
 }
 
 function timedLine(time: string, { icon, line }: ChangeDescription, color: boolean): string {

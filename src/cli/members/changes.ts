@@ -5,7 +5,7 @@ import { shownAddress } from '../../memberlist/verdict/relays.ts';
 import type { Problem } from '../../memberlist/verdict/verdict.ts';
 import { describeChange, type ReportedField } from '../../platform/observability/change-text.ts';
 import { entryChanges } from '../../platform/observability/field-changes.ts';
-import { kindOfState } from '../../platform/observability/journal.ts';
+import { accountFor, kindOfState } from '../../platform/observability/journal.ts';
 import type { Narrator } from '../../platform/observability/narrator.ts';
 import { visible } from '../terminal/text.ts';
 import { labelsText } from './table.ts';
@@ -80,11 +80,15 @@ function sentencesOf(before: JudgedMember, after: JudgedMember, narrator: Narrat
     ...entryChanges('label', before.state.labels, after.state.labels),
     ...entryChanges('annotation', before.state.annotations ?? {}, after.state.annotations ?? {}),
   ];
-  const isSameState = stateText(before) === stateText(after);
+  const unjudged = after.isUnjudged === true;
+  const isRejudged = after.peerState === 'DEAD' && unjudged !== (before.isUnjudged === true);
+  const isSameState = stateText(before) === stateText(after) && !isRejudged;
   const kind = isSameState ? 'changed' : kindOfState({ to: after.peerState, left: after.left === true });
   if (isSameState && changes.length === 0) return [];
-  const change = { ...after, kind, changes };
-  const description = narrator === undefined ? describeChange(change) : narrator.tellFinally(change);
+  const account = accountFor(kind, changes, { cause: after.service?.cause });
+  const { id, orphaned, lastError } = after;
+  const change = { id, kind, orphaned, lastError, changes, unjudged, ...account };
+  const description = narrator === undefined ? describeChange(change) : narrator.tell(change);
   return description === undefined ? [] : [description.line];
 }
 
@@ -94,7 +98,7 @@ function sentencesOf(before: JudgedMember, after: JudgedMember, narrator: Narrat
  */
 function placeChanges({ service: was }: JudgedMember, { service: is }: JudgedMember): ReportedField[] {
   if ((was?.responds === false) === (is?.responds === false)) return [];
-  if (is?.responds === false) return [{ field: 'place', to: 'last' }];
+  if (is?.responds === false) return [{ field: 'place', to: 'last', cause: is.cause }];
   return is?.status === 'READY' || is?.lastKnown === true ? [{ field: 'place' }] : [];
 }
 

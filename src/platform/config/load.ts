@@ -50,8 +50,11 @@ function read(input: ConfigInput): Result<Draft, readonly ConfigProblem[]> {
  * therefore counts as changed too.
  */
 function changes(before: Draft, after: Draft, input: ConfigInput): readonly string[] {
-  const previous = assemble(before, input);
-  const next = assemble(after, input);
+  return changedSettings(assemble(before, input), assemble(after, input));
+}
+
+/** Returns the keys of the settings whose values differ. */
+export function changedSettings(previous: EffectiveConfig, next: EffectiveConfig): readonly string[] {
   return SETTING_LIST.map(({ key }) => key).filter(
     (key) => !isDeepStrictEqual(valueAt(previous, key), valueAt(next, key)),
   );

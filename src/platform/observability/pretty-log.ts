@@ -2,10 +2,11 @@ import { printable } from '../../base/text.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import { describeChange, type ReportedChange, type ReportedField } from './change-text.ts';
 import { kindOf, kindOfState, type StateChange } from './journal.ts';
-import type { Narrator } from './narrator.ts';
+import { type Narrator, timeOfEvent } from './narrator.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-type LogRecord = Fields & Readonly<Record<'level' | 'time', string>> & { msg?: string; err?: { stack?: string } };
+type LogRecord = Fields &
+  Readonly<Record<'level' | 'time', string>> & { msg?: string; end?: string; err?: { stack?: string } };
 type MemberFields = Fields &
   StateChange & { member: string; address: string; lastError?: string; changes?: readonly ReportedField[] };
 
@@ -21,7 +22,15 @@ const OUTAGE_KINDS: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 /** The ANSI codes for levels and for the icons of changes. Only bad news has a colour. */
-const STYLES: Readonly<Record<string, number>> = { fatal: 31, error: 31, dead: 31, warn: 33, suspected: 33, code: 2 };
+const STYLES: Readonly<Record<string, number>> = {
+  fatal: 31,
+  error: 31,
+  dead: 31,
+  warn: 33,
+  suspected: 33,
+  unknown: 33,
+  code: 2,
+};
 
 /**
  * Rewrites a line of the JSON log for people, safe to print: `09:33:15 INFO us is DEAD (connection refused)
@@ -42,7 +51,8 @@ export function prettyLine(json: string, color: boolean, scheme = 'http', narrat
     .filter(([key, value]) => value !== undefined && valueText(value) !== '[]' && !(key === 'err' && stack.length > 0))
     .map(([key, value]) => printable(`${key}=${valueText(value)}`));
   const parts = [styled(text, style), pairs.join(' '), typeof code === 'string' ? styled(code, 'code') : ''];
-  const start = `${new Date(time).toTimeString().slice(0, 8)} ${styled(level.toUpperCase().padEnd(5), level)}`;
+  const at = timeOfEvent({ at: time, end: words && fields.end });
+  const start = `${at.toTimeString().slice(0, 8)} ${styled(level.toUpperCase().padEnd(5), level)}`;
   return `${start} ${parts.filter((part) => part !== '').join('  ')}\n${stack.join('')}`;
 }
 
@@ -52,7 +62,7 @@ function changeWords(code: unknown, fields: Fields, narrator: Narrator | undefin
   if (code !== 'MEMBER_CHANGED' && outageKind === undefined) return undefined;
   const kind = outageKind ?? kindOf(rest, changes.length > 0) ?? kindOfState(rest);
   const change: ReportedChange = { ...rest, id, kind, changes, orphaned: reason === 'relays_down' };
-  const description = narrator === undefined ? describeChange(change) : narrator.tellFinally(change);
+  const description = narrator === undefined ? describeChange(change) : narrator.tell(change);
   return description === undefined ? 'said' : [description.line, { suppressed }, description.icon];
 }
 

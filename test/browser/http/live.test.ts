@@ -63,9 +63,12 @@ test('the memberlist page shows that a member is killed and returns, without a r
   await page.page.locator('.lately').getByRole('link', { name: 'prod-ap' }).first().click();
   const history = await page.page.locator('#history .told').allTextContents();
   // The end of an outage is reported once the member has worked for a while.
-  expect(
-    history.map((line) => line.replace(/^prod-ap ?/, '')).filter((line) => !line.startsWith('had failed')),
-  ).toEqual([': label env is now new', 'has failed', 'joined']);
+  expect(history.map((line) => line.replace(/^prod-ap ?/, '')).filter((line) => !line.startsWith('was out'))).toEqual([
+    ': label env is now new',
+    'has failed',
+    'is suspected',
+    'joined',
+  ]);
   await page.keep('killed-and-back');
   expect(page.complaints).toEqual([]);
 });

@@ -21,7 +21,7 @@ export function registerEvents(app: FastifyInstance, { port, now, version, respo
     }
     if (representation === 'html') {
       const page = responses.get(request, 'changes', async () => {
-        const changes = changeLines(port, port.members(), now());
+        const changes = changeLines(port, now());
         return makePage(app, 'changes', { ...frame(port, now(), version), changes, capacity: JOURNAL_CAPACITY });
       });
       return sendMadePage(reply, page);
@@ -31,8 +31,8 @@ export function registerEvents(app: FastifyInstance, { port, now, version, respo
   });
 }
 
-function eventJson({ at, ...entry }: JournalEntry) {
-  return { ...entry, at: new Date(at).toISOString() };
+function eventJson({ at, end, ...entry }: JournalEntry) {
+  return { ...entry, at: new Date(at).toISOString(), ...(end !== undefined && { end: new Date(end).toISOString() }) };
 }
 
 const EVENTS_SCHEMA: FastifySchema = {

@@ -1,27 +1,22 @@
-import type { UnixMillis } from '../../../base/brands.ts';
+import { type UnixMillis, unixMillis } from '../../../base/brands.ts';
 import type { MembershipPort } from '../../../memberlist/port/port.ts';
-import type { JudgedMember } from '../../../memberlist/verdict/member-facts.ts';
 import type { JournalEntry } from '../../../platform/observability/journal.ts';
 import { narrate } from '../../../platform/observability/narrator.ts';
 import { memberHref } from './frame.ts';
-import { isUnknown } from './member-state.ts';
 import { shownTime, withUnits } from './time.ts';
 
 /**
  * Returns the membership changes as lines for display, the newest first. Each line has the icon that the resulting
  * state has in the table of members.
  */
-export function changeLines(port: MembershipPort, members: readonly JudgedMember[], now: UnixMillis) {
-  const lostAt = new Map(members.filter(isUnknown).map(({ id, lastSeen }) => [id, lastSeen]));
-  const lines = narrate(withoutRelearning(port.history())).map(({ event, description }) => {
-    const { seq, id, kind, at, seconds } = event;
+export function changeLines(port: MembershipPort, now: UnixMillis) {
+  const lines = narrate(withoutRelearning(port.history())).map(({ event, at, description }) => {
+    const { seq, id, kind, seconds } = event;
     const { text, cause, details } = description;
     // A description has one icon for all that is red. The table keeps that icon for a member whose agent is dead.
     const icon = description.icon === 'dead' && kind !== 'died' ? 'degraded' : description.icon;
-    const line = { seq, id, href: memberHref(id), icon, text: ` ${text}`, cause, details, when: shownTime(at, now) };
-    const isSilence = (kind === 'died' || kind === 'suspected') && text !== 'changed';
-    if (isSilence && at >= (lostAt.get(id) ?? Number.POSITIVE_INFINITY))
-      return Object.assign(line, { icon: 'unknown', text: kind === 'died' ? ' is out of contact' : ' is silent' });
+    const when = shownTime(unixMillis(at), now);
+    const line = { seq, id, href: memberHref(id), icon, text: ` ${text}`, cause, details, when };
     if (text === 'changed' && details.length > 0)
       return Object.assign(line, { text: `: ${details[0]}`, details: details.slice(1) });
     if (seconds === undefined) return line;

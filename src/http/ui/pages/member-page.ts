@@ -95,7 +95,7 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
       metadataBytes: member.metadataBytes ?? 0,
     },
     past: past && outageStrips(past, 168),
-    changes: changeLines(port, members, now).filter(({ id }) => id === member.id),
+    changes: changeLines(port, now).filter(({ id }) => id === member.id),
     commands: commandsFor(member, server, login, isPublic),
     hasPlainName: PLAIN_NAME.test(member.id),
   };

@@ -44,7 +44,7 @@ export function memberlistPage(
   const shown = found(members, relays, query, now);
   const keys = groupKeys(members);
   const local = members.find(({ isLocal }) => isLocal);
-  const changes = changeLines(port, members, now);
+  const changes = changeLines(port, now);
   const shared = frame(port, now, version);
   const past = port.outages?.(DAY_MS);
   const head = headline(members, port.status(), query);

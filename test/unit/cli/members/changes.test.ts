@@ -21,11 +21,13 @@ describe('changes of a memberlist', () => {
   });
 
   it('explains that a service moves last, and says that it is back only if it is still listed', () => {
-    const [ready, last, gone] = [{}, { responds: false }, { status: 'UNKNOWN' as const }].map((change) => [
-      judgedAlone('a', { service: { status: 'READY', url: 'https://a.example', ...change } }),
-    ]);
+    const [ready, last, gone] = [
+      {},
+      { responds: false, cause: 'its URL returned 503' },
+      { status: 'UNKNOWN' as const },
+    ].map((change) => [judgedAlone('a', { service: { status: 'READY', url: 'https://a.example', ...change } })]);
     const explained = (before: typeof ready, after: typeof ready) => memberChanges(before ?? [], after ?? [], true);
-    expect(explained(ready, last)).toEqual(['a: service is listed last, because its URL does not respond']);
+    expect(explained(ready, last)).toEqual(['a: service is listed last (its URL returned 503)']);
     expect(explained(last, ready)).toEqual(['a: service is back in its place']);
     expect(explained(last, gone)).toEqual(['a: service is UNKNOWN']);
   });

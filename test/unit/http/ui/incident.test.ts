@@ -263,8 +263,8 @@ test('a change of the API server that degrades a member does not have the icon o
 });
 
 test.each([
-  ['siteDown', ['dead eu has failed']],
-  ['after', ['degraded eu is degraded', 'healthy eu was degraded for 9 min']],
+  ['siteDown', ['degraded eu is unusable', 'dead eu has failed']],
+  ['after', ['degraded eu is unusable', 'degraded eu is degraded', 'healthy eu was out for 9 min']],
 ] as const)('only a failed agent has the icon of Failed, and no change says "until now": %s', async (scene, wanted) => {
   expect(iconsAndTexts(await showing(6, scene).page('/api/v1alpha1/events'))).toEqual(wanted);
 });

@@ -53,7 +53,8 @@ describe('the page of a member', () => {
     expect(changes(body)).toEqual([
       '11:59:06 UTC a : label env is now prod (was dev) API endpoint is now https://a 54 s ago',
       '11:59:05 UTC a is back 55 s ago',
-      '11:59:03 UTC a was suspected for a moment 57 s ago',
+      '11:59:04 UTC a is no longer suspected 56 s ago',
+      '11:59:03 UTC a is suspected 57 s ago',
       '11:59:01 UTC a joined 59 s ago',
     ]);
   });
