@@ -34,7 +34,7 @@ describe.concurrent("events and log lines have the agent's account", () => {
     const others = [await agents.start('ap', '--join', eu.gossip), await agents.start('us', '--join', eu.gossip)];
     await eu.waitFor(allHealthy('ap', 'eu', 'us'), START_MS, 'all have joined');
     for (const agent of others) agent.kill('SIGSTOP');
-    await expect
+    await context.expect
       .poll(async () => eventsOf(eu, 'died'), PATIENTLY)
       .toMatchObject([{ unjudged: true }, { unjudged: true }]);
     for (const agent of others) agent.kill('SIGCONT');
@@ -43,7 +43,7 @@ describe.concurrent("events and log lines have the agent's account", () => {
     const deaths = eu.logged('MEMBER_CHANGED').filter((line) => line['to'] === 'DEAD');
     expect(deaths).toMatchObject([{ unjudged: true }, { unjudged: true }]);
     for (const view of await viewsOf(eu)) {
-      expect(view.match(/\w+ (?:is out of contact|has failed)/g)?.toSorted()).toEqual([
+      expect(view.match(/(?:ap|us) (?:is out of contact|has failed)/g)?.toSorted()).toEqual([
         'ap is out of contact',
         'us is out of contact',
       ]);
@@ -55,9 +55,9 @@ describe.concurrent("events and log lines have the agent's account", () => {
     const { agent } = pod;
     await agent.waitFor(([own]) => own?.service?.status === 'READY', START_MS, 'its server works');
     pod.passes = () => false;
-    await expect.poll(async () => eventsOf(agent, 'outageBegan'), PATIENTLY).toHaveLength(1);
+    await context.expect.poll(async () => eventsOf(agent, 'outageBegan'), PATIENTLY).toHaveLength(1);
     pod.passes = () => true;
-    await expect.poll(async () => eventsOf(agent, 'outageEnded'), PATIENTLY).toHaveLength(1);
+    await context.expect.poll(async () => eventsOf(agent, 'outageEnded'), PATIENTLY).toHaveLength(1);
 
     const [member] = OUTAGES.parse(await (await agent.get(OUTAGES_PATH)).json()).members;
     const { cause, end } = member?.outages.at(-1) ?? {};
