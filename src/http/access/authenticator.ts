@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { ISSUER_RETRY_S } from '../../platform/security/jwt.ts';
 import { bearerToken } from '../middleware/access.ts';
+import { findSession } from '../middleware/cookie-slots.ts';
 import { HttpError } from '../middleware/errors.ts';
 import type { JwtPrincipals } from './jwt-principals.ts';
 import type { Principal } from './principal.ts';
@@ -38,17 +39,23 @@ const REALM = 'Bearer realm="muster"';
 export function identify(
   request: FastifyRequest,
   accepted: Authentication,
-  cookie: string | undefined,
+  cookieName: string,
 ): Identity | Promise<Identity> {
   const { authorization } = request.headers;
-  if (authorization !== undefined && (cookie === undefined || !isOfProxy(authorization, accepted))) {
+  const hasCookie = findSession(request.cookies, cookieName, String) !== undefined;
+  if (authorization !== undefined && (!hasCookie || !isOfProxy(authorization, accepted))) {
     const token = bearerToken(authorization);
     if (token === undefined) return { kind: 'bearer', refusal: 'invalid' };
     return checkToken(token, accepted).then((outcome) => ({ kind: 'bearer', ...outcome }));
   }
-  if (cookie === undefined) return { kind: 'none', refusal: 'missing' };
-  const session = accepted.sessions.read(cookie, accepted.tokens?.current);
+  if (!hasCookie) return { kind: 'none', refusal: 'missing' };
+  const session = ownSession(request.cookies, cookieName, accepted)?.session;
   return session === undefined ? { kind: 'session', refusal: 'expired' } : { kind: 'session', principal: session };
+}
+
+/** Returns the valid session of this server among a request's cookies, and the name of its cookie. */
+export function ownSession(cookies: FastifyRequest['cookies'], cookieName: string, accepted: Authentication) {
+  return findSession(cookies, cookieName, (cookie) => accepted.sessions.read(cookie, accepted.tokens?.current));
 }
 
 /**

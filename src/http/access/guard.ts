@@ -6,9 +6,10 @@ import type { Metrics } from '../../platform/observability/metrics.ts';
 import { type Access, accessOf, SESSION_HIDDEN } from '../middleware/access.ts';
 import { type CookieScope, cookieName } from '../middleware/cookie-sessions.ts';
 import { HttpError } from '../middleware/errors.ts';
-import { isUnsafe, refuseForeignPages } from '../middleware/origin.ts';
+import { isFromOwnPage, isUnsafe, refuseForeignPages } from '../middleware/origin.ts';
 import { hasPolicyProof } from '../middleware/policy-proof.ts';
-import { type Authentication, type Identity, identify, refused } from './authenticator.ts';
+import { type Authentication, type Identity, identify, ownSession, refused } from './authenticator.ts';
+import { LOGOUT_PATH } from './login.ts';
 import type { Principal } from './principal.ts';
 
 declare module 'fastify' {
@@ -56,7 +57,8 @@ export function registerGuard(app: FastifyInstance, options: GuardOptions): void
     if (identity.refusal !== undefined) {
       count(identity.refusal);
       const error = refused(identity.refusal);
-      const hidesSession = identity.kind === 'bearer' && request.cookies?.[sessionCookie] !== undefined;
+      const hidesSession =
+        identity.kind === 'bearer' && authentication && ownSession(request.cookies, sessionCookie, authentication);
       throw hidesSession && error.statusCode === 401 ? new HttpError(error.code, SESSION_HIDDEN, error.headers) : error;
     }
     const { principal } = identity;
@@ -84,7 +86,7 @@ export function registerGuard(app: FastifyInstance, options: GuardOptions): void
       done();
       return;
     }
-    const identity = identify(request, authentication, request.cookies?.[sessionCookie]);
+    const identity = identify(request, authentication, sessionCookie);
     if (identity instanceof Promise) {
       admitLater(request, access, identity, done);
       return;
@@ -93,9 +95,18 @@ export function registerGuard(app: FastifyInstance, options: GuardOptions): void
     done();
   });
   app.addHook('preValidation', (request, reply, done) => {
-    if (request.principal?.kind === 'session' && isUnsafe(request)) app.csrfProtection(request, reply, done);
+    if (needsCsrfToken(request)) app.csrfProtection(request, reply, done);
     else done();
   });
+}
+
+/**
+ * A change by a session needs that session's CSRF token. A logout from one of this server's own pages does not, because
+ * the page has the token of an earlier session if the person has since logged in again in another tab.
+ */
+function needsCsrfToken(request: FastifyRequest): boolean {
+  if (request.principal?.kind !== 'session' || !isUnsafe(request)) return false;
+  return request.routeOptions.url !== LOGOUT_PATH || !isFromOwnPage(request);
 }
 
 function forbidden({ kind }: Principal, refusal: string | undefined): HttpError {

@@ -1,17 +1,18 @@
 import cookie from '@fastify/cookie';
 import csrf from '@fastify/csrf-protection';
 import formbody from '@fastify/formbody';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as z from 'zod';
 import { MEMBERLIST_PATH } from '../../memberlist/json/paths.ts';
 import type { Metrics } from '../../platform/observability/metrics.ts';
 import { type CookieScope, cookieName, cookieOptions, secureBehindProxy } from '../middleware/cookie-sessions.ts';
+import { freeCookieName } from '../middleware/cookie-slots.ts';
 import { askedPage, withBasePath } from '../middleware/return-page.ts';
 import { sendPage } from '../ui/page.ts';
-import { type Authentication, checkToken, refused } from './authenticator.ts';
+import { type Authentication, checkToken, ownSession, refused } from './authenticator.ts';
 
 const LOGIN_PATH = '/login';
-const LOGOUT_PATH = '/logout';
+export const LOGOUT_PATH = '/logout';
 
 interface LoginOptions extends CookieScope {
   readonly authentication: Authentication;
@@ -33,7 +34,13 @@ export function registerCookies(app: FastifyInstance, { sessions }: Authenticati
 
 /** Registers the login and logout routes for browsers. Programs send their token with each request instead. */
 export function registerLogin(app: FastifyInstance, { authentication, metrics, ...scope }: LoginOptions): void {
-  const name = cookieName('muster-session', scope);
+  const baseName = cookieName('muster-session', scope);
+  /** Ends the browser's session at this server, if it has one, and returns the name of its cookie. */
+  const endSession = ({ cookies }: FastifyRequest): string | undefined => {
+    const own = ownSession(cookies, baseName, authentication);
+    if (own !== undefined) authentication.sessions.end(own.session);
+    return own?.name;
+  };
   app.register(formbody);
   app.get(LOGIN_PATH, { schema: { hide: true } }, async (request, reply) => {
     reply.header('cache-control', 'no-store');
@@ -47,6 +54,7 @@ export function registerLogin(app: FastifyInstance, { authentication, metrics, .
       const outcome = await checkToken(token.trim(), authentication);
       metrics.httpAuthentications.inc({ kind: 'login', result: outcome.refusal ?? 'ok' });
       if (outcome.refusal !== undefined) throw refused(outcome.refusal);
+      const name = endSession(request) ?? freeCookieName(request, baseName);
       const { cookie: value, maxAge } = authentication.sessions.begin(outcome.principal);
       return reply
         .setCookie(name, value, { ...cookieOptions(scope), ...secureBehindProxy(request), maxAge })
@@ -54,9 +62,9 @@ export function registerLogin(app: FastifyInstance, { authentication, metrics, .
     },
   );
   app.post(LOGOUT_PATH, { config: { access: 'read' }, schema: { hide: true } }, async (request, reply) => {
-    const { id, expiresAt } = request.principal ?? {};
-    if (id !== undefined && expiresAt !== undefined) authentication.sessions.end({ id, expiresAt });
-    return reply.clearCookie(name, cookieOptions(scope)).redirect(`${scope.basePath}${LOGIN_PATH}`, 303);
+    const name = endSession(request);
+    if (name !== undefined) reply.clearCookie(name, cookieOptions(scope));
+    return reply.redirect(`${scope.basePath}${LOGIN_PATH}`, 303);
   });
 }
 

@@ -39,6 +39,11 @@ export function isForeign({ headers, host }: FastifyRequest): boolean {
   return origin !== undefined && hostOf(origin) !== host;
 }
 
+/** Whether the browser's headers show that a page of this server has sent the request. */
+export function isFromOwnPage(request: FastifyRequest): boolean {
+  return request.headers.origin !== undefined && !isForeign(request);
+}
+
 function hostOf(origin: string): string | undefined {
   return URL.canParse(origin) ? new URL(origin).host : undefined;
 }

@@ -7,6 +7,7 @@ import type { HostPort } from '../../platform/net/address.ts';
 import { connectionShare } from '../../platform/net/descriptors.ts';
 import { everySecond } from '../../platform/net/every-second.ts';
 import { bindServer } from '../../platform/net/listen.ts';
+import { ownSession } from '../access/authenticator.ts';
 import { closeRevokedRequests, type TokenSet } from '../access/tokens.ts';
 import { createHttpApp, type HttpAppOptions } from '../app.ts';
 import { bearerToken } from '../middleware/access.ts';
@@ -119,8 +120,7 @@ function createReadersApp(loaded: Reloaded<ReaderTokens>, options: HttpAppOption
     accountOf: ({ headers: { authorization = '', cookie = '' }, server }) => {
       const known = tokens.current.find(bearerToken(authorization) ?? '');
       if (known !== undefined) return known.digest.toString('base64url');
-      const { 'muster-session': session } = server.parseCookie(cookie);
-      return session === undefined ? undefined : sessions.read(session, tokens.current)?.token;
+      return ownSession(server.parseCookie(cookie), 'muster-session', { tokens, sessions })?.session.token;
     },
   });
   closeRevokedRequests(app, tokens);

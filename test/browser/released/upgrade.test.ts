@@ -1,10 +1,13 @@
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import type { Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, type TestContext, test } from 'vitest';
 import { AgentProcess } from '../../helpers/agent/agent-process.ts';
 import { agentsOf } from '../../helpers/agent/agents.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { reservePorts } from '../../helpers/general/ports.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
+import { TOKENS, writeTokens } from '../../helpers/http/readers-port.ts';
 import { startNginx } from '../../helpers/http/web-proxies.ts';
 import { buildRelease, lastRelease, lastVersion, programOf, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 
@@ -97,4 +100,38 @@ test('a page without its style reloads only when both the page and the style are
   expect(await page.evaluate('window.sameDocument')).toBe(true);
   await Promise.all([page.waitForEvent('load', { timeout: HANG_MS }), page.unrouteAll()]);
   expect(await page.evaluate("getComputedStyle(document.getElementById('pulse')).whiteSpace")).toBe('nowrap');
+});
+
+test("a session holds, and its logout works, while the last release and today's build take turns", async (context) => {
+  const agents = agentsOf(context);
+  const [folder, ports] = await Promise.all([agents.directory(), reservePorts(2)]);
+  await writeTokens(folder);
+  const flags = (at: number) => [`--http-readers-bind=127.0.0.1:${ports[at]}`, `--http-readers-dir=${folder}`];
+  await agents.start('eu', ...flags(0));
+  await agents
+    .add(new AgentProcess('eu', ['--mesh', agents.mesh, ...flags(1)], await programOf(lastRelease())))
+    .ready();
+  const [today = '', old] = ports.map((port) => `http://127.0.0.1:${port}`);
+  for (const pod of [today, old])
+    await eventually({ what: `${pod} listens`, read: async () => (await fetch(`${pod}/livez`)).ok, until: Boolean });
+  const url = await startNginx(await agents.directory(), today, `if (-f ${folder}/.old) { proxy_pass ${old}; }`);
+  const serveOld = async (isOld: boolean) =>
+    isOld ? writeFile(`${folder}/.old`, '') : rm(`${folder}/.old`, { force: true });
+  // Without scripts, the page does not reload when the other release takes over.
+  const { page } = await browser.open('about:blank', { scripts: false });
+  for (const beginsOld of [true, false]) {
+    await serveOld(beginsOld);
+    await page.goto(url);
+    await page.getByLabel('Token').fill(TOKENS.people);
+    await page.getByRole('button', { name: 'Log in' }).click();
+    await page.locator('footer').waitFor();
+    await serveOld(!beginsOld);
+    expect((await page.reload())?.status()).toBe(200);
+    expect((await page.locator('footer').innerText()).includes(lastVersion())).toBe(!beginsOld);
+    await serveOld(beginsOld);
+    await page.getByRole('button', { name: 'Log out' }).click();
+    await page.getByLabel('Token').waitFor();
+    await serveOld(!beginsOld);
+    expect((await page.goto(url))?.status()).toBe(401);
+  }
 });

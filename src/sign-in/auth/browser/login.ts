@@ -12,6 +12,7 @@ import {
   type SessionCookie,
   type SessionEnd,
 } from '../../../http/middleware/cookie-sessions.ts';
+import { findSession, freeCookieName } from '../../../http/middleware/cookie-slots.ts';
 import { answerError } from '../../../http/middleware/error-answers.ts';
 import { HttpError } from '../../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../../http/middleware/negotiation.ts';
@@ -101,7 +102,7 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
   const sessions = new CookieSessions<LoginCookie>(LIFETIME_MS, Date.now, () => `page ${secret()}`);
   const quota = new LoginQuota();
   const scope = { secure, basePath: '' };
-  const name = cookieName('muster-page', scope);
+  const baseName = cookieName('muster-page', scope);
   const againName = cookieName('muster-again', scope);
   // Use `lax`, because with `strict` browsers omit the cookie after a link from another site or the provider's
   // redirect.
@@ -111,7 +112,10 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     const session = sessions.read(value);
     return session && { ...session, login: { id: `browser:${session.id}`, until: session.expiresAt } };
   };
-  const readCookie: Login['sessionOf'] = ({ cookies }) => loginIn(cookies[name]);
+  const readCookie: Login['sessionOf'] = ({ cookies }) => findSession(cookies, baseName, loginIn)?.session;
+  /** The name of the browser's cookie for this server, even if its login has logged out. */
+  const ownName = ({ cookies }: FastifyRequest): string | undefined =>
+    findSession(cookies, baseName, (value) => (sessions.wasEnded(value) ? value : sessions.read(value)))?.name;
 
   const sessionOf: Login['sessionOf'] = (request) => {
     const session = readCookie(request);
@@ -125,7 +129,7 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
   /** Whether a browser still sends the cookie of a login that has logged out, at any replica. */
   const hasLoggedOut = (request: FastifyRequest): boolean => {
     const session = readCookie(request);
-    return session === undefined ? sessions.wasEnded(request.cookies[name]) : logouts.lists(session);
+    return session === undefined ? ownName(request) !== undefined : logouts.lists(session);
   };
 
   const endWithBlock: Login['endWithBlock'] = (request, closed, end) => {
@@ -134,7 +138,7 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
   };
 
   const refreshLogouts = async ({ headers }: FastifyRequest): Promise<void> => {
-    if (headers.cookie?.includes(name) === true) await logouts.refresh();
+    if (headers.cookie?.includes(baseName) === true) await logouts.refresh();
   };
 
   /**
@@ -205,6 +209,7 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     writeAudit(logger, { audit: 'browser-login', code: 'LOGGED_IN', ...who }, 'login in a browser');
     const { cookie: value, maxAge } = await newCookie(identity);
     await logOut(request);
+    const name = ownName(request) ?? freeCookieName(request, baseName);
     return reply.setCookie(name, value, { ...cookieFields, maxAge }).redirect(withBasePath(page, basePath), 303);
   };
 
@@ -232,7 +237,9 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     forms.post('/logout', async (request, reply) => {
       await logOut(request);
       askForAccount(reply);
-      return reply.clearCookie(name, cookieFields).redirect(basePath + LOGIN, 303);
+      const name = ownName(request);
+      if (name !== undefined) reply.clearCookie(name, cookieFields);
+      return reply.redirect(basePath + LOGIN, 303);
     });
   });
 

@@ -144,6 +144,33 @@ describe('a session', () => {
     expect((await app.inject({ method: 'PUT', url: WRITE_PATH, cookies, headers })).statusCode).toBe(403);
   });
 
+  it.each([
+    ['a page of this server', 303, { origin: 'http://localhost' }],
+    ['a client that names no origin', 403, {}],
+    ['a page that may call the API', 403, { origin: 'https://tool.example' }],
+    ['a page on another port', 403, { origin: 'http://localhost:81', 'sec-fetch-site': 'same-site' }],
+  ])('without the CSRF token, a logout by %s gets %i, and a change 403', async (_who, status, from) => {
+    const { app } = setUpSecured({ corsOrigins: ['https://tool.example'] });
+    const { cookies } = await browse(app, WRITE_TOKEN);
+    const post = async (url: string) =>
+      (await app.inject({ method: 'POST', url, cookies, headers: { host: 'localhost', ...from } })).statusCode;
+    expect([await post(WRITE_PATH), await post('/logout')]).toEqual([403, status]);
+  });
+
+  it.each([
+    ['https://clusters.example', ['muster-session'], 'muster-session'],
+    ['http://127.0.0.1:7980', [], 'muster-session'],
+    ['http://127.0.0.1:7980', ['muster-session', 'muster-session-2'], 'muster-session-3'],
+    ['http://127.0.0.1:7980', ['', 2, 3, 4, 5, 6, 7, 8].map((n) => `muster-session${n && `-${n}`}`), 'muster-session'],
+  ])('at %s, beside the unreadable cookies %j, is stored in %s', async (origin, others, name) => {
+    const { app } = setUpSecured();
+    const cookies = Object.fromEntries(others.map((other) => [other, 'unreadable']));
+    const headers = { origin, host: new URL(origin).host };
+    const login = await app.inject({ method: 'POST', url: '/login', cookies, headers, payload: { token: READ_TOKEN } });
+    expect(Object.keys(cookiesOf(login))).toEqual([name]);
+    expect((await app.inject({ url: MEMBERLIST, cookies: { ...cookies, ...cookiesOf(login) } })).statusCode).toBe(200);
+  });
+
   it('is offered by a login form on the 401 page', async () => {
     const { app } = setUpSecured();
     const answer = await app.inject({ url: MEMBERLIST, headers: { accept: 'text/html' } });
