@@ -16,6 +16,8 @@ const ENTRY_BYTES = 2_048;
 
 /** A response that all clients with the same request can share. */
 export interface SharedResponse {
+  /** Without it, the reply keeps its status. */
+  readonly status?: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: CompressibleBody;
 }
@@ -144,7 +146,7 @@ export function sendShared(
 ): FastifyReply | Promise<FastifyReply> {
   // Most responses are cached and need no promise.
   if (response instanceof Promise) return response.then(async (made) => sendShared(request, reply, made));
-  reply.headers(response.headers);
+  reply.code(response.status ?? reply.statusCode).headers(response.headers);
   const sent = compressed(request, reply, response.body);
   return Buffer.isBuffer(sent) ? reply.send(sent) : sent.then((encoded) => reply.send(encoded));
 }

@@ -17,13 +17,19 @@ import { ASSETS_PATH, RECOVERY_SCRIPT } from './asset-routes.ts';
 const VIEWS = fileURLToPath(new URL('./views', import.meta.url));
 
 /** Files in `views` that are whole pages, without their extension. */
-type Template = 'memberlist' | 'member' | 'changes' | 'error' | 'login' | 'try';
+type Template = 'memberlist' | 'member' | 'unlisted' | 'changes' | 'error' | 'login' | 'try';
 
 /**
  * Placeholder for the logout form. It is the only part of a page that depends on the user, so all clients can share the
  * rest.
  */
 const SESSION_PLACE = '<!--session-->';
+
+/**
+ * The source of the templates' function `inView`. It adds the query string `view` of a page's data to a path, so that
+ * the order, the groups and the preferences of the list last from page to page.
+ */
+const IN_VIEW = "(path) => path.replace(/#|$/, (hash) => (it.view ?? '') + hash)";
 
 class FixedEta extends Eta {
   override configure(): void {
@@ -49,7 +55,7 @@ export function registerViews(app: FastifyInstance, base = '', { isOnLaptop = fa
     views: VIEWS,
     cache: true,
     autoEscape: true,
-    functionHeader: `const paths = ${JSON.stringify(paths)}, isOnLaptop = ${isOnLaptop};`,
+    functionHeader: `const paths = ${JSON.stringify(paths)}, isOnLaptop = ${isOnLaptop}, inView = ${IN_VIEW};`,
     plugins: [{ processTemplate: withIncludes }],
   });
   app.register(view, { engine: { eta }, root: VIEWS, production: true });
@@ -90,15 +96,16 @@ export async function sendPage(reply: FastifyReply, template: Template, data: ob
 /** Sends an error as a page. For UNAUTHENTICATED this is the login page. */
 export async function sendErrorPage(reply: FastifyReply, body: ErrorBody): Promise<FastifyReply> {
   if (body.code !== 'UNAUTHENTICATED') return sendPage(reply, 'error', body);
-  const { headers, method } = reply.request;
+  const { headers, method, routeOptions } = reply.request;
   // Send 403 to a browser that uses a proxy's basic auth. After a 401, Chromium forgets that password and asks the user
   // for it again.
   if (bearerToken(headers.authorization ?? '', 'Basic') !== undefined) reply.code(403);
-  // Show no error for an `Authorization` header on a GET: a proxy has added it, so the user has not entered a wrong
-  // token.
-  const isOfProxy = method === 'GET' && headers.authorization !== undefined;
-  const problem = isOfProxy && body.message !== SESSION_HIDDEN ? undefined : body.message;
-  return sendPage(reply, 'login', { problem, page: askedPage(reply.request) });
+  // Warn only of a token that the person has entered, or of a login that a proxy's header defeats.
+  const isAttempt = method === 'POST' && routeOptions.url === '/login';
+  const problem = isAttempt || body.message === SESSION_HIDDEN ? body.message : undefined;
+  // Browsers send `Sec-Fetch-Site` only over TLS and to localhost.
+  const mayLackCookie = method === 'GET' && (headers['sec-fetch-site'] ?? 'cross-site') === 'cross-site';
+  return sendPage(reply, 'login', { problem, page: askedPage(reply.request), mayLackCookie });
 }
 
 /**

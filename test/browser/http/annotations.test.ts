@@ -45,12 +45,12 @@ test.each([
 });
 
 test.each([1_280, 375])(
-  'annotations: the search finds them, and all but web URLs stay text at %i px',
+  'annotations: the search finds their links, and all but web URLs stay text at %i px',
   async (width) => {
     const annotations = { ...AS_TYPED, reversed: 'a\u202Eb', escape: '\u001B[2J' };
     const decoded = validMetadataOf(encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {}, annotations })) ?? {};
     stage.showFleet([member('own', { isLocal: true }), member('peer', { decoded })]);
-    const shown = await browser.open(stage.url(`${MEMBERLIST}?q=lisbon`), { width });
+    const shown = await browser.open(stage.url(`${MEMBERLIST}?q=dashboard`), { width });
     const { page } = shown;
     expect(await shown.members()).toEqual(['peer']);
     expect(await page.locator('.row-links a').allTextContents()).toEqual(['dashboard', 'quote']);

@@ -9,6 +9,7 @@ import { fleet, sidecarFleet } from '../lab/fleet.ts';
 import { Stage } from '../lab/stage.ts';
 
 const REASON = 'PostgreSQL 17 upgrade, back by 14:00 UTC (CHG-20431)';
+const EKS_ENDPOINT = 'https://0A1B2C3D4E5F60718293A4B5C6D7E8F9.gr7.eu-central-1.eks.amazonaws.com';
 
 let browser: TestBrowser;
 let stage: Stage;
@@ -26,12 +27,14 @@ function fewSidecars(): readonly SourceMember[] {
   return port.list;
 }
 
-/** Gives each member a long service URL, and puts the first one in maintenance. */
+/** Gives each member long URLs, puts the first one in maintenance, and gives the second a long label. */
 function withLongTexts(members: readonly SourceMember[]): SourceMember[] {
   return members.map((each, at) => {
     const serviceUrl = `https://login.${each.id}.identity.example.com/realms/shop`;
     const maintenance = at === 0 ? { serviceMaintenance: REASON } : {};
-    return Object.assign({}, each, { decoded: { ...each.decoded, serviceUrl, ...maintenance } });
+    const apiEndpoint = at === 1 ? EKS_ENDPOINT : `https://api.${each.id}.example.com:6443`;
+    const labels = { ...each.decoded.labels, ...(at === 1 && { 'topology.kubernetes.io/region': 'eu-central-1' }) };
+    return Object.assign({}, each, { decoded: { ...each.decoded, serviceUrl, apiEndpoint, labels, ...maintenance } });
   });
 }
 
@@ -40,9 +43,11 @@ async function open(members: readonly SourceMember[], width: number): Promise<Te
   return browser.open(stage.url(MEMBERLIST), { width });
 }
 
-/** The texts of the services and labels that do not fit in their boxes. */
+/** The texts of the endpoints, services and labels that do not fit in their boxes. */
 async function cutOff({ page }: TestPage): Promise<string[]> {
-  return page.evaluate<string[]>(`[...document.querySelectorAll('td.c-service > *, td .chip')]
+  return page.evaluate<
+    string[]
+  >(`[...document.querySelectorAll('tbody th small:not(.row-links), td.c-service > *, td .chip')]
     .filter((box) => box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight)
     .map((box) => box.textContent)`);
 }
@@ -56,8 +61,9 @@ test.each([
   ['a few sidecars', 900, fewSidecars],
   ['a fleet with long names and many versions', 1_280, sidecarFleet],
   ['a fleet with sign-in', 1_280, () => fleet(40)],
-])('%s: no service URL, reason of a maintenance or label is cut off at %i px', async (_name, width, members) => {
+])('%s: no URL, reason of a maintenance or label is cut off at %i px', async (name, width, members) => {
   const tab = await open(members(), width);
+  await tab.keep(`long-texts-${name.replaceAll(' ', '-')}-${width}`);
   expect(await tab.page.locator('tbody').innerText()).toContain(REASON);
   expect(await cutOff(tab)).toEqual([]);
   expect(await tab.tooWide()).toEqual([]);

@@ -156,7 +156,7 @@ describe('pages without layout, accessibility or console errors', () => {
   });
 
   test.each([
-    ['bad-selector', `${LIST}?labelSelector=%3Dprod`],
+    ['bad-sort', `${LIST}?sort=size`],
     ['no-such-member', '/members/nobody'],
     ['no-such-page', '/nowhere'],
   ])('error page with a link to the memberlist: %s', async (name, path) => {

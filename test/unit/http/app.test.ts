@@ -227,13 +227,13 @@ describe('HTTP errors', () => {
   it('are HTML when the client prefers it', async () => {
     const { app } = setUp();
     const headers = { accept: 'text/html,*/*;q=0.8' };
-    const answer = await app.inject({ url: `${MEMBERLIST}?labelSelector=<b>`, headers });
+    const answer = await app.inject({ url: `${MEMBERLIST}?category=<b>`, headers });
     expect(answer.statusCode).toBe(400);
     expect(answer.headers['content-type']).toBe('text/html; charset=utf-8');
     expect(answer.headers['content-security-policy']).toContain("default-src 'none'");
     expect(answer.body).toContain('<title>400 Bad Request · Muster</title>');
-    expect(answer.body).toContain('at character 1: expected a label key, found &#39;&lt;&#39;');
-    expect(answer.body).toContain('BAD_LABEL_SELECTOR');
+    expect(answer.body).toContain('category: must be one of');
+    expect(answer.body).toContain('BAD_FILTER');
     expect(answer.body).toContain('generated-id');
     expect((await app.inject({ url: '/%', headers })).body).toContain('BAD_URL');
   });

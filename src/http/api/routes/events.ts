@@ -8,6 +8,7 @@ import { addVary, preferredRepresentation } from '../../middleware/negotiation.t
 import { makePage, sendMadePage } from '../../ui/page.ts';
 import { changeLines } from '../../ui/pages/change-description.ts';
 import { frame } from '../../ui/pages/frame.ts';
+import { parseView, viewHref } from '../../ui/pages/page-query.ts';
 import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 /** Serves the latest membership changes: as a JSON array with the oldest first, and as a page with the newest first. */
@@ -20,9 +21,10 @@ export function registerEvents(app: FastifyInstance, { port, now, version, respo
       throw new HttpError('NOT_ACCEPTABLE', 'The events are available only as application/json or text/html.');
     }
     if (representation === 'html') {
-      const page = responses.get(request, 'changes', async () => {
+      const view = viewHref(parseView(request.query));
+      const page = responses.get(request, `changes ${view}`, async () => {
         const changes = changeLines(port, now());
-        return makePage(app, 'changes', { ...frame(port, now(), version), changes, capacity: JOURNAL_CAPACITY });
+        return makePage(app, 'changes', { ...frame(port, now(), version), view, changes, capacity: JOURNAL_CAPACITY });
       });
       return sendMadePage(reply, page);
     }

@@ -44,14 +44,17 @@ export function registerMemberlist(app: FastifyInstance, options: MemberlistOpti
       const tag = entityTag({ nonce, revision: port.revision(), now: now(), representation, variant });
       const visibility = request.principal?.kind === 'anonymous' ? '' : 'private, ';
       reply.header('cache-control', `${visibility}no-cache`).header('etag', tag);
+      // A 304 must have the `Vary` of the 200, because caches replace the stored header with it.
+      addVary(reply, 'Accept-Encoding');
       return namesTag(request.headers['if-none-match'], tag);
     };
     if (representation === 'html') {
       const query = parsePageQuery(request.query);
-      const name = pageHref(query);
+      const name = `${pageHref(query)} ${query.refused?.text ?? ''}`;
       // The page also depends on the node status and the session, which do not change the revision.
       const surroundings = JSON.stringify([port.status(), request.principal?.id]);
-      if (isCurrent(`${name} ${surroundings}`)) return reply.code(304).send();
+      if (query.refused !== undefined) reply.code(400).header('cache-control', 'no-store');
+      else if (isCurrent(`${name} ${surroundings}`)) return reply.code(304).send();
       const page = responses.get(request, `page ${name}`, async () =>
         makePage(app, 'memberlist', memberlistPage(port, query, now(), version, options.services)),
       );

@@ -3,9 +3,12 @@ import { MEMBERS_PATH } from '../../../memberlist/json/paths.ts';
 import { VISITOR_HEADER } from '../../middleware/access.ts';
 import { secureBehindProxy } from '../../middleware/cookie-sessions.ts';
 import { HttpError } from '../../middleware/errors.ts';
+import { preferredRepresentation } from '../../middleware/negotiation.ts';
 import { makePage, sendMadePage } from '../../ui/page.ts';
 import type { CommandServer } from '../../ui/pages/commands.ts';
 import { memberPage } from '../../ui/pages/member-page.ts';
+import { pageHref, parseView, viewHref } from '../../ui/pages/page-query.ts';
+import { unlistedPage } from '../../ui/pages/unlisted-page.ts';
 import type { RouteContext } from '../shared-responses.ts';
 
 /**
@@ -22,15 +25,22 @@ export function registerMembers(app: FastifyInstance, options: RouteContext): vo
     const wanted = request.params['*'];
     const isForwarded = request.headers[VISITOR_HEADER] !== undefined;
     const server = isForwarded ? undefined : serverOf(request, basePath);
-    const page = responses.get(request, `member ${JSON.stringify([server, wanted])}`, async () => {
+    const view = parseView(request.query);
+    const isBrowser = preferredRepresentation(request) === 'html';
+    const name = JSON.stringify([server, wanted, pageHref(view), isBrowser]);
+    const page = responses.get(request, `member ${name}`, async () => {
       const member = port.members().find(({ id }) => id === wanted);
-      if (member === undefined) {
+      if (member !== undefined) {
+        return makePage(app, 'member', memberPage(port, member, { now: now(), version, server, view }));
+      }
+      if (!isBrowser) {
         throw new HttpError(
           'NO_SUCH_MEMBER',
           'No member has this id. Members that have left or died are removed after some time.',
         );
       }
-      return makePage(app, 'member', memberPage(port, member, { now: now(), version, server }));
+      const data = { ...unlistedPage(port, wanted, now(), version), view: viewHref(view) };
+      return { ...(await makePage(app, 'unlisted', data)), status: 404 };
     });
     reply.header('cache-control', 'no-store');
     return sendMadePage(reply, page);

@@ -2,31 +2,51 @@
 const TYPING_MS = 250;
 
 /**
- * Refreshes the list while the user fills in the search form, and updates the page's URL so that it can be shared.
+ * Refreshes the list while the user fills in the search form, and updates the page's URL so that it can be shared. Each
+ * edit of a field becomes one entry in the browser's history, however often the user pauses while typing.
  *
  * @param {() => void} changed
  */
 export function followForm(changed) {
   const form = document.getElementById('find');
-  if (!(form instanceof HTMLFormElement)) return;
-  let typing = 0;
-
-  function apply() {
-    clearTimeout(typing);
-    const address = addressOf(/** @type {HTMLFormElement} */ (form));
-    if (address === location.href) return;
-    history.replaceState(null, '', address);
-    changed();
+  if (!(form instanceof HTMLFormElement)) {
+    // A small mesh has no form without a search, but the history may lead from here to a search.
+    const { search } = location;
+    addEventListener('popstate', () => search === location.search || location.reload());
+    return;
   }
+  let typing = 0;
+  /** Whether the current entry of the history belongs to an edit that is still going on. */
+  let isEditing = false;
+
+  const apply = () => {
+    clearTimeout(typing);
+    const address = addressOf(form);
+    if (address === location.href.split('#')[0]) return;
+    if (isEditing) history.replaceState(null, '', address);
+    else history.pushState(null, '', address);
+    isEditing = true;
+    changed();
+  };
+  const finish = () => {
+    apply();
+    isEditing = false;
+  };
 
   form.addEventListener('submit', (event) => {
     event.preventDefault();
-    apply();
+    finish();
   });
-  form.addEventListener('change', apply);
+  form.addEventListener('change', finish);
   form.addEventListener('input', () => {
     clearTimeout(typing);
     typing = setTimeout(apply, TYPING_MS);
+  });
+  addEventListener('popstate', () => {
+    clearTimeout(typing);
+    isEditing = false;
+    fillFromAddress(form);
+    changed();
   });
 }
 
@@ -48,4 +68,17 @@ function addressOf(form) {
   }
   if (address.searchParams.get('sort') === 'state') address.searchParams.delete('sort');
   return address.href;
+}
+
+/** @param {HTMLFormElement} form */
+function fillFromAddress(form) {
+  const parameters = new URLSearchParams(location.search);
+  for (const input of form.querySelectorAll('input')) {
+    if (input.type !== 'hidden') input.value = parameters.getAll(input.name).join(input.name === 'q' ? ' ' : ',');
+  }
+  for (const select of form.querySelectorAll('select')) {
+    select.value = parameters.get(select.name) ?? '';
+    // The first option is the default.
+    if (select.selectedIndex === -1) select.selectedIndex = 0;
+  }
 }

@@ -46,7 +46,7 @@ followGridKeys();
 followForm(() => refresh({ byPerson: true }));
 if (everySeconds > 0) {
   // Take the URL from a link, because a proxy that adds a path prefix, as `kubectl proxy` does, rewrites only links.
-  const watch = `${document.querySelector('a.brand')?.getAttribute('href')}?watch=true`;
+  const watch = `${document.querySelector('a.brand')?.getAttribute('href')?.split('?')[0]}?watch=true`;
   stream = followStream(watch, { opened: () => update(true), changed: update, lost: () => update(false) });
   document.addEventListener('visibilitychange', () => update(false));
   // Poll as well, because a new `lastSeen` alone sends no event, and a stream that a proxy buffers neither opens nor

@@ -76,13 +76,17 @@ async function look(url, byPerson) {
     const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html');
     // Each page that updates itself ends with the element `spoken`. A response without it is a proxy's own page, or was
     // cut off.
-    if (!answer.ok || fresh.getElementById('spoken') === null) return await failure(answer, fresh, url);
+    if (fresh.getElementById('spoken') === null) return await failure(answer, fresh, url);
     if (styleOf(fresh) !== styleOf(document)) return reload('Another version of Muster has responded.');
+    const problem = fresh.getElementById('find-problem')?.textContent ?? '';
+    if (problem !== '' && url !== shown.url) return await withLastQuery(problem);
+    // The page of a member that was not listed when the page was loaded has no place for the member's details.
+    if (fresh.getElementById('details') && !document.getElementById('details')) return reload('The cluster is back.');
     const stamp = `${answer.headers.get('x-request-id')} ${fresh.getElementById('pulse-text')?.textContent} ${url}`;
     if (stamp !== shown.stamp) shown = { url, stamp, at: performance.now() };
     if (performance.now() - shown.at > CACHED_MS) return { kind: 'stale', message: 'A proxy sends a cached copy.' };
     take(fresh, byPerson);
-    return { kind: 'done' };
+    return { kind: 'done', message: problem };
   } catch {
     return { kind: 'stale', message: 'Its server does not respond.' };
   }
@@ -95,9 +99,17 @@ async function failure({ status, type }, fresh, url) {
   const isLogin = [200, 403].includes(status) && !fresh.getElementById('pulse') && fresh.forms.length > 0;
   if (type === 'opaqueredirect' || status === 401 || isLogin) return reload('You may have to log in again.');
   const message = fresh.getElementById('problem')?.textContent ?? `A proxy sends status ${status} without the page.`;
-  // While the form has an invalid query, keep refreshing the list for the last valid query.
-  if (status === 400 && url !== shown.url) return { message, ...(await look(shown.url, false)) };
-  return { kind: 'stale', message };
+  return status === 400 && url !== shown.url ? withLastQuery(message) : { kind: 'stale', message };
+}
+
+/**
+ * Refreshes the list for the query that it shows, while the form has an invalid one.
+ *
+ * @type {(problem: string) => Promise<Outcome>}
+ */
+async function withLastQuery(problem) {
+  const outcome = await look(shown.url, false);
+  return outcome.kind === 'done' ? { kind: 'done', message: problem } : outcome;
 }
 
 /** @type {(message: string) => Outcome} */

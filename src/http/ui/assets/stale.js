@@ -4,7 +4,9 @@
 export function markStale(/** @type {string} */ cause) {
   const notices = document.getElementById('notices');
   const notice = document.querySelector('.stale') ?? document.createElement('p');
-  const clock = document.querySelector('#pulse-text time')?.textContent;
+  const updated = document.querySelector('#pulse-text time');
+  const day = updated?.getAttribute('datetime')?.slice(0, 10) ?? '';
+  const clock = `${day < new Date().toISOString().slice(0, 10) ? `${day} ` : ''}${updated?.textContent}`;
   const text = `This page is out of date: its last update was at ${clock}. ${cause} The page of any other cluster lists the mesh too.`;
   if (notice.textContent !== text) notice.textContent = text;
   if (notices === null || notice.isConnected) return;

@@ -18,7 +18,7 @@ interface Fact {
   readonly tone?: 'quiet' | 'lacking' | 'failing' | undefined;
 }
 
-interface FactColumn {
+export interface FactColumn {
   /** The end of the column's CSS class. */
   readonly key: string;
   readonly title: string;

@@ -18,7 +18,7 @@ import { frame, memberHref, plainName } from './frame.ts';
 import { causesOf, shownState, stateLength } from './member-state.ts';
 import { authUrlOf, endpoint, labelChips, ownPageOf, relayLinks } from './member-table.ts';
 import { outageStrips } from './outage-strips.ts';
-import { MAX_SEARCH_CHARACTERS, pageHref, UNFILTERED } from './page-query.ts';
+import { MAX_SEARCH_CHARACTERS, type PageQuery, pageHref, viewHref } from './page-query.ts';
 import { shownTime } from './time.ts';
 
 /** The most outbound members that the page of their relay lists by name. */
@@ -34,11 +34,13 @@ export interface PageSurroundings {
    * request, because the visitor can then reach only that auth server.
    */
   readonly server: CommandServer | undefined;
+  /** The view of the list to which the page's links lead. */
+  readonly view: PageQuery;
 }
 
 /** Data for the page of one member. */
 export function memberPage(port: MembershipPort, member: JudgedMember, surroundings: PageSurroundings) {
-  const { now, version, server } = surroundings;
+  const { now, version, server, view } = surroundings;
   const members = port.members();
   const past = port.outages?.();
   const relays = new Relays(members);
@@ -51,6 +53,7 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
   const published = LISTED_FIELDS.filter(({ key }) => members.some(({ state }) => state[key] !== undefined));
   return {
     ...frame(port, now, version),
+    view: viewHref(view),
     title: plainName(member.id),
     isForwarded: server === undefined,
     // If this agent is isolated, the fault may be here rather than at the member, so the page leaves advice to the
@@ -78,7 +81,7 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
       // Omit the link to the gateway's page for a visitor of an auth server, who already sees here what that page would
       // show.
       gateway: server === undefined ? undefined : gateway,
-      relay: relayFacts(member, relays),
+      relay: relayFacts(member, relays, view),
       policy: policyFact(member),
       policyKeys: member.state.policy?.keys.join(', '),
       apiServer: { ...member.apiServer, since: timeOf(member.apiServer.since, now) },
@@ -86,7 +89,7 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
       hasAuthority: member.state.certificateAuthority !== undefined,
       ...endpoint(member),
       ownPage: ownPageOf(member),
-      labels: labelChips(UNFILTERED)(member),
+      labels: labelChips(view)(member),
       annotations: shownAnnotations(member),
       seen: shownTime(member.lastSeen, now),
       version: member.version,
@@ -153,14 +156,14 @@ function outboundFacts(member: JudgedMember, relays: Relays) {
 }
 
 /** Undefined if the member relays for nobody. */
-function relayFacts({ id }: JudgedMember, relays: Relays) {
+function relayFacts({ id }: JudgedMember, relays: Relays, view: PageQuery) {
   const served = relays.servedBy(id);
   if (served.length === 0) return undefined;
   return {
     count: served.length,
     named: served.slice(0, MAX_SERVED).map((each) => ({ id: each, href: memberHref(each) })),
     more: Math.max(0, served.length - MAX_SERVED),
-    search: pageHref(UNFILTERED, { search: `via ${id}`.slice(0, MAX_SEARCH_CHARACTERS) }),
+    search: pageHref(view, { search: `via ${id}`.slice(0, MAX_SEARCH_CHARACTERS) }),
   };
 }
 

@@ -12,7 +12,7 @@ import { groupKeys } from './groups.ts';
 import { found, memberTable } from './member-table.ts';
 import { outageStrips } from './outage-strips.ts';
 import { attention, clientsGet, headline, lastOutage, versions } from './overview.ts';
-import { jsonLink, type PageQuery } from './page-query.ts';
+import { jsonLink, type PageQuery, viewHref } from './page-query.ts';
 
 /** How many of the latest changes are shown below the list. The page of changes shows the rest. */
 const CHANGES_SHOWN = 3;
@@ -69,7 +69,9 @@ export function memberlistPage(
     versions: isSmall ? [] : versions(members, query),
     changes: changes.slice(0, CHANGES_SHOWN),
     moreChanges: Math.max(0, changes.length - CHANGES_SHOWN),
-    finder: isSmall && !filtered && query.group === '' ? undefined : finder(keys.all, query),
+    finder: isSmall && !filtered && query.group === '' && !query.refused ? undefined : finder(keys.all, query),
+    refused: query.refused,
+    view: viewHref(query),
     narrowings: activeFilters(query),
     filtered,
     json: jsonLink(query),

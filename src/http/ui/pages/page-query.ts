@@ -1,3 +1,4 @@
+import { joinSelectors } from '../../../base/label-selector.ts';
 import { perListedField } from '../../../base/member-fields.ts';
 import { labelKeyProblem } from '../../../base/metadata.ts';
 import type { Preference } from '../../../memberlist/services/usable-services.ts';
@@ -9,6 +10,7 @@ import {
   parseMemberQuery,
   preferOf,
   queryParameters,
+  selectorOf,
 } from '../../api/member-query.ts';
 import { HttpError } from '../../middleware/errors.ts';
 
@@ -30,8 +32,13 @@ const DEFAULT_SORT: Sort = 'state';
 /** The search field of the form has the same limit. */
 export const MAX_SEARCH_CHARACTERS = 200;
 
+/** The longest query string that the links of all members or labels repeat. */
+export const MAX_REPEATED_CHARACTERS = 256;
+
 /** The parameters of the memberlist page. */
 export interface PageQuery extends MemberQuery {
+  /** The label selector of the URL if it is invalid, with the reason. The list is then shown without a selector. */
+  readonly refused?: { readonly text: string; readonly problem: string };
   /** Words that must all occur in the displayed data of a member; empty for all members. */
   readonly search: string;
   readonly sort: Sort;
@@ -56,17 +63,47 @@ export const UNFILTERED: PageQuery = {
  * Reads the parameters of the memberlist, and `q`, `sort`, `group` and `prefer`, from a decoded query string. Empty
  * values count as missing, because a form sends them.
  *
- * @throws {HttpError} BAD_LABEL_SELECTOR, BAD_PEER_STATE, BAD_API_SERVER, BAD_FILTER, BAD_SEARCH, BAD_SORT, BAD_GROUP
- *   or INVALID_INPUT, with the place of the problem
+ * @throws {HttpError} BAD_PEER_STATE, BAD_API_SERVER, BAD_FILTER, BAD_SEARCH, BAD_SORT, BAD_GROUP or INVALID_INPUT,
+ *   with the place of the problem
  */
 export function parsePageQuery(query: unknown): PageQuery {
   return {
-    ...parseMemberQuery(query),
+    ...parseView(query),
+    ...parseMemberQuery(Object.assign({}, query, { labelSelector: undefined })),
+    ...typedSelector(parameter(query, 'labelSelector')),
     search: searchOf(parameter(query, 'q').join(' ').trim()),
-    sort: sortOf(single(query, 'sort')),
-    group: groupOf(single(query, 'group')),
-    prefer: preferOf(query),
   };
+}
+
+function typedSelector(values: readonly string[]): Pick<PageQuery, 'selector' | 'refused'> {
+  try {
+    return { selector: selectorOf(values) };
+  } catch (error) {
+    if (!(error instanceof HttpError)) throw error;
+    return { selector: [], refused: { text: joinSelectors(values), problem: error.message } };
+  }
+}
+
+/**
+ * Reads the *view* from a decoded query string: `sort`, `group` and `prefer`, which hide no member. Every page passes
+ * the view on in its links.
+ *
+ * @throws {HttpError} BAD_SORT, BAD_GROUP or INVALID_INPUT
+ */
+export function parseView(query: unknown): PageQuery {
+  const [sort, group] = [sortOf(single(query, 'sort')), groupOf(single(query, 'group'))];
+  return { ...UNFILTERED, sort, group, prefer: preferOf(query) };
+}
+
+/** The query without its search and filters. */
+export function viewOf({ sort, group, prefer }: PageQuery): PageQuery {
+  return { ...UNFILTERED, sort, group, prefer };
+}
+
+/** The query string that the links between the pages carry. It is empty for the default view, or a very long one. */
+export function viewHref(query: PageQuery): string {
+  const href = pageHref(viewOf(query));
+  return href === '?' || href.length > MAX_REPEATED_CHARACTERS ? '' : href;
 }
 
 /** The query string for a page, without default values. Equal queries give equal strings. */
@@ -99,11 +136,11 @@ export function preferText(prefer: readonly Preference[]): string {
  * other conditions, so that the table has as many members as the count says. If the query already has this condition,
  * the link removes it.
  */
-export function filterLink({ filters, sort, group, prefer }: PageQuery, name: FilterName, value: string) {
-  const active = filters?.[name]?.includes(value) === true;
+export function filterLink(query: PageQuery, name: FilterName, value: string) {
+  const active = query.filters?.[name]?.includes(value) === true;
   return {
     active,
-    href: `${pageHref(UNFILTERED, { sort, group, prefer, filters: active ? {} : { [name]: [value] } })}#members`,
+    href: `${pageHref(viewOf(query), { filters: active ? {} : { [name]: [value] } })}#members`,
   };
 }
 

@@ -272,7 +272,7 @@ describe('revalidating the memberlist', () => {
     const answer = await app.inject({ url: MEMBERLIST, headers: { 'if-none-match': `"x", ${etag}` } });
     expect(answer.statusCode).toBe(304);
     expect(answer.body).toBe('');
-    expect(answer.headers).toMatchObject({ etag, vary: 'Accept', 'cache-control': 'no-cache' });
+    expect(answer.headers).toMatchObject({ etag, vary: 'Accept, Accept-Encoding', 'cache-control': 'no-cache' });
     expect(port.asked).toBe(asked);
   });
 

@@ -193,7 +193,7 @@ test('a row counts the labels that it has no room for, and links to them', async
   const labels = Object.fromEntries(Array.from({ length: 8 }, (_, at) => [`k${at}`, 'v']));
   port.list = [member('eu', { decoded: { labels } })];
   expect(await page()).toMatch(
-    /k5=<\/i>v<\/bdi><\/a><\/li><li><a class="chip" href="\/members\/eu#details">and 2 more/,
+    /k5=<\/i><wbr>v<\/bdi><\/a><\/li><li><a class="chip" href="\/members\/eu#details">and 2 more/,
   );
   expect(text(await page('/members/eu'))).toContain('k7= v');
 });

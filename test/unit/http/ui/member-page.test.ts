@@ -181,10 +181,11 @@ describe('the page of a member', () => {
 
   it('is answered with 404 for an unknown name', async () => {
     const { app } = setUp();
-    const answer = await app.inject({ url: '/members/gone', headers: { accept: 'text/html' } });
+    const answer = await app.inject({ url: '/members/call-me', headers: { accept: 'text/html' } });
     expect(answer.statusCode).toBe(404);
-    expect(answer.body).toContain('NO_SUCH_MEMBER');
-    expect(textOf(answer.body, 'p', 'id="problem"')).toContain('are removed after some time');
+    expect(textOf(answer.body, 'section', 'id="member"')).toContain('No cluster with this name is listed.');
+    expect(answer.body).not.toContain('call-me');
+    expect((await app.inject('/members/call-me')).json()).toMatchObject({ statusCode: 404, code: 'NO_SUCH_MEMBER' });
   });
 });
 

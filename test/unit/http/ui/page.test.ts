@@ -131,6 +131,9 @@ describe('searching, sorting and grouping on the memberlist page', () => {
     ['q=env%3Dprod+eu', ['a', 'prod-eu this agent']],
     ['q=api.c.example', ['c']],
     ['q=nobody', []],
+    ['q=failed', ['c']],
+    ['q=us', ['prod-eu this agent']],
+    ['q=this+agent', ['prod-eu this agent']],
     ['q=&labelSelector=&sort=&group=', ['c', 'b', 'a', 'prod-eu this agent']],
     ['labelSelector=env%3Dprod', ['c', 'a', 'prod-eu this agent']],
     ['labelSelector=env%3Dprod&peerState=DEAD&peerState=SUSPECTED_DEAD', ['c']],
@@ -146,6 +149,19 @@ describe('searching, sorting and grouping on the memberlist page', () => {
     const { app, port } = setUp();
     fleet(port);
     expect(names((await getList(app, `?${query}`)).body)).toEqual(wanted);
+  });
+
+  it('keeps an invalid selector in the form, as text, and shows the list without it', async () => {
+    const { app, port } = setUp();
+    fleet(port);
+    const ask = async (query: string) =>
+      app.inject({ url: `${MEMBERLIST}?${query}`, headers: { accept: 'text/html' } });
+    const { statusCode, headers, body } = await ask('q=B&labelSelector=%22%3E%3Cb%3E');
+    expect([statusCode, headers.etag, headers['cache-control']]).toEqual([400, undefined, 'no-store']);
+    expect(body).toContain('name="labelSelector" value="&quot;&gt;&lt;b&gt;"');
+    expect(textOf(body, 'p', 'id="find-problem"')).toContain('at character 1');
+    expect(names(body)).toEqual(['b']);
+    expect(textOf((await ask('q=B')).body, 'p', 'id="find-problem"')).toBe('');
   });
 
   it('offers to show all members when none matches', async () => {
@@ -187,7 +203,6 @@ describe('searching, sorting and grouping on the memberlist page', () => {
     ['category=fine', 'BAD_FILTER', 'category: must be one of'],
     ['health=HEALTHY', 'BAD_FILTER', 'by category instead'],
     ['group=a%20b', 'BAD_GROUP', 'group: the label key must be'],
-    ['labelSelector=%3D', 'BAD_LABEL_SELECTOR', 'at character 1'],
     [`q=${'m+'.repeat(100)}m`, 'BAD_SEARCH', 'q: has more than 200 characters'],
   ])('refuses %s and says why', async (query, code, message) => {
     const { app } = setUp();
