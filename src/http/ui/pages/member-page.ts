@@ -128,7 +128,8 @@ function serviceFacts(member: JudgedMember, members: readonly JudgedMember[], no
       : undefined;
   const isInUse = isUsable(member.service) || member.service.lastKnown === true;
   const forClients = isInUse ? undefined : outOfUseText(member, members);
-  // The problem at the top has the cause of the outage. The check's own message is the present one, and may give advice.
+  // The problem at the top has the cause of the outage. The check's own message is the present one, and may give
+  // advice.
   const status = { ...serviceFact(member), note: member.service.message || undefined };
   return { status, since, forClients, url, isLinked: url !== undefined && isWebUrl(url) };
 }

@@ -95,6 +95,7 @@ export class UrlWatch {
     const wasListed = url.owner.isListed;
     url.noteOwner(id, owner, this.#now);
     if (mayReturn && !wasListed && owner.isListed && this.#hasLed(url)) url.standing.isReturning = true;
+    if (owner.isOutOnPurpose) this.#remember(url);
     this.#activate(url);
     this.#reviewHold(url);
     const hasNews =
@@ -260,19 +261,23 @@ export class UrlWatch {
   }
 
   #take(url: WatchedUrl, request: UrlRequest, reply: UrlReply): void {
-    const { monotonic: now, wall } = this.#options.clock();
+    const now = this.#now;
     const hadFault = url.responds === false;
     url.reach.note(reply.outcome, request.startedAt, now);
     const finding = url.take(request, reply, this.#consultNeighbours(url, request, reply), now);
-    const { key, standing, run, habit, owner } = url;
+    const { run, owner } = url;
     if (!owner.isLocal) this.#uplink.noteFinding(url.url, finding, request.startedAt);
     url.hasReturnedError = request.doubt !== 'none' && isErrorOfSite(url.url, finding);
     if (run.isFailing) url.failures = this.#uplink.withFailure(url.failures, url.url, finding, now);
     if (url.responds === false && !hadFault) this.#budget.noteOutage(owner.id, true);
-    const { memory } = this.#options;
-    if (this.#watched.includes(url) || memory.get(key) !== undefined)
-      memory.remember(key, habit.usual, standing.fault, wall);
+    this.#remember(url);
     this.#reviewHold(url);
+  }
+
+  #remember(url: WatchedUrl): void {
+    const { memory, clock } = this.#options;
+    if (this.#watched.includes(url) || memory.get(url.key) !== undefined)
+      memory.remember(url.key, url.habit.usual, url.standing.fault, clock().wall);
   }
 
   /** Finds out what the other URLs say about a reply, and has them requested if their word is too old. */

@@ -28,6 +28,8 @@ export interface UrlOwner {
   readonly isLocal: boolean;
   /** Whether `/services` has the member, and not just as a last resort. One that it lacks has the doubt `question`. */
   readonly isListed: boolean;
+  /** Whether the member is in maintenance or has stopped. An earlier fault says nothing about the time after that. */
+  readonly isOutOnPurpose: boolean;
   readonly doubt: Doubt;
   readonly passesPublicCheck: boolean;
 }
@@ -109,6 +111,7 @@ export class WatchedUrl {
     if (owner === undefined) this.#owners.delete(id);
     else this.#owners.set(id, owner);
     this.owner = [...this.#owners.values()].toSorted((a, b) => weightOf(b) - weightOf(a))[0] ?? before;
+    if (this.owner.isOutOnPurpose) this.standing.end();
     if (weightOf(this.owner) === weightOf(before)) return;
     for (const request of this.open) request.isDecisive = false;
     const { isListed, doubt } = this.owner;
@@ -122,7 +125,7 @@ export class WatchedUrl {
   adopt({ usual, fault, changedAt }: KnownUrl, now: number): void {
     this.habit.usual = usual ?? this.habit.usual;
     const works = this.lastReply !== undefined && this.#isSuccess(this.habit.findingOf(this.lastReply));
-    if (fault !== undefined && !works) this.standing.fail(fault, 'reported', now);
+    if (fault !== undefined && !works && !this.owner.isOutOnPurpose) this.standing.fail(fault, 'reported', now);
     // A pod whose requests say nothing would otherwise keep an adopted fault for ever.
     if (fault === undefined && !this.run.isFailing && changedAt > 0) this.standing.end();
   }
@@ -145,7 +148,7 @@ export class WatchedUrl {
     this.lastReply = reply;
     this.missingFailures = 0;
     if (this.#isSuccess(finding)) this.#succeed(request, now);
-    else this.#weigh(request, reply, finding, witnesses, now);
+    else if (!this.owner.isOutOnPurpose) this.#weigh(request, reply, finding, witnesses, now);
     if (this.standing.fault === undefined && !this.run.isFailing) this.failures = undefined;
     return finding;
   }
