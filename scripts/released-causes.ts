@@ -10,7 +10,7 @@ import { setTimeout } from 'node:timers/promises';
 import { brotliCompressSync } from 'node:zlib';
 import { DAY_MS } from '../src/base/duration.ts';
 import { OUTAGES_PATH } from '../src/memberlist/json/paths.ts';
-import { MIN_RECOVERY_MS } from '../src/memberlist/outages/outages.ts';
+import { MIN_RECOVERY_MS } from '../src/memberlist/outages/timeline.ts';
 import { AgentProcess, type MemberJson } from '../test/helpers/agent/agent-process.ts';
 import { Agents } from '../test/helpers/agent/agents.ts';
 import type { ProgramOptions } from '../test/helpers/general/program.ts';

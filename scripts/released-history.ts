@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { OUTAGES_PATH } from '../src/memberlist/json/paths.ts';
-import { MIN_RECOVERY_MS } from '../src/memberlist/outages/outages.ts';
+import { MIN_RECOVERY_MS } from '../src/memberlist/outages/timeline.ts';
 import { AgentProcess, type MemberJson } from '../test/helpers/agent/agent-process.ts';
 import { Agents } from '../test/helpers/agent/agents.ts';
 import { eventually } from '../test/helpers/general/eventually.ts';

@@ -47,8 +47,10 @@ export function ongoingOutage<Outage extends { readonly kind: string; readonly e
 /** Returns a line for each outage and each unobserved period, oldest first, with its start, length and cause. */
 export function outageLines({ since, outages, notObserved }: MemberOutages) {
   const gaps = notObserved.filter(({ seconds }) => seconds >= MIN_GAP_SECONDS);
+  const unseen = spansOf(notObserved).filter(({ seconds }) => seconds >= MIN_GAP_SECONDS);
   const lines = [...outages, ...gaps].map(({ kind, start, end, seconds, count, cause }) => {
-    const isPartlySeen = start === since || gaps.some((gap) => gap.end === start || gap.start === end);
+    const isPartlySeen =
+      start === since || (kind !== 'unobserved' && unseen.some((span) => span.end === start || span.start === end));
     const length = `${isPartlySeen ? 'at least ' : ''}${lengthText(seconds * 1_000)}`;
     return {
       start: Date.parse(start),
@@ -58,4 +60,15 @@ export function outageLines({ since, outages, notObserved }: MemberOutages) {
     };
   });
   return lines.toSorted((a, b) => a.start - b.start);
+}
+
+/** Joins the unobserved periods that touch, whatever their causes. */
+function spansOf(gaps: MemberOutages['notObserved']): MemberOutages['notObserved'] {
+  const spans: MemberOutages['notObserved'] = [];
+  for (const gap of gaps) {
+    const last = spans.at(-1);
+    if (last?.end === gap.start) spans.splice(-1, 1, { ...last, end: gap.end, seconds: last.seconds + gap.seconds });
+    else spans.push(gap);
+  }
+  return spans;
 }

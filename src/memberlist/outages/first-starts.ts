@@ -4,7 +4,7 @@ import type { SourceMember } from '../verdict/source-member.ts';
 import { unobserved } from './outage-causes.ts';
 import type { Condition } from './timeline.ts';
 
-const STARTING = unobserved('its server had not started yet');
+const STARTING = unobserved('this agent had not seen its server work yet');
 
 /**
  * Keeps the first start of a server out of the history: a service that was never `READY` has no outage until it has

@@ -26,9 +26,9 @@ export function withStoredOutages(own: Timeline, stored: Timeline, { from, until
 }
 
 /** Returns a timeline that ends at `now` as one that ends at `until`, in which the added time is unobserved. */
-export function extended({ since, periods }: Timeline, now: number, until: number): Timeline {
+export function extended({ since, periods }: Timeline, now: number, until: number, cause?: string): Timeline {
   const ended = periods.map((period) => ({ ...period, end: period.end ?? now }));
-  const timeline = { since, periods: joined([...ended, gap(now, until)], 0) };
+  const timeline = { since, periods: joined([...ended, gap(now, until, cause)], 0) };
   if (timeline.periods.length > MAX_PERIODS) makeRoom(timeline, now);
   return timeline;
 }

@@ -71,8 +71,8 @@ export class HistoryClock {
   }
 
   /**
-   * Notes the time before the start of this process in which no agent ran. It counts as a leap, because the process may
-   * have started with a clock that is ahead.
+   * Notes the time from the end of the stored history to this process's start. It counts as a leap, because the process
+   * may have started with a clock that is ahead.
    */
   noteDowntime(from: number, to: number): void {
     this.#leaps.unshift({ from, to, seenAt: this.#monotonic });

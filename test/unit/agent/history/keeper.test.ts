@@ -13,6 +13,7 @@ import { WatchMemory } from '../../../../src/memberlist/services/urls/watch-memo
 import { NOON } from '../../http/fixture.ts';
 
 const FAILED: Condition = { kind: 'failure', cause: 'its server returned 503' };
+const AFTER_SHUTDOWN = 'no record was saved after an agent here was shut down';
 
 beforeEach(() => void vi.useFakeTimers({ now: NOON, toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -131,7 +132,65 @@ describe('the keeper of the history', () => {
     await pass(599);
     const young = start();
     await pass(5);
-    expect(young.lines()).toEqual(['Not observed (10m): this agent was not running']);
+    expect(young.lines()).toEqual([`Not observed (10m): ${AFTER_SHUTDOWN}`]);
+  });
+
+  it('says of the time between the last write and a crash only that it has no record', async () => {
+    const { start, pass } = cluster();
+    const old = start();
+    await pass(3_000);
+    old.crash();
+    await pass(4);
+    const young = start();
+    await pass(5, { kind: 'unobserved', cause: 'this agent was not part of its mesh' });
+    await pass(5);
+    expect(young.lines()).toEqual([
+      'Not observed (49m): this agent has no record of this time',
+      'Not observed (5s): this agent was not part of its mesh',
+    ]);
+  });
+
+  it('replaces the time after a shutdown with what a sibling has seen meanwhile', async () => {
+    const { start, pass } = cluster();
+    const [old, sibling] = [start(), start()];
+    await pass(100);
+    await old.stop();
+    await pass(599);
+    const young = start();
+    await pass(5);
+    expect(young.lines()).toEqual([`Not observed (10m): ${AFTER_SHUTDOWN}`]);
+    await sibling.stop();
+    await pass(15);
+    expect(young.lines()).toEqual([]);
+  });
+
+  it('drops a member that no pod has listed for a week, however often they restart', async () => {
+    const { start, pass, listed, secret } = cluster();
+    listed.add('lab');
+    const isStored: boolean[] = [];
+    for (const days of [0, 3, 6, 9]) {
+      const pod = start(true, days * DAY_MS);
+      await pass(5);
+      await pod.stop();
+      listed.delete('lab');
+      const stored = await decodeHistory(secret.value, 'shop');
+      isStored.push(stored.kind === 'found' && stored.history.members.has('lab'));
+    }
+    expect(isStored).toEqual([true, true, true, false]);
+  });
+
+  it('makes one outage of one that a restart interrupts for several reasons', async () => {
+    const { start, pass } = cluster();
+    const old = start();
+    await pass(10);
+    await pass(20, FAILED);
+    await old.stop();
+    await pass(10);
+    const young = start();
+    for (const cause of ['joining', 'syncing']) await pass(5, { kind: 'unobserved', cause });
+    await pass(10, FAILED);
+    await pass(10);
+    expect(young.lines()).toEqual(['Failure (50s): its server returned 503']);
   });
 
   it('lets a pod that was cut off keep the outage that its sibling has seen', async () => {
