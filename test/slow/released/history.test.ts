@@ -1,0 +1,89 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
+import { USABLE_SERVICES } from '../../../src/memberlist/json/response-shapes.ts';
+import { MIN_RECOVERY_MS, type Timeline } from '../../../src/memberlist/outages/timeline.ts';
+import { agentsOf } from '../../helpers/agent/agents.ts';
+import { historyOf } from '../../helpers/agent/history-restarts.ts';
+import { type Pod, SidecarMesh } from '../../helpers/agent/sidecar-mesh.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { Balancer } from '../../helpers/node/balancer.ts';
+import { lastRelease } from '../../helpers/released/release.ts';
+
+/** On a busy machine an outage may last until the member publishes this cause, which rightly replaces any other. */
+const PUBLISHED = 'its server returned 503';
+
+async function outagesAt({ agent }: Pod) {
+  return (await historyOf(agent, 'eu'))?.outages ?? [];
+}
+
+/** Waits until `eu` has been out, or has worked, for so long from now on that the history cannot dismiss it. */
+async function untilLasting(observer: Pod, isOut: boolean): Promise<void> {
+  let since = Number.POSITIVE_INFINITY;
+  await eventually({
+    what: isOut ? 'eu is out' : 'eu works',
+    read: async () => {
+      const services = USABLE_SERVICES.parse(await (await observer.agent.get(SERVICES_PATH)).json());
+      const works = services.some(({ id, responds }) => id === 'eu' && responds !== false);
+      const hasOutage = (await outagesAt(observer)).some(({ end }) => end === undefined);
+      since = (isOut ? hasOutage : works && !hasOutage) ? Math.min(since, Date.now()) : Number.POSITIVE_INFINITY;
+      return Date.now() - since;
+    },
+    until: (ms) => ms > MIN_RECOVERY_MS,
+  });
+}
+
+test('a history goes to the last release and back, each time inside an outage', { tags: 'full' }, async (context) => {
+  const mesh = new SidecarMesh(context);
+  const folder = await agentsOf(context).directory();
+  const ingress = new Balancer();
+  context.onTestFinished(() => ingress.close());
+  const eu = await mesh.start('eu', { more: ['--service-url', `http://${await ingress.listen()}`] });
+  ingress.backends.add(eu.serverPort);
+  const more = ['--data-dir', folder, '--check-last-known=true', '--service-url', `http://127.0.0.1:${eu.serverPort}`];
+  const setOut = async (observer: Pod, isOut: boolean): Promise<void> => {
+    eu.passes = () => !isOut;
+    await untilLasting(observer, isOut);
+  };
+  const stop = async (observer: Pod) => {
+    await observer.stop();
+    expect([...observer.agent.logged('HISTORY_LOST'), ...observer.agent.logged('HISTORY_NOT_STORED')]).toEqual([]);
+    const text = gunzipSync(await readFile(join(folder, 'history.json.gz'))).toString();
+    const stored = JSON.parse(text) as { members: [string, Timeline][] };
+    return { ...stored, periods: new Map(stored.members).get('eu')?.periods ?? [] };
+  };
+  const ended = (outage: { start: string; cause: string } | undefined) => ({
+    start: outage?.start,
+    cause: expect.toBeOneOf([outage?.cause, PUBLISHED]),
+    count: 1,
+    end: expect.any(String),
+  });
+
+  // Today's agent records an outage that ends, a gap, and an outage that lasts.
+  let us = await mesh.start('us', { more });
+  for (const isOut of [false, true, false]) await setOut(us, isOut);
+  await stop(us);
+  us = await mesh.start('us', { more });
+  for (const isOut of [false, true]) await setOut(us, isOut);
+  const [first, second] = await outagesAt(us);
+  const [gap] = (await historyOf(us.agent, 'eu'))?.notObserved ?? [];
+  const ofToday = await stop(us);
+  expect(ofToday).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array), queries: [{}] } });
+  expect(ofToday.periods[0]).toMatchObject({ kind: 'failure', cause: first?.cause, vagueness: 1 });
+  expect(gap?.cause).toBe('no record was saved after an agent here was shut down');
+
+  us = await mesh.start('us', { more, build: lastRelease() });
+  for (const isOut of [true, false, true]) await setOut(us, isOut);
+  const inRelease = await outagesAt(us);
+  expect(inRelease).toMatchObject([first, ended(second), { kind: 'failure' }]);
+  expect(await stop(us)).not.toHaveProperty('isFinal');
+
+  us = await mesh.start('us', { more });
+  for (const isOut of [true, false]) await setOut(us, isOut);
+  const history = await historyOf(us.agent, 'eu');
+  expect(history?.outages).toMatchObject([first, inRelease[1], ended(inRelease[2])]);
+  expect(history?.notObserved[0]).toMatchObject({ start: gap?.start });
+  expect(await stop(us)).toHaveProperty('watch');
+});
