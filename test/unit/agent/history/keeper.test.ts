@@ -142,11 +142,11 @@ describe('the keeper of the history', () => {
     old.crash();
     await pass(4);
     const young = start();
-    await pass(5, { kind: 'unobserved', cause: 'this agent was not part of its mesh' });
+    await pass(11, { kind: 'unobserved', cause: 'this agent was not part of its mesh' });
     await pass(5);
     expect(young.lines()).toEqual([
-      'Not observed (49m): this agent has no record of this time',
-      'Not observed (5s): this agent was not part of its mesh',
+      'Not observed (49m6s): this agent has no record of this time',
+      'Not observed (10s): this agent was not part of its mesh',
     ]);
   });
 
@@ -179,7 +179,7 @@ describe('the keeper of the history', () => {
     expect(isStored).toEqual([true, true, true, false]);
   });
 
-  it('makes one outage of one that a restart interrupts for several reasons', async () => {
+  it('makes one outage of one that several gaps and an outdated READY interrupt', async () => {
     const { start, pass } = cluster();
     const old = start();
     await pass(10);
@@ -188,7 +188,8 @@ describe('the keeper of the history', () => {
     await pass(10);
     const young = start();
     for (const cause of ['joining', 'syncing']) await pass(5, { kind: 'unobserved', cause });
-    await pass(10, FAILED);
+    await pass(1);
+    await pass(9, FAILED);
     await pass(10);
     expect(young.lines()).toEqual(['Failure (50s): its server returned 503']);
   });
