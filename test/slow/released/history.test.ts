@@ -9,6 +9,7 @@ import { agentsOf } from '../../helpers/agent/agents.ts';
 import { historyOf } from '../../helpers/agent/history-restarts.ts';
 import { type Pod, SidecarMesh } from '../../helpers/agent/sidecar-mesh.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 import { Balancer } from '../../helpers/node/balancer.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
 
@@ -33,6 +34,11 @@ async function untilLasting(observer: Pod, isOut: boolean): Promise<void> {
     },
     until: (ms) => ms > MIN_RECOVERY_MS,
   });
+}
+
+/** The two builds request the URL at different times, so they agree on an outage only once `eu` is no longer `READY`. */
+async function untilWithdrawn({ agent }: Pod): Promise<void> {
+  await agent.waitFor(([eu]) => eu?.service?.status !== 'READY', HANG_MS, 'eu has withdrawn');
 }
 
 test('a history goes to the last release and back, each time inside an outage', { tags: 'full' }, async (context) => {
@@ -67,6 +73,7 @@ test('a history goes to the last release and back, each time inside an outage', 
   await stop(us);
   us = await mesh.start('us', { more });
   for (const isOut of [false, true]) await setOut(us, isOut);
+  await untilWithdrawn(us);
   const [first, second] = await outagesAt(us);
   const [gap] = (await historyOf(us.agent, 'eu'))?.notObserved ?? [];
   const ofToday = await stop(us);
@@ -76,14 +83,19 @@ test('a history goes to the last release and back, each time inside an outage', 
 
   us = await mesh.start('us', { more, build: lastRelease() });
   for (const isOut of [true, false, true]) await setOut(us, isOut);
+  await untilWithdrawn(us);
   const inRelease = await outagesAt(us);
-  expect(inRelease).toMatchObject([first, ended(second), { kind: 'failure' }]);
+  expect(inRelease, JSON.stringify(await historyOf(us.agent, 'eu'))).toMatchObject([
+    first,
+    ended(second),
+    { kind: 'failure' },
+  ]);
   expect(await stop(us)).not.toHaveProperty('isFinal');
 
   us = await mesh.start('us', { more });
   for (const isOut of [true, false]) await setOut(us, isOut);
   const history = await historyOf(us.agent, 'eu');
-  expect(history?.outages).toMatchObject([first, inRelease[1], ended(inRelease[2])]);
+  expect(history?.outages, JSON.stringify(history)).toMatchObject([first, inRelease[1], ended(inRelease[2])]);
   expect(history?.notObserved[0]).toMatchObject({ start: gap?.start });
   expect(await stop(us)).toHaveProperty('watch');
 });
