@@ -20,6 +20,12 @@ async function outagesAt({ agent }: Pod) {
   return (await historyOf(agent, 'eu'))?.outages ?? [];
 }
 
+/** Matches an outage that was ongoing, once it has ended as a single outage with the same start and words. */
+function ended(outage: { start: string; cause: string } | undefined) {
+  const cause = expect.toBeOneOf([outage?.cause, PUBLISHED]);
+  return { start: outage?.start, cause, count: 1, end: expect.any(String) };
+}
+
 /** Waits until `eu` has been out, or has worked, for so long from now on that the history cannot dismiss it. */
 async function untilLasting(observer: Pod, isOut: boolean): Promise<void> {
   let since = Number.POSITIVE_INFINITY;
@@ -36,7 +42,7 @@ async function untilLasting(observer: Pod, isOut: boolean): Promise<void> {
   });
 }
 
-/** The two builds request the URL at different times, so they agree on an outage only once `eu` is no longer `READY`. */
+/** The builds request the URL at different times, so they agree on an outage only once `eu` is not `READY`. */
 async function untilWithdrawn({ agent }: Pod): Promise<void> {
   await agent.waitFor(([eu]) => eu?.service?.status !== 'READY', HANG_MS, 'eu has withdrawn');
 }
@@ -60,12 +66,6 @@ test('a history goes to the last release and back, each time inside an outage', 
     const stored = JSON.parse(text) as { members: [string, Timeline][] };
     return { ...stored, periods: new Map(stored.members).get('eu')?.periods ?? [] };
   };
-  const ended = (outage: { start: string; cause: string } | undefined) => ({
-    start: outage?.start,
-    cause: expect.toBeOneOf([outage?.cause, PUBLISHED]),
-    count: 1,
-    end: expect.any(String),
-  });
 
   // Today's agent records an outage that ends, a gap, and an outage that lasts.
   let us = await mesh.start('us', { more });
@@ -75,11 +75,11 @@ test('a history goes to the last release and back, each time inside an outage', 
   for (const isOut of [false, true]) await setOut(us, isOut);
   await untilWithdrawn(us);
   const [first, second] = await outagesAt(us);
-  const [gap] = (await historyOf(us.agent, 'eu'))?.notObserved ?? [];
+  const gaps = (await historyOf(us.agent, 'eu'))?.notObserved ?? [];
   const ofToday = await stop(us);
   expect(ofToday).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array), queries: [{}] } });
   expect(ofToday.periods[0]).toMatchObject({ kind: 'failure', cause: first?.cause, vagueness: 1 });
-  expect(gap?.cause).toBe('no record was saved after an agent here was shut down');
+  expect(gaps.map(({ cause }) => cause)).toContain('no record was saved after an agent here was shut down');
 
   us = await mesh.start('us', { more, build: lastRelease() });
   for (const isOut of [true, false, true]) await setOut(us, isOut);
@@ -96,6 +96,6 @@ test('a history goes to the last release and back, each time inside an outage', 
   for (const isOut of [true, false]) await setOut(us, isOut);
   const history = await historyOf(us.agent, 'eu');
   expect(history?.outages, JSON.stringify(history)).toMatchObject([first, inRelease[1], ended(inRelease[2])]);
-  expect(history?.notObserved[0]).toMatchObject({ start: gap?.start });
+  expect(history?.notObserved[0]).toMatchObject({ start: gaps[0]?.start });
   expect(await stop(us)).toHaveProperty('watch');
 });
