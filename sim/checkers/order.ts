@@ -12,6 +12,9 @@ const OUTBOUND_WITHIN_CYCLES = 35;
 /** The time in which the order follows up to four URLs: two requests, and a pause before each, ms. */
 const FOLLOWS_WITHIN_MS = 10_000;
 const OPEN_REQUESTS = 4;
+/** A URL that fails again within `AGAIN_MS` of a recovery is held back for `HOLD_MS` after the next one. */
+const AGAIN_MS = 60_000;
+const HOLD_MS = 30_000;
 
 /** When each of these conditions was last true for a process. */
 interface Times {
@@ -22,6 +25,10 @@ interface Times {
   /** A request to the URL would have got a response, or would have failed. */
   readonly responded: Map<string, number>;
   readonly failed: Map<string, number>;
+  /** The list lacked the URL. An entry that returns is held back until a request has had its result. */
+  readonly missing: Map<string, number>;
+  /** The URLs whose last failure began soon after the one before it. */
+  readonly flapping: Set<string>;
 }
 
 /**
@@ -38,12 +45,24 @@ export const order: CheckerFactory = (world) => {
       empty: world.now,
       responded: new Map(),
       failed: new Map(),
+      missing: new Map(),
+      flapping: new Set(),
     };
     timesOf.set(life, times);
     if (isInTouch(world, observer)) times.inTouch = world.now;
-    for (const url of world.ingress.urls)
-      times[world.ingress.outcome(observer, url) === 'response' ? 'responded' : 'failed'].set(url, world.now);
+    for (const url of world.ingress.urls) {
+      if (world.ingress.outcome(observer, url) === 'response') times.responded.set(url, world.now);
+      else noteFailure(times, url);
+    }
     return times;
+  }
+
+  function noteFailure({ responded, failed, flapping }: Times, url: string): void {
+    const before = failed.get(url);
+    failed.set(url, world.now);
+    if (before === undefined || (responded.get(url) ?? before) <= before) return;
+    if (world.now - before <= AGAIN_MS + FOLLOWS_WITHIN_MS) flapping.add(url);
+    else flapping.delete(url);
   }
 
   /** Whether the observer has had the time to miss a member in gossip, and to request its URL. */
@@ -69,7 +88,8 @@ export const order: CheckerFactory = (world) => {
   world.listenNetwork(sampleAll);
   world.listenServers(sampleAll);
   world.ingress.listen(({ life, url, wasLost }) => {
-    if (wasLost) timesOf.get(life)?.failed.set(url, world.now);
+    const times = timesOf.get(life);
+    if (wasLost && times !== undefined) noteFailure(times, url);
   });
   return {
     invariant: 'order',
@@ -86,13 +106,17 @@ export const order: CheckerFactory = (world) => {
         const times = sample(observer, life);
         const services = [...(life.reader.services ?? [])].filter(([, url]) => world.ingress.urls.includes(url));
         if (services.every(([id]) => id === observer.id)) times.empty = world.now;
+        for (const url of world.ingress.urls)
+          if (services.every(([, listed]) => listed !== url)) times.missing.set(url, world.now);
         const follows = FOLLOWS_WITHIN_MS * Math.ceil(services.length / OPEN_REQUESTS);
         const isLongAgo = (at = Number.NEGATIVE_INFINITY): boolean => world.now - at > follows;
         /** An earlier entry that no working service may follow. */
         let ahead: string | undefined;
         for (const [id, url] of services) {
           const isOwn = id === observer.id;
-          const responds = isLongAgo(times.failed.get(url)) && isLongAgo(observer.since);
+          const heldUntil =
+            (times.failed.get(url) ?? Number.NEGATIVE_INFINITY) + (times.flapping.has(url) ? HOLD_MS : 0);
+          const responds = [heldUntil, times.missing.get(url), observer.since].every(isLongAgo);
           // A copy lists the URL of its original as its own.
           const works = responds || (isOwn && observer.sidecar?.site === undefined && observer.serves);
           if (works && ahead !== undefined) throw new Violation('order', world.now, name, id, `it is behind ${ahead}`);
