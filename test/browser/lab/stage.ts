@@ -150,5 +150,6 @@ function fleetMember(
 
 function entry([id, kind, ago]: (typeof PAST)[number], index: number): JournalEntry {
   const changes = kind === 'changed' ? [{ field: 'label', key: 'env', from: 'dev', to: 'staging' } as const] : [];
-  return { seq: index + 1, at: unixMillis(NOW - ago * 1_000), kind, id: nodeId(id), changes };
+  const account = kind === 'died' ? { cause: 'its agent did not respond' } : {};
+  return { seq: index + 1, at: unixMillis(NOW - ago * 1_000), kind, id: nodeId(id), changes, ...account };
 }

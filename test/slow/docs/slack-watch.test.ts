@@ -10,7 +10,7 @@ import { START_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 
 /** Another cluster may see a failure before its member has published the cause. */
-const CAUSE = '(?:its server |its service was not usable, and the cause is not known)';
+const CAUSE = '(?:its server |its agent did not confirm that its server works)';
 const FAILED = expect.stringMatching(new RegExp(`^eu has failed: ${CAUSE}`));
 const ENDED = expect.stringMatching(new RegExp(`^The failure of eu ended after \\d+ s: ${CAUSE}`));
 

@@ -13,7 +13,7 @@ test.each([
   [
     { ...DIED, unjudged: true },
     'us is out of contact (connection refused)',
-    'us is DEAD (connection refused), but may only be out of contact',
+    'us is DEAD (connection refused); it may only be out of contact',
   ],
   [{ ...DIED, cause: CAUSE }, `us has failed (${CAUSE})`, 'us is DEAD (connection refused)'],
   [{ ...WITHDRAWN, cause: CAUSE }, `us is unusable (${CAUSE})`, `us: service is UNKNOWN (${CAUSE})`],
