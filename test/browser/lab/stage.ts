@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
-import { nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { demoClusters } from '../../../src/cli/demo/clusters.ts';
 import { VISITOR_HEADER } from '../../../src/http/middleware/access.ts';
@@ -41,7 +41,12 @@ export class Stage {
     const { app, port, clock } = setUp({ version: '0.2.0', generateRequestId: () => randomUUID() });
     clock.wall = NOW;
     this.#app = app;
-    this.port = Object.assign(port, { outages: (spanMs?: number) => pastOf(port.list, ageMs).read(spanMs) });
+    const outages = (spanMs?: number) => {
+      const history = pastOf(port.list, ageMs);
+      history.advance({ wall: unixMillis(clock.wall), monotonic: millis(clock.wall) });
+      return history.read(spanMs);
+    };
+    this.port = Object.assign(port, { outages });
     app.addHook('onRequest', async (request, reply) => {
       const asset = /^\/assets\/\w+\/([\w-]+\.js)$/.exec(request.url)?.[1];
       // A browser cannot load the TypeScript that some sources import.
