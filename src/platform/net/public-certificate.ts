@@ -54,7 +54,7 @@ export function tlsWithoutAuthorities(): { readonly rejectUnauthorized: false; r
   return { rejectUnauthorized: false, secureContext };
 }
 
-export function timesOf({ validFrom, validTo }: X509Certificate): CertificateTimes {
+function timesOf({ validFrom, validTo }: X509Certificate): CertificateTimes {
   return { from: Date.parse(validFrom), to: Date.parse(validTo) };
 }
 

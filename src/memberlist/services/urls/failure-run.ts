@@ -5,7 +5,7 @@ import type { Reach } from './reach.ts';
  * member then, so they must outlast a reload of its ingress, and be more than one bad pod of two or heavy packet loss
  * would cause. Silences are fewer, because those requests are all open at once, at a server that may be overloaded.
  */
-export const RUN_AT_REST = { status: { failures: 16, gapMs: 125 }, silence: { failures: 8, gapMs: 250 } };
+const RUN_AT_REST = { status: { failures: 16, gapMs: 125 }, silence: { failures: 8, gapMs: 250 } };
 const FAILURES_IN_DOUBT = 2;
 
 export interface Failure {

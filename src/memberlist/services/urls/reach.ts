@@ -5,7 +5,7 @@ import { isSilence } from './findings.ts';
 export class Reach {
   /** The start of the latest request that got a response. */
   reachedAt = Number.NEGATIVE_INFINITY;
-  /** Since when all requests have got a response. */
+  /** Since when the URL is known to respond without a break. */
   respondsSince = Number.NEGATIVE_INFINITY;
   /** Whether the last request got none. */
   isSilent = false;
@@ -25,7 +25,7 @@ export class Reach {
     const wasSilent = this.isSilent;
     this.isSilent = isSilence(outcome) || outcome === 'unknown';
     if (this.isSilent) return;
-    if (wasSilent) this.respondsSince = now;
+    if (wasSilent || !this.isReached) this.respondsSince = now;
     this.reachedAt = Math.max(this.reachedAt, startedAt);
     this.#tookMs = [...this.#tookMs.slice(-1), now - startedAt];
   }
