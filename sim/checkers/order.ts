@@ -81,6 +81,14 @@ export const order: CheckerFactory = (world) => {
     return age >= usual && isSteady(world, observer, usual);
   }
 
+  /** An entry may be missing for less than a cycle, so this runs after each step. */
+  function noteMissing(life: NodeProcess): void {
+    const times = timesOf.get(life);
+    if (times === undefined) return;
+    const listed = new Set(life.reader?.services?.values());
+    for (const url of world.ingress.urls) if (!listed.has(url)) times.missing.set(url, world.now);
+  }
+
   function sampleAll(): void {
     for (const host of world.live()) if (host.life?.reader !== undefined) sample(host, host.life);
   }
@@ -97,6 +105,7 @@ export const order: CheckerFactory = (world) => {
     onStep(step) {
       history.stepped(step);
       if (step.input.kind === 'start' && step.life.reader !== undefined) sampleAll();
+      noteMissing(step.life);
     },
     onCycle() {
       history.look();
@@ -106,8 +115,6 @@ export const order: CheckerFactory = (world) => {
         const times = sample(observer, life);
         const services = [...(life.reader.services ?? [])].filter(([, url]) => world.ingress.urls.includes(url));
         if (services.every(([id]) => id === observer.id)) times.empty = world.now;
-        for (const url of world.ingress.urls)
-          if (services.every(([, listed]) => listed !== url)) times.missing.set(url, world.now);
         const follows = FOLLOWS_WITHIN_MS * Math.ceil(services.length / OPEN_REQUESTS);
         const isLongAgo = (at = Number.NEGATIVE_INFINITY): boolean => world.now - at > follows;
         /** An earlier entry that no working service may follow. */
