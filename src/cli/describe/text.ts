@@ -12,6 +12,7 @@ import { agentText, shownState } from '../../memberlist/verdict/member-state.ts'
 import { policyStatusOf } from '../../memberlist/verdict/policy.ts';
 import { timeLeftText } from '../../memberlist/verdict/problems.ts';
 import { firstOf, type Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
+import { messageBeyondCause } from '../../memberlist/verdict/service.ts';
 import type { ListedEvent } from '../../remote/agent-api.ts';
 import { eventLine, narratedLines, newest } from '../events/text.ts';
 import type { Person } from '../members/roles.ts';
@@ -167,7 +168,7 @@ function serviceFacts(
     '$1, failing since',
   );
   const text = note === undefined ? status : `${service.status}, ${note}`;
-  const lastCheck = note !== undefined && service.cause !== undefined ? service.message : undefined;
+  const lastCheck = note === undefined ? undefined : messageBeyondCause(service);
   return [['Service', [text]], ...ifPresent('Last check', lastCheck), ...ifPresent('Service URL', service.url)];
 }
 

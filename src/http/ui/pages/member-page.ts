@@ -9,7 +9,7 @@ import { isOwnLink, linkSentences } from '../../../memberlist/verdict/links.ts';
 import type { JudgedMember } from '../../../memberlist/verdict/member-facts.ts';
 import { agentText } from '../../../memberlist/verdict/member-state.ts';
 import { Relays } from '../../../memberlist/verdict/relays.ts';
-import { isUsable, mayServe } from '../../../memberlist/verdict/service.ts';
+import { isUsable, mayServe, messageBeyondCause } from '../../../memberlist/verdict/service.ts';
 import { shownAnnotations } from './annotations.ts';
 import { changeLines } from './change-description.ts';
 import { type CommandServer, commandsFor } from './commands.ts';
@@ -128,9 +128,7 @@ function serviceFacts(member: JudgedMember, members: readonly JudgedMember[], no
       : undefined;
   const isInUse = isUsable(member.service) || member.service.lastKnown === true;
   const forClients = isInUse ? undefined : outOfUseText(member, members);
-  // The problem at the top has the cause of the outage. The check's own message is the present one, and may give
-  // advice.
-  const status = { ...serviceFact(member), note: member.service.message || undefined };
+  const status = { ...serviceFact(member), note: messageBeyondCause(member.service) };
   return { status, since, forClients, url, isLinked: url !== undefined && isWebUrl(url) };
 }
 

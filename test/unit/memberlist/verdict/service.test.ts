@@ -4,6 +4,7 @@ import { descriptionLines } from '../../../../src/cli/describe/text.ts';
 import { membersTable } from '../../../../src/cli/members/table.ts';
 import { judgedJson } from '../../../../src/memberlist/json/memberlist-json.ts';
 import { MEMBER } from '../../../../src/memberlist/json/response-shapes.ts';
+import { messageBeyondCause } from '../../../../src/memberlist/verdict/service.ts';
 import { listed, listOf } from '../../cli/fixture.ts';
 import { judged, MEMBERLIST, member, NOON, setUp } from '../../http/fixture.ts';
 
@@ -115,4 +116,13 @@ describe('the service of a member', () => {
       { labels: { __meta_muster_service_url: url, __meta_muster_service_status: 'READY' } },
     ]);
   });
+});
+
+it.each([
+  ['the health check returned 500', 'its server returned 500', false],
+  ['connection refused', 'its health check failed with "connection refused"', false],
+  ['connection refused', 'its server returned 500', true],
+  ['no response (slower than the check allows)', 'its server failed the health check: no response', true],
+])('views add the message "%s" to the cause "%s": %s', (message, cause, isAdded) => {
+  expect(messageBeyondCause({ status: 'NOT_READY', message, cause })).toBe(isAdded ? message : undefined);
 });
