@@ -45,8 +45,7 @@ const ERROR = {
   truth: /^its (?:URL|server|health check) returned 500(?: in one pod)?$/,
   reaches: 'UNUSABLE',
 } as const;
-const HANG =
-  /^its (?:URL did not respond to this agent|health check (?:was overdue|timed out|failed with "no resp.*))|^its server failed the health check: no resp/;
+const HANG = /^its (?:URL did not respond to this agent$|health check was overdue|.*health check.* timed out)/;
 const LOSS = /^(?:its (?:agent|URL) did not respond|neither its agent nor its URL responded)/;
 /** Nobody reads the list of a site's own agent, so only its doctor's request finds a broken ingress there. */
 const OWN_DOCTOR: Partial<Record<Trouble, RegExp>> = {
@@ -230,13 +229,22 @@ async function expectRecord(
   ]);
   const first = String(logged()[0]?.['cause']);
 
-  const page = await (await agent.get(`/members/${id}`, { accept: 'text/html' })).text();
-  const events = [
-    (await runInProcess(['events', '--http', agent.http])).stdout,
-    (await runOnTerminal(['events', '--http', agent.http])).stdout,
-    text(page),
-  ];
-  for (const view of events.map(plain)) {
+  // The agent shares a response for up to a second, so the end can be in the log before it is among the events.
+  const reports = async () => {
+    const lines = (await runInProcess(['events', '--http', agent.http])).stdout.split('\n');
+    return lines.filter((line) => line.includes(` ${id} is out`) || line.includes(` ${id} was out`));
+  };
+  await eventually({
+    what: 'the end among the events',
+    read: reports,
+    until: ({ length }) => length >= 2 * outages.length,
+  });
+  expect((await reports()).slice(2 * earlier.outages.length), trouble).toEqual([
+    expect.stringContaining(`(${first})`),
+    expect.stringContaining(`(${cause})`),
+  ]);
+  const page = text(await (await agent.get(`/members/${id}`, { accept: 'text/html' })).text());
+  for (const view of [page, (await runOnTerminal(['events', '--http', agent.http])).stdout].map(plain)) {
     for (const words of [first, cause]) expect(view, trouble).toContain(words);
     expect(view).not.toContain('not known');
   }
