@@ -21,11 +21,12 @@ export class Reach {
     return this.isReached ? Math.min(...this.#tookMs) : undefined;
   }
 
-  note(outcome: UrlOutcome, startedAt: number, now: number): void {
+  /** @param maxGapMs after this time without a response, nothing is known of the time in between */
+  note(outcome: UrlOutcome, startedAt: number, now: number, maxGapMs: number): void {
     const wasSilent = this.isSilent;
     this.isSilent = isSilence(outcome) || outcome === 'unknown';
     if (this.isSilent) return;
-    if (wasSilent || !this.isReached) this.respondsSince = now;
+    if (wasSilent || startedAt - this.reachedAt > maxGapMs) this.respondsSince = now;
     this.reachedAt = Math.max(this.reachedAt, startedAt);
     this.#tookMs = [...this.#tookMs.slice(-1), now - startedAt];
   }

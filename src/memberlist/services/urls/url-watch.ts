@@ -263,7 +263,7 @@ export class UrlWatch {
   #take(url: WatchedUrl, request: UrlRequest, reply: UrlReply): void {
     const now = this.#now;
     const hadFault = url.responds === false;
-    url.reach.note(reply.outcome, request.startedAt, now);
+    url.reach.note(reply.outcome, request.startedAt, now, 2 * restPauseMs(this.#owners.size));
     const finding = url.take(request, reply, this.#consultNeighbours(url, request, reply), now);
     const { run, owner } = url;
     if (!owner.isLocal) this.#uplink.noteFinding(url.url, finding, request.startedAt);

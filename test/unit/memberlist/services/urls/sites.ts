@@ -14,6 +14,9 @@ export const NOT_READY = { service: { status: 'NOT_READY', since: unixMillis(NOO
 const READY = { status: 'READY', since: unixMillis(NOON), message: '' } as const;
 const RESPONSE_MS = 20;
 
+/** The fields in which a record differs from that of a working site. A `service` of undefined withdraws `READY`. */
+type Changes = Partial<Omit<NodeMetadata, 'service'>> & { readonly service?: NodeMetadata['service'] | undefined };
+
 /** What a URL does: it returns a status, perhaps with more details, or fails without one. */
 export type Behaviour =
   | number
@@ -75,7 +78,7 @@ export class Sites {
   }
 
   /** Replaces the record of a site. By default it is `READY`. */
-  publish(name: string, changes: Partial<NodeMetadata> = {}, isQuestioned = false): void {
+  publish(name: string, changes: Changes = {}, isQuestioned = false): void {
     this.#put(name, changes, isQuestioned);
     this.list.update();
   }
@@ -140,8 +143,14 @@ export class Sites {
     return counts;
   }
 
-  #put(name: string, changes: Partial<NodeMetadata>, isQuestioned: boolean): void {
-    const decoded = { service: READY, serviceUrl: `https://${name}.example`, labels: { name }, ...changes };
+  #put(name: string, changes: Changes, isQuestioned: boolean): void {
+    const { service, ...others } = {
+      service: READY,
+      serviceUrl: `https://${name}.example`,
+      labels: { name },
+      ...changes,
+    };
+    const decoded = { ...others, ...(service && { service }) };
     this.#members.set(name, member(name, { isLocal: name === 'own', isQuestioned, decoded }));
     this.#revision += 1;
     this.list.memberChanged(nodeId(name));
