@@ -1,7 +1,7 @@
 import type { Excuse } from '../excuses.ts';
 import { type PodRecording, periodAt, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
-import { type Rule, SETTLE_SECONDS, throughout } from './rule.ts';
+import { noticeSeconds, type Rule, throughout } from './rule.ts';
 import { hearsNothing, hiddenFaultOf, responds } from './unknowable.ts';
 
 /** An entry that returns is held back without an outage, until its failure is confirmed within so many seconds. */
@@ -11,7 +11,7 @@ const HELD_SECONDS = { status: 1, silence: 10 };
 export const failureRecorded: Rule = (truth, pod) =>
   truth.othersOf(pod.site).flatMap((site) =>
     throughout(pod, (at) => {
-      const window: Window = [at - SETTLE_SECONDS, at];
+      const window: Window = [at - noticeSeconds(truth, pod.site, at), at];
       if (window[0] < pod.from || truth.was(site, [window[0], at + HELD_SECONDS.status], 'works', 'maintenance'))
         return undefined;
       const period = periodAt(pod, site, at);

@@ -1,7 +1,7 @@
 import type { Excuse } from '../excuses.ts';
 import { type PodRecording, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
-import { type Rule, SETTLE_IN_LAST_RESORT_SECONDS, SETTLE_SECONDS, throughout } from './rule.ts';
+import { noticeSeconds, type Rule, SETTLE_IN_LAST_RESORT_SECONDS, SETTLE_SECONDS, throughout } from './rule.ts';
 import { hiddenFaultOf, seemingFaultOf } from './unknowable.ts';
 
 /** A site that does not work is not first, and the list is not empty, while another site works. */
@@ -15,7 +15,7 @@ export const firstPlace: Rule = (truth, pod) => {
     const first = list?.[0];
     if (first !== before || list === null || (first !== undefined && isUsable(first, at))) wrongSince = at;
     before = first;
-    if (at - wrongSince < SETTLE_SECONDS) return undefined;
+    if (at - wrongSince < noticeSeconds(truth, pod.site, at)) return undefined;
     const better = truth.sites.find((site) => {
       const failsPublicCheck = truth.was(site, [at - SETTLE_SECONDS, at], 'checkFails');
       const from = at - (failsPublicCheck ? SETTLE_IN_LAST_RESORT_SECONDS : SETTLE_SECONDS);

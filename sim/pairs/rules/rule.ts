@@ -6,6 +6,8 @@ import type { Truth } from '../truth.ts';
 export const SETTLE_SECONDS = 20;
 /** While every public check fails, a rule applies only after this many seconds. */
 export const SETTLE_IN_LAST_RESORT_SECONDS = 40;
+/** Over a lossy link, the first request and the last of a run may each wait for their timeout. */
+const SETTLE_IN_LOSS_SECONDS = 30;
 /** The seconds between two looks at a recording. */
 const STEP_SECONDS = 0.5;
 
@@ -22,6 +24,11 @@ export interface TimedFinding extends Finding {
 
 /** Compares what one pod's reader got with the truth. */
 export type Rule = (truth: Truth, pod: PodRecording) => readonly TimedFinding[];
+
+/** The seconds that a reader has to notice a failure. */
+export function noticeSeconds(truth: Truth, reader: string, at: number): number {
+  return truth.was(reader, [at - SETTLE_SECONDS, at], 'lossy') ? SETTLE_IN_LOSS_SECONDS : SETTLE_SECONDS;
+}
 
 /** Looks at each moment of a pod's life since the first event, and returns the start of each run of equal findings. */
 export function throughout(pod: PodRecording, look: (at: number) => Finding | undefined): TimedFinding[] {
