@@ -13,7 +13,7 @@ export async function historyOf(agent: AgentProcess, id: string): Promise<Member
   return OUTAGES.parse(await (await agent.get(`${OUTAGES_PATH}?id=${id}`)).json()).members[0];
 }
 
-export async function endAgent(agent: AgentProcess, signal: NodeJS.Signals): Promise<void> {
+async function endAgent(agent: AgentProcess, signal: NodeJS.Signals): Promise<void> {
   agent.kill(signal);
   await agent.exited;
 }
