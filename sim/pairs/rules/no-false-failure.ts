@@ -1,8 +1,8 @@
 import type { Excuse } from '../excuses.ts';
-import { periodAt, type RecordedPeriod } from '../recording.ts';
+import { type PodRecording, periodAt, type RecordedPeriod } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
 import { type Finding, type Rule, SETTLE_SECONDS, throughout } from './rule.ts';
-import { hearsNothing, seemingFaultOf } from './unknowable.ts';
+import { hearsNothing, seemingFaultOf, startingReaderOf } from './unknowable.ts';
 
 type Claim = Pick<RecordedPeriod, 'id' | 'start' | 'cause'>;
 
@@ -11,18 +11,19 @@ export const noFalseFailure: Rule = (truth, pod) => {
   const inHistory = truth.sites.flatMap((site) =>
     throughout(pod, (at) => {
       const period = periodAt(pod, site, at);
-      return period?.kind === 'failure' ? judge(truth, pod.site, period, at) : undefined;
+      return period?.kind === 'failure' ? judge(truth, pod, period, at) : undefined;
     }),
   );
   const inMessages = pod.messages.flatMap(({ id, at, kind, cause, isEnd }) => {
     if (kind !== 'failure' || isEnd) return [];
-    const finding = judge(truth, pod.site, { id, cause, start: periodAt(pod, id, at)?.start ?? at }, at);
+    const finding = judge(truth, pod, { id, cause, start: periodAt(pod, id, at)?.start ?? at }, at);
     return finding === undefined ? [] : { ...finding, at };
   });
   return [...inHistory, ...inMessages];
 };
 
-function judge(truth: Truth, reader: string, claim: Claim, at: number): Finding | undefined {
+function judge(truth: Truth, pod: PodRecording, claim: Claim, at: number): Finding | undefined {
+  const reader = pod.site;
   const { id, cause } = claim;
   const window: Window = [at - SETTLE_SECONDS, at];
   // A site without an uplink does not work for the users elsewhere.
@@ -30,7 +31,7 @@ function judge(truth: Truth, reader: string, claim: Claim, at: number): Finding 
   const others = truth.othersOf(id).map((site) => truth.describe(site, at));
   const whose = id === reader ? 'its own site' : 'another site';
   const what = `${whose} is ${truth.describe(id, at)}, beside ${others.toSorted().join(' and ')}: ${cause}`;
-  return { what, excuse: excuseOf(truth, reader, claim, window) };
+  return { what, excuse: excuseOf(truth, reader, claim, window) ?? startingReaderOf(truth, pod, id, at) };
 }
 
 function excuseOf(truth: Truth, reader: string, { id, start }: Claim, window: Window): Excuse | undefined {
