@@ -43,7 +43,9 @@ test.for([
   us.kill('SIGKILL');
   await untilAllShow(tabs, 'us is out of contact');
   await untilAllShow(tabs, 'Updates every 5 s.');
-  expect(await tabs[0]?.page.locator('h1').textContent()).toBe('This agent has lost contact');
+  // A suspected member is already out of contact, but the headline waits until it is declared dead.
+  const headline = async () => tabs[0]?.page.locator('h1').textContent();
+  await expect.poll(headline, { timeout: HANG_MS }).toBe('This agent has lost contact');
   await tabs[0]?.keep('proxy-polling');
 });
 
