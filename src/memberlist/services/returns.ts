@@ -39,7 +39,7 @@ interface Absence {
  *
  * A new pod takes over the last record of its member. It keeps the `READY` in that record, which may be a sibling's,
  * and asks whether any server still works. If the whole cluster was down, no sibling will respond, but only the other
- * agents know of the outage. So they hide the status while that first question is open.
+ * agents know of the outage. So they hide the status until that first question has an answer that they trust.
  */
 export class Returns {
   readonly #cycleMs: number;
@@ -64,10 +64,20 @@ export class Returns {
    * Notes a change of a member, and must be called for each one. `member` is undefined if it has left the memberlist.
    */
   note(id: NodeId, member: SourceMember | undefined): void {
-    this.#hidden.delete(id);
+    const wasHidden = this.#hidden.delete(id);
     if (member === undefined) this.#absences.delete(id);
     else if (member.state === 'DEAD' || member.unconfirmed === true) this.#noteAbsence(member);
-    else this.#notePresence(member);
+    else this.#notePresence(member, wasHidden);
+  }
+
+  /**
+   * The hidden members whose answer can be trusted by now. They must be noted again, although they have not changed.
+   */
+  get due(): readonly NodeId[] {
+    return [...this.#hidden].filter((id) => {
+      const absence = this.#absences.get(id);
+      return absence?.seemsAnswered === true && this.#trustsAnswers(absence);
+    });
   }
 
   show(member: SourceMember): SourceMember {
@@ -76,7 +86,7 @@ export class Returns {
     return { ...member, decoded };
   }
 
-  #notePresence(member: SourceMember): void {
+  #notePresence(member: SourceMember, wasHidden: boolean): void {
     if (member.isLocal && !this.#hasSeenOwnReady && readySince(member) !== undefined) {
       this.#hasSeenOwnReady = true;
       if (this.#reliesOnCalls()) this.#noteAbsence(member);
@@ -88,7 +98,7 @@ export class Returns {
     else if (member.isQuestioned === true && !wasCutOff) {
       absence.hasAsked = true;
       this.#hidden.add(member.id);
-    }
+    } else if (wasHidden && absence.seemsAnswered === true) this.#hidden.add(member.id);
   }
 
   #noteAbsence(member: SourceMember): void {
@@ -135,7 +145,11 @@ export class Returns {
     if (!absence.hasAsked) return isLate;
     const isOpen = member.isQuestioned === true && absence.seemsAnswered !== true;
     absence.seemsAnswered = member.isQuestioned !== true;
-    return !isOpen && now - absence.backAt > SECOND_QUESTION_CYCLES * this.#cycleMs;
+    return !isOpen && this.#trustsAnswers(absence);
+  }
+
+  #trustsAnswers({ backAt }: Absence): boolean {
+    return backAt !== undefined && this.#clock().monotonic - backAt > SECOND_QUESTION_CYCLES * this.#cycleMs;
   }
 }
 

@@ -48,6 +48,20 @@ describe('the service of the only other member', () => {
     expect(stage.read(30)).toEqual(['r0']);
   });
 
+  it('returns with an answer that comes at once, although its record does not change again', () => {
+    const stage = new Stage(named('r', 2), REPLICATED);
+    stage.block();
+    stage.wait(30);
+    stage.heal();
+    startFailingSibling(stage);
+    untilQuestioned(stage);
+    expect(stage.watched.get('r1')?.service?.status).toBe('UNKNOWN');
+    untilQuestioned(stage, false);
+    stage.mesh.kill('sibling');
+    stage.wait(5);
+    expect(stage.watched.get('r1')?.service?.status).toBe('READY');
+  });
+
   it('stays during questions that come long after its return', () => {
     const stage = new Stage(named('r', 2), REPLICATED);
     stage.block();
@@ -105,7 +119,16 @@ describe('the READY with which a member returns', () => {
   ])('with an answer, and a second question after %d cycles, is shown as %s', (cycles, status) => {
     const see = returnedMember();
     see(1, 'question');
-    expect(see(2, 'answer')).toBe('READY');
+    see(2, 'answer');
     expect(see(cycles, 'question')).toBe(status);
+  });
+
+  it.each([
+    [2, undefined],
+    [4, 'READY'],
+  ])('with an answer after %d cycles is shown as %s', (cycles, status) => {
+    const see = returnedMember();
+    see(1, 'question');
+    expect(see(cycles, 'answer')).toBe(status);
   });
 });
