@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { err, ok } from '../../base/result.ts';
 import { type Answered, allowing, type KubernetesClient, NOT_FOUND, parsed } from '../../platform/kubernetes/client.ts';
+import { OBJECT_METADATA } from '../object-metadata.ts';
 import { CONDITION, type Condition, MANAGER, MANAGER_LABEL, MESH_ANNOTATION, type Profile } from './profile.ts';
 
 /** The supported API versions of ClusterProfile, with the preferred version first. */
@@ -9,16 +10,8 @@ const API_VERSIONS = ['multicluster.x-k8s.io/v1alpha2', 'multicluster.x-k8s.io/v
 const MAX_MANAGER = 128;
 const APPLY = 'application/apply-patch+yaml';
 
-const strings = z.record(z.string(), z.string()).optional();
 const OBJECT = z.object({
-  metadata: z.object({
-    name: z.string(),
-    uid: z.string(),
-    resourceVersion: z.string(),
-    labels: strings,
-    annotations: strings,
-    deletionTimestamp: z.string().optional(),
-  }),
+  metadata: OBJECT_METADATA,
   spec: z.object({ clusterManager: z.object({ name: z.string() }) }),
   status: z
     .object({
@@ -124,12 +117,12 @@ export class ProfileStore {
 
 function stored({ metadata, spec, status }: z.infer<typeof OBJECT>): StoredProfile {
   const { uid, resourceVersion, labels, annotations, deletionTimestamp } = metadata;
-  const isOurs = labels?.[MANAGER_LABEL] === MANAGER && spec.clusterManager.name === MANAGER;
+  const isOurs = labels[MANAGER_LABEL] === MANAGER && spec.clusterManager.name === MANAGER;
   const conditions = (status?.conditions ?? []).flatMap((one) => CONDITION.safeParse(one).data ?? []);
   return {
     uid,
     resourceVersion,
-    mesh: isOurs ? annotations?.[MESH_ANNOTATION] : undefined,
+    mesh: isOurs ? annotations[MESH_ANNOTATION] : undefined,
     health: conditions[0],
     hasAccessProvider: status?.accessProviders?.some(({ name }) => name === MANAGER) === true,
     isDeleted: deletionTimestamp !== undefined,

@@ -8,6 +8,7 @@ import {
   NOT_FOUND,
   parsed,
 } from '../../platform/kubernetes/client.ts';
+import { OBJECT_METADATA, STRINGS } from '../object-metadata.ts';
 import type { StoredObject } from './object-sync.ts';
 import type { SecretFormat, Strings } from './secret-formats.ts';
 
@@ -22,18 +23,7 @@ const MERGE = 'application/merge-patch+json';
  */
 const ENCODED = /[\w+/=.-]{64,}/g;
 
-const strings = z.record(z.string(), z.string()).default({});
-const SECRET = z.object({
-  metadata: z.object({
-    name: z.string(),
-    uid: z.string(),
-    resourceVersion: z.string(),
-    labels: strings,
-    annotations: strings,
-    deletionTimestamp: z.string().optional(),
-  }),
-  data: strings,
-});
+const SECRET = z.object({ metadata: OBJECT_METADATA, data: STRINGS });
 const LIST = z.object({ items: z.array(SECRET) });
 
 /** The labels, annotations and data of a Secret. The values of `data` are plain text, not base64. */
