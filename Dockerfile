@@ -17,7 +17,7 @@ COPY deploy/helm/muster/files/auth-server.yaml ./deploy/helm/muster/files/
 COPY deploy/sidecar ./deploy/sidecar
 ARG REVISION=unknown
 RUN npm run build -- "$REVISION"
-# V8 may crash on a code cache from another architecture. Without one, the program only starts more slowly.
+# The program cannot use a code cache from another architecture. Without one, it only starts more slowly.
 ARG BUILDARCH
 ARG TARGETARCH
 RUN [ "$BUILDARCH" = "$TARGETARCH" ] || rm -f dist/src/cli/*.cache

@@ -1,5 +1,5 @@
 /**
- * Node.js's own compile cache, for versions that reject the code cache of the build. Node.js runs what it finds in
+ * Node.js's own compile cache, for versions that cannot use the code cache of the build. Node.js runs what it finds in
  * that cache, so its default place in the shared temporary folder will not do.
  */
 import { existsSync, lstatSync, mkdirSync, realpathSync, type Stats } from 'node:fs';
@@ -17,14 +17,13 @@ const STICKY = 0o1000;
 /** Node.js has this call from version 22.8. */
 const { enableCompileCache } = Module as { readonly enableCompileCache?: (folder: string) => unknown };
 
-/** Makes Node.js cache the modules that it loads from now on, if that is possible and safe. Returns whether it is. */
-export function usePrivateCompileCache(env: NodeJS.ProcessEnv): boolean {
+/** Makes Node.js cache the modules that it loads from now on, if that is possible and safe. */
+export function usePrivateCompileCache(env: NodeJS.ProcessEnv): void {
   // With `NODE_COMPILE_CACHE`, Node.js would keep to that folder, whoever can write it.
   const isDecided = env['NODE_DISABLE_COMPILE_CACHE'] !== undefined || Boolean(env['NODE_COMPILE_CACHE']);
-  if (enableCompileCache === undefined || isDecided) return false;
+  if (enableCompileCache === undefined || isDecided) return;
   const folder = privateCacheFolder(env);
   if (folder !== undefined) enableCompileCache(folder);
-  return folder !== undefined;
 }
 
 /**

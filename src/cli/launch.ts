@@ -8,7 +8,10 @@ import { compileProgram, isLongRunning, programFor, runProgram } from './compile
 import { printFromFile } from './login/print-credential.ts';
 import { wantsStack } from './terminal/unexpected.ts';
 
-/** The version of Node.js that has written the code caches. The bundler replaces this name (scripts/bundle.mjs). */
+/**
+ * The version, platform and architecture of the Node.js that has written the code caches. Any other must not get them,
+ * because V8 may accept such a cache and then crash. The bundler replaces this name (scripts/bundle.mjs).
+ */
 declare const BUILT_WITH: string;
 
 if (wantsStack(process.argv, process.env) && !wantsSupervisor(process.argv)) {
@@ -19,9 +22,10 @@ if (wantsStack(process.argv, process.env) && !wantsSupervisor(process.argv)) {
 } else if (!printFromFile(process)) {
   const [, , command] = process.argv;
   const program = programFor(__dirname, process.argv);
-  if (process.version !== BUILT_WITH && !isLongRunning(command) && usePrivateCompileCache(process.env)) {
-    require(program);
-  } else {
+  if (BUILT_WITH === `${process.version} ${process.platform} ${process.arch}`) {
     runProgram(compileProgram(program, command), program);
+  } else {
+    if (!isLongRunning(command)) usePrivateCompileCache(process.env);
+    require(program);
   }
 }

@@ -1,6 +1,6 @@
 // These tests need root, to give folders to another user and to run commands as that user.
 import { execFile } from 'node:child_process';
-import { chmod, chown, cp, mkdir, mkdtemp, readdir, rm, stat, symlink } from 'node:fs/promises';
+import { chmod, chown, cp, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -10,6 +10,16 @@ import { HANG_MS } from '../../helpers/general/patience.ts';
 const NOBODY = 65_534;
 const CACHE = 'home/.cache/muster/compile-cache';
 const INSTALL_MS = 250_000;
+/** V8 crashes only on a cache from a close version, so the tests look at what it gets. */
+const NAMES_CODE_CACHES = `
+  const vm = require('node:vm');
+  vm.Script = class extends vm.Script {
+    constructor(code, options) {
+      super(code, options);
+      if (options?.cachedData) console.error(options.filename, 'has a code cache');
+    }
+  };`;
+const OTHER_CPU = "Object.defineProperty(process, 'arch', { value: 's390x' })";
 
 interface Options {
   /** The path of Node.js; default: `otherNode`. */
@@ -81,6 +91,19 @@ async function addedBy(args: readonly string[], options: Options = {}): Promise<
 test('a version of Node.js without a compile cache writes nothing', async () => {
   expect(await addedBy(['version'], { node: oldNode })).toEqual([]);
 });
+
+test.each(['version', 'agent', 'up'])(
+  "muster %s never gives the build's code cache to another Node.js",
+  async (command) => {
+    const hook = join(place, 'hook.cjs');
+    await writeFile(hook, NAMES_CODE_CACHES);
+    const env = { NODE_OPTIONS: `--require ${hook}` };
+    expect(await stderrOf([command, '--help'], { node: process.execPath, env })).toContain('has a code cache');
+    expect(await stderrOf([command, '--help'], { node: oldNode, env })).toBe('');
+    const onOtherCpu = { NODE_OPTIONS: `${env.NODE_OPTIONS} --import=data:text/javascript,${encodeURI(OTHER_CPU)}` };
+    expect(await stderrOf([command, '--help'], { node: process.execPath, env: onOtherCpu })).toBe('');
+  },
+);
 
 describe('on another version of Node.js than that of the build', () => {
   test.each(['version', '--help'])('muster %s fills a private cache, and uses it the next time', async (command) => {
