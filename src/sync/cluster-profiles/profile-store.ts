@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { err, ok } from '../../base/result.ts';
 import { type Answered, allowing, type KubernetesClient, NOT_FOUND, parsed } from '../../platform/kubernetes/client.ts';
-import { OBJECT_METADATA } from '../object-metadata.ts';
+import { OBJECT_METADATA } from '../../platform/kubernetes/object-metadata.ts';
 import { CONDITION, type Condition, MANAGER, MANAGER_LABEL, MESH_ANNOTATION, type Profile } from './profile.ts';
 
 /** The supported API versions of ClusterProfile, with the preferred version first. */

@@ -8,7 +8,7 @@ import {
   NOT_FOUND,
   parsed,
 } from '../../platform/kubernetes/client.ts';
-import { OBJECT_METADATA, STRINGS } from '../object-metadata.ts';
+import { OBJECT_METADATA, STRINGS } from '../../platform/kubernetes/object-metadata.ts';
 import type { StoredObject } from './object-sync.ts';
 import type { SecretFormat, Strings } from './secret-formats.ts';
 

@@ -3,7 +3,7 @@ import * as z from 'zod';
 /** A map of strings, which the API server leaves out if it is empty. */
 export const STRINGS = z.record(z.string(), z.string()).default({});
 
-/** What the sync reads of a stored object's `metadata`. */
+/** The fields that Muster reads in the `metadata` of a stored object. */
 export const OBJECT_METADATA = z.object({
   name: z.string(),
   uid: z.string(),
