@@ -39,7 +39,7 @@ interface Absence {
  *
  * A new pod takes over the last record of its member. It keeps the `READY` in that record, which may be a sibling's,
  * and asks whether any server still works. If the whole cluster was down, no sibling will respond, but only the other
- * agents know of the outage. So they hide the status until that first question has an answer that they trust.
+ * agents know of the outage. So they hide the status while that first question is open.
  */
 export class Returns {
   readonly #cycleMs: number;
@@ -98,7 +98,11 @@ export class Returns {
     else if (member.isQuestioned === true && !wasCutOff) {
       absence.hasAsked = true;
       this.#hidden.add(member.id);
-    } else if (wasHidden && absence.seemsAnswered === true) this.#hidden.add(member.id);
+    } else if (member.isLocal && wasHidden && absence.seemsAnswered === true) {
+      // A new pod has never seen its own URL work, so no request would correct a false answer. For other members, the
+      // wait would prolong the failure of a cluster that is back after a partition.
+      this.#hidden.add(member.id);
+    }
   }
 
   #noteAbsence(member: SourceMember): void {

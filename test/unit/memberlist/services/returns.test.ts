@@ -9,8 +9,8 @@ import { metadataOf, named, REPLICATED, Stage } from '../reader-stage.ts';
 const UNCHECKED = encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {}, serviceUrl: 'https://r1.example.com' });
 
 /** Waits in small steps, because a sibling can answer a question within milliseconds. */
-function untilQuestioned(stage: Stage, isWanted = true): void {
-  const isQuestioned = () => stage.questioned.has('r1');
+function untilQuestioned(stage: Stage, isWanted = true, id = 'r1'): void {
+  const isQuestioned = () => stage.questioned.has(id);
   for (let step = 0; step < 3_000 && isQuestioned() !== isWanted; step += 1) stage.wait(0.005);
   expect(isQuestioned()).toBe(isWanted);
 }
@@ -48,20 +48,6 @@ describe('the service of the only other member', () => {
     expect(stage.read(30)).toEqual(['r0']);
   });
 
-  it('returns with an answer that comes at once, although its record does not change again', () => {
-    const stage = new Stage(named('r', 2), REPLICATED);
-    stage.block();
-    stage.wait(30);
-    stage.heal();
-    startFailingSibling(stage);
-    untilQuestioned(stage);
-    expect(stage.watched.get('r1')?.service?.status).toBe('UNKNOWN');
-    untilQuestioned(stage, false);
-    stage.mesh.kill('sibling');
-    stage.wait(5);
-    expect(stage.watched.get('r1')?.service?.status).toBe('READY');
-  });
-
   it('stays during questions that come long after its return', () => {
     const stage = new Stage(named('r', 2), REPLICATED);
     stage.block();
@@ -85,6 +71,19 @@ it('a reader that was cut off from several members keeps one whose replicas keep
     stage.heal();
     expect(stage.read(40)).toEqual(['r0 r1 r2 r3']);
   }
+});
+
+it("a new pod shows its own member's READY only when an answer has stood for some cycles", () => {
+  const stage = new Stage(named('r', 2), REPLICATED);
+  stage.reliesOnCalls = true;
+  stage.restart(true);
+  stage.start('sibling', { id: 'r0', address: 'r0:1', metadata: metadataOf('r0', { service: undefined }) });
+  untilQuestioned(stage, true, 'r0');
+  untilQuestioned(stage, false, 'r0');
+  stage.mesh.kill('sibling');
+  expect(stage.watched.get('r0')?.service?.status).toBe('UNKNOWN');
+  stage.wait(5);
+  expect(stage.watched.get('r0')?.service?.status).toBe('READY');
 });
 
 /** The member `eu` was dead, and has just returned with the `READY` of its last record. */
@@ -119,16 +118,7 @@ describe('the READY with which a member returns', () => {
   ])('with an answer, and a second question after %d cycles, is shown as %s', (cycles, status) => {
     const see = returnedMember();
     see(1, 'question');
-    see(2, 'answer');
+    expect(see(2, 'answer')).toBe('READY');
     expect(see(cycles, 'question')).toBe(status);
-  });
-
-  it.each([
-    [2, undefined],
-    [4, 'READY'],
-  ])('with an answer after %d cycles is shown as %s', (cycles, status) => {
-    const see = returnedMember();
-    see(1, 'question');
-    expect(see(cycles, 'answer')).toBe(status);
   });
 });
