@@ -27,13 +27,20 @@ function isKnownSilent({ reach, standing, habit }: WatchedUrl): boolean {
 
 /**
  * Whether the other sites have begun to return the new 404 or 500 of `target` too. A site that has always returned it,
- * and one that reaches no server, say nothing.
+ * and one that reaches no server, say nothing. Returns undefined while only replies from before `since` deny it.
  */
-export function isSharedChange(target: WatchedUrl, { outcome }: UrlReply, others: readonly WatchedUrl[]): boolean {
+export function isSharedChange(
+  target: WatchedUrl,
+  { outcome }: UrlReply,
+  others: readonly WatchedUrl[],
+  since: number,
+): boolean | undefined {
   const telling = others.filter(
     ({ lastReply, habit }) =>
       lastReply !== undefined && isUsualOutcome(lastReply.outcome) && habit.usual?.outcome !== outcome,
   );
   if (telling.length === 0) return target.isShared;
-  return telling.every(({ lastReply }) => lastReply?.outcome === outcome);
+  const denying = telling.filter(({ lastReply }) => lastReply?.outcome !== outcome);
+  if (denying.length === 0) return true;
+  return denying.some(({ endedAt }) => endedAt >= since) ? false : undefined;
 }

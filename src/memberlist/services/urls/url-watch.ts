@@ -297,7 +297,7 @@ export class UrlWatch {
     if (finding === 'notFound' || finding === 'serverError') {
       const known = new Set([...this.#watched, ...this.#active]);
       const others = [...known].filter((each) => each !== url && each.owner.isListed).slice(0, WATCHED.inAll);
-      return { witnesses: [], isShared: isSharedChange(url, reply, ask(others)) };
+      return { witnesses: [], isShared: isSharedChange(url, reply, ask(others), since) };
     }
     const needsWitness = isSilence(finding) && url.habit.usual !== undefined;
     const witnesses = needsWitness ? witnessesOf(url, [...new Set([...this.#watched, ...this.#urls.values()])]) : [];

@@ -51,8 +51,11 @@ export interface UrlRequest {
 export interface Neighbours {
   /** The URLs whose responses show that a silence is not due to this agent's own network. */
   readonly witnesses: readonly Reach[];
-  /** Whether the other sites have begun to return the same 404 or 500, as after a rollout of a new version. */
-  readonly isShared: boolean;
+  /**
+   * Whether the other sites have begun to return the same 404 or 500, as after a rollout of a new version. It is
+   * undefined while their replies are awaited.
+   */
+  readonly isShared: boolean | undefined;
 }
 
 /** Decides from the replies of one URL whether it has a fault. All times are monotonic. */
@@ -137,18 +140,18 @@ export class WatchedUrl {
   }
 
   /** Judges the reply to a request, and returns what it has found. */
-  take(request: UrlRequest, reply: UrlReply, { witnesses, isShared }: Neighbours, now: number): Finding {
+  take(request: UrlRequest, reply: UrlReply, neighbours: Neighbours, now: number): Finding {
     const isVouchedFor = request.doubt === 'none' && this.owner.doubt === 'none';
     if (isVouchedFor && this.#passesInPublic(now)) this.habit.accept(reply);
     // A 404 or 500 that comes with a doubt is probably the outage, whatever the other sites return.
-    this.isShared = isShared && (isVouchedFor || this.isShared);
+    this.isShared = neighbours.isShared === true && (isVouchedFor || this.isShared);
     const finding = this.isShared ? 'response' : this.habit.findingOf(reply);
     if (isVouchedFor && !failsAtRest(finding)) this.habit.learn(reply, now);
     else this.habit.doubt(reply, this.owner.isListed);
     this.lastReply = reply;
     this.missingFailures = 0;
     if (this.#isSuccess(finding)) this.#succeed(request, now);
-    else if (!this.owner.isOutOnPurpose) this.#weigh(request, reply, finding, witnesses, now);
+    else if (!this.owner.isOutOnPurpose) this.#weigh(request, reply, finding, neighbours, now);
     if (this.standing.fault === undefined && !this.run.isFailing) this.failures = undefined;
     return finding;
   }
@@ -173,8 +176,9 @@ export class WatchedUrl {
     this.hasResponded = request.doubt !== 'none' && this.owner.doubt !== 'none';
   }
 
-  #weigh(request: UrlRequest, reply: UrlReply, finding: Finding, witnesses: readonly Reach[], now: number): void {
+  #weigh(request: UrlRequest, reply: UrlReply, finding: Finding, neighbours: Neighbours, now: number): void {
     const { run, standing, owner } = this;
+    const { witnesses, isShared } = neighbours;
     // Some networks do not lead from every node back to their own ingress, so another pod's success says nothing there.
     const isReached = this.reach.isReached || (this.habit.usual !== undefined && !owner.isLocal);
     const isSilent = isSilence(finding);
@@ -186,7 +190,7 @@ export class WatchedUrl {
     const mayCount = isKnown && (!isSilent || witnesses.some((each) => !each.isSilent));
     const isFirm = countsAtRest && mayCount && (!isSilent || run.counted(witnesses) >= run.atRest.failures);
     const isFaultInDoubt = countsInDoubt && (run.isFaultInDoubt || (finding === 'timeout' && request.isDecisive));
-    const isFaultAtRest = isFirm && run.counted(witnesses) >= run.atRest.failures;
+    const isFaultAtRest = isFirm && isShared !== undefined && run.counted(witnesses) >= run.atRest.failures;
     // A URL that has failed, or whose member was out until just now, needs no second failure.
     const goesOn = (standing.fault !== undefined || standing.isReturning) && (countsInDoubt || isFirm);
     if (isFaultInDoubt || isFaultAtRest || goesOn) standing.fail({ reply, isFirm }, this.#noticeOf(finding), now);
