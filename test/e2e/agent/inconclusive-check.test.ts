@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
+import type { MemberJson } from '../../helpers/agent/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
-import { START_MS } from '../../helpers/general/patience.ts';
+import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
 import { keepUp } from '../lab/lengths.ts';
 import { BYPASSED_PATH, CACHED_PATH } from '../lab/nginx-ingress.ts';
 import { type BothBehindNginx, bothBehindNginx } from '../lab/nginx-sites.ts';
 import { untilLogged } from '../lab/site.ts';
-import { BOTH_HEALTHY, listsDuring, untilListed, untilPrimary, WATCH_MS } from '../lab/site-reader.ts';
+import { BOTH_HEALTHY, LAST_RESORT, listsDuring, untilListed, untilPrimary, WATCH_MS } from '../lab/site-reader.ts';
 
 /** What `muster doctor` prints in a member's first pod, as one line. */
 async function doctorAt(sites: BothBehindNginx, id: 'primary' | 'standby'): Promise<string> {
@@ -14,6 +15,10 @@ async function doctorAt(sites: BothBehindNginx, id: 'primary' | 'standby'): Prom
   const env = { MUSTER_HTTP: `http://${pods[0].agent.http}` };
   const { stdout } = await runMuster(['doctor'], { env, inside: [...hosts[0].inside, ...sites.inside] });
   return stdout.replaceAll(/\s+/g, ' ');
+}
+
+function isReady(members: readonly MemberJson[], id: string): boolean {
+  return members.some((member) => member.id === id && member.service?.status === 'READY');
 }
 
 /** Lets the primary's nginx respond with a status, until each pod has got it twice. */
@@ -76,7 +81,14 @@ test('public check: doctor warns of a cache that responds for a broken ingress, 
 
   primary.serveFrom([]);
   standby.serveFrom([]);
-  await untilListed(primary.pods, 'primary');
+  const [{ agent }] = primary.pods;
+  await agent.waitFor(
+    (members) => isReady(members, 'primary') && !isReady(members, 'standby'),
+    2 * HANG_MS,
+    'only the standby fails its public check',
+  );
+  // nginx does not cache the root, so the primary's URL fails too, and the standby is listed as a last resort.
+  await untilListed(primary.pods, LAST_RESORT);
   const cached = await doctorAt(sites, 'primary');
   expect(cached).toContain('the URL returned 200');
   expect(cached).toContain('the response came from a cache');

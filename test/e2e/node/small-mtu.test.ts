@@ -61,7 +61,7 @@ test('a path drops packets above 1,400 bytes: all readers are warned, and a fail
   standby.ingress.status = 503;
   measured('small MTU: the order follows a 503', await untilListed(primary.pods, 'primary, standby (fails)'));
   const services = ['services', '--prefer=role=standby'];
-  expect((await muster(...services)).stdout).toMatch(/^primary .* ready\nstandby .* {2}does not respond$/m);
+  expect((await muster(...services)).stdout).toMatch(/^primary .* ready\nstandby .* {2}URL failed$/m);
   expect((await earlierMuster(...services)).stdout).toMatch(/^primary .*\nstandby /m);
   expect((await earlierMuster('members')).stdout).toMatch(/^standby .* READY/im);
   const { createClient, listServices }: typeof client = await import(`${release}/dist/src/client/index.js`);
