@@ -5,8 +5,10 @@ import { encodeMetadata } from '../../../../src/wire/metadata.ts';
 import { member, NOON } from '../../http/fixture.ts';
 import { metadataOf, named, REPLICATED, Stage } from '../reader-stage.ts';
 
-/** What a pod of `r1` observes while its server is starting or has ended. */
-const UNCHECKED = encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {}, serviceUrl: 'https://r1.example.com' });
+/** What a pod observes while its server is starting or has ended. */
+const uncheckedOf = (id: string) =>
+  encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {}, serviceUrl: `https://${id}.example.com` });
+const UNCHECKED = uncheckedOf('r1');
 
 /** Waits in small steps, because a sibling can answer a question within milliseconds. */
 function untilQuestioned(stage: Stage, isWanted = true, id = 'r1'): void {
@@ -77,7 +79,7 @@ it("a new pod shows its own member's READY only when an answer has stood for som
   const stage = new Stage(named('r', 2), REPLICATED);
   stage.reliesOnCalls = true;
   stage.restart(true);
-  stage.start('sibling', { id: 'r0', address: 'r0:1', metadata: metadataOf('r0', { service: undefined }) });
+  stage.start('sibling', { id: 'r0', address: 'r0:1', metadata: uncheckedOf('r0') });
   untilQuestioned(stage, true, 'r0');
   untilQuestioned(stage, false, 'r0');
   stage.mesh.kill('sibling');
