@@ -39,6 +39,8 @@ test.for([
     if (promotion === 'restart') {
       await stopPods(copies, 'SIGTERM');
       await startCopy();
+      // An entry leads only if its URL works. The gossip address stays lost.
+      blockPorts(standby.hosts, [primary.gossipPort]);
     } else {
       // The copy still cannot reach the balancer, so only the calls of peers prove the address.
       primary.routeTo(copy.hosts);
