@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { type NginxSites, nginxSites, PUBLIC_CHECK } from '../../e2e/lab/nginx-sites.ts';
+import { bothBehindNginx, type NginxSites, nginxSites, PUBLIC_CHECK } from '../../e2e/lab/nginx-sites.ts';
 import { type SitePod, untilLogged } from '../../e2e/lab/site.ts';
 import { BOTH_HEALTHY, listsDuring, untilListed, untilStandbyLeads, WATCH_MS } from '../../e2e/lab/site-reader.ts';
 import { measured } from '../../helpers/general/measured.ts';
@@ -62,7 +62,8 @@ test.concurrent.for(FAULTS)(
 );
 
 test('public check: a silent name server does not move the primary', async (context) => {
-  const { primary, standby, dns } = await nginxSites(context, [PUBLIC_CHECK]);
+  // Both URLs need a name. If only the primary's failed to resolve, its zone might be broken, and it would move last.
+  const { primary, standby, dns } = await bothBehindNginx(context);
   await primary.site.untilSettled(primary.key);
   dns.isSilent = true;
   const watched = untilLogged(primary.pods, 'PUBLIC_CHECK_INCONCLUSIVE').then(async () => delay(2 * WATCH_MS));
