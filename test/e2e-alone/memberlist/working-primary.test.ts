@@ -15,6 +15,7 @@ import { lastRelease } from '../../helpers/released/release.ts';
 // This file runs alone. On an overloaded machine a short fault becomes a long one, in which a primary may move.
 
 const PAUSE_MS = 2_000;
+const POLL_MS = 200;
 
 interface Stage extends NginxSites {
   /** The primary's pods of today's build. */
@@ -58,13 +59,23 @@ async function slowDownHealthPath({ primary: { pods } }: Stage): Promise<void> {
   for (const { delaysMs } of pods) delaysMs.length = 0;
 }
 
-/** No readiness probe has noticed yet, so every second request through nginx fails. */
-async function failEachPod({ primary: { pods } }: Stage): Promise<void> {
-  for (const pod of pods) {
+/**
+ * Every second request through nginx fails, until the bad pod has failed one public check of its sibling. Then it
+ * leaves the Service, because three such failures in a row would count.
+ */
+async function failEachPod({ primary: { pods, hosts }, nginx, serveFrom }: Stage): Promise<void> {
+  for (const index of [0, 1] as const) {
+    const pod = pods[index];
+    const failedChecks = () => nginx.checksOf(hosts[index === 0 ? 1 : 0], 503);
+    const before = failedChecks();
     pod.status = 503;
-    await keepUp(WATCH_MS);
+    for (let passedMs = 0; passedMs < WATCH_MS; passedMs += POLL_MS) {
+      if (failedChecks() > before) serveFrom(pods.toSpliced(index, 1));
+      await keepUp(POLL_MS);
+    }
     const recoveries = pod.agent.logged('SERVICE_READY').length;
     pod.status = 200;
+    serveFrom(pods);
     const read = () => pod.agent.logged('SERVICE_READY').length;
     await eventually({ what: 'the pod has recovered', read, until: (count) => count > recoveries });
   }
