@@ -49,8 +49,9 @@ export function codeCacheOf(program: string, command = ''): string {
 }
 
 /**
- * Compiles a bundled CommonJS program with the V8 code cache that was written at build time. Call it only on the Node.js
- * of the build. With other flags, V8 rejects the cache and compiles without it. This function never writes the cache.
+ * Compiles a bundled CommonJS program with the V8 code cache that was written at build time. Call it only on the
+ * Node.js of the build. With other flags, V8 rejects the cache and compiles without it. This function never writes the
+ * cache.
  *
  * @param program the file, which evaluates to a function with the parameters of a CommonJS module. It must be ASCII,
  *   because it is read as one byte per character; esbuild escapes other characters, except in regular expressions
