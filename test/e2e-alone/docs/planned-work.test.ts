@@ -52,7 +52,7 @@ function recentHandshakeFailures(): string {
   const { groups } = parse(readFileSync(RULES, 'utf8')) as { groups: [{ rules: { alert: string; expr: string }[] }] };
   const rule = groups[0].rules.find(({ alert }) => alert === 'MusterHandshakesFail');
   if (rule?.expr.includes('[5m]') !== true) throw new Error('MusterHandshakesFail has no window of five minutes');
-  return rule.expr.replaceAll('[5m]', `[${QUIET_S}s]`);
+  return rule.expr.replaceAll(/\[[15]m]/g, `[${QUIET_S}s]`);
 }
 
 /** Starts Prometheus with the shipped rules, and returns the function that ends each step. */
