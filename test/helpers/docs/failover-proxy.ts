@@ -7,7 +7,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { onTestFinished } from 'vitest';
+import { onTestFailed, onTestFinished } from 'vitest';
 import { pathWithHaproxy } from '../../e2e/lab/proxy-example.ts';
 import { eventually } from '../general/eventually.ts';
 import { HANG_MS } from '../general/patience.ts';
@@ -56,7 +56,9 @@ export async function startFailoverProxy(
     // With small socket buffers, a stalled download fills haproxy's own buffers without using up the machine's.
     .replace(/^global$/m, 'global\n  tune.sndbuf.client 16384\n  tune.rcvbuf.server 65536')
     // The site shares its process with thousands of clients, so it may be slow.
-    .replaceAll(/(?<=timeout (?:connect|check|http-request|server) ).*/g, '10m');
+    .replaceAll(/(?<=timeout (?:connect|check|http-request|server) ).*/g, '10m')
+    // The handshake of a check must still end within `inter`. With 20 failed checks, only a stop takes the site out.
+    .replace('fall 2 ', 'fall 20 ');
   writeFileSync(join(cwd, 'haproxy.cfg'), example);
   writeFileSync(join(cwd, 'ca.crt'), certificate.cert);
   const address = await closedAddress();
@@ -78,6 +80,7 @@ export async function startFailoverProxy(
   const child = spawn('haproxy', ['-db', '-f', 'haproxy.cfg'], { cwd, env });
   let log = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (log += String(chunk)));
+  onTestFailed(() => void process.stderr.write(log));
   const sockets: Socket[] = [];
   onTestFinished(() => {
     child.kill('SIGKILL');
