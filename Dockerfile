@@ -1,6 +1,6 @@
 # Any image with Node.js 20.19 or later and npm under /usr/local, as the official ones have them.
 # The tag names the Debian release, which would otherwise change unannounced.
-ARG NODE_IMAGE=docker.io/library/node:24-trixie-slim
+ARG NODE_IMAGE=docker.io/library/node:26-trixie-slim
 
 # A registry that wants a configuration of its own gets it as a secret: --secret id=npmrc,src=$HOME/.npmrc. It is in no layer.
 # This stage runs on the builder's own platform, because Node.js and esbuild crash under emulation. The bundle runs on every platform.

@@ -1,6 +1,6 @@
 module programs
 
-go 1.24
+go 1.27
 
 require (
 	gopkg.in/yaml.v3 v3.0.1
