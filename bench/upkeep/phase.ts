@@ -24,7 +24,7 @@ export async function measurePhase(name: string, setup: Setup, load: () => Promi
     .then(async () => catchUp(setup))
     .then(() => true);
   const memory: number[] = [];
-  for (let hasEnded = false; !hasEnded; ) {
+  for (let hasEnded = false; !hasEnded;) {
     hasEnded = await Promise.race([ended, delay(SAMPLE_MS, false)]);
     memory.push(sidecar.total(privateMiB));
   }

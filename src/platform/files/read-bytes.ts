@@ -28,7 +28,7 @@ export function* readLinesSync(path: string, maxLineBytes: number): Generator<st
   let length = 0;
   let line = 1;
   for (const chunk of chunksOf(path)) {
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const end = chunk.indexOf('\n', start);
       const part = chunk.subarray(start, end < 0 ? chunk.length : end);
       parts.push(part);

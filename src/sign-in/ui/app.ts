@@ -171,7 +171,7 @@ function registerPages(app: FastifyInstance, fleet: RemoteFleet, basePath: strin
  */
 async function* changesAfter(first: string, fleet: RemoteFleet): AsyncGenerator<string> {
   yield 'event: SYNCED\ndata: {}\n\n';
-  for (let last = first; ; ) {
+  for (let last = first; ;) {
     await delay(POLL_MS);
     const present = await fleet.lastChange().catch(() => undefined);
     if (present === undefined) return;

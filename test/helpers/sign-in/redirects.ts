@@ -12,7 +12,7 @@ import { responseOf } from '../general/http-messages.ts';
  */
 export async function followRedirects(start: string, ca: string, until?: string) {
   const cookies = new Map<string, string>();
-  for (let url = start; ; ) {
+  for (let url = start; ;) {
     if (until !== undefined && url.startsWith(until)) return { url, status: 0, page: '' };
     const headers = { accept: 'text/html', cookie: [...cookies].map((pair) => pair.join('=')).join('; ') };
     const asked = (url.startsWith('https:') ? getSecure : getPlain)(url, { headers, ca, agent: false });

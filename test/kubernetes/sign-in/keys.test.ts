@@ -135,12 +135,13 @@ beforeAll(async () => {
   const host = `--host=${laptop.server}`;
   const first = await invite('prod-eu', host, `--gossip-port=${euGossip}`, `--auth-port=${euAuth}`);
   const second = await invite('prod-us', host, `--gossip-port=${usGossip}`, `--auth-port=${usAuth}`);
+  const third = await invite('store', '--outbound');
   // It has no API endpoint, and shares the API server of prod-us.
   const store = { apiCheckUrl: `${us.url}/readyz`, apiCaFile: us.authority, labels: { env: 'store' } };
   [agent] = await Promise.all([
     start(first, prod(eu), { kubeconfig: path('eu.kubeconfig') }),
     start(second, prod(us), { kubeconfig: path('us.kubeconfig') }),
-    start(await invite('store', '--outbound'), store, { kubeconfig: path('us.kubeconfig') }),
+    start(third, store, { kubeconfig: path('us.kubeconfig') }),
   ]);
   await eventually({
     what: 'all are healthy and ready for logins, and the outbound cluster has a link',

@@ -44,9 +44,10 @@ test('agents of the last release pass a renewal on and accept renewed peers, who
   const old = await start('old', await ca.issue('old', 90 * DAY_MS), release, '--no-relay');
   const eu = await start('eu', files.eu, {}, '--join', old.gossip);
   const outbound = ['--outbound', '--join', old.gossip, '--join', eu.gossip];
+  const kioskFile = await ca.issue('kiosk', 90 * DAY_MS);
   const [shop, kiosk] = await Promise.all([
     start('shop', files.shop, {}, ...outbound),
-    start('kiosk', await ca.issue('kiosk', 90 * DAY_MS), release, ...outbound),
+    start('kiosk', kioskFile, release, ...outbound),
   ]);
   const all = [old, eu, shop, kiosk];
   await untilHealthy(all);

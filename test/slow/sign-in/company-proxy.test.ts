@@ -81,7 +81,7 @@ async function startCluster(
 async function browse(start: string, proxy: string, ca: string): Promise<void> {
   const cookies = new Map<string, string>();
   const route = { tls: { ca }, proxy: { address: addressOf(new URL(proxy)) } };
-  for (let url: URL | undefined = new URL(start); url !== undefined; ) {
+  for (let url: URL | undefined = new URL(start); url !== undefined;) {
     const request = { headers: { cookie: [...cookies.values()].join('; ') }, maxBytes: 0, timeoutMs: 60_000 };
     const { headers } = await sendRequest(url, request, url.protocol === 'https:' ? route : {});
     for (const [pair = ''] of (headers['set-cookie'] ?? []).map((cookie) => cookie.split(';'))) {

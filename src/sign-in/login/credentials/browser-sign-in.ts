@@ -180,7 +180,7 @@ async function pasted(
   const stopReading = (): void => prompt.close();
   superseded?.addEventListener('abort', stopReading);
   try {
-    for (let asked = extras; ; ) {
+    for (let asked = extras; ;) {
       const { address, pending } = await flow.begin(redirect, { nonce, ...asked });
       superseded?.throwIfAborted();
       inform(`Open this address in a browser, and sign in there:\n${address.href}`);

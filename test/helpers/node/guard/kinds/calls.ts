@@ -102,7 +102,7 @@ export const calls = kind({
     };
     await Promise.all(Array.from({ length: connections }, async (_, number) => connection(number)));
     const all = Promise.all(writes);
-    for (let sent = -1; sent < mesh.stranger.bytesSent; ) {
+    for (let sent = -1; sent < mesh.stranger.bytesSent;) {
       sent = mesh.stranger.bytesSent;
       await Promise.race([all, delay(PATIENCE_MS)]);
     }

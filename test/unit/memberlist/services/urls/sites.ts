@@ -91,7 +91,7 @@ export class Sites {
 
   /** Lets time pass without a reader. The node takes a step every `stepSeconds`. */
   wait(seconds: number, stepSeconds = 1): void {
-    for (const end = this.#now + seconds * 1_000; this.#now < end; ) {
+    for (const end = this.#now + seconds * 1_000; this.#now < end;) {
       const until = Math.min(end, this.#now + stepSeconds * 1_000);
       for (let next = this.#timers[0]; next !== undefined && next.at <= until; next = this.#timers[0]) {
         this.#timers.shift();
