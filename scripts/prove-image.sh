@@ -38,7 +38,8 @@ make_base() {
     [[ $applet == busybox ]] || ln -s busybox "$root/usr/bin/$applet"
   done
   cp "$node_bin/node" "$root/usr/local/bin/node"
-  ldd "$node_bin/node" | grep -o '/[^ ]*' | while read -r library; do
+  # The image searches only Debian's own folder, while this machine may prefer the libraries of another GCC.
+  LD_LIBRARY_PATH=/lib/$(uname -m)-linux-gnu ldd "$node_bin/node" | grep -o '/[^ ]*' | while read -r library; do
     mkdir -p "$root$(dirname "$library")"
     cp -L "$library" "$root$library"
   done
