@@ -27,7 +27,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 26
+          # The executable contains this Node.js, and 26 needs libatomic, which small hosts lack.
+          node-version: 24
           package-manager-cache: false
       - id: names
         name: Name the version and the image
