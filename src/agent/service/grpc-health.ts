@@ -2,6 +2,7 @@
 import { type ClientHttp2Session, connect as connectHttp2 } from 'node:http2';
 import { status } from '@grpc/grpc-js';
 import { GrpcCall } from '../../node/grpc/call.ts';
+import { joinBuffered } from '../../platform/net/buffered.ts';
 import { addressOf, dial, type TlsOptions } from '../../platform/net/dial.ts';
 import { namingStalls } from '../../platform/net/limits.ts';
 import { decodeHealthResponse, encodeHealthRequest, ServingStatus } from '../../wire/health.ts';
@@ -45,6 +46,7 @@ export async function askGrpcHealth(url: URL, { host, tls, signal }: HealthOptio
   const ask = async (): Promise<Finding> => {
     const origin = `${isTls ? 'https' : 'http'}://${host}`;
     session = connectHttp2(origin, { createConnection: () => socket, settings: { enablePush: false } });
+    joinBuffered(socket);
     return callHealth(session, host, url.pathname.slice(1), signal);
   };
   try {

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { takeBuffered } from './buffered.ts';
 
 /** Errors need no handling: a broken connection also emits `close`. */
 const ignore = (): void => undefined;
@@ -19,8 +20,8 @@ export function judgeFirstBytes(
 ): void {
   let head: Buffer = Buffer.alloc(0);
   const look = (): void => {
-    const chunk: unknown = socket.read();
-    if (!Buffer.isBuffer(chunk)) return;
+    const chunk = takeBuffered(socket);
+    if (chunk.length === 0) return;
     // Buffered here until the verdict: `unshift` makes the socket readable again at once, which would loop forever.
     head = head.length === 0 ? chunk : Buffer.concat([head, chunk]);
     const verdict = judge(head);
