@@ -127,7 +127,7 @@ export class WatchedUrl {
   /** Takes over what another pod knows. Its fault or recovery holds unless this pod's last request contradicts it. */
   adopt({ usual, fault, changedAt }: KnownUrl, now: number): void {
     this.habit.usual = usual ?? this.habit.usual;
-    const works = this.lastReply !== undefined && this.#isSuccess(this.habit.findingOf(this.lastReply));
+    const works = this.lastReply !== undefined && this.#isSuccess(this.#findingOf(this.lastReply));
     if (fault !== undefined && !works && !this.owner.isOutOnPurpose) this.standing.fail(fault, 'reported', now);
     // A pod whose requests say nothing would otherwise keep an adopted fault for ever.
     if (fault === undefined && !this.run.isFailing && changedAt > 0) this.standing.end();
@@ -145,7 +145,7 @@ export class WatchedUrl {
     if (isVouchedFor && this.#passesInPublic(now)) this.habit.accept(reply);
     // A 404 or 500 that comes with a doubt is probably the outage, whatever the other sites return.
     this.isShared = neighbours.isShared === true && (isVouchedFor || this.isShared);
-    const finding = this.isShared ? 'response' : this.habit.findingOf(reply);
+    const finding = this.#findingOf(reply);
     if (isVouchedFor && !failsAtRest(finding)) this.habit.learn(reply, now);
     else this.habit.doubt(reply, this.owner.isListed);
     this.lastReply = reply;
@@ -154,6 +154,11 @@ export class WatchedUrl {
     else if (!this.owner.isOutOnPurpose) this.#weigh(request, reply, finding, neighbours, now);
     if (this.standing.fault === undefined && !this.run.isFailing) this.failures = undefined;
     return finding;
+  }
+
+  /** What the latest reply has found. A status that the other sites have begun to return too is a response. */
+  #findingOf(reply: UrlReply): Finding {
+    return this.isShared ? 'response' : this.habit.findingOf(reply);
   }
 
   /** Whether the member has passed its own public check although the root has had a new 404 or 500 for long. */

@@ -73,6 +73,14 @@ describe('of two pods that differ', () => {
     },
   );
 
+  it.each([404, 500])("the one that gets a new %i from all sites does not adopt the other's fault", async (status) => {
+    const served = watched();
+    served.run(15, { eu: status, us: status, own: status });
+    await handOver(withFault(status), served);
+    expect(served.order()).toEqual(['eu', 'us', 'own']);
+    expect(served.outage('eu')).toBeUndefined();
+  });
+
   it("the one that still sees the failure does not adopt the other's recovery", async () => {
     const [firewalled, other] = [withFault('noConnection'), withFault('noConnection')];
     other.run(30, { eu: 200 });
