@@ -2,37 +2,26 @@ import type { Excuse } from '../excuses.ts';
 import { type PodRecording, periodAt, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
 import { noticeSeconds, type Rule, throughout } from './rule.ts';
-import { hearsNothing, hiddenFaultOf, responds } from './unknowable.ts';
+import { hearsNothing, hiddenFaultOf } from './unknowable.ts';
 
-/** An entry that returns is held back without an outage, until its failure is confirmed within so many seconds. */
-const HELD_SECONDS = { status: 1, silence: 10 };
+/** An outage may end this many seconds before the site works, because the truth is recorded only twice a second. */
+const EARLY_SECONDS = 1;
 
 /** A site that has failed has an outage at the other sites. */
 export const failureRecorded: Rule = (truth, pod) =>
   truth.othersOf(pod.site).flatMap((site) =>
     throughout(pod, (at) => {
       const window: Window = [at - noticeSeconds(truth, pod.site, at), at];
-      if (window[0] < pod.from || truth.was(site, [window[0], at + HELD_SECONDS.status], 'works', 'maintenance'))
+      if (window[0] < pod.from || truth.was(site, [window[0], at + EARLY_SECONDS], 'works', 'maintenance'))
         return undefined;
       const period = periodAt(pod, site, at);
       if (period?.kind === 'failure') return undefined;
-      if (period === undefined && isBeingConfirmed(truth, pod, site, at)) return undefined;
       const others = truth.othersOf(site).map((other) => truth.describe(other, at));
       const recorded = period === undefined ? 'working' : `${period.kind} (${period.cause})`;
       const what = `a site that is ${truth.describe(site, at)}, beside ${others.toSorted().join(' and ')}, is ${recorded}`;
       return { what, excuse: excuseOf(truth, pod, site, window) };
     }),
   );
-
-/** Whether a silent site has only just returned to the list, and does not lead it. */
-function isBeingConfirmed(truth: Truth, pod: PodRecording, site: string, at: number): boolean {
-  const hasReturned = pod.lists.some(
-    (list, index) =>
-      list.at > at - HELD_SECONDS.silence && list.at <= at && pod.lists[index - 1]?.value?.includes(site) === false,
-  );
-  const isSilent = truth.ever([at - HELD_SECONDS.silence, at], (each) => !responds(truth, pod.site, site, each));
-  return hasReturned && isSilent && valueAt(pod.lists, at)?.[0] !== site;
-}
 
 function excuseOf(truth: Truth, pod: PodRecording, site: string, window: Window): Excuse | undefined {
   const kind = periodAt(pod, site, window[1])?.kind;

@@ -39,18 +39,23 @@ export class OutageRecorder {
     return this.history.advance(now);
   }
 
-  /** @param memberOf returns undefined for a member that has left the memberlist */
+  /**
+   * @param memberOf returns undefined for a member that has left the memberlist
+   * @param awaitsTest see {@link OutageHistory.note}
+   */
   note(
     ids: ReadonlySet<NodeId>,
     memberOf: (id: NodeId) => SourceMember | undefined,
     conditionOf: (member: SourceMember) => Condition | undefined,
+    awaitsTest: (member: SourceMember) => boolean,
   ): void {
     for (const id of ids) {
       const member = memberOf(id);
       if (member === undefined) {
         for (const memory of [this.history, this.#unreachable, this.#firstStarts]) memory.forget(id);
       } else {
-        this.history.note(id, this.#firstStarts.excuse(member, conditionOf(member), this.history.hasPast(id)));
+        const condition = this.#firstStarts.excuse(member, conditionOf(member), this.history.hasPast(id));
+        this.history.note(id, condition, awaitsTest(member));
         this.#unreachable.note(id, member.unreachable && { kind: 'failure', cause: member.lastError ?? '' });
       }
     }

@@ -307,7 +307,8 @@ export class UrlWatch {
   /** Sums up all that the list gets to know about a URL, so that a change is easy to notice. */
   #verdictOn(url: WatchedUrl): string {
     const { responds, hasReturnedError, failures, standing } = url;
-    return JSON.stringify([responds, hasReturnedError, failures?.isProven, standing.fault?.reply, this.#held.has(url)]);
+    const place = [standing.fault?.reply, standing.isReturning, this.#held.has(url)];
+    return JSON.stringify([responds, hasReturnedError, failures?.isProven, place]);
   }
 }
 

@@ -59,6 +59,19 @@ describe('an entry that returns to the list', () => {
     expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(1);
   });
 
+  it.each<Behaviour>([{ status: 503, tookMs: 4_000 }, 'timeout'])(
+    'has one outage without a break if its URL takes seconds to fail with %j',
+    (lagging) => {
+      const sites = watched();
+      sites.publish('eu', NOT_READY);
+      sites.run(5);
+      sites.urls['eu'] = lagging;
+      sites.publish('eu');
+      sites.run(10);
+      expect(sites.history.timelineOf('eu')?.periods).toMatchObject([{ kind: 'failure', end: undefined, workedMs: 0 }]);
+    },
+  );
+
   it.each<Behaviour>([429, 'unknown'])('leads once a request with %j cannot count', (eu) => {
     expect(returned(eu).secondsUntil('eu')).toBeLessThan(0.5);
   });
@@ -84,6 +97,18 @@ function recovered(seconds: number): Sites {
 }
 
 describe('a URL that fails again', () => {
+  it('has a new outage if it has passed the test of its return in between, although it was still held back', () => {
+    const sites = recovered(40);
+    sites.secondsUntil('us', { eu: 502 });
+    sites.run(5, { eu: 200 });
+    sites.publish('eu', NOT_READY);
+    sites.run(5);
+    sites.publish('eu');
+    sites.run(5);
+    sites.publish('eu', NOT_READY);
+    expect(sites.history.timelineOf('eu')?.periods).toHaveLength(4);
+  });
+
   it('within a minute is held back for 30 s after it recovers, without a mark or an outage', () => {
     const sites = recovered(40);
     sites.secondsUntil('us', { eu: 502 });
