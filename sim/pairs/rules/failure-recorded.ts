@@ -2,10 +2,12 @@ import type { Excuse } from '../excuses.ts';
 import { type PodRecording, periodAt, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
 import { noticeSeconds, type Rule, throughout } from './rule.ts';
-import { hearsNothing, hiddenFaultOf } from './unknowable.ts';
+import { hearsNothing, hiddenFaultOf, responds } from './unknowable.ts';
 
 /** An outage may end this many seconds before the site works, because the truth is recorded only twice a second. */
 const EARLY_SECONDS = 1;
+/** A silence counts only after a run of failed requests, which takes up to this many seconds. */
+const SILENCE_SECONDS = 10;
 
 /** A site that has failed has an outage at the other sites. */
 export const failureRecorded: Rule = (truth, pod) =>
@@ -16,12 +18,22 @@ export const failureRecorded: Rule = (truth, pod) =>
         return undefined;
       const period = periodAt(pod, site, at);
       if (period?.kind === 'failure') return undefined;
+      if (period === undefined && worksBeforeConfirmed(truth, pod, site, at)) return undefined;
       const others = truth.othersOf(site).map((other) => truth.describe(other, at));
       const recorded = period === undefined ? 'working' : `${period.kind} (${period.cause})`;
       const what = `a site that is ${truth.describe(site, at)}, beside ${others.toSorted().join(' and ')}, is ${recorded}`;
       return { what, excuse: excuseOf(truth, pod, site, window) };
     }),
   );
+
+/** Whether a silent site has just returned to the list, does not lead it, and works before its silence can count. */
+function worksBeforeConfirmed(truth: Truth, pod: PodRecording, site: string, at: number): boolean {
+  const returned = pod.lists.findLast(
+    (list, index) => list.at <= at && pod.lists[index - 1]?.value?.includes(site) === false,
+  );
+  if (returned === undefined || responds(truth, pod.site, site, returned.at)) return false;
+  return truth.was(site, [at, returned.at + SILENCE_SECONDS], 'works') && valueAt(pod.lists, at)?.[0] !== site;
+}
 
 function excuseOf(truth: Truth, pod: PodRecording, site: string, window: Window): Excuse | undefined {
   const kind = periodAt(pod, site, window[1])?.kind;
