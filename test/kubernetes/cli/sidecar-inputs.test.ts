@@ -8,6 +8,7 @@ import { version } from '../../../src/platform/process/version.ts';
 import { codeBlock } from '../../cluster/lab/manual.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { container, documents, HEALTHZ, workload } from '../../helpers/cli/sidecar-manifests.ts';
+import { releasesWith } from '../../helpers/released/saved-files.ts';
 
 // These tests compare the objects that go into `muster sidecar` with those that come out of `kubectl kustomize`.
 
@@ -218,13 +219,16 @@ describe('the second day', () => {
     expect(expectRendered([WEB]).image).toBe(`${IMAGE}:mine`);
   });
 
-  test.each(['a34ebd9', '2563ea5', '4c24d27'])('the command can be repeated over the folder of %s', async (release) => {
-    cpSync(`test/released/${release}/kustomization`, at('apps'), { recursive: true });
-    const manifest = read('server.yaml');
-    const repeated = await sidecar(manifest, '--namespace', 'shop', '--label', 'env=prod');
-    expect(repeated).toMatchObject({ code: 0, stderr: '' });
-    expectRendered([parse(manifest)]);
-  });
+  test.each(releasesWith('kustomization'))(
+    'the command can be repeated over the folder of $release',
+    async ({ path }) => {
+      cpSync(path, at('apps'), { recursive: true });
+      const manifest = read('server.yaml');
+      const repeated = await sidecar(manifest, '--namespace', 'shop', '--label', 'env=prod');
+      expect(repeated).toMatchObject({ code: 0, stderr: '' });
+      expectRendered([parse(manifest)]);
+    },
+  );
 
   describe('the command can be repeated over a folder of 0.9.0', () => {
     const sample = readFileSync(`${RELEASED}/kustomization/prod-ap/server.yaml`, 'utf8');

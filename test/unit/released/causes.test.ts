@@ -43,7 +43,7 @@ describe.for(RELEASES)('failed checks as release %s stored them:', (release) => 
     const released = gunzipSync(history).toString();
     // Only 0.10.0 wrote `check`.
     expect(released).toContain(release === '2563ea5' ? '"vagueness":-1,"check":"public"' : '"vagueness":-1');
-    const written = await encodeHistory(await opened(history), 'acme', 1 << 20);
+    const written = await encodeHistory(await opened(history), 'acme', 1 << 20, JSON.parse(released).trust);
     expect(JSON.parse(gunzipSync(written).toString())).toMatchObject(JSON.parse(released) as object);
   });
 

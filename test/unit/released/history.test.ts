@@ -71,8 +71,8 @@ describe.for(RELEASES)('the history of release %s', (release) => {
     });
 
     it('loses nothing when it is written again', async () => {
-      const written = await encodeHistory(await opened(bytes), 'acme', 1 << 20);
-      const released = JSON.parse(gunzipSync(bytes).toString()) as object;
+      const released = JSON.parse(gunzipSync(bytes).toString());
+      const written = await encodeHistory(await opened(bytes), 'acme', 1 << 20, released.trust);
       expect(JSON.parse(gunzipSync(written).toString())).toMatchObject(released);
     });
   });
