@@ -43,8 +43,8 @@ async function* withoutRepeats(updates: AsyncIterable<Update<Service>>): AsyncGe
 }
 
 /**
- * The cause of a refusal is not examined, because the poll settles it. For example, an agent without the watch returns
- * the same status as for an invalid selector, but only the selector fails the poll too.
+ * The cause of a refusal is not examined, because the poll settles it. For example, a proxy may refuse the watch with
+ * the same status as the agent gives an invalid selector, but only the selector fails the poll too.
  *
  * @throws {ClusterError} when a watch that has worked ends, or a poll fails
  */

@@ -233,10 +233,7 @@ export class OwnMetadata {
     return underConfiguration(this.#configured, before, this.#role === 'outbound');
   }
 
-  /**
-   * Returns the metadata keys about relays for this node's role. An agent that does not relay publishes `relaysGossip:
-   * false`, because agents and commands of 0.11.0 report a reachable member without that key as too old.
-   */
+  /** Returns the metadata keys about relays for this node's role (docs/internals/outbound.md, "Records"). */
   #relayKeys(): ClusterObservations {
     const { relaysTunnels, tunnelRelays } = this.#observations;
     if (this.#role === 'plaintext') return {};

@@ -21,7 +21,7 @@ export interface ReplicaNotes {
   readonly balanced?: boolean;
   /**
    * Whether a replica with a working server has removed `passesPublicCheck`. Its siblings then leave the field out, so
-   * that pods with different results do not take turns. A pod of the last release drops both the field and this note.
+   * that pods with different results do not take turns.
    */
   readonly passWithdrawn?: boolean;
 }

@@ -107,12 +107,11 @@ export class AgentPolicy {
     // If any process of the auth server lags behind, publish its checksum, because users may reach any process.
     const enforced = (reports.find((report) => report.enforced !== held) ?? reports[0])?.enforced;
     const problem = reports.find((report) => report.problem !== undefined)?.problem;
-    const matchesAliases = enforced !== undefined && reports.every((report) => report.matchesAliases === true);
     return {
       keys: keys.map(shortKey),
       held,
       ...given({ enforced, problem }),
-      ...(matchesAliases && { matchesAliases }),
+      ...(enforced !== undefined && { matchesAliases: true }),
     };
   }
 }

@@ -142,7 +142,7 @@ function lineOf(event: ReportedChange, story: Story): ChangeDescription | undefi
 /** Returns the trouble that an event reports. A member that is out of contact has failed once its outage begins. */
 function judgedTrouble(event: ReportedChange, story: Story): Trouble | undefined {
   const trouble = troubleIn(event);
-  // An agent of 0.11.0 gives no account of a death, so only an outage shows that it has judged the member.
+  // An agent that cannot observe the member, as while it cannot sync, gives neither a cause nor `unjudged`.
   const lacksAccount = event.kind === 'died' && event.cause === undefined && story.awaitsEnd !== true;
   const isUnjudged = event.unjudged ?? lacksAccount;
   if (isUnjudged && (trouble === 'SUSPECTED' || trouble === 'UNUSABLE' || trouble === 'FAILED')) return 'UNKNOWN';

@@ -17,8 +17,8 @@ export const MEMBERS_GAP_MS = 60_000;
 /** The key of the outage history in the Secret. */
 export const HISTORY_KEY = 'history';
 /**
- * If the rest of the Secret is larger, the history is dropped to leave room for the state. Pods of 0.11.0 apply the
- * same limit, so they would delete a history that a higher one allowed.
+ * If the rest of the Secret is larger, the history is dropped to leave room for the state. Pods of the last release
+ * apply the same limit, so they would delete a history that a higher one allowed.
  */
 export const MAX_BYTES_BESIDE_HISTORY = 768 << 10;
 

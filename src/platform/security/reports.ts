@@ -95,11 +95,6 @@ export const POLICY_REPORT = reportKind({
     enforced: z.string().regex(CHECKSUM).optional(),
     problem: z.string().refine(isApiMessage).optional(),
     /**
-     * Whether the auth server also matches blocks against users' keys and claims. Every server does, but commands of
-     * 0.11.0 call a cluster `unsupported` unless it says so.
-     */
-    matchesAliases: z.boolean().optional(),
-    /**
      * Whether this is the last report of a stopping auth server. The agent then stops counting that process at once,
      * without waiting for its lease to end.
      */

@@ -64,8 +64,7 @@ export function keepDirectives(context: ServerContext, { effective: policy, oper
     // Keep the wording of these causes the same in all releases, because pods compare the text in their shared record.
     const cause = policy.problem ?? problems()[0] ?? (unread && `no session can be ended: ${unread}`);
     const state = given({ enforced, problem: cause && toApiMessage(cause) });
-    // The agent publishes `matchesAliases`. Without it, a command of 0.11.0 may call this cluster `unsupported`.
-    report.set(hasKeys() ? { ...state, matchesAliases: true, ...(hasStopped ? { hasStopped } : {}) } : undefined);
+    report.set(hasKeys() ? { ...state, ...(hasStopped ? { hasStopped } : {}) } : undefined);
   };
   const storage = new DirectiveStorage({ ...context, former: policy, passed: review });
   const sync = new AgentSync({

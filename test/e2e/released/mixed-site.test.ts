@@ -172,7 +172,7 @@ test('rolling all pods from the last release and back costs a working primary no
   await untilRecovered(['ended']);
   await expectHistoryKept('today', ['ended']);
 
-  // Only today's build notices this fault, and it stores more with the history than the last release does.
+  // A fault of the URL is stored with the history, so the last release gets it too.
   primary.nginx.forgetRequests();
   await untilRequested(primary, [...primary.hosts, ...standby.hosts], 200);
   primary.nginx.respondWith(502);

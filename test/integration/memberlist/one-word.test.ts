@@ -89,7 +89,7 @@ describe('every view has the same word', () => {
   });
 });
 
-test('muster members --problems gives no all-clear if an agent, like one of 0.11.0, sends no cause', async () => {
+test('muster members --problems gives no all-clear for a server without a known cause', async () => {
   const { url } = await FakeAgent.start(
     listed('eu', { service: { url: 'https://eu.example.com', status: 'UNKNOWN' } }),
   );

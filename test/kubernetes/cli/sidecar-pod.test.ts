@@ -4,7 +4,6 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { documents, HEALTHZ, workload } from '../../helpers/cli/sidecar-manifests.ts';
-import { buildRelease, lastRelease } from '../../helpers/released/release.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 // The pod that the API server makes of a folder of `muster sidecar`.
@@ -110,13 +109,14 @@ test.each([
   expect(await run(`${render} | muster preflight - --cluster`)).not.toMatch(/^\w+ +(?:requests|QoS|grace|image)/m);
 });
 
-test("the command can be repeated over the last release's folder, and its advice adds the patches", async () => {
+test('the command can be repeated over a stored kustomization without patches, and its advice adds them', async () => {
   writeServer(SLOW_AND_LIMITED);
-  await run(`rm -rf apps; node ${await buildRelease(lastRelease())}/dist/src/cli/main.js ${WRITE}`);
-  const before = await run('cat apps/prod/kustomization.yaml');
-  expect(await run(`muster ${WRITE} 2>&1`)).toMatch(/kustomization.yaml lacks the patch.*delete it, and repeat/);
-  expect(await run('cat apps/prod/kustomization.yaml')).toBe(before);
-  expectFitted(await podOf(`rm apps/prod/kustomization.yaml; muster ${WRITE} >/dev/null; kubectl kustomize apps/prod`));
+  const stored = resolve('test/released/4c24d27/kustomization/prod-ap/kustomization.yaml');
+  const write = `muster ${WRITE.replace('own.test', 'registry.example.com')} --namespace shop`;
+  await run(`rm -rf apps; ${write}; cp ${stored} apps/prod`);
+  expect(await run(`${write} 2>&1`)).toMatch(/kustomization.yaml lacks the patch.*delete it, and repeat/);
+  expect(await run('cat apps/prod/kustomization.yaml')).toBe(await run(`cat ${stored}`));
+  expectFitted(await podOf(`rm apps/prod/kustomization.yaml; ${write} >/dev/null; kubectl kustomize apps/prod`));
 });
 
 test("an overlay's patch of initContainers/0 is announced, and the preflight fails until it is corrected", async () => {

@@ -4,7 +4,6 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { editSettings } from '../../cluster/lab/settings.ts';
-import { lastRelease } from '../../helpers/released/release.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 // Kustomize adds `commonLabels` to the selectors of Services, but cannot add them to the pods of a HelmRelease.
@@ -68,7 +67,7 @@ test("commonLabels beside a HelmRelease: the preflight names the cause, and the 
   await run(`
     kubectl create namespace shop; kubectl -n shop create serviceaccount default
     mkdir -p ${CLUSTER} apps/web/muster
-    git -C ${resolve('.')} archive ${lastRelease()}:deploy/sidecar | tar -x -C apps/web/muster`);
+    cp -R ${resolve('deploy/sidecar')}/. apps/web/muster`);
   const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } };
   write(`${CLUSTER}/server.yaml`, stringify(release));
   const followGuide = () =>
@@ -82,7 +81,6 @@ test("commonLabels beside a HelmRelease: the preflight names the cause, and the 
   expect(await Promise.all(before.map(podsSelectedBy))).toEqual([0, 0, 0]);
   expect(await preflight()).toMatch(/^warning +selector .*label team.*commonLabels.*\n.*muster\/flux\/selectors/m);
 
-  await run(`cp -R ${resolve('deploy/sidecar')}/. apps/web/muster`);
   followGuide();
   const after = await reconcile();
   expect(await Promise.all(after.map(podsSelectedBy))).toEqual([2, 2, 2]);

@@ -1,10 +1,5 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
-import { lastRelease } from '../../helpers/released/release.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 // test/cluster runs the chart in real pods.
@@ -94,34 +89,4 @@ test('state: only it needs the right to create Roles, and it outlasts an upgrade
   await inTeam(`${install} --reuse-values --set=log.level=debug`);
   await inTeam('helm rollback eu');
   expect(await inTeam('kubectl get secret eu-state --output=jsonpath={.data.state}')).toBe('a2VwdA==');
-});
-
-const inOld = async (command: string) => (await server.run('sh', '-c', `${command} --namespace=old`)).stdout;
-
-test('state: a release of the last chart with default values gains it in an upgrade, and rolls back', {
-  tags: 'full',
-}, async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'muster-released-chart-'));
-  onTestFinished(async () => rm(folder, { recursive: true }));
-  execFileSync('tar', ['-x', '-C', folder], { input: execFileSync('git', ['archive', lastRelease(), CHART]) });
-  const values = '--set=nodeId=eu,gossip.advertise=eu.example.com:7946';
-  const installed = async () => ({
-    objects: await inOld('kubectl get secrets,serviceaccounts,roles,rolebindings --selector=owner!=helm --output=name'),
-    pod: await inOld('kubectl get deployment eu --output=jsonpath={.spec.template.spec}'),
-  });
-  await inOld(`helm install eu ${join(folder, CHART)} ${values} --create-namespace`);
-  const before = await installed();
-  expect(JSON.stringify(before)).not.toContain('eu-state');
-
-  await inOld(`helm upgrade eu ${CHART} ${values}`);
-  const upgraded = await installed();
-  expect(upgraded.pod).toContain('{"name":"MUSTER_STATE_SECRET","value":"eu-state"}');
-  expect(await inOld('kubectl auth can-i update secret/eu-state --as=system:serviceaccount:old:eu-state')).toBe(
-    'yes\n',
-  );
-
-  await inOld('helm rollback eu');
-  expect(await installed()).toEqual(before);
-  await inOld(`helm upgrade eu ${CHART} --reset-then-reuse-values`);
-  expect(await installed()).toEqual(upgraded);
 });

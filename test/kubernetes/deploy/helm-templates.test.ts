@@ -112,7 +112,7 @@ describe('the Helm chart', () => {
     expect(parse(settingsOf(open))).toMatchObject({ gossip: { bind: '0.0.0.0:7946' }, http: { bind: '0.0.0.0:8080' } });
   });
 
-  it('state: only the agent gets the token, and the file that older pods read stays the same', async () => {
+  it('state: only the agent gets the token, and the file of settings stays the same', async () => {
     const manifests = await render(invited, ...set(SIGN_IN));
     const holders = containersOf(manifests).filter((container) => JSON.stringify(container).includes('muster-state'));
     expect(holders.map(({ name }) => name)).toEqual(['agent']);

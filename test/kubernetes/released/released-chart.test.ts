@@ -45,8 +45,7 @@ describe.for(releasesWith('throwaway-mesh'))(
         'cert-manager, with which gossip.tls.ca admits nobody': () => [everyOption(), OWN_CA],
       }),
     )('%s', ([, flags]) => {
-      // The state is on by default only in today's chart.
-      const before = render(join(folder, CHART), [...flags(), '--set=kubernetes.state.enabled=true']);
+      const before = render(join(folder, CHART), flags());
       expect(before.map(({ kind }) => kind)).toContain('Deployment');
       expect(render(CHART, flags())).toEqual(before);
     });

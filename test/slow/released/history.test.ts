@@ -42,7 +42,7 @@ async function untilLasting(observer: Pod, isOut: boolean): Promise<void> {
   });
 }
 
-/** The builds request the URL at different times, so they agree on an outage only once `eu` is not `READY`. */
+/** Two agents request the URL at different times, so they agree on an outage only once `eu` is not `READY`. */
 async function untilWithdrawn({ agent }: Pod): Promise<void> {
   await agent.waitFor(([eu]) => eu?.service?.status !== 'READY', HANG_MS, 'eu has withdrawn');
 }
@@ -90,7 +90,7 @@ test('a history goes to the last release and back, each time inside an outage', 
     ended(second),
     { kind: 'failure' },
   ]);
-  expect(await stop(us)).not.toHaveProperty('isFinal');
+  expect(await stop(us)).toMatchObject({ isFinal: true, watch: { queries: [{}] } });
 
   us = await mesh.start('us', { more });
   for (const isOut of [true, false]) await setOut(us, isOut);

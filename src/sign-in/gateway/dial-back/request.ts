@@ -41,16 +41,8 @@ export type LinkingReplica = z.infer<typeof REPLICA>;
 const REQUEST = z.discriminatedUnion('kind', [
   /** The connection becomes the control link of the client. */
   z.object({ kind: z.literal('link'), process: PROCESS, replica: REPLICA.optional() }),
-  /**
-   * The connection is the dial-back that the relay has asked the client for. Only a relay of 0.11.0 reads `takesHttp`.
-   * Without it, that relay adds a second TLS layer to its own requests.
-   */
-  z.object({
-    kind: z.literal('dial-back'),
-    process: PROCESS,
-    token: z.string(),
-    takesHttp: z.boolean().optional(),
-  }),
+  /** The connection is the dial-back that the relay has asked the client for. */
+  z.object({ kind: z.literal('dial-back'), process: PROCESS, token: z.string() }),
   /** The client asks the relay to connect it to an outbound member. */
   z.object({ kind: z.literal('path'), member: z.string() }),
 ]);

@@ -28,7 +28,7 @@ describe('a published failure', () => {
     );
   });
 
-  test('has the message of the check if the agent gives no account, as one of 0.11.0 does', () => {
+  test('has the message of the check if the agent gives no account', () => {
     const event = { ...eventOf('changed', 'NOT_READY', OF_CHECK), cause: undefined };
     expect(describeChange(event).line).toBe(`us: service is NOT_READY (${OF_CHECK})`);
   });

@@ -17,7 +17,7 @@ const ended = (outage: string, cause: string) => event('outageEnded', { outage, 
 const SUSPECTED = event('suspected', { lastError: 'connection refused' });
 const DIED = event('died', { lastError: 'connection refused', cause: 'no response' });
 const UNJUDGED = event('died', { lastError: 'connection refused', unjudged: true });
-const DIED_AT_0_11 = event('died', { lastError: 'connection refused' });
+const DIED_UNOBSERVED = event('died', { lastError: 'connection refused' });
 const signed = (id: string, to: string) => ({ ...changed({ field: 'policyHeld', to }), id });
 const LABEL = { field: 'label', key: 'env', to: 'new' };
 const CLOSED = changed({ field: 'serviceMaintenance', from: '', to: 'new disks' }, service('READY', 'UNKNOWN'));
@@ -88,10 +88,10 @@ describe('people get a line for each category, and one when the trouble ends:', 
       [UNJUDGED, began('failure', 'no response')],
       ['us is out of contact (connection refused)', 'us has failed (no response)'],
     ],
-    ['a death without an outage, at an agent of 0.11.0', [DIED_AT_0_11], ['us is out of contact (connection refused)']],
+    ['a death without a cause or an outage', [DIED_UNOBSERVED], ['us is out of contact (connection refused)']],
     [
-      'a death in an outage, at an agent of 0.11.0',
-      [began('failure', '500'), DIED_AT_0_11],
+      'a death without a cause, in an outage',
+      [began('failure', '500'), DIED_UNOBSERVED],
       ['us is unusable (500)', 'us has failed (connection refused)'],
     ],
     [
