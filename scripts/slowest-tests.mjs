@@ -9,7 +9,7 @@ const SHOWN = 20;
 const files = process.argv.slice(2).flatMap((report) =>
   JSON.parse(readFileSync(report, 'utf8')).testResults.map(({ name, startTime, endTime }) => ({
     suite: basename(report, '.json'),
-    // The suite on Node.js 26 runs in a copy of the checkout.
+    // `npm test` runs in a copy of the checkout.
     path: name.replace(/^.*\/(?=test\/)/, ''),
     seconds: Math.round((endTime - startTime) / 1000),
   })),

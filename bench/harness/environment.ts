@@ -1,7 +1,6 @@
 /**
  * This process's environment without settings that are meant for other programs, and would change the agents that are
- * measured. With `NODE_EXTRA_CA_CERTS`, Node.js 20 parses all root certificates before it runs any code, which takes
- * longer than the rest of its start.
+ * measured. With `NODE_EXTRA_CA_CERTS`, Node.js reads further certificates at its start.
  */
 export function withoutSettings(): NodeJS.ProcessEnv {
   return Object.fromEntries(

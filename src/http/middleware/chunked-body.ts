@@ -7,7 +7,7 @@ import { bucketsOf } from './rate-limit.ts';
 
 /**
  * The most small chunks that one request body may have. Node.js allocates a buffer for each chunk, however small, and
- * 64 KB can be 10,000 chunks. Node.js 26 joins chunks that arrive together.
+ * 64 KB can be 10,000 chunks. Node.js joins chunks that arrive together.
  */
 const MAX_SMALL_CHUNKS = 1_024;
 /** The rate limit on small chunks for all requests of a client network together. */

@@ -53,7 +53,7 @@ export class TunnelUser {
 
   async #ticketFrom(socket: Socket, path: string): Promise<string> {
     const headers = { authorization: `Bearer ${this.#mesh.token}` };
-    // The HTTP client of Node.js 24 refuses a socket on which bytes wait. It does not look behind a stream.
+    // The HTTP client of Node.js refuses a socket on which bytes wait. It does not look behind a stream.
     const [stream, inner] = duplexPair();
     socket.pipe(inner).pipe(socket);
     socket.on('error', (error) => stream.destroy(error));

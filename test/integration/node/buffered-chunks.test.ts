@@ -1,4 +1,4 @@
-/** From Node.js 26 on, `read()` returns one of a socket's buffered chunks, where earlier versions join them all. */
+/** `read()` returns only one of a socket's buffered chunks. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';

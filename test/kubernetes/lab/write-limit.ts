@@ -59,7 +59,7 @@ export class WriteLimit {
         this.#end();
         return;
       }
-      // The client may have been ended meanwhile, and Node.js 24 throws for a pipeline to a closed stream.
+      // The client may have been ended meanwhile, and Node.js throws for a pipeline to a closed stream.
       if (response.destroyed) upstream.destroy();
       else pipeline(upstream, response.writeHead(upstream.statusCode ?? 502, upstream.headers), () => undefined);
     });

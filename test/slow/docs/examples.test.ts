@@ -61,7 +61,7 @@ async function makeCluster(id: string, labels: Readonly<Record<string, string>>,
       socket.on('error', () => undefined).on('close', () => gossipSockets.delete(socket));
       const forward = async (): Promise<void> => {
         await Promise.all([gate, delay(delayMs)]);
-        // The caller may have given up, and Node.js 24 throws for a pipeline to a closed stream.
+        // The caller may have given up, and Node.js throws for a pipeline to a closed stream.
         if (socket.destroyed) return;
         pipeline(socket, connect({ host: '127.0.0.1', port, noDelay: true }), socket, () => socket.destroy());
       };

@@ -20,7 +20,7 @@ export async function sent(
   readonly seen: () => number;
   /** Requests that have not ended. */
   readonly open: ReadonlySet<FastifyReply>;
-  /** Sends each chunk of a body when the app has read the one before: Node.js 26 joins chunks that arrive together. */
+  /** Sends each chunk of a body when the app has read the one before: Node.js joins chunks that arrive together. */
   readonly sendApart: (client: Socket, chunks: string) => Promise<void>;
 }> {
   const { app, metrics } = setUp({ rateLimit: { rate: 1_000, burst: 1_000 }, ...options });
