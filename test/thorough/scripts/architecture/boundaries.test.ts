@@ -12,6 +12,7 @@ import {
   IMPURE,
   LEAKING,
   READING,
+  UNAWAITED,
 } from '../../../unit/scripts/architecture/planted.ts';
 
 /**
@@ -21,6 +22,8 @@ import {
 const ROOT = join(import.meta.dirname, '../../../..');
 const CONFIGS = ['package.json', 'tsconfig.json', 'tsconfig.core.json', '.oxlintrc.json', '.dependency-cruiser.mjs'];
 const CORE = ['src/base', 'src/store', 'src/gossip'];
+/** The violations that are planted after the compiler has run. */
+const BEYOND_TYPES = [...CROSSING, ...DIALING, ...LEAKING, ...READING, ...UNAWAITED];
 
 let tree = '';
 let findings: readonly Finding[] = [];
@@ -32,7 +35,7 @@ beforeAll(async () => {
   await symlink(join(ROOT, 'node_modules'), join(tree, 'node_modules'));
   for (const { file, code } of IMPURE) await plant(file, code);
   const compiled = await types();
-  for (const { file, code } of [...CROSSING, ...DIALING, ...LEAKING, ...READING, ...ALLOWED]) await plant(file, code);
+  for (const { file, code } of [...BEYOND_TYPES, ...ALLOWED]) await plant(file, code);
   for (const [file, code] of Object.entries(IMPORTED_FILES)) await plant(file, code);
   findings = [compiled, await lint(), await boundaries()].flat();
 }, 300_000);
@@ -47,6 +50,7 @@ describe.each([
   { group: 'only the dialer opens connections: the lint refuses', cases: DIALING },
   { group: "a peer's certificate is read without a leak: the lint refuses", cases: LEAKING },
   { group: 'one reader for text and one for YAML: the lint refuses', cases: READING },
+  { group: 'a property is awaited: the lint refuses', cases: UNAWAITED },
 ])('$group', ({ cases }) => {
   it.each(cases)('$what', ({ file, expected }) => {
     for (const [tool, words] of Object.entries(expected)) {
@@ -66,7 +70,7 @@ describe('the import table allows', () => {
 
 describe('the architecture checks', () => {
   it('report nothing in the core itself', () => {
-    const planted = new Set([...IMPURE, ...CROSSING, ...DIALING, ...LEAKING, ...READING].map(({ file }) => file));
+    const planted = new Set([...IMPURE, ...BEYOND_TYPES].map(({ file }) => file));
     // Without the runtime, a module of base may have no importer, and the added imports of `../gossip` make cycles.
     const others = findings.filter(
       ({ file, message }) => !planted.has(file) && !/^(?:no-orphans|no-circular)/.test(message),

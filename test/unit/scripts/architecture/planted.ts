@@ -36,6 +36,12 @@ export const IMPURE: readonly Planted[] = [
     expected: { lint: /'Date'/ },
   },
   {
+    what: 'Temporal.Now',
+    file: 'src/store/p-temporal.ts',
+    code: 'export const x = Temporal.Now.instant();',
+    expected: { lint: /'Temporal'/ },
+  },
+  {
     what: 'a clock via globalThis',
     file: 'src/gossip/p-global.ts',
     code: 'export const x = globalThis.Date.now();',
@@ -124,6 +130,16 @@ export const IMPURE: readonly Planted[] = [
     file: 'src/store/p-import.ts',
     code: "export const x = () => import('node:os');",
     expected: { types: /'node:os'/, boundaries: /store-is-pure.* os/ },
+  },
+];
+
+/** A property that is not awaited lets its test pass without checking anything. */
+export const UNAWAITED: readonly Planted[] = [
+  {
+    what: 'fc.assert',
+    file: 'test/unit/p-property.test.ts',
+    code: "import * as fc from 'fast-check';\nfc.assert(fc.property(fc.nat(), () => false));",
+    expected: { lint: /Promises must be awaited/ },
   },
 ];
 
