@@ -128,9 +128,15 @@ async function types(): Promise<Finding[]> {
 }
 
 async function lint(): Promise<Finding[]> {
-  const { diagnostics } = JSON.parse(await run('oxlint', '--deny-warnings', '-f', 'json', 'src')) as {
-    diagnostics: { filename: string; code: string; message: string }[];
-  };
+  const runs = [
+    await run('oxlint', '--deny-warnings', '-f', 'json', 'src'),
+    await run('oxlint', '--type-aware', '-f', 'json', ...UNAWAITED.map(({ file }) => file)),
+  ];
+  const diagnostics = runs.flatMap((output) => JSON.parse(output).diagnostics) as {
+    filename: string;
+    code: string;
+    message: string;
+  }[];
   return diagnostics.map(({ filename, code, message }) => ({
     tool: 'lint',
     file: filename,
