@@ -11,7 +11,6 @@ import {
   type Sampler,
   TraceIdRatioBasedSampler,
 } from '@opentelemetry/sdk-trace';
-import { given } from '../../platform/config/read.ts';
 
 /** Returns the sampler of `OTEL_TRACES_SAMPLER`. As the specification demands, an invalid value counts as not set. */
 export function samplerFromEnv(): Sampler {
@@ -33,12 +32,12 @@ export function samplerFromEnv(): Sampler {
   }
 }
 
-/** Returns the options that `OTEL_BSP_*` set for the batch span processor. */
+/** Returns the options of `OTEL_BSP_*` for the batch span processor, with the defaults of the specification. */
 export function batchingFromEnv(): Omit<BatchSpanProcessorOptions, 'exporter'> {
-  return given({
-    scheduledDelayMillis: getNumberFromEnv('OTEL_BSP_SCHEDULE_DELAY'),
-    exportTimeoutMillis: getNumberFromEnv('OTEL_BSP_EXPORT_TIMEOUT'),
-    maxQueueSize: getNumberFromEnv('OTEL_BSP_MAX_QUEUE_SIZE'),
-    maxExportBatchSize: getNumberFromEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE'),
-  });
+  return {
+    scheduledDelayMillis: getNumberFromEnv('OTEL_BSP_SCHEDULE_DELAY') ?? 5_000,
+    exportTimeoutMillis: getNumberFromEnv('OTEL_BSP_EXPORT_TIMEOUT') ?? 30_000,
+    maxQueueSize: getNumberFromEnv('OTEL_BSP_MAX_QUEUE_SIZE') ?? 2_048,
+    maxExportBatchSize: getNumberFromEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE') ?? 512,
+  };
 }
