@@ -15,10 +15,7 @@ export function shareChecks(): void {
   const { verify, X509Certificate } = crypto;
   const results = new WeakMap<KeyObject, Map<string, boolean>>();
   const once = (key: KeyObject, what: string, check: () => boolean): boolean => {
-    const known = results.get(key) ?? new Map<string, boolean>();
-    const isValid = known.get(what) ?? check();
-    results.set(key, known.set(what, isValid));
-    return isValid;
+    return results.getOrInsertComputed(key, () => new Map()).getOrInsertComputed(what, check);
   };
   class SharedCertificate extends X509Certificate {
     override verify(key: KeyObject): boolean {

@@ -100,8 +100,7 @@ export const becomesWhole: CheckerFactory = (world) => {
       history.stepped(step);
       if (input.kind === 'start' && history.presentFor(host.id) === 0) grownAt = at;
       if (input.kind !== 'heartbeatAnswered' || input.message.source === host.id || whole.has(life)) return;
-      const first = responses.get(life) ?? new Map<NodeId, number>();
-      if (!first.has(input.message.source)) responses.set(life, first.set(input.message.source, at));
+      responses.getOrInsertComputed(life, () => new Map()).getOrInsert(input.message.source, at);
     },
     onCycle() {
       history.look();

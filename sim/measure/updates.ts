@@ -33,9 +33,7 @@ export class Updates {
   spoke(speaker: Watched, kind: UpdateData['kind'], version: Version, at: number, others: Iterable<Watched>): void {
     const spread = new Spread(speaker, kind, version, at, new Set(others));
     this.#all.push(spread);
-    const open = this.#open.get(speaker.member) ?? [];
-    open.push(spread);
-    this.#open.set(speaker.member, open);
+    this.#open.getOrInsert(speaker.member, []).push(spread);
   }
 
   /** A node holds this version of a member, which includes all earlier ones. */

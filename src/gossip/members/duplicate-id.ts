@@ -103,10 +103,9 @@ export class DuplicateMembers {
 
   /** Notes that the address of a member has changed, and returns whether to report a duplicate. */
   moved(id: NodeId, from: string, to: string, now: Millis): boolean {
-    const moves = this.#moves.get(id) ?? { from: '', to: '', proof: new Proof() };
+    const moves = this.#moves.getOrInsertComputed(id, () => ({ from: '', to: '', proof: new Proof() }));
     const isBack = moves.from === to;
     Object.assign(moves, { from, to });
-    this.#moves.set(id, moves);
     return isBack && moves.proof.add(now);
   }
 

@@ -34,9 +34,8 @@ export function registerRouting(app: FastifyInstance, basePath: string): void {
     // Skip the wildcard route with which the CORS plugin serves all preflights, because it would make every path look
     // known.
     if (url === '*') return;
-    const known = paths.get(url) ?? { matches: patternOf(url), methods: new Set() };
+    const known = paths.getOrInsertComputed(url, () => ({ matches: patternOf(url), methods: new Set() }));
     for (const one of [method].flat()) known.methods.add(one);
-    paths.set(url, known);
   });
   app.after(() => {
     app.addHook('onRequest', (request, _reply, done) => {

@@ -96,10 +96,9 @@ export function linkSentences(links: readonly BrokenLink[]): readonly LinkSenten
     // The key of an own link leaves out the reason, because the error of a call may name the address, which would give
     // each member its own sentence.
     const key = JSON.stringify(isOwnLink(link) ? [from, via, severity] : [to, traffic, via, reason]);
-    const group = groups.get(key) ?? { link, members: [], reasons: new Set() };
+    const group = groups.getOrInsert(key, { link, members: [], reasons: new Set() });
     group.members.push(isOwnLink(link) ? to : from);
     if (reason !== undefined) group.reasons.add(reason);
-    groups.set(key, group);
   }
   const sentences = [...groups.values()].map(({ link, members, reasons }) => ({
     severity: link.severity,

@@ -53,10 +53,9 @@ export function groupKeys(members: readonly JudgedMember[]): GroupKeys {
   const uses = new Map<string, { count: number; readonly values: Set<string> }>();
   for (const { state } of members) {
     for (const [key, value] of Object.entries(state.labels)) {
-      const use = uses.get(key) ?? { count: 0, values: new Set<string>() };
+      const use = uses.getOrInsertComputed(key, () => ({ count: 0, values: new Set<string>() }));
       use.count += 1;
       use.values.add(value);
-      uses.set(key, use);
     }
   }
   const common = [...uses.entries()]

@@ -39,9 +39,7 @@ export class EntryList {
     for (const file of files) {
       for (const [index, entry] of file.entriesOf(kind).entries()) {
         const name = textIn(entry, 'name');
-        const places = this.#places.get(name) ?? [];
-        places.push({ file, index });
-        this.#places.set(name, places);
+        this.#places.getOrInsert(name, []).push({ file, index });
       }
     }
   }

@@ -108,9 +108,7 @@ export function removeMembers(
   const contextsOf = new Map<string | undefined, string[]>();
   for (const name of contexts.names) {
     const cluster = contexts.textOf(name, 'cluster');
-    const named = contextsOf.get(cluster) ?? [];
-    named.push(name);
-    contextsOf.set(cluster, named);
+    contextsOf.getOrInsert(cluster, []).push(name);
   }
   for (const cluster of clusters.names) {
     const origin = clusters.originOf(cluster);

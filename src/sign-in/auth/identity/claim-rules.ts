@@ -64,9 +64,8 @@ function fittingClaims(rules: readonly ClaimRule[], claims: Claims, most?: numbe
   for (const { when } of rules) {
     if (!fits(when, claims)) continue;
     for (const condition of when) {
-      const values = basis.get(condition.name) ?? new Set();
+      const values = basis.getOrInsert(condition.name, new Set());
       for (const value of fitting(condition, claims).slice(0, most)) values.add(value);
-      basis.set(condition.name, values);
     }
   }
   return Object.fromEntries([...basis].map(([name, values]) => [name, [...values]]));

@@ -82,9 +82,8 @@ export class RevokedClusters {
       // Raise the limit, because a tunnel's socket already has as many listeners as Node.js allows without a warning.
       socket.setMaxListeners(socket.getMaxListeners() + 1).once('close', () => this.#open.delete(socket));
     }
-    const clusters = this.#open.get(socket) ?? new Map<string, Issued>();
+    const clusters = this.#open.getOrInsertComputed(socket, () => new Map<string, Issued>());
     if (certificate.from < (clusters.get(id)?.from ?? Number.POSITIVE_INFINITY)) clusters.set(id, certificate);
-    this.#open.set(socket, clusters);
   }
 
   #closeRevoked(): void {
