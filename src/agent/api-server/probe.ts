@@ -64,8 +64,8 @@ interface Outcome {
 /** Requests a URL of an API server over a new connection, as its clients do. Follows no redirect, and never rejects. */
 export async function probe(text: string, options: ProbeOptions): Promise<Finding> {
   const { token } = options;
-  if (!URL.canParse(text)) return findingOf({ result: 'its URL is not valid' });
-  const url = new URL(text);
+  const url = URL.parse(text);
+  if (url === null) return findingOf({ result: 'its URL is not valid' });
   const isTls = url.protocol === 'https:';
   const attempt = attemptAt(url, options);
   if (!token.ok || !isTls) {
@@ -102,8 +102,9 @@ export async function probeVersion(text: string, options: ProbeOptions): Promise
 /** Whether the server responds to the token with 401. {@link probe} hides that if the URL needs no token. */
 export async function isTokenInvalid(text: string, options: ProbeOptions): Promise<boolean> {
   const { token } = options;
-  if (!token.ok || !URL.canParse(text) || new URL(text).protocol !== 'https:') return false;
-  const outcome = await askWithEitherTrust({ ...attemptAt(new URL(text), options), token: token.value });
+  const url = URL.parse(text);
+  if (!token.ok || url?.protocol !== 'https:') return false;
+  const outcome = await askWithEitherTrust({ ...attemptAt(url, options), token: token.value });
   return outcome.result === 401;
 }
 

@@ -300,9 +300,7 @@ export function defaultAuthUrl(draft: Draft, host: string | undefined): string |
  */
 function meshUrlsOf(draft: Draft): readonly string[] {
   const urls = [draft.find('cluster.authUrl') ?? '', defaultAuthUrl(draft, draft.find('gossip.advertise')?.host) ?? ''];
-  return [
-    ...new Set(urls.filter((url) => url.startsWith('https:') && URL.canParse(url)).map((url) => new URL(url).origin)),
-  ];
+  return [...new Set(urls.filter((url) => url.startsWith('https:')).flatMap((url) => URL.parse(url)?.origin ?? []))];
 }
 
 /**

@@ -143,8 +143,8 @@ export class ApiServerAccess {
     const { mesh, nodeId, cluster, outbound } = this.#config;
     // The endpoint of an outbound cluster may not be unique: sites behind NAT often have the same private addresses.
     const isUnique = server === cluster.apiEndpoint && !outbound;
-    if (!URL.canParse(server) || (isUnique && tlsServerName === undefined)) return { server };
-    const url = new URL(server);
+    const url = URL.parse(server);
+    if (url === null || (isUnique && tlsServerName === undefined)) return { server };
     url.hostname = tlsServerName ?? url.hostname;
     const isPublic = this.#innerCa === undefined && this.#access.tls.rejectUnauthorized !== false;
     // Keep the port if there may be a proxy in front of the API server, because it may route by the port in `Host`.
@@ -160,7 +160,7 @@ export class ApiServerAccess {
     const { apiEndpoint, apiTlsServerName } = this.#config.cluster;
     const inner = this.#inner;
     const server = apiEndpoint === '' ? inner.server : apiEndpoint;
-    const isSame = URL.canParse(server) && new URL(server).host === this.#access.server.host;
+    const isSame = URL.parse(server)?.host === this.#access.server.host;
     return { server, ...given({ tlsServerName: apiTlsServerName ?? (isSame ? inner.tlsServerName : undefined) }) };
   }
 

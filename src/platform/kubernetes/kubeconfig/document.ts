@@ -176,7 +176,7 @@ export class KubeconfigDocument {
   hasTunnel(cluster: string): boolean {
     const proxy = this.clusters.textOf(cluster, 'proxy-url') ?? '';
     const member = this.clusters.originOf(cluster)?.member ?? cluster;
-    return URL.canParse(proxy) && new URL(proxy).username === encodeURIComponent(member);
+    return URL.parse(proxy)?.username === encodeURIComponent(member);
   }
 
   /**

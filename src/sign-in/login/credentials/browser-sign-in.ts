@@ -118,7 +118,7 @@ async function browsed(
     onProvider?.();
     openBrowser(address.href);
     for await (const [url, response] of returns) {
-      const returned = new URL(URL.canParse(url, redirect) ? url : '/', redirect);
+      const returned = URL.parse(url, redirect) ?? new URL('/', redirect);
       const retry = extrasToRetry(returned, pending);
       // Ignore requests with the wrong path or `state`, because any web page that knows the port can send a request.
       if (returned.origin + returned.pathname !== redirect || returned.searchParams.get('state') !== pending.state) {
