@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { LRUCache } from 'lru-cache';
 import type { UnixMillis } from '../../base/brands.ts';
@@ -175,8 +175,8 @@ export interface ResponseKey {
 export function entityTag(key: ResponseKey): string {
   const { nonce, revision, now, representation, variant } = key;
   const second = Math.floor(now / RESOLUTION_MS);
-  const hash = variant === '' ? '' : `-${createHash('sha256').update(variant).digest('base64url').slice(0, 22)}`;
-  return `W/"${nonce}-${revision.toString(36)}-${second.toString(36)}-${representation}${hash}"`;
+  const suffix = variant === '' ? '' : `-${hash('sha256', variant, 'base64url').slice(0, 22)}`;
+  return `W/"${nonce}-${revision.toString(36)}-${second.toString(36)}-${representation}${suffix}"`;
 }
 
 const OPAQUE_TAG = /(?:W\/)?("[\x21\x23-\x7e\x80-\xff]*")/g;

@@ -2,7 +2,7 @@
  * Tells a mesh from an earlier one of the same name. `muster init` creates a new CA and a new policy key, whereas a
  * mesh that replaces its CA keeps its policy keys, and trusts both CAs for a while.
  */
-import { createHash, type X509Certificate } from 'node:crypto';
+import { hash, type X509Certificate } from 'node:crypto';
 import * as z from 'zod';
 
 /** The public keys that an agent trusts: hashes of its CAs' keys, and its policy keys. It is empty without a CA. */
@@ -15,9 +15,7 @@ export const EARLIER_MESH = 'it is from a mesh of the same name, but with anothe
 
 export function meshTrustOf(authorities: readonly X509Certificate[], policyKeys: readonly string[]): MeshTrust {
   const hashes = authorities.map(({ publicKey }) =>
-    createHash('sha256')
-      .update(publicKey.export({ type: 'spki', format: 'der' }))
-      .digest('base64'),
+    hash('sha256', publicKey.export({ type: 'spki', format: 'der' }), 'base64'),
   );
   return hashes.length === 0 ? [] : [...hashes, ...policyKeys];
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
 
 /**
@@ -23,6 +23,6 @@ export function objectName(id: string): string {
     .replaceAll(/[^a-z0-9]+/g, '-')
     .slice(0, MAX_READABLE)
     .replaceAll(/^-|-$/g, '');
-  const hash = createHash('sha256').update(id).digest('hex').slice(0, 16);
-  return `${readable || 'member'}-m${hash}`;
+  const digest = hash('sha256', id, 'hex').slice(0, 16);
+  return `${readable || 'member'}-m${digest}`;
 }

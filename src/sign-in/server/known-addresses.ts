@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import * as z from 'zod';
 import { isRevoked } from '../../directives/revocation.ts';
 import type { AuthConfig } from '../../platform/config/auth.ts';
@@ -140,7 +140,7 @@ export class KnownAddresses {
     }
     const isUsable = ({ id, issuedAt }: Known): boolean =>
       id !== config.nodeId && !isRevoked(held.current, id, { from: issuedAt });
-    const hashOf = ({ id }: Known): string => createHash('sha256').update(`${config.nodeId}\n${id}`).digest('hex');
+    const hashOf = ({ id }: Known): string => hash('sha256', `${config.nodeId}\n${id}`, 'hex');
     return [...ranked.values()]
       .filter(({ known }) => isUsable(known))
       .map(({ known, rank }) => ({ known, order: `${rank}${hashOf(known)}` }))
