@@ -45,12 +45,12 @@ export interface RenewedCertificateKeeperOptions {
  * peers refuse to gossip with it.
  */
 export class RenewedCertificateKeeper {
+  readonly #failure = Promise.withResolvers<Error>();
   /**
    * Resolves if the certificate had expired at the start, and no renewed one has arrived in time. A supervised node
    * keeps waiting.
    */
-  readonly failure: Promise<Error>;
-  #fail: (error: Error) => void = () => undefined;
+  readonly failure = this.#failure.promise;
   /**
    * The wall time at which the node stops waiting for a renewed certificate. It is set only if the certificate had
    * expired at the start, and is cleared once the certificate is valid.
@@ -67,9 +67,6 @@ export class RenewedCertificateKeeper {
   constructor(options: RenewedCertificateKeeperOptions) {
     this.#options = options;
     setMaxListeners(0, this.#end.signal);
-    this.failure = new Promise((resolve) => {
-      this.#fail = resolve;
-    });
   }
 
   /** A warning while the node waits for its expired certificate to be renewed. */
@@ -172,7 +169,7 @@ export class RenewedCertificateKeeper {
     try {
       tls.requireUnexpired();
     } catch (cause) {
-      this.#fail(new Error(rawMessageOf(cause), { cause }));
+      this.#failure.resolve(new Error(rawMessageOf(cause), { cause }));
     }
   }
 
