@@ -68,7 +68,7 @@ export const order: CheckerFactory = (world) => {
   /** Whether the observer has had the time to miss a member in gossip, and to request its URL. */
   function isLost(observer: Host, id: NodeId, { inTouch, empty }: Times, follows: number): boolean {
     const age = world.now - Math.max(observer.since, empty);
-    const isPair = [...world.hosts.values()].every((host) => host.id === id || host.id === observer.id);
+    const isPair = world.hosts.values().every((host) => host.id === id || host.id === observer.id);
     const isRelayed = [observer, ...world.hostsOf(id)].some(({ role }) => role === 'outbound');
     const usual = (isRelayed ? timeOf(world, OUTBOUND_WITHIN_CYCLES) : detectionTime(world)) + (isPair ? 0 : follows);
     if (history.soundFor < usual) return false;

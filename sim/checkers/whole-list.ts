@@ -27,9 +27,9 @@ export const wholeList: CheckerFactory = (world) => {
     if (!owners.some((owner) => owner.life?.deliveries.hasOtherThan(id) === true)) return false;
     // Nobody gossips an orphan, and a member that nobody can dial may have been removed.
     const isRelayed = (): boolean =>
-      [...world.hosts.values()].every(
-        (other) => other.role !== 'relay' || history.presentFor(other.id) > age + 3 * patience,
-      );
+      world.hosts
+        .values()
+        .every((other) => other.role !== 'relay' || history.presentFor(other.id) > age + 3 * patience);
     const isCalm = history.undisturbedFor > age + 3 * patience && host.onlineAt <= life.startedAt;
     if (owners.some(({ role, isMisplaced }) => isMisplaced || (role === 'outbound' && !(isCalm && isRelayed()))))
       return false;

@@ -130,7 +130,7 @@ export class ServicePoll {
    */
   #wouldLose(failed: ReadonlyMap<string, SiblingResponse>): boolean {
     const beaten = Math.max(this.#version ?? 0, this.#timers.wall);
-    return [...failed.values()].some(({ versions = [] }) => (versions.at(-1) ?? 0) > beaten);
+    return failed.values().some(({ versions = [] }) => (versions.at(-1) ?? 0) > beaten);
   }
 
   /**

@@ -36,11 +36,13 @@ export function settingWithPodAddress({ env, args, command }: Container, port: n
       .map(({ name }) => name),
   );
   const listensIn = (label: string, value: string): boolean =>
-    [...value.matchAll(REFERENCE)].some(
-      ({ groups = {} }) =>
-        addresses.has(groups['name'] ?? '') &&
-        isListener({ label, port: groups['port'], isUrl: groups['scheme'] !== undefined }, port),
-    );
+    value
+      .matchAll(REFERENCE)
+      .some(
+        ({ groups = {} }) =>
+          addresses.has(groups['name'] ?? '') &&
+          isListener({ label, port: groups['port'], isUrl: groups['scheme'] !== undefined }, port),
+      );
   const variable = env.find(({ name, value = '' }) =>
     addresses.has(name) ? isListener({ label: name }, port) : listensIn(name, value),
   );

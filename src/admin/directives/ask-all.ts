@@ -74,5 +74,5 @@ export async function askBriefly(context: Asking, ask: Ask<unknown>, enough = ne
   const limit = pause(BRIEF_MS, ended);
   const all = await Promise.race([askAll({ ...context, ended }, ask), limit]);
   enough.abort();
-  return all !== undefined && [...all.values()].every((each) => each.ok);
+  return all !== undefined && all.values().every((each) => each.ok);
 }

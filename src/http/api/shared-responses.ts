@@ -187,5 +187,5 @@ export function namesTag(ifNoneMatch: string | undefined, tag: string): boolean 
   if (ifNoneMatch === tag) return true;
   if (ifNoneMatch.trim() === '*') return true;
   const opaque = tag.replace(/^W\//, '');
-  return [...ifNoneMatch.matchAll(OPAQUE_TAG)].some((match) => match[1] === opaque);
+  return ifNoneMatch.matchAll(OPAQUE_TAG).some((match) => match[1] === opaque);
 }

@@ -74,7 +74,7 @@ export function isWriteDue(next: StoredState, stored: StoredState, { self, ageMs
     const before = records.get(record.id);
     return before === undefined || differsForLong(record, before);
   };
-  const hasNewDeath = [...next.localDeaths.keys()].some((id) => !stored.localDeaths.has(id));
+  const hasNewDeath = next.localDeaths.keys().some((id) => !stored.localDeaths.has(id));
   return hasNewAddress || hasNewDeath || next.records.some(hasChanged) || ageMs >= DAY_MS;
 }
 

@@ -61,7 +61,12 @@ export function causesIn(session: SignIn): Causes {
  */
 export function hasLostBindingSince(session: SignIn, time: UnixMillis): boolean {
   const changedAt = Date.parse(session.status?.conditions[0]?.lastTransitionTime ?? '');
-  return time < changedAt + ROUNDING_MS && [...causesIn(session).values()].some((cause) => WITHDRAWALS.has(cause));
+  return (
+    time < changedAt + ROUNDING_MS &&
+    causesIn(session)
+      .values()
+      .some((cause) => WITHDRAWALS.has(cause))
+  );
 }
 
 /** The bindings of a session without those that it lacks. */

@@ -184,7 +184,7 @@ export class MeshLink {
       message: `${printable(preferred)} does not respond`,
       isTemporary: true,
     };
-    if (winner === undefined) return err([...failures.values()].find((each) => each.isBlocked) ?? problem);
+    if (winner === undefined) return err(failures.values().find((each) => each.isBlocked) ?? problem);
     if (winner.candidate !== preferred) warn(otherGatewayWarning(problem.message, winner.value.connection.server));
     return ok(winner.value);
   }
