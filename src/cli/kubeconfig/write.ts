@@ -138,7 +138,7 @@ export async function findMissing(document: KubeconfigDocument, mesh: Mesh, node
   const listed = new Set(members.map(({ id }) => id));
   const written = document.clusters.names.flatMap((cluster) => document.clusters.originOf(cluster) ?? []);
   const ids = new Set(written.filter((origin) => origin.mesh === name).map(({ member }) => member));
-  const missing = [...ids].filter((id) => !listed.has(id));
+  const missing = [...ids.difference(listed)];
   if (missing.length === 0 || warning !== undefined) return { removed: new Set(), unclear: missing };
   const reported = isConclusive(mesh) && uptime >= SETTLED_MS ? new Set(missing) : await fetchRemoved(node);
   const removed = new Set(missing.filter((id) => reported.has(id)));
