@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -42,42 +42,39 @@ export async function commandStarts(
   { runs, program, rival, otherNode }: BenchOptions,
   agent: Agent,
 ): Promise<Figure[]> {
-  const folder = await mkdtemp(join(tmpdir(), 'muster-bench-'));
-  try {
-    const [empty, request] = [join(folder, 'empty.cjs'), join(folder, 'request.cjs')];
-    const url = `http://${agent.httpAddress}${MEMBERLIST_PATH}`;
-    await writeFile(empty, '');
-    await writeFile(request, `require('node:http').get('${url}', (response) => response.pipe(process.stdout));`);
-    await storeToken(credentialFile(folder, 'acme', agent.id));
-    const env = {
-      XDG_CACHE_HOME: folder,
-      MUSTER_HTTP: agent.httpAddress,
-      // This is how kubectl calls `muster credential`.
-      KUBERNETES_EXEC_INFO: JSON.stringify({ ...EXEC_CREDENTIAL, spec: { interactive: false } }),
-    };
-    const contestantsOf = (node: string, suffix: string): Contestant[] => {
-      const timed = (what: string, args: readonly string[], ceiling?: string): Contestant => ({
-        what: what + suffix,
-        unit: 'CPU ms',
-        against: ceiling && ceiling + suffix,
-        measure: async () => cpuMsOf([node, ...args], args[1] === 'credential' ? { ...env, [LOGIN_DIR]: folder } : env),
-      });
-      return [
-        timed(START, [empty]),
-        timed(REQUEST, [request]),
-        ...commandsFor(agent).flatMap(([args, ceiling]) => {
-          const own = timed(`muster ${args[0]}`, [program, ...args], ceiling);
-          return rival === undefined ? [own] : [own, timed(`muster ${args[0]}, the rival`, [rival, ...args], ceiling)];
-        }),
-      ];
-    };
-    const ofOther = otherNode === undefined ? [] : contestantsOf(otherNode, ', other Node.js');
-    // The first run of a command on another version of Node.js fills the compile cache.
-    await compare(ofOther, 1);
-    return await compare([...contestantsOf(process.execPath, ''), ...ofOther], runs);
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  await using work = await mkdtempDisposable(join(tmpdir(), 'muster-bench-'));
+  const folder = work.path;
+  const [empty, request] = [join(folder, 'empty.cjs'), join(folder, 'request.cjs')];
+  const url = `http://${agent.httpAddress}${MEMBERLIST_PATH}`;
+  await writeFile(empty, '');
+  await writeFile(request, `require('node:http').get('${url}', (response) => response.pipe(process.stdout));`);
+  await storeToken(credentialFile(folder, 'acme', agent.id));
+  const env = {
+    XDG_CACHE_HOME: folder,
+    MUSTER_HTTP: agent.httpAddress,
+    // This is how kubectl calls `muster credential`.
+    KUBERNETES_EXEC_INFO: JSON.stringify({ ...EXEC_CREDENTIAL, spec: { interactive: false } }),
+  };
+  const contestantsOf = (node: string, suffix: string): Contestant[] => {
+    const timed = (what: string, args: readonly string[], ceiling?: string): Contestant => ({
+      what: what + suffix,
+      unit: 'CPU ms',
+      against: ceiling && ceiling + suffix,
+      measure: async () => cpuMsOf([node, ...args], args[1] === 'credential' ? { ...env, [LOGIN_DIR]: folder } : env),
+    });
+    return [
+      timed(START, [empty]),
+      timed(REQUEST, [request]),
+      ...commandsFor(agent).flatMap(([args, ceiling]) => {
+        const own = timed(`muster ${args[0]}`, [program, ...args], ceiling);
+        return rival === undefined ? [own] : [own, timed(`muster ${args[0]}, the rival`, [rival, ...args], ceiling)];
+      }),
+    ];
+  };
+  const ofOther = otherNode === undefined ? [] : contestantsOf(otherNode, ', other Node.js');
+  // The first run of a command on another version of Node.js fills the compile cache.
+  await compare(ofOther, 1);
+  return await compare([...contestantsOf(process.execPath, ''), ...ofOther], runs);
 }
 
 /** Stores a valid token, as `muster login` does. */

@@ -1,5 +1,14 @@
+/// <reference lib="esnext.disposable" />
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, parseDocument } from 'yaml';
@@ -24,17 +33,14 @@ if (!cached.every((name) => existsSync(`dist/src/cli/${name}.cache`)))
 mkdirSync(folder, { recursive: true });
 if (readdirSync(folder).length > 0) fail(`${folder} is not empty.`);
 
-const work = mkdtempSync(join(tmpdir(), 'muster-release-'));
-try {
-  run('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder]);
-  packExecutable();
-  packChart();
-  packSidecar();
-  cpSync('dist/muster.cdx.json', join(folder, 'muster.cdx.json'));
-  writeFileSync(join(folder, 'SHA256SUMS'), run('sha256sum', readdirSync(folder), folder));
-} finally {
-  rmSync(work, { recursive: true });
-}
+using temporary = mkdtempDisposableSync(join(tmpdir(), 'muster-release-'));
+const work = temporary.path;
+run('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder]);
+packExecutable();
+packChart();
+packSidecar();
+cpSync('dist/muster.cdx.json', join(folder, 'muster.cdx.json'));
+writeFileSync(join(folder, 'SHA256SUMS'), run('sha256sum', readdirSync(folder), folder));
 
 /** In an archive, which keeps the file's mode and has room for the licences of what it contains. */
 function packExecutable() {

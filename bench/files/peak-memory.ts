@@ -1,7 +1,7 @@
 /** The peak RSS of real processes that read a file, in MiB. It needs Linux. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -103,12 +103,8 @@ async function peakOf(command: readonly string[], use: (logged: Logged) => Promi
 }
 
 async function withFile(text: string, use: (path: string) => Promise<number>): Promise<number> {
-  const folder = await mkdtemp(join(tmpdir(), 'muster-bench-'));
-  try {
-    const path = join(folder, 'file.yaml');
-    await writeFile(path, text, { mode: 0o600 });
-    return await use(path);
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'muster-bench-'));
+  const path = join(folder.path, 'file.yaml');
+  await writeFile(path, text, { mode: 0o600 });
+  return await use(path);
 }
