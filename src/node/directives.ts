@@ -94,15 +94,16 @@ export class NodeDirectives {
   /**
    * Verifies directives, passes the valid ones to the core, and returns the outcome of each.
    *
+   * @param isStored whether they come from the state Secret, so that a wrong clock must not refuse them
    * @throws {Error} if the node does not run
    */
-  async add(directives: readonly Directive[]): Promise<readonly DirectiveOutcome[]> {
+  async add(directives: readonly Directive[], { isStored = false } = {}): Promise<readonly DirectiveOutcome[]> {
     const { driver, clock } = this.#options;
     const proven = await this.verifier.proven(directives);
     if (driver.core === undefined) throw new Error('the agent is not running');
     const items = proven.filter((directive) => directive !== undefined);
-    const outcomes = driver.core.outcomesOf(items, clock().wall).values();
-    if (items.length > 0) driver.take({ kind: 'submitDirectives', items });
+    const outcomes = driver.core.outcomesOf(items, clock().wall, isStored).values();
+    if (items.length > 0) driver.take({ kind: 'submitDirectives', items, ...(isStored && { isStored }) });
     return proven.map((directive) => (directive && outcomes.next().value) ?? 'untrusted');
   }
 

@@ -49,10 +49,7 @@ export class StateExchange implements StateOwner {
 
   /** Takes the stored directives and the renewed certificate before the node starts, and returns the other members. */
   async restore(stored: StoredState): Promise<KnownMembers & Pick<StoredState, 'peers'>> {
-    const obeyed = stored.directives.filter(
-      (directive) => this.keys.includes(directive.signer) && !this.#members.clock.isAhead(directive),
-    );
-    await this.#parts.directives.restore(obeyed);
+    await this.#parts.directives.restore(stored.directives.filter(({ signer }) => this.keys.includes(signer)));
     this.#adoptRenewed(stored);
     return { ...this.#recall(await this.#verified(stored)), peers: stored.peers };
   }
@@ -65,7 +62,7 @@ export class StateExchange implements StateOwner {
   async exchange(stored: StoredState): Promise<StoredState> {
     const { driver, directives, signing, tls } = this.#parts;
     const { keys } = this;
-    const outcomes = await directives.add(stored.directives);
+    const outcomes = await directives.add(stored.directives, { isStored: true });
     this.#adoptRenewed(stored);
     const verified = await this.#verified(stored);
     if (!this.#hasRecalled) this.#recallLate(verified, stored.peers);
@@ -73,9 +70,9 @@ export class StateExchange implements StateOwner {
     if (core === undefined) throw new Error('the agent is not running');
 
     // Keep the stored directives that this node does not accept but a sibling might, because it has other policy keys
-    // or a better clock. The keys are checked twice, since they may have changed during the verification.
+    // or more room. The keys are checked twice, since they may have changed during the verification.
     const isForSiblings = ({ signer }: Directive, at: number): boolean =>
-      !keys.includes(signer) || !this.keys.includes(signer) || outcomes[at] === 'ahead' || outcomes[at] === 'full';
+      !keys.includes(signer) || !this.keys.includes(signer) || outcomes[at] === 'full';
     const others = core.otherRecords();
     const own = [core.record(this.id) ?? []].flat();
     const known = { records: [...others, ...(signing?.signer.sign(own) ?? [])], localDeaths: core.localDeaths() };

@@ -128,6 +128,17 @@ describe('a directive', () => {
     expect(heldCounts(world)).toEqual([1, 1]);
   });
 
+  it('is taken from the state Secret whatever the clock says, and still refused by a peer', () => {
+    const world = meshWithKeys(['a', 'a']);
+    const version = EPOCH + world.now + 3 * world.config.maxVersionLead;
+    const items = [world.authors.sign(block('x', version), 'default')];
+    world.send('n0', { kind: 'submitDirectives', items });
+    expect(heldCounts(world)).toEqual([0, 0]);
+    world.send('n0', { kind: 'submitDirectives', items, isStored: true });
+    trafficOf(world, 20);
+    expect(heldCounts(world)).toEqual([1, 0]);
+  });
+
   it('is discarded with its key, and fetched when the key returns', () => {
     const world = meshWithKeys(['ab', 'ab']);
     publishBlocks(world, 'n0', 3, 'b');

@@ -2,8 +2,8 @@ import { createPrivateKey, randomBytes } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeId, unixMillis, type Version } from '../../../../src/base/brands.ts';
-import { DAY_MS } from '../../../../src/base/duration.ts';
-import { revocationContent } from '../../../../src/directives/revocation.ts';
+import { DAY_MS, HOUR_MS } from '../../../../src/base/duration.ts';
+import { revocationContent, revocationsOf } from '../../../../src/directives/revocation.ts';
 import { systemClock } from '../../../../src/node/clock.ts';
 import { signRecord } from '../../../../src/node/signing/record-signature.ts';
 import { encodeState, NO_STATE, type StoredState } from '../../../../src/node/snapshot/stored-state.ts';
@@ -206,10 +206,9 @@ test('state: forged records and directives have no effect, and do not displace r
     ap,
     await signedRecord('stranger', await makeCa()),
   ];
-  const ahead = author.sign('ahead', { version: Date.now() + DAY_MS });
   await store({
     records,
-    directives: [{ ...revocation('eu'), name: 'ap' }, ahead],
+    directives: [{ ...revocation('eu'), name: 'ap' }],
     extension: (await certify('us')).cert,
   });
   const { node, held } = await startReplica();
@@ -217,8 +216,36 @@ test('state: forged records and directives have no effect, and do not displace r
   expect(held()).toEqual([]);
   expect(node.certificateDerOf(node.id)).toEqual(parsed(own).raw);
   await secret.untilItHas('us');
-  expect(await secret.state()).toMatchObject({ records: { length: 2 }, directives: [{ name: 'ahead' }] });
+  expect(await secret.state()).toMatchObject({ records: { length: 2 }, directives: [] });
 });
+
+test.for(['before its start', 'while it runs'])(
+  'state: a pod whose clock is three hours behind obeys a revocation and an undo that are stored %s',
+  async (when) => {
+    const version = Date.now() + 3 * HOUR_MS;
+    const signed = (id: string, revoked: boolean) =>
+      author.sign(id, {
+        kind: 'revocation',
+        version,
+        content: revocationContent(revoked ? { revoked } : { revoked, from: version }),
+      });
+    const records = [await signedRecord('eu'), await signedRecord('ap'), await signedRecord('sa')];
+    const directives = [signed('eu', true), signed('ap', false)];
+    await store({ records, directives: [revocation('ap'), ...(when === 'before its start' ? directives : [])] });
+    const { node } = await startReplica();
+    const listed = () => node.members().map(({ id }) => id);
+    if (when === 'while it runs') {
+      await expect.poll(listed, PATIENTLY).toEqual(['eu', 'sa', 'us']);
+      await secret.untilItHas('us');
+      await store({ records, directives });
+      await expect.poll(listed, PATIENTLY).not.toContain('eu');
+    }
+    expect(revocationsOf(node.directives)).toEqual({ revoked: ['eu'], readmitted: ['ap'] });
+    await expect.poll(listed, PATIENTLY).toContain('sa');
+    expect(listed()).not.toContain('eu');
+    expect(await node.addDirectives([signed('sa', true)])).toEqual(['ahead']);
+  },
+);
 
 test('state: 300 members and a renewal of each fit', async () => {
   const ids = Array.from({ length: 299 }, (_, at) => `cluster-${at}`);
