@@ -91,11 +91,13 @@ interface ServerSources {
   /** The value of `--server`. */
   readonly named?: string | undefined;
   readonly commandWithAgent?: string | undefined;
+  /** Is called for each server that presents a certificate of the mesh, even if that server is not usable. */
+  readonly onResponse?: () => void;
 }
 
 /** @throws {Error} */
 export async function openAuthServer(
-  { folder, caFile, list, named, commandWithAgent }: ServerSources,
+  { folder, caFile, list, named, commandWithAgent, onResponse }: ServerSources,
   requirements: Requirements,
   run: Connected,
 ): Promise<Opened> {
@@ -114,9 +116,11 @@ export async function openAuthServer(
   const tryOne = async ({ id, url }: Candidate): Promise<Result<Opened, string>> => {
     const invited = requirements.acceptsExpired === true ? listed.find((cluster) => cluster.id === id) : undefined;
     const address = { url, mesh, id, ca, mayHaveExpired: invited && Date.parse(invited.notBefore) };
+    let server: PolicyServer | undefined;
     // The server that is found must outlive the search, so it gets the signal of the command.
-    const serverFor = (key: KeyObject) => PolicyServer.ofAuthServer(address, key, ended);
+    const serverFor = (key: KeyObject) => (server = PolicyServer.ofAuthServer(address, key, ended));
     const opened = await openWithAnyKey(serverFor, { mesh, id }, requirements);
+    if (server?.certificate !== undefined) onResponse?.();
     if (!opened.ok) return opened;
     const usable = { ...opened.value, authServer: { url, ca } };
     // If clusters.yaml does not list this server, ask other servers whether it is revoked. It cannot tell by itself,

@@ -6,6 +6,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { printable, rawMessageOf, short } from '../../base/text.ts';
 import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { readIfExists } from '../../platform/files/read.ts';
+import { realPathOf } from '../../platform/files/real-path.ts';
 import {
   ADMINS,
   CA_CERTIFICATE,
@@ -16,6 +17,10 @@ import {
   PUBLIC_VALUES,
   REMOVALS,
 } from './files.ts';
+import { wouldGitAdd } from './git.ts';
+
+/** The endings of the names that are meant for encrypted files, which people commit. */
+const ENCRYPTED = ['enc', 'age', 'gpg', 'asc', 'sops', 'enc.yaml', 'sops.yaml', 'sops.json'];
 
 /** It lists what may be committed, because the file of an invitation has private keys and can have any name. */
 const IGNORED = `# Keys and the files of "muster invite" are secret, so Git ignores all but these files. Add a line for each file of your own.
@@ -30,7 +35,7 @@ ${[GIT_IGNORE, ADMINS, CA_CERTIFICATE, CLUSTER_LIST, FIRST_POLICY, REMOVALS].map
 !/.gitlab/
 !/.gitlab-ci.yml
 # Encrypted files
-${['enc', 'age', 'gpg', 'asc', 'sops', 'enc.yaml', 'sops.yaml', 'sops.json'].map((ending) => `!/*.${ending}`).join('\n')}
+${ENCRYPTED.map((ending) => `!/*.${ending}`).join('\n')}
 *.key
 `;
 
@@ -52,16 +57,21 @@ export async function ignoreSecrets(folder: string): Promise<void> {
   else if (!lines.includes('*.key')) await appendFile(join(folder, GIT_IGNORE), '\n*.key\n');
 }
 
+/** Whether {@link ignoreKeyFile} applies to a file: it is in the folder, and its name is not for encrypted files. */
+export async function canIgnore(folder: string, file: string): Promise<boolean> {
+  const parts = await partsInFolder(folder, file);
+  return parts !== undefined && !ENCRYPTED.some((ending) => parts.at(-1)?.endsWith(`.${ending}`));
+}
+
 /**
- * Keeps Git from adding a file that is about to get private keys, if it is in the folder. That folder may have no
- * `.gitignore`, or one that does not ignore files by default, or that exempts this file or its subfolder.
+ * Keeps Git from adding a file that is about to get private keys. The folder may have no `.gitignore`, or one that does
+ * not ignore files by default, or that exempts this file or its subfolder.
  *
  * @returns a notice if the folder has got its first `.gitignore`, or an error message. Both are safe to print.
  */
 export async function ignoreKeyFile(folder: string, file: string): Promise<Result<string | undefined, string>> {
-  const inFolder = relative(folder, file);
-  const parts = inFolder.split(sep);
-  if (isAbsolute(inFolder) || parts[0] === '..') return ok(undefined);
+  const parts = await partsInFolder(folder, file);
+  if (parts === undefined || !(await canIgnore(folder, file))) return ok(undefined);
   const isFirst = !folderHas(folder, GIT_IGNORE);
   const path = join(folder, GIT_IGNORE);
   const pattern = `/${parts.join('/').replaceAll(/[\\*?[ ]/g, String.raw`\$&`)}`;
@@ -69,11 +79,20 @@ export async function ignoreKeyFile(folder: string, file: string): Promise<Resul
     await ignoreSecrets(folder);
     const lines = (await linesOf(folder)) ?? [];
     const isExempt = lines.includes(`!/${parts[0]}`) || lines.includes(`!/${parts[0]}/`);
-    if ((isExempt || !lines.includes('/*')) && !lines.includes(pattern)) await appendFile(path, `\n${pattern}\n`);
+    // The lines decide while the folder is in no repository yet.
+    const lacksLine = (isExempt || !lines.includes('/*')) && !lines.includes(pattern);
+    if (lacksLine || (await wouldGitAdd(file)) === true) await appendFile(path, `\n${pattern}\n`);
     return ok(isFirst ? ignoreNotice(folder) : undefined);
   } catch (error) {
     return err(`${printable(path)} cannot be written, so Git would add the keys: ${short(rawMessageOf(error))}`);
   }
+}
+
+/** Returns the parts of a file's path inside the folder, or undefined if it lies outside. */
+async function partsInFolder(folder: string, file: string): Promise<readonly string[] | undefined> {
+  const inFolder = relative(await realPathOf(folder), await realPathOf(file));
+  const parts = inFolder.split(sep);
+  return isAbsolute(inFolder) || parts[0] === '..' ? undefined : parts;
 }
 
 /** @returns the lines of the folder's `.gitignore`: none if it is unreadable, and undefined if it is missing */

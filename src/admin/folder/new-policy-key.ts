@@ -11,6 +11,7 @@ import { newUserKey } from '../../platform/security/user-key.ts';
 import { type AdminInvocation, resultOf } from '../invocation.ts';
 import { type InvitedCluster, parseClusterList } from './cluster-list.ts';
 import { CLUSTER_LIST, folderHas, isTeamFolder, NEXT_POLICY_KEY, POLICY_KEY } from './files.ts';
+import { stagedKeyWarning } from './git.ts';
 import { keysInFolder } from './keys.ts';
 import { editClusterList } from './list-text.ts';
 import { warnOfSlips } from './list-warnings.ts';
@@ -46,6 +47,8 @@ export async function createPolicyKey(
         `${path} exists, and is never overwritten; ${next}. "muster key show" prints its public key`,
       );
     });
+    const warning = await stagedKeyWarning(path);
+    if (warning !== undefined) invocation.warn(warning);
     if (folder !== undefined && !isTeamFolder(folder)) await listNewPolicyKey(folder, publicKey, isNext, invocation);
     return { path, publicKey, previous, hasFormer };
   });

@@ -1,9 +1,10 @@
 /** The files that `muster invite` writes for a cluster. */
 
 import { type BigIntStats, fstatSync } from 'node:fs';
-import { realpath, stat } from 'node:fs/promises';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { stat } from 'node:fs/promises';
+import { join, resolve, sep } from 'node:path';
 import { printable } from '../../base/text.ts';
+import { realPathOf } from '../../platform/files/real-path.ts';
 import type { InviteArguments } from '../invitation/arguments.ts';
 import { readOutput } from '../invitation/own-settings.ts';
 import {
@@ -56,12 +57,6 @@ export async function targetProblem(
   return existing?.ok === false ? existing.error : undefined;
 }
 
-/** Returns an error message, safe to print, if Git would add the file that gets the private keys. */
-export function exposedKeysProblem(file: string | undefined, folder: string): string | undefined {
-  if (file === undefined || !isInPublicValues(file, folder)) return undefined;
-  return `${printable(file)} would have private keys, and Git adds that folder; give --secret-file a file outside it`;
-}
-
 export function isInPublicValues(file: string, folder: string): boolean {
   return resolve(file).startsWith(resolve(folder, PUBLIC_VALUES) + sep);
 }
@@ -69,8 +64,7 @@ export function isInPublicValues(file: string, folder: string): boolean {
 /** Returns a string that is the same for all paths to one file, even if the file does not exist yet. */
 async function identityOf(path: string): Promise<string> {
   const found = await stat(path, { bigint: true }).catch(() => undefined);
-  if (found !== undefined) return inodeOf(found);
-  return join(await realpath(dirname(path)).catch(() => dirname(path)), basename(path));
+  return found === undefined ? realPathOf(path) : inodeOf(found);
 }
 
 function inodeOf({ dev, ino }: BigIntStats): string {

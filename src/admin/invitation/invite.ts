@@ -9,12 +9,13 @@ import { type FolderKeys, readPolicyKeys } from '../folder/keys.ts';
 import { type LockedList, whileListLocked } from '../folder/list-file.ts';
 import { recordCertificates } from '../folder/recorded-certificates.ts';
 import { readRemoval } from '../folder/removals.ts';
-import { exposedKeysProblem, isInPublicValues, targetProblem } from '../folder/targets.ts';
+import { isInPublicValues, targetProblem } from '../folder/targets.ts';
 import type { AdminInvocation } from '../invocation.ts';
 import { bootstrapNotice, endpointNotice, movedNotice } from './advice.ts';
 import { DEFAULT_SECRET_NAME, type InviteArguments } from './arguments.ts';
 import { bootstrapPeersOf } from './bootstrap-peers.ts';
 import type { InvitationKeys, KeyRequest } from './cluster-keys.ts';
+import { exposedKeysProblem, redirectedFile } from './exposed-keys.ts';
 import { foreignFileProblem } from './foreign-files.ts';
 import { completed, listedReach, portNotices } from './invitation.ts';
 import { keptKeys, unlistedProblem } from './kept-keys.ts';
@@ -45,7 +46,7 @@ export interface Invited {
 type KeySource = (request: KeyRequest) => Promise<Result<InvitationKeys, string>>;
 
 interface Inviting {
-  /** The file that gets the private keys, unless they are printed or stay in a Secret. */
+  /** The file that gets the private keys, unless they go to a terminal or a pipe, or stay in a Secret. */
   readonly keyFile: string | undefined;
   readonly now: Date;
   readonly asked: Asked;
@@ -78,8 +79,8 @@ export async function inviteCluster(
     if (!locked.ok) return locked;
     const listed = locked.value.list.clusters.find(({ id }) => id === given.id);
     const staysInSecret = given.keepsKeys && listed?.secretName !== undefined;
-    const keyFile = given.secret?.file ?? (staysInSecret ? undefined : given.output);
-    const exposed = exposedKeysProblem(keyFile, folder);
+    const keyFile = given.secret?.file ?? (staysInSecret ? undefined : (given.output ?? (await redirectedFile(given))));
+    const exposed = keyFile === undefined ? undefined : await exposedKeysProblem(keyFile, folder, given);
     if (exposed !== undefined) return err(exposed);
     const inviting = { keyFile, now, asked, invocation, folderKeys: policyKeys.value, keysFor: source.value };
     return addCluster(folder, locked.value, given, inviting);

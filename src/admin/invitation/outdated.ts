@@ -12,7 +12,7 @@ import { type Differences, differences, outdatedWarning } from '../differences.t
 import { summaryOfDirective } from '../directives/contents.ts';
 import { type Opened, openAuthServer } from '../directives/open-server.ts';
 import type { InvitedCluster } from '../folder/cluster-list.ts';
-import { ADMINS, CLUSTER_LIST, isTeamFolder, POLICY_KEY } from '../folder/files.ts';
+import { ADMINS, CLUSTER_LIST, FIRST_POLICY, folderHas, isTeamFolder, POLICY_KEY } from '../folder/files.ts';
 import { keyIn } from '../folder/keys.ts';
 import { readClusterList } from '../folder/list-file.ts';
 import { isShared } from '../folder/shared.ts';
@@ -37,7 +37,8 @@ export interface Asked {
 
 /**
  * Asks the mesh for its state if the folder may be one of several clones. If no server can be asked, that causes only a
- * warning: an invitation must also work for a mesh that is down.
+ * warning: an invitation must also work for a mesh that is down. A mesh without sign-in has no server to ask, so there
+ * is no warning unless a server responds or the folder shows that the mesh has sign-in.
  */
 export async function askMesh(folder: string, invocation: AdminInvocation): Promise<Asked> {
   // Ignore a damaged list here, because the invitation itself reports it.
@@ -50,9 +51,12 @@ export async function askMesh(folder: string, invocation: AdminInvocation): Prom
   const refused = new Map(list.clusters.filter(({ revoked }) => revoked).map((each) => [each.id, 'it is revoked']));
   const passedOver: string[] = [];
   const run = { ...invocation, warn: (text: string) => void passedOver.push(text), ended: ended.signal };
-  const mesh = key && (await openAuthServer({ folder, list }, { key, refused }, run).catch(() => undefined));
+  let hasSignIn = isTeamFolder(folder) || folderHas(folder, FIRST_POLICY);
+  const sources = { folder, list, onResponse: () => (hasSignIn = true) };
+  const mesh = key && (await openAuthServer(sources, { key, refused }, run).catch(() => undefined));
   clearTimeout(limit);
   ended.abort();
+  if (!hasSignIn) return {};
   for (const text of passedOver) invocation.warn(text);
   if (mesh !== undefined) return { mesh };
   const cause = key ? 'cannot ask the mesh' : `the folder has no ${POLICY_KEY} with which to ask the mesh`;

@@ -1,9 +1,10 @@
+import { stagedKeyWarning } from '../../admin/folder/git.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { codeOf, fileErrorReason } from '../../platform/files/read.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
 import { createKeyFile, readKeyFile } from '../../platform/security/key-file.ts';
 import { newUserKey, publicKeyOf } from '../../platform/security/user-key.ts';
-import { attempt } from '../terminal/complain.ts';
+import { attempt, warn } from '../terminal/complain.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
 
 /** `muster key new`: writes a private key, and prints the line for the policy or a users file. */
@@ -19,6 +20,8 @@ export async function runKeyNew(path: string): Promise<ExitCode> {
           : `${path} cannot be written: ${fileErrorReason(error)}`,
       );
     });
+    const warning = await stagedKeyWarning(path);
+    if (warning !== undefined) warn('muster key new', warning);
     process.stderr.write(
       `Wrote ${printable(path)}. Keep it secret, and add this line to your entry in the policy or in a users file:\n`,
     );

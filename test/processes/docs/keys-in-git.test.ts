@@ -136,3 +136,89 @@ test('an invitation into a subfolder that Git otherwise adds stages no key', () 
   expect(stagedKeys()).toEqual([]);
   expect(run('git ls-files')).toMatch(/^acme\/certificates\/.*two/m);
 });
+
+/** A repository with a committed mesh folder. `attempt` returns the output and the exit code of a command. */
+function committedMesh() {
+  const repo = repository();
+  const commit = () => repo.run('git add -A; git -c user.name=a -c user.email=a@example.com commit --quiet -m a');
+  repo.run('muster init acme');
+  commit();
+  return { ...repo, commit, attempt: (command: string) => repo.run(`{ ${command}; } 2>&1 || echo "exit $?"`) };
+}
+
+const INVITE = 'muster invite eu --host 127.0.0.1 --auth-port 1';
+
+test.each([
+  ['-o eu.yaml', 'true', '--output acme/eu.yaml'],
+  ['--secret-file secret.yaml -o values.yaml', 'true', '--secret-file acme/eu-keys.yaml'],
+  ['-o acme/eu.sops.yaml', 'true', '--output acme/eu.yaml'],
+  ['-o acme/eu.sops.yaml', "echo '*.log' > acme/.gitignore", '--output acme/eu.yaml'],
+  ['-o acme/eu.yaml', 'touch acme/eu.yaml; git add --force acme/eu.yaml', '--output acme/eu-plain.yaml'],
+  ['-o acme/link.yaml', 'touch eu.yaml; ln -s ../eu.yaml acme/link.yaml', '--output acme/eu.yaml'],
+  ['--secret-file keys.yaml -o acme/eu-keys.yaml', 'true', '--secret-file acme/eu-keys-plain.yaml'],
+  ['> eu.yaml', 'touch eu.yaml', '--output acme/eu.yaml'],
+])('invite %s after "%s" changes nothing, and its advice stages no key', (flags, prepare, advice) => {
+  const { run, attempt, commit, keysOnDisk, stagedKeys } = committedMesh();
+  run(`${prepare}; echo > other`);
+  commit();
+  const before = keysOnDisk();
+  expect(attempt(`${INVITE} ${flags}`)).toMatch(new RegExp(`nothing was changed. Use "${advice}".*\nexit 1\n$`));
+  expect([run('git status --porcelain'), keysOnDisk()]).toEqual(['', before]);
+
+  run(`${INVITE} ${advice}`);
+  expect(keysOnDisk()).toContain(`./${advice.split(' ')[1]}`);
+  expect(stagedKeys()).toEqual([]);
+});
+
+test('an invitation that keeps its keys in a file that Git would add is moved as advised, and keeps them', () => {
+  const { run, attempt, stagedKeys } = committedMesh();
+  const key = 'grep -A2 "BEGIN PRIVATE KEY"';
+  const before = run(`${INVITE} -o acme/eu.yaml; mv acme/eu.yaml .; ${key} eu.yaml`);
+  expect(attempt('muster invite eu --keep-keys -o eu.yaml')).toContain('Move it to acme/eu.yaml, and use "--output');
+  expect(run(`mv eu.yaml acme; muster invite eu --keep-keys --output acme/eu.yaml; ${key} acme/eu.yaml`)).toBe(before);
+  expect(stagedKeys()).toEqual([]);
+});
+
+test.each([
+  ['the repository ignores', 'echo eu.yaml > .gitignore', '-o eu.yaml'],
+  ['a pattern of the user exempts', "echo '!/*.yaml' >> acme/.gitignore", '-o acme/eu.yaml'],
+  ['is a redirect into the folder', "echo '*.log' > acme/.gitignore", '> acme/eu.yaml'],
+])('an invitation into a file that %s is written, and stages no key', (_, prepare, flags) => {
+  const { run, keysOnDisk, stagedKeys } = committedMesh();
+  run(`${prepare}; ${INVITE} ${flags}`);
+  expect(keysOnDisk().filter((file) => file.endsWith('eu.yaml'))).toHaveLength(1);
+  expect(stagedKeys()).toEqual([]);
+});
+
+test('a name for encrypted files can be committed later, also if the folder had no repository or .gitignore', () => {
+  const { run } = repository();
+  run(`rm -rf .git; muster init acme; echo '*.log' > acme/.gitignore; ${INVITE} -o acme/eu.sops.yaml`);
+  expect(run('git init --quiet; git add -A; git ls-files')).toContain('acme/eu.sops.yaml');
+});
+
+test.each([
+  ['is missing', 'PATH=/nowhere'],
+  ['fails', 'GIT_DIR=/nowhere'],
+])('if Git %s, the commands write their keys without a word about it', (_, variable) => {
+  const { attempt, keysOnDisk } = committedMesh();
+  const commands = [`${INVITE} -o eu.yaml`, 'muster key new own.key', 'muster policy init --key team.key'];
+  expect(attempt(`export ${variable}; ${commands.join(' && ')}`)).not.toMatch(/Git|exit/);
+  expect(keysOnDisk()).toEqual(expect.arrayContaining(['./eu.yaml', './own.key', './team.key']));
+});
+
+test.each(['key new', 'policy init --key'])('muster %s warns only of a file that Git would add', (command) => {
+  const { attempt, stagedKeys } = committedMesh();
+  expect(attempt(`muster ${command} acme/own.key`)).not.toMatch(/Git|exit/);
+  const output = attempt(`muster ${command} own.key`);
+  expect(output).toContain('warning: Git would add own.key');
+  expect(output).not.toContain('exit');
+  expect(stagedKeys()).toEqual(['own.key']);
+});
+
+test('invite warns that a committed folder may be outdated only if the mesh has sign-in', () => {
+  const { run, attempt } = committedMesh();
+  run(`${INVITE} -o acme/eu.yaml`);
+  const again = `${INVITE} --keep-keys -o acme/eu.yaml`;
+  expect(attempt(again)).not.toMatch(/sign-in server|outdated|exit/);
+  expect(attempt(`touch acme/policy.yaml; ${again}`)).toMatch(/no usable sign-in server at eu.*may be outdated/s);
+});
