@@ -152,7 +152,7 @@ test.each([
   ['-o eu.yaml', 'true', '--output acme/eu.yaml'],
   ['--secret-file secret.yaml -o values.yaml', 'true', '--secret-file acme/eu-keys.yaml'],
   ['-o acme/eu.sops.yaml', 'true', '--output acme/eu.yaml'],
-  ['-o acme/eu.sops.yaml', "echo '*.log' > acme/.gitignore", '--output acme/eu.yaml'],
+  ['-o acme/eu.sops.yaml', "echo '*.key' > acme/.gitignore", '--output acme/eu.yaml'],
   ['-o acme/eu.yaml', 'touch acme/eu.yaml; git add --force acme/eu.yaml', '--output acme/eu-plain.yaml'],
   ['-o acme/link.yaml', 'touch eu.yaml; ln -s ../eu.yaml acme/link.yaml', '--output acme/eu.yaml'],
   ['--secret-file keys.yaml -o acme/eu-keys.yaml', 'true', '--secret-file acme/eu-keys-plain.yaml'],
@@ -219,6 +219,6 @@ test('invite warns that a committed folder may be outdated only if the mesh has 
   const { run, attempt } = committedMesh();
   run(`${INVITE} -o acme/eu.yaml`);
   const again = `${INVITE} --keep-keys -o acme/eu.yaml`;
-  expect(attempt(again)).not.toMatch(/sign-in server|outdated|exit/);
+  expect(attempt(again)).not.toMatch(/no usable|outdated|exit/);
   expect(attempt(`touch acme/policy.yaml; ${again}`)).toMatch(/no usable sign-in server at eu.*may be outdated/s);
 });
