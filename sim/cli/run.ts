@@ -4,7 +4,7 @@ import type { Runs } from '../measure/run-data.ts';
 import { renderTable } from '../report/table.ts';
 import { writeReport } from '../report/write-report.ts';
 import { COLUMNS, EventLines } from '../run/event-lines.ts';
-import { excessOfDeeds } from '../run/plan.ts';
+import { excessOf } from '../run/plan.ts';
 import { type RunOutcome, runScenario, UnplayableError } from '../run/run.ts';
 import { loadScenario } from '../scenario/files.ts';
 import { BROKE, complain, FlagReader, type GivenFlags, notify, SUCCEEDED } from './flags.ts';
@@ -35,7 +35,7 @@ export async function runSimRun({ scenario: name, flags, trace = false }: SimRun
   const scenario = loaded.value;
   const lack = lackOfMemory(nodes ?? scenario.nodes, false);
   if (lack !== undefined) return complain([`--nodes: ${lack}`]);
-  const excess = excessOfDeeds(scenario, nodes ?? scenario.nodes);
+  const excess = excessOf(scenario, nodes ?? scenario.nodes);
   if (excess !== undefined) return complain([`${printable(name)}: ${excess}`]);
   const progress = progressBar(printable(name));
   const outcomes: RunOutcome[] = [];

@@ -1,3 +1,5 @@
+import { millis } from '../../src/base/brands.ts';
+import { formatDuration } from '../../src/base/duration.ts';
 import { type Random, seededRandom } from '../../src/base/random.ts';
 import type { Action } from '../faults/action.ts';
 import { type HostDeed, isHostDeed, namedBy, newcomersOf, type ScenarioAction } from '../scenario/action.ts';
@@ -5,6 +7,10 @@ import { expectedHosts } from '../scenario/expectation.ts';
 import { type HostSet, numberOf, placesOf, resolveHosts, resolvePlace } from '../scenario/hosts.ts';
 import { MAX_STEPS } from '../scenario/parse.ts';
 import type { Scenario, Step } from '../scenario/scenario.ts';
+import { configOf } from '../scenario/settings.ts';
+
+/** The most gossip intervals of all nodes together. So many take hours to compute. */
+const MAX_CYCLES = 100_000_000;
 
 /** An action with its time, ms from the start of the scenario. */
 export interface PlannedDeed {
@@ -23,15 +29,24 @@ export function planDeeds(scenario: Scenario, stage: Stage): readonly PlannedDee
   return scenario.steps.flatMap((step) => planStep(step, stage));
 }
 
-/** Returns a message if the repetitions of a scenario's steps add up to too many in a mesh of this size. */
-export function excessOfDeeds({ steps }: Scenario, nodes: number): string | undefined {
+/** The time at which a run ends: after its `run` time, and a gossip interval after its last action. */
+export function endOf({ run, settings }: Scenario, deeds: readonly PlannedDeed[]): number {
+  const { gossipInterval } = configOf(settings).config;
+  return deeds.reduce<number>((last, { at }) => Math.max(last, at + gossipInterval), run);
+}
+
+/** Returns a message if a scenario has too many actions, or runs for too long, in a mesh of this size. */
+export function excessOf(scenario: Scenario, nodes: number): string | undefined {
   const stage = { nodes, random: seededRandom(1) };
   let count = 0;
-  for (const step of steps) {
+  for (const step of scenario.steps) {
     count += planStep(step, stage).length;
     if (count > MAX_STEPS) return `expected at most ${MAX_STEPS} steps, counting each repetition`;
   }
-  return undefined;
+  const end = millis(endOf(scenario, planDeeds(scenario, stage)));
+  const longest = millis(Math.floor(MAX_CYCLES / nodes) * configOf(scenario.settings).config.gossipInterval);
+  if (end <= longest) return undefined;
+  return `expected a run of at most ${formatDuration(longest)} for ${nodes} nodes, got ${formatDuration(end)}`;
 }
 
 function planStep({ when, deed }: Step, { nodes, random }: Stage): readonly PlannedDeed[] {

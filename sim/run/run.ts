@@ -16,7 +16,7 @@ import type { NetworkName, Scenario } from '../scenario/scenario.ts';
 import { configOf } from '../scenario/settings.ts';
 import { judgeOf, resultOf } from './expect.ts';
 import type { ExpectationResult } from './judge.ts';
-import { actionsOf, type PlannedDeed, planDeeds, type Stage, sizesOf } from './plan.ts';
+import { actionsOf, endOf, type PlannedDeed, planDeeds, type Stage, sizesOf } from './plan.ts';
 import { SETTLE_CYCLES, settle } from './settle.ts';
 
 /** Up to this many nodes, messages are encoded and decoded by default. */
@@ -110,7 +110,7 @@ export function runScenario(scenario: Scenario, options: RunOptions): RunOutcome
     acted.push((action) => judge.acted?.(action));
     world.listen((step) => judge.stepped?.(step));
   }
-  const end = deeds.reduce<number>((last, { at }) => Math.max(last, at + config.gossipInterval), scenario.run);
+  const end = endOf(scenario, deeds);
   const violations: string[] = [];
   try {
     const settles = options.settles ?? true;

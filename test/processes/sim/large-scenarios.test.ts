@@ -15,3 +15,16 @@ test.for([
   await writeFile(file, `nodes 2\nrun 2s\n${steps}`);
   expect(await runMuster(['sim', 'run', file])).toMatchObject({ code, stderr: expect.stringMatching(stderr) });
 });
+
+test.for([
+  'run 99999999h',
+  'run 2s\nat 99999999h heal',
+  'run 2s\neach 99999999h from 1s restart all',
+  'run 2s\nevery 9999999h from 1s to 99999999h heal',
+  'run 9999h\nset gossipInterval 10ms',
+])('scenario limits: %j is refused before it runs', async (lines, context) => {
+  const file = join(await agentsOf(context).directory(), 'long.txt');
+  await writeFile(file, `nodes 2\n${lines}\n`);
+  const stderr = expect.stringMatching(/expected a run of at most \w+ for 2 nodes, got \d+d/);
+  expect(await runMuster(['sim', 'run', file])).toMatchObject({ code: 2, stderr });
+});
