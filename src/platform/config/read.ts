@@ -66,7 +66,14 @@ export function readSettings(
     for (const [key, errors] of invalid) if (isUsed(key, draft)) problems.push(...errors);
     return { draft, problems };
   };
-  return withFile(readFile(input, (head) => withFile(head).problems));
+  const file = readFile(input, (head) => withFile(head).problems);
+  const { draft, problems } = withFile(file);
+  return { draft, problems: file.isHead === true ? problems.map(withLowerBound) : problems };
+}
+
+/** Corrects the count at the end of a message, because the rest of the file may have more. */
+function withLowerBound(problem: ConfigProblem): ConfigProblem {
+  return { ...problem, message: problem.message.replace(/, got (\d+)$/, ', got at least $1') };
 }
 
 type Given<Fields> = { readonly [Name in keyof Fields]?: Exclude<Fields[Name], undefined> };
@@ -84,10 +91,11 @@ export function configFileOf({ flags, env }: Pick<ConfigInput, 'flags' | 'env'>)
   return variable === '' ? undefined : variable;
 }
 
+/** Returns only the head of a large file, with `isHead`, if that already has a mistake. */
 function readFile(
   { flags, env, readFile }: ConfigInput,
   problemsWith: (file: Layer) => readonly ConfigProblem[],
-): Layer {
+): Layer & { readonly isHead?: true } {
   const path = configFileOf({ flags, env });
   if (path === undefined) return { given: new Map(), problems: [] };
   let content: string;
@@ -104,7 +112,8 @@ function readFile(
   }
   const head = headOf(content);
   const first = head === undefined ? undefined : readFileLayer(ALL_SETTING_LIST, path, head);
-  if (first && problemsWith(first).some(({ source }) => source.startsWith(`${path}:`))) return first;
+  if (first && problemsWith(first).some(({ source }) => source.startsWith(`${path}:`)))
+    return { ...first, isHead: true };
   return readFileLayer(ALL_SETTING_LIST, path, content);
 }
 

@@ -307,6 +307,14 @@ describe('lists and labels', () => {
   it('are limited in number', () => {
     expect(Object.keys(configOf({ flags: { label: labels(64) } }).cluster.labels)).toHaveLength(64);
     expect(linesOf({ flags: { label: labels(65) } })).toEqual(['--label: must be at most 64 labels, got 65']);
+    const inFile = (count: number) =>
+      linesOf({
+        file: `cluster:\n  labels:\n${labels(count)
+          .map((pair) => `    ${pair.replace('=', ': ')}\n`)
+          .join('')}`,
+      });
+    expect(inFile(4_000)).toEqual([expect.stringMatching(/must be at most 64 labels, got 4000$/)]);
+    expect(inFile(30_000)).toEqual([expect.stringMatching(/must be at most 64 labels, got at least 4998$/)]);
   });
 
   it('are limited in size, together with the endpoint', () => {
