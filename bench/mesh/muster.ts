@@ -1,6 +1,7 @@
 import { fork, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { get } from 'node:http';
+import { tmpdir } from 'node:os';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { makeCa, makeNodeCertificate, tlsSettings } from '../../test/helpers/platform/certificates.ts';
@@ -55,10 +56,13 @@ export function musterProgram(
         '--log-format',
         'json',
       ];
+      // All runs use the same ids, so the default data folder would carry members from one run into the next.
+      const data = mkdtempDisposableSync(`${tmpdir()}/muster-bench-`);
       const child = spawn(process.execPath, [file, 'agent', ...settings, ...pace, ...joining(join)], {
-        env: { ...withoutSettings(), ...asInTheImage(), ...certificates?.get(id) },
+        env: { ...withoutSettings(), ...asInTheImage(), ...certificates?.get(id), MUSTER_DATA_DIR: data.path },
         stdio: ['ignore', 'pipe', 'inherit'],
       });
+      child.once('exit', () => data.remove());
       const { gossip, http } = await new Promise<{ gossip: string; http: string }>((resolve, reject) => {
         createInterface({ input: child.stdout }).on('line', (text) => {
           const line = JSON.parse(text) as Line;

@@ -15,16 +15,22 @@ x-web: &web
 services:
   a:
     <<: *agent
-    volumes: [{ type: bind, source: ./demo/a.yaml, target: /muster.yaml, read_only: true }]
+    volumes:
+      - { type: bind, source: ./demo/a.yaml, target: /muster.yaml, read_only: true }
+      - { type: bind, source: ./demo/a, target: /var/lib/muster }
     environment: { <<: *settings, MUSTER_SERVICE_URL: "http://web-a", MUSTER_SERVICE_CHECK_URL: "http://web-a" }
     ports: ["127.0.0.1:8080:8080"]
   b:
     <<: *agent
-    volumes: [{ type: bind, source: ./demo/b.yaml, target: /muster.yaml, read_only: true }]
+    volumes:
+      - { type: bind, source: ./demo/b.yaml, target: /muster.yaml, read_only: true }
+      - { type: bind, source: ./demo/b, target: /var/lib/muster }
     environment: { <<: *settings, MUSTER_SERVICE_URL: "http://web-b", MUSTER_SERVICE_CHECK_URL: "http://web-b" }
   c:
     <<: *agent
-    volumes: [{ type: bind, source: ./demo/c.yaml, target: /muster.yaml, read_only: true }]
+    volumes:
+      - { type: bind, source: ./demo/c.yaml, target: /muster.yaml, read_only: true }
+      - { type: bind, source: ./demo/c, target: /var/lib/muster }
     environment: { <<: *settings, MUSTER_SERVICE_URL: "http://web-c", MUSTER_SERVICE_CHECK_URL: "http://web-c" }
   web-a: *web
   web-b: *web

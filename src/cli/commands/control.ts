@@ -57,8 +57,8 @@ Examples:
     .action(lazily(async () => (await import('../control/membership.ts')).runForget));
 }
 
-const LASTING_HELP = `Changes last until the agent stops. With --data-dir, they last until the labels
-in its configuration change. Without authentication the agent needs
+const LASTING_HELP = `With a data folder, changes last until the labels in the configuration change,
+and otherwise until the agent stops. Without authentication the agent needs
 --http-allow-writes. With --replicated, labels come only from the configuration.
 ${TOKEN_HELP}`;
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runAgent } from '../../agent/agent.ts';
+import { defaultDataFolder } from '../../agent/data-folder.ts';
 import { hasAuthServer, loadAuthConfig } from '../../platform/config/auth.ts';
 import type { Draft } from '../../platform/config/draft.ts';
 import { WAIT_VARIABLE } from '../../platform/config/layer.ts';
@@ -11,7 +12,6 @@ import { configInput } from '../../platform/process/config-input.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
 import { misconfigured } from '../../platform/process/life-cycle.ts';
 import { AuthServerProcess } from './auth-server.ts';
-import { defaultDataFolder } from './data-folder.ts';
 
 /**
  * `muster up`: runs the agent in this process, and the auth server in a second one if the cluster has one.

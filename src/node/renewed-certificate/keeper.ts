@@ -31,6 +31,7 @@ const START_PATIENCE_MS = 60_000;
 
 export interface RenewedCertificateKeeperOptions {
   readonly config: EffectiveConfig;
+  readonly readOnlyDataDir?: string | undefined;
   readonly tls: MeshTls;
   readonly directives: Pick<NodeDirectives, 'current' | 'hasKeys' | 'onChange'>;
   readonly bootstrap: Pick<BootstrapAddresses, 'resolve' | 'targets'>;
@@ -94,8 +95,8 @@ export class RenewedCertificateKeeper {
    * @throws {Error} if the files cannot be used
    */
   async open(): Promise<void> {
-    const { tls, config } = this.#options;
-    await tls.open({ mayHaveExpired: true, kept: await readKeptCertificate(config.dataDir) });
+    const { tls, config, readOnlyDataDir } = this.#options;
+    await tls.open({ mayHaveExpired: true, kept: await readKeptCertificate(config.dataDir ?? readOnlyDataDir) });
   }
 
   /**

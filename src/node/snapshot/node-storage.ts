@@ -18,7 +18,9 @@ import type { UnusedSnapshot } from './unused-snapshot.ts';
 const STATE_KEY = 'state';
 const HISTORY = { key: HISTORY_KEY, beyondBytes: MAX_BYTES_BESIDE_HISTORY };
 
-interface NodeStorageOptions extends Pick<NodeOptions, 'config' | 'logger' | 'metrics'>, StateParts {
+interface NodeStorageOptions
+  extends Pick<NodeOptions, 'config' | 'logger' | 'metrics' | 'readOnlyDataDir'>,
+    StateParts {
   readonly metadata: OwnMetadata;
   /** Publishes whether the state Secret works. */
   readonly report: (keepsState: boolean) => void;

@@ -15,6 +15,7 @@ import { UnusedSnapshot } from './unused-snapshot.ts';
 
 export interface RestoreOptions {
   readonly config: EffectiveConfig;
+  readonly readOnlyDataDir?: string | undefined;
   readonly logger: Logger;
   /** The node's own metadata, into which the saved values are restored. */
   readonly metadata: OwnMetadata;
@@ -87,10 +88,12 @@ export async function restore(options: RestoreOptions): Promise<Restored> {
   };
 }
 
-async function read({ config, logger, directives, now, trust }: RestoreOptions): Promise<SnapshotReading> {
-  if (config.dataDir === undefined) return { kind: 'none' };
+async function read(options: RestoreOptions): Promise<SnapshotReading> {
+  const { config, logger, directives, now, trust } = options;
+  const folder = config.dataDir ?? options.readOnlyDataDir;
+  if (folder === undefined) return { kind: 'none' };
   const defaultPort = config.sources['cluster.apiPort'].kind === 'default' ? config.cluster.apiPort : undefined;
-  const reading = await readSnapshot(config.dataDir, config.mesh, config.nodeId, new Date(now), defaultPort, trust());
+  const reading = await readSnapshot(folder, config.mesh, config.nodeId, new Date(now), defaultPort, trust());
   if (reading.kind === 'found') await directives.restore(reading.snapshot.directives ?? []);
   if (reading.kind === 'unusable') {
     const { code, problem, setAside } = reading;

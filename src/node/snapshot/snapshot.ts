@@ -24,7 +24,7 @@ import { toJson } from '../../wire/recording.ts';
 import type { KeptMetadata } from '../own-metadata.ts';
 import { EARLIER_MESH, isFromEarlierMesh, MESH_TRUST, type MeshTrust } from './mesh-trust.ts';
 
-const SNAPSHOT_FILE = 'snapshot.json';
+export const SNAPSHOT_FILE = 'snapshot.json';
 /**
  * The format number of the snapshot. Do not raise it for a new field: after a rollback, the older agent then ignores
  * that field and keeps its members.

@@ -104,7 +104,8 @@ export const SETTINGS = {
     flag: '--data-dir',
     placeholder: 'directory',
     kind: PATH,
-    defaultWords: 'none (memory only); with muster up, muster/MESH/ID in $XDG_STATE_HOME or ~/.local/state',
+    defaultWords:
+      'muster/MESH/ID in $XDG_STATE_HOME or ~/.local/state; none (memory only) without certificates, with --replicated or with a state Secret',
     summary: 'Directory where the agent saves its memberlist, so that it can rejoin without a bootstrap address.',
     advice: 'It also keeps the labels, endpoint and port that were changed over HTTP.',
   },

@@ -61,8 +61,8 @@ export function startMuster(
     options.program ?? MUSTER,
     ...args,
   ];
-  // Tests reuse the names of meshes and members, so `muster up` must not keep its state in a shared home.
-  const state = args[0] === 'up' ? mkdtempSync(join(tmpdir(), 'muster-state-')) : undefined;
+  // Tests reuse the names of meshes and members, so an agent must not keep its state in a shared home.
+  const state = args[0] === 'up' || args[0] === 'agent' ? mkdtempSync(join(tmpdir(), 'muster-state-')) : undefined;
   const child = spawn(command[0] ?? process.execPath, command.slice(1), {
     env: { ...Object.fromEntries(inherited), NODE_V8_COVERAGE: COVERAGE, XDG_STATE_HOME: state, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe', ...(options.bound === true ? (['ipc'] as const) : [])],

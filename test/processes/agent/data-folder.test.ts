@@ -1,11 +1,13 @@
-import { copyFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { expect, test } from 'vitest';
-import { OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
+import { chmod, copyFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
+import { LOCAL_METADATA_PATH, OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
 import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
 import { AgentProcess, allHealthy } from '../../helpers/agent/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
+import { runMuster } from '../../helpers/general/program.ts';
 
 const FOLDER = 'home/.local/state/muster/acme';
 const PATIENTLY = { timeout: HANG_MS };
@@ -16,6 +18,15 @@ async function up(mesh: InvitedMesh, id: string, more: Record<string, string> = 
   const agent = new AgentProcess(id, [], { env, up: { file: mesh.path(`${id}.yaml`), http } });
   mesh.started.push(agent);
   return agent.ready();
+}
+
+async function agent(mesh: InvitedMesh, id: string, flags: readonly string[] = [], inside: readonly string[] = []) {
+  const env = { HOME: mesh.path('home'), XDG_STATE_HOME: '' };
+  const { gossip } = parse(await readFile(mesh.path(`${id}.yaml`), 'utf8'));
+  const own = ['--config', mesh.path(`${id}.yaml`), '--gossip-bind', gossip.advertise];
+  const started = new AgentProcess(id, [...own, ...flags], { env, inside });
+  mesh.started.push(started);
+  return started.ready();
 }
 
 async function stop(...agents: readonly AgentProcess[]): Promise<void> {
@@ -95,4 +106,56 @@ test('muster up: the agent runs with a warning if it cannot write to the home fo
   expect((await eu.get('/readyz')).status).toBe(200);
   eu.kill('SIGTERM');
   expect(await eu.exited).toMatchObject({ code: 0 });
+});
+
+test('muster agent: a revoked cluster stays out after all agents have restarted, also with muster up', async () => {
+  const mesh = await InvitedMesh.init({});
+  for (const id of ['eu', 'us']) await mesh.invite(id, {});
+  const [eu] = [await agent(mesh, 'eu'), await agent(mesh, 'us')];
+  await eu.waitFor(allHealthy('eu', 'us'), HANG_MS, 'both have joined');
+  await outputOf(['revoke', 'us', '--yes', '--dir', mesh.path('acme'), '--http', eu.http]);
+  for (const start of [agent, up]) {
+    await stop(...mesh.started);
+    await rm(mesh.path(`${FOLDER}/us`), { recursive: true });
+    await expectRefused(await start(mesh, 'eu'), await start(mesh, 'us'));
+  }
+});
+
+test('muster agent: a replica, an agent without certificates and --print-config write nothing', async () => {
+  const mesh = await InvitedMesh.init({});
+  await mesh.invite('eu', {});
+  const env = { HOME: mesh.path('home'), XDG_STATE_HOME: '' };
+  await stop(await agent(mesh, 'eu', ['--replicated']), await new AgentProcess('plain', [], { env }).ready());
+  const printed = await runMuster(['agent', '--config', mesh.path('eu.yaml'), '--print-config'], { env });
+  expect(printed).toMatchObject({ code: 0, stdout: expect.not.stringContaining(mesh.path('home')) });
+  expect(await readdir(mesh.folder)).not.toContain('home');
+});
+
+async function expectOnlyOneWarning(eu: AgentProcess): Promise<void> {
+  const labelled = await eu.send('PATCH', LOCAL_METADATA_PATH, { labels: { tier: 'gold' } });
+  expect([labelled.status, labelled.headers.get('x-warning-code')]).toEqual([200, null]);
+  expect(await (await eu.get('/readyz')).text()).not.toMatch(/snapshot|restart/i);
+  expect(await (await eu.get('/metrics')).text()).not.toMatch(/^muster_snapshot_writes_total.* [1-9]/m);
+  await stop(eu);
+  const aboutFiles = eu.log.filter(({ code = '' }) => /FOLDER|SNAPSHOT|HISTORY|STORED/.test(code));
+  expect(aboutFiles).toMatchObject([{ code: 'NO_DATA_FOLDER', level: 'warn' }]);
+}
+
+test('muster agent: it runs from memory with one warning and no alert if it cannot create the folder', async () => {
+  const mesh = await InvitedMesh.init({});
+  await mesh.invite('eu', {});
+  await writeFile(mesh.path('home'), '');
+  await expectOnlyOneWarning(await agent(mesh, 'eu'));
+});
+
+test('muster agent: it obeys a revocation in a default folder that it can no longer write', async () => {
+  const mesh = await afterRevocation();
+  await rm(mesh.path(`${FOLDER}/us`), { recursive: true });
+  await chmod(mesh.path(`${FOLDER}/eu`), 0o500);
+  onTestFinished(async () => chmod(mesh.path(`${FOLDER}/eu`), 0o700));
+  // Root could write the folder with its capabilities.
+  const asUser = process.getuid?.() === 0 ? ['setpriv', '--bounding-set=-dac_override'] : [];
+  const eu = await agent(mesh, 'eu', [], asUser);
+  await expectRefused(eu, await agent(mesh, 'us'));
+  await expectOnlyOneWarning(eu);
 });
