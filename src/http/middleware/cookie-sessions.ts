@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import { ExpiringMap } from './expiring-map.ts';
 
 /** The most sessions that are remembered as ended before their expiry. */
-const ENDED_ENTRIES = 100_000;
+export const ENDED_ENTRIES = 100_000;
 
 const CIPHER = 'aes-256-gcm';
 const KEY_BYTES = 32;

@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import type { Authentication } from '../access/authenticator.ts';
 import { SESSION_LIFETIME_MS } from '../access/sessions.ts';
-import { CookieSessions } from '../middleware/cookie-sessions.ts';
+import { CookieSessions, ENDED_ENTRIES } from '../middleware/cookie-sessions.ts';
+import { ExpiringMap } from '../middleware/expiring-map.ts';
 
 const SESSION = z.object({ id: z.uuid(), expiresAt: z.number() });
 
@@ -14,6 +15,7 @@ export function readerSessions(
   now: () => number,
   secretOf: (digest: string) => string | undefined,
 ): Authentication['sessions'] {
+  const ended = new ExpiringMap<true>(ENDED_ENTRIES);
   const cookiesOf = (digest: string): CookieSessions<object> | undefined => {
     const secret = secretOf(digest);
     return secret === undefined ? undefined : new CookieSessions(SESSION_LIFETIME_MS, now, () => `reader ${secret}`);
@@ -29,14 +31,16 @@ export function readerSessions(
     read(cookie) {
       const [token = '', sealed] = cookie.split('.', 2);
       try {
-        const { id, expiresAt } = SESSION.parse(cookiesOf(token)?.read(sealed));
-        const latest = now() + SESSION_LIFETIME_MS;
-        return { kind: 'session', rights: 'read', token, id, expiresAt: Math.min(expiresAt, latest) };
+        const session = SESSION.parse(cookiesOf(token)?.read(sealed));
+        // The ID includes the token's digest, so that a forged cookie cannot end the session of another token.
+        const id = `${token}.${session.id}`;
+        if (ended.get(id, now()) === true) return undefined;
+        const expiresAt = Math.min(session.expiresAt, now() + SESSION_LIFETIME_MS);
+        return { kind: 'session', rights: 'read', token, id, expiresAt };
       } catch {
         return undefined;
       }
     },
-    // Other pods would not learn of a logout, so it only clears the cookie.
-    end: () => undefined,
+    end: ({ id, expiresAt }) => ended.set(id, true, expiresAt),
   };
 }
