@@ -2,7 +2,7 @@ import dns from 'node:dns';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { createServer as createTcpServer, Socket } from 'node:net';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
 import { listen } from '../../helpers/agent/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
@@ -12,6 +12,13 @@ const outcomeOf = async (url: string, ownAddress = '127.0.0.1:7946') =>
   (await probeUrl(url, ownAddress, 2_000)).outcome;
 const peerOutcome = async () => outcomeOf('https://peer.test', 'eu.test:7946');
 const resolveTo = (address: string) => vi.spyOn(dns.promises, 'lookup').mockResolvedValue([{ address }] as never);
+/** Other names do not exist, and the name server never replies for an empty address. */
+const resolveNames = (addresses: Record<string, string>) =>
+  vi.spyOn(dns.promises, 'lookup').mockImplementation((async (name: string) => {
+    if (addresses[name] === undefined) throw Object.assign(new Error(name), { code: 'ENOTFOUND' });
+    if (addresses[name] === '') await new Promise((resolve) => onTestFinished(() => resolve(undefined)));
+    return [{ address: addresses[name], family: 4 }];
+  }) as never);
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -80,10 +87,31 @@ test('URL check: a proxy that is down or forbids the request gives no verdict, b
       socket.on('error', () => undefined).once('data', () => socket.end(`HTTP/1.1 ${status} No\r\n\r\n`)),
     ),
   );
-  resolveTo('127.0.0.1');
+  resolveNames({ 'proxy.test': '127.0.0.1' });
   useProxyVariables({ HTTPS_PROXY: url.replace('127.0.0.1', 'proxy.test') });
   expect(await peerOutcome()).toBe('noConnection');
   for (status of [403, 520, 522, 530]) expect(await peerOutcome()).toBe('unknown');
   stop();
   expect(await peerOutcome()).toBe('unknown');
+});
+
+test('URL check: a proxy gets no request for a name with a local address, but for those that only it resolves', async () => {
+  const requested: unknown[] = [];
+  const proxy = createServer(({ url }, response) => response.end(String(requested.push(url))));
+  proxy.on('connect', ({ url }, socket) => socket.end(String(requested.push(url))));
+  const { url } = await listen(proxy);
+  useProxyVariables({ HTTP_PROXY: url, HTTPS_PROXY: url });
+  resolveNames({
+    'loopback.test': '127.0.0.1',
+    'link-local.test': '169.254.7.7',
+    'public.test': '192.0.2.1',
+    'silent.test': '',
+  });
+  for (const target of ['http://loopback.test/admin', 'https://loopback.test', 'http://link-local.test'])
+    expect(await outcomeOf(target, 'eu.test:7946'), target).toBe('unknown');
+  expect(requested).toEqual([]);
+
+  const allowed = ['http://public.test/', 'http://outside.test/', 'http://silent.test/', 'http://behind-silent.test/'];
+  for (const target of allowed) expect(await outcomeOf(target, 'eu.test:7946'), target).toBe('response');
+  expect(requested).toEqual(allowed);
 });
