@@ -1,5 +1,5 @@
 /**
- * Recognises the files that `muster sidecar` of 0.9.0 to 0.11.0 wrote. Users keep such folders in Git, so they are
+ * Recognises the files that `muster sidecar` of 0.9.0 to 0.12.0 wrote. Users keep such folders in Git, so they are
  * stored data, and repeating the command line over one must succeed.
  */
 import { existsSync } from 'node:fs';
@@ -29,9 +29,11 @@ export async function outdatedFiles(
 ): Promise<ReadonlyMap<string, string>> {
   const current = filesOf(plan);
   const warnings = new Map<string, string>();
-  // No release up to 0.11.0 wrote patches for the pod.
-  const unpatched = { ...plan, podPatches: [] };
-  const candidates = [...filesOf({ ...unpatched, ...given }), [ENTRY, filesOf(unpatched).get(ENTRY) ?? '']] as const;
+  // No release up to 0.12.0 wrote the namespace of a folder for Helm, and none up to 0.11.0 patches for the pod.
+  const unplaced = plan.manifest ? plan : { ...plan, namespace: undefined };
+  const unpatched = { ...unplaced, podPatches: [] };
+  const entries = [unpatched, unplaced].map((each) => [ENTRY, filesOf(each).get(ENTRY) ?? ''] as const);
+  const candidates = [...filesOf({ ...unpatched, ...given }), ...entries];
   for (const [name, text] of candidates) {
     const isManifest = name === plan.manifest?.name;
     const previous = name === 'route.yaml' && !isManifest ? text.replaceAll(ROUTE_DEFAULTS, '') : text;
@@ -48,10 +50,12 @@ export async function outdatedFiles(
   return warnings;
 }
 
-function adviceOn(name: string, { podPatches }: Plan): string {
+function adviceOn(name: string, { podPatches, manifest, namespace }: Plan): string {
   const remedy = 'delete it, and repeat this command';
   if (name === 'route.yaml')
     return `lacks the defaults of the API server, so Argo CD may show it as out of sync: ${remedy}`;
+  if (manifest === undefined && namespace !== undefined)
+    return `lacks the namespace, so "kubectl apply --kustomize" needs --namespace ${namespace}: ${remedy}`;
   return podPatches.length > 0
     ? `lacks the patch for your pod's grace period or requests: ${remedy}`
     : 'has a newTag, which keeps the old image when you upgrade the component: delete that line';

@@ -51,6 +51,7 @@ export function filesOf(plan: Plan): ReadonlyMap<string, string> {
   const patches = [...(port === undefined ? [] : [portPatch(port)]), ...plan.podPatches];
   const kustomization = [
     manifest ? namespaceEntry(namespace, manifest.text) : entry({ kind: 'Component' }, "For Helm's post-renderer."),
+    manifest ? '' : ownNamespaceEntry(namespace),
     resources.length > 0 ? entry({ resources }) : '',
     entry({ components }, 'The agent and its options. Their order matters.'),
     entry({ images: [plan.image] }, 'Without newTag or digest, the tag is the version of the component.'),
@@ -81,6 +82,23 @@ function namespaceEntry(namespace: string | undefined, manifest: string): string
   const metadata = { name: 'namespace', namespace };
   const transformer = entry({ apiVersion: 'builtin', kind: 'NamespaceTransformer', metadata, unsetOnly: true });
   return `# Objects that name another namespace keep it.\ntransformers:\n  - |\n${indented(transformer, 4)}`;
+}
+
+/**
+ * Returns the part of a Helm folder's kustomization.yaml that sets the namespace of Muster's objects. The post-renderer
+ * applies the folder to the chart's objects too, and one without a namespace belongs to that of the release, which may
+ * not be the workload's. So it selects by name.
+ */
+function ownNamespaceEntry(namespace: string | undefined): string {
+  if (namespace === undefined) return '';
+  const transformer = entry({
+    apiVersion: 'builtin',
+    kind: 'PatchTransformer',
+    metadata: { name: 'namespace' },
+    target: { name: 'muster-(agent|readers).*' },
+    patch: `${formatOperation(['add', '/metadata/namespace', namespace])}\n`,
+  });
+  return `# The namespace of Muster's objects. Give any object that you add its own.\ntransformers:\n  - |\n${indented(transformer, 4)}`;
 }
 
 function portPatch(port: number): string {

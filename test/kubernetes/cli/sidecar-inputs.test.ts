@@ -335,6 +335,17 @@ describe("Helm's plugin", () => {
     expect(render('login')).toMatchObject(WITH_AGENT);
   });
 
+  test('the command can be repeated over a folder without the namespace, as 0.12.0 wrote it', () => {
+    const flags = `--helm --service-url https://a.example.com --image ${IMAGE} --output apps/prod-ap`;
+    const write = (more = '') => run(`helm template chart | ${MUSTER} sidecar ap.yaml ${flags} ${more} 2>&1`);
+    write();
+    expect(write('--namespace auth')).toContain('lacks the namespace');
+    rmSync(join(FOLDER, 'kustomization.yaml'));
+    expect(write('--namespace auth')).not.toContain('warning');
+    const namespaces = objectsOf(run('kubectl kustomize apps/prod-ap')).map(({ metadata }) => metadata.namespace);
+    expect(new Set(namespaces)).toEqual(new Set(['auth']));
+  });
+
   test('one that was installed as in 0.9.0 keeps working', () => {
     cpSync('test/released/a34ebd9/throwaway-sidecar/component', at('apps/web/muster'), { recursive: true });
     run('chmod +x apps/web/muster/helm/run; helm plugin install apps/web/muster/helm');

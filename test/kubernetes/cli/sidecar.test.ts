@@ -1,8 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { codeBlock } from '../../cluster/lab/manual.ts';
 import { CHARTS, documents, HEALTHZ, workload } from '../../helpers/cli/sidecar-manifests.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
@@ -102,4 +103,50 @@ test('a List as kubectl prints it: the printed commands deploy it, and it can be
   expect(printed).toMatch(/deployment.apps\/web configured.*muster-agent +LoadBalancer/s);
   await run('kubectl scale -n shop deployment/web --replicas 3; kubectl apply --kustomize apps/prod');
   expect(await run('kubectl get -n shop deployment/web -o jsonpath={..initContainers[*].name}')).toBe('muster');
+});
+
+test("Helm: the manual's maintenance reaches the workload's namespace, and the chart's objects keep theirs", async () => {
+  const settings = (name: string, namespace?: string) => ({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name, namespace },
+  });
+  const objects = [
+    workload([HEALTHZ], { metadata: { namespace: 'auth' } }),
+    settings('own'),
+    settings('board', 'graphs'),
+  ];
+  mkdirSync(join(folder, 'chart/templates'), { recursive: true });
+  writeFileSync(join(folder, 'chart/Chart.yaml'), '{ apiVersion: v2, name: web, version: 1.0.0 }');
+  writeFileSync(join(folder, 'chart/templates/all.yaml'), documents(...objects));
+  const inDefault = async () => run('kubectl get services,configmaps,secrets,serviceaccounts,roles -n default -o name');
+  const before = await inDefault();
+  await run(`
+    export HELM_DATA_HOME=$PWD/helm
+    for name in auth graphs release; do kubectl create namespace $name; done
+    rm -rf apps; helm template chart --namespace release | muster sidecar ap.yaml --helm --namespace auth \\
+      --service-url https://shop.example.com --image own.test/muster --output apps/web/prod-ap
+    sed -i 's|^  - ../muster/siblings|&\\n  - ../muster/readers|' apps/web/prod-ap/kustomization.yaml
+    helm plugin install apps/web/muster/helm
+    helm install web chart --namespace release --post-renderer muster --post-renderer-args apps/web/prod-ap
+    echo '  serviceMaintenance: new database' >> apps/web/prod-ap/overrides.yaml
+    ${codeBlock('operate/everyday.md', 'Take a cluster out for maintenance', 'sh', 'apply').split('\n')[0]}`);
+  expect(await inDefault()).toBe(before);
+  expect(await run('kubectl get -n auth configmap/muster-agent-overrides -o yaml')).toContain('new database');
+  expect(await run('kubectl get -n auth services -o name')).toMatch(/muster-agent\n.*-pods\n.*muster-readers/);
+  expect(await run('kubectl get -n auth deployment/web -o jsonpath={..initContainers[*].name}')).toBe('muster');
+  expect(await run('kubectl get -n release configmaps -o name; kubectl get -n graphs configmaps -o name')).toBe(
+    'configmap/own\nconfigmap/board\n',
+  );
+  await expect(run('kubectl apply --kustomize apps/web/prod-ap --namespace graphs')).rejects.toThrow('does not match');
+});
+
+test('the reader pod of the manual is admitted under Pod Security "restricted"', async () => {
+  const pod = codeBlock('use/find-a-server.md', 'Read it from another pod', 'yaml', 'reader.yaml');
+  writeFileSync(join(folder, 'reader.yaml'), pod.replace('namespace: shop', 'namespace: strict'));
+  const printed = await run(`
+    kubectl create namespace strict; kubectl create serviceaccount default -n strict
+    kubectl label namespace strict pod-security.kubernetes.io/enforce=restricted
+    kubectl apply --filename reader.yaml`);
+  expect(printed).toContain('pod/reader created');
 });
