@@ -14,6 +14,7 @@ import { checkAutoscaler, checkPod } from './pod.ts';
 import { checkQuotas } from './quota.ts';
 import { checkReferences } from './references.ts';
 import { checkReservation, estimated } from './reservation.ts';
+import { unroutedUrl } from './routes.ts';
 import { checkScraping } from './scraping.ts';
 import { checkReleaseSelectors } from './selectors.ts';
 import { checkSettings } from './settings.ts';
@@ -50,6 +51,8 @@ export async function checkManifests(text: string, { namespace: flag, cluster }:
   findings.push(...checkImage(sidecar, manifests), ...(await checkServiceType({ manifests, live })));
   findings.push(...(await checkOtherWorkloads(sidecar, url, { manifests, live })));
   findings.push(...checkReleaseSelectors(sidecar, manifests), ...checkScraping(sidecar, manifests));
+  const unrouted = unroutedUrl(url, all);
+  if (unrouted !== undefined) findings.push(warning('service URL', unrouted));
   if (sidecar.isPatch === true) {
     const remedy = 'check the output of "helm template" with the post-renderer in deploy/sidecar/helm';
     return [...findings, notChecked('pod', `only Flux renders the pod of a HelmRelease: ${remedy}`)];

@@ -11,7 +11,7 @@ export const SIDECAR_LABEL = 'muster.internal/sidecar';
 export const INBOUND_LABEL = 'muster.internal/inbound';
 export const POLICY_API = 'networking.k8s.io/v1';
 
-const listOf = <Item extends z.ZodType>(item: Item): z.ZodDefault<z.ZodArray<Item>> => z.array(item).default([]);
+export const listOf = <Item extends z.ZodType>(item: Item): z.ZodDefault<z.ZodArray<Item>> => z.array(item).default([]);
 /** The name of an object. It is checked strictly, because it becomes part of a request's path. */
 const NAME = z.string().max(253).regex(DNS_SUBDOMAIN);
 const TEXTS = z.record(z.string(), z.string());

@@ -3,6 +3,7 @@ import { short } from '../base/text.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
 import { InvalidManifests, type Manifest, parseManifests } from '../preflight/manifests.ts';
 import { FILE_HOLDER } from '../preflight/objects.ts';
+import { unroutedUrl } from '../preflight/routes.ts';
 import { checkDoubts, workloadDoubts } from './doubts.ts';
 import { type Image, type Plan, podPatchesOf } from './files.ts';
 import { textForKustomize } from './manifest-text.ts';
@@ -68,7 +69,8 @@ export function planSidecar(
     ...workloadDoubts(choice),
     ...checkDoubts(workload, check, container),
     ...(copy?.warnings.slice(0, MAX_SYNTAX_WARNINGS) ?? []),
-  ];
+    unroutedUrl(serviceUrl, manifests),
+  ].filter((doubt) => doubt !== undefined);
   // Merge in the invitation's labels, because the labels in overrides.yaml replace them as a whole.
   const labels = request.labels && { ...invitation.cluster.labels, ...request.labels };
   const podPatches = podPatchesOf(workload, invitation.sources.drainTimeout.kind !== 'default');

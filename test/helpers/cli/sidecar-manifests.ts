@@ -23,6 +23,13 @@ export const documents = (...objects: readonly object[]) =>
 
 export const HEALTHZ = container({ httpGet: { path: '/healthz', port: 8080 } });
 
+export const ingress = (path: string, pathType = 'Prefix', host = 'shop.example.com') => ({
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'Ingress',
+  metadata: { name: 'web' },
+  spec: { rules: [{ host, http: { paths: [{ path, pathType }] } }] },
+});
+
 const port = (name: string, containerPort: number) => ({ name, containerPort });
 const named = (name: string) => ({ name, labels: { 'app.kubernetes.io/name': name } });
 
@@ -50,6 +57,7 @@ export const CHARTS = {
       ],
       { kind: 'StatefulSet', metadata: named('keycloak') },
     ),
+    ingress('/auth/'),
   ),
   'oauth2-proxy': documents(
     workload([container({ exec: { command: ['redis-cli', 'ping'] } })], {

@@ -56,12 +56,23 @@ test('it copies the manifest and the component, writes no key, and can be repeat
   expect(await sidecar(`# mine\n${WEB}`, ['--namespace', 'shop'])).toEqual(first);
 });
 
-test.each(Object.entries(CHARTS))('the check of %s is that of the guide', async (name, manifest) => {
+test.each(Object.entries(CHARTS))('the check and the URL of %s are those of the guide', async (name, manifest) => {
   const row = readFileSync('docs/install/sidecar.md', 'utf8')
     .split('\n')
     .find((line) => line.includes(`[${name}](https`));
-  expect((await sidecar(manifest)).code).toBe(0);
+  const url = /`(https:\S+)`/.exec(row ?? '')?.[1]?.replace('HOST', 'shop.example.com') ?? '';
+  expect(await sidecar(manifest, ['--service-url', url])).toMatchObject({
+    code: 0,
+    stderr: expect.not.stringContaining('does not route'),
+  });
   expect(parse(read('overrides.yaml')).cluster.serviceCheckUrl).toBe(/`(http:\S+)`/.exec(row ?? '')?.[1]);
+});
+
+test('a service URL that the Ingress does not route gets one line, and the folder is written', async () => {
+  expect(await sidecar(CHARTS.keycloakx)).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^.*the Ingress web does not route .* https:\/\/shop.example.com\/auth\/\n$/),
+  });
 });
 
 test.each([

@@ -11,6 +11,7 @@ import { parseManifests } from '../../../src/preflight/manifests.ts';
 import { POD } from '../../../src/preflight/objects.ts';
 import { amountOf, fittedResources, podAmount } from '../../../src/preflight/resources.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
+import { ingress as ingressFor } from '../../helpers/cli/sidecar-manifests.ts';
 import { type MadeCertificate, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 const PATCH = parse(readFileSync('deploy/sidecar/patch.yaml', 'utf8')) as {
@@ -643,4 +644,13 @@ test('names the cause of a quoted null in place of an object', async () => {
 
 test('refuses a workload that contains itself', async () => {
   await expect(report(`${yaml(web())}status: &a { again: *a }\n`)).rejects.toThrow(/at line \d+/);
+});
+
+test('a service URL that the Ingress does not route is a warning', async () => {
+  const alarmsFor = async (url: string) =>
+    alarms(web(), overrides(`cluster: { serviceUrl: "${url}" }`), ingressFor('/auth/'));
+  const routed = await alarmsFor('https://shop.example.com/auth/');
+  expect((await alarmsFor('https://shop.example.com')).filter((line) => !routed.includes(line))).toEqual([
+    expect.stringMatching(/^warning +service URL +the Ingress web .* https:\/\/shop.example.com\/auth\/$/),
+  ]);
 });
