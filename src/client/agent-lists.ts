@@ -94,8 +94,10 @@ export async function* eventBatches<Event>(
   const { signal, timeout = TIMEOUT_MS } = options;
   const query = new URLSearchParams(parameters);
   query.set('watch', 'true');
+  // With JSON among the types, an unavailable agent gives an error with the cause, and not merely an event.
+  const headers = { accept: 'text/event-stream, application/json' };
   const response = await within(options, async (limit) =>
-    send(`${path}?${query.toString()}`, { signal: limit, headers: { accept: 'text/event-stream' } }),
+    send(`${path}?${query.toString()}`, { signal: limit, headers }),
   );
   try {
     for await (const lines of lineBatches(response, { signal, timeout })) {

@@ -13,7 +13,7 @@ const MAX_LINE_BYTES = 16 << 10;
 const MAX_REQUEST_BYTES = 128 << 10;
 
 /**
- * A minimal HTTP server for one port of the supervisor. It reads the first line of a request, responds, and closes the
+ * A minimal HTTP server for one port of the supervisor. It reads the first line of a request, and the headers of a watch, responds, and closes the
  * connection. `node:http` would add memory to every pod, and need the agent's defences against pipelined requests and
  * chunked bodies.
  */
@@ -95,15 +95,17 @@ export class SupervisorListener {
       if (socket.bytesRead > MAX_REQUEST_BYTES) socket.destroy();
       if (head === undefined) return;
       head += chunk.toString('latin1', 0, MAX_LINE_BYTES);
-      if (/^[A-Z]/.test(head) && !head.includes('\n') && head.length < MAX_LINE_BYTES) return;
+      const end = head.includes('watch=true') ? '\r\n\r\n' : '\n';
+      if (/^[A-Z]/.test(head) && !head.includes(end) && head.length < MAX_LINE_BYTES) return;
       void this.#serve(socket, head);
       head = undefined;
     });
   }
 
   async #serve(socket: Socket, head: string): Promise<void> {
-    const [, method, path = ''] = /^([A-Z]+) ([^\s?]*)/.exec(head) ?? [];
-    const response = await this.#respond({ path, isLocal: isLoopback(socket.remoteAddress ?? '') });
+    const [, method, path = '', query = ''] = /^([A-Z]+) ([^\s?]*)(\S*)/.exec(head) ?? [];
+    const accept = /^accept:(.*)/im.exec(head)?.[1]?.trim();
+    const response = await this.#respond({ path, query, accept, isLocal: isLoopback(socket.remoteAddress ?? '') });
     if (socket.writable) socket.end(serialised(response, method !== 'HEAD'));
     this.#connections.received();
   }

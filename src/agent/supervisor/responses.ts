@@ -1,3 +1,4 @@
+import { EVENT_STREAM, eventsInPlaceOf503 } from '../../http/api/watch/reconnection.ts';
 import type { ErrorBody } from '../../http/middleware/errors.ts';
 import type { Reports } from './messages.ts';
 
@@ -5,6 +6,10 @@ const PHRASES = { 200: 'OK', 404: 'Not Found', 503: 'Service Unavailable' } as c
 
 export interface PlainRequest {
   readonly path: string;
+  /** The query, with its question mark. */
+  readonly query: string;
+  /** The `Accept` header. It is read only for a watch. */
+  readonly accept: string | undefined;
   /** Whether the client is on loopback. */
   readonly isLocal: boolean;
 }
@@ -26,6 +31,8 @@ export interface AgentView {
 
 /** The response on the HTTP port while the agent does not hold it. */
 export async function respondForAgent(request: PlainRequest, agent: AgentView): Promise<PlainResponse> {
+  const events = eventsInPlaceOf503(request.path + request.query, request.accept);
+  if (events !== undefined) return { status: 200, contentType: EVENT_STREAM, text: events };
   return (await probe(request, agent)) ?? unavailable(request, agent);
 }
 
@@ -45,6 +52,9 @@ export function serialised({ status, contentType, text }: PlainResponse, hasBody
     `Content-Length: ${Buffer.byteLength(text)}`,
     'Cache-Control: no-store',
     'X-Content-Type-Options: nosniff',
+    // The supervisor does not know the allowed origins, and a browser gives up a stream that it may not read. This one
+    // is the same for everybody.
+    ...(contentType === EVENT_STREAM ? ['Access-Control-Allow-Origin: *'] : []),
     'Connection: close',
     '',
     hasBody ? text : '',

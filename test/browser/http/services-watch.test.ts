@@ -1,8 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { agentsOf } from '../../helpers/agent/agents.ts';
+import { startSupervised, untilMatch } from '../../helpers/agent/supervised.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
@@ -60,4 +63,36 @@ test('a watch of /services shows a failover to an EventSource and to curl, throu
   await tab.until(`['unavailable', 'shutdown'].includes(globalThis.reason)`);
   expect(await closed).toEqual([0, null]);
   expect(output).toMatch(/event: ENDED\ndata: .*\n\n$/);
+});
+
+test("an EventSource of either list outlasts a supervised agent's crash, also from another origin", async (context) => {
+  const [folder, browser] = await Promise.all([agentsOf(context).directory(), TestBrowser.start()]);
+  onTestFinished(async () => browser.close());
+  const origin = `http://${await listen(createServer((_, response) => response.end('a page')))}`;
+  const file = join(folder, 'muster.yaml');
+  const configure = async () => writeFile(file, JSON.stringify({ http: { corsOrigins: [origin] } }));
+  await configure();
+  const pod = await startSupervised(context, { env: { MUSTER_CONFIG: file } });
+  await untilMatch(pod.memberlist, /^200/);
+
+  const agent = `http://127.0.0.1:${pod.httpPort}`;
+  const tabs = [await browser.open(`${agent}/livez`), await browser.open(origin)];
+  for (const { page } of tabs) {
+    await page.evaluate(`globalThis.told = ['memberlist', 'services'].map((list) => {
+      const told = [];
+      const source = new EventSource('${agent}/api/v1alpha1/' + list + '?watch=true');
+      for (const name of ['SYNCED', 'LIST']) source.addEventListener(name, () => told.push('list'));
+      source.addEventListener('ENDED', ({ data }) => told.push(JSON.parse(data).reason));
+      return told;
+    })`);
+  }
+  const untilLast = async (word: string) =>
+    Promise.all(tabs.map(async (tab) => tab.until(`told.every((each) => each.at(-1) === '${word}')`, 60_000)));
+  await untilLast('list');
+  await rm(file);
+  process.kill(pod.agentPid(), 'SIGKILL');
+  await untilLast('unavailable');
+  expect(await pod.memberlist()).toMatch(/^503/);
+  await configure();
+  await untilLast('list');
 });

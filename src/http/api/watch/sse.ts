@@ -1,17 +1,12 @@
 import { Readable } from 'node:stream';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { HttpError } from '../../middleware/errors.ts';
 import { acceptedType } from '../../middleware/negotiation.ts';
 import { quotaHolderOf } from '../../middleware/rate-limit.ts';
 import { parameter, parseMemberQuery } from '../member-query.ts';
 import type { Cursor, Watcher, WatchHub } from './hub.ts';
+import { EVENT_STREAM, eventsInPlaceOf503, retryField } from './reconnection.ts';
 import { type EndReason, encodeServerSent, SharedFrames } from './watch-event.ts';
-
-/**
- * Shortest time until a disconnected client reconnects. The server adds up to as much again at random, so that clients
- * do not reconnect all at once.
- */
-const RETRY_MS = 1_000;
 
 export type ServeWatch = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>;
 
@@ -22,6 +17,15 @@ export function asksToWatch(query: unknown): boolean {
     throw new HttpError('BAD_WATCH', 'watch: must be true or false, and may be given only once');
   }
   return value === 'true';
+}
+
+/** Turns a 503 for an EventSource into an event, whichever hook or route has caused it. */
+export function registerReconnection(app: FastifyInstance): void {
+  app.addHook('onSend', ({ url, headers }, reply, payload, done) => {
+    const events = reply.statusCode === 503 ? eventsInPlaceOf503(url, headers.accept) : undefined;
+    if (events !== undefined) reply.code(200).type(EVENT_STREAM).removeHeader('retry-after');
+    done(null, events ?? payload);
+  });
 }
 
 /** Serves watches of the memberlist as server-sent events. */
@@ -46,7 +50,7 @@ export function sendEvents(
     throw new HttpError('NOT_ACCEPTABLE', 'A watch is available only as text/event-stream.');
   }
   reply
-    .type('text/event-stream; charset=utf-8')
+    .type(EVENT_STREAM)
     .header('cache-control', 'no-store')
     // Turns off buffering in nginx.
     .header('x-accel-buffering', 'no')
@@ -58,7 +62,7 @@ export function sendEvents(
   if (request.method === 'HEAD') return reply.send();
   const client = quotaHolderOf(request);
   const admission = admit(client);
-  const preamble = Buffer.from(`retry: ${Math.round(RETRY_MS * (1 + Math.random()))}\n\n`);
+  const preamble = Buffer.from(retryField());
   if (typeof admission === 'string') {
     // The refusal is sent as an event with status 200, because an EventSource never reconnects after an error status.
     // If the watch cannot resume, an empty id makes the client forget its last id.

@@ -133,13 +133,18 @@ describe('a watch of /services', () => {
     ['stopping', 'AGENT_UNAVAILABLE', { leaving: true }, {}],
     ['revoked', 'AGENT_UNAVAILABLE', {}, { isRevoked: () => true }],
     ['expired', 'AGENT_UNAVAILABLE', {}, { expiry: () => 'The certificate has expired.' }],
-  ] as const)('ends when the agent is %s, and a new one gets 503', async (_cause, code, status, changes) => {
+  ] as const)('ends when the agent is %s, and so does a new one', async (_cause, code, status, changes) => {
     const { app, port, watch } = await agent();
     const client = await watch();
     Object.assign(port, changes).putStatus(status);
     await eventually({ what: 'the end', read: () => client.ended, until: Boolean });
     expect(client.told()).toEqual(['LIST primary,standby', 'ENDED unavailable']);
     expect((await app.inject(WATCH)).json()).toMatchObject({ statusCode: 503, code });
+    expect((await watch()).told()).toEqual(['ENDED unavailable']);
+    const statusOf = async (url: string, accept: string) => (await app.inject({ url, headers: { accept } })).statusCode;
+    expect(await statusOf(WATCH, 'text/event-stream, application/json')).toBe(503);
+    expect(await statusOf(SERVICES_PATH, 'text/event-stream')).toBe(503);
+    expect(await statusOf(`${WATCH}&labelSelector=,`, 'text/event-stream')).toBe(400);
 
     Object.assign(port, { isRevoked: () => false, expiry: undefined }).putStatus({});
     expect((await watch()).told()).toEqual(['LIST primary,standby']);
