@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes the members on standard input the servers of haproxy, which it starts or reloads. It works in the current folder."""
+"""Makes the services on standard input the servers of haproxy, which it starts or reloads. It works in the current folder."""
 
 import json
 import re
@@ -92,13 +92,13 @@ def state_of(servers, previous):
 
 
 urls, servers = [], {}
-for member in json.load(sys.stdin):
-    url = member.get("service", {}).get("url", "")
+for service in json.load(sys.stdin):
+    url = service["url"]
     if server := server_of(url):
         urls.append(url)
         servers.setdefault(*server)
     else:
-        print(f"Skipping {member['id']!r}: haproxy cannot use the URL {url!r}", file=sys.stderr)
+        print(f"Skipping {service['id']!r}: haproxy cannot use the URL {url!r}", file=sys.stderr)
 
 config = "backend services\n" + "".join(f"  server {name} {settings}\n" for name, settings in servers.items())
 current, new, pid = Path("backend.cfg"), Path("backend.cfg.new"), running_pid()

@@ -1,7 +1,7 @@
-// Prints the URLs of the working servers with the label env=prod after each change of the memberlist.
-import { createClient } from 'muster-mesh/client';
+// Prints the URLs of the working servers with the label env=prod after each change, the best first.
+import { createClient, watchServices } from 'muster-mesh/client';
 
-const { watchMembers } = createClient({
+const client = createClient({
   server: process.env['MUSTER_HTTP'] ?? 'http://127.0.0.1:7980',
   token: process.env['MUSTER_TOKEN'],
 });
@@ -10,6 +10,6 @@ function onStale(cause: string | undefined): void {
   process.stderr.write(`${cause ?? 'The list is current again.'}\n`);
 }
 
-for await (const members of watchMembers({ labelSelector: 'env=prod', service: 'READY' }, { onStale })) {
-  process.stdout.write(`${members.flatMap(({ service }) => service?.url ?? []).join(' ')}\n`);
+for await (const services of watchServices(client, { labelSelector: 'env=prod', prefer: ['region'] }, { onStale })) {
+  process.stdout.write(`${services.map(({ url }) => url).join(' ')}\n`);
 }

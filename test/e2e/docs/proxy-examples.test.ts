@@ -106,7 +106,7 @@ async function start(
   };
   const list = async (...ids: readonly string[]): Promise<void> => {
     const from = log.length;
-    members = ids.map((id) => ({ id, url: `https://${nameOf(id)}`, service: { url: `https://${nameOf(id)}` } }));
+    members = ids.map((id) => ({ id, url: `https://${nameOf(id)}` }));
     if (example === 'haproxy') run([resolve('examples/haproxy/handler.py')]).stdin.end(JSON.stringify(members));
     await eventually({
       what: 'the new list',

@@ -23,8 +23,7 @@ import { procedure } from '../../helpers/general/procedure.ts';
 
 const TOKEN = 'token-of-the-examples-1';
 const FAILOVER = 'Try the servers in order';
-/** These follow the memberlist. */
-const WATCHERS = ['Watch', 'haproxy'];
+const FOLLOWERS = ['Watch', 'haproxy'];
 
 /** A slow peer must not count as failed. */
 const agents = new Agents({ MUSTER_RPC_TIMEOUT: '5s' });
@@ -45,9 +44,10 @@ async function listen(server: Server): Promise<string> {
  */
 async function makeCluster(id: string, labels: Readonly<Record<string, string>>, delayMs: number) {
   const [port = 0] = await reservePorts(1);
-  const state = { works: true };
-  const server = createHttpServer(({ headers }, response) => {
+  const state = { works: true, isIngressBroken: false };
+  const server = createHttpServer(({ headers, url: path }, response) => {
     if (!state.works) response.destroy();
+    else if (state.isIngressBroken && path !== '/health') response.writeHead(502).end();
     else if (`http://${headers.host}` === url) response.end(id);
     else response.writeHead(404).end('unknown host');
   });
@@ -76,7 +76,7 @@ async function makeCluster(id: string, labels: Readonly<Record<string, string>>,
     '--overrides-file',
     overrides,
     '--service-check-url',
-    url,
+    `${url}/health`,
   ];
   const start = async (path: string, ...flags: string[]) =>
     agents.start(id, ...own, '--service-url', url + path, ...flags);
@@ -106,12 +106,12 @@ const originsOf = (urls: readonly string[]): string =>
     .toSorted()
     .join();
 
-async function allShow(ids: readonly Id[], deadlineMs = 3 * HANG_MS, some = programs): Promise<void> {
+async function allShow(ids: readonly Id[], deadlineMs = 3 * HANG_MS): Promise<void> {
   const urls = ids.map(urlOf).toSorted();
   await eventually({
     what: `all programs show ${ids.join()}: ${urls.join()}`,
     deadlineMs,
-    read: () => some.filter(({ lists }) => !isDeepStrictEqual(lists.at(-1)?.toSorted(), urls)),
+    read: () => programs.filter(({ lists }) => !isDeepStrictEqual(lists.at(-1)?.toSorted(), urls)),
     until: (behind) => behind.length === 0 || behind.some(({ isRunning }) => !isRunning),
     show: (behind) => JSON.stringify(behind.map(({ name, lists }) => [name, lists.at(-1)])),
   });
@@ -216,7 +216,7 @@ beforeAll(async () => {
   const [slow, dead, eu, dev] = await Promise.all([start('slow'), start('dead'), start('eu'), start('dev')]);
   running = { slow, dead, eu, dev, local: await startLocal() };
   consumers = CONSUMERS.map((name) => examples.start(name));
-  programs = [...consumers, ...WATCHERS.map((name) => examples.start(name))];
+  programs = [...consumers, ...FOLLOWERS.map((name) => examples.start(name))];
   failover = examples.start(FAILOVER);
 });
 
@@ -239,7 +239,7 @@ describe('the examples', () => {
   const live = ['local', 'slow', 'dev'] as const;
 
   step('show the working services with env=prod, the own cluster first and then its region', async () => {
-    expect([...exampleCommands().keys()]).toEqual([...CONSUMERS, FAILOVER, ...WATCHERS]);
+    expect([...exampleCommands().keys()]).toEqual([...CONSUMERS, FAILOVER, ...FOLLOWERS]);
     await allFollow(['local', 'eu', 'slow', 'dead'], BUILD_MS);
     const client = createClient({ server: `http://${running.local.http}` });
     const services = await listServices(client, { labelSelector: 'env=prod', prefer: ['region'] });
@@ -267,6 +267,20 @@ describe('the examples', () => {
     await requestsGoTo('local');
   });
 
+  step('put a server last whose URL returns 502, although it is READY', async () => {
+    const untilPlace = async (isLast: boolean) =>
+      eventually({
+        what: `local is last: ${isLast}`,
+        deadlineMs: 3 * HANG_MS,
+        read: () => programs.map(({ lists }) => lists.at(-1)?.at(isLast ? -1 : 0)),
+        until: (urls) => urls.every((url) => url === urlOf('local')),
+      });
+    clusters.local.state.isIngressBroken = true;
+    await untilPlace(true);
+    clusters.local.state.isIngressBroken = false;
+    await untilPlace(false);
+  });
+
   step('follow a change of labels', async () => {
     await clusters.dev.override({ labels: { env: 'prod' } });
     await clusters.eu.override({ labels: { env: 'dev' } });
@@ -277,47 +291,45 @@ describe('the examples', () => {
 
   step('lose no working cluster in 16 more restarts', async () => restartLocal(4, 20, live), { tags: 'full' });
 
-  step(
-    'consumers lose no working cluster when the gossip ports are blocked, the agent restarts, and they open',
-    async () => {
-      forgetOutput();
-      const firewall = new EventTarget();
-      gate = once(firewall, 'open');
-      for (const socket of gossipSockets) socket.destroy();
-      const printAgain = async (): Promise<void> => {
-        const before = consumers.map(({ lists }) => lists.length);
-        const read = () => consumers.map(({ lists }, at) => lists.length - (before[at] ?? 0));
-        await eventually({ what: 'three more lists', read, until: (counts) => Math.min(...counts) >= 3 });
-      };
-      await running.local.waitFor(
-        (members) => members.every(({ isLocal, peerState }) => isLocal || peerState === 'DEAD'),
-        3 * HANG_MS,
-        'all others are dead',
-      );
-      await printAgain();
-      expectOnly(live, consumers);
-      running.local.kill('SIGTERM');
-      await running.local.exited;
-      localPath = '/blocked';
-      running.local = await startLocal();
-      await allShow(live, 3 * HANG_MS, consumers);
-      firewall.dispatchEvent(new Event('open'));
-      await allFollow(live);
-      await printAgain();
-      expectOnly(live, consumers);
-    },
-  );
+  step('lose no working cluster when the gossip ports are blocked, the agent restarts, and they open', async () => {
+    forgetOutput();
+    const firewall = new EventTarget();
+    gate = once(firewall, 'open');
+    for (const socket of gossipSockets) socket.destroy();
+    const printAgain = async (): Promise<void> => {
+      const before = consumers.map(({ lists }) => lists.length);
+      const read = () => consumers.map(({ lists }, at) => lists.length - (before[at] ?? 0));
+      await eventually({ what: 'three more lists', read, until: (counts) => Math.min(...counts) >= 3 });
+    };
+    await running.local.waitFor(
+      (members) => members.every(({ isLocal, peerState }) => isLocal || peerState === 'DEAD'),
+      3 * HANG_MS,
+      'all others are dead',
+    );
+    await printAgain();
+    expectOnly(live, programs);
+    running.local.kill('SIGTERM');
+    await running.local.exited;
+    localPath = '/blocked';
+    running.local = await startLocal();
+    await allShow(live);
+    firewall.dispatchEvent(new Event('open'));
+    await allFollow(live);
+    await printAgain();
+    expectOnly(live, programs);
+  });
 
-  test('the watchers send their token, and end with an error if the agent refuses it', async () => {
+  test('the watch and haproxy send their token, and say if the agent refuses it', async () => {
     const tokens = join(await agents.directory(), 'tokens');
     await writeFile(tokens, `read ${TOKEN}\n`, { mode: 0o600 });
     const guarded = await agents.start('guarded', '--http-token-file', tokens);
     const own = await ownExamples({ MUSTER_HTTP: `http://${guarded.http}` });
-    for (const name of WATCHERS) {
+    for (const name of FOLLOWERS) {
       const refused = own.start(name, { MUSTER_TOKEN: 'another-token-of-no-agent' });
       const { lists } = own.start(name, { MUSTER_TOKEN: `${TOKEN}\n` });
-      expect(await refused.exited, name).not.toBe(0);
-      expect(refused.log, name).toMatch(/token|credentials/i);
+      await eventually({ what: `${name} is refused`, read: () => refused.log, until: (log) => /token/i.test(log) });
+      if (name === 'Watch') expect(await refused.exited).not.toBe(0);
+      expect(refused.lists, name).toEqual([]);
       await eventually({ what: `${name} has a list`, read: () => lists.length, until: Boolean });
     }
   });
@@ -337,11 +349,10 @@ describe('the examples', () => {
       ['variable', 'http://$LISTEN'],
       ['empty-label', 'http://a..invalid'],
       ['port', 'http://127.0.0.1:99999'],
-      ['no-url', undefined],
-    ].map(([id, address]) => ({ id, service: { url: address } }));
+    ].map(([id, address]) => ({ id, url: address }));
     const run = promisify(execFile)('./handler.py', { cwd, env });
     run.child.stdin?.end(JSON.stringify(members));
-    expect((await run).stderr.match(/^Skipping/gm)).toHaveLength(7);
+    expect((await run).stderr.match(/^Skipping/gm)).toHaveLength(6);
     expect(readFileSync(join(cwd, 'backend.cfg'), 'utf8').split('\n')).toEqual([
       'backend services',
       expect.stringMatching(/^ {2}server (127\.0\.0\.1:\d+) \1$/),
