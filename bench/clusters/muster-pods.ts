@@ -1,3 +1,6 @@
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { SERVICES_PATH } from '../../src/memberlist/json/paths.ts';
 import { startHaproxy } from '../../test/helpers/node/haproxy.ts';
 import { asInTheImage, issue } from '../mesh/muster.ts';
@@ -61,11 +64,13 @@ export async function musterPods(
       const command = [process.execPath, program, 'agent', '--join', advertisedBy(cluster === 0 ? 1 : 0)];
       const removePod = await network.addPod(cluster, slot);
       const server = await startServer(network, cluster, slot);
+      const disk = mkdtempDisposableSync(join(tmpdir(), 'muster-bench-'));
       const child = network.start(cluster, slot, command, {
         ...asInTheImage(),
         ...certificates.get(id),
         ...(isReplicated && { MUSTER_REPLICATED: 'true', MUSTER_SIBLINGS: network.podsNameOf(cluster) }),
         ...(isSupervised && { MUSTER_SUPERVISE: 'true' }),
+        XDG_STATE_HOME: disk.path,
         MUSTER_NODE_ID: id,
         MUSTER_LOG_FORMAT: 'json',
         MUSTER_GOSSIP_BIND: `0.0.0.0:${GOSSIP_PORT}`,
@@ -79,6 +84,7 @@ export async function musterPods(
         MUSTER_SERVICE_TOLERANCE: tolerance,
       });
       child.once('exit', removePod).once('exit', () => server.signal('SIGKILL'));
+      child.once('close', () => disk.remove());
       await untilLogged(child, '"msg":"ready"');
       await haproxy.command(`enable server ${backend}`);
       return {
