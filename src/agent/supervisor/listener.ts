@@ -13,9 +13,9 @@ const MAX_LINE_BYTES = 16 << 10;
 const MAX_REQUEST_BYTES = 128 << 10;
 
 /**
- * A minimal HTTP server for one port of the supervisor. It reads the first line of a request, and the headers of a watch, responds, and closes the
- * connection. `node:http` would add memory to every pod, and need the agent's defences against pipelined requests and
- * chunked bodies.
+ * A minimal HTTP server for one port of the supervisor. It reads the first line of a request, and the headers of a
+ * watch. Then it responds, and closes the connection. `node:http` would add memory to every pod, and need the agent's
+ * defences against pipelined requests and chunked bodies.
  */
 export class SupervisorListener {
   /** The open connections. None is ever marked as used, so each is closed after 15 s at the latest. */

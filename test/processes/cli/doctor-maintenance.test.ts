@@ -88,3 +88,16 @@ test('doctor: in a maintenance, a failing server is a warning with its cause, an
   statuses['/'] = 502;
   expect((await doctor(eu)).stdout).toMatch(/^warning +service URL .*it returned 502/m);
 });
+
+test('doctor: tells a peer that is only cut off from gossip from one whose server is lost too', async (context) => {
+  const agents = agentsOf(context);
+  const { url, stop } = await listen(createServer((_request, response) => response.end()));
+  const eu = await agents.start('eu', '--service-url', url, '--service-check-url', url);
+  const us = await agents.start('us', '--join', eu.gossip);
+  await us.waitFor((members) => members.length === 2, HANG_MS, 'eu has joined');
+  eu.kill('SIGKILL');
+  await us.waitFor(([first]) => first?.peerState === 'DEAD', HANG_MS, 'eu is dead');
+  expect((await doctor(us)).stdout).toMatch(/^warning +dead member +eu is DEAD, but .* still responds/m);
+  stop();
+  expect((await doctor(us)).stdout).toMatch(/^warning +dead member +eu is DEAD, and .* fails from here too/m);
+});
