@@ -91,8 +91,11 @@ def state_of(servers, previous):
     return "\n".join(lines) + "\n"
 
 
+listed = json.load(sys.stdin)
+# A server whose URL fails is only a last resort.
+usable = [service for service in listed if service.get("responds") is not False] or listed
 urls, servers = [], {}
-for service in json.load(sys.stdin):
+for service in usable:
     url = service["url"]
     if server := server_of(url):
         urls.append(url)

@@ -1,4 +1,4 @@
-// Prints the URLs of the working servers with the label env=prod after each change, the best first.
+// Prints the URLs of the servers with the label env=prod after each change, the best first and those that fail last.
 import { createClient, watchServices } from 'muster-mesh/client';
 
 const client = createClient({

@@ -268,17 +268,19 @@ describe('the examples', () => {
   });
 
   step('put a server last whose URL returns 502, although it is READY', async () => {
-    const untilPlace = async (isLast: boolean) =>
+    const [own, others] = [urlOf('local'), [urlOf('slow'), urlOf('eu')]];
+    const untilAllPrint = async (listOf: (name: string) => readonly string[]) =>
       eventually({
-        what: `local is last: ${isLast}`,
+        what: 'the order',
         deadlineMs: 3 * HANG_MS,
-        read: () => programs.map(({ lists }) => lists.at(-1)?.at(isLast ? -1 : 0)),
-        until: (urls) => urls.every((url) => url === urlOf('local')),
+        read: () => programs.filter(({ name, lists }) => !isDeepStrictEqual(lists.at(-1), listOf(name))),
+        until: (behind) => behind.length === 0,
+        show: (behind) => JSON.stringify(behind.map(({ name, lists }) => [name, lists.at(-1)])),
       });
     clusters.local.state.isIngressBroken = true;
-    await untilPlace(true);
+    await untilAllPrint((name) => (name === 'haproxy' ? others : [...others, own]));
     clusters.local.state.isIngressBroken = false;
-    await untilPlace(false);
+    await untilAllPrint(() => [own, ...others]);
   });
 
   step('follow a change of labels', async () => {
