@@ -27,7 +27,7 @@ export function bootstrapNotice(
 ): string | undefined {
   const [first, second] = before.clusters.filter(({ outbound }) => !outbound);
   if (first === undefined || first.id === id || second !== undefined) return undefined;
-  const message = `${first.id} was invited first, so its invitation names no agent to contact after a restart. That is fine if it keeps its state, as a sidecar, the chart and "muster up" do. Otherwise, add the address of ${id}`;
+  const message = `${first.id} was invited first, so its invitation names no agent to contact after a restart. That is fine if it keeps its state, as a sidecar, the chart and an agent with a lasting data folder do. Otherwise, add the address of ${id}`;
   return withCommand(message, updateCommand(first.id, dir, invitationPath(folder, first.id)));
 }
 

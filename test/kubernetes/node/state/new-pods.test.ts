@@ -105,7 +105,7 @@ test('state: without a token the agent runs as before, revoke and doctor warn, a
   expect((await runMuster(['doctor'], { env })).stdout).toMatch(/^warning +state +is not kept/m);
   expect(await mesh.command(us, 'revoke', 'eu')).toMatchObject({
     code: 0,
-    stderr: expect.stringMatching(/saves the revocation.*it is lost.*everyday\.md#reach-an-agent/),
+    stderr: expect.stringMatching(/saves the revocation.*it is lost.*security\.md#lock-out-a-stolen-key/),
   });
   await rename(`${secret.tokenFile}.away`, secret.tokenFile);
   await secret.untilItHas('revocation/eu');
