@@ -2,7 +2,7 @@
 import { type Finding, notChecked, warning } from '../../base/finding.ts';
 import type { UrlResult } from '../../platform/net/url-probe.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
-import { probeTwice } from './service-url.ts';
+import { isReachable, probeTwice } from './service-url.ts';
 
 const WHAT = 'dead member';
 const MAX_URLS = 10;
@@ -23,9 +23,10 @@ export async function checkDeadMembers(members: readonly ListedMember[]): Promis
   return more > 0 ? [...findings, notChecked(WHAT, `the servers of ${more} more`)] : findings;
 }
 
-function findingOf(id: string, url: string, { outcome, cause, standIn }: UrlResult): Finding {
+function findingOf(id: string, url: string, result: UrlResult): Finding {
+  const { outcome, cause, standIn } = result;
   if (outcome === 'unknown') return notChecked(WHAT, `the server of ${id} at ${url}: ${cause}`);
-  if (['gatewayError', 'serverError', 'timeout', 'noConnection'].includes(outcome))
+  if (!isReachable(result))
     return warning(WHAT, `${id} is DEAD, and its server at ${url} fails from here too: ${cause}`);
   if (outcome === 'response' && standIn === undefined) {
     const remedy = 'The site is not lost. Check that its agent is running, and that its gossip gets through';
