@@ -110,9 +110,12 @@ test.each([
 });
 
 test('the command can be repeated over a stored kustomization without patches, and its advice adds them', async () => {
-  writeServer(SLOW_AND_LIMITED);
+  const metadata = { labels: { 'muster.internal/sidecar': 'true' } };
+  writeFileSync(join(folder, 'server.yaml'), documents(workload([HEALTHZ], { metadata, pod: SLOW_AND_LIMITED })));
   const stored = resolve('test/released/4c24d27/kustomization/prod-ap/kustomization.yaml');
-  const write = `muster ${WRITE.replace('own.test', 'registry.example.com')} --namespace shop`;
+  // The stored file is for the default gossip port.
+  await run('muster invite usual --host usual.example.com --output usual.yaml');
+  const write = `muster ${WRITE.replace('own.test', 'registry.example.com').replace('ap.yaml', 'usual.yaml')} --namespace shop`;
   await run(`rm -rf apps; ${write}; cp ${stored} apps/prod`);
   expect(await run(`${write} 2>&1`)).toMatch(/kustomization.yaml lacks the patch.*delete it, and repeat/);
   expect(await run('cat apps/prod/kustomization.yaml')).toBe(await run(`cat ${stored}`));
