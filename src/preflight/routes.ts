@@ -36,7 +36,7 @@ export function unroutedUrl(serviceUrl: string | undefined, manifests: readonly 
   const routes = manifests
     .filter(({ kind }) => kind === 'Ingress' || kind === 'HTTPRoute')
     .flatMap((each) => parsedOnDemand(each) ?? [])
-    .flatMap((object) => routesOf(object).map((route) => ({ ...route, object })))
+    .flatMap((object) => routesOf(object).map(({ host, type, path }) => ({ host, type, path, object })))
     .filter(({ host }) =>
       host.startsWith('*.') ? url.hostname.endsWith(host.slice(1)) : ['', url.hostname].includes(host),
     );
@@ -62,7 +62,9 @@ function routesOf({ kind, content: { spec } }: Manifest): readonly Route[] {
     .flatMap(({ matches }) =>
       matches.length === 0 ? [EVERY_PATH] : matches.map(({ path: { type, value } }) => ({ type, path: value })),
     );
-  return (hostnames.length === 0 ? [''] : hostnames).flatMap((host) => paths.map((path) => ({ host, ...path })));
+  return (hostnames.length === 0 ? [''] : hostnames).flatMap((host) =>
+    paths.map(({ type, path }) => ({ host, type, path })),
+  );
 }
 
 function leadsTo(route: Route, path: string): boolean {

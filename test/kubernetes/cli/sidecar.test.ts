@@ -105,12 +105,13 @@ test('a List as kubectl prints it: the printed commands deploy it, and it can be
   expect(await run('kubectl get -n shop deployment/web -o jsonpath={..initContainers[*].name}')).toBe('muster');
 });
 
+const settings = (name: string, namespace?: string) => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name, namespace },
+});
+
 test("Helm: the manual's maintenance reaches the workload's namespace, and the chart's objects keep theirs", async () => {
-  const settings = (name: string, namespace?: string) => ({
-    apiVersion: 'v1',
-    kind: 'ConfigMap',
-    metadata: { name, namespace },
-  });
   const objects = [
     workload([HEALTHZ], { metadata: { namespace: 'auth' } }),
     settings('own'),

@@ -196,6 +196,21 @@ async function restartLocal(from: number, to: number, live: readonly Id[]): Prom
   }
 }
 
+const untilAllPrint = async (listOf: (name: string) => readonly string[]) =>
+  eventually({
+    what: 'the order',
+    deadlineMs: 3 * HANG_MS,
+    read: () => programs.filter(({ name, lists }) => !isDeepStrictEqual(lists.at(-1), listOf(name))),
+    until: (behind) => behind.length === 0,
+    show: (behind) => JSON.stringify(behind.map(({ name, lists }) => [name, lists.at(-1)])),
+  });
+
+const printAgain = async (): Promise<void> => {
+  const before = consumers.map(({ lists }) => lists.length);
+  const read = () => consumers.map(({ lists }, at) => lists.length - (before[at] ?? 0));
+  await eventually({ what: 'three more lists', read, until: (counts) => Math.min(...counts) >= 3 });
+};
+
 beforeAll(async () => {
   const [httpPort, balancerPort] = await reservePorts(2);
   const [http, root] = [`127.0.0.1:${httpPort}`, await agents.directory()];
@@ -269,14 +284,6 @@ describe('the examples', () => {
 
   step('put a server last whose URL returns 502, although it is READY', async () => {
     const [own, others] = [urlOf('local'), [urlOf('slow'), urlOf('eu')]];
-    const untilAllPrint = async (listOf: (name: string) => readonly string[]) =>
-      eventually({
-        what: 'the order',
-        deadlineMs: 3 * HANG_MS,
-        read: () => programs.filter(({ name, lists }) => !isDeepStrictEqual(lists.at(-1), listOf(name))),
-        until: (behind) => behind.length === 0,
-        show: (behind) => JSON.stringify(behind.map(({ name, lists }) => [name, lists.at(-1)])),
-      });
     clusters.local.state.isIngressBroken = true;
     await untilAllPrint((name) => (name === 'haproxy' ? others : [...others, own]));
     clusters.local.state.isIngressBroken = false;
@@ -298,11 +305,6 @@ describe('the examples', () => {
     const firewall = new EventTarget();
     gate = once(firewall, 'open');
     for (const socket of gossipSockets) socket.destroy();
-    const printAgain = async (): Promise<void> => {
-      const before = consumers.map(({ lists }) => lists.length);
-      const read = () => consumers.map(({ lists }, at) => lists.length - (before[at] ?? 0));
-      await eventually({ what: 'three more lists', read, until: (counts) => Math.min(...counts) >= 3 });
-    };
     await running.local.waitFor(
       (members) => members.every(({ isLocal, peerState }) => isLocal || peerState === 'DEAD'),
       3 * HANG_MS,
@@ -330,10 +332,10 @@ describe('the examples', () => {
       const refused = own.start(name, { MUSTER_TOKEN: 'another-token-of-no-agent' });
       const { lists } = own.start(name, { MUSTER_TOKEN: `${TOKEN}\n` });
       await eventually({ what: `${name} is refused`, read: () => refused.log, until: (log) => /token/i.test(log) });
-      if (name === 'Watch') expect(await refused.exited).not.toBe(0);
       expect(refused.lists, name).toEqual([]);
       await eventually({ what: `${name} has a list`, read: () => lists.length, until: Boolean });
     }
+    expect(await own.start('Watch', { MUSTER_TOKEN: 'another-token-of-no-agent' }).exited).not.toBe(0);
   });
 
   test("haproxy takes each form of a URL, but no configuration and no command from a member's text", async () => {

@@ -646,10 +646,11 @@ test('refuses a workload that contains itself', async () => {
   await expect(report(`${yaml(web())}status: &a { again: *a }\n`)).rejects.toThrow(/at line \d+/);
 });
 
+const alarmsFor = async (url: string) =>
+  alarms(web(), overrides(`cluster: { serviceUrl: "${url}" }`), ingressFor('/auth/'));
+
 test('a service URL that the Ingress does not route is a warning', async () => {
-  const alarmsFor = async (url: string) =>
-    alarms(web(), overrides(`cluster: { serviceUrl: "${url}" }`), ingressFor('/auth/'));
-  const routed = await alarmsFor('https://shop.example.com/auth/');
+  const routed: readonly string[] = await alarmsFor('https://shop.example.com/auth/');
   expect((await alarmsFor('https://shop.example.com')).filter((line) => !routed.includes(line))).toEqual([
     expect.stringMatching(/^warning +service URL +the Ingress web .* https:\/\/shop.example.com\/auth\/$/),
   ]);

@@ -10,6 +10,7 @@ import { encodeState, NO_STATE, type StoredState } from '../../../../src/node/sn
 import { MemberRecord } from '../../../../src/store/record.ts';
 import { encodeMetadata } from '../../../../src/wire/metadata.ts';
 import { PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
+import { eventually } from '../../../helpers/general/eventually.ts';
 import { reservePorts } from '../../../helpers/general/ports.ts';
 import { localNode } from '../../../helpers/node/local-node.ts';
 import {
@@ -233,12 +234,22 @@ test.for(['before its start', 'while it runs'])(
     const directives = [signed('eu', true), signed('ap', false)];
     await store({ records, directives: [revocation('ap'), ...(when === 'before its start' ? directives : [])] });
     const { node } = await startReplica();
-    const listed = () => node.members().map(({ id }) => id);
+    const listed = (): readonly string[] => node.members().map(({ id }) => id);
     if (when === 'while it runs') {
-      await expect.poll(listed, PATIENTLY).toEqual(['eu', 'sa', 'us']);
+      await eventually({
+        what: 'all are listed',
+        deadlineMs: SYNC_MS,
+        read: listed,
+        until: (ids) => ids.join() === 'eu,sa,us',
+      });
       await secret.untilItHas('us');
       await store({ records, directives });
-      await expect.poll(listed, PATIENTLY).not.toContain('eu');
+      await eventually({
+        what: 'eu is dropped',
+        deadlineMs: SYNC_MS,
+        read: listed,
+        until: (ids) => !ids.includes('eu'),
+      });
     }
     expect(revocationsOf(node.directives)).toEqual({ revoked: ['eu'], readmitted: ['ap'] });
     await expect.poll(listed, PATIENTLY).toContain('sa');
