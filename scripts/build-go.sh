@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 
 case ${1:-} in
   tailscale)
-    source=test/slow/sign-in/tailnet.go module=tailscale.com version=v1.102.5
+    source=test/tools/sign-in/tailnet.go module=tailscale.com version=v1.102.5
     packages=(tailscale.com/cmd/tailscaled tailscale.com/cmd/tailscale)
     ;;
   *)

@@ -1,4 +1,4 @@
-// npm run coverage [-- FILES]: runs `npm test` and the projects `thorough` and `processes`, and lists the lines of src
+// npm run coverage [-- FILES]: runs `npm test`, `test:long` and `test:processes`, and lists the lines of src
 // and sim that no test has run. Vitest measures only its own processes, so this adds what the built program ran in the
 // processes that the tests started.
 import { spawnSync } from 'node:child_process';
@@ -53,7 +53,7 @@ function linesRunByProcesses(program) {
 
 rmSync('coverage', { recursive: true, force: true });
 mkdirSync(PROCESSES, { recursive: true });
-const projects = ['--project', 'thorough', '--project', 'processes'];
+const projects = ['--project', '*-long', '--project', 'processes'];
 const { status } = spawnSync('npm', ['test', '--', ...projects, '--coverage', ...process.argv.slice(2)], {
   stdio: 'inherit',
   env: { ...process.env, TESTED_COVERAGE: PROCESSES },

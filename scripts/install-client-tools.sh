@@ -6,7 +6,7 @@ set -euo pipefail
 version=7.27.0
 sha256=db9c4b738727698748746144394cb7ee96512fe50166555baaeeca9311ee1dba
 packages=(pydantic==2.14.4 python-dateutil==2.9.0.post0 PyYAML==6.0.5 urllib3==2.8.1)
-pom=$(cd "$(dirname "$0")/.." && pwd)/test/slow/http/programs/java/pom.xml
+pom=$(cd "$(dirname "$0")/.." && pwd)/test/tools/http/programs/java/pom.xml
 
 # Its name says what is in it, so a new version gets a folder of its own. Some packages are compiled for one version of Python.
 python=$(python3 -c 'import sys; print(sys.implementation.cache_tag)')

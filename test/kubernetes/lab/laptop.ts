@@ -1,7 +1,7 @@
-import { run } from '../../e2e/lab/command.ts';
-import { sweepNamespaces } from '../../e2e/lab/namespaces.ts';
-import { type Host, Network } from '../../e2e/lab/network.ts';
-import { Relay } from '../../e2e/lab/relay.ts';
+import { run } from '../../network/lab/command.ts';
+import { sweepNamespaces } from '../../network/lab/namespaces.ts';
+import { type Host, Network } from '../../network/lab/network.ts';
+import { Relay } from '../../network/lab/relay.ts';
 
 interface Provider {
   readonly port: number;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { whatIsMissing } from '../../../e2e/lab/preconditions.ts';
+import { whatIsMissing } from '../../../network/lab/preconditions.ts';
 
 const TRIAL = 'trial';
 

@@ -1,0 +1,178 @@
+// @module-tag long
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { allCases } from '../../../sim/pairs/cases.ts';
+import { EXCUSES } from '../../../sim/pairs/excuses.ts';
+import { violationsOf } from '../../../sim/pairs/judge.ts';
+import { play } from '../../../sim/pairs/play.ts';
+import { Habit } from '../../../src/memberlist/services/urls/habit.ts';
+import { Reach } from '../../../src/memberlist/services/urls/reach.ts';
+import { Standing } from '../../../src/memberlist/services/urls/standing.ts';
+import { Uplink } from '../../../src/memberlist/services/urls/uplink.ts';
+import { UrlWatch } from '../../../src/memberlist/services/urls/url-watch.ts';
+import { WatchedUrl } from '../../../src/memberlist/services/urls/watched-url.ts';
+import { FailureCause } from '../../../src/pod/failure-cause.ts';
+import { both, replaced } from '../../helpers/sim/sabotage/sabotage.ts';
+
+const SEED = Number(process.env['FUZZ_SEED'] ?? 1);
+/** The sample has every so-manyth case. `scripts/play-pairs.ts` plays them all. */
+const STRIDE = 211;
+
+function brokenRules(name: string, seed = SEED): string[] {
+  const open = violationsOf(play(name, seed)).filter(({ excuse }) => excuse === undefined);
+  return [...new Set(open.map(({ rule }) => rule))];
+}
+
+describe('pairs of events', () => {
+  it.each([
+    '3x2p:maint@us/inside/uplink@ap',
+    '3x2p:crash@us/inside/uplink@ap',
+    '3x2p:gossipCut@us/inside/uplink@us',
+    '3x2p:lostCdn@eu/near/lostCdn@us',
+    '2x2p:redirect@all/inside/crash@eu',
+    '2x2p:redirect@all/inside/ingress@eu',
+    '2x1p:redirect@all/inside/blip2@all',
+    '2x2p:lost404@eu',
+    '2x1p:lost500@eu',
+    '2x2p:crash6@eu',
+    '2x2p:crash29@eu',
+    '2x2p:ingress@eu/near/rollout@eu',
+    '2x2p:podDown@us/inside/ingress@all',
+    '2x2p:slow@eu/inside/ingress@eu',
+    '3x2p:gossipCut@eu/inside/rollout@all',
+    '3x2p:crash6@all/near/gossipCut@eu',
+    '3x2p:lostCdn@eu/near/uplink@us',
+    '2x2:crash@eu/near/lostRedirect@eu',
+    '2x2:silent@us/near/blip2@us',
+    '2x1:crash6@all/near/maint@us',
+    '2x1:maintZero@us/near/egressAll@eu',
+    '2x2p:silent@eu/near/maintZero@us',
+    '2x2p:hang@eu/inside/crash@eu',
+    '3x2:gossipCut@us/near/expired@all',
+    '3x2n:ingress@us/inside/egressOut@ap',
+    '3x2n:lostRedirect@eu/near/uplink@us',
+    '3x2n:routeGone@us/near/lossy@ap',
+    '3x2:root404@all/near/lossy@us',
+    '2x2p:crash6@us/near/gossipCut@eu',
+  ])('%s, which once failed, keeps all rules', (name) => {
+    expect(brokenRules(name)).toEqual([]);
+  });
+
+  it("a new pod whose question is overwritten by its sibling's first version does not show the old READY", () => {
+    expect(brokenRules('2x2p:lostCdn@eu/near/refused@eu', 48)).toEqual([]);
+  });
+
+  it.each([
+    ['a slow test of a return leaves no gap in the outage', '3x2:lossy@us/inside/lostRedirect@eu'],
+    ["a sibling's fault does not make a pod record a failure of its own site", '3x2:root404@all/near/gossipCut@eu'],
+  ])('%s', (_, name) => {
+    expect(brokenRules(name, 49)).toEqual([]);
+  });
+
+  it.each(allCases(SEED).filter((_, index) => index % STRIDE === 0))('%s keeps all rules', (name) => {
+    expect(brokenRules(name)).toEqual([]);
+  });
+
+  it.each([
+    {
+      fault: 'an agent without contact blames every URL that fails',
+      name: '3x2p:gossipCut@us/inside/uplink@us',
+      rule: 'no false failure',
+      plant: () =>
+        replaced(Uplink.prototype, 'withFailure', () => () => ({ endedAt: 0, witnessed: 0, isProven: true })),
+    },
+    {
+      fault: 'a 404 never counts',
+      name: '2x2:lost404@eu',
+      rule: 'first place',
+      plant: () =>
+        replaced(
+          Habit.prototype,
+          'findingOf',
+          () =>
+            ({ outcome }) =>
+              outcome === 'notFound' ? 'response' : outcome,
+        ),
+    },
+    {
+      fault: 'no URL is requested at rest',
+      name: '3x2n:ingress@us',
+      rule: 'failure recorded',
+      plant: () => replaced(UrlWatch.prototype, 'watch', () => () => undefined),
+    },
+    {
+      fault: 'an entry returns although its ingress fails',
+      name: '2x2:maintZeroEarly@eu',
+      rule: 'no early return',
+      plant: () =>
+        both(
+          replaced(Standing.prototype, 'fail', () => () => undefined),
+          replaced(Standing.prototype, 'isHeld', () => () => false),
+        ),
+    },
+    {
+      fault: 'a silence needs no witness',
+      name: '3x2:egressOut@us',
+      rule: 'kept place',
+      plant: withoutWitnesses,
+    },
+    {
+      fault: 'the aftermath of a crash is blamed on the URL',
+      name: '2x2p:crash31@eu',
+      rule: 'causes',
+      plant: withoutAftermath,
+    },
+    {
+      fault: 'a blip keeps the local cause for as long as a crash does',
+      name: '2x1p:redirect@all/inside/blip2@all',
+      rule: 'tolerance',
+      plant: withoutTolerance,
+    },
+  ])('the rule "$rule" fails if $fault', ({ name, rule, plant }) => {
+    const restore = plant();
+    try {
+      expect(brokenRules(name)).toContain(rule);
+    } finally {
+      restore();
+    }
+  });
+
+  it.each(Object.entries(EXCUSES))('the excuse %s is a sentence in the docs', (_, { page, says }) => {
+    expect(readFileSync(page, 'utf8').replaceAll(/\s+/g, ' ')).toContain(says);
+  });
+});
+
+/** Makes each failure of the public check seem to come long after the last local one. */
+function withoutAftermath(): () => void {
+  return replaced(
+    FailureCause.prototype,
+    'take',
+    (take) =>
+      function (this: FailureCause, found, at, tolerances) {
+        take.call(this, found, found.isPublic === true ? at + 1e6 : at, tolerances);
+      },
+  );
+}
+
+function withoutTolerance(): () => void {
+  return replaced(
+    FailureCause.prototype,
+    'take',
+    (take) =>
+      function (this: FailureCause, found, at) {
+        take.call(this, found, at, { toleranceMs: 0, questionMs: 0 });
+      },
+  );
+}
+
+function withoutWitnesses(): () => void {
+  const witness = Object.assign(new Reach(), { reachedAt: Number.POSITIVE_INFINITY });
+  return replaced(
+    WatchedUrl.prototype,
+    'take',
+    (take) =>
+      function (this: WatchedUrl, request, reply, neighbours, now) {
+        return take.call(this, request, reply, { ...neighbours, witnesses: [witness] }, now);
+      },
+  );
+}
