@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { measured } from '../../helpers/general/measured.ts';
 import { bothBehindNginx, type NginxSites, nginxSites, PUBLIC_CHECK } from '../lab/nginx-sites.ts';
 import { type SitePod, untilLogged } from '../lab/site.ts';
 import { BOTH_HEALTHY, listsDuring, untilListed, untilStandbyLeads, WATCH_MS } from '../lab/site-reader.ts';
-import { measured } from '../../helpers/general/measured.ts';
 
 const DAY_MS = 86_400_000;
 

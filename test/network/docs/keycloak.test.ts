@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { run } from '../lab/command.ts';
-import { ADMIN, GUIDE, KeycloakSites, SHARED_NAME } from '../lab/keycloak-sites.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
+import { run } from '../lab/command.ts';
+import { ADMIN, GUIDE, KeycloakSites, SHARED_NAME } from '../lab/keycloak-sites.ts';
 
 // Two real Keycloaks share one PostgreSQL, with the settings of the failover guide. Every request passes the failover
 // proxy.

@@ -3,13 +3,13 @@ import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { type InvitedSites, invitedSites } from '../lab/invited-sites.ts';
-import { keepUp } from '../lab/lengths.ts';
-import type { SidecarWorkload, WorkloadPod } from '../lab/sidecar-workload.ts';
 import { MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { startPipe } from '../../helpers/docs/slack.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
+import { type InvitedSites, invitedSites } from '../lab/invited-sites.ts';
+import { keepUp } from '../lab/lengths.ts';
+import type { SidecarWorkload, WorkloadPod } from '../lab/sidecar-workload.ts';
 
 const PAGE = 'operate/everyday.md';
 const MAINTENANCE = 'Take a cluster out for maintenance';

@@ -1,9 +1,9 @@
 // @module-tag alone
 import { expect, test } from 'vitest';
-import { labOf } from '../lab/lab.ts';
-import { keepUp, lasting } from '../lab/lengths.ts';
 import { keepBusy, lastCores } from '../../helpers/general/cores.ts';
 import { measured } from '../../helpers/general/measured.ts';
+import { labOf } from '../lab/lab.ts';
+import { keepUp, lasting } from '../lab/lengths.ts';
 
 const NODES = 10;
 /** Other programs, each of which could use the whole core. */

@@ -1,10 +1,10 @@
 // @module-tag alone
 import { expect, test } from 'vitest';
-import { idsOf, labOf } from '../lab/lab.ts';
 import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { idsOf, labOf } from '../lab/lab.ts';
 
 const NODES = 30;
 /** Cold starts in a row: `E2E_STARTS=20`. */

@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, type TestContext, test } from 'vitest';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
 import { ip, run } from '../lab/command.ts';
 import { AFTERMATH_MS, keepUp, lasting, times } from '../lab/lengths.ts';
 import { GOSSIP_PORT } from '../lab/network.ts';
 import { BOTH_HEALTHY, DEMOTED, listsDuring, untilListed, WATCH_MS } from '../lab/site-reader.ts';
 import { LARGE_LABELS, twoSites } from '../lab/two-sites.ts';
-import { eventually } from '../../helpers/general/eventually.ts';
-import { START_MS } from '../../helpers/general/patience.ts';
 
 /** What the firewall of each reader does with its requests to the primary's URL. */
 const FIREWALLS = ['drop', 'reject with tcp reset', 'accept'];

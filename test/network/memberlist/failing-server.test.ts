@@ -1,12 +1,12 @@
 import { expect, type TestContext, test } from 'vitest';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { measured } from '../../helpers/general/measured.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
 import { keepUp } from '../lab/lengths.ts';
 import { type NginxSites, nginxSites } from '../lab/nginx-sites.ts';
 import { stopPods } from '../lab/site.ts';
 import { BOTH_HEALTHY, DEMOTED, FAILED_OVER, listsDuring, untilListed, WATCH_MS } from '../lab/site-reader.ts';
 import { blockPorts } from '../lab/two-sites.ts';
-import { eventually } from '../../helpers/general/eventually.ts';
-import { measured } from '../../helpers/general/measured.ts';
-import { START_MS } from '../../helpers/general/patience.ts';
 
 /** A check outlasts this hang and passes, because it times out only after 5 s. */
 const SHORT_HANG_MS = 4_900;

@@ -1,6 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { eventually } from '../../helpers/general/eventually.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
+import { lastRelease } from '../../helpers/released/release.ts';
 import { ip, run } from '../lab/command.ts';
 import { AFTERMATH_MS, keepUp, lasting, times } from '../lab/lengths.ts';
 import { GOSSIP_PORT, type Host } from '../lab/network.ts';
@@ -8,9 +11,6 @@ import { HTTPS_PORT, PUBLIC_PATH } from '../lab/nginx-ingress.ts';
 import { type NginxSites, nginxSites, PUBLIC_CHECK } from '../lab/nginx-sites.ts';
 import type { SitePod } from '../lab/site.ts';
 import { BOTH_HEALTHY, listsDuring, untilListed, WATCH_MS } from '../lab/site-reader.ts';
-import { eventually } from '../../helpers/general/eventually.ts';
-import { START_MS } from '../../helpers/general/patience.ts';
-import { lastRelease } from '../../helpers/released/release.ts';
 
 const PAUSE_MS = 2_000;
 const POLL_MS = 200;

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { Relay } from '../../network/lab/relay.ts';
 import { allHealthy } from '../../helpers/agent/agent-process.ts';
 import { agentsOf } from '../../helpers/agent/agents.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
+import { Relay } from '../../network/lab/relay.ts';
 
 /**
  * Captures the traffic of a gossip port in both directions.

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { describe, expect, test } from 'vitest';
-import { haproxyVersions } from '../../network/lab/proxy-example.ts';
 import { type FailoverProxy, startFailoverProxy } from '../../helpers/docs/failover-proxy.ts';
 import { untilStill } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
+import { haproxyVersions } from '../../network/lab/proxy-example.ts';
 
 // These are the limits of examples/failover/haproxy.cfg.
 const KEPT_OPEN = 2_500;

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -20,7 +21,9 @@ const TEST_FILES = readdirSync('test', { recursive: true, encoding: 'utf8' })
   .map((name) => `test/${name}`);
 const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly scripts: Record<string, string> };
 
-/** A folder with the configuration of CI and Vitest, and with these files, which are empty. */
+const tagOf = (file: string): string => /^.*@module-tag.*/.exec(readFileSync(file, 'utf8'))?.[0] ?? '';
+
+/** A folder with the configuration of CI and Vitest, and with these files, which have no more than their tag. */
 function checkoutWith(files: readonly string[]): string {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'muster-ci-')));
   onTestFinished(() => rmSync(root, { recursive: true }));
@@ -30,7 +33,7 @@ function checkoutWith(files: readonly string[]): string {
   symlinkSync('/usr/bin/dirname', join(root, 'dirname'));
   for (const name of files) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), '');
+    writeFileSync(join(root, name), existsSync(name) ? tagOf(name) : '');
   }
   return root;
 }
@@ -44,13 +47,13 @@ const ci = (cwd: string, ...args: readonly string[]) =>
     encoding: 'utf8',
   });
 
-test('the full run has every test file in one project, also a file in a new folder', () => {
+test('the steps of CI have every test file in one project, also a file in a new folder', () => {
   const folders = new Set(['test', ...TEST_FILES.map((name) => name.split('/', 2).join('/'))]);
   const files = [...TEST_FILES, ...[...folders].map((folder) => `${folder}/new/new.test.ts`)];
   const root = checkoutWith(files);
-  const steps = /The steps are: (.*)/.exec(ci(root, 'full', 'unknown').stderr)?.[1]?.split(' ') ?? [];
+  const steps = /The steps are: (.*)/.exec(ci(root, 'full', 'bench', 'unknown').stderr)?.[1]?.split(' ') ?? [];
   const commands = steps.map((step) => scripts[step === 'test' ? 'test' : `test:${step}`]).join(' ');
-  const projects = [...commands.matchAll(/--project (\S+)/g)].map(([, name]) => `--project=${name}`);
+  const projects = [...commands.matchAll(/--project '?([\w*-]+)/g)].map(([, name]) => `--project=${name}`);
   // Without a project, Vitest would list all.
   expect(projects).not.toEqual([]);
   const listed = JSON.parse(node(root, VITEST, 'list', '--filesOnly', ...projects, '--json').stdout) as {
@@ -68,12 +71,16 @@ test('the gate fails if a file that it names is missing', () => {
 });
 
 test('count-tests: --without-tag excuses only the skipped tests with that tag', () => {
-  const root = checkoutWith(['test/tools/a.test.ts']);
+  const root = checkoutWith([
+    'test/unit/a.test.ts',
+    'test/helpers/general/setup.ts',
+    'test/helpers/general/own-environment.ts',
+  ]);
   const count = (...flags: readonly string[]) => node(root, resolve('scripts/count-tests.mjs'), ...flags, 'run.json');
   const run = (further: string): void => {
     const tests = `test('a', () => {}); describe('b', { tags: 'full' }, () => { test('c', () => {}); }); ${further}`;
-    writeFileSync(join(root, 'test/tools/a.test.ts'), `import { describe, test } from 'vitest'; ${tests}`);
-    node(root, VITEST, 'run', '--project=linux', '--tagsFilter=!full', '--reporter=json', '--outputFile=run.json');
+    writeFileSync(join(root, 'test/unit/a.test.ts'), `import { describe, test } from 'vitest'; ${tests}`);
+    node(root, VITEST, 'run', '--project=unit', '--tagsFilter=!full', '--reporter=json', '--outputFile=run.json');
   };
   const failure = { status: 1, stdout: expect.stringMatching(/^1 passed, 0 failed, 1 skipped$/m) };
   run('');
