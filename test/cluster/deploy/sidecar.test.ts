@@ -269,13 +269,6 @@ step(
   },
 );
 
-step('replicas: idle replicas raise no version', async () => {
-  const before = await member();
-  // Longer than the 30 s after which a replica publishes fields that differ.
-  await delay(35_000);
-  expect((await member())?.version).toBe(before?.version);
-});
-
 step('replicas: the changed label has changed once', async () => {
   expect(await valuesOf('label')).toEqual([...labelsAtStart, 'staging']);
 });

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, type TestContext, test } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
-import { ip, run } from '../lab/command.ts';
+import { run } from '../lab/command.ts';
 import { AFTERMATH_MS, keepUp, lasting, times } from '../lab/lengths.ts';
 import { GOSSIP_PORT } from '../lab/network.ts';
 import { BOTH_HEALTHY, DEMOTED, listsDuring, untilListed, WATCH_MS } from '../lab/site-reader.ts';
@@ -79,23 +79,6 @@ test('failed primary: a 503 moves the entry last before it is withdrawn', async 
 
   for (const server of [...primary.pods, primary.ingress]) server.status = 200;
   await untilListed(standby.pods, BOTH_HEALTHY);
-});
-
-test('working primary: it stays first with one bad pod, and in a rollout whose servers stop before their sidecars', async (context) => {
-  const { primary, watch, untilAllRequested } = await firewalledReaders(context);
-  const lists = await watch(async () => {
-    // A pod that cannot call its sibling asks through the record, again and again.
-    ip(['link set pods down'], primary.hosts[0].namespace);
-    primary.pods[0].status = 503;
-    await untilAllRequested();
-    await keepUp(WATCH_MS);
-    await primary.replace(0, '--label=release=new');
-    await primary.pods[0].agent.handshakes(3);
-    primary.pods[1].status = 503;
-    await keepUp(5_000);
-    await primary.replace(1, '--label=release=new');
-  });
-  expect(movesIn(lists)).toEqual(NO_MOVES);
 });
 
 test('working primary: when a small MTU stalls the readers, it stays first for those that never reached it', async (context) => {

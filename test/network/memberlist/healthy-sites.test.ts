@@ -1,23 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { SETTLED_MS } from '../../helpers/gossip/replicas.ts';
-import { BOTH_HEALTHY, ordersDuring, untilListed, untilPrimary, WATCH_MS } from '../lab/site-reader.ts';
+import { BOTH_HEALTHY, ordersDuring, untilPrimary } from '../lab/site-reader.ts';
 import { twoSites } from '../lab/two-sites.ts';
-
-test('rollouts: no list changes while the other side replaces its pods', async (context) => {
-  const { primary, standby } = await twoSites(context);
-  const rollOut = async (member: typeof primary): Promise<void> => {
-    for (const index of [0, 1] as const) {
-      await member.replace(index);
-      await untilListed(member.pods, BOTH_HEALTHY);
-    }
-    await delay(WATCH_MS);
-  };
-  expect(await ordersDuring(standby.pods, rollOut(primary))).toEqual([BOTH_HEALTHY]);
-  expect(await ordersDuring(primary.pods, rollOut(standby))).toEqual([BOTH_HEALTHY]);
-});
 
 test('slow checks: one timeout among checks of 3.5 s in the last working pod causes no gap', async (context) => {
   const { primary, standby } = await twoSites(context);

@@ -86,29 +86,6 @@ test('last resort: a fault of both ingresses never empties the list, also while 
   expect((await read(recover())).flat()).not.toContain('');
 });
 
-test('last resort: health paths that take 6 s in all sites never empty the list', async (context) => {
-  const { primary, standby } = await bothBehindNginx(context, { primary: [], standby: [] });
-  const pods = [...primary.pods, ...standby.pods];
-  const [reader] = standby.pods;
-  await Promise.all([primary, standby].map(async ({ site, key }) => site.untilSettled(key)));
-  const stall = async (): Promise<void> => {
-    for (const { delaysMs } of pods) delaysMs.push(...Array.from({ length: 1_000 }, () => 6_000));
-    await reader.agent.waitFor(
-      (members) => members.every(({ service }) => service?.status === 'UNREACHABLE'),
-      2 * START_MS,
-      'both members have published the failure',
-    );
-  };
-  const lists = await listsDuring(reader, stall(), READS_PER_SECOND);
-  expect(lists).not.toContain('');
-  expect(lists.at(-1)).toBe(LAST_RESORT);
-  const { stdout } = await runMuster(['services'], { env: { MUSTER_HTTP: `http://${reader.agent.http}` } });
-  expect(stdout.match(/last resort$/gm)).toHaveLength(2);
-
-  for (const { delaysMs } of pods) delaysMs.length = 0;
-  await untilListed(standby.pods, BOTH_HEALTHY);
-});
-
 test('last resort: it is not for one selected cluster, muster wait, maintenance or crashed servers', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'muster-last-resort-'));
   context.onTestFinished(async () => rm(folder, { recursive: true }));

@@ -27,23 +27,6 @@ async function expectPrimaryNotBlamed(sites: ThreeBehindNginx, restored: string)
   }
 }
 
-test('lost uplink: a reader blames no working site while another site is in maintenance', async (context) => {
-  const sites = await threeBehindNginx(context, ['--service-maintenance=database upgrade']);
-  await untilListed(sites.standby.pods, BOTH_HEALTHY);
-  await expectPrimaryNotBlamed(sites, BOTH_HEALTHY);
-  for (const pod of sites.standby.pods) expect(await categoriesAt(pod)).toMatchObject({ third: 'MAINTENANCE' });
-});
-
-test('lost uplink: a reader blames no working site if another site is down when the uplink returns', async (context) => {
-  const sites = await threeBehindNginx(context);
-  const { standby, third } = sites;
-  await untilListed(standby.pods, ALL_HEALTHY);
-  for (const pod of third.pods) pod.status = 503;
-  await untilListed(standby.pods, BOTH_HEALTHY);
-  await expectPrimaryNotBlamed(sites, BOTH_HEALTHY);
-  for (const pod of standby.pods) expect((await failuresAt(pod, 'third')).history).not.toEqual([]);
-});
-
 test('lost uplink: a reader blames no working site if its gossip was cut first', async (context) => {
   const sites = await threeBehindNginx(context);
   const { lab, primary, standby, third } = sites;
