@@ -60,9 +60,10 @@ export class NodeStarter {
     this.#lives += 1;
     host.observed = UNOBSERVED;
     const config = host.isReplica ? replicaConfig(host, common) : hostConfig(host, common);
+    const isFixed = common.fixedSchedule === true || hasFixedSchedule?.(host) === true;
     const core = new GossipCore({
       ...knowledge,
-      config: hasFixedSchedule?.(host) === true ? { ...config, fixedSchedule: true } : config,
+      config: isFixed ? { ...config, fixedSchedule: true } : config,
       metadataRules: METADATA_RULES,
       policyKeys: host.policyKeys,
       identity: { ...identityOf(host), signable: signatures && VALIDITY },
@@ -70,6 +71,7 @@ export class NodeStarter {
       now: host.clock.read(time.now),
     });
     const life = new NodeProcess(core, time.now, knowledge.known);
+    life.hasFixedSchedule = isFixed;
     life.policyKeys = host.policyKeys;
     life.lacksRecord = host.isReplica && config.startsFollowing === true;
     host.life = life;
