@@ -5,15 +5,15 @@ import { Timers } from './timers.ts';
 
 const INTERVAL_MS = 5_000;
 /**
- * How soon after the start of a request the next one starts if the first has failed or is still pending. Overlapping
- * them detects a hang as quickly as a 503.
+ * How soon after the start of a request the next one starts if the first is still pending, or the check has failed.
+ * Overlapping them detects a hang as quickly as a 503.
  */
 const RETRY_MS = 1_000;
 /**
- * How many requests must fail before the check fails. One is not enough, because the ingress may route a request to a
- * broken sibling pod.
+ * The check fails once this many requests in a row have failed, whose starts span `ms`. Meanwhile a request follows a
+ * failed one after `gapMs`. That takes many, because the ingress may route every other one to a broken sibling pod.
  */
-const FAILURES = 3;
+const FAILURES = { count: 3, ms: 2_000, gapMs: 125 };
 /**
  * How long the results must be only inconclusive before they end a failure, because the server may be working again.
  */
@@ -50,7 +50,9 @@ export class PublicCheck<Result extends PublicResponse> {
   readonly #timers: Timers;
   #cancelNext: (() => void) | undefined;
   #failures = 0;
-  /** How many results in a row were no pass. */
+  /** When the first of those failed requests started. */
+  #failingSince = 0;
+  /** How many results since the last pass were inconclusive. */
   #misses = 0;
   /** How many passes in a row are still needed for {@link passes}. */
   #passesDue = 1;
@@ -100,7 +102,7 @@ export class PublicCheck<Result extends PublicResponse> {
     if (startedAt < this.#passedAt) return;
     const before = this.finding;
     this.#hasReached ||= (result.status ?? result.validity) !== undefined;
-    if (result.verdict === 'failed') this.#fail(result);
+    if (result.verdict === 'failed') this.#fail(result, startedAt);
     else {
       if (result.verdict === 'passed' || this.#countsAsPass(result)) this.#pass(result);
       else this.#inconclusiveSince ??= this.#timers.now;
@@ -109,16 +111,17 @@ export class PublicCheck<Result extends PublicResponse> {
       this.#tookMs = Math.min(this.#timers.now - startedAt, INTERVAL_MS - RETRY_MS);
       this.#requestAfter(INTERVAL_MS - this.#tookMs);
     }
-    this.#notePass(result.verdict === 'passed');
+    this.#notePass(result);
     this.#options.onResult(result, before?.status !== this.finding?.status);
   }
 
-  #notePass(hasPassed: boolean): void {
-    this.#misses = hasPassed ? 0 : this.#misses + 1;
+  #notePass({ verdict }: PublicResponse): void {
+    const hasPassed = verdict === 'passed';
+    this.#misses = hasPassed ? 0 : this.#misses + Number(verdict === 'inconclusive');
     if (hasPassed) {
       this.#passesDue -= 1;
       this.passes ||= this.#passesDue <= 0;
-    } else if (!this.passes || this.#misses >= FAILURES || this.finding !== undefined) {
+    } else if (!this.passes || this.#misses >= FAILURES.count || this.finding !== undefined) {
       this.passes = false;
       // The end of a failure is published in any case, so its first pass counts.
       this.#passesDue = this.finding === undefined ? STEADY_PASSES : 1;
@@ -147,11 +150,17 @@ export class PublicCheck<Result extends PublicResponse> {
     this.#passedAt = this.#timers.now;
   }
 
-  #fail({ cause, status }: PublicResponse): void {
+  #fail({ cause, status }: PublicResponse, startedAt: number): void {
+    if (this.#failures === 0) this.#failingSince = startedAt;
     this.#failures += 1;
     this.#tookMs = 0;
     this.#inconclusiveSince = undefined;
-    if (this.finding === undefined && this.#failures < FAILURES) return;
+    const isLasting = this.#failures >= FAILURES.count && startedAt - this.#failingSince >= FAILURES.ms;
+    if (this.finding === undefined && !isLasting) {
+      const tookMs = this.#timers.now - startedAt;
+      if (tookMs < RETRY_MS) this.#requestAfter(Math.max(0, FAILURES.gapMs - tookMs));
+      return;
+    }
     const subject = this.#hasReached ? PUBLIC_CAUSE : `${PUBLIC_CAUSE}, which this pod has never reached,`;
     this.finding = {
       status: status === undefined ? 'UNREACHABLE' : 'NOT_READY',

@@ -115,6 +115,8 @@ export interface SharedRecord {
   readonly version: Version;
   /** Whether another process has published this version. */
   readonly isAdopted: boolean;
+  /** Whether this replica has only just started, and still expects the record that its siblings share. */
+  readonly isPending?: boolean;
   readonly hasReadyService: boolean;
   /**
    * When the service began to fail, according to the latest version that a peer or a sibling has sent, even if that

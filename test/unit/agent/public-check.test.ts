@@ -22,7 +22,7 @@ describe('the public check', () => {
     expect([published.filter(Boolean), doubts]).toEqual([['READY'], []]);
   });
 
-  test('fails after three failures a second apart, names itself, and ends with one pass', async () => {
+  test('fails after two seconds of failures, names itself, and ends with one pass', async () => {
     const { own, requestPublic, doubts, pass } = agent(READY, BOTH);
     await pass(1, READY);
     requestPublic.mockResolvedValue(MISSING);
@@ -39,9 +39,9 @@ describe('the public check', () => {
     expect(own.observations.service).toMatchObject(READY);
   });
 
-  test('an ingress that leads two of three requests to a bad pod changes nothing', async () => {
+  test('an ingress that leads nine of ten requests to a bad pod changes nothing', async () => {
     const { requestPublic, published, doubts, pass } = agent(READY, BOTH);
-    requestPublic.mockImplementation(async () => (requestPublic.mock.calls.length % 3 === 1 ? PASSED : MISSING));
+    requestPublic.mockImplementation(async () => (requestPublic.mock.calls.length % 10 === 1 ? PASSED : MISSING));
     await pass(600, READY);
     expect([published.filter(Boolean), published.at(-1), doubts]).toEqual([['READY'], 'READY', []]);
   });
