@@ -16,6 +16,11 @@ const CLOSED_AT_ONCE =
   'it accepted the connection and closed it without a response; a load balancer does so if the server behind it is down, or if it sends a PROXY protocol header';
 const USE_HTTP = 'it does not speak TLS; if it serves plain HTTP, use http://';
 
+/** The code of the error for the TLS alert `internal_error`, which an ingress sends if it lacks a certificate. */
+export const INTERNAL_TLS_ERROR = 'ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR';
+/** The code of the error for a server that keeps sending interim responses, such as `102 Processing`. */
+export const NO_FINAL_STATUS = 'ERR_NO_FINAL_STATUS';
+
 /** The codes of errors that say that a certificate was signed by an unknown authority. */
 export const UNKNOWN_AUTHORITY: ReadonlySet<unknown> = new Set([
   'DEPTH_ZERO_SELF_SIGNED_CERT',
@@ -44,6 +49,8 @@ export const REASONS: ReadonlyMap<unknown, string> = new Map([
   ['CERT_HAS_EXPIRED', 'its certificate has expired'],
   ['CERT_NOT_YET_VALID', 'its certificate is not valid yet; compare the clocks'],
   ['ERR_TLS_CERT_ALTNAME_INVALID', 'its certificate is for another host name'],
+  [INTERNAL_TLS_ERROR, 'it broke off the TLS handshake with an internal error'],
+  [NO_FINAL_STATUS, 'it sent 64 KiB without a final status'],
   ['ERR_SSL_WRONG_VERSION_NUMBER', USE_HTTP],
   ['ERR_SSL_PACKET_LENGTH_TOO_LONG', USE_HTTP],
 ]);

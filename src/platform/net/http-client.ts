@@ -12,7 +12,7 @@ import { bytesOf } from './bounded-bytes.ts';
 import { type DialOptions, dialProxy, dialUrl, proxyOn, type Route, withinLimits } from './dial.ts';
 import type { DialStep } from './dial-step.ts';
 import { withDirectFallback } from './direct-fallback.ts';
-import { connectionFailure, failureReason } from './failure-reason.ts';
+import { connectionFailure, failureReason, NO_FINAL_STATUS } from './failure-reason.ts';
 import { namingStalls } from './limits.ts';
 import type { HttpProxy } from './proxy.ts';
 import { ProxyRefusal, proxyFailure } from './proxy-handshake.ts';
@@ -27,6 +27,8 @@ const MAX_FETCHED_BYTES = 1 << 20;
 const FETCH_TIMEOUT_MS = 9_500;
 /** The statuses with which a proxy refuses a request, or reports that it does not reach the server. */
 const PROXY_STATUSES: ReadonlySet<number> = new Set([401, 403, 500, 502, 503, 504]);
+/** Node.js limits the headers of each response, but not the number of interim responses. */
+const MAX_BYTES_BEFORE_STATUS = 64 << 10;
 /** The first status line, after any interim responses such as 103. */
 const FINAL_STATUS = /^(?=HTTP\/)(?:[^]*?\n\r?\n)??HTTP\/\d\.\d +([2-9]\d\d)\s/;
 
@@ -217,6 +219,7 @@ export async function responseTo(asked: ClientRequest, signal: AbortSignal): Pro
   return new Promise((resolve, reject) => {
     const fail = (error: Error): void => reject(Object.assign(error, { bytesRead: asked.socket?.bytesRead }));
     asked.on('response', resolve).on('error', fail);
+    asked.on('socket', (socket) => limitInterimBytes(asked, socket));
     asked.on('upgrade', (_response, socket) => {
       socket.destroy();
       fail(Object.assign(new Error('it has switched protocols'), { code: 'ECONNRESET' }));
@@ -225,6 +228,20 @@ export async function responseTo(asked: ClientRequest, signal: AbortSignal): Pro
     // abort.
     signal.addEventListener('abort', () => reject(signal.reason));
   });
+}
+
+function limitInterimBytes(asked: ClientRequest, socket: Socket): void {
+  let bytes = 0;
+  let hasStatus = false;
+  // This listener runs after the parser's, which may have found the status in the same chunk.
+  const count = (chunk: Buffer): void => {
+    bytes += chunk.length;
+    if (hasStatus) socket.off('data', count);
+    else if (bytes >= MAX_BYTES_BEFORE_STATUS)
+      asked.destroy(Object.assign(new Error('no final status'), { code: NO_FINAL_STATUS }));
+  };
+  asked.on('response', () => (hasStatus = true));
+  socket.on('data', count);
 }
 
 /** Reads the body of a response. Returns undefined if it has more than `maxBytes` after decompression. */
