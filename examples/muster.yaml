@@ -216,7 +216,7 @@ cluster:
   # A reason, such as "database upgrade", takes that server out of use without an alert. Default: none.
   serviceMaintenance: ""
 
-  # Whether the agent requests the URLs of services that lead a list, or are in doubt or only last known. Default: true.
+  # Whether the agent requests the URLs of the listed services. Default: true.
   checkLastKnown: true
 
   # At most 64 labels with the syntax of Kubernetes. Default: none.

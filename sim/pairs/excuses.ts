@@ -5,11 +5,15 @@
 export const EXCUSES = {
   standIn: {
     page: 'docs/limits.md',
-    says: 'If a CDN responds for a lost site from its cache, or with a challenge, that site keeps its place',
+    says: 'If a CDN responds for a lost site from a cache that ignores queries, or with a challenge, that site keeps its place',
   },
   changedRoot: {
     page: 'docs/limits.md',
     says: 'A root that begins to return 404 or 500 at one working site looks like a fault',
+  },
+  gatewayRoot: {
+    page: 'docs/limits.md',
+    says: 'A root that always returns 502 or 504 at a working site looks like a fault',
   },
   newFirewall: {
     page: 'docs/limits.md',
@@ -17,7 +21,11 @@ export const EXCUSES = {
   },
   unwatchable: {
     page: 'docs/limits.md',
-    says: 'A broken URL goes unnoticed by a cluster that has never seen it working, or whose requests reach no other URL either',
+    says: 'A broken URL goes unnoticed by a cluster whose requests reach no other URL either',
+  },
+  refused: {
+    page: 'docs/limits.md',
+    says: 'An ingress that refuses the agents, as for a client certificate, hides a new fault from them',
   },
   onlyPeer: {
     page: 'docs/limits.md',

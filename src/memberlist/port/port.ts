@@ -57,6 +57,8 @@ export interface MembershipPort {
   passesServiceCheck?(): boolean;
   publicCheck?(): PublicResult | undefined;
   readonly checksLastKnown?: boolean;
+  /** Returns the ids of the listed members whose URL has been requested, but has never worked from this cluster. */
+  neverWorked?(): readonly string[];
 }
 
 /** A node as the judged list reads it. Its members have only what gossip says. */

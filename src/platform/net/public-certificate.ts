@@ -1,7 +1,8 @@
-import type { X509Certificate } from 'node:crypto';
+import { hash, type X509Certificate } from 'node:crypto';
 import { checkServerIdentity, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { DAY_MS } from '../../base/duration.ts';
 import { certificateFromDer, derChainOf } from './peer-certificate.ts';
+import { trustedAuthorities } from './system-authorities.ts';
 
 /**
  * The longest time before its expiry at which a public certificate causes a warning. The alert
@@ -44,14 +45,58 @@ export function stateOfCertificate(certificate: X509Certificate, host: string, n
   return checkServerIdentity(host, certificate.toLegacyObject()) === undefined ? 'good' : 'otherName';
 }
 
-/** The TLS context that all requests share, because creating one would double the cost of each request. */
-let secureContext: SecureContext | undefined;
+export const CHAIN_STATES = ['verified', 'selfSigned', 'unverified'] as const;
+
+/** What this pod's authorities say of a URL's chain. The two names are digests, which are good only for comparing. */
+export interface Chain {
+  readonly state: (typeof CHAIN_STATES)[number];
+  readonly issuer: string;
+  /** Pods with other authorities may rightly judge the same chain otherwise. */
+  readonly authorities: string;
+}
+
+interface LenientTls {
+  readonly rejectUnauthorized: false;
+  readonly secureContext: SecureContext;
+}
+
+/**
+ * These requests carry no secret, so they save the CPU time of a post-quantum key share. They do not even offer that
+ * group, because a server that prefers it would ask for its share, which costs a round trip.
+ */
+const CLASSICAL_GROUPS = 'X25519:P-256:P-384:P-521';
+
+/** The TLS options that all requests share, because creating a context would double the cost of each request. */
+let withoutAuthorities: LenientTls | undefined;
+let withAuthorities: LenientTls | undefined;
+let authoritiesDigest: string | undefined;
 
 /** The TLS options for a URL whose clients may trust a CA that this pod lacks. */
-export function tlsWithoutAuthorities(): { readonly rejectUnauthorized: false; readonly secureContext: SecureContext } {
+export function tlsWithoutAuthorities(): LenientTls {
+  withoutAuthorities ??= lenientTls([]);
+  return withoutAuthorities;
+}
+
+/** Like {@link tlsWithoutAuthorities}, for a connection that {@link chainOf} is to describe. */
+export function tlsWithAuthorities(): LenientTls {
+  withAuthorities ??= lenientTls(trustedAuthorities());
+  return withAuthorities;
+}
+
+function lenientTls(ca: string[]): LenientTls {
   // Without `allowPartialTrustChain`, OpenSSL would not check the dates of the last issuer that the server sends.
-  secureContext ??= createSecureContext({ ca: [], allowPartialTrustChain: true });
+  const secureContext = createSecureContext({ ca, allowPartialTrustChain: true, ecdhCurve: CLASSICAL_GROUPS });
   return { rejectUnauthorized: false, secureContext };
+}
+
+export function chainOf({ issuer = '' }: Partial<X509Certificate>, socket: TLSSocket): Chain {
+  authoritiesDigest ??= digestOf(trustedAuthorities().join());
+  const failure = String(socket.authorizationError) === 'DEPTH_ZERO_SELF_SIGNED_CERT' ? 'selfSigned' : 'unverified';
+  return { state: socket.authorized ? 'verified' : failure, issuer: digestOf(issuer), authorities: authoritiesDigest };
+}
+
+function digestOf(text: string): string {
+  return hash('sha256', text, 'base64url').slice(0, 8);
 }
 
 function timesOf({ validFrom, validTo }: X509Certificate): CertificateTimes {

@@ -39,7 +39,7 @@ async function observer() {
     terminal: healthIn(await onTerminal('members', 'eu')),
     pipe: healthIn(await piped('members', 'eu')),
     describe: /^Health: +(\w+)/m.exec(await piped('describe', 'eu'))?.[1],
-    hasProblem: (await piped('members', '--problems', '-o', 'name')) === 'eu\n',
+    hasProblem: (await piped('members', '--problems', '-o', 'name')).split('\n').includes('eu'),
   });
   const passSecond = (outcome: 'response' | 'gatewayError'): void => {
     apply(agent, { outcome });

@@ -1,4 +1,5 @@
 import { createServer } from 'node:https';
+import { connect, createServer as createTcpServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
@@ -59,6 +60,41 @@ test.each([
   [201, 'https://sorry.example.com', undefined],
 ])('URL check: a %i to %s names the other host %s, and is not followed', async (status, location, redirectsTo) => {
   const { url, paths } = await serve();
-  expect(await probe(`${url}/${status}?${location}`)).toMatchObject({ outcome: 'response', status, redirectsTo });
+  const result = await probe(`${url}/${status}?${location}`);
+  expect([result.outcome, result.status, result.redirectsTo]).toEqual(['response', status, redirectsTo]);
   expect(paths).toEqual([`/${status}`]);
+});
+
+test.each([
+  ['/?a=1', {}, true],
+  ['/?a=1#top', {}, true],
+  ['/?a=1', { 'set-cookie': 'tried=1' }, undefined],
+  ['/?a=2', {}, undefined],
+  ['/login?a=1', {}, undefined],
+  ['http://127.0.0.1/?a=1', {}, undefined],
+])('URL check: a redirect from /?a=1 to %s with the headers %j loops: %s', async (location, headers, loops) => {
+  const server = createServer(await makeCertificate(), (_request, response) =>
+    response.writeHead(302, { location, ...headers }).end(),
+  );
+  expect((await probe(`${(await listen(server, 'https')).url}/?a=1`)).loops).toBe(loops);
+});
+
+test('URL check: a server that prefers ML-KEM takes the classical share, without asking for another one', async () => {
+  const options = { ...(await makeCertificate()), ecdhCurve: 'X25519MLKEM768/X25519' };
+  const server = createServer(options, (_request, response) => response.end());
+  const { port } = await listen(server, 'https');
+  const sent: Buffer[] = [];
+  const relay = createTcpServer((client) => {
+    const upstream = connect(port, '127.0.0.1').on('error', () => client.destroy());
+    client.on('data', (chunk: Buffer) => sent.push(chunk)).on('error', () => upstream.destroy());
+    client.pipe(upstream).pipe(client);
+  });
+  expect(await probe((await listen(relay, 'https')).url)).toMatchObject({ status: 200 });
+  // A second ClientHello would be another TLS record of the type 22, and a share of ML-KEM alone has 1,184 bytes.
+  const bytes = Buffer.concat(sent);
+  const hellos: number[] = [];
+  for (let at = 0; at < bytes.length; at += 5 + bytes.readUInt16BE(at + 3))
+    if (bytes[at] === 22) hellos.push(bytes.readUInt16BE(at + 3));
+  expect(hellos).toHaveLength(1);
+  expect(hellos[0]).toBeLessThan(1_184);
 });

@@ -3,7 +3,7 @@ import { AFTERMATH_MS, keepUp } from '../lab/lengths.ts';
 import { ALL_HEALTHY, type ThreeBehindNginx, threeBehindNginx } from '../lab/nginx-sites.ts';
 import { cutGossip, cutUplink } from '../lab/site-faults.ts';
 import { categoriesAt, failuresAt, NO_FAILURE } from '../lab/site-history.ts';
-import { BOTH_HEALTHY, untilDead, untilListed, untilStandbyLeads } from '../lab/site-reader.ts';
+import { untilDead, untilListed, untilStandbyLeads } from '../lab/site-reader.ts';
 
 /**
  * The standby loses its uplink and gets it back, while the primary works all along.

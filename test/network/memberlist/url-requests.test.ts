@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { untilRequested } from '../lab/default-sites.ts';
 import { keepUp } from '../lab/lengths.ts';
 import { ALL_HEALTHY, addThirdSite, bothBehindNginx, type NginxSite } from '../lab/nginx-sites.ts';
 import { listsDuring, untilListed, WATCH_MS } from '../lab/site-reader.ts';
@@ -7,7 +6,7 @@ import { listsDuring, untilListed, WATCH_MS } from '../lab/site-reader.ts';
 const PERIOD_MS = 10_000;
 const AT_REST_MS = 35_000;
 
-test('requests to URLs: an agent sends few if its list is read, none if not, and never any with checkLastKnown off', async (context) => {
+test('requests to URLs: an agent sends few whether or not its list is read, and never any with checkLastKnown off', async (context) => {
   const both = await bothBehindNginx(context, { hostCount: 9, primary: [], standby: ['--check-last-known=false'] });
   const { primary, standby, third } = await addThirdSite(both, context, []);
   const ingresses = [primary.nginx, standby.nginx, third.nginx];
@@ -24,14 +23,10 @@ test('requests to URLs: an agent sends few if its list is read, none if not, and
   const began = performance.now();
   const rest = keepUp(AT_REST_MS);
   await Promise.all(readers.map(async (pod) => listsDuring(pod, rest)));
-  const counts = requestsOf(primary);
+  const counts = [...requestsOf(primary), ...requestsOf(third)];
   const periods = Math.ceil((performance.now() - began) / PERIOD_MS);
   expect(Math.min(...counts)).toBeGreaterThanOrEqual(2);
   expect(Math.max(...counts)).toBeLessThanOrEqual(periods + 1);
-  expect(requestsOf(third)).toEqual(none);
-
-  await untilListed(third.pods, 'primary, third, standby');
-  await untilRequested(primary, third.hosts, 200, 2);
 
   // Any other agent would now have a doubt, and later hold the primary back until its URL responds.
   for (const pod of primary.pods) pod.status = 503;

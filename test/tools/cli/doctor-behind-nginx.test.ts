@@ -10,10 +10,12 @@ import { startNginx } from '../../helpers/http/web-proxies.ts';
 
 const address = '127.0.0.1:7946';
 const MARK = 'add_header X-Cache-Status $upstream_cache_status;';
+const CACHE = `proxy_cache pages; proxy_cache_valid 1h; ${MARK}`;
 
 test.each([
   ['passes requests on', MARK, undefined],
-  ['has a cache, which is still empty', `proxy_cache pages; proxy_cache_valid 1h; ${MARK}`, 'from a cache'],
+  ['has a cache that passes a new query on', CACHE, undefined],
+  ['has a cache that ignores queries, and is still empty', `${CACHE} proxy_cache_key $uri;`, 'from a cache'],
   ['challenges as AWS WAF does', 'add_header x-amzn-waf-action challenge always; return 202;', 'challenge'],
   ['challenges as Cloudflare does', 'add_header cf-mitigated challenge always; return 403;', 'challenge'],
 ])('doctor: warns only if a lost server would go unnoticed behind an nginx that %s', async (_what, rules, text) => {
@@ -38,5 +40,7 @@ test.each([
 
   server.stop();
   const hidden = text === 'challenge' ? 'refusal' : 'response';
-  expect((await probeUrl(`${url}/peer`, address)).outcome).toBe(text === undefined ? 'gatewayError' : hidden);
+  expect((await probeUrl(`${url}/peer`, address, 5_000, true)).outcome).toBe(
+    text === undefined ? 'gatewayError' : hidden,
+  );
 });

@@ -10,6 +10,7 @@ import { historyOf } from '../../helpers/agent/history-restarts.ts';
 import { type Pod, SidecarMesh } from '../../helpers/agent/sidecar-mesh.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { startIngress } from '../../helpers/memberlist/changing-ingress.ts';
 import { Balancer } from '../../helpers/node/balancer.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
 
@@ -77,7 +78,7 @@ test('a history goes to the last release and back, each time inside an outage', 
   const [first, second] = await outagesAt(us);
   const gaps = (await historyOf(us.agent, 'eu'))?.notObserved ?? [];
   const ofToday = await stop(us);
-  expect(ofToday).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array), queries: [{}] } });
+  expect(ofToday).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array), queries: [] } });
   expect(ofToday.periods[0]).toMatchObject({ kind: 'failure', cause: first?.cause, vagueness: 1 });
   expect(gaps.map(({ cause }) => cause)).toContain('no record was saved after an agent here was shut down');
 
@@ -98,4 +99,29 @@ test('a history goes to the last release and back, each time inside an outage', 
   expect(history?.outages, JSON.stringify(history)).toMatchObject([first, inRelease[1], ended(inRelease[2])]);
   expect(history?.notObserved[0]).toMatchObject({ start: gaps[0]?.start });
   expect(await stop(us)).toHaveProperty('watch');
+});
+
+async function untilFailed({ agent }: Pod): Promise<void> {
+  const read = async () => (await agent.get(SERVICES_PATH)).json();
+  await expect.poll(read, { timeout: 2 * HANG_MS }).toMatchObject([{ id: 'eu', responds: false }]);
+}
+
+test('the fault of a URL goes to the last release and back', { tags: 'full' }, async (context) => {
+  const mesh = new SidecarMesh(context);
+  const agents = agentsOf(context);
+  const ingress = await startIngress(await agents.directory());
+  const more = ['--data-dir', await agents.directory(), '--check-last-known=true', '--service-url', ingress.url];
+  const first = await mesh.start('eu', { more });
+  await expect.poll(() => ingress.origin.tests, { timeout: HANG_MS }).toBeGreaterThan(0);
+  ingress.fail('loop');
+  await untilFailed(first);
+  // A rate limit says nothing, so the next agents can know of the fault only from the history.
+  ingress.origin.status = 429;
+  ingress.fail(undefined);
+  await first.stop();
+  for (const build of [lastRelease(), 'today']) {
+    const next = await mesh.start('eu', { more, build });
+    await untilFailed(next);
+    await next.stop();
+  }
 });

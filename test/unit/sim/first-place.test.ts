@@ -270,7 +270,7 @@ describe.each([
   it.each([
     ['resting replicas', []],
     ['outbound members', ['edge1', 'edge2', 'shop1']],
-  ])('in an idle mesh with %s, each pod requests at most three URLs in 10 s', (_kind, outbound) => {
+  ])('in an idle mesh with %s, each pod sends at most six requests in 10 s', (_kind, outbound) => {
     for (const seed of seeds(1)) {
       const sites = new Sites(seed, readers, replicas({}));
       if (outbound.length > 0)
@@ -278,7 +278,7 @@ describe.each([
       const before = sites.requests;
       const perPod = (sites.run(150).requests - before) / [...sites.world.live()].length;
       expect(perPod).toBeGreaterThan(0);
-      expect(perPod).toBeLessThanOrEqual(3 * 16);
+      expect(perPod).toBeLessThanOrEqual(6 * 16);
       for (const { life } of sites.world.live()) expect(life?.reader?.services?.has('app')).toBe(true);
     }
   });

@@ -7,6 +7,7 @@ import { violationsOf } from '../../../sim/pairs/judge.ts';
 import { play } from '../../../sim/pairs/play.ts';
 import { Habit } from '../../../src/memberlist/services/urls/habit.ts';
 import { Reach } from '../../../src/memberlist/services/urls/reach.ts';
+import { Round } from '../../../src/memberlist/services/urls/round.ts';
 import { Standing } from '../../../src/memberlist/services/urls/standing.ts';
 import { Uplink } from '../../../src/memberlist/services/urls/uplink.ts';
 import { UrlWatch } from '../../../src/memberlist/services/urls/url-watch.ts';
@@ -65,8 +66,27 @@ describe('pairs of events', () => {
   it.each([
     ['a slow test of a return leaves no gap in the outage', '3x2:lossy@us/inside/lostRedirect@eu'],
     ["a sibling's fault does not make a pod record a failure of its own site", '3x2:root404@all/near/gossipCut@eu'],
+    ['a bad pod does not take the last resort out of the record', '2x2p:redirect@all/near/podDown@eu'],
+    ["a bad pod's server is not blamed for a silent ingress", '2x2p:podDown@us/near/silent@us'],
+    ['a blip is named only in its aftermath', '2x2p:redirect@us/near/blip2@all'],
   ])('%s', (_, name) => {
     expect(brokenRules(name, 49)).toEqual([]);
+  });
+
+  it("a new pod serves no list before it has the record with its sibling's working server", () => {
+    expect(brokenRules('2x2:gossipCut@us/inside/rollout@eu', 50)).toEqual([]);
+  });
+
+  it.each([
+    '2x1u:badGateway@eu',
+    '3x1us:badGateway@eu',
+    '3x1us:badGateway@us/inside/crash@eu',
+    '3x2u:sluggish@all/inside/hang@eu',
+    '3x2:gatedGateway@eu/inside/rollout@us',
+    '2x2:limitedGateway@eu',
+    '2x2:lostBehindCache@eu',
+  ])('%s keeps all rules without a warm-up, or with a rare reply', (name) => {
+    expect(brokenRules(name)).toEqual([]);
   });
 
   it.each(allCases(SEED).filter((_, index) => index % STRIDE === 0))('%s keeps all rules', (name) => {
@@ -98,7 +118,11 @@ describe('pairs of events', () => {
       fault: 'no URL is requested at rest',
       name: '3x2n:ingress@us',
       rule: 'failure recorded',
-      plant: () => replaced(UrlWatch.prototype, 'watch', () => () => undefined),
+      plant: () =>
+        both(
+          replaced(UrlWatch.prototype, 'watch', () => () => undefined),
+          replaced(Round.prototype, 'advance', () => () => Number.POSITIVE_INFINITY),
+        ),
     },
     {
       fault: 'an entry returns although its ingress fails',

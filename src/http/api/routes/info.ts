@@ -51,6 +51,7 @@ export function registerInfo(app: FastifyInstance, { port, now, version, respons
         certificateExpiresAt: timeJson(outside.validity?.to),
       },
       checksLastKnown: port.checksLastKnown,
+      neverWorked: port.neverWorked?.(),
       warningsByCode: port.warningsByCode?.(),
       members: { total: all.length, healthy, suspected, dead, left, indirect },
       startedAt,

@@ -1,6 +1,7 @@
 /**
  * What one reply says about a URL (docs/internals/services.md, "Requests to service URLs"). These rules have no state.
  */
+import type { Chain } from '../../../platform/net/public-certificate.ts';
 import type { UrlOutcome, UrlReply } from '../../../platform/net/url-probe.ts';
 
 /**
@@ -21,16 +22,46 @@ export interface Usual {
   readonly outcome: UsualOutcome;
   readonly redirectsTo?: string | undefined;
   readonly hasGoodCertificate?: boolean | undefined;
+  /** The last chain that has verified. */
+  readonly trusted?: Chain | undefined;
+  /** Whether the last working reply outside of a fault was a refusal, or undefined if that is unknown. */
+  readonly refuses?: boolean | undefined;
+  /** Whether that reply redirected the URL to itself. */
+  readonly loops?: true | undefined;
 }
 
 /**
  * A reply, compared with the usual one. What is usual or better is a `response`, so `notFound`, `serverError`,
- * `redirect` and `certificate` are always new.
+ * `redirect` and `defect` are always new. A `defect` is a bad certificate or chain, a broken handshake, or a loop.
  */
-export type Finding = UrlOutcome | 'redirect' | 'certificate';
+export type Finding = UrlOutcome | 'redirect' | 'defect';
+
+/** A reply that says `nothing` neither begins nor ends a fault. One that says `broken` is weighed with others. */
+type Meaning = 'works' | 'broken' | 'nothing';
+
+export interface Situation {
+  readonly usual: Usual | undefined;
+  readonly hasFault: boolean;
+  readonly doubt: Doubt;
+}
+
+const MEANINGS: Readonly<Record<Finding, Meaning | ((situation: Situation) => Meaning)>> = {
+  response: 'works',
+  // A firewall may begin to refuse this agent during a fault. At a login gate, a refusal is how the server responds.
+  refusal: ({ hasFault, usual }) => (hasFault && usual?.refuses === false ? 'nothing' : 'works'),
+  // A new redirect may lead to the status page of a lost site. So it ends a fault only when it has become usual.
+  redirect: ({ hasFault, doubt }) => (hasFault || isOutOfContact(doubt) ? 'nothing' : 'works'),
+  rateLimit: 'nothing',
+  unknown: 'nothing',
+  notFound: 'broken',
+  serverError: 'broken',
+  gatewayError: 'broken',
+  defect: 'broken',
+  timeout: 'broken',
+  noConnection: 'broken',
+};
 
 const SILENCES: readonly Finding[] = ['timeout', 'noConnection'];
-const FAILS_AT_REST = new Set<Finding>(['gatewayError', 'notFound', 'serverError', 'certificate', ...SILENCES]);
 
 /**
  * What counts as a failure during each doubt, even at a URL that is not seen. While gossip works, a timeout or a
@@ -44,12 +75,30 @@ const FAILS_IN_DOUBT: Readonly<Record<Doubt, readonly Finding[]>> = {
   lostContact: ['gatewayError', 'notFound', 'serverError', 'redirect', ...SILENCES],
 };
 
-export function findingOf({ outcome, redirectsTo, certificate = 'good' }: UrlReply, usual: Usual | undefined): Finding {
-  if (usual?.hasGoodCertificate === true && certificate !== 'good') return 'certificate';
+export function meaningOf(finding: Finding, situation: Situation): Meaning {
+  const meaning = MEANINGS[finding];
+  return typeof meaning === 'string' ? meaning : meaning(situation);
+}
+
+export function findingOf(reply: UrlReply, usual: Usual | undefined): Finding {
+  const { outcome, redirectsTo, breaksHandshake } = reply;
+  if (usual !== undefined && hasDefect(reply, usual)) return 'defect';
+  if (breaksHandshake === true) return 'unknown';
   if (usual !== undefined && redirectsTo !== undefined && redirectsTo !== usual.redirectsTo) return 'redirect';
   if (!isUsualOutcome(outcome)) return outcome;
   const isWorse = usual !== undefined && USUAL_OUTCOMES.indexOf(outcome) > USUAL_OUTCOMES.indexOf(usual.outcome);
   return isWorse ? outcome : 'response';
+}
+
+function hasDefect({ certificate = 'good', chain, loops, breaksHandshake }: UrlReply, usual: Usual): boolean {
+  const { hasGoodCertificate = false, trusted, refuses } = usual;
+  // An earlier release has stored a broken handshake as a usual response too.
+  if (breaksHandshake === true) return hasGoodCertificate || refuses === false;
+  if (loops === true && usual.loops !== true) return true;
+  if (certificate !== 'good') return hasGoodCertificate;
+  if (chain === undefined || chain.authorities !== trusted?.authorities) return false;
+  // With another issuer, the site may have moved to a private CA.
+  return chain.state === 'selfSigned' || (chain.state === 'unverified' && chain.issuer === trusted.issuer);
 }
 
 export function isUsualOutcome(outcome: UrlOutcome): outcome is UsualOutcome {
@@ -67,7 +116,7 @@ export function isErrorStatus(finding: Finding | undefined): boolean {
 
 /** Whether a finding is a failure of a seen URL, whatever the doubt. */
 export function failsAtRest(finding: Finding): boolean {
-  return FAILS_AT_REST.has(finding);
+  return MEANINGS[finding] === 'broken';
 }
 
 /** @param isReached whether the URL is known to get this agent's requests, so that no firewall explains a silence */

@@ -21,10 +21,11 @@ export class Habit {
 
   /** Takes a reply that is no fault, while the member vouches for its server. */
   learn(reply: UrlReply, now: number): void {
-    const { outcome, redirectsTo, certificate } = reply;
+    const { outcome, redirectsTo, certificate, chain } = reply;
     this.usual ??= firstUsualOf(reply);
     if (this.usual === undefined) return;
     if (certificate === 'good') this.usual = { ...this.usual, hasGoodCertificate: true };
+    if (chain?.state === 'verified') this.usual = { ...this.usual, trusted: chain };
     if (!isUsualOutcome(outcome)) return;
     const before = this.#change;
     const since = before?.reply.outcome === outcome && before.reply.redirectsTo === redirectsTo ? before.since : now;
@@ -38,7 +39,13 @@ export class Habit {
    */
   doubt(reply: UrlReply, isListed: boolean): void {
     this.#change = undefined;
-    if (isListed && reply.outcome === 'response' && reply.redirectsTo === undefined) this.usual ??= firstUsualOf(reply);
+    const isPlain = reply.outcome === 'response' && reply.redirectsTo === undefined && reply.loops !== true;
+    if (isListed && isPlain) this.usual ??= firstUsualOf(reply);
+  }
+
+  /** Takes a reply that says that the URL works, while it has no fault. */
+  worked({ outcome, loops }: UrlReply): void {
+    this.usual &&= { ...this.usual, refuses: outcome === 'refusal', loops };
   }
 
   /** Makes a new 404 or 500 usual at once. */
@@ -48,9 +55,9 @@ export class Habit {
 }
 
 /** A login gate that is there from the start is how the working URL responds. */
-function firstUsualOf({ outcome, redirectsTo, certificate }: UrlReply): Usual | undefined {
+function firstUsualOf({ outcome, redirectsTo, certificate, loops, breaksHandshake }: UrlReply): Usual | undefined {
   const first = outcome === 'refusal' ? 'response' : outcome;
-  return isUsualOutcome(first)
-    ? { outcome: first, redirectsTo, hasGoodCertificate: certificate === 'good' }
+  return isUsualOutcome(first) && breaksHandshake !== true
+    ? { outcome: first, redirectsTo, hasGoodCertificate: certificate === 'good', loops }
     : undefined;
 }

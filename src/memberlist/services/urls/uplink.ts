@@ -44,12 +44,11 @@ export class Uplink {
 }
 
 /**
- * Whether a finding is an error status, a new redirect or a bad certificate that must have come from the other site.
+ * Whether a finding is an error status, a new redirect or a defect that must have come from the other site.
  * Over plain HTTP, a proxy at this agent's own site sends the same errors when it reaches nothing.
  */
 export function isErrorOfSite(url: string, finding: Finding): boolean {
   return (
-    (isErrorStatus(finding) || finding === 'redirect' || finding === 'certificate') &&
-    new URL(url).protocol === 'https:'
+    (isErrorStatus(finding) || finding === 'redirect' || finding === 'defect') && new URL(url).protocol === 'https:'
   );
 }

@@ -569,48 +569,41 @@ describe('a clock that no peer has confirmed', () => {
   });
 });
 
-describe("the keeper of the history, with the memory of readers' queries and URLs,", () => {
-  const query = { selector: [], prefer: [{ key: 'role', value: 'primary' }] };
+describe('the keeper of the history, with the memory of URLs,', () => {
   const usual = { outcome: 'response' } as const;
   const fault = { reply: { outcome: 'gatewayError', status: 502 }, isFirm: true } as const;
 
-  it('hands a query and a fault to a sibling, and to a new pod', async () => {
+  it('hands a fault to a sibling, and to a new pod', async () => {
     const { start, pass } = cluster();
     const [read, sibling] = [start(), start()];
     await pass(200);
-    read.memory.noteRead(query, Date.now());
-    read.memory.remember('eu', usual, fault, Date.now());
+    read.memory.remember('eu', { usual, fault }, true, Date.now());
     await pass(125);
     const young = start();
     await pass(2);
-    for (const { memory } of [sibling, young]) {
-      expect(memory.queries(Date.now())).toEqual([query]);
-      expect(memory.get('eu')).toMatchObject({ usual, fault });
-    }
+    for (const { memory } of [sibling, young]) expect(memory.get('eu')).toMatchObject({ usual, fault });
   });
 
-  it('writes once a minute at most, and not for a read or a reply that changes nothing', async () => {
+  it('writes once a minute at most, and not for a reply that changes nothing', async () => {
     const { start, pass, secret } = cluster();
     const { memory } = start();
-    const writesIn5Minutes = async (queryAt: (turn: number) => typeof query) => {
+    const writesIn5Minutes = async (keyAt: (turn: number) => string) => {
       const before = secret.writes;
       for (let turn = 0; turn < 30; turn += 1) {
-        memory.noteRead(queryAt(turn), Date.now());
-        memory.remember('eu', usual, undefined, Date.now());
+        memory.remember(keyAt(turn), { usual }, true, Date.now());
         await pass(10);
       }
       return secret.writes - before;
     };
-    await writesIn5Minutes(() => query);
-    expect(await writesIn5Minutes(() => query)).toBe(0);
-    const flood = await writesIn5Minutes((turn) => ({ selector: [], prefer: [{ key: 'turn', value: `${turn}` }] }));
-    expect(flood).toBeOneOf([4, 5]);
+    await writesIn5Minutes(() => 'eu');
+    expect(await writesIn5Minutes(() => 'eu')).toBe(0);
+    expect(await writesIn5Minutes((turn) => `url${turn}`)).toBeOneOf([4, 5]);
   });
 
   it('stores nothing for a copy that may not write', async () => {
     const { start, pass, secret } = cluster();
     const copy = start(false);
-    copy.memory.remember('eu', usual, fault, Date.now());
+    copy.memory.remember('eu', { usual, fault }, true, Date.now());
     await pass(125);
     await copy.stop();
     expect(secret.writes).toBe(0);

@@ -3,33 +3,35 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { decodeHistory, encodeHistory } from '../../../../src/agent/history/stored-history.ts';
 import { invariant } from '../../../../src/base/invariant.ts';
-import type { KnownUrl, ReadQuery, StoredWatch } from '../../../../src/memberlist/services/urls/watch-memory.ts';
+import type { KnownUrl, StoredWatch } from '../../../../src/memberlist/services/urls/watch-memory.ts';
 import { NOON } from '../../http/fixture.ts';
 import { historyOf } from '../../http/outage-history.ts';
 
 const OUTAGES = historyOf([['eu', 60_000]]).toStore();
+const CHAIN = { state: 'verified', issuer: 'issuer', authorities: 'public' } as const;
 const KNOWN: KnownUrl = {
-  usual: { outcome: 'notFound', redirectsTo: 'login.example', hasGoodCertificate: true },
-  fault: { reply: { outcome: 'gatewayError', status: 502, certificate: 'expired' }, isFirm: true },
+  usual: {
+    outcome: 'notFound',
+    redirectsTo: 'login.example',
+    hasGoodCertificate: true,
+    trusted: CHAIN,
+    refuses: false,
+    loops: true,
+  },
+  fault: {
+    reply: {
+      outcome: 'gatewayError',
+      status: 502,
+      certificate: 'expired',
+      chain: CHAIN,
+      loops: true,
+      breaksHandshake: true,
+    },
+    isFirm: true,
+  },
   changedAt: NOON,
 };
-const READ: ReadQuery = {
-  query: {
-    selector: [
-      { operator: 'notIn', key: 'env', values: ['test', ''] },
-      { operator: 'exists', key: 'role' },
-    ],
-    prefer: [{ key: 'role', value: 'primary' }, { key: 'region' }],
-  },
-  readAt: NOON,
-};
-const WATCH: StoredWatch = { urls: [['eu', KNOWN]], queries: [READ] };
-
-/** A query whose text cannot be compressed much. */
-function longQuery(parts: number, seed = 0): ReadQuery {
-  const prefer = Array.from({ length: parts }, (_, at) => ({ key: hash('sha256', `${seed} ${at}`) }));
-  return { query: { selector: [], prefer }, readAt: NOON };
-}
+const WATCH: StoredWatch = { urls: [['eu', KNOWN]] };
 
 /** Returns the memory in a stored history, and checks that the outages beside it are whole. */
 async function memoryIn(bytes: Uint8Array): Promise<StoredWatch | undefined> {
@@ -52,17 +54,18 @@ describe('the stored memory of the watch of URLs', () => {
     expect(await roundTrip(WATCH)).toEqual(WATCH);
   });
 
-  it('is absent if nobody has read a list', async () => {
-    expect(await roundTrip({ urls: [], queries: [] })).toBeUndefined();
-  });
-
-  it('leaves out a very long query', async () => {
-    expect(await roundTrip({ ...WATCH, queries: [longQuery(40), READ] })).toEqual(WATCH);
+  it('is absent if no URL is known', async () => {
+    expect(await roundTrip({ urls: [] })).toBeUndefined();
   });
 
   it('gives way to the outages in a store with little room', async () => {
-    const queries = Array.from({ length: 8 }, (_, seed) => longQuery(25, seed));
-    expect(await roundTrip({ ...WATCH, queries }, 2_000)).toBeUndefined();
+    const urls = Array.from({ length: 64 }, (_, at) => [hash('sha256', `${at}`), KNOWN] as const);
+    expect(await roundTrip({ urls }, 2_000)).toBeUndefined();
+  });
+
+  it('opens with the queries that release 0.12.0 has stored', async () => {
+    const queries = [{ query: { selector: [], prefer: [{ key: 'role' }] }, readAt: NOON }];
+    expect(await opened({ ...WATCH, queries })).toEqual(WATCH);
   });
 
   it.each([null, 7, 'text', [], { urls: {} }])('costs no outage if it is %j', async (watch) => {
@@ -79,17 +82,8 @@ describe('the stored memory of the watch of URLs', () => {
     expect(await opened({ ...WATCH, urls: [['us', known], ...WATCH.urls] })).toEqual(WATCH);
   });
 
-  it.each([
-    ['an unknown operator', { ...READ, query: { selector: [{ operator: 'like', key: 'a' }], prefer: [] } }],
-    ['no time', { ...READ, readAt: 'noon' }],
-    ['too long a text', longQuery(40)],
-  ])('drops only the query with %s', async (_what, read) => {
-    expect(await opened({ ...WATCH, queries: [read, READ] })).toEqual(WATCH);
-  });
-
   it('is dropped if it has more entries than an agent stores', async () => {
     const urls = Array.from({ length: 500 }, (_, at) => [`url${at}`, KNOWN]);
     expect(await opened({ ...WATCH, urls })).toBeUndefined();
-    expect(await opened({ ...WATCH, queries: urls.map(() => READ) })).toBeUndefined();
   });
 });

@@ -64,9 +64,9 @@ describe('the line that says what clients get', () => {
     expect(line(await page(), 'clients')).toBe('From here, clients get: an error, and keep their last list.');
   });
 
-  test('does not make the agent request a server, as a client does', async () => {
+  test('counts as a reader, so the agent requests the first entries', async () => {
     const [port, requested] = [new FakePort(), [] as string[]];
-    showScene(port, 2, 'rest');
+    showScene(port, 12, 'rest');
     const services = judgedListOf(
       port,
       () => ({ wall: unixMillis(NOON), monotonic: millis(1_000) }),
@@ -75,12 +75,10 @@ describe('the line that says what clients get', () => {
     for (const { id } of port.list) services.memberChanged(id);
     services.update();
     const { app } = setUp({ port, services });
+    const before = new Set(requested).size;
     await getPage(app, `${MEMBERLIST}?prefer=role=primary`);
     services.update();
-    expect(requested).toEqual([]);
-    await app.inject('/api/v1alpha1/services?prefer=role=primary');
-    services.update();
-    expect(requested).toContain('https://login.eu.example.com');
+    expect(new Set(requested).size).toBeGreaterThan(before);
   });
 
   test('keeps its preference in the links of the page, and refuses an invalid one', async () => {

@@ -9,11 +9,10 @@ const health = (status: 'READY' | 'NOT_READY', message: string) => ({
 });
 const WITHDRAWN = { service: undefined };
 
-/** The sentence about `eu`, which the member, the events and the history must share. */
+/** The sentence about `eu`, which the member and the events must share. */
 function sentence(sites: Sites) {
   const ofMember = sites.list.port.members().map(judgedJson)[0]?.service?.cause;
   expect(sites.list.accountOf(nodeId('eu')).cause).toBe(ofMember);
-  expect(sites.outage('eu')).toBe(ofMember);
   return ofMember;
 }
 
@@ -48,9 +47,10 @@ describe('the account of a failure', () => {
     expect(sentence(sites)).toBeUndefined();
   });
 
-  it('changes only when contact is lost and when the member publishes, in one outage', () => {
+  it('is the latest observed cause, while the history changes only when contact is lost or the member publishes', () => {
     const sites = watched();
     const sentences = [];
+    const recorded = [];
     for (const step of [
       () => sites.run(15, { eu: 502 }),
       () => sites.run(15, { eu: 503 }),
@@ -62,13 +62,32 @@ describe('the account of a failure', () => {
       step();
       sites.run(1);
       sentences.push(sentence(sites));
+      recorded.push(sites.outage('eu'));
     }
     expect([...new Set(sentences)]).toEqual([
+      'its URL returned 502',
+      'its URL returned 503',
+      'its agent did not respond, and its URL returned 503',
+      'its server returned 500',
+      'its server failed the health check: connection refused',
+    ]);
+    expect([...new Set(recorded)]).toEqual([
       'its URL returned 502',
       'its agent did not respond, and its URL returned 503',
       'its server returned 500',
     ]);
     expect(sites.history.timelineOf('eu')?.periods).toHaveLength(1);
+  });
+
+  it("names the proxy's 502 once the server has recovered from its 500, and the history keeps the 500", () => {
+    const sites = watched();
+    sites.publish('eu', health('NOT_READY', 'the health check returned 500'));
+    sites.run(60, { eu: 500 });
+    sites.urls['eu'] = 502;
+    sites.publish('eu');
+    sites.run(5);
+    expect(sentence(sites)).toBe('its URL returned 502');
+    expect(sites.outage('eu')).toBe('its server returned 500');
   });
 
   it('does not take a doubt that has passed for the cause of a later outage', () => {

@@ -73,17 +73,18 @@ describe('last known services: in a mesh of two', () => {
 });
 
 describe('last known services: in a larger mesh', () => {
-  it('each process requests only the first three entries, and no URL for a death that peers confirm', () => {
+  it('a death that peers confirm causes no request to its URL', () => {
     const stage = new Stage(named('r', 12), REPLICATED);
     for (const hasState of [true, false]) {
       stage.restart(hasState);
       stage.read(35);
     }
-    const first = stage.usable.services({ selector: [], prefer: [] }).services.slice(0, 3);
-    stage.requested.length = 0;
+    // Its next turn in the round is then far off.
+    while (!stage.requested.splice(0).includes('r5')) stage.read(0.25);
     stage.mesh.kill('r5');
     stage.read(40);
-    expect(new Set(stage.requested)).toEqual(new Set(first.map(({ id }) => id)));
+    expect(stage.requested).toContain('r6');
+    expect(stage.requested).not.toContain('r5');
   });
 
   it('an isolated agent checks the leader before it suspects it', () => {

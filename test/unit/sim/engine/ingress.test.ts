@@ -19,7 +19,7 @@ function request(count: number, share: number, firewall: Ingress['firewall'] = '
     lost += Number(wasLost);
   });
   for (let sent = 0; sent < count; sent += 1)
-    requester.probe('https://app.example.com', 2_000, ({ outcome }) => outcomes.push(outcome));
+    requester.probe('https://app.example.com', 2_000, ({ outcome }) => outcomes.push(outcome), false);
   clusters.run(2);
   return { outcomes, lost, hash: trace.hash };
 }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { decodeHistory, encodeHistory } from '../../../../../src/agent/history/stored-history.ts';
 import { invariant } from '../../../../../src/base/invariant.ts';
-import { type Behaviour, DAY, Sites, watched } from './sites.ts';
+import { named } from '../../reader-stage.ts';
+import { type Behaviour, DAY, only, Sites, watched } from './sites.ts';
 
 const OWN_FIRST = ['own', 'us'];
 
@@ -26,7 +27,7 @@ function newPod(urls: Sites['urls'], names?: readonly string[], startsAt = 100):
   return sites;
 }
 
-describe.each<Behaviour>([502, 404, 500, 'timeout', { status: 200, certificate: 'expired' }])('with %j', (eu) => {
+describe.each<Behaviour>([503, 404, 500, 'timeout', { status: 200, certificate: 'otherName' }])('with %j', (eu) => {
   it('a new pod that adopts a fault before its first request never hands out the primary', async () => {
     const young = await handOver(withFault(eu), newPod({ eu }));
     expect(young.order()).toEqual(['us', 'own', 'eu!']);
@@ -52,19 +53,45 @@ describe.each<Behaviour>([502, 404, 500, 'timeout', { status: 200, certificate: 
   });
 });
 
-describe('a pod that nobody reads', () => {
-  it.each([
-    [100, ['eu', 'own', 'us']],
-    [DAY + 100, []],
-  ])("and that adopts a sibling's query at second %i watches %j", async (startsAt, names) => {
-    const young = await handOver(watched(), newPod({}, undefined, startsAt));
-    young.wait(30);
-    expect(Object.keys(young.takeRequests()).toSorted()).toEqual(names);
+describe('a stored fault', () => {
+  it.each<Behaviour>([403, { status: 200, standIn: 'cache' }])('is not hidden from a new pod by %j', async (eu) => {
+    const young = await handOver(watched(), newPod({ eu: (avoidsCache) => (avoidsCache && eu !== 403 ? 502 : eu) }));
+    young.run(1);
+    expect((await handOver(withFault(502), young)).run(120)).toBe('us');
+  });
+
+  it('ends by a refusal if it is unknown whether that was usual, as in the data of release 0.12.0', () => {
+    const { urls } = withFault(502).list.memory.toStore();
+    const [key = ''] = urls.find(([, known]) => known.fault) ?? [];
+    const fault = { reply: { outcome: 'gatewayError', status: 502 }, isFirm: true } as const;
+    const young = newPod({ eu: 403 });
+    young.list.memory.adopt({ urls: [[key, { usual: { outcome: 'response' }, fault, changedAt: 1 }]] });
+    expect(young.run(30)).toBe('us eu');
+  });
+
+  it('outranks an earlier entry of a pod whose clock was a day ahead', async () => {
+    const ahead = newPod({}, undefined, DAY);
+    for (const eu of [200, 502, 200]) ahead.run(30, { eu });
+    const failed = await handOver(ahead, withFault(502));
+    const young = await handOver(ahead, newPod({ eu: 429 }));
+    expect((await handOver(failed, young)).run(60)).toBe('us');
+  });
+
+  it('of the primary outlasts the lists of 200 other leaders', async () => {
+    const names = ['eu', 'us', 'own', ...named('s', 200)];
+    const sites = watched({}, names);
+    sites.run(30, { eu: 502 });
+    for (const name of names) {
+      sites.order(only(name));
+      sites.wait(1);
+    }
+    expect(sites.list.memory.toStore().urls).toHaveLength(64);
+    expect((await handOver(sites, newPod({ eu: 503 }, names))).run(60)).toBe('us');
   });
 });
 
 describe('of two pods that differ', () => {
-  it.each<Behaviour>([200, 401, { status: 302, redirectsTo: 'login.example' }])(
+  it.each<Behaviour>([200, { status: 302, redirectsTo: 'login.example' }])(
     "the one that gets %j does not adopt the other's fault",
     async (eu) => {
       const served = watched();

@@ -4,6 +4,7 @@ import { type Behaviour, watched } from './sites.ts';
 const EXPIRED = { status: 200, certificate: 'expired' } as const;
 const OTHER_NAME = { status: 200, certificate: 'otherName' } as const;
 const REDIRECT = { status: 302, redirectsTo: 'sorry.example' } as const;
+const PLAIN = new Set<Behaviour>([502, 504, 522, EXPIRED]);
 const SILENCES = ['timeout', 'noConnection'] as const;
 const FAULTS: readonly (readonly [Behaviour, string])[] = [
   [502, 'its URL returned 502'],
@@ -26,7 +27,7 @@ describe('without a doubt', () => {
     expect(['eu', 'us', 'own'].map((name) => sites.outage(name))).toEqual([cause, undefined, undefined]);
   });
 
-  it.each(FAULTS)('a URL that has given %j from the start keeps its place', (eu) => {
+  it.each(FAULTS.filter(([eu]) => !PLAIN.has(eu)))('a URL that has given %j from the start keeps its place', (eu) => {
     const sites = watched({ eu });
     expect(sites.run(700, {}, 1)).toBe('eu');
     expect(sites.outage('eu')).toBeUndefined();
@@ -35,7 +36,7 @@ describe('without a doubt', () => {
   it('a changed URL keeps its place until it has been seen working', () => {
     const sites = watched();
     sites.publish('eu', { serviceUrl: 'https://new.example' });
-    expect(sites.run(120, { new: 502 })).toBe('eu');
+    expect(sites.run(120, { new: 503 })).toBe('eu');
     sites.run(15, { new: 200 });
     expect(sites.run(15, { new: 502 })).toBe('eu us');
   });
@@ -187,10 +188,11 @@ describe.each([401, 403, 429])('a new %i', (status) => {
     expect(sites.run(60, { eu: 404 })).toBe('eu');
   });
 
-  it('ends a fault, unless it is a rate limit', () => {
+  it('does not end a fault', () => {
     const sites = watched();
     sites.run(15, { eu: 502 });
-    expect(sites.run(120, { eu: status })).toBe(status === 429 ? 'us' : 'us eu');
+    expect(sites.run(120, { eu: status })).toBe('us');
+    expect(sites.run(5, { eu: 200 })).toBe('us eu');
   });
 });
 
@@ -226,7 +228,7 @@ it('a bad certificate is a fault once the URL has had a good one', () => {
 });
 
 it('if two members share a URL, the graver doubt decides', () => {
-  const sites = watched({ eu: 502 });
+  const sites = watched({ eu: 503 });
   sites.publish('us', { serviceUrl: 'https://eu.example' }, true);
   sites.run(1);
   expect(sites.order()).toEqual(['own', 'eu!', 'us!']);

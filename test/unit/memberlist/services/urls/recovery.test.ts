@@ -28,7 +28,7 @@ describe('a fault', () => {
   });
 
   it('that only a doubt has made count ends 5 s after its last counted failure', () => {
-    const sites = watched({ eu: 502 });
+    const sites = watched({ eu: 503 });
     sites.publish('eu', {}, true);
     sites.secondsUntil('us');
     sites.publish('eu');
@@ -46,7 +46,11 @@ function returned(eu: Behaviour, sites = watched()): Sites {
 
 describe('an entry that returns to the list', () => {
   it('is held back, without a mark or an outage, until a request succeeds', () => {
-    const sites = returned({ status: 200, tookMs: 4_000 });
+    const sites = watched();
+    sites.publish('eu', NOT_READY);
+    sites.run(20);
+    sites.urls['eu'] = { status: 200, tookMs: 4_000 };
+    sites.publish('eu');
     expect(sites.run(3.5)).toBe('us');
     expect(sites.order()).toEqual(['us', 'own', 'eu']);
     expect(sites.outage('eu')).toBeUndefined();

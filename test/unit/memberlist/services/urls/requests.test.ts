@@ -1,68 +1,89 @@
 import { describe, expect, it } from 'vitest';
 import { named } from '../../reader-stage.ts';
-import { type Behaviour, DAY, NOT_READY, only, preferring, Sites, watched } from './sites.ts';
+import { DAY, only, Sites, total, watched } from './sites.ts';
 
-/** The sites whose URL keeps getting requests in the next minute, without a reader. */
-function requestedNext(sites: Sites): readonly string[] {
+/** The sites whose URL gets a request about every 10 s in the next minute, without a reader. */
+function requestedOften(sites: Sites): readonly string[] {
   sites.wait(1);
   sites.takeRequests();
   sites.wait(60);
-  return Object.keys(sites.takeRequests()).toSorted();
+  return Object.entries(sites.takeRequests())
+    .flatMap(([name, count]) => (count >= 5 ? name : []))
+    .toSorted();
 }
+
+describe('without a reader, the watch of URLs requests', () => {
+  it.each([2, 3, 30, 300])('among %i members its own URL every 10 s, and the others in turn', (size) => {
+    const sites = new Sites([...named('s', size - 1), 'own']);
+    sites.wait(3_000, 10);
+    const { own, ...others } = sites.takeRequests();
+    expect(own).toBeCloseTo(300, -1);
+    expect(total(others) / Math.min(600, 300 * (size - 1))).toBeCloseTo(1, 1);
+    expect(Object.keys(others)).toHaveLength(size - 1);
+    expect(Math.max(...Object.values(others))).toBeLessThanOrEqual(
+      Math.min(301, Math.min(...Object.values(others)) + 3),
+    );
+  });
+
+  it('the other members in turn, although one keeps changing its URL', () => {
+    const sites = new Sites([...named('s', 5), 'own']);
+    for (let turn = 0; turn < 250; turn += 1) {
+      sites.publish('s0', { serviceUrl: `https://s0.example/${turn}` });
+      sites.wait(1);
+    }
+    expect(
+      Object.values(sites.takeRequests())
+        .toSorted((a, b) => a - b)
+        .slice(0, 5),
+    ).toEqual(named('s', 5).map(() => expect.closeTo(10, -0.5)));
+  });
+});
 
 describe('the watch of URLs requests', () => {
   it('the first three entries of a query, every 10 s', () => {
-    const sites = watched({}, [...named('s', 6), 'own']);
+    const sites = watched({}, [...named('s', 9), 'own']);
     sites.run(1_000, {}, 1);
     const about100 = expect.closeTo(100, -1);
-    expect(sites.takeRequests()).toEqual({ s0: about100, s1: about100, s2: about100 });
+    expect(sites.takeRequests()).toMatchObject({
+      s0: about100,
+      s1: about100,
+      s2: about100,
+      s3: expect.closeTo(33, -1),
+    });
   });
 
   it('the fourth entry too, while one of the first three has failed', () => {
-    const sites = watched({}, [...named('s', 6), 'own']);
+    const sites = watched({}, [...named('s', 9), 'own']);
     sites.run(30, { s0: 502 });
-    expect(requestedNext(sites)).toEqual(['s0', 's1', 's2', 's3']);
+    expect(requestedOften(sites)).toEqual(['own', 's0', 's1', 's2', 's3']);
     sites.run(30, { s0: 200 });
-    expect(requestedNext(sites)).toEqual(['s0', 's1', 's2']);
+    expect(requestedOften(sites)).toEqual(['own', 's0', 's1', 's2']);
   });
 
   it('eight entries in all: the leaders of all queries, and then the others of the latest queries', () => {
     const groups = ['a', 'b', 'c', 'd', 'e'].map((kind) => named(kind, 4));
     const sites = new Sites([...groups.flat(), 'own']);
     for (const group of groups) sites.order(only(...group));
-    expect(requestedNext(sites)).toEqual(['a0', 'b0', 'c0', 'c1', 'd0', 'd1', 'e0', 'e1']);
+    expect(requestedOften(sites)).toEqual(['a0', 'b0', 'c0', 'c1', 'd0', 'd1', 'e0', 'e1', 'own']);
   });
 
-  it('the leaders of the latest eight queries', () => {
-    const names = named('s', 10);
-    const sites = new Sites([...names, 'own']);
-    for (const name of [...names.slice(0, 8), 's0', 's8', 's9']) sites.order(only(name));
-    expect(requestedNext(sites)).toEqual(names.filter((name) => name !== 's1' && name !== 's2'));
+  it('a primary as before, after any number of other queries', () => {
+    const names = named('s', 30);
+    const sites = watched({}, [...names, 'own']);
+    for (let turn = 0; turn < 100; turn += 1) sites.order(only(`s${10 + (turn % 12)}`, `flood${turn}`));
+    expect(requestedOften(sites)).toContain('s0');
   });
 
-  it('for a day after the last read, so that a rare reader gets the truth', () => {
+  it('for as long as the agent runs, so that a rare reader gets the truth', () => {
+    const sites = watched({}, [...named('s', 9), 'own']);
+    sites.wait(DAY + 100, 60);
+    expect(requestedOften(sites)).toEqual(['own', 's0', 's1', 's2']);
+  });
+
+  it('as often as in a mesh of two, beside 300 members that have stopped', () => {
     const sites = watched({}, ['eu', 'own']);
-    sites.wait(DAY - 100, 60);
-    sites.urls['eu'] = 502;
-    sites.wait(20);
-    expect(sites.order()).toEqual(['own', 'eu!']);
-  });
-
-  it('nothing once the last read is a day old', () => {
-    const sites = watched();
-    sites.wait(DAY + 60, 60);
-    expect(requestedNext(sites)).toEqual([]);
-  });
-
-  it('nothing at rest if nobody reads the list, or only a page shows it', () => {
-    const sites = new Sites();
-    sites.wait(60);
-    sites.list.services(sites.query, true);
-    sites.publish('eu', NOT_READY);
-    sites.wait(10);
-    sites.publish('eu');
-    sites.wait(600);
-    expect(sites.takeRequests()).toEqual({});
+    for (const name of named('s', 300)) sites.publish(name, { service: undefined });
+    expect(requestedOften(sites)).toEqual(['eu', 'own']);
   });
 
   it.each([
@@ -72,16 +93,6 @@ describe('the watch of URLs requests', () => {
     const sites = watched({}, [...named('s', size - 1), 'own']);
     sites.wait(10 * seconds, 10);
     expect(sites.takeRequests()['s0']).toBeCloseTo(10, -0.5);
-  });
-
-  it('a failed URL until it responds, even if nobody reads the list any more', () => {
-    const sites = watched();
-    sites.run(20, { eu: 502 });
-    sites.wait(DAY + 60, 60);
-    expect(requestedNext(sites)).toEqual(['eu']);
-    sites.urls['eu'] = 200;
-    sites.wait(15);
-    expect(requestedNext(sites)).toEqual([]);
   });
 
   it.each([
@@ -97,54 +108,5 @@ describe('the watch of URLs requests', () => {
     const times = sites.requests.filter(({ name }) => name === 'eu').map(({ at }) => at);
     expect(times).toHaveLength(16);
     expect(sites.seconds - Math.min(...times)).toBeLessThan(2);
-  });
-});
-
-const ready = (sites: Sites, turn: number) => sites.publish('eu', turn % 2 === 0 ? NOT_READY : {});
-const doubt = (sites: Sites, turn: number) => sites.publish('eu', {}, turn % 2 === 0);
-const newUrl = (sites: Sites, turn: number) => sites.publish('eu', { serviceUrl: `https://eu.example/${turn}` });
-const twoUrls = (sites: Sites, turn: number) => newUrl(sites, turn % 2);
-
-/** The requests to `eu` in five minutes, in which it changes its record four times a second. */
-function requestsDuring(toggle: typeof ready, sites: Sites): number | undefined {
-  sites.takeRequests();
-  for (let turn = 0; turn < 1_200; turn += 1) {
-    toggle(sites, turn);
-    sites.run(0.25);
-  }
-  return sites.takeRequests()['eu'];
-}
-
-describe('the requests are bounded', () => {
-  describe.each([
-    ['its READY', ready],
-    ['its doubt', doubt],
-    ['to new URLs', newUrl],
-    ['between two URLs', twoUrls],
-  ])('for a member that toggles %s', (_what, toggle) => {
-    it('to a burst and then two in 10 s, while its URL works', () => {
-      expect(requestsDuring(toggle, watched())).toBeLessThanOrEqual(12 + 2 * 30);
-    });
-
-    it.each<Behaviour>([502, 'timeout'])('to two a second, while its URLs fail with %s', (failure) => {
-      const sites = watched();
-      for (const turn of [0, 1]) {
-        toggle(sites, turn);
-        sites.run(30, { eu: 200 });
-        sites.run(30, { eu: failure });
-      }
-      expect(requestsDuring(toggle, sites) ?? 0).toBeLessThanOrEqual(2 * 300);
-    });
-  });
-
-  it('for a reader that floods the agent with different queries: no URL gets more than at rest', () => {
-    const names = named('s', 20);
-    const sites = watched({}, [...names, 'own']);
-    for (let turn = 0; turn < 1_200; turn += 1) {
-      sites.order(preferring(`s${turn % names.length}`, `flood${turn}`));
-      sites.wait(0.05);
-    }
-    expect(Math.max(...Object.values(sites.takeRequests()))).toBeLessThanOrEqual(7);
-    expect(requestedNext(sites).length).toBeLessThanOrEqual(8);
   });
 });
