@@ -27,7 +27,12 @@ export interface MemberJson {
   readonly peerState: 'HEALTHY' | 'SUSPECTED_DEAD' | 'DEAD';
   readonly since: string;
   readonly apiServer: { readonly status: string; readonly since?: string; readonly message?: string };
-  readonly service?: { readonly url?: string; readonly status: string; readonly message?: string };
+  readonly service?: {
+    readonly url?: string;
+    readonly status: string;
+    readonly message?: string;
+    readonly cause?: string;
+  };
   readonly serviceMaintenance?: string;
   readonly isLocal: boolean;
   readonly left?: boolean;

@@ -47,7 +47,7 @@ const ERROR = {
 } as const;
 const HANG = /^its (?:URL did not respond to this agent$|health check was overdue|.*health check.* timed out)/;
 const LOSS = /^(?:its (?:agent|URL) did not respond|neither its agent nor its URL responded)/;
-/** Nobody reads the list of a site's own agent, so only its doctor's request finds a broken ingress there. */
+/** A site's own agent may not have requested its URL yet, but its doctor does. */
 const OWN_DOCTOR: Partial<Record<Trouble, RegExp>> = {
   ingress: /^warning +service URL .* returned 502/m,
   maintenance: /^ok +service +is in maintenance/m,
@@ -73,7 +73,7 @@ test.concurrent.for([1, 2])('all views give one true account of each incident, w
   const [us] = (await startSite(context, mesh, 'us')).agents as [AgentProcess];
   const sites = { eu: await startSite(context, mesh, 'eu', pods), ap: await startSite(context, mesh, 'ap', pods) };
   await untilAllWork(us);
-  // The agent watches only the URLs of a list that is read, and a fault counts only at one that it has seen working.
+  // Most faults count only at a URL that the agent has seen working.
   await us.get(SERVICES_PATH);
   await Promise.all(Object.values(sites).map(async (site) => site.untilRequested()));
   const slack = await startPipe(context, await agentsOf(context).directory(), () => us.http);
@@ -166,7 +166,9 @@ function expectAgreement(
   ];
   expect(categories, about).toEqual(categories.map(() => category));
   expect(seen.problems, about).toBe(['HEALTHY', 'MAINTENANCE'].includes(category) ? '' : `${id}\n`);
-  expect(seen.outages.find(({ end }) => end === undefined)?.cause, about).toBe(sentence);
+  // The history keeps the first cause, which may have other words than the present one.
+  const recorded = seen.outages.find(({ end }) => end === undefined)?.cause;
+  expect(recorded, about).toEqual(sentence && expect.stringMatching(incident.truth));
   const row = seen.services.split('\n').find((line) => line.startsWith(`${id} `));
   expect(row !== undefined && !row.endsWith('URL failed'), `${about} ${row}`).toBe(sentence === undefined);
 
