@@ -216,6 +216,9 @@ cluster:
   # A reason, such as "database upgrade", takes that server out of use without an alert. Default: none.
   serviceMaintenance: ""
 
+  # The order of /services for the readers of this agent that give no prefer. Default: none.
+  prefer: role=primary,region
+
   # Whether the agent requests the URLs of the listed services. Default: true.
   checkLastKnown: true
 

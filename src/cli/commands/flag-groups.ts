@@ -11,7 +11,7 @@ type Topics = Readonly<Record<string, RegExp>>;
 export const AGENT_TOPICS: Topics = {
   'First steps:':
     /^--(?:(?:print-)?config|node-id|mesh|join|gossip-(?:bind|advertise)|http-bind|api-endpoint|label|service-(?:check-)?url)$/,
-  'Your service:': /^--(?:service-|annotation$|check-last-known$)/,
+  'Your service:': /^--(?:service-|annotation$|prefer$|check-last-known$)/,
   'API server and sign-in server:': /^--(?:api|auth|has-auth)-/,
   'Certificates and keys:': /^--(?:gossip-tls-|gossip-insecure|policy-)/,
   'Pods and outbound clusters:': /^--(?:replicated|siblings|rolling-update|outbound|(?:no-)?relay|gossip-proxy)$/,

@@ -66,6 +66,10 @@ export interface MemberSource extends Omit<MembershipPort, 'members' | 'subscrib
   members(): readonly SourceMember[];
   member(id: NodeId): SourceMember | undefined;
   readonly stalenessThreshold?: number;
+  /** Returns the reasons of the maintenances that administrators have signed. The map is not changed afterwards. */
+  maintenances?(): ReadonlyMap<NodeId, string>;
+  /** Returns the checksum of the node's directives, as members publish it in `policy.held`. */
+  directivesChecksum?(): string | undefined;
   /** Returns when any peer last gave a sign of life. */
   lastContact?(): UnixMillis | undefined;
   /**

@@ -7,9 +7,10 @@ import { measured } from '../../helpers/general/measured.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { addToDns, changeDns, Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { REFERENCE, WebServer } from '../lab/web-server.ts';
+import { OPERATE_PAGE, REFERENCE, WebServer } from '../lab/web-server.ts';
 
-// A primary and a standby with two pods each. The primary moves to another node, is lost with it, and is restored.
+// A primary and a standby with two pods each. The primary moves to another node, is lost with it, and is restored
+// during a maintenance.
 const step = procedure();
 
 const RESTORE_PAGE = 'operate/backup.md';
@@ -20,6 +21,7 @@ const STANDBY_HOST = 'standby.ap.example.com';
 const ADDRESSES = { standby: '10.77.0.191', first: '10.77.0.192', moved: '10.77.0.193', restored: '10.77.0.194' };
 const HEALTHY = [{ id: 'primary' }, { id: 'standby' }];
 const FAILED_OVER = [{ id: 'standby' }, { id: 'primary', lastKnown: true, responds: false }];
+const WITHOUT_PRIMARY = [{ id: 'standby' }];
 const ENTRY = z.object({ id: z.string(), lastKnown: z.boolean().optional(), responds: z.boolean().optional() });
 
 const [node, lostNode] = [new Node('us'), new Node('lost')];
@@ -28,19 +30,20 @@ const serverAt = ({ kubeconfig }: Node, id: string) =>
   new WebServer(admin.with({ KUBECONFIG: kubeconfig }), { id, namespace: id, workload: 'deployment/web' });
 const [standby, primary, moved] = [serverAt(node, 'standby'), serverAt(node, 'primary'), serverAt(lostNode, 'primary')];
 
-/** What the server's container reads in each pod of the standby. */
-async function read(path: string): Promise<readonly unknown[]> {
+/** What the server's container reads in each pod of a server. */
+async function read(path: string, server = standby): Promise<readonly unknown[]> {
   const request = `--container web -- wget -qO- 'http://127.0.0.1:7980${path}'`;
-  const pods = await standby.pods();
+  const pods = await server.pods();
   return Promise.all(
-    pods.map(async (pod): Promise<unknown> => JSON.parse(await standby.kubectl(`exec ${pod} ${request}`))),
+    pods.map(async (pod): Promise<unknown> => JSON.parse(await server.kubectl(`exec ${pod} ${request}`))),
   );
 }
 
-const lists = async () => z.array(z.array(ENTRY)).parse(await read(`${SERVICES_PATH}?prefer=role=primary`));
+const lists = async (server = standby) =>
+  z.array(z.array(ENTRY)).parse(await read(`${SERVICES_PATH}?prefer=role=primary`, server));
 
 async function standbyLists(expected: readonly object[]): Promise<void> {
-  await expect.poll(lists, POLLING).toEqual([expected, expected]);
+  await expect.poll(async () => lists(), POLLING).toEqual([expected, expected]);
 }
 
 /** The statuses of the primary's service that the standby has shown. Unlike a poll, its events miss no gap. */
@@ -129,10 +132,35 @@ step('lost site: new pods of the standby remember the primary, and put it last',
   await standbyLists(FAILED_OVER);
 });
 
-step('restore: the primary starts from its backup, and leads again', async () => {
+/** Runs a command of the guide for the primary, through an agent of the standby. @returns its exit code */
+async function maintenance(command: string): Promise<string> {
+  await admin.start('kubectl port-forward deployment/web --namespace standby 7987:7980').prints(/Forwarding/);
+  const documented = primary.documented('Take a cluster out for maintenance', command, OPERATE_PAGE).trim();
+  const output = await admin.run(`${documented.replace(':7980', ':7987')} >&2 && echo 0 || echo $?`);
+  return output.trim();
+}
+
+step('maintenance: it is started while the primary is lost', async () => {
+  expect(await maintenance('maintenance start')).toBe('3');
+  await standbyLists(WITHOUT_PRIMARY);
+});
+
+step('restore: the primary starts from its backup, and stays out of all lists', async () => {
   await primary.follow('Restore a lost cluster', '', RESTORE_PAGE);
   await expose(node, 'primary', 'restored');
   changeDns(PRIMARY_HOST, ADDRESSES.restored);
+  await expect.poll(async () => lists(primary), POLLING).toEqual([WITHOUT_PRIMARY, WITHOUT_PRIMARY]);
+  await standbyLists(WITHOUT_PRIMARY);
+});
+
+step('maintenance: it outlasts a rollout of all pods', async () => {
+  await Promise.all([primary.restart(), standby.restart()]);
+  for (const server of [primary, standby]) expect(await lists(server)).toEqual([WITHOUT_PRIMARY, WITHOUT_PRIMARY]);
+  expect(await statuses()).not.toContain('READY');
+});
+
+step('maintenance: after its end, the primary leads again', async () => {
+  expect(await maintenance('maintenance end')).toBe('0');
   await primary.follow('Check the agent');
   await standbyLists(HEALTHY);
   expect(await standby.kubectl(`exec deployment/web -c web -- wget -qO- http://${PRIMARY_HOST}/healthz`)).toBe('ok\n');

@@ -246,6 +246,18 @@ test("labels are texts, and keep the invitation's", async () => {
   });
 });
 
+test('without --prefer, the overrides lack that key, which the last release refuses', async () => {
+  await sidecar(WEB);
+  expect(parse(read('overrides.yaml')).cluster).not.toHaveProperty('prefer');
+});
+
+test('--prefer is written as one string, with a warning about the release', async () => {
+  expect(await sidecar(WEB, ['--prefer', 'role=not valid!'])).toMatchObject({ code: 2 });
+  const { stderr } = await sidecar(WEB, ['--prefer', 'role=primary,region']);
+  expect(stderr).toContain('all pods must run Muster 0.13.0');
+  expect(parse(read('overrides.yaml')).cluster.prefer).toBe('role=primary,region');
+});
+
 test('a path stays one word in the printed commands', async () => {
   const { stdout } = await sidecar(WEB, ['--output', at("apps/a b'$(id)")]);
   expect(stdout).toContain(String.raw`--kustomize '${at('apps')}/a b'\''$(id)' &&`);

@@ -85,7 +85,9 @@ describe('pairs of events', () => {
     '3x2:gatedGateway@eu/inside/rollout@us',
     '2x2:limitedGateway@eu',
     '2x2:lostBehindCache@eu',
-  ])('%s keeps all rules without a warm-up, or with a rare reply', (name) => {
+    '3x2:signedMaint@eu/inside/lost@eu',
+    '2x2:signedMaint@eu/inside/rollout@all',
+  ])('%s keeps all rules without a warm-up, or with a rare event', (name) => {
     expect(brokenRules(name)).toEqual([]);
   });
 

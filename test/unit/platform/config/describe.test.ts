@@ -71,6 +71,7 @@ describe('the table of settings', () => {
       '--service-public-check MUSTER_SERVICE_PUBLIC_CHECK cluster.servicePublicCheck',
       '--service-tolerance MUSTER_SERVICE_TOLERANCE cluster.serviceTolerance',
       '--service-maintenance MUSTER_SERVICE_MAINTENANCE cluster.serviceMaintenance',
+      '--prefer MUSTER_PREFER cluster.prefer',
       '--check-last-known MUSTER_CHECK_LAST_KNOWN cluster.checkLastKnown',
       '--label MUSTER_LABELS cluster.labels',
       '--annotation MUSTER_ANNOTATIONS cluster.annotations',

@@ -100,6 +100,7 @@ const TEXTS: Readonly<Record<Exclude<SettingKey, 'relays'>, fc.Arbitrary<string>
   'cluster.serviceTolerance': fc.constantFrom('0s', '2s', '2m'),
   'cluster.serviceCheckHost': fc.constantFrom('login.example.com', '[::1]:8443'),
   'cluster.annotations': fc.constantFrom('release=1.10', 'public=no', 'owner=Zürich: #12'),
+  'cluster.prefer': fc.constantFrom('role=primary', 'role=primary,region'),
   'cluster.serviceMaintenance': fc.constantFrom('upgrade', 'Umzug nach Zürich: #12'),
   'cluster.labels': fc
     .uniqueArray(fc.tuple(name, fc.oneof(name, fc.constant(''))), {

@@ -96,6 +96,7 @@ describe.each<[string, ConfigReader<object>, readonly string[]]>([
       'cluster.servicePublicCheck',
       'cluster.serviceTolerance',
       'cluster.serviceMaintenance',
+      'cluster.prefer',
       'cluster.annotations',
     ],
   ],

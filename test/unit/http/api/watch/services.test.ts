@@ -125,7 +125,7 @@ describe('a watch of /services', () => {
     vi.advanceTimersByTime(HEARTBEAT_MS);
     port.remove('primary');
     await watch('');
-    expect(reads.mock.calls).toEqual([[{ prefer: [], selector: [] }]]);
+    expect(reads.mock.calls).toEqual([[{ prefer: undefined, selector: [] }]]);
   });
 
   it.each([

@@ -80,6 +80,12 @@ describe('the watch of URLs requests', () => {
     expect(requestedOften(sites)).toEqual(['own', 's0', 's1', 's2']);
   });
 
+  it("the first entries in the agent's default order, although nobody reads the list", () => {
+    const sites = new Sites([...named('s', 9), 'own']);
+    sites.list.defaultOrder = sites.query.prefer;
+    expect(requestedOften(sites)).toEqual(['own', 's0', 's1', 's2']);
+  });
+
   it('as often as in a mesh of two, beside 300 members that have stopped', () => {
     const sites = watched({}, ['eu', 'own']);
     for (const name of named('s', 300)) sites.publish(name, { service: undefined });

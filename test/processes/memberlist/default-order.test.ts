@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { createClient, listServices, watchServices } from '../../../src/client/index.ts';
+import { idsAt, PATIENTLY, servingMesh } from '../../helpers/admin/serving-mesh.ts';
+import { MEMBERLIST } from '../../helpers/agent/agent-process.ts';
+import { runMuster } from '../../helpers/general/program.ts';
+import { textOf } from '../../unit/http/html.ts';
+
+test('cluster.prefer is reloaded, and orders every view unless a reader has a preference of their own', async () => {
+  const { agent, override } = await servingMesh({ us: {}, eu: {} });
+  const us = agent('us');
+  const client = createClient({ server: `http://${us.http}` });
+  const muster = async (...args: readonly string[]) => runMuster([...args, '--http', us.http]);
+  const reading = new AbortController();
+  const watch = watchServices(client, {}, { signal: reading.signal });
+  const next = async () => (await watch.next()).value.map(({ id }) => id).join(' ');
+  expect(await next()).toBe('us eu');
+  expect(await muster('wait', '--for=first=eu', '--timeout=0s')).toMatchObject({ code: 3 });
+  expect(await muster('wait', '--for=first=eu', '--prefer=role=primary')).toMatchObject({ code: 0 });
+
+  await override('us', { prefer: 'role=primary' });
+  expect(await next()).toBe('eu us');
+  reading.abort();
+  expect(await muster('wait', '--for=first=eu')).toMatchObject({ code: 0 });
+  expect((await muster('services')).stdout).toMatch(/^eu [^]*^us /m);
+  const page = await (await us.get(MEMBERLIST, { accept: 'text/html' })).text();
+  expect(textOf(page, 'p', 'data-key="clients"')).toMatch(/prefer role=primary get: eu/);
+
+  expect(await idsAt(us, '?prefer=role=standby')).toBe('us eu');
+  expect(await idsAt(us, '?prefer=')).toBe('us eu');
+  expect((await listServices(client, { prefer: [] }))[0]?.id).toBe('us');
+  expect((await muster('services', '--prefer=')).stdout).toMatch(/^us [^]*^eu /m);
+  expect(await (await agent('eu').get(MEMBERLIST)).text()).not.toContain('prefer');
+  await expect
+    .poll(async () => (await us.get('/metrics')).text(), PATIENTLY)
+    .toContain('muster_member_label{member="eu",key="role",value="primary"} 1');
+});
