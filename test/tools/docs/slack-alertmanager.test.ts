@@ -10,8 +10,9 @@ import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { startWebhook } from '../../helpers/docs/slack.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
+import { startIngress } from '../../helpers/memberlist/changing-ingress.ts';
 
-/** An alert fires after a minute, and the recipe waits 90 s more. */
+/** MusterNodeDown, which is the slowest of these alerts, fires after two minutes. */
 const PATIENTLY = { timeout: 150_000 + START_MS, interval: 1_000 };
 
 interface Alert {
@@ -38,11 +39,7 @@ async function startAlertmanager(context: TestContext, webhookUrl: string, recip
   const folder = await agentsOf(context).directory();
   const [address, file, urlFile] = [await closedAddress(), join(folder, 'config.yml'), join(folder, 'slack-url')];
   await writeFile(urlFile, webhookUrl);
-  // By default, the news of a resolved alert takes five minutes.
-  await writeFile(
-    file,
-    recipe.replace('/etc/alertmanager/slack-url', urlFile).replace('route:\n', 'route:\n  group_interval: 5s\n'),
-  );
+  await writeFile(file, recipe.replace('/etc/alertmanager/slack-url', urlFile));
   const flags = [`--config.file=${file}`, `--storage.path=${folder}`, `--web.listen-address=${address}`];
   const child = spawn('prometheus-alertmanager', [...flags, '--cluster.listen-address=', '--log.level=warn'], {
     stdio: ['ignore', 'ignore', 'inherit'],
@@ -68,7 +65,7 @@ test('Alertmanager: a lost uplink gives one message from each side, and none abo
         global: { scrape_interval: '2s', evaluation_interval: '2s', external_labels: { cluster: ids[0] } },
         rule_files: [resolve('deploy/prometheus/muster.rules.yaml')],
         alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
-        scrape_configs: [{ job_name: 'muster', static_configs: [{ targets: [all[0].http] }] }],
+        scrape_configs: [{ job_name: 'muster', static_configs: [{ targets: [all[0].http], labels: { mesh: 'acme' } }] }],
       }),
     );
     return all;
@@ -82,16 +79,54 @@ test('Alertmanager: a lost uplink gives one message from each side, and none abo
     const alerts = (await response.json()) as Alert[];
     return alerts.map(({ labels }) => `${labels['alertname']} ${labels['member']}`).toSorted();
   };
-  const news = [`${ap.http} has lost contact with all other agents`, 'ap is down, or its agent is'];
+  const news = [`${ap.http} has lost contact with all other agents (cluster ap) (mesh acme)`, 'ap is down, or its agent is (mesh acme)'];
 
   for (const agent of suspended) agent.kill('SIGSTOP');
-  await expect.poll(() => lines(/is down/), PATIENTLY).not.toEqual([]);
-  expect(lines(/is down|lost contact/)).toEqual(news.map((text) => `firing: ${text}`));
+  await expect.poll(() => lines(/^firing: ap is down/), PATIENTLY).not.toEqual([]);
+  expect(lines(/^firing: /)).toEqual(news.map((text) => `firing: ${text}`));
+  expect(lines(/muster maintenance start ap/)).toHaveLength(1);
   expect(await inhibited()).toEqual(['ClusterAgentDown eu', 'ClusterAgentDown us']);
 
   for (const agent of suspended) agent.kill('SIGCONT');
   const resolved = news.map((text) => `resolved: ${text}`);
   await expect.poll(() => lines(/^resolved/), PATIENTLY).toEqual(expect.arrayContaining(resolved));
+});
+
+test('Alertmanager: a failing site that is then lost is named, and not resolved before it works', async (context) => {
+  const webhook = await startWebhook(context);
+  const alertmanager = await startAlertmanager(context, webhook.url);
+  const agents = agentsOf(context);
+  const [failing, working] = [await startIngress(await agents.directory()), await startIngress(await agents.directory())];
+  const us = await agents.start('us', ...working.flags);
+  const ap = await agents.start('ap', '--join', us.gossip);
+  const startEu = async () => agents.start('eu', '--join', us.gossip, ...failing.flags);
+  const eu = await startEu();
+  await startPrometheus(
+    await agents.directory(),
+    JSON.stringify({
+      global: { scrape_interval: '15s', evaluation_interval: '15s' },
+      rule_files: [resolve('deploy/prometheus/muster.rules.yaml')],
+      alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
+      scrape_configs: [{ job_name: 'muster', static_configs: [{ targets: [us.http, ap.http] }] }],
+    }),
+  );
+  const headlines = () => webhook.messages.flatMap((message) => message.match(/^(?:firing|resolved): .*/gm) ?? []);
+  const untilSent = async (headline: string): Promise<void> => {
+    const began = performance.now();
+    await expect.poll(headlines, PATIENTLY).toContain(headline);
+    await context.annotate(`${headline}, after ${Math.round((performance.now() - began) / 1_000)} s`);
+  };
+  const news = ['The service of eu is unreachable or not ready', 'eu is down, or its agent is'];
+
+  failing.origin.healthStatus = 500;
+  await untilSent(`firing: ${news[0]}`);
+  eu.kill('SIGKILL');
+  await untilSent(`firing: ${news[1]}`);
+  expect(headlines()).toEqual(news.map((text) => `firing: ${text}`));
+
+  failing.origin.healthStatus = 200;
+  await startEu();
+  for (const text of news) await untilSent(`resolved: ${text}`);
 });
 
 test("Alertmanager: the Operator's default route loses the alerts about clusters, and the manual's setting delivers them", async (context) => {

@@ -36,7 +36,8 @@ describe('the Prometheus rules and the Grafana dashboard', () => {
     const rules = JSON.stringify(read('deploy/prometheus/muster.rules.yaml'));
     const advised = [...rules.replaceAll(/ {{.*?}}/g, '').matchAll(/`muster ([^`]+)`/g)].map(([, command]) => command);
     const reading = ['describe', 'doctor', 'info', 'members', 'policy status'];
-    expect(new Set(advised)).toEqual(new Set([...reading, 'init', 'invite', 'remove --http URL', 'renew --http URL']));
+    const signing = ['maintenance start --reason TEXT', 'remove', 'renew'].map((command) => `${command} --http URL`);
+    expect(new Set(advised)).toEqual(new Set([...reading, ...signing, 'init', 'invite']));
   });
 
   it.each(['muster', 'muster-sync'])('%s.rules.yaml has a test for every alert', (file) => {

@@ -10,12 +10,15 @@ spec:
     matchLabels: {{- include "muster.selector" $ | nindent 6 }}
   endpoints:
     - port: metrics
+      relabelings: [{ targetLabel: mesh, replacement: {{ $.Values.mesh | default "default" | quote }} }]
     {{- if include "muster.hasAuthServer" $ }}
     - port: auth
       scheme: https
       # The certificate does not name the IP address of the pod.
       tlsConfig: { insecureSkipVerify: true }
-      relabelings: [{ targetLabel: job, replacement: muster-auth-server }]
+      relabelings:
+        - { targetLabel: job, replacement: muster-auth-server }
+        - { targetLabel: mesh, replacement: {{ $.Values.mesh | default "default" | quote }} }
     {{- end }}
 {{- end }}
 {{- end }}
