@@ -19,7 +19,7 @@ export function identityOf(host: Host): Identity {
  */
 export function metadataOf(
   host: Host,
-  { service, failsOnlyPublicCheck, failsOnlyByTimeout, passesPublicCheck } = host.observed,
+  { service, failedCheck, failsOnlyPublicCheck, failsOnlyByTimeout, passesPublicCheck } = host.observed,
 ): Uint8Array {
   const { labelsSet } = host;
   const { name, region } = host.isReplica ? { name: host.id, region: '' } : host;
@@ -28,6 +28,7 @@ export function metadataOf(
     apiPort: 6443,
     labels: { region, revision: String(labelsSet), ...host.labels },
     ...(service && { service }),
+    ...(failedCheck !== undefined && { failedCheck }),
     ...(failsOnlyPublicCheck && { failsOnlyPublicCheck }),
     ...(failsOnlyByTimeout && { failsOnlyByTimeout }),
     ...(passesPublicCheck && { passesPublicCheck }),

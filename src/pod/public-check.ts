@@ -166,6 +166,7 @@ export class PublicCheck<Result extends PublicResponse> {
       status: status === undefined ? 'UNREACHABLE' : 'NOT_READY',
       message: toApiMessage(`${subject} ${cause}`),
       isPublic: true,
+      publicStatus: status,
     };
   }
 }

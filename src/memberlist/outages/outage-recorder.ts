@@ -1,10 +1,15 @@
 import type { NodeId, Now } from '../../base/brands.ts';
 import type { OutageEntry } from '../events/journal.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
-import { FirstStarts } from './first-starts.ts';
 import { OutageReports } from './outage-reports.ts';
 import { OutageHistory } from './outages.ts';
 import type { Condition } from './timeline.ts';
+
+/** The judged members, each with its condition, and undefined for each that has left the memberlist. */
+type Rows = ReadonlyMap<
+  NodeId,
+  { readonly record: SourceMember; readonly condition?: Condition | undefined } | undefined
+>;
 
 /**
  * Writes what the judged list shows into the history of outages, and reports the start and end of each outage. It also
@@ -18,7 +23,6 @@ export class OutageRecorder {
    */
   readonly #unreachable: OutageHistory;
   readonly #reports: readonly OutageReports[];
-  readonly #firstStarts = new FirstStarts();
 
   constructor(history: OutageHistory, report: (entry: OutageEntry) => void = () => undefined) {
     this.history = history;
@@ -33,32 +37,18 @@ export class OutageRecorder {
     ];
   }
 
-  /** See {@link OutageHistory.advance}. */
-  advance(now: Now): boolean {
+  /** Takes the rows that a step has judged. It needs `all` of them if the agent was suspended. */
+  record(judged: Rows, all: Rows, now: Now): void {
     this.#unreachable.advance(now);
-    return this.history.advance(now);
-  }
-
-  /**
-   * @param memberOf returns undefined for a member that has left the memberlist
-   * @param awaitsTest see {@link OutageHistory.note}
-   */
-  note(
-    ids: ReadonlySet<NodeId>,
-    memberOf: (id: NodeId) => SourceMember | undefined,
-    conditionOf: (member: SourceMember) => Condition | undefined,
-    awaitsTest: (member: SourceMember) => boolean,
-  ): void {
-    for (const id of ids) {
-      const member = memberOf(id);
-      if (member === undefined) {
-        for (const memory of [this.history, this.#unreachable, this.#firstStarts]) memory.forget(id);
-      } else {
-        const condition = this.#firstStarts.excuse(member, conditionOf(member), this.history.hasPast(id));
-        this.history.note(id, condition, awaitsTest(member));
-        this.#unreachable.note(id, member.unreachable && { kind: 'failure', cause: member.lastError ?? '' });
+    const rows = this.history.advance(now) ? new Map([...judged, ...all]) : judged;
+    for (const [id, row] of rows) {
+      if (row === undefined) for (const history of [this.history, this.#unreachable]) history.forget(id);
+      else {
+        const { unreachable, lastError = '' } = row.record;
+        this.history.note(id, row.condition);
+        this.#unreachable.note(id, unreachable && { kind: 'failure', cause: lastError });
       }
     }
-    for (const reports of this.#reports) reports.review(ids);
+    for (const reports of this.#reports) reports.review(rows.keys());
   }
 }

@@ -36,7 +36,7 @@ export interface ListState {
    */
   readonly incomplete?: true;
   /** Why the list may be incomplete or outdated, as a part of a sentence. */
-  readonly warning?: string;
+  readonly warning?: string | undefined;
 }
 
 const MAY_LACK_MEMBERS = 'so its memberlist may lack members';
@@ -52,16 +52,22 @@ const DUPLICATE_ID = 'two live agents use the same id, so the memberlist lacks o
 
 /** Decides for every reader whether the memberlist is whole and current. */
 export function listState(port: MembershipPort): ListState {
+  const { warning, warningCode } = ownWarning(port);
+  return { ...(warningCode === 'INCOMPLETE' && { incomplete: true }), ...(warning !== undefined && { warning }) };
+}
+
+function ownWarning(port: MembershipPort): ListWarning {
   const { incomplete, leaving, isolated, stalled, firstRoundTried, waitingFor } = port.status();
   // An agent whose only peer has left for good is in the same position as one that has never had a peer.
   const isSearching = !firstRoundTried || waitingFor.length > 0;
-  if (isSearching && port.members().length === 1) {
-    return { incomplete: true, warning: `this agent has not reached any other yet, ${MAY_LACK_MEMBERS}` };
-  }
-  if (incomplete === true) return { incomplete, warning: `this agent is still joining its mesh, ${MAY_LACK_MEMBERS}` };
-  if (leaving) return { warning: HAS_LEFT };
-  if (isolated) return { warning: 'this agent cannot reach any other, so its memberlist may be outdated' };
-  return stalled === true ? { warning: STALLED } : {};
+  if (isSearching && port.members().length === 1)
+    return { warningCode: 'INCOMPLETE', warning: `this agent has not reached any other yet, ${MAY_LACK_MEMBERS}` };
+  if (incomplete === true)
+    return { warningCode: 'INCOMPLETE', warning: `this agent is still joining its mesh, ${MAY_LACK_MEMBERS}` };
+  if (leaving) return { warningCode: 'LEFT', warning: HAS_LEFT };
+  if (isolated)
+    return { warningCode: 'ISOLATED', warning: 'this agent cannot reach any other, so its memberlist may be outdated' };
+  return stalled === true ? { warningCode: 'STALLED', warning: STALLED } : {};
 }
 
 /** Why a list may be incomplete or outdated: `warning` is a part of a sentence, and `warningCode` is for programs. */
@@ -74,12 +80,9 @@ export interface ListWarning {
  * Returns the warning of {@link listState}, or else a warning that two agents with one id alternate in the memberlist.
  */
 export function listWarning(port: MembershipPort): ListWarning {
-  const { incomplete, warning } = listState(port);
-  const { leaving, duplicateIds } = port.status();
-  if (incomplete === true) return { warning, warningCode: 'INCOMPLETE' };
-  if (warning === STALLED) return { warning, warningCode: 'STALLED' };
-  if (warning !== undefined) return { warning, warningCode: leaving ? 'LEFT' : 'ISOLATED' };
-  return duplicateIds.length > 0 ? { warning: DUPLICATE_ID, warningCode: 'DUPLICATE_ID' } : {};
+  const own = ownWarning(port);
+  if (own.warning !== undefined) return own;
+  return port.status().duplicateIds.length > 0 ? { warning: DUPLICATE_ID, warningCode: 'DUPLICATE_ID' } : {};
 }
 
 /**

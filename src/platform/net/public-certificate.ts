@@ -29,12 +29,6 @@ export function expiresSoon({ from, to }: CertificateTimes, now: number): boolea
   return to - now < Math.min(WARNING_MS, (to - from) / 3);
 }
 
-/** What can be wrong with the certificate of a URL, whoever has issued it. The words follow "its URL has". */
-export const BAD_CERTIFICATES = {
-  expired: 'an expired certificate',
-  early: 'a certificate that is not valid yet',
-  otherName: 'a certificate for another host name',
-} as const;
 export const CERTIFICATE_STATES = ['good', 'expired', 'early', 'otherName'] as const;
 export type CertificateState = (typeof CERTIFICATE_STATES)[number];
 

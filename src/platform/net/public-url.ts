@@ -2,8 +2,10 @@
  * Checks a service with one request to its public URL, for the agent and for `muster doctor` (docs/reference/health.md,
  * "The public check").
  */
+
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
+import { BAD_CERTIFICATES } from '../../base/service-causes.ts';
 import { addressOf } from './address.ts';
 import { isFromCache } from './cached-response.ts';
 import { isChallenge } from './challenge.ts';
@@ -13,7 +15,6 @@ import { sendRequest } from './http-client.ts';
 import { Overdue } from './limits.ts';
 import { ProxyError } from './proxy.ts';
 import {
-  BAD_CERTIFICATES,
   type CertificateTimes,
   limitingTimes,
   stateOfCertificate,

@@ -22,7 +22,11 @@ export async function servingMesh(builds: Readonly<Record<string, ProgramOptions
   const { url } = await listen(createServer((_request, response) => response.end()));
   const agents = new Map<string, AgentProcess>();
   const override = async (id: string, more: object = {}): Promise<string> => {
-    const settings = { labels: { role: id === 'eu' ? 'primary' : 'standby' }, serviceUrl: `${url}/${id}`, serviceCheckUrl: url };
+    const settings = {
+      labels: { role: id === 'eu' ? 'primary' : 'standby' },
+      serviceUrl: `${url}/${id}`,
+      serviceCheckUrl: url,
+    };
     return mesh.write(`${id}-overrides.yaml`, JSON.stringify({ cluster: { ...settings, ...more } }));
   };
   const start = async (id: string): Promise<AgentProcess> => {

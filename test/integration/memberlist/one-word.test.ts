@@ -2,22 +2,21 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
-import { OutageHistory } from '../../../src/memberlist/outages/outages.ts';
 import { FakeAgent } from '../../helpers/cli/fake-agent.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { listed } from '../../unit/cli/fixture.ts';
 import { MEMBERLIST, NOON, setUp } from '../../unit/http/fixture.ts';
 import { getPage, textOf } from '../../unit/http/html.ts';
-import { Agent, apply } from '../../unit/memberlist/judged-agent.ts';
+import { apply, newAgent } from '../../unit/memberlist/random-events.ts';
 
 const EU = nodeId('eu');
 const FAILURE = { status: 'NOT_READY', since: unixMillis(NOON), message: 'the health check returned 503' } as const;
 
 /** Serves the judged list of an agent whose time a test controls, and reads each view of the member `eu` from it. */
 async function observer() {
-  const agent = new Agent([], new OutageHistory(1_000));
+  const agent = newAgent([]);
   const { list } = agent;
-  const now = () => unixMillis(NOON + agent.now);
+  const now = () => agent.wall;
   // The rate limit follows the real clock, by which the reads of 40 seconds can arrive within one.
   const rateLimit = { rate: 10_000, burst: 10_000 };
   const { app } = setUp({ port: list.port, services: list, now, rateLimit });
@@ -41,7 +40,7 @@ async function observer() {
     describe: /^Health: +(\w+)/m.exec(await piped('describe', 'eu'))?.[1],
     hasProblem: (await piped('members', '--problems', '-o', 'name')).split('\n').includes('eu'),
   });
-  const passSecond = (outcome: 'response' | 'gatewayError'): void => {
+  const passSecond = (outcome: number): void => {
     apply(agent, { outcome });
     apply(agent, { ms: 1_000, isStep: true });
   };
@@ -57,16 +56,16 @@ describe('every view has the same word', () => {
   test('in each second of a failure of a server', async () => {
     const { agent, words, passSecond } = await observer();
     const changes = new Map([
-      [0, () => agent.put(EU, 'healthy')],
-      [2, () => agent.put(EU, 'asking')],
-      [12, () => agent.put(EU, 'healthy', false)],
-      [34, () => agent.put(EU, 'healthy', false, { service: FAILURE })],
-      [38, () => agent.put(EU, 'healthy')],
+      [0, () => agent.publish(EU)],
+      [2, () => agent.publish(EU, {}, 'asking')],
+      [12, () => agent.publish(EU, { service: undefined })],
+      [34, () => agent.publish(EU, { service: FAILURE })],
+      [38, () => agent.publish(EU)],
     ]);
     const seen: (string | undefined)[] = [];
     for (let second = 0; second < 40; second += 1) {
       changes.get(second)?.();
-      passSecond(second >= 2 && second < 38 ? 'gatewayError' : 'response');
+      passSecond(second >= 2 && second < 38 ? 502 : 200);
       const views = await words();
       const word = views.json;
       const same = { json: word, page: word, terminal: word, pipe: word, describe: word };
@@ -83,8 +82,8 @@ describe('every view has the same word', () => {
     ['is in maintenance', { serviceMaintenance: 'new disks' }, 'MAINTENANCE', false],
   ] as const)('for a server that %s', async (_, more, word, hasProblem) => {
     const { agent, words, passSecond } = await observer();
-    agent.put(EU, 'healthy', false, more);
-    for (let second = 0; second < 5; second += 1) passSecond('gatewayError');
+    agent.publish(EU, { service: undefined, ...more });
+    for (let second = 0; second < 5; second += 1) passSecond(502);
     expect(await words()).toMatchObject({ json: word, terminal: word, pipe: word, hasProblem });
   });
 });
@@ -100,8 +99,8 @@ test('muster members --problems gives no all-clear for a server without a known 
 test('the headline says so if no server is usable', async () => {
   const { agent, app } = await observer();
   const headline = async () => textOf((await getPage(app, MEMBERLIST)).body, 'h1');
-  agent.put(EU, 'healthy', false, { service: FAILURE });
+  agent.publish(EU, { service: FAILURE });
   expect(await headline()).toBe('1 of 2 clusters healthy');
-  agent.put(nodeId('own'), 'healthy', false);
+  agent.publish(nodeId('own'), { service: undefined });
   expect(await headline()).toBe('No server is usable');
 });

@@ -65,7 +65,9 @@ test('Alertmanager: a lost uplink gives one message from each side, and none abo
         global: { scrape_interval: '2s', evaluation_interval: '2s', external_labels: { cluster: ids[0] } },
         rule_files: [resolve('deploy/prometheus/muster.rules.yaml')],
         alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
-        scrape_configs: [{ job_name: 'muster', static_configs: [{ targets: [all[0].http], labels: { mesh: 'acme' } }] }],
+        scrape_configs: [
+          { job_name: 'muster', static_configs: [{ targets: [all[0].http], labels: { mesh: 'acme' } }] },
+        ],
       }),
     );
     return all;
@@ -79,7 +81,10 @@ test('Alertmanager: a lost uplink gives one message from each side, and none abo
     const alerts = (await response.json()) as Alert[];
     return alerts.map(({ labels }) => `${labels['alertname']} ${labels['member']}`).toSorted();
   };
-  const news = [`${ap.http} has lost contact with all other agents (cluster ap) (mesh acme)`, 'ap is down, or its agent is (mesh acme)'];
+  const news = [
+    `${ap.http} has lost contact with all other agents (cluster ap) (mesh acme)`,
+    'ap is down, or its agent is (mesh acme)',
+  ];
 
   for (const agent of suspended) agent.kill('SIGSTOP');
   await expect.poll(() => lines(/^firing: ap is down/), PATIENTLY).not.toEqual([]);
@@ -96,7 +101,10 @@ test('Alertmanager: a failing site that is then lost is named, and not resolved 
   const webhook = await startWebhook(context);
   const alertmanager = await startAlertmanager(context, webhook.url);
   const agents = agentsOf(context);
-  const [failing, working] = [await startIngress(await agents.directory()), await startIngress(await agents.directory())];
+  const [failing, working] = [
+    await startIngress(await agents.directory()),
+    await startIngress(await agents.directory()),
+  ];
   const us = await agents.start('us', ...working.flags);
   const ap = await agents.start('ap', '--join', us.gossip);
   const startEu = async () => agents.start('eu', '--join', us.gossip, ...failing.flags);

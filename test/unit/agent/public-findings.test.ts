@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { DAY_MS } from '../../../src/base/duration.ts';
-import { failsOnlyInPublic } from '../../../src/base/service-causes.ts';
+import { lastResortGrade } from '../../../src/base/service-causes.ts';
 import type { PublicResult } from '../../../src/platform/net/public-url.ts';
 import { agent, BUSY, CHECKED, PASSED, READY, REFUSED } from './monitored-service.ts';
 
@@ -19,7 +19,7 @@ describe.each([
       for (let step = 0; step < 4 * seconds; step += 1) {
         await pass(0.25, READY);
         const { service } = own.observations;
-        const stage = `${service?.status ?? 'none'} ${failsOnlyInPublic(own.observations)}`;
+        const stage = `${service?.status ?? 'none'} ${own.observations.failedCheck ?? lastResortGrade(own.observations)}`;
         if (stage !== stages.at(-1)) stages.push(stage);
       }
     };
@@ -32,7 +32,7 @@ describe.each([
     await follow(45);
     requestPublic.mockResolvedValue(PASSED);
     await follow(5);
-    expect(stages).toEqual(['READY false', 'none true', 'READY false', 'none true', 'NOT_READY true', 'READY false']);
+    expect(stages).toEqual(['READY 0', 'none 2', 'READY 0', 'none 2', 'NOT_READY public', 'READY 0']);
     expect(own.observations).not.toHaveProperty('failsOnlyPublicCheck');
   });
 
@@ -42,11 +42,11 @@ describe.each([
     requestPublic.mockResolvedValue(REDIRECTED);
     await pass(20, READY);
     await pass(2, REFUSED);
-    expect(failsOnlyInPublic(own.observations)).toBe(false);
+    expect(lastResortGrade(own.observations)).not.toBe(2);
     await pass(2, READY);
-    expect(failsOnlyInPublic(own.observations)).toBe(true);
+    expect(lastResortGrade(own.observations)).toBe(2);
     monitor.configure({ serviceUrl: LOCAL.serviceUrl });
-    expect(failsOnlyInPublic(own.observations)).toBe(false);
+    expect(lastResortGrade(own.observations)).not.toBe(2);
   });
 
   test('gives up a published cause at once for a crash, and takes it back at once only after a short one', async () => {
@@ -58,13 +58,13 @@ describe.each([
     await pass(2, REFUSED);
     expect(own.observations.service).toEqual({ ...REFUSED, since });
     await pass(2, READY);
-    expect(failsOnlyInPublic(own.observations)).toBe(true);
+    expect(lastResortGrade(own.observations)).toBe(2);
     await pass(10, READY);
     await pass(15, REFUSED);
     await pass(15, READY);
-    expect(failsOnlyInPublic(own.observations)).toBe(false);
+    expect(lastResortGrade(own.observations)).not.toBe(2);
     await pass(7, READY);
-    expect(failsOnlyInPublic(own.observations)).toBe(true);
+    expect(lastResortGrade(own.observations)).toBe(2);
   });
 
   test('does not blame the URL while the ingress has yet to see a crashed server ready', async () => {
@@ -98,7 +98,7 @@ test('the last resort: a single agent keeps its public cause until a failing hea
   requestPublic.mockResolvedValue(REDIRECTED);
   await pass(45, READY);
   await pass(9, BUSY);
-  expect(failsOnlyInPublic(own.observations)).toBe(true);
+  expect(lastResortGrade(own.observations)).toBe(2);
   await pass(4, BUSY);
   expect(own.observations.service).toMatchObject(BUSY);
 });

@@ -1,22 +1,12 @@
 import { type DestinationStream, pino } from 'pino';
-import {
-  millis,
-  type NodeId,
-  type Now,
-  nodeId,
-  type UnixMillis,
-  unixMillis,
-  type Version,
-} from '../../../src/base/brands.ts';
+import { type NodeId, nodeId, type UnixMillis, unixMillis } from '../../../src/base/brands.ts';
 import type { NodeMetadata } from '../../../src/base/metadata.ts';
 import type { BootstrapTarget } from '../../../src/gossip/contract/input.ts';
 import type { NodeStatus } from '../../../src/gossip/contract/view.ts';
 import type { ControlPort } from '../../../src/http/api/control/control-port.ts';
 import { createHttpApp, type HttpAppOptions } from '../../../src/http/app.ts';
 import type { JournalEntry } from '../../../src/memberlist/events/journal.ts';
-import { JudgedMemberlist } from '../../../src/memberlist/judged-list.ts';
-import type { MemberSource, MembershipPort } from '../../../src/memberlist/port/port.ts';
-import type { UrlRequester } from '../../../src/memberlist/services/urls/url-watch.ts';
+import type { MembershipPort } from '../../../src/memberlist/port/port.ts';
 import { KeptVerdicts } from '../../../src/memberlist/verdict/kept-verdicts.ts';
 import { factsOf, type JudgedMember, type MemberFacts } from '../../../src/memberlist/verdict/member-facts.ts';
 import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
@@ -29,73 +19,39 @@ import {
 } from '../../../src/platform/security/reports.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
 import { outboundAddress } from '../../../src/store/outbound-address.ts';
+import { Rig } from '../memberlist/rig.ts';
+import { member, NOON, nodeStatus } from './members.ts';
 
 export const MEMBERLIST = '/api/v1alpha1/memberlist';
-export const NOON = Date.UTC(2026, 10, 21, 12);
-
-/** A member with a default for everything. */
-export function member(
-  id: string,
-  changes: Partial<Omit<SourceMember, 'id' | 'version' | 'lastSeen' | 'since' | 'decoded'>> & {
-    version?: number;
-    lastSeen?: number;
-    since?: number;
-    decoded?: Partial<NodeMetadata>;
-  } = {},
-): SourceMember {
-  return {
-    address: '10.0.3.7:7946',
-    state: 'HEALTHY',
-    left: false,
-    isLocal: false,
-    verified: false,
-    reachability: 'direct',
-    metadata: new Uint8Array(),
-    ...changes,
-    id: nodeId(id),
-    lastSeen: unixMillis(changes.lastSeen ?? NOON - 1_500),
-    since: unixMillis(changes.since ?? NOON - 60_000),
-    version: (changes.version ?? 7) as Version,
-    decoded: { apiEndpoint: `https://api.${id}.example.com:6443`, apiPort: 6443, labels: {}, ...changes.decoded },
-  };
-}
+export { member, NOON, nodeStatus };
 
 /** The members as views get them, without any verdict of an earlier read. */
 export function judged(members: readonly SourceMember[], now: number): readonly JudgedMember[] {
   return new KeptVerdicts().judge(members, now);
 }
 
-export function nodeStatus(changes: Partial<NodeStatus> = {}): NodeStatus {
-  return {
-    firstRoundTried: true,
-    leaving: false,
-    isolated: false,
-    waitingFor: [],
-    duplicateIds: [],
-    wrongPeers: [],
-    ...changes,
-  };
-}
-
-/** The list for `/services`, which takes the members of a port as they are. */
-export function judgedListOf(port: FakePort, clock: () => Now, probe?: UrlRequester['probe']): JudgedMemberlist {
-  const source: MemberSource = {
-    get nodeId() {
-      return port.nodeId;
+/** The list for `/services`, which follows the members of a port. */
+export function rigOf(port: FakePort): Rig {
+  const rig = new Rig([], {
+    node: {
+      members: () => port.list,
+      member: (id) => port.list.find((each) => each.id === id),
+      revision: () => port.revision(),
+      status: () => port.status(),
+      listening: () => port.listening(),
+      isRevoked: () => port.isRevoked(),
+      expiry: () => port.expiry?.(),
+      get nodeId() {
+        return port.nodeId;
+      },
     },
-    mesh: port.mesh,
-    members: () => port.list,
-    member: (id) => port.list.find((each) => each.id === id),
-    findings: () => new Map(),
-    revision: () => port.revision(),
-    status: () => port.status(),
-    history: () => [],
-    listening: () => port.listening(),
-    warnings: () => [],
-    isRevoked: () => port.isRevoked(),
-    expiry: () => port.expiry?.(),
+  });
+  port.onList = (ids) => {
+    for (const id of ids) rig.list.memberChanged(id);
+    rig.list.update();
   };
-  return new JudgedMemberlist(source, { clock, requester: probe && { probe, after: () => undefined } });
+  port.onList(port.list.map(({ id }) => id));
+  return rig;
 }
 
 /** A node whose state a test sets. */
@@ -113,6 +69,7 @@ export class FakePort implements MembershipPort {
   /** How often the members were asked for. */
   asked = 0;
   readonly clock = { wall: NOON };
+  onList: ((ids: readonly NodeId[]) => void) | undefined;
   declare expiry?: () => string | undefined;
   readonly #verdicts = new KeptVerdicts();
 
@@ -122,8 +79,10 @@ export class FakePort implements MembershipPort {
 
   /** As with a real node, a changed list or history has a new revision. */
   set list(members: readonly SourceMember[]) {
+    const ids = [...this.#list, ...members].map(({ id }) => id);
     this.#list = members;
     this.at += 1;
+    this.onList?.(ids);
   }
 
   set past(entries: readonly JournalEntry[]) {
@@ -261,10 +220,7 @@ export function fakeSurroundings(options: Partial<HttpAppOptions> = {}) {
       checksum: () => new DirectiveSet().checksum,
     },
     port,
-    services: judgedListOf(options.port instanceof FakePort ? options.port : port, () => ({
-      wall: unixMillis(clock.wall),
-      monotonic: millis(performance.now()),
-    })),
+    services: options.services ?? rigOf(options.port instanceof FakePort ? options.port : port).list,
     control,
     reports: [TUNNEL_REPORT, SIGN_IN_REPORT, POLICY_REPORT, ADDRESS_REPORT].map((kind) => ({
       kind,

@@ -1,12 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { memberFigures } from '../../../src/agent/member-figures.ts';
-import { millis, unixMillis } from '../../../src/base/brands.ts';
-import { outageOf } from '../../../src/memberlist/outages/outage-causes.ts';
+import { placeOf } from '../../../src/memberlist/services/judge.ts';
 import { READY, type Site, site } from '../../helpers/memberlist/sites.ts';
-import { FakePort, judged, judgedListOf, MEMBERLIST, member, NOON, setUp } from './fixture.ts';
+import { FakePort, judged, MEMBERLIST, member, NOON, rigOf, setUp } from './fixture.ts';
 import { getPage, text, textOf } from './html.ts';
-
-const clock = () => ({ monotonic: millis(60_000), wall: unixMillis(NOON) });
 
 function showing(...kinds: readonly Site[]) {
   const { app, port } = setUp();
@@ -56,20 +53,17 @@ describe('the last resort of /services, here in brackets,', () => {
   });
 
   test('still counts as out in the history', () => {
-    expect(outageOf(site('public', 0))).toMatchObject({ kind: 'failure' });
-    expect(outageOf(site('marked', 0))).toMatchObject({ kind: 'failure' });
+    expect(placeOf(site('public', 0)).outage).toMatchObject({ kind: 'failure' });
+    expect(placeOf(site('marked', 0)).outage).toMatchObject({ kind: 'failure' });
   });
 
   test('is watched like any other entry', () => {
     const port = new FakePort();
-    const requested: string[] = [];
     port.list = [site('public', 0), site('public', 1)];
-    const list = judgedListOf(port, clock, (url) => void requested.push(url));
-    for (const { id } of port.list) list.memberChanged(id);
-    list.update();
+    const { list, open } = rigOf(port);
     expect(list.services({ selector: [], prefer: [] }).services).toHaveLength(2);
     list.update();
-    expect(requested).toHaveLength(2);
+    expect(open.size).toBe(2);
   });
 });
 

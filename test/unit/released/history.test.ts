@@ -8,7 +8,6 @@ import type { Now } from '../../../src/base/brands.ts';
 import { HOUR_MS } from '../../../src/base/duration.ts';
 import { outagesJson } from '../../../src/memberlist/json/outage-text.ts';
 import { OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
-import { unobserved } from '../../../src/memberlist/outages/outage-causes.ts';
 import { type Observed, OutageHistory } from '../../../src/memberlist/outages/outages.ts';
 import { HISTORY_KEY } from '../../../src/node/snapshot/state-rules.ts';
 
@@ -57,7 +56,7 @@ describe.for(RELEASES)('the history of release %s', (release) => {
       const history = new OutageHistory(1_000);
       history.advance({ wall: stored.until + HOUR_MS, monotonic: 0 } as Now);
       history.adopt(stored);
-      for (const id of stored.members.keys()) history.note(id, unobserved('this agent is joining'));
+      for (const id of stored.members.keys()) history.note(id, { kind: 'unobserved', cause: 'this agent is joining' });
 
       const served = OUTAGES.parse(JSON.parse(readFileSync(pathOf(release, 'outages.txt'), 'utf8')));
       // An outage that lasted is known only up to the time of the last write.

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SidecarSpec } from '../../../sim/engine/host.ts';
 import type { Ingress } from '../../../sim/engine/ingress.ts';
-import { Doubts } from '../../../src/memberlist/services/doubts.ts';
+import { Target } from '../../../src/memberlist/services/urls/target.ts';
 import { replaced } from '../../helpers/sim/sabotage/sabotage.ts';
 import { Clusters } from '../../helpers/sim/sim-clusters.ts';
 
@@ -72,7 +72,19 @@ const single = (sites: Clusters) => void sites.do({ kind: 'join', host: 'app', s
 
 /** Tests URLs only after a loss of contact. */
 function withoutDoubts<Result>(run: () => Result): Result {
-  const restore = replaced(Doubts.prototype, 'about', () => () => 'none' as const);
+  const restore = replaced(
+    Target.prototype,
+    'noteOwner',
+    (note) =>
+      function (this: Target, owner, mayReturn, now) {
+        note.call(
+          this,
+          owner.isListed && owner.doubt !== 'lostContact' ? { ...owner, doubt: 'none' } : owner,
+          mayReturn,
+          now,
+        );
+      },
+  );
   try {
     return run();
   } finally {

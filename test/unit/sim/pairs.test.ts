@@ -5,13 +5,11 @@ import { allCases } from '../../../sim/pairs/cases.ts';
 import { EXCUSES } from '../../../sim/pairs/excuses.ts';
 import { violationsOf } from '../../../sim/pairs/judge.ts';
 import { play } from '../../../sim/pairs/play.ts';
-import { Habit } from '../../../src/memberlist/services/urls/habit.ts';
+import { Prober } from '../../../src/memberlist/services/urls/prober.ts';
 import { Reach } from '../../../src/memberlist/services/urls/reach.ts';
 import { Round } from '../../../src/memberlist/services/urls/round.ts';
-import { Standing } from '../../../src/memberlist/services/urls/standing.ts';
-import { Uplink } from '../../../src/memberlist/services/urls/uplink.ts';
-import { UrlWatch } from '../../../src/memberlist/services/urls/url-watch.ts';
-import { WatchedUrl } from '../../../src/memberlist/services/urls/watched-url.ts';
+import { Target } from '../../../src/memberlist/services/urls/target.ts';
+import { UrlHealth } from '../../../src/memberlist/services/urls/url-health.ts';
 import { FailureCause } from '../../../src/pod/failure-cause.ts';
 import { both, replaced } from '../../helpers/sim/sabotage/sabotage.ts';
 
@@ -19,8 +17,8 @@ const SEED = Number(process.env['FUZZ_SEED'] ?? 1);
 /** The sample has every so-manyth case. `scripts/play-pairs.ts` plays them all. */
 const STRIDE = 211;
 
-function brokenRules(name: string, seed = SEED): string[] {
-  const open = violationsOf(play(name, seed)).filter(({ excuse }) => excuse === undefined);
+function brokenRules(name: string, seed = SEED, intervalMs?: number): string[] {
+  const open = violationsOf(play(name, seed, intervalMs)).filter(({ excuse }) => excuse === undefined);
   return [...new Set(open.map(({ rule }) => rule))];
 }
 
@@ -91,6 +89,12 @@ describe('pairs of events', () => {
     expect(brokenRules(name)).toEqual([]);
   });
 
+  it.each([500, 3_000])('a lost site and its return keep all rules with a gossip interval of %i ms', (intervalMs) => {
+    expect(play('3x2:lost@eu', SEED, intervalMs)).not.toEqual(play('3x2:lost@eu', SEED));
+    for (const name of ['2x2:lost@eu', '3x2:lost@eu', '2x2:lostCdn@eu'])
+      expect(brokenRules(name, SEED, intervalMs)).toEqual([]);
+  });
+
   it.each(allCases(SEED).filter((_, index) => index % STRIDE === 0))('%s keeps all rules', (name) => {
     expect(brokenRules(name)).toEqual([]);
   });
@@ -101,7 +105,14 @@ describe('pairs of events', () => {
       name: '3x2p:gossipCut@us/inside/uplink@us',
       rule: 'no false failure',
       plant: () =>
-        replaced(Uplink.prototype, 'withFailure', () => () => ({ endedAt: 0, witnessed: 0, isProven: true })),
+        replaced(
+          Prober.prototype,
+          'take',
+          (take) =>
+            function (this: Prober, probe, reply, _uplinkAt, now) {
+              return take.call(this, probe, reply, Number.POSITIVE_INFINITY, now);
+            },
+        ),
     },
     {
       fault: 'a 404 never counts',
@@ -109,7 +120,7 @@ describe('pairs of events', () => {
       rule: 'first place',
       plant: () =>
         replaced(
-          Habit.prototype,
+          Target.prototype,
           'findingOf',
           () =>
             ({ outcome }) =>
@@ -122,7 +133,7 @@ describe('pairs of events', () => {
       rule: 'failure recorded',
       plant: () =>
         both(
-          replaced(UrlWatch.prototype, 'watch', () => () => undefined),
+          replaced(Prober.prototype, 'follow', () => () => []),
           replaced(Round.prototype, 'advance', () => () => Number.POSITIVE_INFINITY),
         ),
     },
@@ -132,8 +143,8 @@ describe('pairs of events', () => {
       rule: 'no early return',
       plant: () =>
         both(
-          replaced(Standing.prototype, 'fail', () => () => undefined),
-          replaced(Standing.prototype, 'isHeld', () => () => false),
+          replaced(UrlHealth.prototype, 'fail', () => () => undefined),
+          replaced(UrlHealth.prototype, 'isHeld', () => () => false),
         ),
     },
     {
@@ -194,11 +205,11 @@ function withoutTolerance(): () => void {
 function withoutWitnesses(): () => void {
   const witness = Object.assign(new Reach(), { reachedAt: Number.POSITIVE_INFINITY });
   return replaced(
-    WatchedUrl.prototype,
+    Target.prototype,
     'take',
     (take) =>
-      function (this: WatchedUrl, request, reply, neighbours, now) {
-        return take.call(this, request, reply, { ...neighbours, witnesses: [witness] }, now);
+      function (this: Target, request, reply, neighbours, uplinkAt, now) {
+        return take.call(this, request, reply, { ...neighbours, witnesses: [witness] }, uplinkAt, now);
       },
   );
 }

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
-import { failsOnlyInPublic } from '../../../src/base/service-causes.ts';
+import { lastResortGrade } from '../../../src/base/service-causes.ts';
 import { validMetadataOf } from '../../../src/wire/metadata.ts';
 import { Clusters } from '../../helpers/sim/sim-clusters.ts';
 
@@ -9,7 +9,7 @@ const PODS = ['app1', 'app2'];
 
 function hasPublicCause({ world }: Clusters): boolean {
   const record = world.host('web1').life?.core.record(nodeId('app'));
-  return record !== undefined && failsOnlyInPublic(validMetadataOf(record.metadata));
+  return record !== undefined && lastResortGrade(validMetadataOf(record.metadata)) === 2;
 }
 
 describe.each([

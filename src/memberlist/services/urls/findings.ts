@@ -1,5 +1,5 @@
 /**
- * What one reply says about a URL (docs/internals/services.md, "Requests to service URLs"). These rules have no state.
+ * What one reply says about a URL (docs/internals/services.md, "Probes"). These rules have no state.
  */
 import type { Chain } from '../../../platform/net/public-certificate.ts';
 import type { UrlOutcome, UrlReply } from '../../../platform/net/url-probe.ts';
@@ -17,7 +17,7 @@ export const DOUBTS: readonly Doubt[] = ['none', 'question', 'stall', 'silence',
 export const USUAL_OUTCOMES = ['response', 'notFound', 'serverError'] as const;
 export type UsualOutcome = (typeof USUAL_OUTCOMES)[number];
 
-/** How a URL responds to this cluster while its server works. A URL that has one is called *seen*. */
+/** How a URL responds to this cluster while its server works. */
 export interface Usual {
   readonly outcome: UsualOutcome;
   readonly redirectsTo?: string | undefined;
@@ -64,7 +64,7 @@ const MEANINGS: Readonly<Record<Finding, Meaning | ((situation: Situation) => Me
 const SILENCES: readonly Finding[] = ['timeout', 'noConnection'];
 
 /**
- * What counts as a failure during each doubt, even at a URL that is not seen. While gossip works, a timeout or a
+ * What counts as a failure during each doubt, even at a URL without a baseline. While gossip works, a timeout or a
  * refused connection may come from this agent's own firewall or MTU, and must not demote a working server.
  */
 const FAILS_IN_DOUBT: Readonly<Record<Doubt, readonly Finding[]>> = {
@@ -110,11 +110,11 @@ export function isSilence(finding: Finding | undefined): boolean {
   return finding !== undefined && SILENCES.includes(finding);
 }
 
-export function isErrorStatus(finding: Finding | undefined): boolean {
+function isErrorStatus(finding: Finding | undefined): boolean {
   return finding === 'notFound' || finding === 'serverError' || finding === 'gatewayError';
 }
 
-/** Whether a finding is a failure of a seen URL, whatever the doubt. */
+/** Whether a finding is a failure of a URL with a baseline, whatever the doubt. */
 export function failsAtRest(finding: Finding): boolean {
   return MEANINGS[finding] === 'broken';
 }
@@ -127,4 +127,14 @@ export function failsInDoubt(finding: Finding, doubt: Doubt, isReached: boolean)
 /** Whether the agent hears nothing from the member, so that its site may be gone. */
 export function isOutOfContact(doubt: Doubt): boolean {
   return doubt === 'silence' || doubt === 'lostContact';
+}
+
+/** Whether a finding must have come from the URL's site, and so through this agent's uplink. */
+export function isFromSite(finding: Finding, isHttps: boolean): boolean {
+  return isErrorStatus(finding) ? isHttps : !isSilence(finding) && finding !== 'unknown';
+}
+
+/** Whether the site has reported a failure. Over plain HTTP, a local proxy sends the same when it reaches nothing. */
+export function isErrorOfSite(finding: Finding, isHttps: boolean): boolean {
+  return isHttps && (isErrorStatus(finding) || finding === 'redirect' || finding === 'defect');
 }

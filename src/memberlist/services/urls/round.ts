@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../base/brands.ts';
 import { jitterOf, REST } from './pace.ts';
-import type { WatchedUrl } from './watched-url.ts';
+import type { Target } from './target.ts';
 
 /** The mean pause between two turns. It does not depend on the size of the mesh, and so neither does the load. */
 const PAUSE_MS = 5_000;
@@ -22,27 +22,26 @@ export class Round {
   /**
    * Gives the next member its turn if that is due, and returns when to call again.
    *
-   * @param owed returns the members whose URLs get no requests for another reason
+   * @param members those whose URLs get no probes for another reason
    */
-  advance(owed: () => ReadonlyMap<NodeId, WatchedUrl>, now: number, request: (url: WatchedUrl) => void): number {
+  advance(members: readonly (readonly [NodeId, Target])[], now: number): number {
     if (now < this.#nextAt) return this.#nextAt;
-    const members = [...owed()];
     const rested = members
       .filter((member) => this.#restedAt(...member) <= now)
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
     const next = rested.find(([id]) => id > this.#lastId) ?? rested[0];
     if (next === undefined) return Math.min(...members.map((member) => this.#restedAt(...member)));
-    const [id, url] = next;
+    const [id, target] = next;
     this.#lastId = id;
     this.#lastAt = now;
     this.#nextAt = now + PAUSE_MS * jitterOf(now);
-    request(url);
+    target.hasten('round');
     return this.#nextAt;
   }
 
   /** When a member may have its next turn. */
-  #restedAt(id: NodeId, { lastRequest }: WatchedUrl): number {
+  #restedAt(id: NodeId, { lastProbe }: Target): number {
     const turnAt = id === this.#lastId ? this.#lastAt : Number.NEGATIVE_INFINITY;
-    return Math.max(turnAt, lastRequest?.startedAt ?? turnAt) + REST.pauseMs;
+    return Math.max(turnAt, lastProbe?.startedAt ?? turnAt) + REST.pauseMs;
   }
 }

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { millis, nodeId, unixMillis } from '../../../../src/base/brands.ts';
+import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { DAY_MS } from '../../../../src/base/duration.ts';
 import type { FieldChange } from '../../../../src/memberlist/events/field-changes.ts';
-import { FakePort, judgedListOf, MEMBERLIST, member, NOON, nodeStatus, setUp } from '../fixture.ts';
+import { FakePort, MEMBERLIST, member, NOON, nodeStatus, rigOf, setUp } from '../fixture.ts';
 import { getPage, hrefs, names, rows, text, textOf } from '../html.ts';
 import { historyOf, type Note } from '../outage-history.ts';
 import { type Scene, showScene } from '../scenes.ts';
@@ -65,20 +65,15 @@ describe('the line that says what clients get', () => {
   });
 
   test('counts as a reader, so the agent requests the first entries', async () => {
-    const [port, requested] = [new FakePort(), [] as string[]];
+    const port = new FakePort();
     showScene(port, 12, 'rest');
-    const services = judgedListOf(
-      port,
-      () => ({ wall: unixMillis(NOON), monotonic: millis(1_000) }),
-      (url) => void requested.push(url),
-    );
-    for (const { id } of port.list) services.memberChanged(id);
-    services.update();
-    const { app } = setUp({ port, services });
-    const before = new Set(requested).size;
+    const rig = rigOf(port);
+    const { app } = setUp({ port, services: rig.list });
+    rig.wait(1);
+    const before = rig.requests.length;
     await getPage(app, `${MEMBERLIST}?prefer=role=primary`);
-    services.update();
-    expect(new Set(requested).size).toBeGreaterThan(before);
+    rig.wait(1);
+    expect(rig.requests.length).toBeGreaterThan(before);
   });
 
   test('keeps its preference in the links of the page, and refuses an invalid one', async () => {

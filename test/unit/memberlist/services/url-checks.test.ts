@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { named, REPLICATED, Stage } from '../reader-stage.ts';
-import { type Behaviour, watched } from './urls/sites.ts';
+import { nodeId } from '../../../../src/base/brands.ts';
+import { named, REPLICATED, Stage } from '../gossiping-mesh.ts';
+import { type Behaviour, watched } from '../rig.ts';
 
 const listOf = (stage: Stage, primary = 'r1') =>
-  stage.usable.services({ selector: [], prefer: [{ key: 'name', value: primary }] }).services;
+  stage.rig.list.services({ selector: [], prefer: [{ key: 'name', value: primary }] }).services;
 
 /** The service that a reader gets first, in each of the next seconds. */
 function leaders(stage: Stage, seconds: number, primary?: string) {
@@ -13,37 +14,40 @@ function leaders(stage: Stage, seconds: number, primary?: string) {
   });
 }
 
-const requestsToPrimary = ({ requested }: Stage) => requested.filter((name) => name === 'r1').length;
+const requestsToPrimary = ({ rig }: Stage) => rig.takeRequests()['r1'];
 
-function cutOff(fault?: 'hangs' | 'refuses' | 'no verdict'): Stage {
+function cutOff(fault?: 'timeout' | 'noConnection' | 'unknown'): Stage {
   const stage = new Stage(named('r', 2), REPLICATED);
-  if (fault !== undefined) stage.urls.set('r1', fault);
+  if (fault !== undefined) stage.rig.urls['r1'] = fault;
   stage.block();
   return stage;
 }
 
 describe('last known services: in a mesh of two', () => {
-  it.each(['hangs', 'refuses'] as const)('a primary whose URL %s goes last within 12 s, until it returns', (fault) => {
-    const stage = cutOff(fault);
-    stage.wait(11);
-    expect(new Set(leaders(stage, 120))).toEqual(new Set(['r0']));
-    expect(listOf(stage)).toMatchObject([{ id: 'r0' }, { id: 'r1', lastKnown: true, responds: false }]);
-    stage.heal();
-    stage.urls.clear();
-    stage.wait(10);
-    expect(listOf(stage)[0]).toEqual({ id: 'r1', url: 'https://r1.example.com', labels: { name: 'r1' } });
-  });
+  it.each(['timeout', 'noConnection'] as const)(
+    'a primary whose URL gives %s goes last within 12 s, until it returns',
+    (fault) => {
+      const stage = cutOff(fault);
+      stage.wait(11);
+      expect(new Set(leaders(stage, 120))).toEqual(new Set(['r0']));
+      expect(listOf(stage)).toMatchObject([{ id: 'r0' }, { id: 'r1', lastKnown: true, responds: false }]);
+      stage.heal();
+      stage.rig.urls['r1'] = 200;
+      stage.wait(10);
+      expect(listOf(stage)[0]).toEqual({ id: 'r1', url: 'https://r1.example.com', labels: { name: 'r1' } });
+    },
+  );
 
   it('a new pod of the survivor lets the lost primary lead for 6 s at most', () => {
-    const stage = cutOff('hangs');
+    const stage = cutOff('timeout');
     stage.wait(60);
     stage.restart(true);
-    while (stage.usable.joining() !== undefined) stage.wait(0.25);
+    while (stage.rig.list.joining() !== undefined) stage.wait(0.25);
     stage.wait(5);
     expect(new Set(leaders(stage, 60))).toEqual(new Set(['r0']));
   });
 
-  it.each([undefined, 'no verdict'] as const)('the primary stays first if only gossip is cut (%s)', (fault) => {
+  it.each([undefined, 'unknown'] as const)('the primary stays first if only gossip is cut (%s)', (fault) => {
     const stage = cutOff(fault);
     expect(new Set(leaders(stage, 60))).toEqual(new Set(['r1']));
     expect(listOf(stage)[0]).toMatchObject({ lastKnown: true, responds: fault === undefined ? true : undefined });
@@ -52,8 +56,8 @@ describe('last known services: in a mesh of two', () => {
 
   it('a silent copy puts its own entry last, which has the URL of the lost original', () => {
     const stage = cutOff();
-    stage.isCopy = true;
-    stage.urls.set('r0', 'hangs');
+    stage.rig.findings.set(nodeId('r0'), { isCopy: true });
+    stage.rig.urls['r0'] = 'timeout';
     expect(leaders(stage, 12, 'r0').at(-1)).toBe('r1');
   });
 
@@ -80,31 +84,32 @@ describe('last known services: in a larger mesh', () => {
       stage.read(35);
     }
     // Its next turn in the round is then far off.
-    while (!stage.requested.splice(0).includes('r5')) stage.read(0.25);
+    while (stage.rig.takeRequests()['r5'] === undefined) stage.read(0.25);
     stage.mesh.kill('r5');
     stage.read(40);
-    expect(stage.requested).toContain('r6');
-    expect(stage.requested).not.toContain('r5');
+    const requests = stage.rig.takeRequests();
+    expect(requests).toHaveProperty('r6');
+    expect(requests).not.toHaveProperty('r5');
   });
 
   it('an isolated agent checks the leader before it suspects it', () => {
     const stage = new Stage(named('r', 3));
-    stage.urls.set('r1', 'refuses');
-    stage.isIsolated = true;
+    stage.rig.urls['r1'] = 'noConnection';
+    stage.rig.status = { isolated: true };
     expect(leaders(stage, 4).at(-1)).toBe('r0');
-    stage.isIsolated = false;
-    stage.urls.clear();
+    stage.rig.status = { isolated: false };
+    stage.rig.urls['r1'] = 200;
     expect(leaders(stage, 6).at(-1)).toBe('r1');
   });
 
   it('eight URLs have open requests at most, the leader is checked first, and the others follow', () => {
     const names = named('r', 20);
     const stage = new Stage(names);
-    for (const name of names) stage.urls.set(name, 'hangs');
+    for (const name of names) stage.rig.urls[name] = 'timeout';
     stage.block();
     stage.wait(60);
     stage.restart(true);
-    while (stage.usable.joining() !== undefined) stage.wait(0.25);
+    while (stage.rig.list.joining() !== undefined) stage.wait(0.25);
     expect(leaders(stage, 7, 'r9').at(-1)).toBe('r0');
     leaders(stage, 40, 'r9');
     expect(listOf(stage).filter(({ responds }) => responds === false)).toHaveLength(19);
@@ -113,11 +118,11 @@ describe('last known services: in a larger mesh', () => {
 });
 
 function returned(): Stage {
-  const stage = cutOff('refuses');
+  const stage = cutOff('noConnection');
   stage.wait(60);
   stage.heal();
-  for (let step = 0; step < 100 && stage.watched.get('r1')?.peerState !== 'HEALTHY'; step += 1) stage.wait(0.25);
-  expect(stage.watched.get('r1')).toMatchObject({ peerState: 'HEALTHY', service: { responds: false } });
+  for (let step = 0; step < 100 && stage.rig.heard.get('r1')?.peerState !== 'HEALTHY'; step += 1) stage.wait(0.25);
+  expect(stage.rig.heard.get('r1')).toMatchObject({ peerState: 'HEALTHY', service: { responds: false } });
   return stage;
 }
 
@@ -128,7 +133,7 @@ describe('last known services: a lost primary whose agent returns', () => {
 
   it('leads as soon as its URL responds', () => {
     const stage = returned();
-    stage.urls.clear();
+    stage.rig.urls['r1'] = 200;
     expect(leaders(stage, 4).at(-1)).toBe('r1');
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { decodeHistory, encodeHistory } from '../../../../../src/agent/history/stored-history.ts';
 import { invariant } from '../../../../../src/base/invariant.ts';
-import { named } from '../../reader-stage.ts';
-import { type Behaviour, DAY, only, Sites, watched } from './sites.ts';
+import { named } from '../../gossiping-mesh.ts';
+import { type Behaviour, DAY, only, Rig, watched } from '../../rig.ts';
 
 const OWN_FIRST = ['own', 'us'];
 
 /** One pod stores its history, and another one reads it. */
-async function handOver(from: Sites, to: Sites): Promise<Sites> {
+async function handOver(from: Rig, to: Rig): Promise<Rig> {
   const content = { ...from.history.toStore(), watch: from.list.memory.toStore() };
   const reading = await decodeHistory(await encodeHistory(content, 'shop', 65_536), 'shop');
   invariant(reading.kind === 'found' && reading.history.watch !== undefined, 'the memory is stored');
@@ -15,14 +15,14 @@ async function handOver(from: Sites, to: Sites): Promise<Sites> {
   return to;
 }
 
-function withFault(eu: Behaviour): Sites {
+function withFault(eu: Behaviour): Rig {
   const sites = watched();
   sites.run(30, { eu });
   return sites;
 }
 
-function newPod(urls: Sites['urls'], names?: readonly string[], startsAt = 100): Sites {
-  const sites = new Sites(names, startsAt);
+function newPod(urls: Rig['urls'], names?: readonly string[], startsAt = 100): Rig {
+  const sites = new Rig(names, { startsAt });
   Object.assign(sites.urls, urls);
   return sites;
 }

@@ -1,15 +1,15 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { named } from '../../reader-stage.ts';
-import { type Behaviour, NOT_READY, preferring, type Sites, total, watched } from './sites.ts';
+import { named } from '../../gossiping-mesh.ts';
+import { type Behaviour, NOT_READY, preferring, type Rig, total, watched } from '../../rig.ts';
 
-const ready = (sites: Sites, turn: number) => sites.publish('eu', turn % 2 === 0 ? NOT_READY : {});
-const doubt = (sites: Sites, turn: number) => sites.publish('eu', {}, turn % 2 === 0);
-const newUrl = (sites: Sites, turn: number) => sites.publish('eu', { serviceUrl: `https://eu.example/${turn}` });
-const twoUrls = (sites: Sites, turn: number) => newUrl(sites, turn % 2);
+const ready = (sites: Rig, turn: number) => sites.publish('eu', turn % 2 === 0 ? NOT_READY : {});
+const doubt = (sites: Rig, turn: number) => sites.publish('eu', {}, turn % 2 === 0 ? 'asking' : 'healthy');
+const newUrl = (sites: Rig, turn: number) => sites.publish('eu', { serviceUrl: `https://eu.example/${turn}` });
+const twoUrls = (sites: Rig, turn: number) => newUrl(sites, turn % 2);
 
 /** The requests to `eu` in five minutes, in which it changes its record four times a second. */
-function requestsDuring(toggle: typeof ready, sites: Sites): number | undefined {
+function requestsDuring(toggle: typeof ready, sites: Rig): number | undefined {
   sites.takeRequests();
   for (let turn = 0; turn < 1_200; turn += 1) {
     toggle(sites, turn);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { type Behaviour, Sites, watched } from './sites.ts';
+import { type Behaviour, Rig, watched } from '../../rig.ts';
 
 const EXPIRED = { status: 200, certificate: 'expired' } as const;
 
-/** Sites whose URLs have done this from the start, for half a minute in which nobody has read a list. */
-function unread(urls: Sites['urls']): Sites {
-  const sites = new Sites();
+/** Rig whose URLs have done this from the start, for half a minute in which nobody has read a list. */
+function unread(urls: Rig['urls']): Rig {
+  const sites = new Rig();
   Object.assign(sites.urls, urls);
   sites.wait(30);
   return sites;

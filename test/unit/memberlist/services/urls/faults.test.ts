@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Behaviour, watched } from './sites.ts';
+import { type Behaviour, watched } from '../../rig.ts';
 
 const EXPIRED = { status: 200, certificate: 'expired' } as const;
 const OTHER_NAME = { status: 200, certificate: 'otherName' } as const;
@@ -134,7 +134,7 @@ describe.each([404, 500])('a new %i', (status) => {
   it('moves nothing in a doubt, if all sites have begun to return it before', () => {
     const sites = watched();
     sites.run(15, { eu: status, us: status, own: status });
-    sites.publish('eu', {}, true);
+    sites.publish('eu', {}, 'asking');
     expect(sites.run(30)).toBe('eu');
   });
 
@@ -229,7 +229,7 @@ it('a bad certificate is a fault once the URL has had a good one', () => {
 
 it('if two members share a URL, the graver doubt decides', () => {
   const sites = watched({ eu: 503 });
-  sites.publish('us', { serviceUrl: 'https://eu.example' }, true);
+  sites.publish('us', { serviceUrl: 'https://eu.example' }, 'asking');
   sites.run(1);
   expect(sites.order()).toEqual(['own', 'eu!', 'us!']);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Behaviour, DAY, NOT_READY, type Sites, watched } from './sites.ts';
+import { type Behaviour, DAY, NOT_READY, type Rig, watched } from '../../rig.ts';
 
 const FAILURES: readonly Behaviour[] = [502, 404, 500, 'noConnection', { status: 200, certificate: 'expired' }];
 
@@ -29,7 +29,7 @@ describe('a fault', () => {
 
   it('that only a doubt has made count ends 5 s after its last counted failure', () => {
     const sites = watched({ eu: 503 });
-    sites.publish('eu', {}, true);
+    sites.publish('eu', {}, 'asking');
     sites.secondsUntil('us');
     sites.publish('eu');
     expect(sites.secondsUntil('eu')).toBeCloseTo(5.25, 0);
@@ -37,7 +37,7 @@ describe('a fault', () => {
 });
 
 /** The primary has been out for 20 s, and has just published `READY` again. */
-function returned(eu: Behaviour, sites = watched()): Sites {
+function returned(eu: Behaviour, sites = watched()): Rig {
   sites.publish('eu', NOT_READY);
   sites.run(20, { eu });
   sites.publish('eu');
@@ -45,7 +45,7 @@ function returned(eu: Behaviour, sites = watched()): Sites {
 }
 
 describe('an entry that returns to the list', () => {
-  it('is held back, without a mark or an outage, until a request succeeds', () => {
+  it('is held back without a mark, and its failure lasts, until a request succeeds', () => {
     const sites = watched();
     sites.publish('eu', NOT_READY);
     sites.run(20);
@@ -53,8 +53,9 @@ describe('an entry that returns to the list', () => {
     sites.publish('eu');
     expect(sites.run(3.5)).toBe('us');
     expect(sites.order()).toEqual(['us', 'own', 'eu']);
-    expect(sites.outage('eu')).toBeUndefined();
+    expect(sites.outage('eu')).toBeDefined();
     expect(sites.run(1)).toBe('us eu');
+    expect(sites.outage('eu')).toBeUndefined();
   });
 
   it.each<Behaviour>([503, 404, 'noConnection'])('does not lead while its ingress still gives %j', (lagging) => {
@@ -92,7 +93,7 @@ describe('an entry that returns to the list', () => {
 });
 
 /** The primary has recovered from a fault some seconds ago. */
-function recovered(seconds: number): Sites {
+function recovered(seconds: number): Rig {
   const sites = watched();
   sites.secondsUntil('us', { eu: 502 });
   sites.secondsUntil('eu', { eu: 200 });
@@ -130,7 +131,7 @@ describe('a URL that fails again', () => {
 
   it('leads as soon as it recovers, if the member itself has reported the failure at once', () => {
     const sites = recovered(5);
-    sites.publish('eu', {}, true);
+    sites.publish('eu', {}, 'asking');
     sites.secondsUntil('us', { eu: 502 });
     sites.publish('eu');
     expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(1);

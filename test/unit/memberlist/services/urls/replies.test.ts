@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Chain } from '../../../../../src/platform/net/public-certificate.ts';
-import { type Behaviour, type Sites, watched } from './sites.ts';
+import { type Behaviour, type Rig, watched } from '../../rig.ts';
 
 const withChain = (state: Chain['state'], issuer = 'public', authorities = 'system'): Behaviour => ({
   status: 200,
@@ -92,7 +92,7 @@ describe('behind a cache', () => {
 });
 
 /** An ingress that lets one request a second through. */
-function limited(sites: Sites, rejection: number): () => Behaviour {
+function limited(sites: Rig, rejection: number): () => Behaviour {
   let admittedAt = 0;
   return () => {
     if (sites.seconds - admittedAt < 1) return rejection;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { named } from '../../reader-stage.ts';
-import { DAY, only, Sites, total, watched } from './sites.ts';
+import { named } from '../../gossiping-mesh.ts';
+import { DAY, only, Rig, total, watched } from '../../rig.ts';
 
 /** The sites whose URL gets a request about every 10 s in the next minute, without a reader. */
-function requestedOften(sites: Sites): readonly string[] {
+function requestedOften(sites: Rig): readonly string[] {
   sites.wait(1);
   sites.takeRequests();
   sites.wait(60);
@@ -14,7 +14,7 @@ function requestedOften(sites: Sites): readonly string[] {
 
 describe('without a reader, the watch of URLs requests', () => {
   it.each([2, 3, 30, 300])('among %i members its own URL every 10 s, and the others in turn', (size) => {
-    const sites = new Sites([...named('s', size - 1), 'own']);
+    const sites = new Rig([...named('s', size - 1), 'own']);
     sites.wait(3_000, 10);
     const { own, ...others } = sites.takeRequests();
     expect(own).toBeCloseTo(300, -1);
@@ -26,7 +26,7 @@ describe('without a reader, the watch of URLs requests', () => {
   });
 
   it('the other members in turn, although one keeps changing its URL', () => {
-    const sites = new Sites([...named('s', 5), 'own']);
+    const sites = new Rig([...named('s', 5), 'own']);
     for (let turn = 0; turn < 250; turn += 1) {
       sites.publish('s0', { serviceUrl: `https://s0.example/${turn}` });
       sites.wait(1);
@@ -62,7 +62,7 @@ describe('the watch of URLs requests', () => {
 
   it('eight entries in all: the leaders of all queries, and then the others of the latest queries', () => {
     const groups = ['a', 'b', 'c', 'd', 'e'].map((kind) => named(kind, 4));
-    const sites = new Sites([...groups.flat(), 'own']);
+    const sites = new Rig([...groups.flat(), 'own']);
     for (const group of groups) sites.order(only(...group));
     expect(requestedOften(sites)).toEqual(['a0', 'b0', 'c0', 'c1', 'd0', 'd1', 'e0', 'e1', 'own']);
   });
@@ -81,7 +81,7 @@ describe('the watch of URLs requests', () => {
   });
 
   it("the first entries in the agent's default order, although nobody reads the list", () => {
-    const sites = new Sites([...named('s', 9), 'own']);
+    const sites = new Rig([...named('s', 9), 'own']);
     sites.list.defaultOrder = sites.query.prefer;
     expect(requestedOften(sites)).toEqual(['own', 's0', 's1', 's2']);
   });

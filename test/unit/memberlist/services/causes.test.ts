@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { judgedJson } from '../../../../src/memberlist/json/memberlist-json.ts';
 import { NOON } from '../../http/fixture.ts';
-import { type Sites, watched } from '../services/urls/sites.ts';
+import { type Rig, watched } from '../rig.ts';
 
 const health = (status: 'READY' | 'NOT_READY', message: string) => ({
   service: { status, message, since: unixMillis(NOON) },
@@ -10,7 +10,7 @@ const health = (status: 'READY' | 'NOT_READY', message: string) => ({
 const WITHDRAWN = { service: undefined };
 
 /** The sentence about `eu`, which the member and the events must share. */
-function sentence(sites: Sites) {
+function sentence(sites: Rig) {
   const ofMember = sites.list.port.members().map(judgedJson)[0]?.service?.cause;
   expect(sites.list.accountOf(nodeId('eu')).cause).toBe(ofMember);
   return ofMember;
@@ -18,7 +18,7 @@ function sentence(sites: Sites) {
 
 describe('the account of a failure', () => {
   it.each([
-    ['the health check returned 500', 'its health check returned 500'],
+    ['the health check returned 500', 'its server returned 500'],
     ['connection refused', 'its health check failed with "connection refused"'],
     ['the health check is not responding', 'its health check was overdue'],
     ['its public URL returned 503', 'its public check failed'],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../../src/base/brands.ts';
-import { metadataOf, named, READY, REPLICATED, SIGNED, Stage } from '../reader-stage.ts';
+import { metadataOf, named, READY, REPLICATED, SIGNED, Stage } from '../gossiping-mesh.ts';
 
 describe.each([
   { title: 'two members', names: named('r', 2), config: SIGNED },

@@ -1,5 +1,5 @@
 import type { UrlReply } from '../../../platform/net/url-probe.ts';
-import { type Finding, findingOf, isUsualOutcome, type Usual } from './findings.ts';
+import { isUsualOutcome, type Usual } from './findings.ts';
 
 /** A redirect is usual once it has lasted this long. The redirect for a lost site meets a doubt much sooner. */
 const REDIRECT_MS = 15_000;
@@ -10,13 +10,14 @@ const REDIRECT_MS = 15_000;
 const STATUS_MS = 600_000;
 
 /** Learns how one URL usually responds, so that a root that always returns 404 or 500 does not look like a failure. */
-export class Habit {
+export class Baseline {
   usual: Usual | undefined;
   /** The latest reply that differs from the usual one and is no fault, and since when the replies were like it. */
   #change: { readonly reply: UrlReply; readonly since: number } | undefined;
 
-  findingOf(reply: UrlReply): Finding {
-    return findingOf(reply, this.usual);
+  /** Takes over what another pod has learnt. */
+  adopt(usual: Usual | undefined): void {
+    this.usual = usual ?? this.usual;
   }
 
   /** Takes a reply that is no fault, while the member vouches for its server. */
@@ -35,7 +36,7 @@ export class Habit {
   }
 
   /**
-   * Takes any other reply. An error or a redirect may then be the outage, so only a plain response makes a URL seen.
+   * Takes any other reply. An error or a redirect may then be the outage, so only a plain response gives a baseline.
    */
   doubt(reply: UrlReply, isListed: boolean): void {
     this.#change = undefined;

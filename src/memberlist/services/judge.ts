@@ -1,0 +1,93 @@
+/** Decides each member's place in `/services`, and what the history records of it (docs/internals/services.md). */
+import type { Condition } from '../outages/timeline.ts';
+import { hasCheckedService, isListedAsWorking, lastResortUrl } from '../verdict/service.ts';
+import type { SourceMember } from '../verdict/source-member.ts';
+import { contactCause, lostCause, type Observations, serviceCause, UNCONFIRMED } from './causes.ts';
+import { isKept } from './contact.ts';
+import type { Evidence, Row } from './row.ts';
+import type { Prober } from './urls/prober.ts';
+import { blameAfter, isUnjudged, type Viewpoint } from './viewpoint.ts';
+
+/** The places in `/services`, the best first. A server that has just failed may be back sooner than a lost site. */
+export const PLACES = ['preferred', 'heldBack', 'lastResort', 'failed', 'lost', 'out'] as const;
+export type Place = (typeof PLACES)[number];
+
+/** Returns the place of a member, which has its marks, and why it is out. The first line that applies decides. */
+export function placeOf(member: SourceMember, seen: Observations = {}): { place: Place; outage?: Condition } {
+  const { state, left, unconfirmed, isLocal, lastKnown, decoded } = member;
+  const maintenance = decoded.serviceMaintenance;
+  if (isListedAsWorking(member)) return { place: seen.isHeld === true ? 'heldBack' : 'preferred' };
+  if (!hasCheckedService(member) && state !== 'DEAD') return { place: 'out' };
+  if (maintenance !== undefined) return { place: 'out', outage: { kind: 'maintenance', cause: maintenance } };
+  if (left) return { place: 'out', outage: { kind: 'stopped', cause: 'its agent was shut down' } };
+  if (lastKnown !== undefined) return { place: 'lost', outage: isLocal ? serviceCause(member, seen) : lostCause(seen) };
+  if (state === 'DEAD' || unconfirmed === true) return { place: 'out', outage: contactCause(member) };
+  const outage = serviceCause(member, seen);
+  if (member.failsUrlTest === true) return { place: 'failed', outage };
+  if (lastResortUrl(member) !== undefined) return { place: seen.fault === undefined ? 'lastResort' : 'failed', outage };
+  return { place: 'out', outage };
+}
+
+/** Returns what this agent can tell of an outage, or of a member without one. The first line that applies decides. */
+function conditionOf(outage: Condition | undefined, evidence: Evidence, viewpoint: Viewpoint): Condition | undefined {
+  const { row, member, isLastKnown, isListed, target } = evidence;
+  const { isServing, isolated, stalled, outdatedIds } = viewpoint.status;
+  const isCopy = member.isLocal && isLastKnown && isListed;
+  const isProbed = target?.responds !== undefined;
+  // An outage goes on while this agent cannot observe the member, because nothing suggests that it is back.
+  const ongoing = row.condition?.kind === 'unobserved' ? undefined : row.condition;
+  if (!isServing) return unobserved('this agent was not part of its mesh');
+  if (member.isLocal && !isCopy) return outage ?? (viewpoint.isCutOff ? CUT_OFF : undefined);
+  if (isProbed && row.blame === 'member') return outage;
+  if (isCopy) return unobserved('this agent was a copy');
+  if (isolated) return ongoing ?? unobserved('this agent had lost contact with the others');
+  if (isProbed) return ongoing ?? unobserved("its URL failed, but this agent's uplink may have been at fault");
+  if ((isLastKnown && isListed) || isKept(row.contact))
+    return ongoing ?? unobserved('this agent had lost contact with it');
+  return stalled === true || outdatedIds?.includes(member.id) ? unobserved('this agent could not sync') : outage;
+}
+
+const CUT_OFF: Condition = { kind: 'failure', cause: 'its agent was cut off from all other clusters' };
+
+function unobserved(cause: string): Condition {
+  return { kind: 'unobserved', cause };
+}
+
+/** Corrects a condition at the start and at the end of a failure. */
+function atEdges(condition: Condition | undefined, row: Row, isUntested: boolean): Condition | undefined {
+  const { condition: before, hasStarted, record } = row;
+  // A failure has not ended on the member's own word, because its ingress may lag.
+  if (condition === undefined) return isUntested && before?.kind === 'failure' ? before : undefined;
+  if (condition.kind === 'failure' && hasStarted !== true && hasCheckedService(record))
+    return unobserved('this agent had not seen its server work yet');
+  // A stop lasts until the restarted agent has the first result of its check.
+  return before?.kind === 'stopped' && (condition.vagueness ?? 0) > 0 ? before : condition;
+}
+
+/** Returns a row with its new place, condition and marks. */
+export function judge(evidence: Evidence, viewpoint: Viewpoint, prober: Prober, now: number): Row {
+  const { row: before, member, isListed, isLastKnown, target } = evidence;
+  const hasResult = member.decoded.service !== undefined || member.state === 'DEAD';
+  const hasStarted = hasCheckedService(member) && (before.hasStarted === true || hasResult);
+  const row = { ...before, hasStarted, blame: blameAfter(evidence, viewpoint) };
+  const responds = target?.responds;
+  const ofList = isListed && (isLastKnown ? { lastKnown: { responds } } : responds === false && { failsUrlTest: true });
+  const health = prober.of(member.decoded.serviceUrl)?.health;
+  const { reachesNothing } = viewpoint;
+  const seen = { warning: row.warning, fault: health?.fault?.reply, isHeld: health?.isHeld(now), reachesNothing };
+  const { place, outage } = placeOf({ ...member, ...ofList }, seen);
+  const isUntested = target?.health.isUntested === true;
+  const condition = atEdges(conditionOf(outage, { ...evidence, row }, viewpoint), row, isUntested);
+  const cause = causeAfter(row.cause, condition);
+  const marks = {
+    ...ofList,
+    ...(isUnjudged(evidence, row.blame) && { isUnjudged: true }),
+    ...(condition?.kind === 'failure' && !isUntested && { cause }),
+  };
+  return { ...row, place, condition, cause, marks: Object.keys(marks).length > 0 ? marks : undefined };
+}
+
+function causeAfter(before: string | undefined, condition: Condition | undefined): string | undefined {
+  if (condition?.kind !== 'failure') return condition?.kind === 'unobserved' ? before : undefined;
+  return condition.cause === UNCONFIRMED ? (before ?? UNCONFIRMED) : condition.cause;
+}

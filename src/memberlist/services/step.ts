@@ -1,0 +1,132 @@
+/**
+ * The reader: a state machine that corrects what gossip says of the members' services (docs/internals/services.md).
+ * Like the gossip core, it has no clock, callback or I/O.
+ */
+import type { NodeId, Now } from '../../base/brands.ts';
+import { contactAfter } from './contact.ts';
+import type { Effect, Input, ReaderConfig } from './contract.ts';
+import { judge } from './judge.ts';
+import { presenceAfter, trustedAt, withPresence } from './presence.ts';
+import { evidenceOf, isAtRest, ownerOf, type Row, withRecord } from './row.ts';
+import { Prober } from './urls/prober.ts';
+import { FIRST_VIEWPOINT, summaryOf, type Viewpoint, viewpointAfter, withLosses } from './viewpoint.ts';
+
+export interface ReaderState {
+  readonly config: ReaderConfig;
+  readonly rows: Map<NodeId, Row>;
+  readonly prober: Prober;
+  /** The stored past of the members that have no row yet. */
+  readonly past: Map<string, string | undefined>;
+  viewpoint: Viewpoint;
+  /** When the passing of time alone may change a row. */
+  reviewAt: number;
+}
+
+export interface Step {
+  /** The rows that were judged, and undefined for each member that is gone. */
+  readonly rows: ReadonlyMap<NodeId, Row | undefined>;
+  readonly effects: readonly Effect[];
+}
+
+export function initialState(config: ReaderConfig): ReaderState {
+  const prober = new Prober(config.ownId);
+  return { config, rows: new Map(), prober, past: new Map(), viewpoint: FIRST_VIEWPOINT, reviewAt: 0 };
+}
+
+/** Takes in one input, judges the rows that it may concern, and starts the probes that are due. */
+export function step(state: ReaderState, input: Input, time: Now): Step {
+  const now = time.monotonic;
+  if (input.kind === 'read') return { rows: new Map(), effects: state.prober.follow(input.lists, now) };
+  const before = state.viewpoint;
+  if (input.kind === 'node') state.viewpoint = viewpointAfter(before, input.status, state.config, now);
+  const news = new Set(take(state, input, time));
+  const concernsAll = input.kind === 'storedPast' || summaryOf(state.viewpoint) !== summaryOf(before);
+  const isDue = concernsAll || news.size > 0 || now >= state.reviewAt;
+  const { rows, effects } = isDue ? review(state, news, concernsAll, before.status.isServing, time) : IDLE;
+  return { rows, effects: state.viewpoint.status.isInMesh ? [...effects, ...state.prober.run(now)] : effects };
+}
+
+const IDLE: Step = { rows: new Map(), effects: [] };
+
+/** Stores what an input says, and returns the members of which it has news. */
+function take(state: ReaderState, input: Exclude<Input, { kind: 'read' }>, now: Now): Iterable<NodeId> {
+  const { rows, prober, past, viewpoint } = state;
+  switch (input.kind) {
+    case 'node':
+      for (const [id, record] of input.records) {
+        if (record !== undefined) rows.set(id, withRecord(rows.get(id), record));
+        else {
+          prober.note(rows.get(id)?.owner, undefined, false, now);
+          prober.budget.forget(id);
+          rows.delete(id);
+        }
+      }
+      return input.records.keys();
+    case 'reply': {
+      const { ids, showsUplink } = prober.take(input.probe, input.reply, viewpoint.uplinkAt, now);
+      if (showsUplink)
+        state.viewpoint = { ...viewpoint, uplinkAt: Math.max(viewpoint.uplinkAt, input.probe.startedAt) };
+      return ids;
+    }
+    case 'storedUrls':
+      return prober.adopt(input.watch, now);
+    case 'storedPast':
+      for (const [id, cause] of input.causes) past.set(id, cause);
+      return [];
+    default:
+      prober.wake(input.at);
+      return [];
+  }
+}
+
+/** Moves the rows that are not at rest to their next states, and then judges them. */
+function review(state: ReaderState, news: Set<NodeId>, concernsAll: boolean, wasServing: boolean, time: Now): Step {
+  const { rows, prober, config } = state;
+  const now = time.monotonic;
+  const isAll = concernsAll || state.viewpoint.doubt !== 'none' || state.viewpoint.status.isolated;
+  const due = [...rows].filter(([id, row]) => isAll || news.has(id) || !isAtRest(row));
+  const before = new Map(due.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  const effects: Effect[] = [];
+  for (const [id, old] of before) {
+    const row = advanced(old, state, now);
+    rows.set(id, row);
+    for (const other of prober.note(old.owner, row.owner, wasServing, time)) news.add(other);
+    if (wasServing && prober.isNews(old.owner, row.owner)) effects.push({ kind: 'tellSiblings', id });
+  }
+  const ids = [...new Set([...before.keys(), ...news])];
+  const all = ids.flatMap((id) => rows.get(id) ?? []).map((row) => evidenceOf(row, state.viewpoint, prober));
+  state.viewpoint = withLosses(state.viewpoint, all);
+  state.reviewAt = Number.POSITIVE_INFINITY;
+  for (const evidence of all) {
+    const row = judge(evidence, state.viewpoint, prober, now);
+    const { id } = row.record;
+    rows.set(id, row);
+    if (lookOf(row) !== lookOf(before.get(id) ?? row)) news.add(id);
+    const deadlines = [
+      row.contact === 'lost' ? state.viewpoint.settledAt : 0,
+      row.presence.state === 'answered' ? trustedAt(row.presence.backAt, config.cycleMs) : 0,
+      evidence.target?.health.heldUntil ?? 0,
+    ];
+    state.reviewAt = Math.min(state.reviewAt, ...deadlines.filter((at) => at > now));
+  }
+  for (const id of news) effects.push({ kind: 'changed', id });
+  return { rows: new Map(ids.map((id) => [id, rows.get(id)])), effects };
+}
+
+function advanced(before: Row, { rows, past, prober, viewpoint, config }: ReaderState, now: number): Row {
+  const { record } = before;
+  const records = rows.values().map((each) => each.record);
+  const row = {
+    ...before,
+    ...(past.has(record.id) && { hasStarted: true, cause: before.cause ?? past.get(record.id) }),
+    presence: presenceAfter(before.presence, record, viewpoint, config.cycleMs, now),
+    contact: contactAfter(before.contact, record, records, viewpoint, now),
+  };
+  past.delete(record.id);
+  return config.sendsProbes ? { ...row, owner: ownerOf(evidenceOf(row, viewpoint, prober)) } : row;
+}
+
+/** Sums up what readers get of a row beyond its record, so that a change is easy to notice. */
+function lookOf({ record, presence, place, marks }: Row): string {
+  return JSON.stringify([withPresence(record, presence) === record, place, marks]);
+}

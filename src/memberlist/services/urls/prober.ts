@@ -1,0 +1,217 @@
+import type { NodeId, Now } from '../../../base/brands.ts';
+import type { UrlReply } from '../../../platform/net/url-probe.ts';
+import type { Effect, Probe } from '../contract.ts';
+import { Budget } from './budget.ts';
+import { isFromSite } from './findings.ts';
+import { neighboursOf } from './neighbours.ts';
+import { restPauseMs, type Turn, timeoutMsOf, turnsOf } from './pace.ts';
+import { Round } from './round.ts';
+import { Target, type UrlOwner } from './target.ts';
+import { type StoredWatch, WatchMemory } from './watch-memory.ts';
+
+/** How many entries of each list are watched, not counting those that have failed, and how many of all lists. */
+const WATCHED = { perList: 3, inAll: 8 };
+/** The most URLs with open probes. An agent that is cut off from hundreds of clusters must not probe all together. */
+const MAX_OPEN = 8;
+
+/**
+ * Probes the URLs of all listed members in a {@link Round}, and more often the agent's own and those that lead readers'
+ * lists, are in doubt or have failed. {@link turnsOf} says when a probe is due, and each {@link Target} judges its
+ * replies. The methods that take news return the members whose URL has another verdict.
+ */
+export class Prober {
+  readonly memory = new WatchMemory();
+  readonly budget = new Budget();
+  readonly #round: Round;
+  readonly #targets = new Map<string, Target>();
+  /** The first entries of the latest lists, the most important first, without those that have failed. */
+  #leading: readonly Target[] = [];
+  #wakeAt = Number.POSITIVE_INFINITY;
+  /** Whether a probe may be due before the timer. */
+  #hasNews = false;
+
+  constructor(ownId: string) {
+    this.#round = new Round(ownId);
+  }
+
+  of(url: string | undefined): Target | undefined {
+    return this.#targets.get(url ?? '');
+  }
+
+  /** The members that `/services` has. Only they count towards the size of the mesh. */
+  get listed(): readonly (readonly [NodeId, Target])[] {
+    return [...this.#targets.values()].flatMap((target) => target.listedIds.map((id) => [id, target] as const));
+  }
+
+  /** @param mayReturn whether readers may have missed the member */
+  note(before: UrlOwner | undefined, owner: UrlOwner | undefined, mayReturn: boolean, now: Now): readonly NodeId[] {
+    if (JSON.stringify(before) === JSON.stringify(owner)) return [];
+    const { monotonic } = now;
+    this.#hasNews = true;
+    if (before !== undefined && before.url !== owner?.url) this.#release(before, monotonic);
+    if (owner === undefined) return [];
+    const target = this.of(owner.url) ?? this.#add(owner, monotonic);
+    const ids = target.noticing(monotonic, () => target.noteOwner(owner, mayReturn, monotonic));
+    if (before?.isListed === true && !target.owner.isListed) this.#unwatch(target);
+    if (owner.isOutOnPurpose) this.#remember(target, now);
+    return ids;
+  }
+
+  /** Whether another member with a known URL has left the list or returned, or its question has begun or ended. */
+  isNews(before: UrlOwner | undefined, owner: UrlOwner | undefined): boolean {
+    if (owner === undefined || owner.isLocal || this.of(owner.url)?.isKnown !== true) return false;
+    return before?.isListed !== owner.isListed || (before.doubt === 'question') !== (owner.doubt === 'question');
+  }
+
+  adopt(watch: StoredWatch, now: Now): readonly NodeId[] {
+    const newer = this.memory.adopt(watch);
+    return [...this.#targets.values()].flatMap((target) => {
+      const known = newer.get(target.key);
+      if (known === undefined) return [];
+      this.#hasNews = true;
+      const ids = target.noticing(now.monotonic, () => target.adopt(known, now.monotonic));
+      // The stored entry may only seem later, because its writer's clock was ahead.
+      if (known.fault === undefined && target.responds === false) this.#remember(target, now);
+      return ids;
+    });
+  }
+
+  /** Watches the first entries of these lists from now on. */
+  follow(lists: readonly (readonly string[])[], now: number): readonly Effect[] {
+    const ranked = lists.flatMap((list) => {
+      const targets = list.flatMap((url) => this.of(url) ?? []);
+      targets[0]?.lead();
+      const working = targets.filter(({ health, owner }) => health.fault === undefined || !owner.isListed);
+      return working.slice(0, WATCHED.perList).map((target, rank) => ({ target, rank }));
+    });
+    // The leader of an older list matters more than the third entry of the latest.
+    const leaders = ranked.toSorted((a, b) => a.rank - b.rank).map(({ target }) => target);
+    const before = this.#leading;
+    this.#leading = [...new Set(leaders)].slice(0, WATCHED.inAll);
+    this.#hasNews ||= leaders.length > 0;
+    for (const target of this.#leading) if (target.lastProbe === undefined) target.hasten('news');
+    return this.#leading.every((target) => before.includes(target)) ? [] : this.#timer(now);
+  }
+
+  wake(at: number): void {
+    if (at !== this.#wakeAt) return;
+    this.#wakeAt = Number.POSITIVE_INFINITY;
+    this.#hasNews = true;
+  }
+
+  /** Starts the probes that are due, and sets a timer for the next one. */
+  run(now: number): readonly Effect[] {
+    if (!this.#hasNews && now < this.#wakeAt) return [];
+    this.#hasNews = false;
+    const { listed } = this;
+    const isOwed = (target: Target): boolean =>
+      !target.hasLed && target.health.fault === undefined && !this.#isWatched(target);
+    let wakeAt = this.#round.advance(
+      listed.filter(([, target]) => isOwed(target)),
+      now,
+    );
+    const effects: Effect[] = [];
+    const open = new Set(this.#targets.values().filter((target) => target.open.size > 0));
+    const first = (target: Target): number => Number(this.#isFirstServed(target));
+    const waiting = this.#inOrder.filter((target) => this.#turnsOf(target, listed.length).length > 0);
+    for (const target of waiting.toSorted((a, b) => first(b) - first(a) || rankOf(a) - rankOf(b))) {
+      if (open.size >= MAX_OPEN && !open.has(target)) continue;
+      const due = this.#turnsOf(target, listed.length).find(({ at }) => at <= now);
+      if (due !== undefined) {
+        effects.push({ kind: 'probe', probe: this.#start(target, due.costMs, now) });
+        open.add(target);
+      }
+      wakeAt = Math.min(wakeAt, ...this.#turnsOf(target, listed.length).map(({ at }) => at));
+    }
+    return [...effects, ...this.#timer(wakeAt)];
+  }
+
+  /** @param uplinkAt when this agent's uplink has last worked */
+  take(probe: Probe, reply: UrlReply, uplinkAt: number, time: Now): { ids: readonly NodeId[]; showsUplink: boolean } {
+    const now = time.monotonic;
+    const target = this.of(probe.url);
+    this.#hasNews = true;
+    if (target?.end(probe, reply, now) !== true) return { ids: [], showsUplink: false };
+    const pauseMs = restPauseMs(this.listed.length);
+    const hadFault = target.responds === false;
+    const ids = target.noticing(now, () => {
+      target.reach.note(reply.outcome, probe.startedAt, now, 2 * pauseMs);
+      const since = Math.max(Math.min(target.run.startedAt, probe.startedAt), now - pauseMs);
+      target.take(probe, reply, neighboursOf(target, reply, this.#inOrder, since), uplinkAt, now);
+    });
+    this.#remember(target, time);
+    if (target.responds === false && !hadFault) this.budget.noteOutage(target.owner.id, true, now);
+    return { ids, showsUplink: !target.owner.isLocal && isFromSite(target.findingOf(reply), target.isHttps) };
+  }
+
+  /** All URLs, the watched ones first. */
+  get #inOrder(): readonly Target[] {
+    return [...new Set([...this.#leading, ...this.#targets.values()])];
+  }
+
+  #isWatched(target: Target): boolean {
+    return (target.owner.isLocal && target.owner.isListed) || this.#leading.includes(target);
+  }
+
+  /** Whether the URL's probes come first: it is watched, is a leader that has failed, or is asked as a witness. */
+  #isFirstServed(target: Target): boolean {
+    const isTroubled = target.health.fault !== undefined || target.owner.doubt === 'question';
+    return this.#isWatched(target) || target.hurry === 'witness' || (target.hasLed && isTroubled);
+  }
+
+  /** The turns of a URL, as late as the budget demands. */
+  #turnsOf(target: Target, members: number): readonly Turn[] {
+    const { id, isLocal } = target.owner;
+    return turnsOf(target, this.#isWatched(target), isLocal ? 1 : members).map(({ at, costMs, completes }) => ({
+      at: completes ? at : Math.max(at, this.budget.affordableAt(id, costMs, this.#isFirstServed(target))),
+      costMs,
+    }));
+  }
+
+  #start(target: Target, costMs: number, now: number): Probe {
+    const { id, doubt } = target.owner;
+    const hasFault = target.responds === false;
+    // A single timeout counts only in the first probe for a while. One bad pod keeps asking, and over a lossy link one
+    // of the many probes that follow would time out.
+    const isNewQuestion = doubt === 'question' && !hasFault;
+    const isDecisive = isNewQuestion && this.budget.isCalm(id, now);
+    if (isNewQuestion) this.budget.noteOutage(id, false, now);
+    this.budget.spend(id, costMs, { hasDoubt: doubt !== 'none', hasFault }, now);
+    return target.start(timeoutMsOf(target), isDecisive, now);
+  }
+
+  #add(owner: UrlOwner, now: number): Target {
+    const target = new Target(owner);
+    const known = this.memory.get(target.key);
+    if (known !== undefined) target.adopt(known, now);
+    this.#targets.set(owner.url, target);
+    return target;
+  }
+
+  #remember({ key, baseline, health, hasLed }: Target, { wall }: Now): void {
+    const fault = health.fault && { reply: health.fault.reply, isFirm: health.fault.isFirm };
+    this.memory.remember(key, { usual: baseline.usual, fault }, hasLed, wall);
+  }
+
+  #release({ id, url }: UrlOwner, now: number): void {
+    const target = this.of(url);
+    if (target?.release(id, now) !== true) return;
+    this.#targets.delete(url);
+    this.#unwatch(target);
+  }
+
+  #unwatch(target: Target): void {
+    this.#leading = this.#leading.filter((each) => each !== target);
+  }
+
+  #timer(at: number): readonly Effect[] {
+    if (at >= this.#wakeAt) return [];
+    this.#wakeAt = at;
+    return [{ kind: 'wake', at }];
+  }
+}
+
+/** A failure that waits to be confirmed comes first, and then the URL whose last probe is the oldest. */
+function rankOf({ run, responds, lastProbe }: Target): number {
+  return run.last !== undefined && responds !== false ? -1 : (lastProbe?.startedAt ?? 0);
+}
