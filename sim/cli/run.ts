@@ -1,6 +1,7 @@
 import { ExplainedError, printable } from '../../src/base/text.ts';
 import type { StepListener } from '../engine/node-runner.ts';
 import type { Runs } from '../measure/run-data.ts';
+import type { Story } from '../report/html.ts';
 import { renderTable } from '../report/table.ts';
 import { writeReport } from '../report/write-report.ts';
 import { COLUMNS, EventLines } from '../run/event-lines.ts';
@@ -62,7 +63,8 @@ export async function runSimRun({ scenario: name, flags, trace = false }: SimRun
   const data: Runs = [one, ...more];
   process.stdout.write(`${renderTable(data)}\n`);
   for (const outcome of outcomes) process.stdout.write(describeOutcome(outcome, runs === 1, name));
-  if (flags['report'] !== undefined && !(await report(flags['report'], data))) return BROKE;
+  if (flags['report'] !== undefined && !(await report(flags['report'], data, { about: scenario.about, outcomes })))
+    return BROKE;
   return outcomes.some(isBroken) ? BROKE : SUCCEEDED;
 }
 
@@ -76,9 +78,9 @@ function printSteps(): StepListener {
 }
 
 /** Writes the report. Returns false when that fails. */
-async function report(folder: string, data: Runs): Promise<boolean> {
+async function report(folder: string, data: Runs, story: Story): Promise<boolean> {
   try {
-    const files = await writeReport(folder, data);
+    const files = await writeReport(folder, data, story);
     for (const file of files) process.stdout.write(`written: ${printable(file)}\n`);
     return true;
   } catch (error) {

@@ -1,5 +1,6 @@
 import type { Runs } from '../measure/run-data.ts';
 import { allKnow, reaches, spreadCurve } from '../measure/theory.ts';
+import type { RunOutcome } from '../run/run.ts';
 import { figures, whole } from './format.ts';
 import { detectionPlot } from './plot-detection.ts';
 import { spreadPlot } from './plot-spread.ts';
@@ -7,12 +8,21 @@ import { MAX_ROWS, statesPlot } from './plot-states.ts';
 import { trafficPlot } from './plot-traffic.ts';
 import { STYLE } from './style.ts';
 import { drawSvg } from './svg.ts';
-import { parametersOf, rowsOf, titleOf } from './table.ts';
+import { parametersOf, type Table, tablesOf, titleOf } from './table.ts';
+
+const OF_SEEDS =
+  'Each number is the median of the seeds, with the minimum and the maximum, and "worst" describes the worst seed.';
+
+/** What a scenario says of itself, and how its runs have met that. */
+export interface Story {
+  readonly about: readonly string[];
+  readonly outcomes: readonly Pick<RunOutcome, 'seed' | 'expectations' | 'violations'>[];
+}
 
 /**
  * The report as a self-contained HTML page without scripts, fonts or images. The same runs always give the same text.
  */
-export async function renderHtml(runs: Runs): Promise<string> {
+export async function renderHtml(runs: Runs, { about, outcomes }: Story): Promise<string> {
   const title = escaped(titleOf(runs));
   return `<!doctype html>
 <html lang="en">
@@ -25,9 +35,11 @@ export async function renderHtml(runs: Runs): Promise<string> {
 <body>
 <main>
 <h1>${title}</h1>
+<p>${escaped(about.join(' '))}</p>
+${results(outcomes)}
 <p class="quiet">${escaped(parametersOf(runs))}.</p>
-<p class="quiet">Times are virtual. A cycle is one gossip interval. Rates are per live agent.</p>
-${table(runs)}
+<p class="quiet">Times are virtual. A cycle is one gossip interval. Rates are per live agent.${runs.length > 1 ? ` ${OF_SEEDS}` : ''}</p>
+${tablesOf(runs).map(table).join('\n')}
 ${await plots(runs)}
 </main>
 </body>
@@ -52,21 +64,33 @@ async function plots(runs: Runs): Promise<string> {
     .join('\n');
 }
 
-function table(runs: Runs): string {
-  const heads = ['measure', 'median', 'p99', 'max', 'in cycles', 'worst'];
-  const rows = rowsOf(runs).map(({ what, median, p99, max, cycles, note }) => {
-    const cells = [median, p99, max, cycles, note].map((cell) => `<td>${held(escaped(cell))}</td>`);
-    return `<tr><th scope="row">${escaped(what)}</th>${cells.join('')}</tr>`;
+/** Lists the broken invariants, and each expectation with the first seed that has failed it, if any. */
+function results(outcomes: Story['outcomes']): string {
+  const ofSeed = (seed: number): string => (outcomes.length > 1 ? `seed ${seed}: ` : '');
+  const broken = outcomes.flatMap(({ seed, violations }) =>
+    violations.map((text) => ['an invariant holds', 'failed', ofSeed(seed) + text]),
+  );
+  const all = outcomes.flatMap(({ seed, expectations }) => expectations.map((result) => ({ result, seed })));
+  const expected = [...Map.groupBy(all, ({ result }) => result.text).values()].flatMap((same) =>
+    same
+      .toSorted((a, b) => Number(a.result.met) - Number(b.result.met))
+      .slice(0, 1)
+      .map(({ result, seed }) => [result.text, result.met ? 'passed' : 'failed', ofSeed(seed) + result.seen]),
+  );
+  const rows = [...broken, ...expected];
+  return rows.length === 0 ? '' : table([['expectation', 'result', 'seen'], ...rows]);
+}
+
+function table([titles = [], ...rows]: Table): string {
+  const body = rows.map(([what = '', ...cells]) => {
+    const values = cells.map((cell) => `<td>${held(escaped(cell))}</td>`);
+    return `<tr><th scope="row">${escaped(what)}</th>${values.join('')}</tr>`;
   });
-  const caption =
-    runs.length > 1
-      ? '<p class="quiet">Each number is the median of the seeds, with the minimum and the maximum; the last column describes the worst seed.</p>'
-      : '';
   return `<div class="scroll"><table>
-<thead><tr>${heads.map((head) => `<th scope="col">${head}</th>`).join('')}</tr></thead>
+<thead><tr>${titles.map((title) => `<th scope="col">${title}</th>`).join('')}</tr></thead>
 <tbody>
-${rows.join('\n')}
-</tbody></table>${caption}</div>`;
+${body.join('\n')}
+</tbody></table></div>`;
 }
 
 async function figure(title: string, plot: Parameters<typeof drawSvg>[0], caption: string): Promise<string> {
@@ -91,7 +115,8 @@ function spreadCaption(runs: Runs): string {
 }
 
 function statesCaption(leftOut: number): string {
-  const strips = 'One strip per member, divided by the share of live agents that show each state.';
+  const strips =
+    'One strip per member, divided by the share of live agents that show each state. "Not shown" are the agents that do not list the member, because they have not heard of it yet, or have dropped it after deadRetention.';
   if (leftOut === 0) return strips;
   return `${strips} These are the ${whole(MAX_ROWS)} members that were least HEALTHY; ${whole(leftOut)} others are left out.`;
 }

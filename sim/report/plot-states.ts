@@ -2,6 +2,7 @@ import type { TopLevelSpec } from 'vega-lite';
 import type { RunData, StateRun } from '../measure/run-data.ts';
 import { across } from './axis.ts';
 import { byCounting } from './format.ts';
+import { stepLayers } from './plot-steps.ts';
 import { COLORS, WIDTH } from './theme.ts';
 
 /** Maximum number of members that are drawn: those that were HEALTHY for the least time. */
@@ -65,6 +66,7 @@ export function statesPlot(run: RunData): { readonly plot: TopLevelSpec; readonl
           },
         },
       },
+      ...stepLayers(run, end),
     ],
   };
   return { plot, leftOut: run.members.length - rows.length };

@@ -1,13 +1,15 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { RunData } from '../measure/run-data.ts';
 import { across, upright } from './axis.ts';
+import { stepLayers } from './plot-steps.ts';
 import { COLORS, WIDTH } from './theme.ts';
 
 /** Maximum number of points. In a longer run, each point is the mean of several seconds. */
 const MAX_POINTS = 400;
 
 /** Bytes per live node and second over time. */
-export function trafficPlot({ traffic: { bytes } }: RunData): TopLevelSpec | undefined {
+export function trafficPlot(run: RunData): TopLevelSpec | undefined {
+  const { bytes } = run.traffic;
   const seconds = bytes.length;
   if (seconds === 0) return undefined;
   const width = Math.ceil(seconds / MAX_POINTS);
@@ -18,14 +20,10 @@ export function trafficPlot({ traffic: { bytes } }: RunData): TopLevelSpec | und
     // The point stands in the middle of the period that it averages.
     values.push({ second: from + part.length / 2, kilobytes: mean / 1_000 });
   }
-  return {
-    width: WIDTH,
-    height: 220,
-    data: { values },
-    mark: { type: 'line', color: COLORS.accent },
-    encoding: {
-      x: across('second', seconds, 'virtual time (s)'),
-      y: upright('kilobytes', 'kB per agent per second'),
-    },
+  const encoding = {
+    x: across('second', seconds, 'virtual time (s)'),
+    y: upright('kilobytes', 'kB per agent per second'),
   };
+  const line = { data: { values }, mark: { type: 'line' as const, color: COLORS.accent }, encoding };
+  return { width: WIDTH, height: 220, layer: [line, ...stepLayers(run, seconds)] };
 }

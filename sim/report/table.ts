@@ -2,9 +2,10 @@ import type { Runs } from '../measure/run-data.ts';
 import { type Line, linesOf } from './figures.ts';
 import { figures, plainTime, time, whole } from './format.ts';
 
-/** A row of the table, as text. Empty cells are empty strings. */
-export interface Row {
+/** The cells of a row, as text. */
+interface Row {
   readonly what: string;
+  readonly isTime: boolean;
   readonly median: string;
   readonly p99: string;
   readonly max: string;
@@ -13,7 +14,10 @@ export interface Row {
   readonly note: string;
 }
 
-const TITLES: Row = { what: 'MEASURE', median: 'MEDIAN', p99: 'P99', max: 'MAX', cycles: 'IN CYCLES', note: 'WORST' };
+/** Rows of cells, of which the first has the titles. */
+export type Table = readonly (readonly string[])[];
+
+const COLUMNS = ['what', 'median', 'p99', 'max', 'cycles', 'note'] as const;
 const GAP = '   ';
 
 /**
@@ -21,7 +25,24 @@ const GAP = '   ';
  * maximum.
  */
 export function renderTable(runs: Runs): string {
-  return `${titleOf(runs)}: ${parametersOf(runs)}\n\n${aligned([TITLES, ...rowsOf(runs)])}`;
+  return `${titleOf(runs)}: ${parametersOf(runs)}\n\n${tablesOf(runs).map(aligned).join('\n')}`;
+}
+
+/** A table of the times and one of the counts, each without the columns that would be empty. */
+export function tablesOf(runs: Runs): readonly Table[] {
+  return [...Map.groupBy(rowsOf(runs), ({ isTime }) => isTime)].map(([isTime, rows]) => {
+    const median = rows.some(({ p99 }) => p99 !== '') ? 'median' : 'value';
+    const titles = {
+      what: isTime ? 'time' : 'count',
+      median,
+      p99: 'p99',
+      max: 'max',
+      cycles: 'in cycles',
+      note: 'worst',
+    };
+    const columns = COLUMNS.filter((column) => rows.some((each) => each[column] !== ''));
+    return [titles, ...rows].map((each) => columns.map((column) => each[column]));
+  });
 }
 
 /** The scenario and the size of the mesh. */
@@ -44,7 +65,7 @@ function seedsOf(runs: Runs): string {
 }
 
 /** The rows of the table, without those that are empty in all runs. */
-export function rowsOf(runs: Runs): readonly Row[] {
+function rowsOf(runs: Runs): readonly Row[] {
   const hasCut = runs.some(({ falseSuspicions, falseDeaths }) => falseSuspicions.cutOff + falseDeaths.cutOff > 0);
   const lines = runs.map((run) => linesOf(run, hasCut));
   return (lines[0] ?? []).flatMap((first, at) => {
@@ -67,6 +88,7 @@ function row(first: Line, lines: readonly Line[], runs: Runs): Row {
   const parts = [inCycles(({ median }) => median), inCycles(({ p99 }) => p99), inCycles(({ max }) => max)];
   return {
     what: first.what,
+    isTime: first.timed,
     median: numbers.length === 0 ? '–' : cell(({ median }) => median),
     p99: cell(({ p99 }) => p99),
     max: cell(({ max }) => max),
@@ -108,16 +130,8 @@ function middle(numbers: readonly number[]): number {
   return Number.isInteger(half) ? ((sorted[half - 1] ?? 0) + upper) / 2 : upper;
 }
 
-function aligned(rows: readonly Row[]): string {
-  const columns = ['what', 'median', 'p99', 'max', 'cycles', 'note'] as const;
-  const widths = columns.map((column) => Math.max(...rows.map((each) => each[column].length)));
-  return rows
-    .map(
-      (each) =>
-        `${columns
-          .map((column, at) => each[column].padEnd(widths[at] ?? 0))
-          .join(GAP)
-          .trimEnd()}\n`,
-    )
-    .join('');
+function aligned([titles = [], ...rows]: Table): string {
+  const widths = titles.map((title, at) => Math.max(title.length, ...rows.map((cells) => cells[at]?.length ?? 0)));
+  const lineOf = (cells: readonly string[]): string => cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(GAP);
+  return [lineOf(titles).toUpperCase(), ...rows.map(lineOf)].map((line) => `${line.trimEnd()}\n`).join('');
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ExplainedError, printable } from '../../src/base/text.ts';
 import { readIfExists } from '../../src/platform/files/read.ts';
 import type { Runs } from '../measure/run-data.ts';
-import { renderHtml } from './html.ts';
+import { renderHtml, type Story } from './html.ts';
 
 const MAX_DATA_BYTES = 256 * 2 ** 20;
 
@@ -14,7 +14,7 @@ const MAX_DATA_BYTES = 256 * 2 ** 20;
  * @returns the paths of the files
  * @throws {ExplainedError} if such a file exists, and is not from an earlier report
  */
-export async function writeReport(directory: string, runs: Runs): Promise<readonly string[]> {
+export async function writeReport(directory: string, runs: Runs, story: Story): Promise<readonly string[]> {
   await mkdir(directory, { recursive: true });
   const page = join(directory, 'report.html');
   const data = join(directory, 'report.json');
@@ -22,7 +22,7 @@ export async function writeReport(directory: string, runs: Runs): Promise<readon
   if (existing !== undefined && !(await isReportData(data))) {
     throw new ExplainedError(`${printable(existing)} is not from a simulation: name another folder`);
   }
-  await writeFile(page, await renderHtml(runs));
+  await writeFile(page, await renderHtml(runs, story));
   await writeFile(data, `${JSON.stringify({ runs })}\n`);
   return [page, data];
 }

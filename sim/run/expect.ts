@@ -205,5 +205,5 @@ function verdictOf(trials: readonly Trial[], ifNone: string): Omit<ExpectationRe
   if (open !== undefined) return { met: false, seen: `${open.subject}: the run ended before that was decided` };
   if (told.length === 0) return { met: false, seen: ifNone };
   const longest = told.reduce((most, { took = 0 }) => Math.max(most, took), 0);
-  return { met: true, seen: `took ${seconds(longest)} at most` };
+  return { met: true, seen: `took ${seconds(longest)} at most, checked every ${seconds(told[0]?.stepMs ?? 0)}` };
 }

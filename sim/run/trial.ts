@@ -16,6 +16,8 @@ export const notYet = (seen: string): Finding => ({ is: 'not yet', seen });
  */
 export class Trial {
   readonly subject: string;
+  /** The time between two checks, ms. */
+  readonly stepMs: number;
   /** How long it took, ms, or undefined if the condition has not become true. */
   took: number | undefined;
   /** What was observed instead when the time limit was reached. */
@@ -26,13 +28,13 @@ export class Trial {
   constructor(world: World, subject: string, within: number, look: () => Finding) {
     this.subject = subject;
     const since = world.now;
-    const step = within / LOOKS;
+    this.stepMs = within / LOOKS;
     const again = (count: number): void => {
       const finding = look();
       if (finding.is === 'so') this.took = world.now - since;
       else if (finding.is === 'void') this.isVoid = true;
       else if (count >= LOOKS) this.failure = finding.seen;
-      else world.at(since + (count + 1) * step, () => again(count + 1));
+      else world.at(since + (count + 1) * this.stepMs, () => again(count + 1));
     };
     again(0);
   }

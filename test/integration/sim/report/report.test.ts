@@ -3,11 +3,46 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { renderHtml } from '../../../../sim/report/html.ts';
-import { writeReport } from '../../../../sim/report/write-report.ts';
+import type { Runs } from '../../../../sim/measure/run-data.ts';
+import { renderHtml as render, type Story } from '../../../../sim/report/html.ts';
+import { writeReport as write } from '../../../../sim/report/write-report.ts';
 import { exampleRun } from '../../../unit/sim/report/example-run.ts';
 
+const passed = { text: 'formed within 5s', met: true, seen: 'took 1 s' };
+const STORY: Story = {
+  about: ['One <agent>', 'crashes.'],
+  outcomes: [
+    { seed: 1, violations: [], expectations: [passed, { text: 'dead within 9s', met: true, seen: 'took 8 s' }] },
+    { seed: 2, violations: [], expectations: [passed, { text: 'dead within 9s', met: false, seen: 'n1 is late' }] },
+  ],
+};
+const renderHtml = async (runs: Runs) => render(runs, STORY);
+const writeReport = async (directory: string, runs: Runs) => write(directory, runs, STORY);
+
 describe('the report page', () => {
+  it("opens with the scenario's description, and says of each expectation whether all seeds have met it", async () => {
+    const text = (await renderHtml([exampleRun()])).replace(/.*<main>/s, '').replaceAll(/(?:<[^>]*>|\s)+/g, ' ');
+    expect(text).toMatch(
+      /^ crash, 3 agents One &lt;agent&gt; crashes. expectation result seen formed within 5s passed/,
+    );
+    expect(text).toContain('dead within 9s failed seed 2: n1 is late');
+  });
+
+  it('marks the steps in both plots over time, but not the first starts', async () => {
+    const incidents = [
+      { at: 0, kind: 'start', host: 'n0' },
+      { at: 5_000, kind: 'network', host: null },
+      { at: 15_000, kind: 'heal', host: null },
+    ] as const;
+    const page = await renderHtml([exampleRun({ incidents })]);
+    expect(page.match(/>(?:start|network fault|heal)</g)).toEqual([
+      '>network fault<',
+      '>heal<',
+      '>network fault<',
+      '>heal<',
+    ]);
+  });
+
   it('is the same for the same runs', async () => {
     const runs = [exampleRun(), exampleRun({ seed: 2 })] as const;
     expect(await renderHtml(runs)).toBe(await renderHtml(runs));

@@ -73,14 +73,20 @@ describe('the table of a run', () => {
   });
 
   it('is aligned', () => {
-    const lines = table.trimEnd().split('\n').slice(2);
+    const lines = table.split('\n\n')[1]?.split('\n') ?? [];
     const column = lines[0]?.indexOf('MEDIAN') ?? 0;
-    expect(lines.length).toBeGreaterThan(10);
+    expect(lines.length).toBeGreaterThan(5);
     for (const each of lines) {
       expect(each.slice(column - 3, column)).toBe('   ');
       expect(each[column]).not.toBe(' ');
       expect(each).toBe(each.trimEnd());
     }
+  });
+
+  it('has no count below the median, and no empty column', () => {
+    const titles = (text: string) => text.match(/^[A-Z]{4}.*/gm)?.map((each) => each.split(/ {3,}/).join());
+    expect(titles(table)).toEqual(['TIME,MEDIAN,P99,MAX,IN CYCLES,WORST', 'COUNT,VALUE,WORST']);
+    expect(titles(renderTable([exampleRun({ detections: [], updates: [] })]))?.[0]).toBe('TIME,VALUE,IN CYCLES,WORST');
   });
 
   it('leaves out rows without data', () => {
