@@ -67,6 +67,15 @@ test.each([
   },
 );
 
+test('a phone can sort a small mesh, and a wide screen does that by the heads of the columns', async () => {
+  const [phone, wide] = [await open(fleet(5), PHONE), await open(fleet(5))];
+  expect(await wide.page.getByLabel('Sort').isVisible()).toBe(false);
+  const before = await phone.members();
+  await phone.page.getByLabel('Sort').selectOption('-seen');
+  await phone.page.waitForURL(/sort=-seen/);
+  await expect.poll(async () => phone.members()).not.toEqual(before);
+});
+
 test("a phone's first screen shows the failed clusters with their causes", async () => {
   const page = await open(fleet(40), { ...PHONE, scripts: false });
   const failed = await page.page.locator('.attention li.dead').all();

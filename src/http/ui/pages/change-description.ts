@@ -20,8 +20,7 @@ export function changeLines(port: MembershipPort, now: UnixMillis) {
     if (text === 'changed' && details.length > 0)
       return Object.assign(line, { text: `: ${details[0]}`, details: details.slice(1) });
     if (seconds === undefined) return line;
-    // In a log, "now" is the time of the line. On a page it would contradict the age beside it.
-    return Object.assign(line, { text: withUnits(line.text.replace(/, until now$/, '')) });
+    return Object.assign(line, { text: withUnits(line.text) });
   });
   return lines.toReversed();
 }

@@ -69,7 +69,9 @@ export function memberlistPage(
     versions: isSmall ? [] : versions(members, query),
     changes: changes.slice(0, CHANGES_SHOWN),
     moreChanges: Math.max(0, changes.length - CHANGES_SHOWN),
-    finder: isSmall && !filtered && query.group === '' && !query.refused ? undefined : finder(keys.all, query),
+    finder: finder(keys.all, query),
+    // A phone has no heads of columns to sort by.
+    onlySorts: isSmall && !filtered && query.group === '' && !query.refused,
     refused: query.refused,
     view: viewHref(query),
     narrowings: activeFilters(query),

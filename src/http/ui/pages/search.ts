@@ -17,9 +17,8 @@ const SEPARATOR = /[^\p{L}\p{N}.]/u;
 /** Whether a row has all the words of a search. */
 export function isFound(search: string, { names, phrases }: RowTexts): boolean {
   const anywhere = names.join('\n').toLowerCase();
-  const atStart = withoutVersionPrefix(`\n${phrases.join('\n')}`.toLowerCase());
-  return search
-    .toLowerCase()
+  const atStart = withoutVersionPrefix(withNegations(`\n${phrases.join('\n')}`));
+  return withNegations(search)
     .split(/\s+/)
     .every((word) => anywhere.includes(word) || beginsWord(withoutVersionPrefix(word), atStart));
 }
@@ -29,6 +28,11 @@ function beginsWord(word: string, text: string): boolean {
     if (SEPARATOR.test(text.charAt(at - 1))) return true;
   }
   return false;
+}
+
+/** Joins "not ready" into one word in lower case, so that `ready` does not find it. */
+function withNegations(text: string): string {
+  return text.toLowerCase().replaceAll(/\bnot[ _]+ready/g, 'not.ready');
 }
 
 /** People write versions with and without a `v`. */

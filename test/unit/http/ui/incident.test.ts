@@ -170,9 +170,9 @@ test.each([
   [12, '', [false, false]],
   [13, '', [true, true]],
   [2, '?labelSelector=role=primary', [false, true]],
-])('%i clusters at "%s" have a grid and a form: %j', async (size, query, wanted) => {
+])('%i clusters at "%s" have a grid and a search: %j', async (size, query, wanted) => {
   const html = await showing(size, 'rest').page(MEMBERLIST + query);
-  expect([html.includes('class="grid'), html.includes('<form')]).toEqual(wanted);
+  expect([html.includes('class="grid'), html.includes('type="search"')]).toEqual(wanted);
   expect(names(html)).toHaveLength(query === '' ? size : 1);
 });
 

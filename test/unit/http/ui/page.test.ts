@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { ASSETS_PATH } from '../../../../src/http/ui/asset-routes.ts';
+import { isFound } from '../../../../src/http/ui/pages/search.ts';
 import { type FakePort, MEMBERLIST, member, NOON, nodeStatus, setUp } from '../fixture.ts';
 import { getList, getPage, hrefs, names, rows, text, textOf } from '../html.ts';
 
@@ -126,6 +127,16 @@ describe('the memberlist page', () => {
 });
 
 describe('searching, sorting and grouping on the memberlist page', () => {
+  it.each([
+    ['ready', 'Ready', true],
+    ['ready', 'API server not ready', false],
+    ['not ready', 'API server not ready', true],
+    ['NOT_READY', 'API server not ready', true],
+    ['not ready', 'Ready, not confirmed', false],
+  ])('the search "%s" in "%s" gives %s', (search, phrase, wanted) => {
+    expect(isFound(search, { names: [], phrases: [phrase] })).toBe(wanted);
+  });
+
   it.each([
     ['q=B', ['b']],
     ['q=env%3Dprod+eu', ['a', 'prod-eu this agent']],
